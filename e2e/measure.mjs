@@ -9,6 +9,7 @@ import { DIST, serve, serveSlowly } from "./serve.mjs";
 const PORT = 4174;
 const SLOW_PORT = 4175;
 const SECONDS = 10;
+const VISITS = 7;
 const shots = process.argv[2];
 
 const server = await serve(DIST, PORT);
@@ -58,20 +59,38 @@ async function measure(name, slower, faster, fleet) {
   await page.close();
 }
 
+/** Notes on the page itself when it has drawn the first node: a question from outside would come late. */
+function noteFirstPicture() {
+  window.firstPicture = new Promise((resolve) => {
+    new MutationObserver((_changes, observer) => {
+      if (!document.querySelector("[role=group][aria-label=Nodes] button")) return;
+      observer.disconnect();
+      // The frame's own work is over, and its picture on the way, when the task after it runs.
+      requestAnimationFrame(() => setTimeout(() => resolve(performance.now())));
+    }).observe(document, { childList: true, subtree: true });
+  });
+}
+
 /** How long a new visitor waits for the first picture, over so many megabits a second and with a slower processor. */
 async function firstPicture(megabits, slowdown) {
   const line = await serveSlowly(DIST, SLOW_PORT, megabits);
-  const context = await browser.newContext({ viewport: { width: 1440, height: 900 } });
-  const page = await context.newPage();
-  const session = await context.newCDPSession(page);
-  await session.send("Emulation.setCPUThrottlingRate", { rate: slowdown });
-  const started = performance.now();
-  await page.goto(`http://127.0.0.1:${SLOW_PORT}/`, { waitUntil: "commit" });
-  await page.getByRole("group", { name: "Nodes" }).getByRole("button").first().waitFor();
-  const took = (performance.now() - started) / 1_000;
-  console.log(`first picture at ${megabits} Mbit/s, processor ${slowdown} times slower: ${took.toFixed(2)} s`);
-  await context.close();
+  const waits = [];
+  for (let visit = 0; visit < VISITS; visit += 1) {
+    const context = await browser.newContext({ viewport: { width: 1440, height: 900 } });
+    const page = await context.newPage();
+    await page.addInitScript(noteFirstPicture);
+    const session = await context.newCDPSession(page);
+    await session.send("Emulation.setCPUThrottlingRate", { rate: slowdown });
+    await page.goto(`http://127.0.0.1:${SLOW_PORT}/`, { waitUntil: "commit" });
+    waits.push((await page.evaluate(() => window.firstPicture)) / 1_000);
+    await context.close();
+  }
   line.close();
+  const [fastest, median, slowest] = [0, 0.5, 1].map((share) => percentile(waits.sort((a, b) => a - b), share).toFixed(2));
+  console.log(
+    `first picture at ${megabits} Mbit/s, processor ${slowdown} times slower: ` +
+      `${median} s (${fastest} to ${slowest} in ${VISITS} visits)`,
+  );
 }
 
 await firstPicture(20, 1);
