@@ -16,7 +16,9 @@ await init();
  * @property {(doc: any, key: string) => any} remove
  * @property {(doc: any) => string[]} list
  * @property {(doc: any) => Uint8Array} encode
+ * @property {(doc: any) => Uint8Array} [save] A smaller form for a disk, where there is one.
  * @property {(bytes: Uint8Array) => any} decode
+ * @property {(bytes: Uint8Array) => any} [open] Reads the smaller form, where `decode` does not.
  * @property {(from: any, to: any) => any} sync Sends what is missing, as bytes.
  */
 
@@ -30,6 +32,7 @@ export const libraries = [
     remove: (doc, key) => doc.set("keys").delete(key),
     list: (doc) => doc.set("keys").toJSON(),
     encode: (doc) => doc.encode(),
+    save: (doc) => doc.encodeCompact(),
     decode: (bytes) => Doc.load(bytes),
     sync(from, to) {
       const update = from.deltaSince(to.version());
@@ -44,6 +47,12 @@ export const libraries = [
     remove: (doc, key) => doc.getMap("keys").delete(key),
     list: (doc) => [...doc.getMap("keys").keys()],
     encode: (doc) => Y.encodeStateAsUpdate(doc),
+    save: (doc) => Y.encodeStateAsUpdateV2(doc),
+    open(bytes) {
+      const doc = new Y.Doc();
+      Y.applyUpdateV2(doc, bytes);
+      return doc;
+    },
     decode(bytes) {
       const doc = new Y.Doc();
       Y.applyUpdate(doc, bytes);

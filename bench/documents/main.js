@@ -38,6 +38,10 @@ for (const library of libraries) {
   const doc = library.share === 1 ? full() : await whole(library);
   const bytes = library.encode(doc);
   note("ms: encode", time(() => ({}), () => library.encode(doc)));
+  const { save = library.encode, open = library.decode } = library;
+  const saved = save(doc);
+  assert.deepEqual(library.list(open(saved)).sort(), keys.toSorted());
+  note("ms: encode for a disk", time(() => ({}), () => save(doc)));
   const read = () => assert.equal(library.list(library.decode(bytes)).length, ELEMENTS);
   note("ms: decode and read all", time(() => ({}), read));
   note("ms: list all", time(() => ({}), () => assert.equal(library.list(doc).length, ELEMENTS)));
@@ -46,6 +50,7 @@ for (const library of libraries) {
   note("ms: sync one change", time(() => library.add(doc, `more-${round++}`), () => library.sync(doc, peer)));
   assert.deepEqual(library.list(peer).sort(), library.list(doc).sort());
   note("bytes: 100,000 elements", bytes.length);
+  note("bytes: the same for a disk", saved.length);
   const churned = { bytes: 0 };
   note("ms: 8 replicas, 100,000 operations", time(() => ({}), () => (churned.bytes = churn(library))) / library.share);
   note("bytes: after the 8 replicas", churned.bytes);

@@ -79,6 +79,11 @@ pub trait Subject: Sized {
         self.full_message()
     }
 
+    /// The same in a smaller form for a disk, where [`begun`](Self::begun) reads one.
+    fn compact_message(&mut self) -> Option<Vec<u8>> {
+        None
+    }
+
     /// A replica that begins with such bytes.
     #[must_use]
     fn begun(replica: u64, message: &[u8]) -> Self {

@@ -90,6 +90,10 @@ impl Subject for Quorate {
         self.set.encode()
     }
 
+    fn compact_message(&mut self) -> Option<Vec<u8>> {
+        Some(self.set.encode_compact())
+    }
+
     fn begun(replica: u64, message: &[u8]) -> Self {
         let replica = ReplicaId::first(NodeId(replica));
         Self {

@@ -57,5 +57,22 @@ impl Visitor for Begin<'_> {
         sheet.put("time to encode", Unit::Nanoseconds, &encode);
         sheet.put("time to decode and read all", Unit::Nanoseconds, &read);
         sheet.put("message", Unit::Bytes, &Samples::exactly(bytes));
+        if let Some(compact) = sender.compact_message() {
+            assert!(
+                S::begun(2, &compact).elements() == expected,
+                "{} lost elements",
+                S::NAME
+            );
+            let mut encode = Samples::default();
+            self.plan.effort.repeat(|| {
+                timed_on_processor(&mut encode, || sender.compact_message());
+            });
+            sheet.put("time to encode for a disk", Unit::Nanoseconds, &encode);
+            sheet.put(
+                "state for a disk",
+                Unit::Bytes,
+                &Samples::exactly(compact.len()),
+            );
+        }
     }
 }

@@ -14,6 +14,7 @@
 //! Programs that send frames in pieces or sealed use [`Fragments`] and, with the feature `hmac`, the seals; a
 //! [`Sink`] is for types that are encoded within others.
 
+mod compact;
 mod error;
 mod fragments;
 mod reader;
@@ -25,6 +26,7 @@ use alloc::vec::Vec;
 
 use xxhash_rust::xxh3::xxh3_64_with_seed;
 
+pub(crate) use compact::{compact, expand};
 pub use error::DecodeError;
 pub use fragments::{Assembler, FragmentError, Fragments, Limits};
 pub use reader::Reader;

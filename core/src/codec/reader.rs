@@ -28,6 +28,17 @@ impl<'a> Reader<'a> {
 
     /// The next integer.
     pub fn varint(&mut self) -> Result<u64, DecodeError> {
+        match self.bytes.get(self.offset) {
+            Some(&byte) if byte < 0x80 => {
+                self.offset += 1;
+                Ok(byte.into())
+            }
+            _ => self.long_varint(),
+        }
+    }
+
+    #[inline(never)]
+    fn long_varint(&mut self) -> Result<u64, DecodeError> {
         let start = self.offset;
         let mut value = 0_u64;
         for shift in (0..64).step_by(7) {

@@ -25,23 +25,17 @@ impl Sink for Count {
     }
 }
 
-/// The most bytes that 64 bits take, seven in each.
-const VARINT_MAX: usize = 10;
-
 /// Writes an unsigned integer in as few bytes as it needs: seven bits each, low ones first.
 #[inline]
 pub fn put_varint(sink: &mut impl Sink, mut value: u64) {
-    if value < 0x80 {
-        return sink.put(&value.to_le_bytes()[..1]);
-    }
-    let (mut bytes, mut len) = ([0; VARINT_MAX], 0);
-    while value >= 0x80 {
-        bytes[len] = value.to_le_bytes()[0] | 0x80;
+    loop {
+        let is_last = value < 0x80;
+        sink.put(&[value.to_le_bytes()[0] | if is_last { 0 } else { 0x80 }]);
+        if is_last {
+            return;
+        }
         value >>= 7;
-        len += 1;
     }
-    bytes[len] = value.to_le_bytes()[0];
-    sink.put(&bytes[..=len]);
 }
 
 /// Writes a length and the bytes.

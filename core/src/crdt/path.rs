@@ -76,13 +76,24 @@ impl Path {
     /// Bytes that came from outside, of a path that lacks the end of its last segment.
     pub(super) fn from_open(bytes: &[u8]) -> Result<Self, PathError> {
         let path = Self::closed(&[], bytes);
-        check_segments(path.as_bytes())?;
+        if first_zero(bytes).is_some() {
+            check_segments(path.as_bytes())?;
+        }
         Ok(path)
     }
 
     /// Two pieces and the end of the last segment. Most paths are short and put together without a vector.
     fn closed(parent: &[u8], rest: &[u8]) -> Self {
         let len = parent.len() + rest.len() + END.len();
+        if let Ok(short) = u8::try_from(len)
+            && len <= IN_PLACE
+            && parent.is_empty()
+        {
+            let mut bytes = [0; IN_PLACE];
+            bytes[..rest.len()].copy_from_slice(rest);
+            bytes[rest.len()..len].copy_from_slice(&END);
+            return Self(Bytes::Short { len: short, bytes });
+        }
         if len > SHORT {
             return Self::new(&[parent, rest, &END].concat());
         }
@@ -212,17 +223,19 @@ impl<'a> PathRef<'a> {
 /// Where the first zero byte is. Eight bytes at a time: nothing is read as often as a path.
 pub(super) fn first_zero(bytes: &[u8]) -> Option<usize> {
     const ONES: u64 = u64::from_ne_bytes([1; 8]);
-    let (eights, rest) = bytes.as_chunks();
-    for (at, eight) in eights.iter().enumerate() {
+    let Some(last) = bytes.last_chunk() else {
+        return bytes.iter().position(|&byte| byte == 0);
+    };
+    let among = |at: usize, eight: &[u8; 8]| {
         let eight = u64::from_le_bytes(*eight);
         // The highest bit of every zero, and perhaps of bytes behind the first one.
         let zeros = eight.wrapping_sub(ONES) & !eight & ONES << 7;
-        if zeros != 0 {
-            return Some(8 * at + zeros.trailing_zeros() as usize / 8);
-        }
-    }
-    let zero = rest.iter().position(|&byte| byte == 0)?;
-    Some(8 * eights.len() + zero)
+        (zeros != 0).then(|| at + zeros.trailing_zeros() as usize / 8)
+    };
+    let mut eights = bytes.as_chunks().0.iter().enumerate();
+    let found = eights.find_map(|(at, eight)| among(8 * at, eight));
+    // The last eight overlap those that have none.
+    found.or_else(|| among(bytes.len() - 8, last))
 }
 
 fn push_segment(bytes: &mut Vec<u8>, segment: &[u8]) {

@@ -51,18 +51,24 @@ fn head(path: &[u8]) -> u64 {
     u64::from_be_bytes(eight)
 }
 
-/// How many bytes both start with, eight at a time as far as that goes.
+/// How many bytes both start with, eight at a time where there are as many.
+#[inline]
 pub(in crate::crdt) fn common_prefix(a: &[u8], b: &[u8]) -> usize {
-    let mut whole = 0;
-    for (a, b) in a.as_chunks().0.iter().zip(b.as_chunks().0) {
-        let different = u64::from_le_bytes(*a) ^ u64::from_le_bytes(*b);
-        if different != 0 {
-            return whole + different.trailing_zeros() as usize / 8;
+    let len = a.len().min(b.len());
+    let (a, b) = (&a[..len], &b[..len]);
+    let (Some(last_a), Some(last_b)) = (a.last_chunk(), b.last_chunk()) else {
+        return a.iter().zip(b).take_while(|(a, b)| a == b).count();
+    };
+    let same = |a: &[u8; 8], b: &[u8; 8]| {
+        (u64::from_le_bytes(*a) ^ u64::from_le_bytes(*b)).trailing_zeros() as usize / 8
+    };
+    for (at, (a, b)) in a.as_chunks().0.iter().zip(b.as_chunks().0).enumerate() {
+        if a != b {
+            return 8 * at + same(a, b);
         }
-        whole += 8;
     }
-    let ones = a[whole..].iter().zip(&b[whole..]);
-    whole + ones.take_while(|(a, b)| a == b).count()
+    // The last eight overlap those that were found to be the same.
+    len - 8 + same(last_a, last_b)
 }
 
 #[cfg(test)]

@@ -154,4 +154,9 @@ pub trait Replicated: Layout {
     fn encode(&self) -> Vec<u8> {
         self.store().encode()
     }
+
+    /// The same in fewer bytes: see [`Store::encode_compact`].
+    fn encode_compact(&self) -> Vec<u8> {
+        self.store().encode_compact()
+    }
 }

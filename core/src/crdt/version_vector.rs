@@ -39,8 +39,18 @@ impl VersionVector {
 
     /// Whether it contains everything that `other` does.
     pub fn covers(&self, other: &Self) -> bool {
+        // Two vectors mostly name the same replicas, side by side.
+        let pairs = self.entries.iter().zip(&other.entries);
+        let covered = pairs
+            .take_while(|(own, other)| own.0 == other.0 && own.1 >= other.1)
+            .count();
+        covered == other.len() || self.covers_all(&other.entries[covered..])
+    }
+
+    #[inline(never)]
+    fn covers_all(&self, entries: &[(ReplicaId, u64)]) -> bool {
         let mut own = self.ascending();
-        let mut entries = other.entries.iter();
+        let mut entries = entries.iter();
         entries.all(|&(replica, counter)| counter <= own(replica))
     }
 
@@ -49,9 +59,11 @@ impl VersionVector {
         if counter == 0 {
             return;
         }
-        match position(&self.entries, replica, |entry| entry.0) {
-            Ok(at) => self.entries[at].1 = self.entries[at].1.max(counter),
-            Err(at) => self.entries.insert(at, (replica, counter)),
+        if let Some(at) = self.position(replica) {
+            self.entries[at].1 = self.entries[at].1.max(counter);
+        } else {
+            let at = self.entries.partition_point(|entry| entry.0 < replica);
+            self.entries.insert(at, (replica, counter));
         }
     }
 
@@ -60,8 +72,23 @@ impl VersionVector {
     /// New names are put in at once, from the back: one by one, a long vector of a stranger would take its
     /// square.
     pub fn join(&mut self, other: &Self) {
+        let mut joined = 0;
+        for (own, other) in self.entries.iter_mut().zip(&other.entries) {
+            if own.0 != other.0 {
+                break;
+            }
+            own.1 = own.1.max(other.1);
+            joined += 1;
+        }
+        if joined < other.len() {
+            self.join_all(&other.entries[joined..]);
+        }
+    }
+
+    #[inline(never)]
+    fn join_all(&mut self, entries: &[(ReplicaId, u64)]) {
         let (mut new, mut from) = (Vec::new(), 0);
-        for &(replica, counter) in &other.entries {
+        for &(replica, counter) in entries {
             from = first_from(&self.entries, from, replica);
             match self.entries.get_mut(from) {
                 Some((own, seen)) if *own == replica => *seen = (*seen).max(counter),
@@ -116,14 +143,15 @@ impl VersionVector {
         })
     }
 
-    /// The only event that it contains and `other` does not; `None` if there are none or several, or if `other`
-    /// contains more than it.
+    /// The only event that it contains and `other` does not, if that is all the difference and not the first event
+    /// of its replica.
     pub(super) fn only_event_beyond(&self, other: &Self) -> Option<Dot> {
-        let mut news = self.beyond(other);
-        let (replica, known) = news.next()?;
-        let dot = Dot::new(replica, known + 1);
-        let is_only = news.next().is_none() && self.get(replica) == dot.counter;
-        (is_only && self.covers(other)).then_some(dot)
+        let pairs = self.entries.iter().zip(&other.entries);
+        let mut different = pairs.filter(|(own, other)| own != other);
+        let (&(replica, counter), &known) = different.next()?;
+        let is_next = known == (replica, counter.wrapping_sub(1));
+        let is_only = different.next().is_none() && self.len() == other.len();
+        (is_next && is_only).then(|| Dot::new(replica, counter))
     }
 
     /// The replicas with at least one event, in order, with their counters.
@@ -155,9 +183,15 @@ impl VersionVector {
     }
 
     fn position(&self, replica: ReplicaId) -> Option<usize> {
+        if self.entries.len() <= FEW {
+            return self.entries.iter().position(|entry| entry.0 == replica);
+        }
         position(&self.entries, replica, |entry| entry.0).ok()
     }
 }
+
+/// So many entries are looked at one by one.
+const FEW: usize = 8;
 
 /// The first place at or after `from` whose replica is not below this one; those before `from` are.
 fn first_from(sorted: &[(ReplicaId, u64)], from: usize, replica: ReplicaId) -> usize {

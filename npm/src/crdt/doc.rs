@@ -309,6 +309,12 @@ impl DocState {
     pub fn encode(&self) -> Vec<u8> {
         self.document.encode()
     }
+
+    /// The same in fewer bytes, which versions without this method cannot read.
+    #[wasm_bindgen(js_name = encodeCompact)]
+    pub fn encode_compact(&self) -> Vec<u8> {
+        self.document.encode_compact()
+    }
 }
 
 impl DocState {

@@ -8,6 +8,7 @@
 //! Whatever does not depend on the type of the value is a function of its own, because the rest is in the
 //! module once for each type.
 
+use quorate::codec::{Frame, Kind};
 use quorate::crdt::{
     Dot, Event, FullState, Greeting, LoadError, MergeReport, PruneReport, ReplicaId, Replicated,
     Store, VersionVector,
@@ -65,7 +66,9 @@ impl<T: Replicated> Document<T> {
         // Under a membership table an id has to be admitted before it can take part.
         if !is_exclusive && !value.store().table().is_managed() {
             session.take_new_id(value.store_mut(), &VersionVector::new());
-            session.saved = Some(bytes);
+            // `encode` gives what older versions read, also after a compact state was loaded.
+            let is_plain = Frame::open(Kind::Image, &bytes).is_ok();
+            session.saved = is_plain.then_some(bytes);
             value.confirmed();
         }
         Ok(Self { value, session })
@@ -222,6 +225,10 @@ impl<T: Replicated> Document<T> {
             self.session.saved = None;
         }
         Ok(report)
+    }
+
+    pub(super) fn encode_compact(&self) -> Vec<u8> {
+        self.value.encode_compact()
     }
 
     pub(super) fn encode(&self) -> Vec<u8> {

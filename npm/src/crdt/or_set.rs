@@ -187,6 +187,12 @@ impl OrSet {
         self.document.encode()
     }
 
+    /// The same in fewer bytes, which versions without this method cannot read.
+    #[wasm_bindgen(js_name = encodeCompact, unchecked_return_type = "Bytes")]
+    pub fn encode_compact(&self) -> Vec<u8> {
+        self.document.encode_compact()
+    }
+
     /// Reads what `encode` returned. The set goes on under a replica id of its own, so the same bytes
     /// may be read in as many places as you like; the id enters them with the first change.
     ///

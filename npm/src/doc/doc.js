@@ -287,6 +287,15 @@ export class Doc {
     return /** @type {Bytes} */ (this.#session.state.encode());
   }
 
+  /**
+   * The same in fewer bytes, which versions without this method cannot read.
+   *
+   * @returns {Bytes}
+   */
+  encodeCompact() {
+    return /** @type {Bytes} */ (this.#session.state.encodeCompact());
+  }
+
   /** The replica that writes here: another one each time that a document is opened. */
   get replica() {
     return this.#session.state.replica;

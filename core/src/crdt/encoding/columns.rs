@@ -65,7 +65,7 @@ impl Packer {
 
     #[inline]
     pub(super) fn push(&mut self, value: u64) {
-        if self.len == BLOCK {
+        if self.len >= BLOCK {
             put_numbers(&mut self.packed, &self.block);
             self.len = 0;
         }

@@ -50,20 +50,21 @@ pub(super) fn put_live(
         let mut paths = PathColumns::new();
         let [mut indices, mut counters, mut lengths] = [const { Packer::new() }; 3];
         let mut payloads = Vec::new();
-        let mut last = None;
         // All columns in one walk: what is live lies all over the memory.
-        dots.each_by_path(&mut |live| {
-            let Dot { replica, counter } = live.dot;
-            let (index, since) = match last {
-                Some((last, known)) if last == replica => known,
-                _ => (table.index(replica), since.get(replica)),
-            };
-            last = Some((replica, (index, since)));
-            paths.push(live.path.as_bytes());
-            indices.push(index);
-            counters.push(counter.wrapping_sub(since).wrapping_sub(1));
-            lengths.push(live.payload.len() as u64);
-            payloads.extend_from_slice(live.payload);
+        dots.each_by_path(&mut |some| {
+            for run in some.chunk_by(|one, next| one.dot.replica == next.dot.replica) {
+                let replica = run[0].dot.replica;
+                let (index, first) = (table.index(replica), since.get(replica).wrapping_add(1));
+                for live in run {
+                    paths.push(live.path.as_bytes());
+                    indices.push(index);
+                    counters.push(live.dot.counter.wrapping_sub(first));
+                    lengths.push(live.payload.len() as u64);
+                    if !live.payload.is_empty() {
+                        payloads.extend_from_slice(live.payload);
+                    }
+                }
+            }
         });
         paths.put(out);
         if table.of_state() > 1 {
@@ -141,18 +142,19 @@ impl<'a> LiveDots<'a> {
         }
     }
 
-    /// Hands them out by path and dot.
-    fn each_by_path(&self, take: &mut dyn FnMut(Live<'a>)) {
+    /// Hands them out by path and dot, some at a time.
+    fn each_by_path(&self, take: &mut dyn FnMut(&[Live<'a>])) {
         match self {
-            Self::All(store) => store.iter().for_each(take),
-            Self::One(live) => take(*live),
-            Self::Some(live) if live.is_sorted_by_key(|live| live.path) => {
-                live.iter().copied().for_each(take);
-            }
+            Self::All(store) => store.each(take),
+            Self::One(live) => take(&[*live]),
+            Self::Some(live) if live.is_sorted_by_key(|live| live.path) => take(live),
             Self::Some(live) => {
                 let paths: Vec<&[u8]> = live.iter().map(|live| live.path.as_bytes()).collect();
-                for at in order_of(&paths) {
-                    take(live[at]);
+                let mut some = Vec::new();
+                for places in order_of(&paths).chunks(256) {
+                    some.clear();
+                    some.extend(places.iter().map(|&at| live[at]));
+                    take(&some);
                 }
             }
         }
@@ -161,11 +163,8 @@ impl<'a> LiveDots<'a> {
     /// Their paths, sorted, each once.
     pub(super) fn paths(&self) -> Vec<&'a [u8]> {
         let mut paths = Vec::with_capacity(self.len());
-        self.each_by_path(&mut |live| {
-            if paths.last() != Some(&live.path.as_bytes()) {
-                paths.push(live.path.as_bytes());
-            }
-        });
+        self.each_by_path(&mut |some| paths.extend(some.iter().map(|live| live.path.as_bytes())));
+        paths.dedup();
         paths
     }
 

@@ -94,6 +94,12 @@ impl Store {
         })
     }
 
+    /// The same in fewer bytes, where paths or payloads repeat themselves, and never in more. All that reads the one
+    /// reads the other; versions without this method refuse it as an unknown format.
+    pub fn encode_compact(&self) -> Vec<u8> {
+        codec::compact(self.encode())
+    }
+
     /// Reads what [`encode`](Self::encode) wrote, and goes on under an id that was never used:
     /// [`ReplicaId::fresh`] makes one. What was shown to others and not saved can so do no harm.
     ///
@@ -116,7 +122,8 @@ impl Store {
     /// same id. That is for the only program that goes on from this state, and only if it holds all that
     /// was ever shown to others; [`load`](Self::load) needs neither.
     pub fn decode(bytes: &[u8]) -> Result<Self, EncodingError> {
-        let (version, mut reader) = codec::unframe_any(Kind::Image, bytes)?;
+        let bytes = codec::expand(bytes)?;
+        let (version, mut reader) = codec::unframe_any(Kind::Image, &bytes)?;
         let replica = read_replica(&mut reader)?;
         if version == 1 {
             let full = version_1::read_full(&mut reader, replica)?;

@@ -59,6 +59,7 @@ impl<'a> PathColumns<'a> {
     }
 
     /// Adds the next path. It may be the one before again, for two bits at most.
+    #[inline]
     pub(super) fn push(&mut self, path: &'a [u8]) {
         let previous = self.previous.unwrap_or_default();
         let (before, next) = (strip(previous), strip(path));
@@ -69,7 +70,11 @@ impl<'a> PathColumns<'a> {
             let shared = common.min(self.allowance.0);
             let suffix = &next[shared..];
             self.allowance.settle(shared, suffix.len());
-            self.suffixes.extend_from_slice(suffix);
+            match suffix {
+                // Names that count up differ in one byte, for which a call to copy it is too much.
+                [only] => self.suffixes.push(*only),
+                _ => self.suffixes.extend_from_slice(suffix),
+            }
             drop = before.len() - shared;
             length = suffix.len() + usize::from(previous.is_empty());
         }
@@ -172,7 +177,7 @@ pub(super) fn read_only_path(reader: &mut Reader<'_>) -> Result<Path, DecodeErro
 
 /// A path without its last terminator.
 fn strip(path: &[u8]) -> &[u8] {
-    path.strip_suffix(&END).unwrap_or(path)
+    &path[..path.len().saturating_sub(END.len())]
 }
 
 #[cfg(test)]

@@ -130,15 +130,16 @@ impl Session {
     /// [`encode`](Self::encode) makes of the store's [`delta_since`](Store::delta_since), written from where it
     /// lies, in half the time. `None` if the journal no longer has that.
     pub fn encode_since(&mut self, store: &Store, since: &VersionVector) -> Option<Vec<u8>> {
-        if let Some(event) = self.follow_up(store, since) {
-            return Some(self.encode_follow_up(event));
+        if let Some((name, event)) = self.follow_up(store, since) {
+            return Some(self.encode_follow_up(name, event));
         }
         let news = Interval::since(store, since)?;
         Some(self.encode_interval(&news))
     }
 
-    /// The event that is all that the store has beyond the last message, if there is one such event.
-    fn follow_up<'a>(&self, store: &'a Store, since: &VersionVector) -> Option<Live<'a>> {
+    /// The event that is all that the store has beyond the last message, if there is one such event, behind the
+    /// number of its replica.
+    fn follow_up<'a>(&self, store: &'a Store, since: &VersionVector) -> Option<(u64, Live<'a>)> {
         let (sender, epoch) = (store.replica(), store.epoch());
         let goes_on = self.next > 0 && (sender, epoch) == (self.base.sender, self.base.epoch);
         if !goes_on || self.base.upto != *since || !store.reaches(since) {
@@ -146,15 +147,14 @@ impl Session {
         }
         let dot = store.context().only_event_beyond(since)?;
         let names = &self.base.names;
-        let is_plain = names.contain(dot.replica) && !names.are_too_many();
-        store
-            .get(dot)
-            .filter(|_| is_plain && !store.has_record(dot))
+        if names.are_too_many() || store.has_record(dot) {
+            return None;
+        }
+        Some((*names.numbers.get(&dot.replica)?, store.get(dot)?))
     }
 
-    fn encode_follow_up(&mut self, live: Live<'_>) -> Vec<u8> {
+    fn encode_follow_up(&mut self, name: u64, live: Live<'_>) -> Vec<u8> {
         let mut clock = self.base.clock;
-        let name = self.base.names.numbers[&live.dot.replica];
         let (bytes, hash) = codec::frame_after(self.base.hash, Kind::Session, |out| {
             put_varint(out, self.next);
             put_follow_up(out, name, &live, &mut clock);

@@ -51,6 +51,7 @@ impl Times {
     }
 
     /// Adds the time of the next dot.
+    #[inline]
     pub(super) fn push(&mut self, replica: ReplicaId, at: Micros) {
         if let Some(first) = self.first {
             let (of, previous) = self.previous;

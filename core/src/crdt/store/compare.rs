@@ -76,6 +76,7 @@ impl<'a> Walk<'a> {
     }
 
     /// The next path; `None` at the end.
+    #[inline]
     fn path(&mut self) -> Option<PathRef<'a>> {
         if self.path.is_none() {
             self.path = self.slots.first().map(|&slot| self.set.path_of(slot));
@@ -84,7 +85,16 @@ impl<'a> Walk<'a> {
     }
 
     /// Passes all dots of the next path.
+    #[inline]
     fn pass_path(&mut self) -> &'a [Slot] {
+        if !self.set.is_crowded(self.slots[0]) {
+            return self.pass(1);
+        }
+        self.pass_crowd()
+    }
+
+    #[inline(never)]
+    fn pass_crowd(&mut self) -> &'a [Slot] {
         let path = self.path();
         // Only one of a crowd can have the path of the one before.
         let is_beside =

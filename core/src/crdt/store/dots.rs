@@ -1,113 +1,61 @@
 //! The live dots themselves, found by their names.
 //!
-//! Every live dot is one [`Entry`] of 20 bytes in a table; its path, time and payload are one string
-//! in an [`Arena`]. All other parts name it by its place in the table, the slot.
+//! The events of a replica are only ever seen in the order of their counters. So its dots lie in that order, in
+//! [`Page`]s, and need no index to be found. All other parts name a dot by its page and its place there, the slot.
+//!
+//! A dot that dies keeps its place until all of its page are dead. When the dead weigh more than the living, all are
+//! [stored anew](Dots::compact).
 
 use alloc::vec::Vec;
-use core::mem;
+use core::{iter, mem};
 
-use super::arena::{Address, Arena};
-use super::counters::first_above;
-use super::header::{Header, TIME};
+use super::page::{PAGE, Page, weight};
 use super::run::{Key, Keys, Slot};
 use crate::Micros;
-use crate::crdt::live_list::LiveList;
 use crate::crdt::version_vector::position;
 use crate::crdt::{Dot, Live, PathRef, ReplicaId};
 
-/// The table, and a row per replica.
+/// The pages, and a row of them per replica.
 #[derive(Debug, Default)]
 pub(super) struct Dots {
-    entries: Vec<Entry>,
-    arena: Arena,
-    /// In the order in which the replicas were first seen, so that an entry names its row in four
-    /// bytes.
+    pages: Vec<Page>,
+    /// Sorted by replica.
     rows: Vec<Row>,
-    /// The replicas with the indices of their rows, sorted.
-    order: Vec<(ReplicaId, u32)>,
-    /// Slots that may be used again.
-    unused: Vec<Slot>,
+    /// The page that was written to last, and its replica: the next dot is likely to be its, too.
+    open: Option<(ReplicaId, usize)>,
     len: usize,
+    /// Bytes that the living take, and the dead.
+    used: usize,
+    wasted: usize,
 }
 
-/// A live dot, or a dead one that still has its place in the row. Aligned to four bytes in place of
-/// eight, it takes 20 in place of 24.
-#[derive(Clone, Copy, Debug)]
-#[repr(Rust, packed(4))]
-struct Entry {
-    counter: u64,
-    /// An index into `rows`, or [`DEAD`].
-    row: u32,
-    string: Address,
-    /// Whether other dots lie at the same path.
-    crowded: bool,
-}
-
-const DEAD: u32 = u32::MAX;
-
-/// The dots of one replica by counter. Events are only ever seen in the order of their counters, so
-/// a row grows at its end alone; the dead leave it when they are the majority.
+/// The pages of one replica, by counter. There is at least one.
 #[derive(Debug)]
 struct Row {
     replica: ReplicaId,
-    slots: Vec<Slot>,
-    dead: usize,
+    pages: Vec<usize>,
 }
 
-/// A live dot, found.
-#[derive(Clone, Copy)]
-pub(super) struct Found {
-    pub(super) slot: Slot,
-    row: u32,
-    /// Its index in the row.
-    at: usize,
-}
+/// What the dead of a small set may take, so that it is not stored anew all the time.
+const SPARE: usize = 4 * 1024;
 
 impl Keys for Dots {
+    #[inline]
     fn key(&self, slot: Slot) -> Key<'_> {
         Key {
             path: self.path(slot),
-            dot: self.dot(self.entries[slot as usize]),
+            dot: self.name(slot),
         }
     }
 
+    #[inline]
     fn path(&self, slot: Slot) -> &[u8] {
-        let (header, rest) = Header::split(self.arena.from(self.entries[slot as usize].string));
-        &rest[..header.path_len]
+        let (page, place) = split(slot);
+        self.pages[page].path(place)
     }
 }
 
 impl Dots {
-    /// Dots that come all at once: their slots are in the order of their paths.
-    pub(super) fn of(live: &LiveList<'_>) -> Self {
-        let mut dots = Self {
-            // The next ones find room.
-            entries: Vec::with_capacity(live.by_path.len() / 32 * 33 + 4),
-            len: live.by_path.len(),
-            ..Self::default()
-        };
-        let mut last = None;
-        for &live in &live.by_path {
-            let row = match last {
-                Some((replica, row)) if replica == live.dot.replica => row,
-                _ => dots.row_or_new(live.dot.replica),
-            };
-            last = Some((live.dot.replica, row));
-            let entry = Entry {
-                counter: live.dot.counter,
-                row,
-                string: store(&mut dots.arena, live),
-                crowded: false,
-            };
-            dots.entries.push(entry);
-        }
-        for &slot in &live.by_dot {
-            let row = dots.entries[slot as usize].row;
-            push_tight(&mut dots.rows[row as usize].slots, slot);
-        }
-        dots
-    }
-
     /// How many are live.
     pub(super) fn len(&self) -> usize {
         self.len
@@ -115,27 +63,21 @@ impl Dots {
 
     /// All dots, in order.
     pub(super) fn iter(&self) -> impl Iterator<Item = Live<'_>> + Clone + '_ {
-        let rows = self.order.iter().map(|&(_, row)| &self.rows[row as usize]);
-        rows.flat_map(|row| self.live_of(&row.slots))
+        let all = self.rows.iter().flat_map(|row| self.walk(&row.pages, 0));
+        all.map(|(page, place)| page.get(place))
     }
 
     /// The replicas that have live dots, in order.
     pub(super) fn replicas(&self) -> impl Iterator<Item = ReplicaId> + '_ {
-        let is_live = |row: &Row| row.dead < row.slots.len();
-        let rows = self.order.iter().map(|&(_, row)| &self.rows[row as usize]);
-        rows.filter(move |row| is_live(row)).map(|row| row.replica)
+        let is_live = |row: &&Row| self.walk(&row.pages, 0).next().is_some();
+        self.rows.iter().filter(is_live).map(|row| row.replica)
     }
 
     /// The replicas and times of all dots, in order.
     pub(super) fn times(&self) -> impl Iterator<Item = (ReplicaId, Micros)> + '_ {
-        let rows = self.order.iter().map(|&(_, row)| &self.rows[row as usize]);
-        rows.flat_map(|row| {
-            let entries = row.slots.iter().map(|&slot| self.entries[slot as usize]);
-            let live = entries.filter(Entry::is_live);
-            live.map(|entry| {
-                let (header, _) = Header::split(self.arena.from(entry.string));
-                (row.replica, header.at)
-            })
+        self.rows.iter().flat_map(|row| {
+            let live = self.walk(&row.pages, 0);
+            live.map(|(page, place)| (row.replica, page.time(place)))
         })
     }
 
@@ -145,31 +87,9 @@ impl Dots {
         replica: ReplicaId,
         since: u64,
     ) -> impl Iterator<Item = Dot> + '_ {
-        let counters = self.counters_above(replica, since);
-        counters.map(move |counter| Dot::new(replica, counter))
-    }
-
-    /// Hands out the names of the dots that are live here and not there, in order.
-    pub(super) fn names_missing_in(&self, other: &Self, mut take: impl FnMut(Dot)) {
-        for &(replica, _) in &self.order {
-            let mut there = other.counters_above(replica, 0);
-            let mut next = there.next();
-            for counter in self.counters_above(replica, 0) {
-                while next.is_some_and(|next| next < counter) {
-                    next = there.next();
-                }
-                if next != Some(counter) {
-                    take(Dot::new(replica, counter));
-                }
-            }
-        }
-    }
-
-    /// The counters of a replica's live dots that lie above `since`, in order.
-    fn counters_above(&self, replica: ReplicaId, since: u64) -> impl Iterator<Item = u64> + '_ {
-        let slots = self.slots_above(replica, since).iter();
-        let entries = slots.map(|&slot| self.entries[slot as usize]);
-        entries.filter(Entry::is_live).map(|entry| entry.counter)
+        let (pages, place) = self.first_above(replica, since);
+        self.walk(pages, place)
+            .map(|(page, place)| page.name(place))
     }
 
     /// The dots of a replica whose counters lie above `since`, in order.
@@ -178,226 +98,220 @@ impl Dots {
         replica: ReplicaId,
         since: u64,
     ) -> impl Iterator<Item = Live<'_>> + Clone + '_ {
-        self.live_of(self.slots_above(replica, since))
+        let (pages, place) = self.first_above(replica, since);
+        self.walk(pages, place).map(|(page, place)| page.get(place))
     }
 
-    /// The slots of a replica's dots, dead or alive, whose counters lie above `since`.
-    fn slots_above(&self, replica: ReplicaId, since: u64) -> &[Slot] {
-        let Ok(row) = self.row(replica) else {
-            return &[];
-        };
-        let row = &self.rows[row as usize];
-        &row.slots[self.first_above(row, since)..]
+    /// Hands out the names of the dots that are live here and not there, in order.
+    pub(super) fn names_missing_in(&self, other: &Self, mut take: impl FnMut(Dot)) {
+        for &Row { replica, .. } in &self.rows {
+            let mut there = other.names_above(replica, 0).map(|dot| dot.counter);
+            let mut next = there.next();
+            for dot in self.names_above(replica, 0) {
+                while next.is_some_and(|next| next < dot.counter) {
+                    next = there.next();
+                }
+                if next != Some(dot.counter) {
+                    take(dot);
+                }
+            }
+        }
     }
 
     /// Where a dot is, if it is live.
-    pub(super) fn find(&self, dot: Dot) -> Option<Found> {
-        let row = self.row(dot.replica).ok()?;
-        let dots = &self.rows[row as usize];
-        let at = self.first_above(dots, dot.counter.checked_sub(1)?);
-        let slot = *dots.slots.get(at)?;
-        let entry = self.entries[slot as usize];
-        (entry.counter == dot.counter && entry.is_live()).then_some(Found { slot, row, at })
-    }
-
-    /// Where the live dot of a slot is.
-    pub(super) fn place_of(&self, slot: Slot) -> Found {
-        let Entry { row, counter, .. } = self.entries[slot as usize];
-        let at = self.first_above(&self.rows[row as usize], counter - 1);
-        Found { slot, row, at }
-    }
-
-    /// The place of the first dot of a row, dead or alive, whose counter lies above a bound.
-    fn first_above(&self, row: &Row, bound: u64) -> usize {
-        let counter = |at: usize| self.entries[row.slots[at] as usize].counter;
-        first_above(row.slots.len(), counter, bound)
+    pub(super) fn find(&self, dot: Dot) -> Option<Slot> {
+        let (pages, place) = self.first_above(dot.replica, dot.counter.checked_sub(1)?);
+        let &number = pages.first()?;
+        let page = &self.pages[number];
+        let is_there = place < page.len() && page.name(place).counter == dot.counter;
+        (is_there && page.is_live(place)).then(|| slot(number, place))
     }
 
     /// The name of the dot in a slot.
+    #[inline]
     pub(super) fn name(&self, slot: Slot) -> Dot {
-        self.dot(self.entries[slot as usize])
+        let (page, place) = split(slot);
+        self.pages[page].name(place)
     }
 
     /// The path of the dot in a slot.
+    #[inline]
     pub(super) fn path_of(&self, slot: Slot) -> PathRef<'_> {
         PathRef::trusted(self.path(slot))
     }
 
     /// The dot in a slot.
+    #[inline]
     pub(super) fn get(&self, slot: Slot) -> Live<'_> {
-        let entry = self.entries[slot as usize];
-        let (header, rest) = Header::split(self.arena.from(entry.string));
-        let (path, rest) = rest.split_at(header.path_len);
-        Live {
-            dot: self.dot(entry),
-            at: header.at,
-            path: PathRef::trusted(path),
-            payload: &rest[..header.payload_len],
-        }
+        let (page, place) = split(slot);
+        self.pages[page].get(place)
     }
 
     /// Whether other dots lie at the path of the one in a slot.
+    #[inline]
     pub(super) fn is_crowded(&self, slot: Slot) -> bool {
-        self.entries[slot as usize].crowded
+        let (page, place) = split(slot);
+        self.pages[page].is_crowded(place)
     }
 
-    /// Takes note that two dots lie at one path.
-    pub(super) fn crowd(&mut self, slots: [Slot; 2]) {
-        for slot in slots {
-            self.entries[slot as usize].crowded = true;
-        }
+    /// Takes note whether they do.
+    pub(super) fn set_crowded(&mut self, slot: Slot, is_crowded: bool) {
+        let (page, place) = split(slot);
+        self.pages[page].set_crowded(place, is_crowded);
     }
 
-    /// Takes note that a dot is the last one at its path.
-    pub(super) fn uncrowd(&mut self, slot: Slot) {
-        self.entries[slot as usize].crowded = false;
-    }
-
-    /// Adds a dot. Its counter must lie above all that its replica ever had here.
+    /// Adds a dot. Its counter must lie above those of its replica's live dots.
     pub(super) fn insert(&mut self, live: Live<'_>) -> Slot {
-        let row = self.row_or_new(live.dot.replica);
-        let string = store(&mut self.arena, live);
-        let slot = self.occupy(Entry {
-            counter: live.dot.counter,
-            row,
-            string,
-            crowded: false,
-        });
-        push_tight(&mut self.rows[row as usize].slots, slot);
         self.len += 1;
-        slot
+        self.used += weight(live);
+        if let Some((replica, number)) = self.open
+            && replica == live.dot.replica
+            && let Some(place) = self.pages[number].push(&live)
+        {
+            return slot(number, place);
+        }
+        self.insert_elsewhere(&live)
     }
 
-    /// Puts a dot in the place of another one at the same path: it gets its slot. Its counter must lie
-    /// above all that its replica ever had here.
-    pub(super) fn replace(&mut self, old: Found, live: Live<'_>) {
-        let place = self.entries[old.slot as usize];
-        // The dead one keeps its counter in its row, under another slot.
-        let dead = self.occupy(Entry { row: DEAD, ..place });
-        self.rows[old.row as usize].slots[old.at] = dead;
-        let row = self.row_or_new(live.dot.replica);
-        self.entries[old.slot as usize] = Entry {
-            counter: live.dot.counter,
-            row,
-            string: self.restore(old.slot, live),
-            ..place
-        };
-        push_tight(&mut self.rows[row as usize].slots, old.slot);
-        self.died_in(old.row);
-        self.rewrite_if_wasteful();
+    #[inline(never)]
+    fn insert_elsewhere(&mut self, live: &Live<'_>) -> Slot {
+        let mut number = self.last_page(live.dot);
+        loop {
+            if let Some(place) = self.pages[number].push(live) {
+                self.open = Some((live.dot.replica, number));
+                return slot(number, place);
+            }
+            number = self.next_page(live.dot);
+        }
     }
 
     /// Takes the dot out of a slot.
     pub(super) fn remove(&mut self, slot: Slot) {
-        let len = self.string_len(slot);
-        let entry = &mut self.entries[slot as usize];
-        let row = mem::replace(&mut entry.row, DEAD);
-        self.arena.free(entry.string, len);
+        let (page, place) = split(slot);
+        let page = &mut self.pages[page];
+        let weight = weight(page.get(place));
+        let freed = page.kill(place).unwrap_or(0);
         self.len -= 1;
-        self.died_in(row);
-        self.rewrite_if_wasteful();
+        self.used -= weight;
+        self.wasted = self.wasted + weight - freed;
     }
 
-    /// Puts an entry where there is room.
-    fn occupy(&mut self, entry: Entry) -> Slot {
-        if let Some(slot) = self.unused.pop() {
-            self.entries[slot as usize] = entry;
-            return slot;
+    /// Whether it is time to [`compact`](Self::compact), so that each death costs O(1).
+    pub(super) fn is_wasteful(&self) -> bool {
+        self.wasted > self.used + SPARE
+    }
+
+    /// Stores all dots anew, without the dead. Returns what has become of the slots.
+    pub(super) fn compact(&mut self) -> impl Fn(Slot) -> Slot + use<> {
+        let old = mem::take(self);
+        let mut starts = Vec::with_capacity(old.pages.len());
+        let mut moved = Vec::with_capacity(old.pages.iter().map(Page::len).sum());
+        // Pages were begun in the order of their counters. Each is freed as soon as it is copied.
+        for page in old.pages {
+            starts.push(moved.len());
+            moved.extend((0..page.len()).map(|place| {
+                if !page.is_live(place) {
+                    return Slot::MAX;
+                }
+                let slot = self.insert(page.get(place));
+                if page.is_crowded(place) {
+                    self.set_crowded(slot, true);
+                }
+                slot
+            }));
         }
-        push_tight(&mut self.entries, entry);
-        Slot::try_from(self.entries.len() - 1).expect("fewer live dots than 2^32")
-    }
-
-    fn string_len(&self, slot: Slot) -> usize {
-        let string = self.arena.from(self.entries[slot as usize].string);
-        let (header, rest) = Header::split(string);
-        string.len() - rest.len() + header.path_len + header.payload_len
-    }
-
-    fn dot(&self, entry: Entry) -> Dot {
-        Dot::new(self.rows[entry.row as usize].replica, entry.counter)
-    }
-
-    /// The index of a replica's row, or where it belongs in the order of rows.
-    fn row(&self, replica: ReplicaId) -> Result<u32, usize> {
-        let at = position(&self.order, replica, |entry| entry.0)?;
-        Ok(self.order[at].1)
-    }
-
-    fn row_or_new(&mut self, replica: ReplicaId) -> u32 {
-        self.row(replica)
-            .unwrap_or_else(|at| self.new_row(at, replica))
-    }
-
-    fn new_row(&mut self, at: usize, replica: ReplicaId) -> u32 {
-        let row = u32::try_from(self.rows.len()).expect("fewer replicas than 2^32");
-        self.order.insert(at, (replica, row));
-        self.rows.push(Row {
-            replica,
-            slots: Vec::new(),
-            dead: 0,
-        });
-        row
-    }
-
-    /// Takes note of a death in a row. Takes the dead out of it when they are the majority, so that
-    /// each costs O(1).
-    fn died_in(&mut self, row: u32) {
-        let Row { slots, dead, .. } = &mut self.rows[row as usize];
-        *dead += 1;
-        if *dead * 2 <= slots.len() {
-            return;
+        move |slot| {
+            let (page, place) = split(slot);
+            moved[starts[page] + place]
         }
-        let (entries, unused) = (&self.entries, &mut self.unused);
-        slots.retain(|&slot| {
-            let live = entries[slot as usize].is_live();
-            if !live {
-                unused.push(slot);
+    }
+
+    /// The pages of a replica from the one that the counter after `since` belongs into, and the first place in that
+    /// whose counter lies above `since`.
+    fn first_above(&self, replica: ReplicaId, since: u64) -> (&[usize], usize) {
+        let Ok(row) = self.row(replica) else {
+            return (&[], 0);
+        };
+        let pages = &self.rows[row].pages[..];
+        let has_begun = |&page: &usize| self.pages[page].first_counter() <= since.saturating_add(1);
+        // Most questions are for the newest.
+        let begun = if pages.last().is_some_and(has_begun) {
+            pages.len()
+        } else {
+            pages.partition_point(has_begun)
+        };
+        let pages = &pages[begun.saturating_sub(1)..];
+        (pages, self.pages[pages[0]].first_above(since))
+    }
+
+    /// The places of the live dots of some pages, from a place in the first on.
+    fn walk<'a>(
+        &'a self,
+        pages: &'a [usize],
+        mut next: usize,
+    ) -> impl Iterator<Item = (&'a Page, usize)> + Clone {
+        let mut pages = pages.iter().map(|&page| &self.pages[page]);
+        let mut current = pages.next();
+        iter::from_fn(move || {
+            loop {
+                let (page, place) = (current?, next);
+                next += 1;
+                if place >= page.len() {
+                    (current, next) = (pages.next(), 0);
+                } else if page.is_live(place) {
+                    return Some((page, place));
+                }
             }
-            live
+        })
+    }
+
+    /// The index of a replica's row, or where it belongs.
+    fn row(&self, replica: ReplicaId) -> Result<usize, usize> {
+        position(&self.rows, replica, |row| row.replica)
+    }
+
+    /// The last page of a dot's replica, which is a new one if there is none.
+    fn last_page(&mut self, dot: Dot) -> usize {
+        let row = self.row(dot.replica).ok();
+        let last = row.and_then(|row| self.rows[row].pages.last().copied());
+        last.unwrap_or_else(|| self.next_page(dot))
+    }
+
+    /// Begins a page for a dot.
+    #[cold]
+    fn next_page(&mut self, dot: Dot) -> usize {
+        let row = self.row(dot.replica).unwrap_or_else(|at| {
+            let (replica, pages) = (dot.replica, Vec::new());
+            self.rows.insert(at, Row { replica, pages });
+            at
         });
-        *dead = 0;
-        if slots.len() * 4 < slots.capacity() {
-            slots.shrink_to(slots.len() * 2);
-        }
-    }
-
-    /// Stores the string of a dot in place of that of a slot, which has the same path.
-    fn restore(&mut self, slot: Slot, live: Live<'_>) -> Address {
-        let address = self.entries[slot as usize].string;
-        let (old, new) = (self.string_len(slot), header(live).string_len());
-        // With one path and one length the payload is as long and the header has the same form.
-        if old != new {
-            self.arena.free(address, old);
-            return store(&mut self.arena, live);
-        }
-        let string = &mut self.arena.bytes_mut(address)[..new];
-        string[..TIME].copy_from_slice(&live.at.0.to_le_bytes());
-        string[new - live.payload.len()..].copy_from_slice(live.payload);
-        address
-    }
-
-    /// Stores all strings anew, without the holes, if there are many.
-    fn rewrite_if_wasteful(&mut self) {
-        if !self.arena.wasteful() {
-            return;
-        }
-        let mut arena = Arena::default();
-        for slot in self.rows.iter().flat_map(|row| &row.slots) {
-            let at = *slot as usize;
-            if self.entries[at].is_live() {
-                self.entries[at].string = store(&mut arena, self.get(*slot));
+        let row = &mut self.rows[row].pages;
+        let mut page = Page::new(dot);
+        while let Some(&last) = row.last() {
+            // Only a store that breaks a rule gives the names of the dead again.
+            let last = &mut self.pages[last];
+            last.drop_dead_from(dot.counter);
+            if last.len() > 0 {
+                page = last.close(dot);
+                break;
             }
+            row.pop();
         }
-        self.arena = arena;
+        row.push(self.pages.len());
+        self.pages.push(page);
+        self.pages.len() - 1
     }
+}
 
-    fn live_of<'a>(&'a self, slots: &'a [Slot]) -> impl Iterator<Item = Live<'a>> + Clone {
-        slots
-            .iter()
-            .filter(|&&slot| self.entries[slot as usize].is_live())
-            .map(|&slot| self.get(slot))
-    }
+#[inline]
+fn slot(page: usize, place: usize) -> Slot {
+    Slot::try_from(page * PAGE + place).expect("fewer pages than 2^24")
+}
+
+/// The page of a slot, and its place there.
+#[inline]
+fn split(slot: Slot) -> (usize, usize) {
+    (slot as usize / PAGE, slot as usize % PAGE)
 }
 
 impl Clone for Dots {
@@ -408,53 +322,111 @@ impl Clone for Dots {
     }
 
     fn clone_from(&mut self, other: &Self) {
-        self.entries.clone_from(&other.entries);
-        self.arena.clone_from(&other.arena);
+        self.pages.clone_from(&other.pages);
         self.rows.clone_from(&other.rows);
-        self.order.clone_from(&other.order);
-        self.unused.clone_from(&other.unused);
-        self.len = other.len;
+        (self.open, self.len) = (other.open, other.len);
+        (self.used, self.wasted) = (other.used, other.wasted);
     }
 }
 
 impl Clone for Row {
     fn clone(&self) -> Self {
         Self {
-            slots: self.slots.clone(),
+            pages: self.pages.clone(),
             ..*self
         }
     }
 
     fn clone_from(&mut self, other: &Self) {
         self.replica = other.replica;
-        self.slots.clone_from(&other.slots);
-        self.dead = other.dead;
+        self.pages.clone_from(&other.pages);
     }
 }
 
-impl Entry {
-    fn is_live(&self) -> bool {
-        self.row != DEAD
-    }
-}
+#[cfg(test)]
+mod tests {
+    use alloc::collections::BTreeMap;
+    use alloc::vec;
 
-fn store(arena: &mut Arena, live: Live<'_>) -> Address {
-    let header = header(live).to_bytes();
-    arena.store([header.as_slice(), live.path.as_bytes(), live.payload])
-}
+    use super::*;
+    use crate::crdt::{LiveEvent, Path};
+    use crate::{NodeId, Random};
 
-fn header(live: Live<'_>) -> Header {
-    Header {
-        at: live.at,
-        path_len: live.path.as_bytes().len(),
-        payload_len: live.payload.len(),
+    /// Now and then as long as an entry can say, or a page can hold, or longer.
+    fn bytes(random: &mut Random) -> Vec<u8> {
+        let long = [16_380, 16_381, 16_382, 65_535, 70_000];
+        let len = long.get(random.index(4_000)).copied();
+        vec![random.below(200).to_le_bytes()[0] + 1; len.unwrap_or(random.index(20))]
     }
-}
 
-/// Grows by an eighth in place of doubling: what is set aside for later is memory per element, too.
-fn push_tight<T>(vec: &mut Vec<T>, value: T) {
-    if vec.len() == vec.capacity() {
-        vec.reserve_exact((vec.len() / 8).max(4));
+    #[test]
+    fn a_large_value_that_is_written_again_and_again_moves_no_other() {
+        let (mut dots, path, large) = (Dots::default(), Path::root(), vec![1; 70_000]);
+        let live = |counter, payload| Live {
+            dot: Dot::new(ReplicaId::default(), counter),
+            at: Micros::ZERO,
+            path: path.as_ref(),
+            payload,
+        };
+        dots.insert(live(1, &[]));
+        let mut last = dots.insert(live(2, &large));
+        for counter in 3..20 {
+            let old = mem::replace(&mut last, dots.insert(live(counter, &large)));
+            dots.remove(old);
+            assert!(!dots.is_wasteful(), "at {counter}");
+            assert!(dots.iter().map(|live| live.dot.counter).eq([1, counter]));
+        }
     }
-    vec.push(value);
+
+    /// Also with counters that leap, and with those of the dead given again.
+    #[test]
+    fn they_are_a_map_from_names_to_events() {
+        let (mut random, mut dots) = (Random::new(1), Dots::default());
+        let mut model: BTreeMap<Dot, (Slot, LiveEvent)> = BTreeMap::new();
+        let (mut names, mut compactions) = (Vec::new(), 0);
+        for round in 0..30_000 {
+            let replica = ReplicaId::first(NodeId(random.below(3)));
+            let above = |since| Dot::new(replica, since + 1)..=Dot::new(replica, u64::MAX);
+            // It grows and shrinks by turns.
+            if names.is_empty() || random.chance(if round % 10_000 < 5_000 { 800 } else { 200 }) {
+                let last = model.range(above(0)).next_back();
+                let leap = if random.chance(1) { u32::MAX - 1 } else { 1 };
+                let counter = last.map_or(0, |(dot, _)| dot.counter) + u64::from(leap);
+                let event = LiveEvent {
+                    dot: Dot::new(replica, counter + random.below(2)),
+                    at: Micros(random.below(u64::MAX)),
+                    path: Path::of([bytes(&mut random)]),
+                    payload: bytes(&mut random).into(),
+                };
+                names.push(event.dot);
+                let slot = dots.insert(Live::from(&event));
+                dots.set_crowded(slot, event.at.0.is_multiple_of(2));
+                model.insert(event.dot, (slot, event));
+            } else {
+                let dot = names.swap_remove(random.index(names.len()));
+                let (slot, event) = model.remove(&dot).unwrap();
+                assert_eq!(dots.find(dot), Some(slot));
+                assert_eq!(dots.get(slot), Live::from(&event));
+                assert_eq!(dots.is_crowded(slot), event.at.0.is_multiple_of(2));
+                dots.remove(slot);
+                assert_eq!(dots.find(dot), None);
+            }
+            if dots.is_wasteful() {
+                let moved = dots.compact();
+                for (slot, _) in model.values_mut() {
+                    *slot = moved(*slot);
+                }
+                assert_eq!(dots.pages.iter().map(Page::len).sum::<usize>(), dots.len());
+                compactions += 1;
+            }
+            if round % 300 == 0 {
+                let events = model.values().map(|(_, event)| Live::from(event));
+                assert!(dots.iter().eq(events));
+                let since = names.get(names.len() / 2).map_or(0, |dot| dot.counter);
+                let expected = model.range(above(since)).map(|(&dot, _)| dot);
+                assert!(dots.names_above(replica, since).eq(expected));
+            }
+        }
+        assert!(compactions > 5, "{compactions}");
+    }
 }

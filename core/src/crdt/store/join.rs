@@ -11,6 +11,7 @@ use alloc::vec::Vec;
 
 use super::live::{LiveSet, Removal};
 use super::{Live, Standing, Store};
+use crate::crdt::delta::validate_entries;
 use crate::crdt::live_list::LiveList;
 use crate::crdt::version_vector::Bounds;
 use crate::crdt::{
@@ -25,6 +26,15 @@ impl Store {
     pub fn apply(&mut self, delta: &Delta) -> Result<MergeReport, ApplyError> {
         self.check_standing()?;
         self.check_sender(delta.sender, delta.epoch)?;
+        if let Some(event) = self.next_add(delta) {
+            let is_new = self.live.insert(Live::from(event));
+            self.context.raise(event.dot.replica, event.dot.counter);
+            return Ok(MergeReport {
+                inserted: Vec::from([event.dot]),
+                added: Vec::from_iter(is_new.then(|| event.path.clone())),
+                ..MergeReport::expecting(1)
+            });
+        }
         delta.validate(&self.table)?;
         self.check_own_events(&delta.upto)?;
         if !self.context.covers(&delta.since) && self.keeps(Rule::DeltaAttaches) {
@@ -35,16 +45,24 @@ impl Store {
             });
         }
         let mut report = MergeReport::expecting(delta.upto.excess_over(&self.context));
-        if let ([event], []) = (&delta.live[..], &delta.records[..]) {
-            // An add by itself, as in nearly every message of a session.
-            if !self.holds(event.dot) {
-                self.insert(event, &mut report);
-            }
-        } else {
-            self.join_events(delta, &mut report);
-        }
+        self.join_events(delta, &mut report);
         self.context.join(&delta.upto);
         Ok(report)
+    }
+
+    /// The add that is all that a delta brings, as in nearly every message of a session, if it is the next event of
+    /// another replica. Such a delta passes every check.
+    fn next_add<'a>(&self, delta: &'a Delta) -> Option<&'a LiveEvent> {
+        let ([event], []) = (&delta.live[..], &delta.records[..]) else {
+            return None;
+        };
+        let Dot { replica, counter } = event.dot;
+        let is_next = delta.upto.only_event_beyond(&delta.since) == Some(event.dot)
+            && replica != self.replica
+            && self.context.covers(&delta.since)
+            && self.context.get(replica) < counter
+            && validate_entries(&delta.upto, &self.table).is_ok();
+        is_next.then_some(event)
     }
 
     /// Makes live and kills what a delta says.

@@ -1,15 +1,18 @@
 //! What is live, by dot and by path.
 //!
-//! [`Dots`] holds the dots, [`Order`] their slots in the order of paths. Together that is some 40
-//! bytes per dot beyond its path and payload, where two trees of boxed keys take three times as much.
+//! [`Dots`] holds the dots, [`Order`] their slots in the order of paths. Together that is some 25
+//! bytes per dot beyond its path and payload, where two trees of boxed keys take five times as much.
 
+use alloc::vec;
 use alloc::vec::Vec;
+use core::hint::black_box;
 
 use xxhash_rust::xxh3::xxh3_64_with_seed;
 
-use super::dots::{Dots, Found};
+use super::dots::Dots;
 use super::order::{Order, Start};
-use super::run::{Key, Slot};
+use super::page::PAGE;
+use super::run::{Key, Keys, Slot};
 use crate::Micros;
 use crate::crdt::Live;
 use crate::crdt::live_list::LiveList;
@@ -53,22 +56,28 @@ pub(super) struct Under {
 impl LiveSet {
     /// A set of dots that are sorted already: none is looked for.
     pub(super) fn of(live: &LiveList<'_>) -> Self {
-        let mut set = Self {
-            dots: Dots::of(live),
-            ..Self::default()
-        };
-        let mut last = None;
-        for (slot, &live) in (0..).zip(&live.by_path) {
-            if last == Some(live.path) {
-                set.dots.crowd([slot - 1, slot]);
-            } else {
-                set.paths += 1;
+        let mut set = Self::default();
+        let mut slots = vec![0; live.by_path.len()];
+        let mut some = Vec::new();
+        for places in live.by_dot.chunks(PAGE) {
+            gather(
+                &mut some,
+                places.iter().map(|&at| live.by_path[at as usize]),
+            );
+            for (&at, &live) in places.iter().zip(&some) {
+                slots[at as usize] = set.admit(live);
             }
-            last = Some(live.path);
-            set.content += content(live);
-            set.add_hash(live);
         }
-        set.order = Order::of(&set.dots, live.by_path.len());
+        let mut last = None;
+        for (&slot, live) in slots.iter().zip(&live.by_path) {
+            match last.replace((slot, live.path)) {
+                Some((twin, path)) if path == live.path => set.crowd(twin, slot),
+                _ => set.paths += 1,
+            }
+        }
+        // The list has the paths one behind the other, which the pages have not.
+        set.order = Order::of(live, slots.len());
+        set.order.rename(|at| slots[at as usize]);
         set
     }
 
@@ -95,6 +104,17 @@ impl LiveSet {
     /// All dots, by path and dot.
     pub(super) fn iter(&self) -> impl Iterator<Item = Live<'_>> + Clone + '_ {
         self.order.iter().map(|slot| self.dots.get(slot))
+    }
+
+    /// Hands out all dots by path and dot, faster than [`iter`](Self::iter) does.
+    pub(super) fn each<'a>(&'a self, take: &mut dyn FnMut(&[Live<'a>])) {
+        let mut some = Vec::new();
+        for leaf in self.order.leaves() {
+            // The entries first, for the reason that `gather` has.
+            black_box(leaf.slots().filter(|&slot| self.is_crowded(slot)).count());
+            gather(&mut some, leaf.slots().map(|slot| self.dots.get(slot)));
+            take(&some);
+        }
     }
 
     /// All dots, by dot.
@@ -135,16 +155,19 @@ impl LiveSet {
     }
 
     /// The name of the dot in a slot.
+    #[inline]
     pub(super) fn name(&self, slot: Slot) -> Dot {
         self.dots.name(slot)
     }
 
     /// The path of the dot in a slot.
+    #[inline]
     pub(super) fn path_of(&self, slot: Slot) -> PathRef<'_> {
         self.dots.path_of(slot)
     }
 
     /// Whether other dots lie at the path of the one in a slot.
+    #[inline]
     pub(super) fn is_crowded(&self, slot: Slot) -> bool {
         self.dots.is_crowded(slot)
     }
@@ -226,7 +249,7 @@ impl LiveSet {
         match under.only {
             None if under.kills.is_empty() => self.insert_at(under.start, live),
             Some(slot) if self.path_of(slot) == live.path => {
-                self.replace(self.dots.place_of(slot), live);
+                self.replace(under.start, slot, live);
             }
             _ => {
                 self.remove_under(under);
@@ -242,8 +265,8 @@ impl LiveSet {
             return self.forget(slot);
         }
         for &dot in under.kills.iter() {
-            if let Some(found) = self.dots.find(dot) {
-                self.take_out(found.slot);
+            if let Some(slot) = self.dots.find(dot) {
+                self.take_out(slot);
             }
         }
     }
@@ -255,36 +278,32 @@ impl LiveSet {
 
     /// The dot, if it is live.
     pub(super) fn get(&self, dot: Dot) -> Option<Live<'_>> {
-        self.dots.find(dot).map(|found| self.dots.get(found.slot))
+        self.dots.find(dot).map(|slot| self.dots.get(slot))
     }
 
     /// Adds a dot whose counter lies above all that its replica ever had here. Says whether it is
     /// the only one at its path.
     pub(super) fn insert(&mut self, live: Live<'_>) -> bool {
-        let slot = self.dots.insert(live);
+        let slot = self.admit(live);
         let twin = self.order.insert(&self.dots, key(live), slot);
         match twin {
-            Some(twin) => self.dots.crowd([twin, slot]),
+            Some(twin) => self.crowd(twin, slot),
             None => self.paths += 1,
         }
-        self.content += content(live);
-        self.add_hash(live);
         twin.is_none()
     }
 
     /// Adds a dot as [`insert`](Self::insert) does at a path that nothing lies at.
     pub(super) fn insert_at(&mut self, start: Start, live: Live<'_>) {
-        let slot = self.dots.insert(live);
+        let slot = self.admit(live);
         self.order.insert_at(&self.dots, start, slot);
         self.paths += 1;
-        self.content += content(live);
-        self.add_hash(live);
     }
 
     /// Adds a dot as [`insert`](Self::insert) does, in place of those at its path that it kills.
     /// Says whether there was nothing at its path before.
     ///
-    /// One that takes the place of another has its place in the order, too: no search, no move.
+    /// One that takes the place of another has its place in the order, too: nothing moves.
     pub(super) fn put(
         &mut self,
         live: Live<'_>,
@@ -292,15 +311,15 @@ impl LiveSet {
         mut killed: impl FnMut(Dot),
     ) -> bool {
         for &dot in kills {
-            let Some(found) = self.find_at(dot, live.path) else {
+            let Some(slot) = self.find_at(dot, live.path) else {
                 continue;
             };
             killed(dot);
-            if !self.dots.is_crowded(found.slot) {
-                self.replace(found, live);
+            if !self.dots.is_crowded(slot) {
+                self.replace(self.order.find(&self.dots, slot), slot, live);
                 return false;
             }
-            self.take_out(found.slot);
+            self.take_out(slot);
         }
         self.insert(live)
     }
@@ -308,7 +327,7 @@ impl LiveSet {
     /// Takes a dot out if it is live. Most of the time its path is the one that its killer names;
     /// then that is shared in place of a copy.
     pub(super) fn remove(&mut self, dot: Dot, killed_under: &Path) -> Removal {
-        let Some(Found { slot, .. }) = self.dots.find(dot) else {
+        let Some(slot) = self.dots.find(dot) else {
             return Removal::Nothing;
         };
         let path = self.dots.path_of(slot);
@@ -324,51 +343,72 @@ impl LiveSet {
     }
 
     /// Where a dot is, if it is live at this path.
-    fn find_at(&self, dot: Dot, path: PathRef<'_>) -> Option<Found> {
-        let found = self.dots.find(dot)?;
-        (self.dots.path_of(found.slot) == path).then_some(found)
+    fn find_at(&self, dot: Dot, path: PathRef<'_>) -> Option<Slot> {
+        self.dots
+            .find(dot)
+            .filter(|&slot| self.path_of(slot) == path)
     }
 
     /// Puts a dot in the place of the only one at its path.
-    fn replace(&mut self, old: Found, live: Live<'_>) {
-        let dead = self.dots.get(old.slot);
-        self.content = self.content - content(dead) + content(live);
-        let (hash, dated) = hashes(dead);
-        self.hash = self.hash.wrapping_sub(hash);
-        self.dated_hash = self.dated_hash.wrapping_sub(dated);
-        self.add_hash(live);
-        self.dots.replace(old, live);
+    fn replace(&mut self, start: Start, old: Slot, live: Live<'_>) {
+        let slot = self.admit(live);
+        self.order.replace_at(start, slot);
+        self.release(old);
     }
 
     fn take_out(&mut self, slot: Slot) {
-        let live = self.dots.get(slot);
-        self.order.remove(&self.dots, key(live), slot);
+        let start = self.order.find(&self.dots, slot);
+        self.order.remove_at(&self.dots, start);
         self.forget(slot);
     }
 
     /// Takes out what the order no longer has.
     fn forget(&mut self, slot: Slot) {
-        let live = self.dots.get(slot);
-        self.content -= content(live);
-        let (hash, dated) = hashes(live);
-        self.hash = self.hash.wrapping_sub(hash);
-        self.dated_hash = self.dated_hash.wrapping_sub(dated);
         if self.dots.is_crowded(slot) {
-            let rest = self.order.from(self.start(live.path));
-            let mut rest = rest.take_while(|&other| self.dots.path_of(other) == live.path);
+            let path = self.path_of(slot);
+            let rest = self.order.from(self.start(path));
+            let mut rest = rest.take_while(|&other| self.dots.path_of(other) == path);
             if let (Some(last), None) = (rest.next(), rest.next()) {
-                self.dots.uncrowd(last);
+                self.dots.set_crowded(last, false);
             }
         } else {
             self.paths -= 1;
         }
-        self.dots.remove(slot);
+        self.release(slot);
     }
 
-    fn add_hash(&mut self, live: Live<'_>) {
+    /// Takes note that two dots lie at one path.
+    fn crowd(&mut self, one: Slot, other: Slot) {
+        self.dots.set_crowded(one, true);
+        self.dots.set_crowded(other, true);
+    }
+
+    /// Stores a dot and adds it to the sums.
+    fn admit(&mut self, live: Live<'_>) -> Slot {
         let (hash, dated) = hashes(live);
         self.hash = self.hash.wrapping_add(hash);
         self.dated_hash = self.dated_hash.wrapping_add(dated);
+        self.content += content(live);
+        self.dots.insert(live)
+    }
+
+    /// The reverse. All dots may have other slots afterwards.
+    fn release(&mut self, slot: Slot) {
+        let live = self.dots.get(slot);
+        let (hash, dated) = hashes(live);
+        self.hash = self.hash.wrapping_sub(hash);
+        self.dated_hash = self.dated_hash.wrapping_sub(dated);
+        self.content -= content(live);
+        self.dots.remove(slot);
+        if self.dots.is_wasteful() {
+            self.order.rename(self.dots.compact());
+        }
+    }
+}
+
+impl Keys for LiveList<'_> {
+    fn key(&self, slot: Slot) -> Key<'_> {
+        key(self.by_path[slot as usize])
     }
 }
 
@@ -385,6 +425,15 @@ impl Clone for LiveSet {
         (self.paths, self.content) = (other.paths, other.content);
         (self.hash, self.dated_hash) = (other.hash, other.dated_hash);
     }
+}
+
+/// Fills a list with dots that lie far apart, and touches their paths. In a loop as short as this the processor waits
+/// for many of them at once; in one that works on them, for each by itself.
+fn gather<'a>(list: &mut Vec<Live<'a>>, dots: impl Iterator<Item = Live<'a>>) {
+    list.clear();
+    list.extend(dots);
+    let bytes = list.iter().filter_map(|live| live.path.as_bytes().first());
+    black_box(bytes.fold(0, |all, byte| all | byte));
 }
 
 fn key(live: Live<'_>) -> Key<'_> {

@@ -12,7 +12,6 @@
 //! Programs use the types above it. What a store explains of itself, and its sizes, are for tools that show or
 //! measure one.
 
-mod arena;
 mod blocks;
 mod broken;
 mod compare;
@@ -21,12 +20,12 @@ mod cut;
 mod dots;
 mod explain;
 mod greeting;
-mod header;
 mod join;
 mod journal;
 mod live;
 mod merge;
 mod order;
+mod page;
 mod prune;
 mod reconcile;
 mod retirement;
@@ -328,6 +327,11 @@ impl Store {
     /// Everything live, by path and dot.
     pub fn iter(&self) -> impl Iterator<Item = Live<'_>> + Clone + '_ {
         self.live.iter()
+    }
+
+    /// Hands out everything live by path and dot, some at a time.
+    pub(super) fn each<'a>(&'a self, take: &mut dyn FnMut(&[Live<'a>])) {
+        self.live.each(take);
     }
 
     /// Everything live, by dot.

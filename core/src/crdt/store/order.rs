@@ -86,6 +86,11 @@ impl Order {
         first.iter().chain(rest).map(|entry| entry.slot)
     }
 
+    /// All slots, some hundred at a time.
+    pub(super) fn leaves(&self) -> &[Run] {
+        &self.leaves
+    }
+
     /// All slots.
     pub(super) fn iter(&self) -> impl Iterator<Item = Slot> + Clone + '_ {
         let entries = self.leaves.iter().flat_map(|leaf| &leaf.entries);
@@ -129,26 +134,47 @@ impl Order {
         }
     }
 
-    /// Takes a slot out.
-    pub(super) fn remove(&mut self, keys: &impl Keys, key: Key<'_>, slot: Slot) {
+    /// Where a slot is that is there.
+    pub(super) fn find(&self, keys: &impl Keys, slot: Slot) -> Start {
+        let key = keys.key(slot);
         let leaf = self.leaf(key.path, |other| keys.key(other) <= key);
         let at = self.leaves[leaf].find(key.path, slot);
-        self.take_out(keys, leaf, at);
+        let place = Place { at, head: None };
+        Start { leaf, place }
+    }
+
+    /// Puts a slot in place of the first from there on, which is the only one with its path.
+    pub(super) fn replace_at(&mut self, start: Start, slot: Slot) {
+        let (leaf, at) = self.first(start);
+        self.leaves[leaf].entries[at].slot = slot;
+        if at == 0 {
+            self.firsts.entries[leaf].slot = slot;
+        }
+    }
+
+    /// Follows what has moved to other slots.
+    pub(super) fn rename(&mut self, moved: impl Fn(Slot) -> Slot) {
+        for run in self.leaves.iter_mut().chain([&mut self.firsts]) {
+            for entry in &mut run.entries {
+                entry.slot = moved(entry.slot);
+            }
+        }
     }
 
     /// Takes out the first slot from there on.
     pub(super) fn remove_at(&mut self, keys: &impl Keys, start: Start) {
-        let Start { leaf, place } = start;
-        if place.at < self.leaves[leaf].entries.len() {
-            self.take_out(keys, leaf, place.at);
-        } else {
-            self.take_out(keys, leaf + 1, 0);
-        }
-    }
-
-    fn take_out(&mut self, keys: &impl Keys, leaf: usize, at: usize) {
+        let (leaf, at) = self.first(start);
         self.leaves[leaf].entries.remove(at);
         self.shrunk(keys, leaf, at);
+    }
+
+    /// The leaf of the first slot from there on, and its place in it.
+    fn first(&self, Start { leaf, place }: Start) -> (usize, usize) {
+        if place.at < self.leaves[leaf].entries.len() {
+            (leaf, place.at)
+        } else {
+            (leaf + 1, 0)
+        }
     }
 
     /// The last leaf whose first slot lies before what is looked for.
@@ -285,7 +311,7 @@ mod tests {
             // It grows first and shrinks afterwards.
             if is_there && random.below(60_000) < u64::from(round) {
                 model.remove(&(path, slot));
-                order.remove(&names, key, slot);
+                order.remove_at(&names, order.find(&names, slot));
             } else if !is_there && random.below(60_000) > u64::from(round) {
                 let twins = model.range((path, 0)..=(path, Slot::MAX)).count();
                 let twin = order.insert(&names, key, slot);

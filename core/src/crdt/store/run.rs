@@ -8,6 +8,7 @@ use alloc::boxed::Box;
 use alloc::vec::Vec;
 
 use crate::crdt::Dot;
+use crate::crdt::path_order::common_prefix;
 
 /// A place in a table that is kept elsewhere.
 pub(super) type Slot = u32;
@@ -218,8 +219,4 @@ fn head(rest: &[u8]) -> u32 {
     let mut four = [0; 4];
     four[..rest.len()].copy_from_slice(rest);
     u32::from_be_bytes(four)
-}
-
-fn common_prefix(a: &[u8], b: &[u8]) -> usize {
-    a.iter().zip(b).take_while(|(a, b)| a == b).count()
 }

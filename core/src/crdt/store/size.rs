@@ -22,7 +22,8 @@ pub struct SizeReport {
     pub journal: usize,
 }
 
-/// An entry in the table of dots (20), in the order of paths (8), in the row of its replica (4).
+/// An entry in a page (16) and in the order of paths (8), and room beside them. Budgets rest on this number, so it
+/// does not follow the layout.
 const DOT: usize = 32;
 /// A replica id and a counter.
 const VECTOR_ENTRY: usize = 24;

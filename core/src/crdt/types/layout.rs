@@ -85,7 +85,7 @@ pub(in crate::crdt) fn load<T: Layout + ?Sized>(
 }
 
 fn check_store<T: Layout + ?Sized>(store: Store) -> Result<Store, LoadError> {
-    match first_misfit::<T>(store.iter()).or_else(|| misplaced::<T>(store.journal())) {
+    match first_misfit::<T>(store.iter_by_dot()).or_else(|| misplaced::<T>(store.journal())) {
         Some(event) => Err(LoadError::Foreign(event)),
         None => Ok(store),
     }

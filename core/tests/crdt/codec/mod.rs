@@ -4,6 +4,7 @@
 
 pub use std::prelude::v1::test;
 
+mod compact;
 /// Shared: one of everything, byte for byte, and every damage to it.
 pub mod corpus;
 mod fragments;

@@ -255,3 +255,13 @@ test("what is remembered of removals stays within its budget", () => {
   other.apply(doc.deltaSince(other.version()));
   assert.deepEqual(other.toJSON(), doc.toJSON());
 });
+
+test("a compact state is smaller, opens as the same document, and is plain again when it is encoded", () => {
+  const doc = new Doc();
+  for (let at = 0; at < 300; at++) doc.map("orders").set(`order-${at}`, "paid, packed and on its way");
+  const compact = doc.encodeCompact();
+  assert.ok(compact.length < doc.encode().length / 2, `${compact.length} of ${doc.encode().length}`);
+  const opened = Doc.load(compact);
+  assert.deepEqual(opened.toJSON(), doc.toJSON());
+  assert.deepEqual(opened.encode().slice(0, 4), doc.encode().slice(0, 4));
+});

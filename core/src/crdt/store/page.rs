@@ -1,0 +1,212 @@
+//! Dots of one replica that follow each other, with their paths and payloads.
+//!
+//! A box per key costs an allocation, its header and its rounding, which together outweigh a short key; and a whole
+//! name costs three words. Here the bytes lie one behind the other, and the replica and most of the counter are said
+//! once for all. That leaves 16 bytes for each dot, half of them its time.
+
+use alloc::vec::Vec;
+
+use super::counters::first_above;
+use crate::Micros;
+use crate::crdt::{Dot, Live, PathRef};
+
+/// The most dots of a page.
+pub(super) const PAGE: usize = 256;
+
+/// Some dots by counter, dead or alive. It grows at its end, and nothing moves in it.
+#[derive(Debug)]
+pub(super) struct Page {
+    /// The name that all others count from.
+    first: Dot,
+    entries: Vec<Entry>,
+    /// Path and payload of each. A payload ends where the next path begins.
+    bytes: Vec<u8>,
+    /// The length of the last path if that is [`LONG`] or more, else zero.
+    long_path: usize,
+    /// How many are live.
+    live: usize,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Entry {
+    at: Micros,
+    /// How far its counter lies above the first.
+    above: u32,
+    /// Where its path begins.
+    start: u16,
+    /// [`DEAD`], [`CROWDED`], and the length of its path up to [`LONG`].
+    shape: u16,
+}
+
+const DEAD: u16 = 1 << 15;
+/// Other dots lie at the same path.
+const CROWDED: u16 = 1 << 14;
+/// A path of this length ends its page.
+const LONG: u16 = CROWDED - 1;
+
+/// The bytes that a dot takes in a page.
+pub(super) fn weight(live: Live<'_>) -> usize {
+    size_of::<Entry>() + live.path.as_bytes().len() + live.payload.len()
+}
+
+impl Page {
+    /// An empty page, which has room for `first`.
+    pub(super) fn new(first: Dot) -> Self {
+        Self {
+            first,
+            entries: Vec::new(),
+            bytes: Vec::new(),
+            long_path: 0,
+            live: 0,
+        }
+    }
+
+    /// Gives back what was set aside, and begins the next page. Where one was filled, the next one will be.
+    pub(super) fn close(&mut self, next: Dot) -> Self {
+        self.entries.shrink_to_fit();
+        self.bytes.shrink_to_fit();
+        let mut page = Self::new(next);
+        if self.len() == PAGE {
+            page.entries.reserve_exact(PAGE);
+            let bytes = self.bytes.len().min(u16::MAX.into());
+            page.bytes.reserve_exact(bytes);
+        }
+        page
+    }
+
+    /// Adds a dot of its replica, and says at which place; `None` if it needs another page.
+    #[inline]
+    pub(super) fn push(&mut self, live: &Live<'_>) -> Option<usize> {
+        let above = u32::try_from(live.dot.counter.checked_sub(self.first.counter)?).ok()?;
+        let start = u16::try_from(self.bytes.len()).ok()?;
+        let place = self.len();
+        let follows = self.entries.last().is_none_or(|last| last.above < above);
+        if !follows || place == PAGE || self.long_path > 0 {
+            return None;
+        }
+        let path = live.path.as_bytes();
+        let shape = u16::try_from(path.len()).map_or(LONG, |len| len.min(LONG));
+        if shape == LONG {
+            self.long_path = path.len();
+        }
+        self.entries.push(Entry {
+            at: live.at,
+            above,
+            start,
+            shape,
+        });
+        self.bytes.extend_from_slice(path);
+        if !live.payload.is_empty() {
+            self.bytes.extend_from_slice(live.payload);
+        }
+        self.live += 1;
+        Some(place)
+    }
+
+    /// Drops the dead at its end whose counters are not below this one.
+    pub(super) fn drop_dead_from(&mut self, counter: u64) {
+        while let Some(last) = self.len().checked_sub(1)
+            && !self.is_live(last)
+            && self.name(last).counter >= counter
+        {
+            self.bytes.truncate(self.entries[last].start.into());
+            self.entries.truncate(last);
+            self.long_path = 0;
+        }
+    }
+
+    /// How many dots it has, dead or alive.
+    #[inline]
+    pub(super) fn len(&self) -> usize {
+        self.entries.len()
+    }
+
+    /// The counter that it begins with.
+    #[inline]
+    pub(super) fn first_counter(&self) -> u64 {
+        self.first.counter
+    }
+
+    /// The first place whose counter lies above a bound.
+    #[inline]
+    pub(super) fn first_above(&self, bound: u64) -> usize {
+        bound.checked_sub(self.first.counter).map_or(0, |bound| {
+            first_above(self.len(), |place| self.entries[place].above.into(), bound)
+        })
+    }
+
+    #[inline]
+    pub(super) fn name(&self, place: usize) -> Dot {
+        let counter = self.first.counter + u64::from(self.entries[place].above);
+        Dot::new(self.first.replica, counter)
+    }
+
+    #[inline]
+    pub(super) fn time(&self, place: usize) -> Micros {
+        self.entries[place].at
+    }
+
+    #[inline]
+    pub(super) fn path(&self, place: usize) -> &[u8] {
+        let Entry { start, shape, .. } = self.entries[place];
+        let len = match shape & LONG {
+            LONG => self.long_path,
+            len => len.into(),
+        };
+        &self.bytes[start.into()..][..len]
+    }
+
+    #[inline]
+    pub(super) fn get(&self, place: usize) -> Live<'_> {
+        let path = self.path(place);
+        let start = usize::from(self.entries[place].start) + path.len();
+        let next = self.entries.get(place + 1);
+        let end = next.map_or(self.bytes.len(), |next| next.start.into());
+        Live {
+            dot: self.name(place),
+            at: self.time(place),
+            path: PathRef::trusted(path),
+            payload: &self.bytes[start..end],
+        }
+    }
+
+    #[inline]
+    pub(super) fn is_live(&self, place: usize) -> bool {
+        self.entries[place].shape & DEAD == 0
+    }
+
+    #[inline]
+    pub(super) fn is_crowded(&self, place: usize) -> bool {
+        self.entries[place].shape & CROWDED != 0
+    }
+
+    /// Marks a dot as dead. A large page gives its memory back with its last dot, and says how much.
+    pub(super) fn kill(&mut self, place: usize) -> Option<usize> {
+        self.entries[place].shape |= DEAD;
+        self.live -= 1;
+        let weight = size_of_val(&self.entries[..]) + self.bytes.len();
+        (self.live == 0 && weight >= PAGE * size_of::<Entry>()).then(|| {
+            *self = Self::new(self.first);
+            weight - size_of::<Self>()
+        })
+    }
+
+    pub(super) fn set_crowded(&mut self, place: usize, is_crowded: bool) {
+        let shape = &mut self.entries[place].shape;
+        *shape = *shape & !CROWDED | if is_crowded { CROWDED } else { 0 };
+    }
+}
+
+impl Clone for Page {
+    fn clone(&self) -> Self {
+        let mut clone = Self::new(self.first);
+        clone.clone_from(self);
+        clone
+    }
+
+    fn clone_from(&mut self, other: &Self) {
+        (self.first, self.long_path, self.live) = (other.first, other.long_path, other.live);
+        self.entries.clone_from(&other.entries);
+        self.bytes.clone_from(&other.bytes);
+    }
+}
