@@ -159,7 +159,9 @@ impl Effects {
     /// Drops what the host only looked at.
     #[inline(never)]
     fn drop_untaken(&mut self) {
-        self.send.clear();
+        if !self.send.is_empty() {
+            self.send.clear();
+        }
         self.persist = None;
     }
 }

@@ -227,7 +227,10 @@ impl Entries {
     /// How many bytes the payloads have together.
     #[inline(always)]
     pub fn payload_bytes(&self) -> u64 {
-        self.iter().map(Entry::payload_bytes).sum()
+        match &self.batch {
+            Batch::One(entry) => entry.payload_bytes(),
+            _ => self.iter().map(Entry::payload_bytes).sum(),
+        }
     }
 
     /// How many of the first have at most so many payload bytes together; at least one.

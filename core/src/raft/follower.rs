@@ -168,14 +168,15 @@ impl Raft {
     /// and takes them away.
     #[inline(always)]
     fn append_as_follower(&mut self, first_index: u64, entries: &mut Entries) {
-        if entries.is_empty() {
+        let new: &[Entry] = entries;
+        if new.is_empty() {
             return;
         }
         let changes = |entry: &Entry| entry.kind() == EntryKind::Membership;
-        if entries.iter().any(changes) {
+        if new.iter().any(changes) {
             self.note_changes(first_index, entries);
         }
-        self.log.extend(entries);
+        self.log.extend(new);
         self.recent = Some((first_index, core::mem::take(entries)));
     }
 

@@ -10,8 +10,8 @@
 
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
-use core::iter;
 use core::ops::Range;
+use core::{iter, mem};
 
 use super::entry::{Entries, Entry};
 use super::error::ConfigError;
@@ -34,8 +34,10 @@ pub struct Boundary {
 #[derive(Clone, Debug, Default)]
 pub struct Log {
     boundary: Boundary,
-    /// All full but the last, which is never empty.
+    /// All segments but the last. They are full.
     segments: VecDeque<Vec<Entry>>,
+    /// The last segment, where nearly all that is asked for is.
+    tail: Vec<Entry>,
     /// How many entries at the front of the first segment lie at or before the boundary.
     skipped: u64,
     /// The last entry, or the boundary.
@@ -69,15 +71,13 @@ impl Log {
     }
 
     /// The entry at `index`, if it is in the log. O(1).
+    #[inline]
     pub fn entry(&self, index: u64) -> Option<&Entry> {
-        if index > self.last.index {
-            return None;
-        }
-        let place = index.checked_sub(self.first_index())? + self.skipped;
-        self.segments.get(segment_of(place))?.get(slot_of(place))
+        self.piece(index).first()
     }
 
     /// The term at `index`, which may be the boundary. O(1).
+    #[inline]
     pub fn term_at(&self, index: u64) -> Option<u64> {
         match index {
             _ if index == self.last.index => Some(self.last.term),
@@ -106,41 +106,48 @@ impl Log {
 
     /// The entries of `range` (indices, end exclusive) with their indices, as far as they are in
     /// the log.
+    #[inline]
     pub fn range(&self, range: Range<u64>) -> impl Iterator<Item = (u64, &Entry)> {
         let start = range.start.max(self.first_index());
-        (start..).zip(self.pieces(range).flatten())
+        let mut indices = start..range.end;
+        let mut piece = [].iter();
+        iter::from_fn(move || {
+            let index = indices.next()?;
+            if piece.len() == 0 {
+                piece = self.piece(index).iter();
+            }
+            Some((index, piece.next()?))
+        })
     }
 
     /// How many bytes the payloads of `range` have together.
     pub(super) fn payload_bytes(&self, range: Range<u64>) -> u64 {
-        let entries = self.pieces(range).flatten();
-        entries.map(Entry::payload_bytes).sum()
+        self.range(range)
+            .map(|(_, entry)| entry.payload_bytes())
+            .sum()
     }
 
-    /// The entries of `range`, as far as they are in the log, segment by segment.
-    fn pieces(&self, range: Range<u64>) -> impl Iterator<Item = &[Entry]> {
-        let mut index = range.start.max(self.first_index());
-        let end = range.end.min(self.last.index + 1);
-        iter::from_fn(move || {
-            if index >= end {
-                return None;
+    /// The entries from `index` to the end of its segment; none if it is not in the log.
+    #[inline(always)]
+    fn piece(&self, index: u64) -> &[Entry] {
+        match usize::try_from(self.last.index.wrapping_sub(index)) {
+            Ok(behind)
+                if behind < self.tail.len()
+                    && (self.first_index()..=self.last.index).contains(&index) =>
+            {
+                &self.tail[self.tail.len() - 1 - behind..]
             }
-            let entries = self.piece(index)?;
-            let wanted = usize::try_from(end - index).unwrap_or(usize::MAX);
-            let entries = &entries[..wanted.min(entries.len())];
-            index += entries.len() as u64;
-            Some(entries)
-        })
+            _ => self.earlier_piece(index),
+        }
     }
 
-    /// The entries from `index` to the end of its segment.
-    fn piece(&self, index: u64) -> Option<&[Entry]> {
-        let place = index.checked_sub(self.first_index())? + self.skipped;
-        let entries = self
-            .segments
-            .get(segment_of(place))?
-            .get(slot_of(place)..)?;
-        (!entries.is_empty()).then_some(entries)
+    #[inline(never)]
+    fn earlier_piece(&self, index: u64) -> &[Entry] {
+        if index <= self.boundary.index || index > self.last.index {
+            return &[];
+        }
+        let place = index - self.first_index() + self.skipped;
+        &self.segments[segment_of(place)][slot_of(place)..]
     }
 
     /// The entries of `range` as a batch.
@@ -160,6 +167,7 @@ impl Log {
         Self {
             boundary,
             segments: VecDeque::new(),
+            tail: Vec::new(),
             skipped: 0,
             last: boundary,
         }
@@ -194,10 +202,7 @@ impl Log {
             term: entry.term(),
             prefix_hash: entry.prefix_hash(),
         };
-        match self.segments.back_mut() {
-            Some(segment) if (segment.len() as u64) < SEGMENT => segment.push(entry),
-            _ => self.open_segment().push(entry),
-        }
+        self.open_segment().push(entry);
     }
 
     /// Adds the next entries, sharing their payloads.
@@ -228,14 +233,18 @@ impl Log {
     }
 
     /// The last segment, which has room for one more entry.
-    #[inline(never)]
+    #[inline(always)]
     fn open_segment(&mut self) -> &mut Vec<Entry> {
-        let is_full = |segment: &Vec<Entry>| segment.len() as u64 == SEGMENT;
-        if self.segments.back().is_none_or(is_full) {
-            let capacity = slot_of(SEGMENT - 1) + 1;
-            self.segments.push_back(Vec::with_capacity(capacity));
+        if self.tail.len() as u64 == SEGMENT {
+            self.close_segment();
         }
-        self.segments.back_mut().expect("there is one now")
+        &mut self.tail
+    }
+
+    #[cold]
+    fn close_segment(&mut self) {
+        let next = Vec::with_capacity(self.tail.len());
+        self.segments.push_back(mem::replace(&mut self.tail, next));
     }
 
     /// Removes all entries from `index` on.
@@ -247,13 +256,13 @@ impl Log {
         let last = self.position(index - 1);
         self.last = last.expect("the log is cut within its entries");
         let kept = index - self.first_index() + self.skipped;
-        self.segments.truncate(segment_of(kept) + 1);
-        if let Some(segment) = self.segments.back_mut() {
-            segment.truncate(slot_of(kept));
-        }
-        if self.segments.back().is_some_and(Vec::is_empty) {
-            self.segments.pop_back();
-        }
+        self.segments.push_back(mem::take(&mut self.tail));
+        self.tail = self
+            .segments
+            .drain(segment_of(kept)..)
+            .next()
+            .unwrap_or_default();
+        self.tail.truncate(slot_of(kept));
         if self.last.index == self.boundary.index {
             *self = Self::after(self.boundary);
         }

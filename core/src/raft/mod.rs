@@ -78,8 +78,8 @@
 //! Beside it: `sessions`, for state machines.
 //!
 //! Every entry takes a dozen steps in a group of three, and most of them do little more than a call
-//! costs. So what all of them do, and what those of replication do, is compiled into the door;
-//! whatever is rare is kept out of it.
+//! costs. So each of the frequent inputs has a function into which all that it usually does is
+//! compiled; whatever is rare is kept out of it.
 
 #![expect(
     clippy::inline_always,
@@ -114,7 +114,6 @@ mod storage;
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
-use core::mem;
 
 pub use config::{Config, Forwarding, ReadPolicy, RemovalPolicy, Validation};
 pub use effects::{
@@ -278,34 +277,16 @@ impl Raft {
     /// # Errors
     ///
     /// If the input is refused. Nothing has changed then.
-    // Not copied into its callers: they would copy the whole input in before they look at it.
-    #[inline(never)]
+    // A caller that makes the input on the spot goes straight to its step, and none is ever put together.
+    #[inline(always)]
     pub fn step(&mut self, now: Micros, input: Input) -> Result<&mut Effects, StepError> {
         match input {
-            Input::Receive(message) => self.receive(now, message)?,
-            // What owns nothing is forgotten: to find out that there is nothing to drop costs more than
-            // all else that is done here.
-            Input::Persisted { io } => {
-                mem::forget(input);
-                self.admit_persisted(io)?;
-                self.begin(now);
-                self.persisted(io);
-            }
-            Input::Applied { index } => {
-                mem::forget(input);
-                self.admit_applied(index)?;
-                self.begin(now);
-                self.applied(index);
-            }
-            Input::Propose { payload } => {
-                self.admit_commands(payload.len() as u64)?;
-                self.begin(now);
-                self.wake();
-                self.propose(EntryKind::Command, payload);
-            }
-            input => self.act(now, input)?,
-        }
-        self.finish();
+            Input::Receive(message) => self.receive(now, message),
+            Input::Persisted { io } => self.step_persisted(now, io),
+            Input::Applied { index } => self.step_applied(now, index),
+            Input::Propose { payload } => self.step_propose(now, payload),
+            input => self.act(now, input),
+        }?;
         Ok(&mut self.effects)
     }
 
@@ -324,6 +305,34 @@ impl Raft {
     fn begin(&mut self, now: Micros) {
         self.now = self.now.max(now);
         self.effects.clear();
+    }
+
+    #[inline(never)]
+    fn step_persisted(&mut self, now: Micros, io: u64) -> Result<(), StepError> {
+        self.admit_persisted(io)?;
+        self.begin(now);
+        self.persisted(io);
+        self.finish();
+        Ok(())
+    }
+
+    #[inline(never)]
+    fn step_applied(&mut self, now: Micros, index: u64) -> Result<(), StepError> {
+        self.admit_applied(index)?;
+        self.begin(now);
+        self.applied(index);
+        self.finish();
+        Ok(())
+    }
+
+    #[inline(never)]
+    fn step_propose(&mut self, now: Micros, payload: Arc<[u8]>) -> Result<(), StepError> {
+        self.admit_commands(payload.len() as u64)?;
+        self.begin(now);
+        self.wake();
+        self.propose(EntryKind::Command, payload);
+        self.finish();
+        Ok(())
     }
 
     /// Admits an input that is not among the most frequent ones, and acts on it. Out of line, so
@@ -355,6 +364,7 @@ impl Raft {
             | Input::Applied { .. }
             | Input::Propose { .. } => unreachable!("the step acts on these itself"),
         }
+        self.finish();
         Ok(())
     }
 

@@ -20,8 +20,8 @@ impl Raft {
     ///
     /// Every entry takes three kinds of messages, and every heartbeat two, all of the current term once
     /// there is a leader. They go straight to who acts on them, and bring their entries along; everything
-    /// else goes the long way.
-    #[inline(always)]
+    /// else goes the long way. What owns nothing is forgotten: to find out that there is nothing to drop costs more.
+    #[inline(never)]
     pub(super) fn receive(&mut self, now: Micros, message: Message) -> Result<(), StepError> {
         let (from, to, term) = (message.from, message.to, message.term);
         match message.body {
@@ -88,6 +88,7 @@ impl Raft {
             }
             _ => self.receive_any(now, &message)?,
         }
+        self.finish();
         Ok(())
     }
 

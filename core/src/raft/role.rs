@@ -8,8 +8,9 @@ use super::message::Verdict;
 use super::quorum::Tally;
 use crate::NodeId;
 
-/// A role and what belongs to it alone.
+/// A role and what belongs to it alone. With a tag of its own, since every step asks for it several times.
 #[derive(Clone, Debug)]
+#[repr(u8)]
 pub(super) enum RoleState {
     Follower,
     PreCandidate(Votes),

@@ -190,8 +190,30 @@ impl Storage {
     }
 
     /// The writes up to `io` are durable: sets free what waited for them.
+    #[inline(always)]
     fn persisted(&mut self, io: u64, send: &mut Vec<Message>) {
         self.persisted_io = self.persisted_io.max(io);
+        if io == self.issued_io {
+            return self.all_persisted(send);
+        }
+        self.some_persisted(io, send);
+    }
+
+    /// The disk has caught up, as it usually has: nothing waits any more.
+    #[inline(always)]
+    fn all_persisted(&mut self, send: &mut Vec<Message>) {
+        while let Some(write) = self.in_flight.pop_back() {
+            self.stable_index = self.stable_index.max(write.proves_index);
+        }
+        if !self.held.is_empty() {
+            debug_assert!(send.is_empty(), "the step has only begun");
+            self.waits.clear();
+            core::mem::swap(send, &mut self.held);
+        }
+    }
+
+    #[inline(never)]
+    fn some_persisted(&mut self, io: u64, send: &mut Vec<Message>) {
         while let Some(write) = self.in_flight.front()
             && write.io <= io
         {
@@ -223,7 +245,7 @@ impl Storage {
 
     /// The messages of this step wait for its write, if one rests on the log, or for the ballot;
     /// and never less than those before them.
-    #[inline(always)]
+    #[inline(never)]
     fn number_held(&mut self, send: &mut Vec<Message>) {
         let fresh = core::mem::take(&mut self.fresh);
         let before = self.waits.back().map_or(0, |wait| wait.io);
@@ -284,19 +306,19 @@ impl Raft {
                     && self.storage.issued_ballot == (self.term, self.vote)
             }
         };
-        let message = Message {
+        let list = if is_free {
+            &mut self.effects.send
+        } else {
+            self.storage.fresh.messages += 1;
+            self.storage.fresh.on_log |= rests == Rests::Log;
+            &mut self.storage.held
+        };
+        list.push(Message {
             from,
             to,
             term,
             body,
-        };
-        if is_free {
-            self.effects.send.push(message);
-        } else {
-            self.storage.fresh.messages += 1;
-            self.storage.fresh.on_log |= rests == Rests::Log;
-            self.storage.held.push(message);
-        }
+        });
     }
 
     /// Says something as the leader, whose term and vote are durable: an election rests on them.
@@ -311,6 +333,7 @@ impl Raft {
         });
     }
 
+    #[inline(always)]
     fn rests(&self, body: &Body) -> Rests {
         let (rests, rule) = match body {
             Body::VoteReply { .. } => (Rests::Log, Some(Rule::VoteIsDurable)),

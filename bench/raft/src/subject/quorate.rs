@@ -3,6 +3,11 @@
 //! Every write is reported as durable in a step of its own, as is every range applied: nothing is
 //! merged that a host with a disk could not merge.
 
+#![expect(
+    clippy::inline_always,
+    reason = "an input is made where it is given, as in a host with a handler for each"
+)]
+
 use std::hint::black_box;
 use std::mem;
 use std::ops::Range;
@@ -64,27 +69,18 @@ impl Quorate {
     }
 
     /// Steps one node, and does for it what it asks for.
-    fn step(&mut self, at: usize, mut input: Input) {
-        let node = &mut self.nodes[at];
+    #[inline(always)]
+    fn step(&mut self, at: usize, input: Input) {
+        let (node, now, sent) = (&mut self.nodes[at], self.now, &mut self.sent);
+        let mut written = node.step(now, input, sent);
         loop {
-            let effects = node
-                .raft
-                .step(self.now, input)
-                .expect("every input is in order");
-            if !effects.send.is_empty() {
-                self.sent.append(&mut effects.send);
-            }
-            // The disk: what it is given is durable at once.
-            let durable = effects.persist.as_ref().map(|write| black_box(write).io);
-            let committed = effects.committed.clone();
-            if !committed.is_empty() {
-                node.apply(committed);
-            }
-            input = match durable {
-                Some(io) => Input::Persisted { io },
-                None if node.applied_index > node.raft.applied_index() => Input::Applied {
-                    index: node.applied_index,
-                },
+            let index = node.applied_index;
+            written = match written {
+                // The disk: what it is given is durable at once.
+                Some(io) => node.step(now, Input::Persisted { io }, sent),
+                None if index > node.raft.applied_index() => {
+                    node.step(now, Input::Applied { index }, sent)
+                }
                 None => return,
             };
         }
@@ -103,6 +99,21 @@ impl Quorate {
 }
 
 impl Node {
+    /// Takes one step, sends and applies. Returns the number of the write that it asks for.
+    #[inline(always)]
+    fn step(&mut self, now: Micros, input: Input, sent: &mut Vec<Message>) -> Option<u64> {
+        let effects = self.raft.step(now, input).expect("every input is in order");
+        if !effects.send.is_empty() {
+            sent.append(&mut effects.send);
+        }
+        let written = effects.persist.as_ref().map(|write| black_box(write).io);
+        let committed = effects.committed.clone();
+        if !committed.is_empty() {
+            self.apply(committed);
+        }
+        written
+    }
+
     fn apply(&mut self, committed: Range<u64>) {
         self.applied_index = committed.end - 1;
         let machine = &mut self.machine;

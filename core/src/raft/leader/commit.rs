@@ -66,6 +66,7 @@ impl Raft {
     }
 
     /// Commits up to `index`.
+    #[inline(never)]
     fn commit_as_leader(&mut self, index: u64) {
         let bytes = if index == self.commit_index + 1 {
             self.log.entry(index).map_or(0, Entry::payload_bytes)
@@ -78,9 +79,8 @@ impl Raft {
         };
         // Those of earlier terms were never counted.
         leadership.uncommitted_bytes = leadership.uncommitted_bytes.saturating_sub(bytes);
-        for at in 0..leadership.members.len() {
-            self.announce_commit(at);
-        }
+        let all = 0..leadership.members.len();
+        self.announce_commit(all);
         self.confirm_postponed_reads();
     }
 

@@ -15,6 +15,8 @@ pub(in crate::raft) struct Leadership {
     pub(super) members: Vec<Member>,
     /// Whether this node is a full voter of the membership by which it counts.
     pub(super) is_voter: bool,
+    /// How many vote in the incoming half.
+    pub(super) incoming_voters: usize,
     /// How many vote in the outgoing half; none unless the voters of two halves have to agree.
     pub(super) outgoing_voters: usize,
     /// Whether any of the members is a witness.
@@ -83,17 +85,14 @@ impl Leadership {
     }
 
     /// Whether a quorum has everything up to `index`. Only counts, where [`Raft::reached`] sorts.
+    #[inline(always)]
     pub(super) fn is_stored(&self, index: u64) -> bool {
-        // By how many more voters of each half have it than lack it.
-        let (mut incoming, mut outgoing) = (0_i32, 0_i32);
-        for Member {
-            votes, progress, ..
-        } in &self.members
-        {
-            let vote = if progress.match_index >= index { 1 } else { -1 };
-            incoming += vote * i32::from(votes.0);
-            outgoing += vote * i32::from(votes.1);
-        }
-        incoming > 0 && (outgoing > 0 || self.outgoing_voters == 0)
+        let is_majority = |voters: usize, votes: fn(&Member) -> bool| {
+            let has_it = |member: &&Member| member.progress.match_index >= index && votes(member);
+            self.members.iter().filter(has_it).nth(voters / 2).is_some()
+        };
+        is_majority(self.incoming_voters, |member| member.votes.0)
+            && (self.outgoing_voters == 0
+                || is_majority(self.outgoing_voters, |member| member.votes.1))
     }
 }

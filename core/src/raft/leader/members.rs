@@ -121,6 +121,7 @@ impl Raft {
         let members: Vec<Member> = ids.into_iter().map(|id| member(self, id)).collect();
         if let Some(leadership) = self.leadership_mut() {
             leadership.is_voter = is_voter;
+            leadership.incoming_voters = members.iter().filter(|member| member.votes.0).count();
             leadership.outgoing_voters = members.iter().filter(|member| member.votes.1).count();
             leadership.has_witnesses = members.iter().any(|member| member.is_witness);
             leadership.members = members;

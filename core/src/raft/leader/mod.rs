@@ -40,6 +40,7 @@ impl Raft {
         let leadership = Leadership {
             members: Vec::new(),
             is_voter: true,
+            incoming_voters: 0,
             outgoing_voters: 0,
             has_witnesses: false,
             counted_index,
@@ -60,6 +61,7 @@ impl Raft {
     }
 
     /// Takes a proposal: appends it, keeps it back, or forwards it.
+    #[inline(always)]
     pub(super) fn propose(&mut self, kind: EntryKind, payload: Arc<[u8]>) {
         match (&self.role_state, self.leader) {
             (RoleState::Leader(leadership), _) if leadership.transfer.is_some() => {
@@ -222,6 +224,7 @@ impl Raft {
     }
 
     /// The largest value that the voters agree on having reached.
+    #[inline(never)]
     fn reached(&self, value: impl Fn(&Member) -> u64) -> u64 {
         let Some(leadership) = self.leadership() else {
             return 0;

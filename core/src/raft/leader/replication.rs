@@ -6,6 +6,7 @@
 //! heartbeats until it does.
 
 use alloc::sync::Arc;
+use core::ops::Range;
 
 use super::Raft;
 use super::leadership::Member;
@@ -41,28 +42,30 @@ impl Raft {
     #[inline(always)]
     pub(super) fn replicate(&mut self) {
         let ends = self.ends();
-        for at in 0..self.member_count() {
-            if !self.send_recent(at, ends) {
-                self.fill_to(at, ends);
-            }
+        for at in self.send_recent(ends)..self.member_count() {
+            self.fill_to(at, ends);
         }
     }
 
     /// The member at a place matches up to `match_index`.
+    #[inline(always)]
     pub(in crate::raft) fn receive_accepted(&mut self, at: usize, match_index: u64) {
-        let first_index = self.log.first_index();
+        let (first_index, last_index) = (self.log.first_index(), self.log.last_index());
         let Some(progress) = self.heard_at(at) else {
             return;
         };
         if !progress.accept(match_index, first_index) {
             return;
         }
+        let lacks_more = progress.next_index <= last_index;
         // The commit first, so that the appends carry it.
         if match_index > self.commit_index {
             self.advance_commit(match_index);
         }
-        self.fill_pipeline(at);
-        self.announce_commit(at);
+        if lacks_more {
+            self.fill_pipeline(at);
+        }
+        self.announce_commit(at..at + 1);
         self.hand_over(at);
         if self.newest_standing != Standing::Voter {
             self.fill_witnesses();
@@ -132,6 +135,7 @@ impl Raft {
         self.fill_to(at, self.ends());
     }
 
+    #[inline(never)]
     fn fill_to(&mut self, at: usize, ends: Ends) {
         let (own, limit) = (self.config.id, self.config.inflight_limit());
         while let Some(member) = self.member_mut(at)
@@ -144,47 +148,49 @@ impl Raft {
         }
     }
 
-    /// Sends the entries that were appended last to a member that lacks these and no others: the usual case of
-    /// all appends, with one look at the member. Whether it did.
+    /// Sends the entries that were appended last to one member after the other, as long as they lack these and no
+    /// others: the usual case of all appends. Returns the place of the first that needs a closer look.
     #[inline(always)]
-    fn send_recent(&mut self, at: usize, ends: Ends) -> bool {
-        let (config, commit_index) = (&self.config, self.commit_index);
+    fn send_recent(&mut self, ends: Ends) -> usize {
+        let (config, term, commit_index) = (&self.config, self.term, self.commit_index);
         let (RoleState::Leader(leadership), Some((first, recent))) =
             (&mut self.role_state, &self.recent)
         else {
-            return false;
+            return 0;
         };
-        let member = &mut leadership.members[at];
-        let (previous_index, last_index) = (first - 1, first + recent.len() as u64 - 1);
-        let lacks_these = member.progress.next_index == *first
-            && last_index == ends.last_index
-            && last_index <= ends.of(member)
-            && recent.len() <= config.max_append_entries;
-        if !lacks_these
-            || member.id == config.id
-            || member.progress.state != ProgressState::Replicate
-            || !member.progress.has_room(config.inflight_limit())
-        {
-            return false;
+        let (previous_index, bytes) = (first - 1, recent.payload_bytes());
+        let is_one_append = previous_index + recent.len() as u64 == ends.last_index
+            && recent.len() <= config.max_append_entries
+            && bytes <= config.max_append_bytes;
+        let (Some(previous_term), true) = (self.log.term_at(previous_index), is_one_append) else {
+            return 0;
+        };
+        for (at, member) in leadership.members.iter_mut().enumerate() {
+            if member.id == config.id {
+                continue;
+            }
+            let progress = &mut member.progress;
+            if member.is_witness
+                || progress.next_index != *first
+                || progress.state != ProgressState::Replicate
+                || !progress.has_room(config.inflight_limit())
+            {
+                return at;
+            }
+            progress.sent(ends.last_index, bytes, commit_index);
+            self.effects.send.push(Message {
+                from: config.id,
+                to: member.id,
+                term,
+                body: Body::Append {
+                    previous_index,
+                    previous_term,
+                    entries: recent.clone(),
+                    commit_index,
+                },
+            });
         }
-        let bytes = recent.payload_bytes();
-        let previous_term = self.log.term_at(previous_index);
-        let (Some(previous_term), true) = (previous_term, bytes <= config.max_append_bytes) else {
-            return false;
-        };
-        member.progress.sent(last_index, bytes, commit_index);
-        self.effects.send.push(Message {
-            from: config.id,
-            to: member.id,
-            term: self.term,
-            body: Body::Append {
-                previous_index,
-                previous_term,
-                entries: recent.clone(),
-                commit_index,
-            },
-        });
-        true
+        leadership.members.len()
     }
 
     /// How much of the log members may be sent.
@@ -224,19 +230,28 @@ impl Raft {
         }
     }
 
-    /// Tells a follower of a commit index that nothing has told it yet. A follower that is probed
-    /// learns it by the next append or heartbeat.
+    /// Tells the followers at some places of a commit index that nothing has told them yet. A follower that is
+    /// probed learns it by the next append or heartbeat.
     #[inline(always)]
-    pub(super) fn announce_commit(&mut self, at: usize) {
-        let (own, commit_index) = (self.config.id, self.commit_index);
-        let Some(Member { id, progress, .. }) = self.member_mut(at) else {
+    pub(super) fn announce_commit(&mut self, places: Range<usize>) {
+        let RoleState::Leader(leadership) = &mut self.role_state else {
             return;
         };
-        let news = commit_index.min(progress.match_index);
-        if progress.state == ProgressState::Replicate && *id != own && news > progress.commit_sent {
-            progress.commit_sent = news;
-            let to = *id;
-            self.tell(to, Body::Commit { commit_index: news });
+        let (from, term) = (self.config.id, self.term);
+        for Member { id, progress, .. } in &mut leadership.members[places] {
+            let news = self.commit_index.min(progress.match_index);
+            if news > progress.commit_sent
+                && *id != from
+                && progress.state == ProgressState::Replicate
+            {
+                progress.commit_sent = news;
+                self.effects.send.push(Message {
+                    from,
+                    to: *id,
+                    term,
+                    body: Body::Commit { commit_index: news },
+                });
+            }
         }
     }
 

@@ -25,6 +25,7 @@ impl Inflight {
     }
 
     /// Another append goes out, up to `last_index`.
+    #[inline]
     pub(super) fn push(&mut self, last_index: u64, bytes: u64) {
         debug_assert!(
             self.appends
@@ -36,6 +37,7 @@ impl Inflight {
     }
 
     /// Everything up to `index` has arrived.
+    #[inline(always)]
     pub(super) fn free_to(&mut self, index: u64) {
         while let Some((last_index, bytes)) = self.appends.front()
             && *last_index <= index

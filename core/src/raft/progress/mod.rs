@@ -106,6 +106,7 @@ impl Progress {
     }
 
     /// Notes that an append went out whose last index (entries or not) is `last_index`.
+    #[inline(always)]
     pub(super) fn sent(&mut self, last_index: u64, bytes: u64, commit_index: u64) {
         self.commit_sent = self.commit_sent.max(commit_index.min(last_index));
         match self.state {
@@ -122,6 +123,7 @@ impl Progress {
 
     /// Notes that the member matches up to `match_index`, in a leader whose log starts at
     /// `first_index`. False if that was no news: an old or repeated answer.
+    #[inline(always)]
     pub(super) fn accept(&mut self, match_index: u64, first_index: u64) -> bool {
         let answers = self.state != ProgressState::Replicate && match_index == self.match_index;
         if match_index <= self.match_index && !answers {
