@@ -1,6 +1,7 @@
 //! Products of counts and sizes, exact and saturating.
 
 /// `value · numerator / denominator`, rounded down, the product exact. `denominator` is not zero.
+#[inline]
 pub(super) fn scaled(value: u64, numerator: u64, denominator: u64) -> u64 {
     if let Some(product) = narrow_product(value, numerator) {
         return product / denominator;
@@ -9,6 +10,7 @@ pub(super) fn scaled(value: u64, numerator: u64, denominator: u64) -> u64 {
 }
 
 /// `value · numerator / denominator`, rounded up, the product exact. `denominator` is not zero.
+#[inline]
 pub(super) fn scaled_up(value: u64, numerator: u64, denominator: u64) -> u64 {
     if let Some(product) = narrow_product(value, numerator) {
         return product.div_ceil(denominator);

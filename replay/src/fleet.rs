@@ -44,6 +44,7 @@ impl Fleet {
     }
 
     /// Nodes whose time has come become ready.
+    #[inline]
     pub(super) fn advance(&mut self, now: Micros) {
         while let Some(order) = self.orders.front().filter(|order| order.due <= now) {
             self.ready += order.nodes;
@@ -53,6 +54,7 @@ impl Fleet {
 
     /// Orders what is missing for `nodes`, ready at `due`, or gives up what is too much: the
     /// newest orders first, then ready nodes.
+    #[inline]
     pub(super) fn resize(&mut self, nodes: u32, due: Micros) {
         if nodes > self.nodes {
             self.orders.push_back(Order {

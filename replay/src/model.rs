@@ -74,6 +74,7 @@ impl Model {
 
     /// The fewest nodes that hold `load` within the service level, where one node does `capacity`
     /// in the same time.
+    #[inline]
     pub(super) fn demanded(&self, load: u64, capacity: u64) -> u32 {
         let allowed = product(capacity, self.slo_utilization);
         let nodes = scaled_up(load, 1_000, allowed);

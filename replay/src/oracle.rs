@@ -36,7 +36,17 @@ impl Oracle {
     }
 
     /// `demanded` nodes are needed from `at` for one `interval`.
+    #[inline]
     pub(super) fn follow(&mut self, demanded: u32, at: Micros, interval: Micros) {
+        if demanded != self.demanded {
+            self.change(demanded, at);
+        }
+        let time = wide_product(interval.0, demanded);
+        self.node_time += time;
+        self.billed_time += time;
+    }
+
+    fn change(&mut self, demanded: u32, at: Micros) {
         for level in self.demanded..demanded {
             let paid = match self.idle_since.get(level as usize) {
                 Some(&since) => at.since(since).min(self.start_up),
@@ -51,8 +61,5 @@ impl Oracle {
             self.idle_since[demanded as usize..self.demanded as usize].fill(at);
         }
         self.demanded = demanded;
-        let time = wide_product(interval.0, demanded);
-        self.node_time += time;
-        self.billed_time += time;
     }
 }

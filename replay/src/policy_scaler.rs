@@ -112,6 +112,7 @@ impl Scaler for PolicyScaler {
 
 /// All ready nodes, which are alike. There is at least one: the bounds of a model have a node, and
 /// orders are given up before nodes.
+#[inline]
 fn report_ready(sample: &mut NodeSample, tick: &Tick) {
     let waiting = tick.queue / tick.work_per_request;
     sample.state = NodeState::Ready;

@@ -48,6 +48,7 @@ enum Direction {
 
 impl Tally {
     /// Adds a tick.
+    #[inline]
     pub(super) fn count(&mut self, sizes: Sizes, interval: Micros) {
         let Sizes {
             demanded,
@@ -73,6 +74,7 @@ impl Tally {
     }
 
     /// Adds a change of the fleet, if there is one.
+    #[inline]
     pub(super) fn act(&mut self, from: u32, to: u32, now: Micros, flip_window: Micros) {
         if from == to {
             return;

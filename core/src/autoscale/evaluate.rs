@@ -1,12 +1,9 @@
 //! The answer to one observation: the strategy is asked first, and the guards judge what it says.
 
-use alloc::borrow::Cow;
-
 use super::ordered::Size;
 use super::policy::Input;
 use super::{
-    Chain, Evaluation, Fleet, GuardInput, GuardRecord, Observation, Policy, Rule, State,
-    StrategyRecord,
+    Chain, Evaluation, Fleet, GuardInput, Observation, Policy, Rule, State, StrategyRecord,
 };
 use crate::Micros;
 
@@ -18,49 +15,55 @@ pub fn evaluate(
     observation: &Observation,
     now: Micros,
 ) -> Evaluation {
-    judge(policy, state, observation, now, |judged| Evaluation {
-        current: judged.size.current,
-        target: judged.guards.target(),
-        chain: Chain {
-            fleet: judged.fleet,
-            strategy: judged.size.settle(judged.strategy, policy.bounds()),
-            guards: judged.guards,
+    propose(
+        policy,
+        state,
+        observation,
+        now,
+        |state, input, size, strategy| {
+            let guards = policy.guards.apply(&mut state.guards, input);
+            state.evaluated(input.current, guards.target(), now);
+            Evaluation {
+                current: input.current,
+                target: guards.target(),
+                chain: Chain {
+                    fleet: *input.fleet,
+                    strategy: size.settle(strategy, policy.bounds()),
+                    guards,
+                },
+            }
         },
-    })
+    )
 }
 
 /// The target of [`evaluate`] without how it came about: for replays of long traces, where to put the records
 /// together takes longer than some strategies do.
-#[inline]
 pub fn target(policy: &Policy, state: &mut State, observation: &Observation, now: Micros) -> u32 {
-    judge(policy, state, observation, now, |judged| {
-        judged.guards.target()
+    propose(policy, state, observation, now, |state, input, _, _| {
+        let target = policy.guards.target(&mut state.guards, input);
+        state.evaluated(input.current, target, now);
+        target
     })
 }
 
-/// What the stages of an evaluation have said.
-struct Judged {
-    fleet: Fleet,
-    size: Size,
-    strategy: StrategyRecord,
-    guards: GuardRecord,
-}
-
-/// Evaluates, and tells what is wanted of what was said.
+/// Asks the strategy, and hands what it proposes to the guards.
 #[inline]
-fn judge<T>(
+fn propose<T>(
     policy: &Policy,
     state: &mut State,
     observation: &Observation,
     now: Micros,
-    tell: impl FnOnce(Judged) -> T,
+    guard: impl FnOnce(&mut State, &GuardInput<'_>, Size, StrategyRecord) -> T,
 ) -> T {
-    let seen = if policy.rules().keep(Rule::ReadingsFromTheFutureAreStale) {
-        observation.as_of(now)
+    let corrected;
+    let observation = if observation.is_ahead_of(now)
+        && policy.rules().keep(Rule::ReadingsFromTheFutureAreStale)
+    {
+        corrected = observation.as_of(now);
+        &corrected
     } else {
-        Cow::Borrowed(observation)
+        observation
     };
-    let observation = seen.as_ref();
     let fleet = Fleet::of(observation);
     let size = Size::of(&mut state.ordered, observation, &fleet, now);
     let current = size.current;
@@ -78,21 +81,12 @@ fn judge<T>(
             rules: policy.rules(),
         },
     );
-    let guards = policy.guards.apply(
-        &mut state.guards,
-        &GuardInput {
-            observation,
-            fleet: &fleet,
-            current,
-            proposed: size.answer(strategy.nodes(), policy.bounds()),
-            now,
-        },
-    );
-    state.evaluated(current, guards.target(), now);
-    tell(Judged {
-        fleet,
-        size,
-        strategy,
-        guards,
-    })
+    let input = GuardInput {
+        observation,
+        fleet: &fleet,
+        current,
+        proposed: size.answer(strategy.nodes(), policy.bounds()),
+        now,
+    };
+    guard(state, &input, size, strategy)
 }

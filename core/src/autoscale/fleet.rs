@@ -88,17 +88,43 @@ impl Fleet {
     /// Counts and averages `observation`. O(n) for n samples.
     pub fn of(observation: &Observation) -> Self {
         let mut fleet = Self::default();
-        let mut sums = [Sum::default(); Resource::ALL.len()];
+        let mut last_ready = None;
         for sample in observation.nodes() {
             fleet.samples.count(sample);
-            let counter = match sample.state {
+            // An observation has at most `MAX_NODES`.
+            *match sample.state {
                 NodeState::Starting => &mut fleet.starting,
-                NodeState::Ready => &mut fleet.ready,
+                NodeState::Ready => {
+                    last_ready = Some(sample);
+                    &mut fleet.ready
+                }
                 NodeState::Unready => &mut fleet.unready,
                 NodeState::Draining => &mut fleet.draining,
                 NodeState::Gone => &mut fleet.gone,
-            };
-            *counter = counter.saturating_add(sample.count);
+            } += sample.count;
+        }
+        match last_ready {
+            Some(sample) if sample.count == fleet.ready => fleet.take_levels(sample),
+            _ => fleet.average_levels(observation),
+        }
+        fleet
+    }
+
+    /// All ready nodes are alike, as in a replay: there is nothing to add up and to divide.
+    fn take_levels(&mut self, sample: &NodeSample) {
+        let level = |metric: Metric| metric.fresh().map_or(Level::Unknown, Level::Complete);
+        let total = |value| saturated(wide_product(value, sample.count));
+        self.cpu = level(sample.cpu);
+        self.memory = level(sample.memory);
+        self.cpu_total = self.cpu.map(total);
+        self.queue_total = level(sample.queue).map(total);
+        self.queue_nodes = sample.queue.fresh().map_or(0, |_| sample.count);
+    }
+
+    #[inline(never)]
+    fn average_levels(&mut self, observation: &Observation) {
+        let mut sums = [Sum::default(); Resource::ALL.len()];
+        for sample in observation.nodes() {
             if sample.state == NodeState::Ready {
                 for (sum, resource) in sums.iter_mut().zip(Resource::ALL) {
                     sum.add(sample.metric(resource), sample.count);
@@ -106,12 +132,11 @@ impl Fleet {
             }
         }
         let [cpu, memory, queue] = sums;
-        fleet.cpu = cpu.level(fleet.ready, cpu.average());
-        fleet.memory = memory.level(fleet.ready, memory.average());
-        fleet.cpu_total = cpu.level(fleet.ready, cpu.total());
-        fleet.queue_total = queue.level(fleet.ready, queue.total());
-        fleet.queue_nodes = queue.nodes;
-        fleet
+        self.cpu = cpu.level(self.ready, cpu.average());
+        self.memory = memory.level(self.ready, memory.average());
+        self.cpu_total = cpu.level(self.ready, cpu.total());
+        self.queue_total = queue.level(self.ready, queue.total());
+        self.queue_nodes = queue.nodes;
     }
 
     /// How many nodes there are: the ready ones, those on their way, and those that should serve and
@@ -129,12 +154,15 @@ impl SampleCount {
         let metrics = Resource::ALL.map(|resource| sample.metric(resource));
         let counter = if metrics.iter().any(is_stale) {
             &mut self.stale
-        } else if metrics.contains(&Metric::Absent) {
+        } else if metrics
+            .iter()
+            .any(|metric| matches!(metric, Metric::Absent))
+        {
             &mut self.absent
         } else {
             &mut self.fresh
         };
-        *counter = counter.saturating_add(sample.count);
+        *counter += sample.count;
     }
 }
 

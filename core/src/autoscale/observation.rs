@@ -7,7 +7,6 @@
 //! A sample may stand for several nodes that are exactly alike. A replay of recorded load knows no
 //! single nodes, and a million equal samples would only be the same sample read a million times.
 
-use alloc::borrow::Cow;
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
@@ -268,18 +267,26 @@ impl Observation {
         (self.nodes, self.metrics)
     }
 
+    /// Whether it has a reading from after `now`.
+    #[inline]
+    pub(super) fn is_ahead_of(&self, now: Micros) -> bool {
+        self.nodes
+            .iter()
+            .any(|sample| sample.sampled_at > Some(now))
+    }
+
     /// What of this may be acted on at `now`: a reading from after `now` is stale, since a clock is
-    /// wrong somewhere and it cannot be told how old it is. Copies nothing if there is none.
-    pub(super) fn as_of(&self, now: Micros) -> Cow<'_, Self> {
-        let is_later = |sample: &NodeSample| sample.sampled_at.is_some_and(|at| at > now);
-        if !self.nodes.iter().any(is_later) {
-            return Cow::Borrowed(self);
-        }
+    /// wrong somewhere and it cannot be told how old it is.
+    pub(super) fn as_of(&self, now: Micros) -> Self {
         let mut other = self.clone();
-        for sample in other.nodes.iter_mut().filter(|sample| is_later(sample)) {
+        for sample in other
+            .nodes
+            .iter_mut()
+            .filter(|sample| sample.sampled_at > Some(now))
+        {
             sample.for_each_metric(|metric| *metric = metric.distrusted());
         }
-        Cow::Owned(other)
+        other
     }
 
     /// Makes this `original` under `permille` thousandths of its load, for questions of the kind
@@ -306,6 +313,7 @@ impl Observation {
 }
 
 /// Whether `nodes`, in order of node, are those of a fleet.
+#[inline]
 fn check(nodes: &[NodeSample]) -> Result<(), ObservationError> {
     let mut total = 0_u64;
     for sample in nodes {

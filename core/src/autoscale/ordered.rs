@@ -83,6 +83,7 @@ pub(super) struct Size {
 
 impl Size {
     /// The size of the fleet in `observation`, given what is remembered of it. O(1).
+    #[inline]
     pub(super) fn of(
         memory: &mut Option<Ordered>,
         observation: &Observation,
@@ -154,6 +155,7 @@ impl Size {
     }
 
     /// What becomes of a strategy's answer: while there is a doubt, it must fit both cases.
+    #[inline]
     pub(super) fn answer(&self, wanted: u32, bounds: Bounds) -> u32 {
         let Self { ordered, seen, .. } = *self;
         let is_between = |nodes| seen < nodes && nodes < ordered;

@@ -49,6 +49,7 @@ impl Bounds {
     }
 
     /// The size inside the bounds that is nearest to `nodes`.
+    #[inline]
     pub fn clamp(self, nodes: u32) -> u32 {
         nodes.clamp(self.min_nodes, self.max_nodes)
     }

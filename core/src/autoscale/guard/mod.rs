@@ -75,6 +75,29 @@ use self::cost::Books;
 use super::Rule;
 
 impl Guards {
+    /// The target of [`apply`](Self::apply), without a record where there are only the bounds.
+    #[inline]
+    pub(super) fn target(&self, state: &mut GuardState, input: &GuardInput<'_>) -> u32 {
+        // Every field is named, so that a new guard cannot be passed by.
+        if let GuardSettings {
+            bounds,
+            change_budget: None,
+            cost: None,
+            freeze,
+            ready_share: None,
+            distrust: None,
+            flaps: None,
+            utc_at_zero: _,
+        } = self.settings()
+            && freeze.is_empty()
+            && self.rules().keep(Rule::BoundsHold)
+        {
+            state.advance(input.now, self.rules());
+            return bounds.clamp(input.proposed);
+        }
+        self.apply(state, input).target()
+    }
+
     /// Judges a proposal. The state learns the time, the size of the fleet and its readings, not
     /// the answer: only [`GuardState::executed`] charges a budget.
     ///

@@ -107,6 +107,7 @@ impl Strategy {
     }
 
     /// Evaluates, with the memory of this strategy; a memory of another one is replaced.
+    #[inline]
     pub(in crate::autoscale) fn evaluate(
         &self,
         state: &mut StrategyState,

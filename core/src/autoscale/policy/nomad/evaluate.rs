@@ -148,6 +148,9 @@ impl Series {
     }
 
     fn drop_oldest(&mut self, count: usize) {
+        if count == 0 {
+            return;
+        }
         self.at.drain(..count.min(self.at.len()));
         self.values.drain(..count.min(self.values.len()));
     }
