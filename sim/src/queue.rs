@@ -201,6 +201,7 @@ impl Queue {
     }
 
     /// Takes the next event.
+    #[inline]
     pub(crate) fn pop(&mut self) -> Option<Event> {
         let next = self.near.pop();
         if self.near.is_empty() {
@@ -209,6 +210,7 @@ impl Queue {
         next.map(|next| next.event)
     }
 
+    #[inline(never)]
     fn refill(&mut self) {
         let next = std::iter::from_fn(|| self.far.pop()).take(NEAR);
         self.near.extend(next);

@@ -92,6 +92,7 @@ impl Network {
     }
 
     /// Sends a message. It is delivered once, or a second time if it is duplicated.
+    #[inline]
     pub(crate) fn send(
         &mut self,
         now: Micros,
@@ -227,6 +228,7 @@ impl Network {
     }
 
     /// When a message arrives, or would.
+    #[inline]
     fn launch(
         &mut self,
         now: Micros,

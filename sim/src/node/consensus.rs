@@ -5,7 +5,8 @@ use std::sync::Arc;
 
 use quorate::Micros;
 use quorate::raft::{
-    Body, Entry, EntryKind, Input, MemberChange, MembershipChange, Persist, Read, Role, RoleChange,
+    Body, Effects, Entry, EntryKind, Input, MemberChange, MembershipChange, Persist, Read, Role,
+    RoleChange,
 };
 
 use super::Node;
@@ -36,17 +37,37 @@ impl Node {
         let (consensus, ledger) = env.consensus();
         consensus.stepped(ledger, raft, raft.effects());
         let effects = raft.effects_mut();
-        let (persist, role) = (effects.persist.take(), effects.role);
+        // Most steps ask for one thing or none: what is not asked for is not touched.
+        let (role, sends) = (effects.role, !effects.send.is_empty());
+        let serves = !(effects.committed.is_empty()
+            && effects.reads.is_empty()
+            && effects.abandoned_reads.is_empty());
+        if let Some(persist) = effects.persist.take() {
+            self.persist(env, persist);
+        }
+        self.note_role(env, role);
+        if sends {
+            self.send_messages(env);
+        }
+        if !serves {
+            self.arm_raft_timer(env);
+            return None;
+        }
+        let effects = self.effects();
         let step = Step {
             committed: effects.committed.clone(),
             reads: std::mem::take(&mut effects.reads),
             abandoned_reads: std::mem::take(&mut effects.abandoned_reads),
         };
-        let mut messages = std::mem::take(&mut effects.send);
-        if let Some(persist) = persist {
-            self.persist(env, persist);
+        if step.committed.is_empty() {
+            self.end_step(env, &step);
+            return None;
         }
-        self.note_role(env, role);
+        Some(step)
+    }
+
+    fn send_messages(&mut self, env: &mut Environment) {
+        let mut messages = std::mem::take(&mut self.effects().send);
         for message in messages.drain(..) {
             if matches!(message.body, Body::Snapshot { .. }) {
                 self.ship_snapshot(env, message);
@@ -55,14 +76,14 @@ impl Node {
             }
         }
         // Given back empty: the next step finds room in it.
-        if let Some(raft) = &mut self.raft {
-            raft.effects_mut().send = messages;
-        }
-        if step.committed.is_empty() {
-            self.end_step(env, &step);
-            return None;
-        }
-        Some(step)
+        self.effects().send = messages;
+    }
+
+    /// What the step that is being taken asks for.
+    fn effects(&mut self) -> &mut Effects {
+        let raft = self.raft.as_mut();
+        raft.expect("a process does not end within a step")
+            .effects_mut()
     }
 
     /// All that was committed is applied: answers reads, and sets the timer.
