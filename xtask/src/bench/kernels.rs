@@ -10,6 +10,7 @@ use std::path::{Path, PathBuf};
 use toml::Table;
 
 use super::instructions::{collected, valgrind};
+use super::slopes;
 use super::subject::{build_package, require_valgrind};
 use crate::counts::Counts;
 use crate::error::Error;
@@ -24,23 +25,6 @@ const KERNELS: [&str; 6] = [
     "set-state",
     "autoscale",
     "simulator",
-];
-
-/// How work grows with the size of what it is done to: the work, two sizes, and how many times as many instructions the
-/// larger one may take, in tenths.
-const GROWTH: [(&str, u64, u64, u64); 6] = [
-    // A log is as fast at its end as at its beginning.
-    ("raft", 1_000, 100_000, 11),
-    // An add finds its place in a tree.
-    ("set-add", 1_000, 100_000, 20),
-    // What both have costs nothing.
-    ("set-merge", 1_000, 100_000, 11),
-    // A hundred times as many elements.
-    ("set-state", 1_000, 100_000, 1_400),
-    // A decision costs as much after a week as after a day.
-    ("autoscale", 1_000, 10_000, 101),
-    // And so does an event, whatever came before it.
-    ("simulator", 10_000, 100_000, 110),
 ];
 
 /// More than so many thousandths above the base is a mistake, or has a reason.
@@ -95,33 +79,7 @@ pub(crate) fn compare(workspace: &Workspace) -> Result<Counts, Error> {
             failed: u64::from(is_slower),
         };
     }
-    counts += grow(workspace)?;
-    Ok(counts)
-}
-
-/// Sees that nothing grows faster than it says.
-fn grow(workspace: &Workspace) -> Result<Counts, Error> {
-    let program = program(workspace)?;
-    let mut counts = Counts::default();
-    for (kernel, small, large, allowed) in GROWTH {
-        let count = |size: u64| collected(valgrind(&program).args([kernel, &size.to_string()]));
-        let tenths = count(large)? * 10 / count(small)?.max(1);
-        let is_within = tenths <= allowed;
-        println!(
-            "{:>12}.{} times as many for {kernel} at {large} as at {small}{}",
-            tenths / 10,
-            tenths % 10,
-            if is_within {
-                ""
-            } else {
-                ": MORE THAN IT SHOULD"
-            }
-        );
-        counts += Counts {
-            passed: u64::from(is_within),
-            failed: u64::from(!is_within),
-        };
-    }
+    counts += slopes::check(&program(workspace)?)?;
     Ok(counts)
 }
 
@@ -167,7 +125,8 @@ fn count(workspace: &Workspace) -> Result<Vec<u64>, Error> {
         .collect()
 }
 
-fn program(workspace: &Workspace) -> Result<PathBuf, Error> {
+/// Builds the program that does the work.
+pub(super) fn program(workspace: &Workspace) -> Result<PathBuf, Error> {
     require_valgrind(workspace)?;
     build_package(workspace, "quorate-bench-kernels", "release")
 }

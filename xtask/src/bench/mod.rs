@@ -9,6 +9,7 @@ mod document;
 mod instructions;
 mod kernels;
 mod part;
+mod slopes;
 mod subject;
 mod words;
 
@@ -29,8 +30,8 @@ pub(crate) struct Options {
     /// `raft`, or of both if neither is named
     #[arg(long)]
     instructions: bool,
-    /// Measure everything, or only `sets`, `growth`, `documents`, `raft`, `simulator` or `policies`, and write the
-    /// tables into docs/benchmarks.md
+    /// Measure everything, or only `sets`, `growth`, `documents`, `raft`, `simulator`, `policies` or `slopes`, and
+    /// write the tables into docs/benchmarks.md
     #[arg(long)]
     document: bool,
     /// Count the instructions of six pieces of work, which `cargo xtask test instructions` compares with those of a
@@ -38,8 +39,8 @@ pub(crate) struct Options {
     #[arg(long, exclusive = true)]
     base: bool,
     /// A workload of the sets and its options, passed to `quorate-bench`; or `raft`, a workload and
-    /// its options, passed to `quorate-bench-raft`; or `documents`, `simulator` or `policies`. `all` if no
-    /// workload is given
+    /// its options, passed to `quorate-bench-raft`; or `documents`, `simulator`, `policies` or `slopes`. `all`
+    /// if no workload is given
     #[arg(trailing_var_arg = true, allow_hyphen_values = true)]
     arguments: Vec<String>,
 }

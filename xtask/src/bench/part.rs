@@ -7,7 +7,7 @@ use std::path::PathBuf;
 use std::process::Command;
 
 use super::subject::{Subject, build, require_valgrind};
-use super::{document, instructions};
+use super::{document, instructions, kernels, slopes};
 use crate::error::Error;
 use crate::pack;
 use crate::process;
@@ -29,6 +29,8 @@ pub(super) enum Part {
     Simulator,
     /// Autoscaling policies over a long load.
     Policies,
+    /// Instructions of the same work at growing sizes.
+    Slopes,
 }
 
 /// The simulator is measured so often, natively and in Node by turns: the best of them counts.
@@ -36,13 +38,14 @@ const TURNS: usize = 3;
 
 impl Part {
     /// In the order of the document.
-    pub(super) const ALL: [Self; 6] = [
+    pub(super) const ALL: [Self; 7] = [
         Self::Sets,
         Self::Growth,
         Self::Documents,
         Self::Raft,
         Self::Simulator,
         Self::Policies,
+        Self::Slopes,
     ];
 
     /// What it is called on the command line.
@@ -54,6 +57,7 @@ impl Part {
             Self::Documents => "documents",
             Self::Simulator => "simulator",
             Self::Policies => "policies",
+            Self::Slopes => "slopes",
         }
     }
 
@@ -64,7 +68,10 @@ impl Part {
 
     /// Whether it has no program that takes a workload and options.
     pub(super) const fn is_fixed(self) -> bool {
-        matches!(self, Self::Documents | Self::Simulator | Self::Policies)
+        matches!(
+            self,
+            Self::Documents | Self::Simulator | Self::Policies | Self::Slopes
+        )
     }
 
     const fn needs_package(self) -> bool {
@@ -114,6 +121,7 @@ impl Part {
                 process::capture(node.args(["main.js", "--summary"]).current_dir(folder))
             }
             Self::Simulator => simulator(workspace),
+            Self::Slopes => slopes::table(&kernels::program(workspace)?),
             Self::Policies => {
                 let program = example(workspace, "quorate-replay", "replay_speed")?;
                 process::capture(&mut process::command(program))
