@@ -76,7 +76,7 @@ const MODULES: [Module; 5] = [
 
 /// The profile of all modules, but for the level of these crates.
 const PROFILE: &str = "wasm-release";
-const OURS: [&str; 6] = [
+pub(crate) const OURS: [&str; 6] = [
     "quorate",
     "quorate-json",
     "quorate-lincheck",

@@ -6,6 +6,7 @@
 use std::process::Command;
 
 use crate::error::Error;
+use crate::pack::OURS;
 use crate::process;
 use crate::workspace::Workspace;
 
@@ -24,6 +25,8 @@ fn test(workspace: &Workspace) -> Command {
     cargo
         .args(["test", "--package", "quorate-sim", "--features", "schema"])
         .args(["--test", "formats"])
+        // It simulates nothing: to optimise would take longer than all of the test.
+        .args(OURS.map(|name| format!("--config=profile.dev.package.{name}.opt-level=0")))
         .current_dir(workspace.root());
     cargo
 }

@@ -24,6 +24,18 @@ pub(crate) struct Options {
     /// Only these suites, and the builds they need [default: all]
     #[arg(value_enum)]
     suites: Vec<Suite>,
+    /// All suites but these
+    #[arg(long, value_enum, num_args = 1.., value_name = "SUITES", conflicts_with = "suites")]
+    except: Vec<Suite>,
+}
+
+impl Options {
+    fn wanted(&self) -> Vec<Suite> {
+        let mut all = Suite::value_variants().to_vec();
+        all.retain(|suite| self.suites.is_empty() || self.suites.contains(suite));
+        all.retain(|suite| !self.except.contains(suite));
+        all
+    }
 }
 
 /// Runs the tests and prints the counts.
@@ -36,7 +48,7 @@ pub(crate) fn run(workspace: &Workspace, options: &Options) -> Result<(), Error>
 /// Runs the tests as the last part of a longer report.
 pub(crate) fn run_suites(workspace: &Workspace, options: &Options, report: &mut Report) {
     let is_present = |suite: Suite| suite.is_present(workspace);
-    let needed: Vec<Tool> = selected(&options.suites, is_present)
+    let needed: Vec<Tool> = selected(&options.wanted(), is_present)
         .iter()
         .flat_map(|suite| suite.tools())
         .copied()
@@ -47,19 +59,14 @@ pub(crate) fn run_suites(workspace: &Workspace, options: &Options, report: &mut 
     };
     // Nothing is built for minutes for a suite that cannot run.
     let can_run = |suite: Suite| is_present(suite) && context.tools.require(suite.tools()).is_ok();
-    for suite in selected(&options.suites, can_run) {
+    for suite in selected(&options.wanted(), can_run) {
         context.run(suite, report);
     }
 }
 
 /// The wanted suites and the builds they need, in order.
-fn selected(wanted: &[Suite], is_present: impl Fn(Suite) -> bool) -> Vec<Suite> {
+fn selected(chosen: &[Suite], is_present: impl Fn(Suite) -> bool) -> Vec<Suite> {
     let all = Suite::value_variants();
-    let chosen: Vec<Suite> = if wanted.is_empty() {
-        all.to_vec()
-    } else {
-        wanted.to_vec()
-    };
     let is_needed = |build: &Suite| {
         chosen
             .iter()
@@ -102,7 +109,6 @@ impl Context<'_> {
     fn tests(&self, suite: Suite) -> Ran {
         match suite {
             Suite::Native => rust::native(self),
-            Suite::Traces => rust::traces(self),
             Suite::Doc => rust::documentation(self),
             Suite::WasmNode => rust::wasm_in_node(self),
             Suite::WasmChrome => rust::wasm_in_chrome(self),
@@ -120,7 +126,23 @@ impl Context<'_> {
 mod tests {
     use clap::ValueEnum as _;
 
-    use super::{Suite, selected};
+    use super::{Options, Suite, selected};
+
+    #[test]
+    fn some_suites_and_all_but_these_are_all_suites_once() {
+        let some = vec![Suite::Page, Suite::Doc];
+        let named = Options {
+            suites: some.clone(),
+            except: Vec::new(),
+        };
+        let others = Options {
+            suites: Vec::new(),
+            except: some,
+        };
+        let mut both = [named.wanted(), others.wanted()].concat();
+        both.sort();
+        assert_eq!(both, Suite::value_variants());
+    }
 
     #[test]
     fn a_suite_brings_the_build_it_tests() {
@@ -129,12 +151,15 @@ mod tests {
             selected(&[Suite::E2e], |suite| suite != Suite::E2e),
             [Suite::E2e]
         );
-        assert_eq!(selected(&[], |_| true), Suite::value_variants());
+        assert_eq!(
+            selected(&Options::default().wanted(), |_| true),
+            Suite::value_variants()
+        );
     }
 
     #[test]
     fn builds_come_before_what_tests_them() {
-        let all = selected(&[], |_| true);
+        let all = selected(&Options::default().wanted(), |_| true);
         for (position, suite) in all.iter().enumerate() {
             assert!(
                 suite

@@ -17,17 +17,6 @@ pub(super) fn native(context: &Context) -> Ran {
     counted(cargo_test(context).args(["--lib", "--bins", "--tests"]))
 }
 
-/// The public load traces and recorded histories: too large to be kept in the repository, so only
-/// where they are.
-pub(super) fn traces(context: &Context) -> Ran {
-    let mut cargo = process::command("cargo");
-    cargo.args(["test", "--package", "quorate-lincheck"]);
-    cargo.args(["--package", "quorate-replay", "--features", "traces"]);
-    cargo.args(["--test", "load_traces", "--test", "replay"]);
-    cargo.args(["--test", "recorded_histories"]);
-    counted(cargo.current_dir(context.workspace.root()))
-}
-
 /// The examples in the documentation.
 pub(super) fn documentation(context: &Context) -> Ran {
     counted(cargo_test(context).arg("--doc"))
@@ -115,6 +104,14 @@ fn cargo_test(context: &Context) -> Command {
         "--features",
         "quorate/hmac,quorate/mutants,quorate-sim/mutants,quorate-cli/mutants,quorate-web/mutants",
     ]);
+    // The public load traces and recorded histories are too large to be kept in the repository.
+    let has = |data| context.workspace.path("../shared/data").join(data).exists();
+    if has("traces") && has("histories") {
+        cargo.args([
+            "--features",
+            "quorate-lincheck/traces,quorate-replay/traces",
+        ]);
+    }
     cargo.current_dir(context.workspace.root());
     cargo
 }

@@ -10,10 +10,10 @@ use crate::{pack, page};
 /// A suite of tests, or a build that later suites test. They run in this order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, ValueEnum)]
 pub(crate) enum Suite {
-    /// Unit, property and integration tests of all crates
+    /// Unit, property and integration tests of all crates; with the public load traces and recorded histories, where
+    /// they lie beside the checkout
+    #[value(alias = "traces")]
     Native,
-    /// The public load traces and recorded histories, where they lie beside the checkout
-    Traces,
     /// The examples in the documentation
     Doc,
     /// A minute of coverage-guided fuzzing of the decoders, where nightly and cargo-fuzz are
@@ -42,7 +42,6 @@ impl Suite {
     pub(crate) fn name(self) -> &'static str {
         match self {
             Self::Native => "native",
-            Self::Traces => "traces",
             Self::Doc => "doc",
             Self::Fuzz => "fuzz",
             Self::WasmNode => "wasm-node",
@@ -59,7 +58,7 @@ impl Suite {
 
     pub(crate) fn tools(self) -> &'static [Tool] {
         match self {
-            Self::Native | Self::Traces | Self::Doc | Self::Fuzz | Self::Size => &[],
+            Self::Native | Self::Doc | Self::Fuzz | Self::Size => &[],
             Self::WasmNode => &[
                 Tool::WasmTarget,
                 Tool::WasmBindgen,
@@ -96,7 +95,6 @@ impl Suite {
         let has = |file: &str| workspace.path(file).exists();
         match self {
             Self::Native | Self::Doc => true,
-            Self::Traces => has("../shared/data/traces") && has("../shared/data/histories"),
             Self::Fuzz => has("core/fuzz/Cargo.toml") && rust::can_fuzz(),
             Self::WasmNode | Self::WasmChrome => has("wasm-tests/Cargo.toml"),
             Self::Package => has("npm/package.json"),

@@ -197,7 +197,9 @@ impl Toolbox {
 pub(crate) fn print_path(workspace: &Workspace) -> Result<(), Error> {
     let toolbox = Toolbox::prepare(workspace, ALL);
     println!("{}", toolbox.export_line());
-    toolbox.require(ALL)
+    toolbox.require(ALL)?;
+    // ESLint and TypeScript.
+    toolbox.install_locked(&workspace.path("npm"))
 }
 
 #[cfg(test)]

@@ -41,7 +41,7 @@ impl Toolbox {
         if fs::read(&installed).is_ok_and(|installed| installed == wanted) {
             return Ok(());
         }
-        println!(
+        eprintln!(
             "installing npm packages into {} (seconds)",
             directory.display()
         );
