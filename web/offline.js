@@ -20,7 +20,7 @@ self.addEventListener("fetch", (event) => {
 /** @param {Set<string>} addresses */
 async function keep(addresses) {
   const cache = await caches.open(CACHE);
-  // The browser has just loaded them, so nothing travels twice. A program that was not cut in two has no second half.
+  // The browser has just loaded them, so nothing travels twice.
   const wanted = [...addresses].map((address) => new Request(address, { cache: "force-cache" }));
   await Promise.allSettled(wanted.map((request) => cache.add(request)));
   for (const { url } of await cache.keys()) {

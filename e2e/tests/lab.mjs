@@ -14,6 +14,8 @@ export class Lab {
   async open(fragment = "") {
     await this.page.goto(`/${fragment}`);
     await expect(this.nodes.first()).toBeVisible();
+    // The panel, and then the timeline, follow the stage.
+    await expect(this.page.locator(".timeline canvas").first()).toBeAttached();
   }
 
   get nodes() {
@@ -53,6 +55,12 @@ export class Lab {
 
   async choose(scenario) {
     await this.page.getByRole("combobox", { name: "Scenario" }).selectOption(scenario);
+  }
+
+  /** Waits until the browser keeps both programs, each in two halves. */
+  async keptForOffline() {
+    const kept = () => this.page.evaluate(async () => (await (await caches.open("quorate")).keys()).map(({ url }) => url));
+    await expect.poll(async () => (await kept()).filter((url) => url.includes(".wasm")).length).toBe(4);
   }
 
   async pause() {

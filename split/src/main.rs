@@ -91,7 +91,11 @@ fn cut(path: &Path, name: &str) -> Result<(), Error> {
     }
     println!("{name}: {} bytes first, {} later", first.len(), rest.len());
     fs::write(path.with_file_name(file), rest)?;
-    fs::write(path, first)?;
+    fs::write(path, &first)?;
+    // The bar that shows the download was told the size of the whole module.
+    let page = path.with_file_name("index.html");
+    let [whole, half] = [module, first].map(|bytes| format!("{name}{MODULE}', {},", bytes.len()));
+    fs::write(&page, fs::read_to_string(&page)?.replace(&whole, &half))?;
     Ok(())
 }
 

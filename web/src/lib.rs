@@ -28,6 +28,7 @@ pub mod animation;
 pub mod app;
 pub mod canvas;
 pub mod connection;
+pub mod deferred;
 pub mod download;
 pub mod engine;
 pub mod failure;

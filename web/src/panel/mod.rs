@@ -17,6 +17,7 @@ use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
 
+use crate::deferred::after_paint;
 use crate::format;
 use crate::state::LabState;
 use crate::tab::Tab;
@@ -33,6 +34,7 @@ use sets::SetsPanel;
 #[component]
 pub fn Inspector() -> impl IntoView {
     let state = expect_context::<LabState>();
+    let is_due = after_paint();
     let panel = move || match state.tab.get() {
         Tab::Raft => view! { <RaftPanel /> }.into_any(),
         Tab::Sets => view! { <SetsPanel /> }.into_any(),
@@ -58,7 +60,7 @@ pub fn Inspector() -> impl IntoView {
                 tabindex="0"
                 aria-labelledby=move || state.tab.get().id()
             >
-                {panel}
+                {move || is_due.get().then_some(panel)}
             </div>
         </section>
     }

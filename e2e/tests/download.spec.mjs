@@ -1,0 +1,54 @@
+// What a first visit asks of the host, and when.
+import { readFile, stat } from "node:fs/promises";
+import { join } from "node:path";
+import { expect, test } from "@playwright/test";
+import { DIST, serve } from "../serve.mjs";
+import { Lab } from "./lab.mjs";
+
+test("no program travels twice, although all are kept for when there is no network", async ({ page }) => {
+  const server = await serve(DIST, 0);
+  try {
+    const asked = [];
+    server.on("request", ({ url }) => url.includes(".wasm") && asked.push(url));
+    await page.goto(`http://127.0.0.1:${server.address().port}/`);
+    const lab = new Lab(page);
+    await lab.leaderName();
+    await lab.keptForOffline();
+    expect(asked).toHaveLength(4);
+  } finally {
+    server.close();
+    server.closeAllConnections();
+  }
+});
+
+test("the bar of the download counts towards the size that the program has", async () => {
+  const page = await readFile(join(DIST, "index.html"), "utf8");
+  const [, file, bytes] = page.match(/'([^']+_bg\.wasm)', (\d+),/);
+  expect(Number(bytes)).toBe((await stat(join(DIST, file))).size);
+});
+
+test.describe(() => {
+  // What a service worker fetches cannot be changed here.
+  test.use({ serviceWorkers: "block" });
+
+  test("the engine's program does not wait for its scripts", async ({ page }) => {
+    await page.route("**/quorate-engine*.js", () => {});
+    const program = page.waitForResponse("**/quorate-engine_bg.wasm");
+    await page.goto("/", { waitUntil: "commit" });
+    expect((await program).ok()).toBe(true);
+  });
+
+  test("a host that does not know the type of WebAssembly will do", async ({ page }) => {
+    await page.route("**/*_bg.wasm", async (route) => {
+      await route.fulfill({ response: await route.fetch(), contentType: "application/octet-stream" });
+    });
+    await page.goto("/");
+    await expect(new Lab(page).leader).toHaveCount(1);
+  });
+
+  test("an engine that is missing is named", async ({ page }) => {
+    await page.route("**/quorate-engine_bg.wasm", (route) => route.fulfill({ status: 404 }));
+    await page.goto("/");
+    await expect(page.getByRole("alertdialog")).toContainText(/missing: .*quorate-engine_bg\.wasm/);
+  });
+});
