@@ -49,9 +49,9 @@ const BUDGETS: [Budget; 7] = [
         what: "npm package, documents (wasm and scripts)",
         directory: "npm/dist",
         part: Part::Entry("index.js"),
-        // The aim is 160,000, and 3,000 more are for an add in half the time: a single event needs no lists. Paths of
-        // the machine that builds it are in it, and not always as short.
-        bytes: 164_500,
+        // The aim is 160,000, and 7,500 more are for single adds without lists, dots in pages and the compact image.
+        // Paths of the machine that builds it are in it, and not always as short.
+        bytes: 168_500,
     },
     Budget {
         what: "npm package, autoscaling (wasm and scripts)",
@@ -80,7 +80,7 @@ const BUDGETS: [Budget; 7] = [
         // A third is what came with the joined world: every fault with its JSON and its words, and
         // forty-four invariants, each of which can tell what broke it. It is built to be fast,
         // unlike the other two.
-        bytes: 873_800,
+        bytes: 879_000,
     },
     Budget {
         what: "page, until its first picture",
