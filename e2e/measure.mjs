@@ -86,7 +86,8 @@ async function firstPicture(megabits, slowdown) {
     await context.close();
   }
   line.close();
-  const [fastest, median, slowest] = [0, 0.5, 1].map((share) => percentile(waits.sort((a, b) => a - b), share).toFixed(2));
+  waits.sort((a, b) => a - b);
+  const [fastest, median, slowest] = [0, 0.5, 1].map((share) => percentile(waits, share).toFixed(2));
   console.log(
     `first picture at ${megabits} Mbit/s, processor ${slowdown} times slower: ` +
       `${median} s (${fastest} to ${slowest} in ${VISITS} visits)`,

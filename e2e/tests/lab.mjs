@@ -59,7 +59,8 @@ export class Lab {
 
   /** Waits until the browser keeps both programs, each in two halves. */
   async keptForOffline() {
-    const kept = () => this.page.evaluate(async () => (await (await caches.open("quorate")).keys()).map(({ url }) => url));
+    const kept = () =>
+      this.page.evaluate(async () => (await (await caches.open("quorate")).keys()).map(({ url }) => url));
     await expect.poll(async () => (await kept()).filter((url) => url.includes(".wasm")).length).toBe(4);
   }
 

@@ -29,6 +29,91 @@ test("a recorded load is found again after a reload", async ({ lab, page }) => {
     name: "shop.csv", mimeType: "text/csv", buffer: Buffer.from(["period,count", ...rows].join("\n")),
   });
   await expect(page.getByRole("alert")).toContainText("shop.csv drives the load.");
+  await page.waitForFunction(async () => {
+    const kept = await caches.open("quorate-loads");
+    return (await kept.keys()).length === 1;
+  });
+  await page.reload();
+  await lab.tab("Scaling");
+  await expect(page.getByRole("tabpanel")).toContainText("shop.csv");
+});
+
+test("the browser's way back leads to the run before", async ({ lab, page }) => {
+  await lab.choose("three-carts");
+  await expect(page).toHaveTitle(/three carts/);
+  await lab.choose("flash-crowd");
+  await expect(page).toHaveTitle(/Flash crowd/);
+  await page.goBack();
+  await expect(page).toHaveTitle(/three carts/);
+});
+
+test("what was done by hand can be undone and redone", async ({ lab, page }) => {
+  const leader = await lab.leaderName();
+  await lab.node(leader).click();
+  await page.keyboard.press("c");
+  await expect(lab.node(leader)).toHaveAccessibleName(/crashed/i);
+  await page.getByRole("button", { name: "Undo" }).click();
+  await expect(lab.node(leader)).not.toHaveAccessibleName(/crashed/i);
+  await page.keyboard.press("Control+Shift+z");
+  await expect(lab.node(leader)).toHaveAccessibleName(/crashed/i);
+  await page.keyboard.press("Control+z");
+  await expect(lab.node(leader)).not.toHaveAccessibleName(/crashed/i);
+  await expect(page.getByRole("button", { name: "Undo" })).toBeDisabled();
+});
+
+test("an action in the past keeps the other future, to be opened and compared", async ({ lab, page }) => {
+  const leader = await lab.leaderName();
+  await lab.faster(4);
+  await expect.poll(() => lab.events()).toBeGreaterThan(500);
+  await lab.pause();
+  await lab.page.keyboard.press("Home");
+  for (let i = 0; i < 3; i += 1) await page.keyboard.press("Shift+>");
+  await lab.node(leader).click();
+  await page.keyboard.press("c");
+  await expect(lab.node(leader)).toHaveAccessibleName(/crashed/i);
+  await page.getByRole("button", { name: "Compare" }).click();
+  await expect(page.getByRole("alert")).toContainText(/They part at event \d+/);
+  await page.getByRole("button", { name: "Other future" }).click();
+  await expect(lab.node(leader)).not.toHaveAccessibleName(/crashed/i);
+  await page.getByRole("button", { name: "Other future" }).click();
+  await expect(lab.node(leader)).toHaveAccessibleName(/crashed/i);
+});
+
+test("every press of a key is one event", async ({ lab, page }) => {
+  await lab.faster(3);
+  await expect.poll(() => lab.events()).toBeGreaterThan(200);
+  await lab.pause();
+  const before = await lab.events();
+  for (let i = 0; i < 30; i += 1) await page.keyboard.press(",");
+  await expect.poll(() => lab.events()).toBe(before - 30);
+  for (let i = 0; i < 5; i += 1) await page.keyboard.press(".");
+  await expect.poll(() => lab.events()).toBe(before - 25);
+});
+
+test("within another page there are stage, timeline and caption, and nothing else", async ({ lab, page }) => {
+  await lab.leaderName();
+  await lab.pause();
+  const link = new URL(page.url()).hash;
+  await page.goto(`/?embed${link}&say=Five%20nodes`);
+  await expect(page.getByText("Five nodes", { exact: true })).toBeVisible();
+  await expect(lab.leader).toHaveCount(1);
+  await expect(page.getByRole("slider", { name: "Simulated time" })).toBeVisible();
+  await expect(page.getByRole("tab")).toHaveCount(0);
+  await expect(page.getByRole("region", { name: "Run" })).toBeHidden();
+});
+
+test("the scenario and the pictures can be saved", async ({ lab, page }) => {
+  const menu = page.getByRole("combobox", { name: "Save" });
+  for (const [what, name] of [["scenario", "scenario.json"], ["stage", "stage.png"], ["timeline", "timeline.png"]]) {
+    const saved = page.waitForEvent("download");
+    await menu.selectOption(what);
+    expect((await saved).suggestedFilename()).toBe(name);
+  }
+});
+
+test("a page that was there opens without a network", async ({ context, lab, page }) => {
+  await lab.leaderName();
+  await lab.pause();
   await lab.keptForOffline();
   await context.setOffline(true);
   await page.reload();

@@ -92,10 +92,17 @@ fn cut(path: &Path, name: &str) -> Result<(), Error> {
     println!("{name}: {} bytes first, {} later", first.len(), rest.len());
     fs::write(path.with_file_name(file), rest)?;
     fs::write(path, &first)?;
-    // The bar that shows the download was told the size of the whole module.
-    let page = path.with_file_name("index.html");
-    let [whole, half] = [module, first].map(|bytes| format!("{name}{MODULE}', {},", bytes.len()));
-    fs::write(&page, fs::read_to_string(&page)?.replace(&whole, &half))?;
+    tell_size(&path.with_file_name("index.html"), name, first.len())
+}
+
+/// Corrects the size that the bar of the download counts towards: Trunk gives it that of the whole module, before it
+/// was optimised. A worker has no bar.
+fn tell_size(page: &Path, name: &str, size: usize) -> Result<(), Error> {
+    let (text, module) = (fs::read_to_string(page)?, format!("{name}{MODULE}', "));
+    if let Some((before, after)) = text.split_once(&module) {
+        let after = after.trim_start_matches(|digit: char| digit.is_ascii_digit());
+        fs::write(page, format!("{before}{module}{size}{after}"))?;
+    }
     Ok(())
 }
 
