@@ -114,6 +114,8 @@ test("the scenario and the pictures can be saved", async ({ lab, page }) => {
 test("a page that was there opens without a network", async ({ context, lab, page }) => {
   await lab.leaderName();
   await lab.pause();
+  // This panel is in the second half of the program.
+  await lab.tab("Sets");
   await lab.keptForOffline();
   await context.setOffline(true);
   await page.reload();

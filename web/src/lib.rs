@@ -81,6 +81,7 @@ pub fn start() {
     failure::install_hook(failure::show);
     // Leptos has no tasks before it has a page.
     js_sys::futures::spawn_local(async {
+        rest::take_kept().await;
         // Without an engine `index.html` has said why.
         let Some(engine) = Connection::open().await else {
             return;

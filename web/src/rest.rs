@@ -62,6 +62,9 @@ pub fn is_coming() -> bool {
 
 /// Fetches the rest, if there is one, without keeping anything waiting.
 pub fn fetch() {
+    if is_here() {
+        return;
+    }
     let Some(address) = address() else {
         ARRIVAL.set(Arrival::Here);
         return;
@@ -75,6 +78,22 @@ pub fn fetch() {
             Err(_) => ARRIVAL.set(Arrival::Failed),
         }
     });
+}
+
+/// Takes the rest at once if the browser has kept the page from an earlier visit. A call that waits for it goes past
+/// the service worker, and would fail without a network.
+pub async fn take_kept() {
+    let keeper = ["navigator", "serviceWorker", "controller"]
+        .into_iter()
+        .try_fold(JsValue::from(js_sys::global()), |of, name| {
+            Reflect::get(&of, &JsValue::from_str(name))
+        });
+    if keeper.is_ok_and(|keeper| keeper.is_object())
+        && let Some(address) = address()
+        && arrive(&address).await.is_ok()
+    {
+        ARRIVAL.set(Arrival::Here);
+    }
 }
 
 async fn arrive(address: &str) -> Result<(), JsValue> {
