@@ -62,12 +62,12 @@ async function measure(name, slower, faster, fleet) {
 /** Notes on the page itself when it has drawn the first node: a question from outside would come late. */
 function noteFirstPicture() {
   window.firstPicture = new Promise((resolve) => {
-    new MutationObserver((_changes, observer) => {
-      if (!document.querySelector("[role=group][aria-label=Nodes] button")) return;
-      observer.disconnect();
+    // Asked for a frame ahead, so that it comes before what the page puts off until its stage is painted.
+    requestAnimationFrame(function look() {
+      if (!document.querySelector("[role=group][aria-label=Nodes] button")) return void requestAnimationFrame(look);
       // The frame's own work is over, and its picture on the way, when the task after it runs.
-      requestAnimationFrame(() => setTimeout(() => resolve(performance.now())));
-    }).observe(document, { childList: true, subtree: true });
+      setTimeout(() => resolve(performance.now()));
+    });
   });
 }
 
@@ -79,6 +79,8 @@ async function firstPicture(megabits, slowdown) {
     const context = await browser.newContext({ viewport: { width: 1440, height: 900 } });
     const page = await context.newPage();
     await page.addInitScript(noteFirstPicture);
+    // A visitor's browser has started before the visit.
+    await page.waitForTimeout(1_000);
     const session = await context.newCDPSession(page);
     await session.send("Emulation.setCPUThrottlingRate", { rate: slowdown });
     await page.goto(`http://127.0.0.1:${SLOW_PORT}/`, { waitUntil: "commit" });
