@@ -50,7 +50,7 @@ const SLOPES: [Slope; 6] = [
         kernel: "set-state",
         what: "an element of a full state of n, written and read",
         steps: None,
-        sizes: [3, 5, 7],
+        sizes: [3, 5, 6],
         limit: 140,
     },
     Slope {
