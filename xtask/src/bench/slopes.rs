@@ -44,7 +44,7 @@ const SLOPES: [Slope; 6] = [
         what: "a merge of n elements, one apart, by the journal",
         steps: Some(1),
         sizes: [3, 5, 6],
-        limit: 200,
+        limit: 110,
     },
     Slope {
         kernel: "set-state",
