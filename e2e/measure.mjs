@@ -1,7 +1,7 @@
 // How long a visitor waits for the first picture, how long the page works per frame, and what it looks like.
 //
 //   cargo xtask build && cd e2e && npm ci && npm run measure [-- DIRECTORY FOR SCREENSHOTS]
-import { chromium } from "@playwright/test";
+import { chromium, expect } from "@playwright/test";
 import { LAUNCH } from "./browser.mjs";
 import { scenario } from "./fleet.mjs";
 import { DIST, serve, serveSlowly } from "./serve.mjs";
@@ -71,6 +71,20 @@ function noteFirstPicture() {
   });
 }
 
+/** Waits until the browser's processes use the processor no more: a visitor's browser has started before the visit. */
+async function browserAtRest() {
+  const session = await browser.newBrowserCDPSession();
+  let used = -Infinity;
+  const secondsSinceLastLook = async () => {
+    const { processInfo } = await session.send("SystemInfo.getProcessInfo");
+    const before = used;
+    used = processInfo.reduce((sum, { cpuTime }) => sum + cpuTime, 0);
+    return Math.abs(used - before);
+  };
+  await expect.poll(secondsSinceLastLook, { intervals: [250], timeout: 30_000 }).toBeLessThan(0.03);
+  await session.detach();
+}
+
 /** How long a new visitor waits for the first picture, over so many megabits a second and with a slower processor. */
 async function firstPicture(megabits, slowdown) {
   const line = await serveSlowly(DIST, SLOW_PORT, megabits);
@@ -79,8 +93,7 @@ async function firstPicture(megabits, slowdown) {
     const context = await browser.newContext({ viewport: { width: 1440, height: 900 } });
     const page = await context.newPage();
     await page.addInitScript(noteFirstPicture);
-    // A visitor's browser has started before the visit.
-    await page.waitForTimeout(1_000);
+    await browserAtRest();
     const session = await context.newCDPSession(page);
     await session.send("Emulation.setCPUThrottlingRate", { rate: slowdown });
     await page.goto(`http://127.0.0.1:${SLOW_PORT}/`, { waitUntil: "commit" });
