@@ -9,7 +9,7 @@ use std::hint::black_box;
 use std::process::ExitCode;
 
 use quorate::autoscale::{Guards, Policy, Strategy};
-use quorate::crdt::{FullState, OrSet, ReplicaId, Replicated, Session};
+use quorate::crdt::{Delta, FullState, OrSet, ReplicaId, Replicated, Session};
 use quorate::{Micros, NodeId, Random};
 use quorate_bench_measure::sample::{Samples, timed};
 use quorate_bench_raft::subject::{Group, elected};
@@ -91,6 +91,7 @@ fn set_add(size: usize) {
     let mut there = OrSet::new(ReplicaId::first(NodeId(2)));
     there.merge(&here).expect("both are in one epoch");
     let (mut sending, mut receiving) = (Session::new(1), Session::new(1));
+    let mut delta = Delta::default();
     counted(|| {
         for added in 0..500 {
             here.add(Micros(size as u64), &name(2 * (added * 17 % size) + 1))
@@ -98,7 +99,9 @@ fn set_add(size: usize) {
             let message = sending
                 .encode_since(here.store(), there.context())
                 .expect("nothing was pruned");
-            let delta = receiving.decode(&message).expect("no message was lost");
+            receiving
+                .decode_into(&message, &mut delta)
+                .expect("no message was lost");
             there
                 .apply(&delta)
                 .expect("the receiver's version was asked for");

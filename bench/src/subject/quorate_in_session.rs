@@ -1,6 +1,6 @@
 //! This project's set between two replicas that keep a session: each message builds on the one before.
 
-use ::quorate::crdt::{Replicated, Session, VersionVector};
+use ::quorate::crdt::{Delta, Replicated, Session, VersionVector};
 
 use super::{Quorate, Subject};
 use crate::elements::Operation;
@@ -11,6 +11,7 @@ pub struct QuorateInSession {
     replica: Quorate,
     sending: Session,
     receiving: Session,
+    received: Delta,
 }
 
 impl Subject for QuorateInSession {
@@ -23,6 +24,7 @@ impl Subject for QuorateInSession {
             replica: Quorate::new(replica),
             sending: Session::new(1),
             receiving: Session::new(1),
+            received: Delta::default(),
         }
     }
 
@@ -31,6 +33,7 @@ impl Subject for QuorateInSession {
             replica: self.replica.copy(),
             sending: self.sending.clone(),
             receiving: self.receiving.clone(),
+            received: Delta::default(),
         }
     }
 
@@ -53,9 +56,9 @@ impl Subject for QuorateInSession {
     }
 
     fn receive(&mut self, message: &[u8]) {
-        let delta = self.receiving.decode(message);
-        let delta = delta.expect("no message was lost");
-        let joined = self.replica.set.apply(&delta);
+        let decoded = self.receiving.decode_into(message, &mut self.received);
+        decoded.expect("no message was lost");
+        let joined = self.replica.set.apply(&self.received);
         joined.expect("the receiver's version was asked for");
     }
 

@@ -48,7 +48,7 @@ impl<'a> From<&'a LiveEvent> for Live<'a> {
 /// The context it carries is the interval `(since, upto]` of every replica, which is only honest
 /// because the sender has no gaps. A receiver that lacks part of `since` must refuse it: a dot
 /// that is in the interval and not listed is dead, and its killer may lie in `since`.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Delta {
     /// Who made it.
     pub sender: ReplicaId,

@@ -12,7 +12,7 @@ use super::{Dot, ReplicaId};
 /// would need a cloud of single dots beside it.
 ///
 /// Comparison is by inclusion, so it is partial: use [`covers`](Self::covers).
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Debug, Default, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct VersionVector {
     /// Sorted by replica; no entry is zero. Equal vectors are therefore equal byte for byte.
@@ -62,9 +62,14 @@ impl VersionVector {
         if let Some(at) = self.position(replica) {
             self.entries[at].1 = self.entries[at].1.max(counter);
         } else {
-            let at = self.entries.partition_point(|entry| entry.0 < replica);
-            self.entries.insert(at, (replica, counter));
+            self.insert(replica, counter);
         }
+    }
+
+    #[inline(never)]
+    fn insert(&mut self, replica: ReplicaId, counter: u64) {
+        let at = self.entries.partition_point(|entry| entry.0 < replica);
+        self.entries.insert(at, (replica, counter));
     }
 
     /// The union: everything that either contains.
@@ -186,6 +191,11 @@ impl VersionVector {
         if self.entries.len() <= FEW {
             return self.entries.iter().position(|entry| entry.0 == replica);
         }
+        self.search(replica)
+    }
+
+    #[inline(never)]
+    fn search(&self, replica: ReplicaId) -> Option<usize> {
         position(&self.entries, replica, |entry| entry.0).ok()
     }
 }
@@ -249,6 +259,19 @@ impl<F: Fn(ReplicaId) -> u64> Bounds<F> {
             }
         };
         dot.counter <= upto
+    }
+}
+
+impl Clone for VersionVector {
+    fn clone(&self) -> Self {
+        Self {
+            entries: self.entries.clone(),
+        }
+    }
+
+    /// Keeps the memory that it has.
+    fn clone_from(&mut self, other: &Self) {
+        self.entries.clone_from(&other.entries);
     }
 }
 

@@ -176,21 +176,32 @@ impl Session {
 
     /// Reads the next message of the sender. A newer start is taken at any time.
     pub fn decode(&mut self, bytes: &[u8]) -> Result<Delta, SessionError> {
+        let mut delta = Delta::default();
+        self.decode_into(bytes, &mut delta)?;
+        Ok(delta)
+    }
+
+    /// The same in place of an earlier delta, whose lists are used again if the message brings a single add. After an
+    /// error the delta is as it was.
+    pub fn decode_into(&mut self, bytes: &[u8], delta: &mut Delta) -> Result<(), SessionError> {
         let frame = Frame::open(Kind::Session, bytes)?;
         let expected = self.next;
-        match frame.unverified().varint()? {
-            0 => self.decode_start(&frame),
-            found if found > expected => Err(SessionError::Gap { expected, found }),
-            found if found < expected => Err(SessionError::Repeated { expected, found }),
+        let mut reader = frame.unverified();
+        *delta = match reader.varint()? {
+            0 => self.decode_start(&frame)?,
+            found if found > expected => return Err(SessionError::Gap { expected, found }),
+            found if found < expected => return Err(SessionError::Repeated { expected, found }),
             _ => {
-                let known = self.base.names.replicas.len();
-                let decoded = self.decode_next(&frame);
-                if decoded.is_err() {
-                    self.base.names.truncate(known);
+                let (_, hash) = frame.verify(self.base.hash)?;
+                if let Some(name) = read_follow_up(&mut reader)? {
+                    return self.decode_follow_up(reader, name, hash, delta);
                 }
-                decoded
+                let known = self.base.names.replicas.len();
+                let decoded = self.decode_next(reader, hash);
+                decoded.inspect_err(|_| self.base.names.truncate(known))?
             }
-        }
+        };
+        Ok(())
     }
 
     fn encode_start(&mut self, news: &Interval<'_>) -> Vec<u8> {
@@ -266,13 +277,8 @@ impl Session {
     }
 
     /// Extends the names even if it fails later.
-    fn decode_next(&mut self, frame: &Frame<'_>) -> Result<Delta, SessionError> {
-        let (mut reader, hash) = frame.verify(self.base.hash)?;
+    fn decode_next(&mut self, mut reader: Reader<'_>, hash: u64) -> Result<Delta, SessionError> {
         let known = self.base.names.replicas.len();
-        let _number = reader.varint()?;
-        if let Some(name) = read_follow_up(&mut reader)? {
-            return self.decode_follow_up(reader, name, hash);
-        }
         let offset = reader.offset();
         let flags = reader.byte()?;
         if flags > OTHER_SINCE | NEW_NAMES | RECORDS {
@@ -321,25 +327,24 @@ impl Session {
         mut reader: Reader<'_>,
         name: u64,
         hash: u64,
-    ) -> Result<Delta, SessionError> {
+        delta: &mut Delta,
+    ) -> Result<(), SessionError> {
         let offset = reader.offset();
         let replica = self.base.names.get(name, offset)?;
-        let since = self.base.upto.clone();
         let mut clock = self.base.clock;
         let event = Single::read(&mut reader, false, &mut clock)?;
         reader.finish()?;
         // It is the one that `upto` has beyond `since`.
-        let event = event.next_of(replica, since.get(replica));
+        let event = event.next_of(replica, self.base.upto.get(replica));
         let event = event.ok_or(Reader::bad_value(offset, "the next event of its replica"))?;
+        (delta.sender, delta.epoch) = (self.base.sender, self.base.epoch);
+        delta.since.clone_from(&self.base.upto);
         self.follow(event.dot, hash, clock);
-        Ok(Delta {
-            sender: self.base.sender,
-            epoch: self.base.epoch,
-            since,
-            upto: self.base.upto.clone(),
-            live: Vec::from([event]),
-            records: Vec::new(),
-        })
+        delta.upto.clone_from(&self.base.upto);
+        delta.records.clear();
+        delta.live.clear();
+        delta.live.push(event);
+        Ok(())
     }
 
     /// Goes on from a message of the next event of a replica.

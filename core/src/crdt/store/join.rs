@@ -7,6 +7,7 @@
 use core::cmp::Ordering;
 
 use alloc::sync::Arc;
+use alloc::vec;
 use alloc::vec::Vec;
 
 use super::live::{LiveSet, Removal};
@@ -30,8 +31,12 @@ impl Store {
             let is_new = self.live.insert(Live::from(event));
             self.context.raise(event.dot.replica, event.dot.counter);
             return Ok(MergeReport {
-                inserted: Vec::from([event.dot]),
-                added: Vec::from_iter(is_new.then(|| event.path.clone())),
+                inserted: vec![event.dot],
+                added: if is_new {
+                    vec![event.path.clone()]
+                } else {
+                    Vec::new()
+                },
                 ..MergeReport::expecting(1)
             });
         }

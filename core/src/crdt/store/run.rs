@@ -68,10 +68,13 @@ impl Run {
     /// Takes slots that are sorted.
     pub(super) fn of(keys: &impl Keys, slots: impl IntoIterator<Item = Slot>) -> Self {
         let entries = slots.into_iter().map(|slot| Entry { head: 0, slot });
+        let len = entries.size_hint().0;
         let mut run = Self {
             prefix: Box::default(),
-            entries: entries.collect(),
+            // Or the first add to every leaf of a set that was just loaded would move it.
+            entries: Vec::with_capacity(len + spare(len)),
         };
+        run.entries.extend(entries);
         run.renew(keys);
         run
     }
@@ -154,8 +157,7 @@ impl Run {
     pub(super) fn insert(&mut self, keys: &impl Keys, place: Place, slot: Slot) {
         let Place { at, head } = place;
         if self.entries.len() == self.entries.capacity() {
-            let more = (self.entries.len() / 16).max(4);
-            self.entries.reserve_exact(more);
+            self.entries.reserve_exact(spare(self.entries.len()));
         }
         let entry = Entry {
             head: head.unwrap_or_default(),
@@ -209,6 +211,11 @@ impl Clone for Run {
         }
         self.entries.clone_from(&other.entries);
     }
+}
+
+/// The room that a run of this length sets aside.
+fn spare(len: usize) -> usize {
+    (len / 16).max(4)
 }
 
 /// Four bytes at the start of what follows a prefix, as a number that ascends with it.
