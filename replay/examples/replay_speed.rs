@@ -25,7 +25,6 @@ fn main() -> Result<(), Box<dyn Error>> {
     };
     let ticks = u128::try_from(trace.rows().len())?;
     let mut total = Duration::ZERO;
-    println!("| policy | {ticks} ticks | a tick |\n|---|---:|---:|");
     for kind in KINDS {
         let mut fastest = Duration::MAX;
         for _ in 0..RUNS {
@@ -42,7 +41,10 @@ fn main() -> Result<(), Box<dyn Error>> {
 
 fn print_row(what: &str, time: Duration, ticks: u128) {
     let each = time.as_nanos() / ticks.max(1);
-    println!("| {what} | {time:.1?} | {each} ns |");
+    println!(
+        "{what}: {} ms for {ticks} ticks, {each} ns each",
+        time.as_millis()
+    );
 }
 
 /// A load with days, and noise on them.

@@ -11,6 +11,7 @@ mod kernels;
 mod part;
 mod slopes;
 mod subject;
+mod table;
 mod words;
 
 pub(crate) use kernels::compare;
@@ -19,6 +20,7 @@ use clap::Args;
 
 use self::part::Part;
 use self::subject::{Subject, build, require_valgrind};
+use self::table::Form;
 use crate::error::Error;
 use crate::process;
 use crate::workspace::Workspace;
@@ -39,8 +41,8 @@ pub(crate) struct Options {
     #[arg(long, exclusive = true)]
     base: bool,
     /// A workload of the sets and its options, passed to `quorate-bench`; or `raft`, a workload and
-    /// its options, passed to `quorate-bench-raft`; or `documents`, `simulator`, `policies` or `slopes`. `all`
-    /// if no workload is given
+    /// its options, passed to `quorate-bench-raft`; or `documents`, `simulator`, `policies` or `slopes`, which
+    /// take `--json`. `all` if no workload is given
     #[arg(trailing_var_arg = true, allow_hyphen_values = true)]
     arguments: Vec<String>,
 }
@@ -55,7 +57,7 @@ enum Task {
     /// The tables of these in `docs/benchmarks.md` are written anew.
     Document(Vec<Part>),
     /// The tables of this are printed.
-    Print(Part),
+    Print(Part, Form),
 }
 
 impl Options {
@@ -88,8 +90,12 @@ impl Options {
                 "`--document` measures whole parts; run: cargo xtask bench --document, or name one of {}",
                 Part::ALL.map(Part::name).join(", ")
             ))),
-            (false, false, [name]) if let Some(part) = Part::named(name).filter(|it| it.is_fixed()) => {
-                Ok(Task::Print(part))
+            (false, false, [name, rest @ ..]) if let Some(part) = Part::named(name).filter(|it| it.is_fixed()) => {
+                match rest {
+                    [] => Ok(Task::Print(part, Form::Markdown)),
+                    ["--json"] => Ok(Task::Print(part, Form::Json)),
+                    _ => Err(Error::Other(format!("`{name}` is fixed work; run: cargo xtask bench {name} [--json]"))),
+                }
             }
             (false, false, ["raft", ..]) => {
                 Ok(Task::Measure(Subject::Raft, or_all(&arguments[1..])))
@@ -122,8 +128,8 @@ pub(crate) fn run(workspace: &Workspace, options: &Options) -> Result<(), Error>
             process::run(measure.args(arguments).current_dir(workspace.root()))
         }
         Task::Count(subjects) => count_instructions(workspace, &subjects),
-        Task::Document(parts) => part::measure(workspace, &parts, true),
-        Task::Print(part) => part::measure(workspace, &[part], false),
+        Task::Document(parts) => part::write(workspace, &parts),
+        Task::Print(part, form) => part::print(workspace, part, form),
     }
 }
 
@@ -141,7 +147,7 @@ fn count_instructions(workspace: &Workspace, subjects: &[Subject]) -> Result<(),
 
 #[cfg(test)]
 mod tests {
-    use super::{Options, Part, Subject, Task};
+    use super::{Form, Options, Part, Subject, Task};
     use clap::{Args, Command, FromArgMatches};
 
     fn task(line: &str) -> Result<Task, String> {
@@ -162,7 +168,14 @@ mod tests {
             assert_eq!(task(line), Ok(Task::Document(vec![Part::Raft])), "{line}");
         }
         assert_eq!(task("--document"), Ok(Task::Document(Part::ALL.to_vec())));
-        assert_eq!(task("policies"), Ok(Task::Print(Part::Policies)));
+        assert_eq!(
+            task("policies"),
+            Ok(Task::Print(Part::Policies, Form::Markdown))
+        );
+        assert_eq!(
+            task("slopes --json"),
+            Ok(Task::Print(Part::Slopes, Form::Json))
+        );
     }
 
     #[test]
@@ -171,6 +184,7 @@ mod tests {
             "raft replicate --instructions",
             "raft --instructions --document",
             "churn --document",
+            "policies --fast",
         ] {
             let error = task(line).expect_err(line);
             assert!(error.contains("cargo xtask bench"), "{line}: {error}");

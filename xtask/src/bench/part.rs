@@ -4,12 +4,11 @@
 //! simulator and of the replay, and by `bench/documents` in Node.
 
 use std::path::PathBuf;
-use std::process::Command;
 
 use super::subject::{Subject, build, require_valgrind};
+use super::table::{Form, Table};
 use super::{document, instructions, kernels, slopes};
 use crate::error::Error;
-use crate::pack;
 use crate::process;
 use crate::tools::{Tool, Toolbox};
 use crate::workspace::Workspace;
@@ -78,8 +77,8 @@ impl Part {
         matches!(self, Self::Documents | Self::Simulator)
     }
 
-    /// Measures it; tables in Markdown. The npm package is built.
-    fn tables(self, workspace: &Workspace) -> Result<String, Error> {
+    /// Measures it. The npm package is built. What [is not fixed](Self::is_fixed) comes as Markdown.
+    fn tables(self, workspace: &Workspace, form: Form) -> Result<String, Error> {
         let measured = |subject: Subject, arguments: &[&str]| {
             let mut measure = process::command(build(workspace, subject)?);
             process::capture(measure.args(arguments).current_dir(workspace.root()))
@@ -118,46 +117,72 @@ impl Part {
                 let tools = Toolbox::complete(workspace, &[Tool::Node])?;
                 tools.install_locked(&folder)?;
                 let mut node = tools.command("node");
-                process::capture(node.args(["main.js", "--summary"]).current_dir(folder))
+                let form = match form {
+                    Form::Markdown => "--summary",
+                    Form::Json => "--json",
+                };
+                process::capture(node.args(["main.js", form]).current_dir(folder))
             }
-            Self::Simulator => simulator(workspace),
-            Self::Slopes => slopes::table(&kernels::program(workspace)?),
-            Self::Policies => {
-                let program = example(workspace, "quorate-replay", "replay_speed")?;
-                process::capture(&mut process::command(program))
-            }
+            Self::Simulator => simulator(workspace, form),
+            Self::Slopes => Ok(slopes::table(&kernels::program(workspace)?)?.to(form)),
+            Self::Policies => Ok(policies(workspace)?.to(form)),
         }
     }
 }
 
-/// Measures parts one after the other; each is written or printed as soon as it is there.
-pub(super) fn measure(
-    workspace: &Workspace,
-    parts: &[Part],
-    is_written: bool,
-) -> Result<(), Error> {
+/// Measures parts one after the other; each is written into the document as soon as it is there.
+pub(super) fn write(workspace: &Workspace, parts: &[Part]) -> Result<(), Error> {
     let page = workspace.path("docs/benchmarks.md");
-    if is_written {
-        for part in parts {
-            document::check(&page, part.name())?;
-        }
+    for part in parts {
+        document::check(&page, part.name())?;
     }
-    if parts.iter().any(|part| part.needs_package()) {
-        pack::pack_alone(workspace, &pack::PackOptions::default())?;
-    }
-    for &part in parts {
-        let tables = part.tables(workspace)?;
-        if is_written {
-            document::replace(&page, part.name(), tables.trim())?;
-        } else {
-            println!("{}", tables.trim());
-        }
+    prepare(workspace, parts)?;
+    for part in parts {
+        document::replace(
+            &page,
+            part.name(),
+            part.tables(workspace, Form::Markdown)?.trim(),
+        )?;
     }
     Ok(())
 }
 
+/// Measures a part. Standard output has nothing else.
+pub(super) fn print(workspace: &Workspace, part: Part, form: Form) -> Result<(), Error> {
+    prepare(workspace, &[part])?;
+    println!("{}", part.tables(workspace, form)?.trim());
+    Ok(())
+}
+
+/// Builds the npm package if it is needed, by a process whose output can be sent aside.
+fn prepare(workspace: &Workspace, parts: &[Part]) -> Result<(), Error> {
+    if !parts.iter().any(|part| part.needs_package()) {
+        return Ok(());
+    }
+    let mut cargo = process::command("cargo");
+    process::run_aside(cargo.args(["xtask", "pack"]).current_dir(workspace.root()))
+}
+
+/// How long each policy takes.
+fn policies(workspace: &Workspace) -> Result<Table, Error> {
+    let program = example(workspace, "quorate-replay", "replay_speed")?;
+    let text = process::capture(&mut process::command(program))?;
+    let row = |line: &str| {
+        let name = line.split(':').next().unwrap_or_default().to_owned();
+        Ok((
+            name,
+            vec![Some(figure(line, " ms")?), Some(figure(line, " ns")?)],
+        ))
+    };
+    Ok(Table {
+        title: "policy",
+        columns: &["all ticks, ms", "a tick, ns"],
+        rows: text.lines().map(row).collect::<Result<_, Error>>()?,
+    })
+}
+
 /// How long an event takes: alone, with what the page keeps of a run, and the same in the npm package.
-fn simulator(workspace: &Workspace) -> Result<String, Error> {
+fn simulator(workspace: &Workspace, form: Form) -> Result<String, Error> {
     let program = example(workspace, "quorate-sim", "event_speed")?;
     let tools = Toolbox::complete(workspace, &[Tool::Node])?;
     let mut best = [u64::MAX; 3];
@@ -169,43 +194,49 @@ fn simulator(workspace: &Workspace) -> Result<String, Error> {
             process::command(&program).arg("labs"),
             &mut shipped,
         ]
-        .map(nanoseconds);
+        .map(|command| figure(&process::capture(command)?, " ns per event"));
         for (best, now) in best.iter_mut().zip(commands) {
             *best = now?.min(*best);
         }
     }
-    let [run, lab, shipped] = best;
+    let [run, lab, shipped] = best.map(|each| each.max(1));
+    let row = |name: &str, each: u64, share| {
+        (
+            name.to_owned(),
+            vec![Some(each), Some(1_000_000 / each), share],
+        )
+    };
+    let table = Table {
+        title: "an event, all invariants checked",
+        columns: &["ns", "thousands a second", "% of the native time"],
+        rows: vec![
+            row("native", run, None),
+            row(
+                "native, with a timeline and copies to go back to",
+                lab,
+                None,
+            ),
+            row(
+                "the same in the npm package, in Node",
+                shipped,
+                Some(shipped * 100 / lab),
+            ),
+        ],
+    };
+    if form == Form::Json {
+        return Ok(table.to(form));
+    }
     let seeks = process::capture(process::command(&program).arg("seeks"))?;
     // What its copies take follows.
     let seeks = seeks.split(';').next().unwrap_or_default();
-    Ok(format!(
-        "| an event, all invariants checked | | events a second |\n\
-         |---|---:|---:|\n\
-         | native | {run} ns | {} |\n\
-         | native, with a timeline and copies to go back to | {lab} ns | {} |\n\
-         | the same in the npm package, in Node | {shipped} ns, {}.{:02} times as long | {} |\n\n\
-         {}",
-        each_second(run),
-        each_second(lab),
-        shipped / lab,
-        shipped % lab * 100 / lab,
-        each_second(shipped),
-        seeks.trim()
-    ))
+    Ok(format!("{}\n\n{seeks}", table.to(form)))
 }
 
-/// `2.9 M`
-fn each_second(nanoseconds: u64) -> String {
-    let tenths = 10_000 / nanoseconds.max(1);
-    format!("{}.{} M", tenths / 10, tenths % 10)
-}
-
-/// What the last line of a program says: `together: … 347 ns per event`.
-fn nanoseconds(command: &mut Command) -> Result<u64, Error> {
-    let text = process::capture(command)?;
-    let each = text.trim().strip_suffix(" ns per event");
-    let each = each.and_then(|text| text.rsplit(' ').next()?.parse().ok());
-    each.ok_or_else(|| Error::Other(format!("no time of an event in: {text}")))
+/// The last number that a program has printed with this unit.
+fn figure(text: &str, unit: &str) -> Result<u64, Error> {
+    let before = text.rsplit_once(unit).map(|(before, _)| before);
+    let figure = before.and_then(|before| before.rsplit(' ').next()?.parse().ok());
+    figure.ok_or_else(|| Error::Other(format!("no number before `{unit}` in: {text}")))
 }
 
 /// Builds an example of the product as it is released.
@@ -227,7 +258,7 @@ fn example(workspace: &Workspace, package: &str, name: &str) -> Result<PathBuf, 
 
 #[cfg(test)]
 mod tests {
-    use super::{Part, each_second};
+    use super::{Part, figure};
 
     #[test]
     fn every_part_has_a_name_of_its_own() {
@@ -238,10 +269,11 @@ mod tests {
     }
 
     #[test]
-    fn events_a_second_have_a_decimal() {
+    fn the_last_figure_of_a_unit_counts() {
+        let text = "hpa: 23 ms, 185 ns\ntogether: 122 ms, 979 ns\n";
         assert_eq!(
-            [347, 1_000, 90].map(each_second),
-            ["2.8 M", "1.0 M", "11.1 M"]
+            [" ms", " ns", " B"].map(|unit| figure(text, unit).ok()),
+            [Some(122), Some(979), None]
         );
     }
 }

@@ -2,10 +2,10 @@
 //!
 //! Times cannot tell a worse algorithm from a larger set that no longer fits into a cache. Counts can.
 
-use std::fmt::Write;
 use std::path::Path;
 
 use super::instructions::{collected, valgrind};
+use super::table::Table;
 use crate::counts::Counts;
 use crate::error::Error;
 
@@ -43,14 +43,14 @@ const SLOPES: [Slope; 6] = [
         kernel: "set-merge",
         what: "a merge of n elements, one apart, by the journal",
         steps: Some(1),
-        sizes: [3, 5, 6],
+        sizes: [3, 5, 7],
         limit: 110,
     },
     Slope {
         kernel: "set-state",
         what: "an element of a full state of n, written and read",
         steps: None,
-        sizes: [3, 5, 6],
+        sizes: [3, 5, 7],
         limit: 140,
     },
     Slope {
@@ -94,14 +94,12 @@ pub(super) fn check(program: &Path) -> Result<Counts, Error> {
     Ok(counts)
 }
 
-/// Counts each at all sizes; a table in Markdown.
-pub(super) fn table(program: &Path) -> Result<String, Error> {
-    let mut text =
-        "| instructions | n = 10³ | 10⁴ | 10⁵ | 10⁶ | 10⁷ | limit, of the first |\n".to_owned();
-    text += "|---|---:|---:|---:|---:|---:|---:|\n";
+/// Counts each at all sizes.
+pub(super) fn table(program: &Path) -> Result<Table, Error> {
+    let mut rows = Vec::new();
     for slope in &SLOPES {
         let (what, limit, [small, _, largest]) = (slope.what, slope.limit, slope.sizes);
-        let mut cells = [const { String::new() }; 8];
+        let mut cells = [None; 8];
         let mut first = None;
         for power in small..=largest {
             let count = slope.count(program, power)?;
@@ -111,12 +109,22 @@ pub(super) fn table(program: &Path) -> Result<String, Error> {
                     "{what}: at 10^{power} more than {limit} % of 10^{small}"
                 )));
             }
-            cells[power as usize] = count.to_string();
+            cells[power as usize] = Some(count);
         }
-        writeln!(text, "| {what} | {} | {limit} % |", cells[3..].join(" | "))
-            .expect("a string takes everything");
+        rows.push((what.to_owned(), [&cells[3..], &[Some(limit)]].concat()));
     }
-    Ok(text)
+    Ok(Table {
+        title: "instructions, with n =",
+        columns: &[
+            "10^3",
+            "10^4",
+            "10^5",
+            "10^6",
+            "10^7",
+            "limit, % of the first",
+        ],
+        rows,
+    })
 }
 
 impl Slope {
