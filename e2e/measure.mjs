@@ -10,6 +10,8 @@ const PORT = 4174;
 const SLOW_PORT = 4175;
 const SECONDS = 10;
 const VISITS = 7;
+/** Where speeds lie on their scale. */
+const STOPS = { 1: 4, 10: 7, 100: 10 };
 const shots = process.argv[2];
 
 const server = await serve(DIST, PORT);
@@ -19,43 +21,55 @@ const percentile = (sorted, share) => sorted[Math.min(sorted.length - 1, Math.fl
 
 async function open(width, height, colorScheme) {
   const page = await browser.newPage({ viewport: { width, height }, colorScheme });
+  await page.addInitScript(noteLongTasks);
   await page.goto(`http://127.0.0.1:${PORT}/`);
   await page.getByRole("button", { name: /^n\d+, leader,/i }).first().waitFor({ timeout: 60_000 });
   return page;
 }
 
-async function measure(name, slower, faster, fleet) {
+/** Notes how long each task of the main thread took that took more than 50 ms. */
+function noteLongTasks() {
+  window.longTasks = [];
+  const note = (list) => window.longTasks.push(...list.getEntries().map(({ duration }) => duration));
+  new PerformanceObserver(note).observe({ type: "longtask" });
+}
+
+/** Opens a run of a scenario, at so many times real time. */
+async function run(text, speed) {
   const page = await open(1440, 900, "light");
-  if (fleet) {
-    const buffer = Buffer.from(fleet);
-    const file = { name: "scenario.json", mimeType: "application/json", buffer };
-    await page.getByLabel("Load trace or scenario file").setInputFiles(file);
-  }
-  const press = async (key, times) => {
-    for (let i = 0; i < times; i += 1) await page.keyboard.press(key);
-  };
-  await press("[", slower);
-  await press("]", faster);
-  if (fleet) await page.getByRole("button", { name: /^n50, / }).waitFor();
-  const result = await page.evaluate(async (seconds) => {
-    const intervals = [];
-    window.quorateFrames.length = 0;
+  const file = { name: "scenario.json", mimeType: "application/json", buffer: Buffer.from(text) };
+  await page.getByLabel("Load trace or scenario file").setInputFiles(file);
+  await expect(page).toHaveTitle(new RegExp(`^${JSON.parse(text).name}`));
+  await page.getByRole("slider", { name: "Speed" }).fill(String(STOPS[speed]));
+  return page;
+}
+
+/** The simulated time that a page shows, in seconds. */
+async function simulated(page) {
+  const [clock] = (await page.getByRole("status", { name: "Simulated time" }).textContent()).match(/[\d:.]+/);
+  return clock.split(":").reduce((sum, part) => sum * 60 + Number(part), 0);
+}
+
+/** A row of the table of frames. */
+async function frames(nodes, speed, panel = "Raft") {
+  const page = await run(scenario(Math.min(nodes, 7), nodes, { until: 3_000e6 }), 10);
+  await page.getByRole("tab", { name: panel }).click();
+  // By then all nodes have started.
+  await expect.poll(() => simulated(page), { timeout: 60_000 }).toBeGreaterThan(60);
+  await expect(page.getByRole("group", { name: "Nodes" }).getByRole("button")).toHaveCount(nodes);
+  await page.getByRole("slider", { name: "Speed" }).fill(String(STOPS[speed]));
+  const [from, began] = [await simulated(page), performance.now()];
+  const { work, count, long } = await page.evaluate(async (seconds) => {
+    window.quorateFrames.length = window.longTasks.length = 0;
     const end = performance.now() + seconds * 1_000;
-    for (let last = performance.now(); last < end; ) {
-      const now = await new Promise(requestAnimationFrame);
-      intervals.push(now - last);
-      last = now;
-    }
-    return { work: [...window.quorateFrames], intervals };
+    let count = 0;
+    while ((await new Promise(requestAnimationFrame)) < end) count += 1;
+    return { work: window.quorateFrames.toSorted((a, b) => a - b), count, long: window.longTasks.length };
   }, SECONDS);
-  const work = result.work.sort((a, b) => a - b);
-  const late = result.intervals.filter((interval) => interval > 25).length;
-  const [p50, p95, p99] = [0.5, 0.95, 0.99].map((share) => percentile(work, share).toFixed(2));
-  const nodes = await page.getByRole("group", { name: "Nodes" }).getByRole("button").count();
-  console.log(
-    `${name}: ${nodes} nodes, ${work.length} frames, work p50 ${p50} ms, p95 ${p95} ms, p99 ${p99} ms, ` +
-      `${((100 * late) / result.intervals.length).toFixed(1)} % of intervals over 25 ms`,
-  );
+  const reached = (((await simulated(page)) - from) * 1_000) / (performance.now() - began);
+  const times = [0.5, 0.95].map((share) => percentile(work, share).toFixed(1)).join(" / ");
+  const rate = Math.round(count / SECONDS);
+  console.log(`| ${nodes}, ${speed} ×, ${panel} | ${times} ms | ${long} | ${rate} | ${Math.round(reached)} × |`);
   await page.close();
 }
 
@@ -64,11 +78,18 @@ function noteFirstPicture() {
   window.firstPicture = new Promise((resolve) => {
     // Asked for a frame ahead, so that it comes before what the page puts off until its stage is painted.
     requestAnimationFrame(function look() {
-      if (!document.querySelector("[role=group][aria-label=Nodes] button")) return void requestAnimationFrame(look);
+      const node = document.querySelector("[role=group][aria-label=Nodes] button");
+      if (!node || document.getElementById("loading")) return void requestAnimationFrame(look);
       // The frame's own work is over, and its picture on the way, when the task after it runs.
       setTimeout(() => resolve(performance.now()));
     });
   });
+}
+
+/** Waits on the page for the first leader. A locator would put its own script there, which is a long task. */
+async function longestTaskOfStart() {
+  while (!document.querySelector("[aria-label*=', Leader,']")) await new Promise(requestAnimationFrame);
+  return Math.max(0, ...window.longTasks) || "none";
 }
 
 /** Waits until the browser's processes use the processor no more: a visitor's browser has started before the visit. */
@@ -88,16 +109,18 @@ async function browserAtRest() {
 /** How long a new visitor waits for the first picture, over so many megabits a second and with a slower processor. */
 async function firstPicture(megabits, slowdown) {
   const line = await serveSlowly(DIST, SLOW_PORT, megabits);
-  const waits = [];
+  const [waits, longest] = [[], []];
   for (let visit = 0; visit < VISITS; visit += 1) {
     const context = await browser.newContext({ viewport: { width: 1440, height: 900 } });
     const page = await context.newPage();
     await page.addInitScript(noteFirstPicture);
+    await page.addInitScript(noteLongTasks);
     await browserAtRest();
     const session = await context.newCDPSession(page);
     await session.send("Emulation.setCPUThrottlingRate", { rate: slowdown });
     await page.goto(`http://127.0.0.1:${SLOW_PORT}/`, { waitUntil: "commit" });
     waits.push((await page.evaluate(() => window.firstPicture)) / 1_000);
+    longest.push(await page.evaluate(longestTaskOfStart));
     await context.close();
   }
   line.close();
@@ -105,17 +128,17 @@ async function firstPicture(megabits, slowdown) {
   const [fastest, median, slowest] = [0, 0.5, 1].map((share) => percentile(waits, share).toFixed(2));
   console.log(
     `first picture at ${megabits} Mbit/s, processor ${slowdown} times slower: ` +
-      `${median} s (${fastest} to ${slowest} in ${VISITS} visits)`,
+      `${median} s (${fastest} to ${slowest} in ${VISITS} visits); longest task over 50 ms: ${longest.join(", ")}`,
   );
 }
 
 await firstPicture(20, 1);
 await firstPicture(9, 4);
 
-// The page starts at a tenth of real time; three stops faster is real time, six is tenfold.
-await measure("1x", 20, 4);
-await measure("10x", 20, 7);
-await measure("fifty nodes, 10x", 20, 7, scenario(7, 50));
+for (const nodes of [5, 50]) {
+  for (const speed of [1, 10, 100]) await frames(nodes, speed);
+}
+await frames(50, 10, "Sets");
 
 if (shots) {
   for (const [width, height, scheme] of [

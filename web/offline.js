@@ -7,9 +7,9 @@ self.addEventListener("install", () => self.skipWaiting());
 self.addEventListener("activate", (event) => event.waitUntil(self.clients.claim()));
 
 // The page tells what it is made of. What belongs to an older version goes.
-self.addEventListener("message", ({ data }) => {
+self.addEventListener("message", (event) => {
   // Without a network it has what was kept before.
-  keep(new Set(data)).catch(() => {});
+  event.waitUntil(keep(new Set(event.data)).catch(() => {}));
 });
 
 self.addEventListener("fetch", (event) => {
@@ -20,9 +20,11 @@ self.addEventListener("fetch", (event) => {
 /** @param {Set<string>} addresses */
 async function keep(addresses) {
   const cache = await caches.open(CACHE);
-  // The browser has just loaded them, so nothing travels twice.
-  const wanted = [...addresses].map((address) => new Request(address, { cache: "force-cache" }));
-  await Promise.allSettled(wanted.map((request) => cache.add(request)));
+  // The browser has just loaded most of them, so nothing travels twice. One by one: the last are those that the page
+  // has not asked for, which must not slow down what it waits for.
+  for (const address of addresses) {
+    await cache.add(new Request(address, { cache: "force-cache" })).catch(() => {});
+  }
   for (const { url } of await cache.keys()) {
     if (!addresses.has(url)) await cache.delete(url);
   }

@@ -14,7 +14,7 @@ test("no program travels twice, although all are kept for when there is no netwo
     const lab = new Lab(page);
     await lab.leaderName();
     await lab.keptForOffline();
-    expect(asked).toHaveLength(4);
+    expect(asked).toHaveLength(6);
   } finally {
     server.close();
     server.closeAllConnections();

@@ -9,13 +9,18 @@ export class Lab {
       if (["error", "warning"].includes(message.type())) this.complaints.push(message.text());
     });
     page.on("pageerror", (error) => this.complaints.push(String(error)));
+    // A program asks in this way for a part that it has called into without looking whether it is there.
+    page.on("request", (request) => {
+      const isBlocking = request.resourceType() === "xhr" && !request.url().includes("engine_rest");
+      if (isBlocking) this.complaints.push(`a thread was blocked by ${request.url()}`);
+    });
   }
 
   async open(fragment = "") {
     await this.page.goto(`/${fragment}`);
     await expect(this.nodes.first()).toBeVisible();
     // The panel, and then the timeline, follow the stage.
-    await expect(this.page.locator(".timeline canvas").first()).toBeAttached();
+    await expect(this.page.locator(".timeline .diagram canvas").first()).toBeAttached();
   }
 
   get nodes() {
@@ -57,11 +62,11 @@ export class Lab {
     await this.page.getByRole("combobox", { name: "Scenario" }).selectOption(scenario);
   }
 
-  /** Waits until the browser keeps both programs, each in two halves. */
+  /** Waits until the browser keeps both programs, each in three parts. */
   async keptForOffline() {
     const kept = () =>
       this.page.evaluate(async () => (await (await caches.open("quorate")).keys()).map(({ url }) => url));
-    await expect.poll(async () => (await kept()).filter((url) => url.includes(".wasm")).length).toBe(4);
+    await expect.poll(async () => (await kept()).filter((url) => url.includes(".wasm")).length).toBe(6);
   }
 
   async pause() {
@@ -76,6 +81,12 @@ export class Lab {
 
   async tab(name) {
     await this.page.getByRole("tab", { name: new RegExp(`^${name}`) }).click();
+  }
+
+  /** Has the leader commit what it alone has. */
+  async breakRule() {
+    await this.tab("Invariants");
+    await this.page.getByRole("combobox", { name: "Break a rule" }).selectOption("commit_needs_quorum");
   }
 
   replica(node) {

@@ -114,10 +114,15 @@ test("the scenario and the pictures can be saved", async ({ lab, page }) => {
 test("a page that was there opens without a network", async ({ context, lab, page }) => {
   await lab.leaderName();
   await lab.pause();
-  // This panel is in the second half of the program.
+  // This panel is in the rest of the program.
   await lab.tab("Sets");
   await lab.keptForOffline();
   await context.setOffline(true);
   await page.reload();
   await expect(lab.leader).toHaveCount(1);
+  // Also with what was never asked for while there was one.
+  await lab.tab("Lessons");
+  await expect(page.getByRole("heading", { name: "Ten lessons" })).toBeVisible();
+  await lab.breakRule();
+  await expect(page.getByRole("tabpanel")).toContainText("These nodes break a rule");
 });

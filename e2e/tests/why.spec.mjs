@@ -29,6 +29,22 @@ test("what lies under the pointer is named", async ({ lab, page }) => {
   await expect(page.getByTitle(/: n\d+ to n\d+, .*; it (took|was lost)/)).toBeVisible();
 });
 
+test("a node says since when it has its role, and why", async ({ lab }) => {
+  const leader = lab.node(await lab.leaderName());
+  await lab.pause();
+  await leader.hover();
+  await expect(leader).toHaveAccessibleDescription(/Since 0:0\d\S* .*leads term 1.*: a majority voted for it/);
+});
+
+test("the run bar and the panel count the same invariants", async ({ lab, page }) => {
+  await lab.leaderName();
+  await lab.pause();
+  const badge = page.getByRole("button", { name: /invariants hold/ });
+  await badge.click();
+  await expect(page.getByRole("tab", { name: "Invariants", exact: true })).toBeVisible();
+  await expect(page.getByRole("tabpanel")).toContainText(`${parseInt(await badge.textContent())} of 44 have applied`);
+});
+
 test("nodes can be of another size and number", async ({ lab, page }) => {
   await lab.tab("Scaling");
   const most = page.getByRole("spinbutton", { name: "Most nodes" });
@@ -66,9 +82,8 @@ test("a lesson is guessed, done, and explained", async ({ lab, page }) => {
 });
 
 test("a broken rule is shown in a run in which it does harm, and how it came to that", async ({ lab, page }) => {
-  await lab.tab("Invariants");
+  await lab.breakRule();
   const panel = page.getByRole("tabpanel");
-  await panel.getByRole("combobox", { name: "Break a rule" }).selectOption("commit_needs_quorum");
   await expect(panel).toContainText("These nodes break a rule: a leader commits what it alone has.");
   const broken = panel.getByRole("group", { name: "What broke" }).first();
   await expect(broken.getByRole("button", { name: "Go to it" })).toBeVisible();

@@ -1,8 +1,8 @@
-//! Cuts the WebAssembly modules of the page in two, so that the first picture waits for what it needs and not for
+//! Cuts the WebAssembly modules of the page in three, so that the first picture waits for what it needs and not for
 //! lessons, files and everything else that a run may want later.
 //!
 //! Trunk calls it after a release build, with the folder that it has built into. What is later, `web/later.txt`
-//! says. The program fetches the rest by itself (`web/src/rest.rs`). A module that cannot do that stays whole.
+//! says. The program fetches those parts by itself (`web/src/part.rs`). A module that cannot do that stays whole.
 //!
 //! Binaryen has a program for this, `wasm-split`, which its npm package lacks, and that is where most machines get
 //! `wasm-opt` from.
@@ -12,8 +12,9 @@
     reason = "a module counts in 32 bits"
 )]
 
+mod cut;
 mod error;
-mod halves;
+mod part;
 mod survey;
 
 use std::collections::hash_map::DefaultHasher;
@@ -23,18 +24,15 @@ use std::path::Path;
 use std::process::ExitCode;
 use std::{env, fs};
 
+use cut::Cut;
 use error::Error;
-use halves::Cut;
+use part::Part;
 use survey::Survey;
 
 /// The paths of what is later.
 const LATER: &str = include_str!("../../web/later.txt");
 
-/// How wasm-bindgen ends the name of a module, and how the rest of it ends.
-const MODULE: &str = "_bg.wasm";
-const REST: &str = "_rest.wasm";
-
-/// Names a folder for what tells how to change `web/later.txt`: the functions of each first half.
+/// Names a folder for what tells how to change `web/later.txt`: the functions of each first part.
 const REPORTS: &str = "QUORATE_SPLIT_REPORTS";
 
 fn main() -> ExitCode {
@@ -64,7 +62,7 @@ fn cut_all(folder: &Path) -> Result<(), String> {
             .map_err(|error| of_file(folder, &error.into()))?
             .path();
         let name = path.file_name().and_then(OsStr::to_str);
-        if let Some(name) = name.and_then(|name| name.strip_suffix(MODULE)) {
+        if let Some(name) = name.and_then(|name| name.strip_suffix(Part::First.ending())) {
             cut(&path, name).map_err(|error| of_file(&path, &error))?;
         }
     }
@@ -73,47 +71,39 @@ fn cut_all(folder: &Path) -> Result<(), String> {
 
 fn cut(path: &Path, name: &str) -> Result<(), Error> {
     let module = fs::read(path)?;
-    let Some(cut) = Cut::through(Survey::of(&module)?, is_later) else {
+    let Some(cut) = Cut::through(Survey::of(&module)?, |function| Part::of(function, LATER)) else {
         return Ok(());
     };
-    let (mut first, mut rest) = (cut.first(&module)?, cut.second()?);
-    let file = format!("{name}{REST}");
-    let mut hasher = DefaultHasher::new();
-    hasher.write(&rest);
-    // Both say it, so that a browser joins no halves of two versions.
-    let address = format!("{file}?{:016x}", hasher.finish());
-    for half in [&mut first, &mut rest] {
-        halves::sign(half, &address);
-        wasmparser::Validator::new().validate_all(half)?;
-    }
     if let Some(folder) = env::var_os(REPORTS) {
         fs::write(Path::new(&folder).join(format!("{name}.txt")), cut.report())?;
     }
-    println!("{name}: {} bytes first, {} later", first.len(), rest.len());
-    fs::write(path.with_file_name(file), rest)?;
-    fs::write(path, &first)?;
-    tell_size(&path.with_file_name("index.html"), name, first.len())
+    let mut hasher = DefaultHasher::new();
+    let mut files = vec![(Part::First, cut.first(&module)?)];
+    for part in Part::LATER {
+        let bytes = cut.later(part)?;
+        hasher.write(&bytes);
+        files.push((part, bytes));
+    }
+    // All say it, so that a browser joins no parts of two versions.
+    let address = format!("{name}{}?{:016x}", Part::Rest.ending(), hasher.finish());
+    for (part, bytes) in &mut files {
+        cut::sign(bytes, &address);
+        wasmparser::Validator::new().validate_all(bytes)?;
+        let file = format!("{name}{}", part.ending());
+        println!("{file}: {} bytes", bytes.len());
+        fs::write(path.with_file_name(file), bytes)?;
+    }
+    tell_size(&path.with_file_name("index.html"), name, files[0].1.len())
 }
 
 /// Corrects the size that the bar of the download counts towards: Trunk gives it that of the whole module, before it
 /// was optimised. A worker has no bar.
 fn tell_size(page: &Path, name: &str, size: usize) -> Result<(), Error> {
-    let (text, module) = (fs::read_to_string(page)?, format!("{name}{MODULE}', "));
+    let text = fs::read_to_string(page)?;
+    let module = format!("{name}{}', ", Part::First.ending());
     if let Some((before, after)) = text.split_once(&module) {
         let after = after.trim_start_matches(|digit: char| digit.is_ascii_digit());
         fs::write(page, format!("{before}{module}{size}{after}"))?;
     }
     Ok(())
-}
-
-/// Whether a function, by its name, is of no use to the first picture.
-fn is_later(function: &str) -> bool {
-    let has = |line: &str, sign| {
-        line.strip_prefix(sign)
-            .is_some_and(|path| function.contains(path))
-    };
-    let mut lines = LATER
-        .lines()
-        .filter(|line| !line.is_empty() && !line.starts_with('#'));
-    !LATER.lines().any(|line| has(line, "!")) && lines.any(|line| has(line, ""))
 }

@@ -1,4 +1,4 @@
-//! What has to be known of a module before it can be cut: who calls what, and what is called from outside.
+//! What has to be known of a module before it can be cut: what calls what, and what is called from outside.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -30,7 +30,7 @@ pub(crate) struct Survey<'a> {
     /// What each defined function calls.
     calls: Vec<BTreeSet<u32>>,
     /// What can be called from outside of the code: through a table, or by JavaScript.
-    doors: BTreeSet<u32>,
+    entries: BTreeSet<u32>,
 }
 
 impl<'a> Survey<'a> {
@@ -87,13 +87,13 @@ impl<'a> Survey<'a> {
                 for export in section {
                     let export = export?;
                     if export.kind == ExternalKind::Func {
-                        self.doors.insert(export.index);
+                        self.entries.insert(export.index);
                         self.exports.insert(export.name, export.index);
                     }
                 }
             }
             Payload::StartSection { func, .. } => {
-                self.doors.insert(func);
+                self.entries.insert(func);
             }
             Payload::ElementSection(section) => {
                 for element in section {
@@ -101,7 +101,7 @@ impl<'a> Survey<'a> {
                         return Err(Error::Unknown("a table that is filled with expressions"));
                     };
                     for function in functions {
-                        self.doors.insert(function?);
+                        self.entries.insert(function?);
                     }
                 }
             }
@@ -160,7 +160,7 @@ impl<'a> Survey<'a> {
     /// functions were made one, and have the name of any of them.
     pub(crate) fn reached(&self, is_later: impl Fn(&str) -> bool) -> BTreeSet<u32> {
         let mut reached = BTreeSet::new();
-        let mut ahead: Vec<u32> = self.doors.iter().copied().collect();
+        let mut ahead: Vec<u32> = self.entries.iter().copied().collect();
         while let Some(function) = ahead.pop() {
             let is_short = self
                 .body(function)
@@ -172,9 +172,9 @@ impl<'a> Survey<'a> {
         reached
     }
 
-    /// Whether something that stays may call `function`.
-    pub(crate) fn doors(&self) -> &BTreeSet<u32> {
-        &self.doors
+    /// What can be called through a table, or by JavaScript.
+    pub(crate) fn entries(&self) -> &BTreeSet<u32> {
+        &self.entries
     }
 }
 

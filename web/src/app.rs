@@ -4,6 +4,7 @@ use leptos::ev;
 use leptos::html::Dialog;
 use leptos::prelude::*;
 
+use crate::deferred::{self, Step};
 use crate::files::FileDoor;
 use crate::help::HelpDialog;
 use crate::live::LiveRegion;
@@ -23,6 +24,7 @@ use crate::{animation, keys, theme, url};
 #[component]
 pub fn App() -> impl IntoView {
     let state = expect_context::<LabState>();
+    deferred::start();
     theme::watch(state);
     animation::start(state);
     provide_context(Course::follow(state));
@@ -52,21 +54,18 @@ pub fn App() -> impl IntoView {
     view! {
         <SkipLink />
         <div class="app" class:embed=url::is_embedded()>
-            <Masthead on_help=open_help />
-            <RunBar />
+            {Step::Masthead.makes(move || view! { <Masthead on_help=open_help /> })}
+            {Step::RunBar.makes(RunBar)}
             <div class="notices">
-                <Caption />
-                <NoticeBar />
+                {Step::Masthead.makes(|| view! { <Caption /><NoticeBar /> })}
             </div>
             <main class="lab" id=MAIN_ID tabindex="-1">
-                <Stage />
-                <Inspector />
-                <Timeline />
+                {Step::Stage.makes(Stage)}
+                {Step::Tabs.makes(Inspector)}
+                {Step::Timeline.makes(Timeline)}
             </main>
         </div>
-        <LiveRegion />
-        <FileDoor />
-        <HelpDialog node_ref=help />
+        {Step::Tabs.makes(move || view! { <LiveRegion /><FileDoor /><HelpDialog node_ref=help /> })}
     }
 }
 

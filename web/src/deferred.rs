@@ -1,4 +1,4 @@
-//! Parts of the page that are made after the stage was painted.
+//! The page is made in steps, each in a task of its own.
 //!
 //! A browser compiles each function when it is first called, which is half the time that the page takes to be made.
 //! Made all at once, the stage would wait for the panel and the timeline, and no click would be heard meanwhile.
@@ -6,11 +6,77 @@
 use gloo_timers::callback::Timeout;
 use leptos::prelude::*;
 
-/// A signal that becomes true after the next picture, in a task of its own.
-pub fn after_paint() -> ReadSignal<bool> {
-    let (is_due, set_due) = signal(false);
-    request_animation_frame(move || {
-        Timeout::new(0, move || set_due.set(true)).forget();
-    });
-    is_due
+/// What is made, in its order.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Step {
+    /// The top of the page.
+    Masthead = 1,
+    /// The controls of the run.
+    RunBar,
+    /// The tools and the strip of the stage.
+    Stage,
+    /// The places of the nodes, their buttons and the key.
+    Nodes,
+    /// The canvases of the stage. With them the page is shown.
+    Drawing,
+    /// The tabs, and what is hidden at first.
+    Tabs,
+    /// The open panel.
+    Panel,
+    /// The bar of the timeline.
+    Timeline,
+    /// The whole run.
+    Track,
+    /// The space-time diagram.
+    Diagram,
+}
+
+/// How many steps were taken.
+#[derive(Clone, Copy, Debug)]
+struct Taken(RwSignal<u8>);
+
+/// Takes all steps, from the next task on.
+pub fn start() {
+    let taken = Taken(RwSignal::new(0));
+    provide_context(taken);
+    taken.go_on();
+}
+
+impl Taken {
+    fn go_on(self) {
+        Timeout::new(0, move || {
+            let step = self.0.get_untracked() + 1;
+            self.0.set(step);
+            if step == Step::Drawing as u8 {
+                // The style sheet hides the page as long as this is there.
+                if let Some(loading) = document().get_element_by_id("loading") {
+                    loading.remove();
+                }
+            }
+            if step < Step::Drawing as u8 {
+                self.go_on();
+            } else if step < Step::Diagram as u8 {
+                request_animation_frame(move || self.go_on());
+            }
+        })
+        .forget();
+    }
+}
+
+impl Step {
+    /// Becomes true with this step.
+    pub fn is_due(self) -> Memo<bool> {
+        let Taken(taken) = expect_context();
+        Memo::new(move |_| taken.get() >= self as u8)
+    }
+
+    /// Nothing until this step, and then the view.
+    pub fn makes(self, view: impl Into<ViewFn>) -> AnyView {
+        self.show(view.into())
+    }
+
+    fn show(self, view: ViewFn) -> AnyView {
+        let is_due = self.is_due();
+        (move || is_due.get().then(|| untrack(|| view.run()))).into_any()
+    }
 }

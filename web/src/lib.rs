@@ -6,7 +6,7 @@
 //! The page and the run are two programs of this one crate, in two threads:
 //!
 //! - [`engine`]: the run. It answers what the page asks for.
-//! - [`protocol`], [`notice`], [`speed`], [`tab`]: what both know; [`rest`]: the half of each that comes later.
+//! - [`protocol`], [`notice`], [`speed`], [`tab`]: what both know; [`part`]: what of each is loaded later.
 //!
 //! The rest is the page:
 //!
@@ -14,7 +14,8 @@
 //! - [`animation`], [`work`]: one turn of the engine per animation frame, and how long the page works for it.
 //! - [`moment`], [`url`], [`files`], [`keep`]: links and files, by which runs come in; [`share`], [`save`],
 //!   [`download`]: how they go out.
-//! - [`app`], [`masthead`], [`runbar`], [`help`], [`live`]: the shell.
+//! - [`app`], [`masthead`], [`runbar`], [`help`], [`live`]: the shell; [`deferred`], [`loaded`]: when its views
+//!   are made.
 //! - [`panel`]: the tables and charts beside the stage.
 //! - [`stage`], [`timeline`], [`canvas`]: what is drawn.
 //! - [`keys`], [`theme`], [`format`](mod@format), [`icon`], [`partition`], [`width`]: the rest.
@@ -39,14 +40,15 @@ pub mod icon;
 pub mod keep;
 pub mod keys;
 pub mod live;
+pub mod loaded;
 pub mod masthead;
 pub mod moment;
 pub mod notice;
 pub mod notice_bar;
 pub mod panel;
+pub mod part;
 pub mod partition;
 pub mod protocol;
-pub mod rest;
 pub mod runbar;
 pub mod save;
 pub mod seen;
@@ -81,7 +83,7 @@ pub fn start() {
     failure::install_hook(failure::show);
     // Leptos has no tasks before it has a page.
     js_sys::futures::spawn_local(async {
-        rest::take_kept().await;
+        part::take_kept().await;
         // Without an engine `index.html` has said why.
         let Some(engine) = Connection::open().await else {
             return;
@@ -118,10 +120,6 @@ fn mount(engine: &Connection, message: &Message) -> Option<LabState> {
         leptos::prelude::provide_context(state);
         app::App()
     });
-    // What `index.html` showed while the page was loading has done its work.
-    if let Some(loading) = leptos::prelude::document().get_element_by_id("loading") {
-        loading.remove();
-    }
-    rest::fetch();
+    part::Part::Rest.fetch();
     state.get()
 }

@@ -5,6 +5,8 @@ use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{CanvasRenderingContext2d, Element, HtmlCanvasElement};
 
 use crate::download;
+use crate::notice::Notice;
+use crate::part::{MISSING, Part, REMEDY};
 use crate::protocol::Request;
 use crate::state::LabState;
 
@@ -16,7 +18,16 @@ pub fn SaveMenu() -> impl IntoView {
     let choose = move |value: String| {
         match value.as_str() {
             "scenario" => state.ask(&Request::Write),
-            part => save_picture(part),
+            class => {
+                let class = class.to_owned();
+                Part::Extras.then(Box::new(move |is_here| {
+                    if is_here {
+                        save_picture(&class);
+                    } else {
+                        state.notice.set(Some(Notice::error(MISSING, REMEDY)));
+                    }
+                }));
+            }
         }
         // The first line again, so that the same can be chosen twice.
         chosen.set(value);
@@ -37,7 +48,9 @@ pub fn SaveMenu() -> impl IntoView {
     }
 }
 
-/// Saves the part of the page that has this class, all its canvases laid over each other.
+/// Saves the part of the page that has this class, all its canvases laid over each other. Not inlined, since
+/// `web/later.txt` names it.
+#[inline(never)]
 fn save_picture(part: &str) {
     let element = document()
         .query_selector(&format!(".{part}-canvas"))

@@ -19,8 +19,10 @@ use crate::workspace::Workspace;
 /// The picture that others show beside a link to the page.
 const PREVIEW: &str = "laboratory.webp";
 
-/// How the second half of a program is called.
-const REST: &str = "_rest.wasm";
+/// Whether a file is a part of a program that the first picture does not wait for.
+fn is_later(name: &str) -> bool {
+    name.ends_with("_rest.wasm") || name.ends_with("_extras.wasm")
+}
 
 /// What compresses as a server does.
 const GZIP: &str = "gzip";
@@ -85,14 +87,14 @@ const BUDGETS: [Budget; 7] = [
     Budget {
         what: "page, until its first picture",
         directory: "dist",
-        part: Part::Named(|name| !name.ends_with(REST) && name != PREVIEW),
+        part: Part::Named(|name| !is_later(name) && name != PREVIEW),
         // A quarter of it is what Leptos makes of the page.
         bytes: 800_000,
     },
     Budget {
         what: "page, the rest of its programs",
         directory: "dist",
-        part: Part::Named(|name| name.ends_with(REST)),
+        part: Part::Named(is_later),
         // The kernel at work, seven autoscaling strategies, every bug on purpose, and the readers of recorded loads.
         bytes: 620_000,
     },

@@ -9,6 +9,7 @@ use quorate_sim::{Lab, Mutant, Scenario};
 use super::Engine;
 use super::driver::{COPIES, Stop};
 use crate::notice::Notice;
+use crate::part::{MISSING, Part, REMEDY};
 use crate::tab::Tab;
 
 /// So many runs are tried before the search is given up.
@@ -17,6 +18,8 @@ const MOST_RUNS: u64 = 2_000;
 /// What shows only in ways that a laboratory has no eyes for: at the end of a run that was made peaceful for it,
 /// or by a question that no scenario can ask.
 const NOT_SHOWN: [&str; 2] = ["commit_within_match", "snapshot_from_before_joining"];
+
+const LOOKING: &str = "Looking for a run in which it shows.";
 
 /// A search for a run.
 #[derive(Debug)]
@@ -51,7 +54,8 @@ impl Search {
         Some(Self { specimen, seed: 0 })
     }
 
-    /// Tries one more run.
+    /// Tries one more run. Not inlined, since `web/later.txt` names it.
+    #[inline(never)]
     fn go_on(&mut self) -> Found {
         let Specimen {
             mutant,
@@ -92,20 +96,27 @@ impl Engine {
         if self.search.is_none() {
             self.mutant = Mutant::NONE;
             self.reopen(Scenario::clone);
+        } else {
+            Part::Extras.fetch();
         }
     }
 
     /// Tries one more run, and opens it if it is one to show.
     pub(super) fn go_on_searching(&mut self) {
+        if Part::Extras.is_coming() {
+            return self.notify(Notice::busy(LOOKING, "The search is being loaded."));
+        }
         self.searched = None;
         let Some(mut search) = self.search.take() else {
             return;
         };
+        if !Part::Extras.is_here() {
+            return self.notify(Notice::error(MISSING, REMEDY));
+        }
         match search.go_on() {
             Found::Nothing => {
-                let title = "Looking for a run in which it shows.";
                 self.notify(Notice::busy(
-                    title,
+                    LOOKING,
                     format!("Tried so far: {}.", search.seed),
                 ));
                 self.searched = u32::try_from(search.seed * 1_000 / MOST_RUNS).ok();

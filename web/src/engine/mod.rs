@@ -25,8 +25,8 @@ use quorate_sim::load::Trace;
 use quorate_sim::{Action, Focus, Lab, Mutant, Scenario, Told, Verdict, presets};
 
 use crate::notice::{Notice, Offer};
+use crate::part::Part;
 use crate::protocol::{Direction, Link, Picture, Reply, Request, Run};
-use crate::rest;
 use crate::speed::Speed;
 use crate::tab::Tab;
 
@@ -116,8 +116,8 @@ impl Engine {
         match request {
             #[cfg(feature = "mutants")]
             Request::Turn { .. } if self.search.is_some() => self.go_on_searching(),
-            // What moves a run is in the second half of the program.
-            Request::Turn { .. } if rest::is_coming() => {}
+            // What moves a run is in the rest of the program.
+            Request::Turn { .. } if Part::Rest.is_coming() => {}
             Request::Turn { cadence, wall_ms } => {
                 let turn = self.driver.turn(cadence, wall_ms, clock);
                 self.report(turn.stop);
@@ -162,7 +162,7 @@ impl Engine {
     /// Everything that is new.
     fn reply(&mut self) -> Reply {
         let mut news = std::mem::take(&mut self.news);
-        news.of_run |= !self.has_link && rest::is_here();
+        news.of_run |= !self.has_link && Part::Rest.is_here();
         if news.of_run {
             self.refresh_run();
         }
@@ -272,7 +272,7 @@ impl Engine {
     /// Brings up to date what is told of the run: its link has all that was done by hand.
     fn refresh_run(&mut self) {
         let lab = self.driver.lab();
-        self.has_link = rest::is_here();
+        self.has_link = Part::Rest.is_here();
         if self.has_link {
             self.run.address = lab.scenario().to_fragment();
             self.run.rules = opening::rules();

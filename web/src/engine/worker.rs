@@ -10,8 +10,8 @@ use super::Engine;
 use super::file::GivenFile;
 use crate::failure;
 use crate::notice::Notice;
+use crate::part::Part;
 use crate::protocol::{Message, Reply};
-use crate::rest;
 
 /// What the page waits for before it asks for anything.
 const READY: &str = "ready";
@@ -41,7 +41,7 @@ pub fn start() {
         // The first picture is on its way.
         if !has_asked_for_rest {
             has_asked_for_rest = true;
-            rest::fetch();
+            Part::Rest.fetch();
         }
     });
     scope().set_onmessage(Some(answer.as_ref().unchecked_ref()));

@@ -28,8 +28,14 @@ pub(super) fn InvariantsPanel() -> impl IntoView {
     });
     let caption = state.view(|snapshot| {
         let checks: u64 = snapshot.invariants.iter().map(|row| row.checks).sum();
+        let checked = snapshot
+            .invariants
+            .iter()
+            .filter(|row| row.checks > 0)
+            .count();
         format!(
-            "{} checks so far, after every event",
+            "{checked} of {} have applied so far, in {} checks",
+            snapshot.invariants.len(),
             format::thousands(checks)
         )
     });
@@ -90,7 +96,7 @@ fn InvariantRow(name: &'static str, statement: &'static str) -> impl IntoView {
             }
             (true, _) => ("badge bad", Some(IconName::Warn), "violated"),
             (false, true) => ("badge ok", Some(IconName::Check), "holds"),
-            (false, false) => ("badge", None, "not asked yet"),
+            (false, false) => ("badge", None, "not checked yet"),
         };
         view! {
             <span class=class>

@@ -17,8 +17,10 @@ use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
 
-use crate::deferred::after_paint;
+use crate::deferred::Step;
 use crate::format;
+use crate::loaded::loaded;
+use crate::part::Part;
 use crate::state::LabState;
 use crate::tab::Tab;
 
@@ -34,14 +36,13 @@ use sets::SetsPanel;
 #[component]
 pub fn Inspector() -> impl IntoView {
     let state = expect_context::<LabState>();
-    let is_due = after_paint();
     let panel = move || match state.tab.get() {
         Tab::Raft => view! { <RaftPanel /> }.into_any(),
-        Tab::Sets => view! { <SetsPanel /> }.into_any(),
-        Tab::Scaling => view! { <ScalingPanel /> }.into_any(),
-        Tab::Invariants => view! { <InvariantsPanel /> }.into_any(),
-        Tab::Events => view! { <EventsPanel /> }.into_any(),
-        Tab::Lessons => view! { <LessonsPanel /> }.into_any(),
+        Tab::Sets => loaded(Part::Rest, SetsPanel),
+        Tab::Scaling => loaded(Part::Rest, ScalingPanel),
+        Tab::Invariants => loaded(Part::Rest, InvariantsPanel),
+        Tab::Events => loaded(Part::Rest, EventsPanel),
+        Tab::Lessons => loaded(Part::Extras, LessonsPanel),
     };
     view! {
         <section class="panel" aria-label="Inspector">
@@ -60,7 +61,7 @@ pub fn Inspector() -> impl IntoView {
                 tabindex="0"
                 aria-labelledby=move || state.tab.get().id()
             >
-                {move || is_due.get().then_some(panel)}
+                {Step::Panel.makes(move || panel)}
             </div>
         </section>
     }
@@ -78,7 +79,8 @@ fn TabButton(tab: Tab) -> impl IntoView {
                 .filter(|row| row.witness.is_some())
                 .count();
             match broken {
-                0 => snapshot.invariants.len().to_string(),
+                // The run bar says how many hold.
+                0 => String::new(),
                 _ => format!("{broken} of {}", snapshot.invariants.len()),
             }
         }

@@ -1,6 +1,7 @@
 //! Rules that can be broken on purpose: what real systems did wrong, and what comes of it.
 
 use leptos::prelude::*;
+use web_sys::HtmlSelectElement;
 
 use crate::icon::{Icon, IconName};
 use crate::protocol::Request;
@@ -16,7 +17,10 @@ pub(super) fn Rules() -> impl IntoView {
         Some(rule.map_or("", |(_, bug)| *bug))
     });
     let rules = state.of_run(|run| run.rules.clone());
-    let choose = move |name: String| {
+    let choose = move |menu: HtmlSelectElement| {
+        let name = menu.value();
+        // So that the same rule can be chosen again, if nothing comes of it.
+        menu.set_value("");
         if !name.is_empty() {
             state.ask(&Request::Break(name));
         }
@@ -26,7 +30,7 @@ pub(super) fn Rules() -> impl IntoView {
         view! {
             <label class="field rules">
                 <span>"Break a rule"</span>
-                <select class="select" on:change=move |event| choose(event_target_value(&event))>
+                <select class="select" on:change:target=move |event| choose(event.target())>
                     <option value="">"What real systems did wrong…"</option>
                     {rules.get().into_iter().map(option).collect_view()}
                 </select>

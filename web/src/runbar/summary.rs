@@ -52,7 +52,7 @@ pub(super) fn Badge() -> impl IntoView {
                 (false, true) => "badge warn",
                 (false, false) => "badge bad",
             }
-            title="Show the invariants"
+            title="Checked after every event; those that have not applied yet are not counted. Show all"
             on:click=move |_| state.tab.set(Tab::Invariants)
         >
             <Icon name=Signal::derive(move || {

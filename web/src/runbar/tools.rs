@@ -36,7 +36,7 @@ pub(super) fn SpeedScale() -> impl IntoView {
                 min="0"
                 max=last.to_string()
                 step="1"
-                title="Slower and faster ([ and ])"
+                title="Simulated time to real time: at 1 × a message is too fast to see. Keys: [ and ]"
                 aria-valuetext=words
                 style:--p=filled
                 prop:value=move || state.speed.get().stop().to_string()

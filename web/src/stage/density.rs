@@ -9,7 +9,7 @@ pub(super) enum Density {
     Full,
     /// Role and numbers.
     Brief,
-    /// Two short lines under the node.
+    /// Two short lines under the node; beside the one at the top.
     Narrow,
     /// Two numbers.
     Terse,
@@ -103,6 +103,7 @@ impl Density {
             Self::Full => sideways(24.0, -14.0),
             Self::Brief if cos.abs() < 0.25 => upright(38.0, 28.0),
             Self::Brief => sideways(20.0, -2.0),
+            Self::Narrow if sin < -0.95 => sideways(18.0, -10.0),
             Self::Narrow => (Point::new(0.0, radius + 28.0), Align::Middle),
             Self::Terse if cos.abs() < 0.8 => upright(28.0, 24.0),
             Self::Terse => sideways(14.0, -2.0),

@@ -134,9 +134,10 @@ impl<'a> Cluster<'a> {
                     format!("T{}", raft.term),
                     format!("c {}", raft.commit_index),
                 ],
-                None if is_serving(node) => {
-                    [format!("cpu {}", cpu(node)), format!("q {}", node.queue)]
-                }
+                None if is_serving(node) => [
+                    format!("cpu {}", cpu(node)),
+                    format!("queue {}", node.queue),
+                ],
                 None => one(cpu(node)),
             },
             Density::Bare => one(idle.map_or_else(|| cpu(node), |raft| format!("T{}", raft.term))),
@@ -293,7 +294,7 @@ fn term_and_commit(raft: &RaftView) -> String {
 /// What a node has to do, in a few words.
 fn work(node: &NodeView) -> String {
     if is_serving(node) {
-        format!("cpu {} · q {}", cpu(node), node.queue)
+        format!("cpu {} · queue {}", cpu(node), node.queue)
     } else {
         cpu(node)
     }

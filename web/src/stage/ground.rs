@@ -10,8 +10,15 @@ use crate::canvas::{Align, Dash, Font, GlyphKind, Mark, Pen, Point, Rect, Stroke
 
 /// Draws `scene`.
 pub(super) fn draw(pen: &mut Pen<'_>, scene: &Scene) {
-    draw_division(pen, &scene.division);
     draw_links(pen, scene);
+    // These words lie within the ring: links pass behind them.
+    if scene.ring.density == Density::Narrow {
+        for place in &scene.ring.places {
+            let words = Density::Narrow.label_box(place.label, place.align);
+            pen.fill_rect(words, pen.palette().page);
+        }
+    }
+    draw_division(pen, &scene.division);
     for (figure, place) in scene.figures.iter().zip(&scene.ring.places) {
         draw_node(pen, figure, place, scene);
     }

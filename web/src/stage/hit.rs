@@ -7,11 +7,11 @@
 use leptos::ev::{KeyboardEvent, MouseEvent};
 use leptos::prelude::*;
 use quorate::NodeId;
-use quorate_sim::{LinkState, Snapshot};
 use wasm_bindgen::JsCast as _;
 use web_sys::HtmlElement;
 
 use super::figure::spoken;
+use super::hover::{link_words, since};
 use super::scene::{FULL_MESH, Laid};
 use crate::canvas::Point;
 use crate::state::{LabState, Selection};
@@ -78,6 +78,16 @@ fn NodeHit(
         let view = picture.nodes.iter().find(|view| view.id == node);
         view.map_or_else(|| node.to_string(), spoken)
     });
+    let is_pointed_at = RwSignal::new(false);
+    // It searches the history, which is too much work for all nodes all the time.
+    let title = move || {
+        if !is_pointed_at.get() && last_focus.get() != Some(node) {
+            return label.get();
+        }
+        let (now, end) = (state.reading.read().now, state.run.read().end);
+        let since = state.with_history(|history| since(history, node, now, end));
+        format!("{}. {}", label.get(), since.unwrap_or_default())
+    };
     let choose = move |event: MouseEvent| {
         event.stop_propagation();
         state.selection.set(Selection::Node(node));
@@ -90,7 +100,9 @@ fn NodeHit(
             tabindex=move || if tab_stop.get() == Some(node) { "0" } else { "-1" }
             aria-pressed=move || (state.selection.get() == Selection::Node(node)).to_string()
             aria-label=label
-            title=label
+            title=title
+            on:mouseenter=move |_| is_pointed_at.set(true)
+            on:mouseleave=move |_| is_pointed_at.set(false)
             on:focus=move |_| last_focus.set(Some(node))
             on:click=choose
         ></button>
@@ -182,22 +194,6 @@ fn LinkHit(
 
 fn position(at: Point, unit: f64) -> String {
     format!("left:{:.1}px;top:{:.1}px", at.x * unit, at.y * unit)
-}
-
-/// The state of a link in words.
-pub(super) fn link_words(snapshot: &Snapshot, (a, b): (NodeId, NodeId)) -> String {
-    match snapshot
-        .links
-        .iter()
-        .find(|link| (link.a, link.b) == (a, b))
-        .map(|link| link.state)
-    {
-        None => "whole".to_owned(),
-        Some(LinkState::Cut) => "cut".to_owned(),
-        Some(LinkState::CutForth | LinkState::CutBack) => "cut one way".to_owned(),
-        Some(LinkState::Changed) => "changed".to_owned(),
-        Some(LinkState::Lossy(permille)) => format!("loses {} %", permille / 10),
-    }
 }
 
 /// Moves the focus from one button of a group to the next with the arrow keys.

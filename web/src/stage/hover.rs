@@ -1,9 +1,8 @@
 //! What lies under the pointer on the picture, in words: the browser shows them after a moment.
 
-use quorate::Micros;
-use quorate_sim::{FlightView, Snapshot};
+use quorate::{Micros, NodeId};
+use quorate_sim::{FlightView, History, LaneRole, LinkState, Snapshot};
 
-use super::hit::link_words;
 use super::pick::link_at;
 use super::scene::Scene;
 use super::trip::{Motion, Trip};
@@ -29,6 +28,48 @@ pub(super) fn words_at(scene: &Scene, picture: &Snapshot, at: Point) -> String {
             format!("Link {a}–{b}: {}", link_words(picture, (a, b)))
         }),
     }
+}
+
+/// The state of a link in words.
+pub(super) fn link_words(snapshot: &Snapshot, (a, b): (NodeId, NodeId)) -> String {
+    match snapshot
+        .links
+        .iter()
+        .find(|link| (link.a, link.b) == (a, b))
+        .map(|link| link.state)
+    {
+        None => "whole".to_owned(),
+        Some(LinkState::Cut) => "cut".to_owned(),
+        Some(LinkState::CutForth | LinkState::CutBack) => "cut one way".to_owned(),
+        Some(LinkState::Changed) => "changed".to_owned(),
+        Some(LinkState::Lossy(permille)) => format!("loses {} %", permille / 10),
+    }
+}
+
+/// Since when a node has the role that it has `now`, and why, in a run that lasts until `end`.
+pub(super) fn since(history: &History, node: NodeId, now: Micros, end: Micros) -> Option<String> {
+    let span = history.roles(node).iter().rfind(|span| span.from <= now)?;
+    let why = match span.role {
+        LaneRole::Leader => "a majority voted for it",
+        LaneRole::Candidate => "it began this term, and has no majority yet",
+        LaneRole::PreCandidate => "it begins a term only if a majority would vote for it",
+        LaneRole::Follower if span.term == 0 => "every voter starts as a follower",
+        LaneRole::Follower => "it stands for election only if it hears no leader",
+        LaneRole::Worker => "it serves requests, and has no vote",
+        LaneRole::Off => "it does not run",
+    };
+    // Rows are kept of the recent past only.
+    let mut rows = history
+        .events()
+        .filter(|row| row.at == span.from && row.node == Some(node));
+    let event = rows
+        .next()
+        .map(|row| format!(" ({})", row.text))
+        .unwrap_or_default();
+    Some(format!(
+        "Since {}{event}: {why}.",
+        format::moment(span.from, end)
+    ))
 }
 
 /// `n1 to n3: append 53, term 2, 4 ms under way`.

@@ -33,7 +33,10 @@ mod twin;
 
 use leptos::prelude::*;
 
+use crate::deferred::Step;
 use crate::icon::{Icon, IconName};
+use crate::loaded::loaded;
+use crate::part::Part;
 use crate::state::LabState;
 
 /// The stage, its tools, and the facts of what is selected.
@@ -59,8 +62,8 @@ pub fn Stage() -> impl IntoView {
                     <span class="word">"Table"</span>
                 </button>
             </div>
-            <Show when=move || as_table.get() fallback=|| view! { <picture::Picture /> }>
-                <twin::Twin />
+            <Show when=move || as_table.get() fallback=|| Step::Nodes.makes(picture::Picture)>
+                {loaded(Part::Rest, twin::Twin)}
             </Show>
             <strip::Strip />
         </section>

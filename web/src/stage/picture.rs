@@ -14,6 +14,7 @@ use super::scene::{Laid, Scene};
 use super::trip::Motion;
 use super::{ground, hover, motion, pick};
 use crate::canvas::{Extent, Point, ReducedMotion, Sheet, use_extent, use_palette};
+use crate::deferred::Step;
 use crate::state::{LabState, Selection};
 
 /// The picture.
@@ -76,6 +77,8 @@ pub(super) fn Picture() -> impl IntoView {
 fn draw_on_two_sheets(state: LabState, laid: Memo<Option<Laid>>) -> (Sheet, Sheet) {
     let (still, moving) = (Sheet::new(), Sheet::new());
     let palette = use_palette(state.theme_epoch);
+    let is_due = Step::Drawing.is_due();
+    let laid = Memo::new(move |_| laid.get().filter(|_| is_due.get()));
     Effect::new(move |_| {
         let palette = palette.read();
         let laid = laid.read();

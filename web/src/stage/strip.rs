@@ -6,11 +6,13 @@ use quorate::raft::Role;
 use quorate_sim::{Action, NodeView, ProcessState, Snapshot};
 
 use super::figure::{facts, standing};
-use super::hit::link_words;
+use super::hover::link_words;
 use super::invitation::Invitation;
 use super::more::{More, link_choices, node_choices};
 use crate::format;
 use crate::icon::{Icon, IconName};
+use crate::loaded::loaded;
+use crate::part::Part;
 use crate::state::{LabState, Selection};
 
 /// How much a lossy link loses, in thousandths.
@@ -21,8 +23,8 @@ const LOSS_PERMILLE: u32 = 300;
 pub(super) fn Strip() -> impl IntoView {
     let state = expect_context::<LabState>();
     let content = move || match state.selection.get() {
-        Selection::Node(node) => view! { <NodeStrip node /> }.into_any(),
-        Selection::Link(a, b) => view! { <LinkStrip a b /> }.into_any(),
+        Selection::Node(node) => loaded(Part::Rest, move || view! { <NodeStrip node /> }),
+        Selection::Link(a, b) => loaded(Part::Rest, move || view! { <LinkStrip a b /> }),
         selection => {
             let words = Memo::new(move |_| idle_words(state, selection));
             if selection == Selection::None {

@@ -35,25 +35,21 @@ use quorate_sim::History;
 
 use self::window::{Edge, Present, Window};
 use crate::canvas::ReducedMotion;
-use crate::deferred::after_paint;
+use crate::deferred::Step;
 use crate::state::LabState;
 
 /// The timeline.
 #[component]
 pub fn Timeline() -> impl IntoView {
     let view = View::new(expect_context::<LabState>());
-    let is_due = after_paint();
-    let panes = move || {
-        view! {
-            <track_pane::TrackPane view />
-            <other_future::OtherFutureLane view />
-            <diagram_pane::DiagramPane view />
-        }
-    };
     view! {
         <section class="timeline" aria-labelledby="timeline-title">
             <bar::Bar view />
-            <div class="timeline-canvas">{move || is_due.get().then(|| untrack(panes))}</div>
+            <div class="timeline-canvas">
+                {Step::Track.makes(move || view! { <track_pane::TrackPane view /> })}
+                <other_future::OtherFutureLane view />
+                {Step::Diagram.makes(move || view! { <diagram_pane::DiagramPane view /> })}
+            </div>
         </section>
     }
 }

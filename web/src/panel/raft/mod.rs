@@ -10,6 +10,8 @@ use quorate_sim::Focus;
 
 use crate::format;
 use crate::icon::{Icon, IconName};
+use crate::loaded::loaded;
+use crate::part::Part;
 use crate::state::{LabState, Selection};
 
 use grid::{LogGrid, LogTable};
@@ -56,7 +58,7 @@ pub(super) fn RaftPanel() -> impl IntoView {
                 </span>
             </header>
             <Show when=move || in_words.get() fallback=move || view! { <LogGrid grid selected columns /> }>
-                <LogTable grid />
+                {loaded(Part::Rest, move || view! { <LogTable grid /> })}
             </Show>
         </section>
         <Legend />

@@ -87,7 +87,9 @@ fn ReplicaRow(node: NodeId) -> impl IntoView {
         >
             <div class="rep">
                 <b>{node.to_string()}</b>
-                <small>{move || row.read().counter.clone()}</small>
+                <small title="How many adds and removals this replica has made">
+                    {move || row.read().counter.clone()}
+                </small>
                 <small>{move || row.read().merged.clone()}</small>
             </div>
             <div class="elems" on:click=take_name>

@@ -17,7 +17,7 @@ pub(super) fn Stability() -> impl IntoView {
     let state = expect_context::<LabState>();
     let seen = Seen::new();
     let matrix = seen.view(state, |snapshot| Matrix::new(&snapshot.sets));
-    let epoch = state.view(|snapshot| format!("epoch {}", snapshot.sets.epoch));
+    let epoch = state.view(|snapshot| format!("membership epoch {}", snapshot.sets.epoch));
     let columns = Memo::new(move |_| matrix.read().columns.clone());
     let heads = move || {
         let head = |name| view! { <th scope="col">{name}</th> };
@@ -38,7 +38,9 @@ pub(super) fn Stability() -> impl IntoView {
         >
             <header>
                 <h2>"Stability"</h2>
-                <span class="sub">{epoch}</span>
+                <span class="sub" title="It rises when a replica joins or is retired">
+                    {epoch}
+                </span>
             </header>
             <div class="scroll-x" tabindex="0" role="region" aria-label="Durable version vectors">
                 <table class="vv">

@@ -1,8 +1,8 @@
-//! Writes the two halves of a module.
+//! Writes the parts of a module.
 //!
-//! They share memory, tables and globals. In the first half a function of the rest is a door: it asks for the slot
-//! by [`SLOT`], which the program uses to fetch the rest if it is not there yet, and calls what the slot holds. In
-//! the rest a function of the first half is an import.
+//! They share memory, tables and globals. A function of the first part is an import in the others. Any other function
+//! of another part is called through a stub: that calls [`REQUIRE`], by which the program fetches the part if it is
+//! not there yet, and then what the part has put into the function's slot of a table.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::convert::Infallible;
@@ -10,83 +10,95 @@ use std::convert::Infallible;
 use wasm_encoder::reencode::{self, Reencode, RoundtripReencoder};
 use wasm_encoder::{
     CodeSection, ConstExpr, CustomSection, ElementSection, Elements, ExportKind, ExportSection,
-    Function, FunctionSection, ImportSection, Instruction, Module, RefType, Section, TableSection,
-    TableType, TypeSection,
+    Function, FunctionSection, ImportSection, Module, RefType, Section, TableSection, TableType,
+    TypeSection,
 };
 use wasmparser::{
-    CodeSectionReader, CustomSectionReader, ExportSectionReader, FunctionSectionReader,
-    TableSectionReader,
+    CodeSectionReader, CustomSectionReader, ExportSectionReader, FunctionBody,
+    FunctionSectionReader, TableSectionReader,
 };
 
 use crate::error::Error;
+use crate::part::Part;
 use crate::survey::Survey;
 
-/// The program's function that gives a slot back as soon as the rest has filled it.
-pub(crate) const SLOT: &str = "rest_slot";
+/// The program's function that returns as soon as the part of some number has filled its slots.
+const REQUIRE: &str = "require_part";
 
 /// The section that says where the rest is.
 const ADDRESS: &str = "rest";
 
-/// What the rest calls the first half.
+/// What the other parts call the first.
 const FIRST: &str = "";
 
-/// Writes into a half where the rest is.
-pub(crate) fn sign(half: &mut Vec<u8>, address: &str) {
+/// Writes into a part where the rest is.
+pub(crate) fn sign(part: &mut Vec<u8>, address: &str) {
     let section = CustomSection {
         name: ADDRESS.into(),
         data: address.as_bytes().into(),
     };
-    section.append_to(half);
+    section.append_to(part);
 }
 
 /// Where a module is cut.
 pub(crate) struct Cut<'a> {
     survey: Survey<'a>,
-    /// What stays in the first half.
-    stays: BTreeSet<u32>,
-    /// The functions of the rest that the first half calls, each with its slot.
+    /// The part of every function. Imported ones are of the first.
+    parts: Vec<Part>,
+    /// The functions that are called through a stub, each with its slot. Those of one part lie side by side.
     slots: BTreeMap<u32, u32>,
 }
 
 impl<'a> Cut<'a> {
-    /// Takes what `is_later`, by its name, out of the first half, and what only that calls. Nothing if the program
-    /// could not fetch it.
-    pub(crate) fn through(survey: Survey<'a>, is_later: impl Fn(&str) -> bool) -> Option<Self> {
-        survey.exports.get(SLOT)?;
-        let stays = survey.reached(is_later);
-        let called = stays.iter().flat_map(|&function| survey.calls(function));
-        let doors: BTreeSet<u32> = called.chain(survey.doors().iter().copied()).collect();
-        let slots = doors.difference(&stays).copied().zip(0..).collect();
-        Some(Self {
+    /// Puts each function into the first part that calls it, but not before the `earliest` for its name. Nothing if
+    /// the program could not fetch other parts.
+    pub(crate) fn through(survey: Survey<'a>, earliest: impl Fn(&str) -> Part) -> Option<Self> {
+        survey.exports.get(REQUIRE)?;
+        let mut parts = vec![Part::Extras; survey.type_of.len()];
+        for part in [Part::Rest, Part::First] {
+            for function in survey.reached(|name| earliest(name) > part) {
+                parts[function as usize] = part;
+            }
+        }
+        parts[..survey.imported as usize].fill(Part::First);
+        let mut cut = Self {
             survey,
-            stays,
-            slots,
-        })
+            parts,
+            slots: BTreeMap::new(),
+        };
+        let all = [Part::First].into_iter().chain(Part::LATER);
+        let stubs = all.flat_map(|part| cut.stubs(part));
+        let by_part: BTreeSet<_> = stubs
+            .map(|function| (cut.part(function), function))
+            .collect();
+        cut.slots = by_part
+            .into_iter()
+            .map(|(_, function)| function)
+            .zip(0..)
+            .collect();
+        Some(cut)
     }
 
-    /// The names and sizes of what stays, the largest first, and of the functions of the rest that it calls, with
-    /// the number by which a browser tells where a call came from.
+    /// The names and sizes of what is in the first part, the largest first, and its stubs, with the number by which a
+    /// browser tells where a call came from.
     pub(crate) fn report(&self) -> String {
-        let names = |function: &u32| self.survey.name(*function);
-        let mut stays: Vec<(usize, &str)> = self
-            .survey
-            .defined()
-            .filter(|(function, _)| self.stays.contains(function))
-            .map(|(function, body)| (body.as_bytes().len(), names(&function)))
+        let name = |function| self.survey.name(function);
+        let mut sizes: Vec<(usize, &str)> = self
+            .defined(Part::First)
+            .map(|(function, body)| (body.as_bytes().len(), name(function)))
             .collect();
-        stays.sort_unstable_by(|a, b| b.cmp(a));
-        let stays = stays
+        sizes.sort_unstable_by(|a, b| b.cmp(a));
+        let sizes = sizes
             .into_iter()
             .map(|(size, name)| format!("{size} {name}\n"));
         let numbers = self.numbers();
-        let doors = self
-            .slots
-            .keys()
-            .map(|function| format!("door {}: {}\n", numbers[function], names(function)));
-        stays.chain(doors).collect()
+        let stubs = self.stubs(Part::First).into_iter();
+        let stubs =
+            stubs.map(|function| format!("stub {}: {}\n", numbers[&function], name(function)));
+        sizes.chain(stubs).collect()
     }
 
-    /// The first half.
+    /// The first part.
     pub(crate) fn first(&self, module: &[u8]) -> Result<Vec<u8>, Error> {
         let mut first = First {
             cut: self,
@@ -97,28 +109,61 @@ impl<'a> Cut<'a> {
         Ok(encoded.finish())
     }
 
-    /// The number that every function has in the first half, doors among them, by the one it has in the whole module.
+    fn part(&self, function: u32) -> Part {
+        self.parts[function as usize]
+    }
+
+    /// The number that every function has in the first part, stubs among them, by the one it has in the whole module.
     fn numbers(&self) -> BTreeMap<u32, u32> {
-        let stays =
-            |function: &u32| *function < self.survey.imported || self.stays.contains(function);
-        let all = 0..self.survey.type_of.len() as u32;
-        let here = all.filter(|function| stays(function) || self.slots.contains_key(function));
+        let stubs = self.stubs(Part::First);
+        let all = 0..self.parts.len() as u32;
+        let here =
+            all.filter(|function| self.part(*function) == Part::First || stubs.contains(function));
         here.zip(0..).collect()
     }
 
-    /// What the rest takes from the first half.
-    fn shared(&self) -> BTreeSet<u32> {
-        let rest = self.rest().flat_map(|function| self.survey.calls(function));
-        rest.filter(|function| *function < self.survey.imported || self.stays.contains(function))
+    /// The functions of a part.
+    fn defined(&self, part: Part) -> impl Iterator<Item = (u32, &FunctionBody<'a>)> {
+        let all = self.survey.defined();
+        all.filter(move |&(function, _)| self.part(function) == part)
+    }
+
+    fn called_by(&self, part: Part) -> impl Iterator<Item = u32> {
+        self.defined(part)
+            .flat_map(|(function, _)| self.survey.calls(function))
+    }
+
+    /// What a later part takes from the first.
+    fn shared(&self, part: Part) -> BTreeSet<u32> {
+        let called = self.called_by(part).chain([self.survey.exports[REQUIRE]]);
+        called
+            .filter(|&function| self.part(function) == Part::First)
             .collect()
     }
 
-    /// The functions of the rest.
-    fn rest(&self) -> impl Iterator<Item = u32> {
-        self.survey
-            .defined()
-            .map(|(function, _)| function)
-            .filter(|function| !self.stays.contains(function))
+    /// The functions for which a part has stubs.
+    fn stubs(&self, part: Part) -> BTreeSet<u32> {
+        let entries = self.survey.entries().iter().filter(|_| part == Part::First);
+        let called = self.called_by(part).chain(entries.copied());
+        called
+            .filter(|&function| ![Part::First, part].contains(&self.part(function)))
+            .collect()
+    }
+
+    /// What stands for a function in a part whose functions have these numbers.
+    fn stub(&self, function: u32, numbers: &BTreeMap<u32, u32>) -> Function {
+        let type_index = self.survey.type_of[function as usize];
+        let mut stub = Function::new([]);
+        let mut code = stub.instructions();
+        code.i32_const(self.part(function) as i32)
+            .call(numbers[&self.survey.exports[REQUIRE]]);
+        for at in 0..self.survey.types[type_index as usize].params().len() as u32 {
+            code.local_get(at);
+        }
+        code.i32_const(self.slots[&function].cast_signed())
+            .call_indirect(self.slot_table().0, type_index)
+            .end();
+        stub
     }
 
     /// The table with the slots. It comes after those of the program.
@@ -134,34 +179,39 @@ impl<'a> Cut<'a> {
         (self.survey.tables.len() as u32, table)
     }
 
-    /// The rest.
-    pub(crate) fn second(&self) -> Result<Vec<u8>, Error> {
-        let shared = self.shared();
-        let mut rest = Rest {
-            numbers: shared.iter().copied().chain(self.rest()).zip(0..).collect(),
+    /// A part but the first.
+    pub(crate) fn later(&self, part: Part) -> Result<Vec<u8>, Error> {
+        let (shared, stubs) = (self.shared(part), self.stubs(part));
+        let own = self.defined(part).map(|(function, _)| function);
+        let all = shared.iter().chain(&stubs).copied().chain(own);
+        let mut later = Later {
+            numbers: all.zip(0..).collect(),
         };
         let mut types = TypeSection::new();
         for function in &self.survey.types {
-            types.ty().func_type(&rest.func_type(function.clone())?);
+            types.ty().func_type(&later.func_type(function.clone())?);
         }
         let mut functions = FunctionSection::new();
         let mut code = CodeSection::new();
-        for (function, body) in self.survey.defined() {
-            if !self.stays.contains(&function) {
-                functions.function(self.survey.type_of[function as usize]);
-                rest.parse_function_body(&mut code, body.clone())?;
-            }
+        for function in stubs {
+            functions.function(self.survey.type_of[function as usize]);
+            code.function(&self.stub(function, &later.numbers));
         }
-        let mut elements = ElementSection::new();
-        let behind: Vec<u32> = self
+        for (function, body) in self.defined(part) {
+            functions.function(self.survey.type_of[function as usize]);
+            later.parse_function_body(&mut code, body.clone())?;
+        }
+        let (filling, slots): (Vec<u32>, Vec<u32>) = self
             .slots
-            .keys()
-            .map(|function| rest.numbers[function])
-            .collect();
+            .iter()
+            .filter(|&(&function, _)| self.part(function) == part)
+            .map(|(function, slot)| (later.numbers[function], slot))
+            .unzip();
+        let mut elements = ElementSection::new();
         elements.active(
             Some(self.slot_table().0),
-            &ConstExpr::i32_const(0),
-            Elements::Functions(behind.into()),
+            &ConstExpr::i32_const(slots.first().map_or(0, |slot| slot.cast_signed())),
+            Elements::Functions(filling.into()),
         );
         let mut module = Module::new();
         module
@@ -199,13 +249,13 @@ impl<'a> Cut<'a> {
     }
 }
 
-/// Copies function bodies into the rest.
-struct Rest {
+/// Copies function bodies into a later part.
+struct Later {
     /// The number of every function there, by its number in the whole module.
     numbers: BTreeMap<u32, u32>,
 }
 
-impl Reencode for Rest {
+impl Reencode for Later {
     type Error = Infallible;
 
     fn function_index(&mut self, function: u32) -> Result<u32, reencode::Error> {
@@ -216,27 +266,8 @@ impl Reencode for Rest {
 /// Copies a module, but for what is later.
 struct First<'a> {
     cut: &'a Cut<'a>,
-    /// As in [`Rest`].
+    /// As in [`Later`].
     numbers: BTreeMap<u32, u32>,
-}
-
-impl First<'_> {
-    /// A function that calls what a slot holds.
-    fn door(&self, of: u32, slot: u32) -> Function {
-        let survey = &self.cut.survey;
-        let mut door = Function::new([]);
-        for at in 0..survey.types[of as usize].params().len() as u32 {
-            door.instruction(&Instruction::LocalGet(at));
-        }
-        door.instruction(&Instruction::I32Const(slot.cast_signed()))
-            .instruction(&Instruction::Call(self.numbers[&survey.exports[SLOT]]))
-            .instruction(&Instruction::CallIndirect {
-                type_index: of,
-                table_index: self.cut.slot_table().0,
-            })
-            .instruction(&Instruction::End);
-        door
-    }
 }
 
 impl Reencode for First<'_> {
@@ -275,7 +306,10 @@ impl Reencode for First<'_> {
         section: ExportSectionReader<'_>,
     ) -> Result<(), reencode::Error> {
         reencode::utils::parse_export_section(self, exports, section)?;
-        for function in self.cut.shared() {
+        let shared = Part::LATER
+            .into_iter()
+            .flat_map(|part| self.cut.shared(part));
+        for function in shared.collect::<BTreeSet<_>>() {
             exports.export(
                 &function.to_string(),
                 ExportKind::Func,
@@ -301,10 +335,10 @@ impl Reencode for First<'_> {
         section: CodeSectionReader<'_>,
     ) -> Result<(), reencode::Error> {
         for (function, body) in (self.cut.survey.imported..).zip(section) {
-            if self.cut.stays.contains(&function) {
+            if self.cut.part(function) == Part::First {
                 self.parse_function_body(code, body?)?;
-            } else if let Some(&slot) = self.cut.slots.get(&function) {
-                code.function(&self.door(self.cut.survey.type_of[function as usize], slot));
+            } else if self.numbers.contains_key(&function) {
+                code.function(&self.cut.stub(function, &self.numbers));
             }
         }
         Ok(())
@@ -322,44 +356,45 @@ impl Reencode for First<'_> {
 
 #[cfg(test)]
 mod tests {
-    use wasm_encoder::{NameMap, NameSection, ValType};
+    use wasm_encoder::{Instruction, NameMap, NameSection, ValType};
     use wasmparser::{Payload, Validator};
 
     use super::*;
 
-    /// `shown` calls `early` and `lesson`, and `lesson` calls `early` and `helper`.
+    /// `shown` calls `early` and `panel`; `panel` calls `helper` and `lesson`; `lesson` calls `early` and `helper`.
     fn module() -> Vec<u8> {
         let mut types = TypeSection::new();
-        types.ty().function([ValType::I32], [ValType::I32]);
+        types.ty().function([ValType::I32], []);
         let mut functions = FunctionSection::new();
         let mut code = CodeSection::new();
         let mut names = NameMap::new();
-        let body: [(&str, &[u32]); 5] = [
-            (SLOT, &[]),
+        let body: [(&str, &[u32]); 6] = [
+            (REQUIRE, &[]),
             ("shown", &[2, 3]),
             ("early", &[]),
-            ("lesson", &[2, 4]),
+            ("panel", &[4, 5]),
             ("helper", &[]),
+            ("lesson", &[2, 4]),
         ];
         for (number, (name, calls)) in (0..).zip(body) {
             functions.function(0);
             names.append(number, name);
             let mut function = Function::new([]);
-            // Long enough to be worth a door.
+            // Long enough to be worth a stub.
             for _ in 0..60 {
                 function
                     .instruction(&Instruction::Nop)
                     .instruction(&Instruction::Nop);
             }
-            function.instruction(&Instruction::LocalGet(0));
             for &called in calls {
+                function.instruction(&Instruction::LocalGet(0));
                 function.instruction(&Instruction::Call(called));
             }
             code.function(function.instruction(&Instruction::End));
         }
         let mut exports = ExportSection::new();
         exports
-            .export(SLOT, ExportKind::Func, 0)
+            .export(REQUIRE, ExportKind::Func, 0)
             .export("shown", ExportKind::Func, 1);
         let mut tables = TableSection::new();
         tables.table(TableType {
@@ -392,17 +427,25 @@ mod tests {
     }
 
     #[test]
-    fn what_only_the_rest_calls_goes_with_it() {
+    fn a_function_goes_with_the_first_part_that_calls_it() {
         let module = module();
         let survey = Survey::of(&module).expect("it is a module");
-        let cut = Cut::through(survey, |name| name == "lesson").expect("it can fetch the rest");
+        let cut = Cut::through(survey, |name| Part::of(name, "panel\n?lesson"));
+        let cut = cut.expect("it can fetch its parts");
         assert_eq!(
-            defined(&cut.second().expect("it is written")),
-            2,
-            "lesson and helper"
+            cut.parts[2..],
+            [Part::First, Part::Rest, Part::Rest, Part::Extras]
         );
-        // The fourth is the door to the lesson.
-        assert_eq!(defined(&cut.first(&module).expect("it is written")), 4);
+        // Each has one stub: of `panel`, of `lesson` and of `helper`.
+        let parts = [
+            cut.first(&module),
+            cut.later(Part::Rest),
+            cut.later(Part::Extras),
+        ];
+        assert_eq!(
+            parts.map(|part| defined(&part.expect("it is written"))),
+            [4, 3, 2]
+        );
     }
 
     #[test]
@@ -410,6 +453,6 @@ mod tests {
         let module = module();
         let mut survey = Survey::of(&module).expect("it is a module");
         survey.exports.clear();
-        assert!(Cut::through(survey, |_| true).is_none());
+        assert!(Cut::through(survey, |_| Part::Rest).is_none());
     }
 }
