@@ -83,6 +83,12 @@ export class Lab {
     await this.page.getByRole("tab", { name: new RegExp(`^${name}`) }).click();
   }
 
+  /** Chooses a file with this text. */
+  async give(name, text) {
+    const file = { name, mimeType: "text/plain", buffer: Buffer.from(text) };
+    await this.page.getByLabel("Load trace or scenario file").setInputFiles(file);
+  }
+
   /** Has the leader commit what it alone has. */
   async breakRule() {
     await this.tab("Invariants");

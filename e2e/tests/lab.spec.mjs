@@ -71,15 +71,9 @@ function trace() {
   return ["period,count", ...minutes].join("\n");
 }
 
-async function give(page, name, text) {
-  await page
-    .getByLabel("Load trace or scenario file")
-    .setInputFiles({ name, mimeType: "text/csv", buffer: Buffer.from(text) });
-}
-
 test("a load trace makes the fleet grow", async ({ page }) => {
   await lab.open();
-  await give(page, "rush.csv", trace());
+  await lab.give("rush.csv", trace());
   await lab.ensureRunning();
   await lab.faster(7);
   await lab.tab("Scaling");
@@ -87,10 +81,18 @@ test("a load trace makes the fleet grow", async ({ page }) => {
   await expect(page.getByRole("tabpanel")).toContainText("rush.csv");
 });
 
+test("an answer of Prometheus is a load, too", async ({ page }) => {
+  await lab.open();
+  const values = Array.from({ length: 60 }, (_, minute) => [1_750_000_000 + 60 * minute, `${100 + minute}`]);
+  const data = { resultType: "matrix", result: [{ metric: { job: "shop" }, values }] };
+  await lab.give("answer.json", JSON.stringify({ status: "success", data }));
+  await expect(page.getByRole("tabpanel")).toContainText("answer.json");
+});
+
 test("a bad trace is refused with its place, and the run goes on", async ({ page }) => {
   await lab.open();
   await lab.ensureRunning();
-  await give(page, "broken.csv", "period,count\n1998-07-07 00:00:00,5\n1998-07-07 00:01:00,many\n");
+  await lab.give("broken.csv", "period,count\n1998-07-07 00:00:00,5\n1998-07-07 00:01:00,many\n");
   await expect(page.getByText(/line 3/i).first()).toBeVisible();
   await expect(lab.leader).toHaveCount(1);
 });
@@ -98,7 +100,7 @@ test("a bad trace is refused with its place, and the run goes on", async ({ page
 test("a file that can be read in more than one way is asked about", async ({ page }) => {
   await lab.open();
   const rows = Array.from({ length: 12 }, (_, hour) => `05/06/2025 ${hour + 8}:00;${hour * 90};${hour * 70}`);
-  await give(page, "shops.csv", ["Time;north;south", ...rows].join("\n"));
+  await lab.give("shops.csv", ["Time;north;south", ...rows].join("\n"));
   const notice = page.getByRole("alert");
   await expect(notice).toContainText(/several columns have numbers/i);
   await notice.getByRole("button", { name: "All together" }).click();

@@ -19,9 +19,7 @@ async function openWith(page, text) {
   const lab = new Lab(page);
   await keepText(page);
   await lab.open();
-  await page
-    .getByLabel("Load trace or scenario file")
-    .setInputFiles({ name: "scenario.json", mimeType: "application/json", buffer: Buffer.from(text) });
+  await lab.give("scenario.json", text);
   await lab.ensureRunning();
   await lab.faster(6);
   return lab;
@@ -35,7 +33,7 @@ async function faultsOfStage(page) {
   const canvas = stage.locator("canvas").first();
   const [edge] = await boxesOf(canvas);
   const lines = (await linesOn(canvas)).filter((line) => line.text && !line.turned);
-  const labels = lines.filter((line) => !/^n\d+$/.test(line.text));
+  const labels = lines.filter((line) => !/^n?\d+$/.test(line.text));
   const leaves = (box) =>
     box.left < edge.left || box.right > edge.right || box.top < edge.top || box.bottom > edge.bottom;
   return [
@@ -51,7 +49,7 @@ async function faultsOfStage(page) {
   ];
 }
 
-for (const [voters, count] of [[5, 5], [7, 7], [7, 20]]) {
+for (const [voters, count] of [[5, 5], [7, 7], [7, 20], [7, 50]]) {
   test(`${count} nodes and all controls keep clear of each other in every window`, async ({ page }) => {
     const lab = await openWith(page, scenario(voters, count));
     await expect(lab.nodes).toHaveCount(count);

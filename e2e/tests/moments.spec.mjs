@@ -23,19 +23,43 @@ test("a link and a reload lead to the moment that was shown", async ({ context, 
   }
 });
 
-test("a recorded load is found again after a reload", async ({ lab, page }) => {
-  const rows = Array.from({ length: 24 }, (_, hour) => `2025-06-05 ${hour}:00:00,${600 + hour}`);
-  await page.getByLabel("Load trace or scenario file").setInputFiles({
-    name: "shop.csv", mimeType: "text/csv", buffer: Buffer.from(["period,count", ...rows].join("\n")),
-  });
-  await expect(page.getByRole("alert")).toContainText("shop.csv drives the load.");
-  await page.waitForFunction(async () => {
-    const kept = await caches.open("quorate-loads");
-    return (await kept.keys()).length === 1;
-  });
-  await page.reload();
-  await lab.tab("Scaling");
+/** Two columns of numbers that do not compress, for so many minutes. */
+function shops(minutes) {
+  const row = (_, minute) => `${1_750_000_000 + 60 * minute},600,${(minute ** 3) % 9_973}`;
+  return ["time,north,south", ...Array.from({ length: minutes }, row)].join("\n");
+}
+
+test("a small recorded load travels in the link", async ({ browser, lab, page }) => {
+  await lab.give("shop.csv", shops(1_440));
+  await page.getByRole("button", { name: "south" }).click();
   await expect(page.getByRole("tabpanel")).toContainText("shop.csv");
+  await expect.poll(() => lab.events()).toBeGreaterThan(2_000);
+  await lab.pause();
+  const digest = await page.getByTitle(/^Digest/).getAttribute("title");
+
+  const elsewhere = new Lab(await browser.newPage());
+  await elsewhere.page.goto(page.url());
+  await expect(elsewhere.page.getByTitle(digest)).toBeAttached();
+  await elsewhere.page.goto("about:blank");
+  await elsewhere.page.goto(page.url().slice(0, -100));
+  await expect(elsewhere.page.getByRole("alert")).toContainText("This run waits for shop.csv.");
+  expect(elsewhere.complaints).toEqual([]);
+  await elsewhere.page.close();
+});
+
+test("a large one is found again after a reload, whichever column was chosen", async ({ lab, page }) => {
+  await lab.give("shop.csv", shops(10_000));
+  await page.getByRole("button", { name: "south" }).click();
+  await expect(page.getByRole("tabpanel")).toContainText("shop.csv");
+  const kept = () => page.evaluate(async () => (await (await caches.open("quorate-loads")).keys()).length);
+  await expect.poll(kept).toBe(1);
+  await lab.pause();
+  await lab.node("n2").click();
+  await expect(page).toHaveURL(/select=n2$/);
+  await page.reload();
+  await page.getByRole("button", { name: "south" }).click();
+  await expect(page.getByRole("tabpanel")).toContainText("shop.csv");
+  await expect(lab.node("n2")).toHaveAttribute("aria-pressed", "true");
 });
 
 test("the browser's way back leads to the run before", async ({ lab, page }) => {
@@ -43,6 +67,8 @@ test("the browser's way back leads to the run before", async ({ lab, page }) => 
   await expect(page).toHaveTitle(/three carts/);
   await lab.choose("flash-crowd");
   await expect(page).toHaveTitle(/Flash crowd/);
+  // The page writes its address from time to time; here between the step back and the news of it.
+  await page.evaluate(() => addEventListener("popstate", () => dispatchEvent(new Event("pagehide"))));
   await page.goBack();
   await expect(page).toHaveTitle(/three carts/);
 });
@@ -88,6 +114,20 @@ test("every press of a key is one event", async ({ lab, page }) => {
   await expect.poll(() => lab.events()).toBe(before - 30);
   for (let i = 0; i < 5; i += 1) await page.keyboard.press(".");
   await expect.poll(() => lab.events()).toBe(before - 25);
+});
+
+test("every press of a key is one stop of speed, also before the engine has answered", async ({ lab, page }) => {
+  await lab.leaderName();
+  await lab.pause();
+  await page.evaluate(async () => {
+    const press = () => document.body.dispatchEvent(new KeyboardEvent("keydown", { key: "]", bubbles: true }));
+    press();
+    press();
+    await new Promise((answered) => window.quorateEngine.addEventListener("message", answered, { once: true }));
+    press();
+  });
+  await lab.ensureRunning();
+  await expect(page.getByRole("slider", { name: "Speed" })).toHaveValue("4");
 });
 
 test("within another page there are stage, timeline and caption, and nothing else", async ({ lab, page }) => {

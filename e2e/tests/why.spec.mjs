@@ -13,6 +13,17 @@ test("a lost majority is named", async ({ lab, page }) => {
   await expect(stage).toContainText("it takes 3 of 5 voters, and n1, n2 and n3 are down");
 });
 
+test("a campaign that comes to nothing is explained, at a time as the clock writes it", async ({ lab, page }) => {
+  const leader = await lab.leaderName();
+  const follower = lab.node(leader === "n3" ? "n2" : "n3");
+  await expect(follower).toHaveAccessibleName(/commit [1-9]/);
+  await follower.click();
+  await page.getByRole("button", { name: "Campaign" }).click();
+  const words = new RegExp(`0:\\d\\d\\.\\d{3}: .* stays a follower: the others still hear ${leader}`);
+  await expect(page.getByRole("region", { name: "Stage" })).toContainText(words);
+  await expect(lab.time).toHaveText(/^0:\d\d\.\d{3}/);
+});
+
 test("what lies under the pointer is named", async ({ lab, page }) => {
   await lab.leaderName();
   await lab.pause();

@@ -29,7 +29,11 @@ impl Part {
         let lines = list
             .lines()
             .filter(|line| !line.is_empty() && !line.starts_with('#'));
-        let paths = |sign| lines.clone().filter_map(move |line| line.strip_prefix(sign));
+        let paths = |sign| {
+            lines
+                .clone()
+                .filter_map(move |line| line.strip_prefix(sign))
+        };
         // Not what merely has a type of that path as a parameter: code that runs on every visit may call it.
         let is_defined_under = |path| function.trim_start_matches('<').starts_with(path);
         if paths("!").any(|path| function.contains(path)) {

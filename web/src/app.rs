@@ -32,9 +32,13 @@ pub fn App() -> impl IntoView {
     let (_, moment) = asked_for();
     state.expect(moment);
     // The browser's way back, or an address that was typed in.
-    window_event_listener(ev::hashchange, move |_| {
-        if let Some(fragment) = url::fragment() {
-            state.open_link(&fragment);
+    window_event_listener(ev::hashchange, move |event| {
+        // The address bar may show the present run again by now: the page writes it every second.
+        let address = event.new_url();
+        if let Some((_, fragment)) = address.split_once('#')
+            && !fragment.is_empty()
+        {
+            state.open_link(fragment);
         }
     });
     Effect::new(move |_| {

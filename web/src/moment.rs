@@ -30,6 +30,8 @@ pub struct Moment {
     pub caption: String,
     /// The rule that the nodes of the run break.
     pub rule: Option<String>,
+    /// The rows of its recorded load.
+    pub load: Option<String>,
 }
 
 /// The scenario and the moment of a link. What is not understood of the moment is left out.
@@ -43,6 +45,7 @@ pub fn parse(fragment: &str) -> (Link, Moment) {
             "speed" => moment.speed = value.parse().ok().map(Speed::at),
             "panel" => moment.tab = Tab::ALL.into_iter().find(|tab| tab.slug() == value),
             "rule" => moment.rule = Some(value.to_owned()),
+            "load" => moment.load = Some(value.to_owned()),
             "select" => moment.selection = selection(value),
             "say" => {
                 let text = js_sys::decode_uri_component(value).map(String::from);
@@ -57,6 +60,7 @@ pub fn parse(fragment: &str) -> (Link, Moment) {
         at: moment.at,
         speed: moment.speed,
         rule: moment.rule.clone(),
+        load: moment.load.clone(),
     };
     (link, moment)
 }
@@ -95,6 +99,10 @@ impl Moment {
                 "say",
                 &String::from(js_sys::encode_uri_component(&self.caption)),
             );
+        }
+        // Last, so that a link that was cut off has all else.
+        if let Some(load) = &self.load {
+            add("load", load);
         }
         text
     }
@@ -138,6 +146,7 @@ mod tests {
                 selection,
                 caption: String::new(),
                 rule: Some("vote_is_durable".into()),
+                load: Some("eJ-_".into()),
             };
             let (link, read) = parse(&format!("v1.abc{}", moment.write()));
             assert_eq!(read, moment);

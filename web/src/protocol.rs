@@ -104,6 +104,8 @@ pub struct Link {
     pub speed: Option<Speed>,
     /// The rule that its nodes break.
     pub rule: Option<String>,
+    /// Its recorded load, as [`Run::linked_load`] writes it.
+    pub load: Option<String>,
 }
 
 /// Where in a trace a run begins, and how many times faster than recorded it is played.
@@ -214,6 +216,8 @@ pub struct Run {
     pub curve: Vec<u64>,
     /// What reproduces it, actions by hand included: the end of a link.
     pub address: String,
+    /// Its recorded load for a link, if it has one that is small enough.
+    pub linked_load: Option<String>,
     /// The future that an action in the past has replaced, if there is one.
     pub other: Option<OtherFuture>,
     /// What can be undone, and what can be redone.
@@ -332,6 +336,7 @@ wire_struct!(Link {
     at,
     speed,
     rule,
+    load,
 });
 wire_struct!(TracePlay { from, speed });
 wire_enum!(Direction {
@@ -380,6 +385,7 @@ wire_struct!(Run {
     trace,
     curve,
     address,
+    linked_load,
     other,
     undo,
     redo,

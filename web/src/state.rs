@@ -257,12 +257,15 @@ impl LabState {
             self.publish(picture);
         }
         if let Some(run) = reply.run {
-            self.take_run(run);
+            self.take_run(run, reply.wanted.is_some());
         }
         let has_stopped = self.running.get_untracked() && !reply.running;
         renew(self.running, reply.running);
         renew(self.seeking, reply.seeking);
-        renew(self.speed, reply.speed);
+        // A later request may have set another already, from which the next key goes on.
+        if self.dialogue.with_value(|dialogue| dialogue.asked == 0) {
+            renew(self.speed, reply.speed);
+        }
         renew(self.reached, reply.reached);
         if let Some(tab) = reply.tab {
             self.tab.set(tab);
@@ -301,8 +304,9 @@ impl LabState {
         notice.as_ref().is_some_and(Notice::is_busy)
     }
 
-    /// Another run, or the same after an action by hand, which its link has to have.
-    fn take_run(&self, run: Run) {
+    /// Another run, or the same after an action by hand, which its link has to have. It may stand in for that
+    /// of a link that waits for its file.
+    fn take_run(&self, run: Run, stands_in: bool) {
         let (number, before) = (run.number, self.run_epoch.get_untracked());
         self.run.set(run);
         if number == before {
@@ -319,6 +323,9 @@ impl LabState {
             _ => Entry::New,
         };
         let moment = arrived.unwrap_or_default();
+        if stands_in {
+            self.expect(moment.clone());
+        }
         self.selection.set(moment.selection);
         self.caption.set(moment.caption);
         if let Some(tab) = moment.tab {
@@ -366,6 +373,7 @@ impl LabState {
             selection: self.selection.get_untracked(),
             caption: self.caption.get_untracked(),
             rule: self.run.read_untracked().broken.clone(),
+            load: self.run.read_untracked().linked_load.clone(),
         };
         let run = self.run.read_untracked();
         if !run.address.is_empty() {

@@ -333,7 +333,7 @@ impl GlyphKind {
             Self::PreVote => "pre-vote",
             Self::Proposal => "proposal",
             Self::SetDelta => "set delta",
-            Self::SetAck => "delta received",
+            Self::SetAck => "set version on disk",
             Self::Control => "metrics or order",
             Self::Lost => "lost",
             Self::Timer => "election timer",

@@ -12,6 +12,7 @@ mod futures;
 #[cfg(feature = "mutants")]
 mod gallery;
 pub(crate) mod lessons;
+mod linked_load;
 mod load;
 mod opening;
 mod removal;
@@ -275,6 +276,8 @@ impl Engine {
         self.has_link = Part::Rest.is_here();
         if self.has_link {
             self.run.address = lab.scenario().to_fragment();
+            let trace = self.trace.as_deref().filter(|_| self.run.trace.is_some());
+            self.run.linked_load = trace.and_then(linked_load::write);
             self.run.rules = opening::rules();
         }
         self.run.other = self.other.as_ref().map(Other::outline);

@@ -17,7 +17,7 @@ use quorate_sim::{Lab, Mutant, Scenario, ScenarioError, Told};
 
 use super::driver::{COPIES, Driver, Mode};
 use super::first_look::Opening;
-use super::{Engine, lessons, load};
+use super::{Engine, lessons, linked_load, load};
 use crate::format;
 use crate::notice::{Notice, Offer};
 use crate::protocol::{Door, Link, LoadKind, Run, TracePlay};
@@ -103,9 +103,18 @@ impl Engine {
                 return;
             }
         };
+        let before = self.trace.clone();
+        // Rows that are damaged are as good as none: the run asks for its file.
+        if let (Some(wanted), Some(text)) = (load::wanted_trace(&scenario), &link.load)
+            && let Some(trace) = linked_load::read(&wanted.name, text)
+        {
+            self.trace = Some(Arc::new(trace));
+        }
         if self.open(scenario, broken_by(link)) {
-            self.arrive(link);
-        } else if self.waiting.is_some() {
+            return self.arrive(link);
+        }
+        self.trace = before;
+        if self.waiting.is_some() {
             self.arrival = Some(link.clone());
         }
     }
@@ -170,14 +179,22 @@ impl Engine {
         &mut self,
         name: &str,
         mut file: Box<dyn File>,
-        mut choices: Choices,
+        choices: Choices,
         progress: &mut dyn FnMut(u64),
     ) {
         let mut opened = Trace::open(name, &mut *file, &choices, progress);
-        // A run from a link goes on with the column that versions took that had no such question.
-        if matches!(opened, Err(OpenError::Unclear(_))) && self.waiting.is_some() {
-            choices = Choices::from(&ReadOptions::default());
-            opened = Trace::open(name, &mut *file, &choices, progress);
+        // Versions that had no such question took the first column. If the link wants another, it is asked again.
+        if matches!(opened, Err(OpenError::Unclear(_)))
+            && let Some(wanted) = self.waiting.as_ref().and_then(load::wanted_trace)
+            && let Ok(first) = Trace::open(
+                name,
+                &mut *file,
+                &Choices::from(&ReadOptions::default()),
+                progress,
+            )
+            && first.trace.hash() == wanted.hash
+        {
+            opened = Ok(first);
         }
         let result = match opened {
             Ok(opened) => {
@@ -234,8 +251,8 @@ impl Engine {
             self.driver
                 .set_speed(Speed::to_show(self.run.end, SHOWN_IN));
             self.driver.set_mode(Mode::Running);
+            self.news.tab = Some(Tab::Scaling);
         }
-        self.news.tab = Some(Tab::Scaling);
         let detail = format!(
             "{words} One node serves {} requests per second. The run starts anew.",
             format::thousands(u64::from(capacity)),
@@ -406,6 +423,7 @@ mod tests {
             at,
             speed: None,
             rule: Some("vote_is_durable".into()),
+            load: None,
         })
     }
 

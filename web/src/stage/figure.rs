@@ -397,7 +397,7 @@ pub(super) mod tests {
                 .numbers
                 .join(" ")
         };
-        assert_eq!(numbers(&snapshot, Density::Terse), "cpu 42 % q 0");
+        assert_eq!(numbers(&snapshot, Density::Terse), "cpu 42 % queue 0");
         let until = quorate::Micros::from_secs(9);
         snapshot.nodes[4].process = ProcessState::Starting { until };
         for density in [Density::Full, Density::Brief, Density::Terse, Density::Bare] {

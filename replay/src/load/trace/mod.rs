@@ -1,12 +1,13 @@
 //! A recorded load: counts per time step, read from a CSV file or from the answer to a range query
 //! of Prometheus.
 //!
-//! Content are points on a staircase. A row's count is what came in during one *step*, the most
+//! Rows are points on a staircase. A row's count is what came in during one *step*, the most
 //! common distance between two rows; its rate holds until the next row begins, over a gap too,
 //! however long. A gap is thus neither zero load nor an invented slope, and [`Trace::gaps`] says
 //! how many there are. Nothing is interpolated here; [`Trace::ticks`] does when it is asked.
 
 mod date;
+mod encoding;
 mod error;
 mod hash;
 mod instant;
@@ -49,11 +50,11 @@ pub(super) type Sums = BTreeMap<i64, u64>;
 pub struct Gaps {
     /// Places where the next row comes later than one step.
     pub count: u64,
-    /// Content that would fit into those places.
+    /// Rows that would fit into those places.
     pub missing_rows: u64,
     /// The longest distance between two rows, if there is a gap.
     pub longest: Micros,
-    /// Content that come sooner than one step after the row before. They count as a full step.
+    /// Rows that come sooner than one step after the row before. They count as a full step.
     pub early_rows: u64,
 }
 
@@ -141,7 +142,18 @@ impl Trace {
                 row.count_milli = count_of(row.count_milli, step, seconds);
             }
         }
-        let trace = Self {
+        let trace = Self::with_rows(name, rows, step, start, hash);
+        Ok(Reading { trace, report })
+    }
+
+    fn with_rows(
+        name: &str,
+        rows: Vec<Row>,
+        step: Micros,
+        start: Instant,
+        hash: TraceHash,
+    ) -> Self {
+        Self {
             name: name.to_owned(),
             peak_milli: rows.iter().map(|row| row.count_milli).max().unwrap_or(0),
             total_milli: rows.iter().map(|row| u128::from(row.count_milli)).sum(),
@@ -150,8 +162,7 @@ impl Trace {
             step,
             start,
             hash,
-        };
-        Ok(Reading { trace, report })
+        }
     }
 
     /// What people call the file.

@@ -87,7 +87,7 @@ fn ReplicaRow(node: NodeId) -> impl IntoView {
         >
             <div class="rep">
                 <b>{node.to_string()}</b>
-                <small title="How many adds and removals this replica has made">
+                <small title="The value at this replica of a counter that is replicated beside the set">
                     {move || row.read().counter.clone()}
                 </small>
                 <small>{move || row.read().merged.clone()}</small>

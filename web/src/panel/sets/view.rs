@@ -180,7 +180,7 @@ fn verdict(held_back_by: Option<(ReplicaId, u64)>) -> String {
         Some((replica, missing)) => {
             format!("{replica} holds it back: {missing} events are not on its disk.")
         }
-        None => String::from("Nobody holds it back: everything is on every disk."),
+        None => String::from("No replica holds the frontier back: everything is on every disk."),
     }
 }
 
@@ -312,6 +312,6 @@ mod tests {
     fn the_verdict_names_who_holds_the_frontier_back() {
         assert!(verdict(Some((replica(3), 1))).contains("n3 holds it back: 1 event is"));
         assert!(verdict(Some((replica(3), 4))).contains("4 events are"));
-        assert!(verdict(None).starts_with("Nobody"));
+        assert!(verdict(None).starts_with("No replica"));
     }
 }

@@ -1,0 +1,119 @@
+//! A trace as bytes: its rows and its hash, and nothing else of the file that it was read from.
+//!
+//! All are varints: the hash, the first time, the number of rows, the distance of each row but the first to the one
+//! before it, the unit of the counts, and the counts. Links hold these bytes, so they stay readable.
+
+use jiff::Timestamp;
+use quorate::Micros;
+use quorate::codec::{DecodeError, Reader, put_varint};
+
+use super::{Instant, MAX_COUNT_MILLI, Row, Trace, TraceHash, distances, most_common_distance};
+
+/// A request, in the thousandths that rows count in.
+const WHOLE: u64 = 1_000;
+
+impl Trace {
+    /// All of it but its name. The bytes have no checksum, and compress well.
+    pub fn encode(&self) -> Vec<u8> {
+        let counts = self.rows.iter().map(|row| row.count_milli);
+        let is_whole = counts.clone().all(|count| count.is_multiple_of(WHOLE));
+        let unit = if is_whole { WHOLE } else { 1 };
+        let numbers = [
+            self.hash.0,
+            self.start.0.cast_unsigned(),
+            self.rows.len() as u64,
+        ]
+        .into_iter()
+        .chain(distances(&self.rows).map(|distance| distance.0))
+        .chain([unit])
+        .chain(counts.map(|count| count / unit));
+        let mut bytes = Vec::new();
+        for number in numbers {
+            put_varint(&mut bytes, number);
+        }
+        bytes
+    }
+
+    /// Reads what [`encode`](Self::encode) wrote. The hash is that of the file, and cannot be checked without it.
+    pub fn decode(name: &str, bytes: &[u8]) -> Result<Self, DecodeError> {
+        let mut reader = Reader::new(bytes);
+        let hash = TraceHash(reader.varint()?);
+        let start = Instant(reader.varint()?.cast_signed());
+        let len = reader.count(2)?;
+        let is_date = |time: Instant| Timestamp::from_microsecond(time.0).is_ok();
+        if len < 2 || !is_date(start) {
+            return Err(Reader::bad_value(0, "a date, and two rows or more"));
+        }
+        let mut rows = vec![
+            Row {
+                offset: Micros::ZERO,
+                count_milli: 0
+            };
+            len
+        ];
+        let mut offset = Micros::ZERO;
+        for row in &mut rows[1..] {
+            let (at, distance) = (reader.offset(), reader.varint()?);
+            offset = Micros(offset.0.saturating_add(distance));
+            if distance == 0 || !is_date(start.later(offset)) {
+                return Err(Reader::bad_value(at, "a later date"));
+            }
+            row.offset = offset;
+        }
+        let unit = reader.varint()?;
+        for row in &mut rows {
+            let at = reader.offset();
+            row.count_milli = reader.varint()?.saturating_mul(unit);
+            if row.count_milli > MAX_COUNT_MILLI {
+                return Err(Reader::bad_value(at, "a count of at most 10^12"));
+            }
+        }
+        reader.finish()?;
+        let step = most_common_distance(&rows);
+        Ok(Self::with_rows(name, rows, step, start, hash))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn decode(numbers: &[u64]) -> Result<Trace, DecodeError> {
+        let mut bytes = Vec::new();
+        for &number in numbers {
+            put_varint(&mut bytes, number);
+        }
+        Trace::decode("load.csv", &bytes)
+    }
+
+    #[test]
+    fn gaps_fractions_and_early_dates_survive() {
+        for count in ["7", "0.25"] {
+            let text = format!(
+                "time,count\n1969-12-31 23:58:00,5\n1969-12-31 23:59:00,{count}\n1970-01-02 00:00:00,0"
+            );
+            let trace = Trace::parse("load.csv", text.as_bytes()).unwrap();
+            assert_eq!(Trace::decode("load.csv", &trace.encode()), Ok(trace));
+        }
+    }
+
+    #[test]
+    fn what_no_file_could_hold_is_refused() {
+        assert_eq!(
+            decode(&[9, 0, 2, 60, 1_000, 3, 4]).unwrap().peak_milli(),
+            4_000
+        );
+        for numbers in [
+            &[9, 0, 1, 1_000, 3][..],
+            &[9, 0, u64::MAX, 60, 1_000, 3, 4],
+            &[9, 1 << 63, 2, 60, 1_000, 3, 4],
+            &[9, 0, 2, 0, 1_000, 3, 4],
+            &[9, 0, 2, u64::MAX, 1_000, 3, 4],
+            &[9, 0, 2, 60, u64::MAX, 3, 4],
+            &[9, 0, 2, 60, 1_000, 3],
+            &[9, 0, 2, 60, 1_000, 3, 4, 5],
+        ] {
+            assert!(decode(numbers).is_err(), "{numbers:?}");
+        }
+    }
+}

@@ -1,0 +1,72 @@
+//! A small recorded load as a part of a link, so that the link opens without the file.
+//!
+//! Only times and counts travel. The other columns of a table and the lines of a log stay with their owner.
+
+use base64::Engine as _;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use miniz_oxide::deflate::compress_to_vec_zlib;
+use miniz_oxide::inflate::decompress_to_vec_zlib_with_limit;
+use quorate_sim::load::Trace;
+
+/// Longer links are cut by mail programs and chats.
+const MOST_LETTERS: usize = 7_000;
+/// A week of minutes. More are not even tried.
+const MOST_ROWS: usize = 10_080;
+/// So many rows never take more.
+const MOST_BYTES: usize = 20 * MOST_ROWS;
+/// The best compression.
+const LEVEL: u8 = 10;
+
+/// The text for a link; nothing if it would be too long. Not inlined, since `web/later.txt` names it.
+#[inline(never)]
+pub(super) fn write(trace: &Trace) -> Option<String> {
+    if trace.rows().len() > MOST_ROWS {
+        return None;
+    }
+    let text = URL_SAFE_NO_PAD.encode(compress_to_vec_zlib(&trace.encode(), LEVEL));
+    (text.len() <= MOST_LETTERS).then_some(text)
+}
+
+/// The trace of such a text; nothing if that was cut off or changed.
+#[inline(never)]
+pub(super) fn read(name: &str, text: &str) -> Option<Trace> {
+    let packed = URL_SAFE_NO_PAD.decode(text).ok()?;
+    let bytes = decompress_to_vec_zlib_with_limit(&packed, MOST_BYTES).ok()?;
+    Trace::decode(name, &bytes).ok()
+}
+
+#[cfg(test)]
+mod tests {
+    use quorate::{Micros, Random};
+
+    use super::*;
+
+    fn minutes(count: u64) -> Trace {
+        let mut random = Random::new(1);
+        let row = |minute| format!("{},{}", 60 * minute, random.below(1_000_000));
+        let rows: Vec<_> = (0..count).map(row).collect();
+        Trace::parse(
+            "day.csv",
+            format!("seconds,requests\n{}", rows.join("\n")).as_bytes(),
+        )
+        .unwrap()
+    }
+
+    #[test]
+    fn a_day_of_minutes_fits_and_a_week_does_not() {
+        let day = minutes(1_440);
+        let text = write(&day).unwrap();
+        assert_eq!(read("day.csv", &text), Some(day));
+        assert_eq!(read("day.csv", &text[..text.len() - 4]), None);
+        assert_eq!(write(&minutes(10_080)), None);
+    }
+
+    #[test]
+    fn what_a_link_holds_stays_readable() {
+        let trace = read("two.csv", "eJzjZGCyecHOzAIABUcBPg").unwrap();
+        assert_eq!(
+            (trace.hash().0, trace.step(), trace.total_milli()),
+            (9, Micros(60), 7_000)
+        );
+    }
+}
