@@ -25,12 +25,17 @@ const { values: options } = parseArgs({
     policy: { type: "string", default: env.POLICY ?? "quorate" },
     memory: { type: "string", default: env.MEMORY_FILE ?? "autoscaler.json" },
     interval: { type: "string", default: env.INTERVAL_SECONDS ?? "15" },
+    // How long a server may take to answer.
+    timeout: { type: "string", default: env.TIMEOUT_SECONDS ?? "15" },
     apply: { type: "boolean", default: env.APPLY === "true" },
   },
 });
 const { deployment, namespace, apply } = options;
-const interval = Number(options.interval) * 1000;
-if (!(interval > 0)) throw new Error(`--interval must be a number of seconds, not ${options.interval}`);
+const [interval, timeout] = ["interval", "timeout"].map((name) => {
+  const milliseconds = Math.ceil(Number(options[name]) * 1000);
+  if (!(milliseconds > 0)) throw new Error(`--${name} must be a number of seconds, not ${options[name]}`);
+  return milliseconds;
+});
 
 const pods = `namespace="${namespace}",pod=~"${deployment}-[a-z0-9]+-[a-z0-9]+"`;
 const query =
@@ -61,9 +66,9 @@ async function saveMemory() {
   await rename(`${options.memory}.new`, options.memory);
 }
 
-/** JSON from a server. One that does not answer within an interval has not answered. */
+/** JSON from a server. */
 async function request(url, { headers, ...rest } = {}) {
-  const response = await fetch(url, { ...rest, headers, signal: AbortSignal.timeout(interval) });
+  const response = await fetch(url, { ...rest, headers, signal: AbortSignal.timeout(timeout) });
   if (response.ok) return response.json();
   const error = new Error(`${url.host} answers ${response.status}: ${(await response.text()).slice(0, 200)}`);
   throw Object.assign(error, { status: response.status });
@@ -112,8 +117,14 @@ async function round() {
   console.log(autoscaler.explain(decision).join("\n  "));
   const { target } = decision;
   if (target !== replicas && apply) {
-    // With the `resourceVersion` that was read: if it was changed since, Kubernetes answers 409.
-    await kubernetes("PUT", { ...scale, spec: { ...scale.spec, replicas: target } });
+    try {
+      // With the `resourceVersion` that was read: if it was changed since, Kubernetes answers 409.
+      await kubernetes("PUT", { ...scale, spec: { ...scale.spec, replicas: target } });
+    } catch (error) {
+      if (error.status) throw error;
+      // Only the answer may be lost. Then the next round finds the new size, and the cooldown begins.
+      return console.error(`ordered ${target}, outcome unknown: ${error.cause?.message ?? error.message}`);
+    }
     autoscaler.executed({ from: replicas, to: target, at_micros: now });
     known = target;
     console.log(`scaled from ${replicas} to ${target}`);

@@ -8,7 +8,7 @@ import { createServer } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import { before, test } from "node:test";
+import { test } from "node:test";
 import { fileURLToPath } from "node:url";
 
 const SCALE = "/apis/apps/v1/namespaces/default/deployments/web/scale";
@@ -16,10 +16,13 @@ const SCALE = "/apis/apps/v1/namespaces/default/deployments/web/scale";
 /** A line that never comes must end the test; how long the others take does not matter. */
 const HANGS = { timeout: 120_000 };
 
+/** In place of an answer: the server closes the connection. */
+const HANGS_UP = Symbol("hangs up");
+
 /** In this folder, so that `quorate` is found as it is for every import here. */
 const program = fileURLToPath(new URL("../operator-copy.mjs", import.meta.url));
 
-before(() => copyFile(`${process.env.QUORATE_ROOT}/npm/examples/kubernetes-operator/operator.js`, program));
+await copyFile(`${process.env.QUORATE_ROOT}/npm/examples/kubernetes-operator/operator.js`, program);
 
 /** A server on loopback whose answers `answer` gives: a status and a body, or none at all. */
 async function serve(t, answer) {
@@ -30,6 +33,7 @@ async function serve(t, answer) {
     const answered = answer({ method: request.method, pathname, searchParams, body });
     // It never answers.
     if (!answered) return;
+    if (answered === HANGS_UP) return void response.destroy();
     const [status, reply] = answered;
     response.writeHead(status, { "content-type": "application/json" });
     response.end(typeof reply === "string" ? reply : JSON.stringify(reply));
@@ -83,7 +87,9 @@ async function operate(t, { kubernetes, prometheus, memory, policy = "threshold"
   const folder = await mkdtemp(join(tmpdir(), "quorate-operator-"));
   memory ??= join(folder, "memory.json");
   const servers = ["--kubernetes", kubernetes, "--prometheus", prometheus];
-  const options = [...servers, "--policy", policy, "--memory", memory, "--interval", "0.5", ...more];
+  // No answer is late because the machine is busy.
+  const times = ["--interval", "0.1", "--timeout", "600"];
+  const options = [...servers, "--policy", policy, "--memory", memory, ...times, ...more];
   const child = spawn(process.execPath, [program, ...options], { stdio: ["ignore", "pipe", "pipe"], env: {} });
   const exited = once(child, "exit");
   const lines = [];
@@ -147,7 +153,7 @@ test("it says what it would do, and does it only when it is told to", HANGS, asy
   assert.deepEqual([deployment.replicas, deployment.puts], [size, 1]);
 });
 
-test("answers that are missing, wrong or late remove no node, and it goes on", HANGS, async (t) => {
+test("answers that are missing, wrong or old remove no node, and it goes on", HANGS, async (t) => {
   const deployment = new Deployment(6);
   const kubernetes = await serve(t, deployment.answer);
   const old = () => {
@@ -157,7 +163,6 @@ test("answers that are missing, wrong or late remove no node, and it goes on", H
   };
   const answers = [
     [() => [500, "out of memory"], /^nothing done: 127\.0\.0\.1:\d+ answers 500: out of memory/],
-    [() => undefined, /^nothing done: .*timeout/],
     [() => [200, "<html>"], /^nothing done: .*JSON/],
     [() => [200, { data: { resultType: "scalar", result: [0, "0"] } }], /^nothing done: .*no vector/],
     [() => pods(), /^ {2}Samples: 6 nodes, 6 ready; fresh on none: cpu/],
@@ -175,6 +180,26 @@ test("answers that are missing, wrong or late remove no node, and it goes on", H
   assert.deepEqual([deployment.replicas, deployment.puts], [6, 0]);
   answer = () => pods(950, 950, 950, 950, 950, 950);
   await line(/^scaled from 6 to/);
+});
+
+test("a server that never answers is given up, and asked again", HANGS, async (t) => {
+  const server = await serve(t, () => undefined);
+  const { line } = await operate(t, { kubernetes: server, prometheus: server }, "--timeout", "0.05");
+  await line(/^nothing done: .*timeout/);
+  await line(/^nothing done: .*timeout/);
+});
+
+test("an order whose answer is lost is not given twice", HANGS, async (t) => {
+  const deployment = new Deployment(4);
+  const kubernetes = await serve(t, (request) => {
+    const answer = deployment.answer(request);
+    return request.method === "PUT" ? HANGS_UP : answer;
+  });
+  const prometheus = await serve(t, () => pods(950, 950, 950, 950));
+  const { line } = await operate(t, { kubernetes, prometheus }, "--apply");
+  await line(/^ordered \d+, outcome unknown/);
+  await line(/bound by the cooldown/);
+  assert.equal(deployment.puts, 1);
 });
 
 test("faults of Kubernetes and a second operator", HANGS, async (t) => {
