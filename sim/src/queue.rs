@@ -173,16 +173,32 @@ impl Queue {
         self.scheduled += 1;
         let key = u128::from(at.0) << 64 | u128::from(self.scheduled);
         let next = Scheduled { key, event };
-        if self.near.first().is_some_and(|latest| latest.key < key) {
-            self.far.push(next);
-            return;
+        // All others were scheduled earlier, so the time alone decides.
+        if self.near.first().is_some_and(|latest| latest.at() <= at) {
+            return self.postpone(next);
         }
-        let sooner = self.near.iter().rev().take_while(|it| it.key < key);
-        let place = self.near.len() - sooner.count();
-        self.near.insert(place, next);
-        if self.near.len() > 2 * NEAR {
-            self.far.extend(self.near.drain(..NEAR));
+        // One by one: they are too few for a call of `memmove`, above all in WebAssembly.
+        let mut place = self.near.len();
+        self.near.push(next);
+        let near = self.near.as_mut_slice();
+        while place > 0 && near[place - 1].at() <= at {
+            near[place] = near[place - 1];
+            place -= 1;
         }
+        near[place] = next;
+        if near.len() > 2 * NEAR {
+            self.spill();
+        }
+    }
+
+    #[inline(never)]
+    fn postpone(&mut self, next: Scheduled) {
+        self.far.push(next);
+    }
+
+    #[cold]
+    fn spill(&mut self) {
+        self.far.extend(self.near.drain(..NEAR));
     }
 
     /// When the next event happens.

@@ -1,8 +1,11 @@
 //! A replica's steps: what it asks for becomes writes, messages and entries of the membership log.
 
 use std::sync::Arc;
+use std::vec::Drain;
 
-use quorate::crdt::{Dot, Effects, Entry, Epoch, Event as SetEvent, Input, Path, Replica};
+use quorate::crdt::{
+    Dot, Effects, Entry, Envelope, Epoch, Event as SetEvent, Input, Path, Replica,
+};
 use quorate::{Micros, NodeId};
 
 use super::{FRESH, Node};
@@ -29,7 +32,12 @@ impl Node {
         let replica = self.replica.as_mut();
         let replica = replica.filter(|_| !self.pause.is_paused())?;
         let effects = env.accepted(self.id, replica.step(now, input))?;
-        let effects = std::mem::take(effects);
+        // Most steps compare digests or take an acknowledgement. Their list of messages keeps its room.
+        if effects.persist.is_none() && !is_change(effects) {
+            send(env, self.id, effects.send.drain(..));
+            return Some(std::mem::take(&mut effects.propose));
+        }
+        let mut effects = std::mem::take(effects);
         self.observe_sets(env, &effects);
         self.tell_of_sets(env, from, &effects);
         if let Some(persist) = effects.persist {
@@ -38,12 +46,7 @@ impl Node {
             let done = disk.submit(env.now, latency, persist, mode);
             self.schedule(env, done, NodeEvent::ReplicaSynced);
         }
-        for envelope in effects.send {
-            let (sets, ledger) = env.sets();
-            sets.sent(ledger, self.id, &envelope.message);
-            let parcel = Parcel::Sync(Box::new(envelope.message));
-            env.send(self.id, envelope.to.node, parcel);
-        }
+        send(env, self.id, effects.send.drain(..));
         Some(effects.propose)
     }
 
@@ -125,8 +128,7 @@ impl Node {
             touched.extend(report.added.iter().chain(&report.removed).cloned());
             killed.extend(&report.killed);
         }
-        let changed = effects.event.is_some() || !effects.merged.is_empty();
-        if !changed && effects.pruned.is_none() {
+        if !is_change(effects) {
             return;
         }
         self.observe_change(env, touched, &killed);
@@ -164,6 +166,19 @@ impl Node {
             };
             env.notice(Some(self.id), kind);
         }
+    }
+}
+
+/// Whether a step has changed the store.
+fn is_change(effects: &Effects) -> bool {
+    effects.event.is_some() || !effects.merged.is_empty() || effects.pruned.is_some()
+}
+
+fn send(env: &mut Environment, from: NodeId, envelopes: Drain<'_, Envelope>) {
+    for Envelope { to, message } in envelopes {
+        let (sets, ledger) = env.sets();
+        sets.sent(ledger, from, &message);
+        env.send(from, to.node, Parcel::Sync(Box::new(message)));
     }
 }
 
