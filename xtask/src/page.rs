@@ -1,5 +1,6 @@
 //! The page: built and served by trunk, with everything trunk needs put in place first.
 
+use std::fs;
 use std::net::{Ipv4Addr, TcpListener};
 
 use clap::Args;
@@ -68,7 +69,19 @@ fn build_at(workspace: &Workspace, tools: &Toolbox, options: &BuildOptions) -> R
     if let Some(url) = &options.public_url {
         trunk.args(["--public-url", url]);
     }
-    process::run(plain(&mut trunk).current_dir(workspace.root()))
+    process::run(plain(&mut trunk).current_dir(workspace.root()))?;
+    let Some(url) = &options.public_url else {
+        return Ok(());
+    };
+    let page = workspace.path("dist/index.html");
+    let text = fs::read_to_string(&page).map_err(Error::file(&page))?;
+    fs::write(&page, with_preview_at(&text, url)).map_err(Error::file(&page))
+}
+
+/// The page with the whole address of its preview: chats and feeds follow no relative one.
+fn with_preview_at(page: &str, url: &str) -> String {
+    const TAG: &str = r#"property="og:image" content=""#;
+    page.replacen(TAG, &format!("{TAG}{}/", url.trim_end_matches('/')), 1)
 }
 
 /// Trunk reads `NO_COLOR` as a boolean and refuses the customary `NO_COLOR=1`.
@@ -93,8 +106,16 @@ fn refuse_taken_port(port: u16) -> Result<(), Error> {
 
 #[cfg(test)]
 mod tests {
-    use super::refuse_taken_port;
+    use super::{refuse_taken_port, with_preview_at};
     use std::net::{Ipv4Addr, TcpListener};
+
+    #[test]
+    fn the_preview_gets_the_address_of_the_page() {
+        for url in ["https://example.org/lab", "https://example.org/lab/"] {
+            let page = with_preview_at(include_str!("../../index.html"), url);
+            assert!(page.contains(r#"content="https://example.org/lab/laboratory.webp""#));
+        }
+    }
 
     #[test]
     fn a_taken_port_is_refused_with_advice() {
