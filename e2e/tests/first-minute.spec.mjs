@@ -5,18 +5,17 @@ import { test } from "./lab.mjs";
 test("every scenario opens where it shows what it is named for", async ({ lab, page }) => {
   const opened = page.getByRole("tab", { selected: true });
   const heal = page.getByRole("button", { name: "Heal", exact: true });
-  const soon = { timeout: 10_000 };
 
   await lab.choose("leader-cut-off");
-  await expect(heal).toBeEnabled(soon);
+  await expect(heal).toBeEnabled();
   await lab.choose("three-carts");
   await expect(opened).toHaveText("Sets");
-  await expect(heal).toBeEnabled(soon);
+  await expect(heal).toBeEnabled();
   await lab.choose("flash-crowd");
   await expect(opened).toHaveText("Scaling");
-  await expect(lab.nodes).not.toHaveCount(5, soon);
+  await expect(lab.nodes).not.toHaveCount(5);
   await lab.choose("bad-network");
-  await expect(page.getByRole("button", { name: /crashed/i }).first()).toBeVisible(soon);
+  await expect(page.getByRole("button", { name: /crashed/i }).first()).toBeVisible();
   await expect(page).toHaveTitle("A bad network · Quorate");
 });
 

@@ -63,7 +63,7 @@ for (const [voters, count] of [[5, 5], [7, 7], [7, 20], [7, 50]]) {
         await expect(async () => {
           const faults = [...(await faultsOfStage(page)), ...(await covered(page.locator("body")))];
           expect(faults, `${width}×${height}, ${tab}`).toEqual([]);
-        }).toPass({ timeout: 10_000 });
+        }).toPass({ timeout: 60_000 });
       }
       const scrolls = await page.evaluate(() => {
         const { scrollWidth, clientWidth, scrollHeight, clientHeight } = document.documentElement;

@@ -21,13 +21,38 @@ impl Opening {
             "flash-crowd" => (7, Tab::Scaling, 50_000),
             "diurnal" => (8, Tab::Scaling, 0),
             "bad-network" => (2, Tab::Raft, 7_600),
-            "long-day" => (10, Tab::Scaling, 0),
+            // The load of the night needs no more than the five voters.
+            "long-day" => (10, Tab::Scaling, 4_750_000),
             _ => (Speed::INITIAL.stop(), Tab::Raft, 0),
         };
         Self {
             speed: Speed::at(stop),
             tab,
             at: Micros::from_millis(at_ms),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use quorate_sim::{Lab, MarkKind, presets};
+
+    use super::*;
+
+    #[test]
+    fn what_a_run_is_named_for_happens_within_five_seconds() {
+        for preset in presets::all() {
+            let Opening { speed, tab, at } = Opening::of(preset.slug);
+            let named = match tab {
+                Tab::Scaling => MarkKind::ScaleOut,
+                _ if at == Micros::ZERO => MarkKind::Election,
+                _ => MarkKind::Action,
+            };
+            let mut lab = Lab::new(preset.scenario, None).unwrap();
+            lab.advance(at + speed.simulated(Micros::from_secs(5)), u64::MAX);
+            let mut marks = lab.history().marks().iter();
+            let happens = marks.any(|mark| mark.kind == named && mark.at > at);
+            assert!(happens, "{}", preset.slug);
         }
     }
 }
