@@ -7,9 +7,12 @@ test("a link and a reload lead to the moment that was shown", async ({ context, 
   await expect(page.getByRole("button", { name: "Heal", exact: true })).toBeEnabled();
   await lab.pause();
   const time = await lab.time.textContent();
+  await context.grantPermissions(["clipboard-read", "clipboard-write"]);
   await page.getByRole("button", { name: "Share" }).click();
   await page.getByRole("textbox", { name: "Caption" }).fill("Two sides, one set");
   await page.getByRole("button", { name: "Copy link with caption" }).click();
+  const copied = async () => (await page.evaluate(() => navigator.clipboard.readText())).split("\n");
+  await expect.poll(copied).toEqual(["Two sides, one set", page.url()]);
   const link = new URL(page.url()).hash;
 
   for (const there of [new Lab(await context.newPage()), lab]) {
@@ -99,6 +102,8 @@ test("an action in the past keeps the other future, to be opened and compared", 
   await expect(lab.node(leader)).toHaveAccessibleName(/crashed/i);
   await page.getByRole("button", { name: "Compare" }).click();
   await expect(page.getByRole("alert")).toContainText(/They part at event \d+/);
+  const differences = page.getByRole("region", { name: "Details" });
+  await expect(differences.getByRole("row", { name: new RegExp(`^${leader} crashed.* running`) })).toBeVisible();
   await page.getByRole("button", { name: "Other future" }).click();
   await expect(lab.node(leader)).not.toHaveAccessibleName(/crashed/i);
   await page.getByRole("button", { name: "Other future" }).click();

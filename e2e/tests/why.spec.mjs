@@ -1,5 +1,6 @@
 // Why: what happened, what cannot happen, and what had to.
 import { expect } from "@playwright/test";
+import { scenario } from "../fleet.mjs";
 import { test } from "./lab.mjs";
 
 test("a lost majority is named", async ({ lab, page }) => {
@@ -45,6 +46,35 @@ test("a node says since when it has its role, and why", async ({ lab }) => {
   await lab.pause();
   await leader.hover();
   await expect(leader).toHaveAccessibleDescription(/Since 0:0\d\S* .*leads term 1.*: a majority voted for it/);
+});
+
+test("an entry and an element say where they come from", async ({ lab, page }) => {
+  const leader = await lab.leaderName();
+  await expect(lab.node("n1")).toHaveAccessibleName(/commit [1-9]/);
+  await lab.pause();
+  const entry = page.getByRole("region", { name: "Log grid" }).getByRole("cell").first();
+  await entry.hover();
+  await expect(entry).toHaveAttribute("title", new RegExp(`appended by ${leader}, which was elected at 0:0.*majority`));
+  await lab.tab("Sets");
+  await lab.add("n2", "tent");
+  const tent = lab.replica("n2").getByTitle(/^tent is in the set/);
+  await tent.hover();
+  await expect(tent).toHaveAttribute("title", /has seen the add n2\S+ n2 last added it at 0:0/);
+});
+
+test("a disk that lies is an expected loss, in the words of the command line", async ({ lab, page }) => {
+  const actions = ["crash", "restart"].flatMap((what, second) =>
+    [1, 2, 3].map((node) => ({ at: (5 + second) * 1e6, do: what, node })),
+  );
+  await lab.give("lies.json", scenario(3, 3, { disk: { lying_permille: 1000 }, actions }));
+  await expect(page).not.toHaveTitle(/^Five nodes/);
+  await lab.ensureRunning();
+  await lab.faster(6);
+  await expect(page.getByRole("alert")).toContainText(/Expected loss: .*assumption/);
+  await expect(page.getByRole("button", { name: "Run", exact: true })).toBeVisible();
+  await page.getByRole("button", { name: "Show it" }).click();
+  const story = page.getByRole("list", { name: "How it came to that" }).first();
+  await expect(story).toContainText(/crashes.*broken: /);
 });
 
 test("the run bar and the panel count the same invariants", async ({ lab, page }) => {
@@ -96,6 +126,7 @@ test("a broken rule is shown in a run in which it does harm, and how it came to 
   await lab.breakRule();
   const panel = page.getByRole("tabpanel");
   await expect(panel).toContainText("These nodes break a rule: a leader commits what it alone has.");
+  await expect(panel).toContainText("OpenRaft 0.10 could commit what only two of five voters had");
   const broken = panel.getByRole("group", { name: "What broke" }).first();
   await expect(broken.getByRole("button", { name: "Go to it" })).toBeVisible();
   // What led to it is a list of links into the run.

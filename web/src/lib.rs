@@ -57,6 +57,7 @@ pub mod share;
 pub mod speed;
 pub mod stage;
 pub mod state;
+mod story;
 pub mod tab;
 pub mod theme;
 pub mod timeline;

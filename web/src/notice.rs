@@ -13,6 +13,8 @@ pub struct Notice {
     pub detail: String,
     /// What the user can do about it besides dismissing.
     pub offers: Vec<Offer>,
+    /// A table below it, its head first; mostly none.
+    pub table: Vec<Vec<String>>,
 }
 
 /// How serious a notice is.
@@ -43,7 +45,8 @@ wire_struct!(Notice {
     kind,
     title,
     detail,
-    offers
+    offers,
+    table
 });
 wire_enum!(NoticeKind {
     0 Info,
@@ -65,6 +68,7 @@ impl Notice {
             title: title.into(),
             detail: detail.into(),
             offers: Vec::new(),
+            table: Vec::new(),
         }
     }
 
@@ -88,20 +92,13 @@ impl Notice {
     pub fn error(title: impl Into<String>, detail: impl Into<String>) -> Self {
         Self {
             kind: NoticeKind::Error,
-            title: title.into(),
-            detail: detail.into(),
-            offers: Vec::new(),
+            ..Self::info(title, detail)
         }
     }
 
     /// The user has to do something first.
     pub fn wanted(title: impl Into<String>, detail: impl Into<String>, offer: Offer) -> Self {
-        Self {
-            kind: NoticeKind::Wanted,
-            title: title.into(),
-            detail: detail.into(),
-            offers: vec![offer],
-        }
+        Self::told(title, detail).offering(offer)
     }
 
     /// Whether it tells of something that is being done.

@@ -78,5 +78,29 @@ fn NoticeCard(notice: Notice, state: LabState) -> impl IntoView {
                 <Icon name=IconName::Cross />
             </button>
         </div>
+        {(!notice.table.is_empty()).then(|| table(notice.table))}
     }
+}
+
+/// Not inlined, since `web/later.txt` names it.
+#[inline(never)]
+fn table(rows: Vec<Vec<String>>) -> AnyView {
+    let mut rows = rows.into_iter();
+    let head = rows.next().into_iter().flatten();
+    let head = head.map(|text| view! { <th scope="col">{text}</th> });
+    let row = |cells: Vec<String>| {
+        let cells = cells.into_iter().map(|text| view! { <td>{text}</td> });
+        view! { <tr>{cells.collect_view()}</tr> }
+    };
+    view! {
+        <div class="details" tabindex="0" role="region" aria-label="Details">
+            <table class="table">
+                <thead>
+                    <tr>{head.collect_view()}</tr>
+                </thead>
+                <tbody>{rows.map(row).collect_view()}</tbody>
+            </table>
+        </div>
+    }
+    .into_any()
 }

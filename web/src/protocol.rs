@@ -108,6 +108,17 @@ pub struct Link {
     pub load: Option<String>,
 }
 
+/// A rule that can be broken on purpose.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Rule {
+    /// Its name in links.
+    pub name: String,
+    /// What a program does that breaks it.
+    pub bug: &'static str,
+    /// A system that did so, and a sentence on that.
+    pub precedent: Option<(&'static str, &'static str)>,
+}
+
 /// Where in a trace a run begins, and how many times faster than recorded it is played.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TracePlay {
@@ -196,8 +207,8 @@ pub struct Run {
     pub about: &'static str,
     /// The names and titles of all scenarios of the list.
     pub presets: Vec<(&'static str, &'static str)>,
-    /// The rules that can be broken on purpose, each with what a program does that breaks it.
-    pub rules: Vec<(String, &'static str)>,
+    /// The rules that can be broken on purpose.
+    pub rules: Vec<Rule>,
     /// The one that the nodes of this run break.
     pub broken: Option<String>,
     /// Its seed.
@@ -337,6 +348,11 @@ wire_struct!(Link {
     speed,
     rule,
     load,
+});
+wire_struct!(Rule {
+    name,
+    bug,
+    precedent
 });
 wire_struct!(TracePlay { from, speed });
 wire_enum!(Direction {

@@ -36,15 +36,21 @@ pub fn ShareButton() -> impl IntoView {
 
 fn copy(state: LabState) {
     state.write_url(Entry::Same);
-    let link = url::link();
+    let (title, text) = match state.caption.get_untracked().trim() {
+        "" => ("Link copied.", url::link()),
+        caption => (
+            "Caption and link copied.",
+            format!("{caption}\n{}", url::link()),
+        ),
+    };
     let detail = state.run.with_untracked(|run| match (&run.trace, &run.linked_load) {
         (None, _) => "It opens this very moment: the run, your actions, and what is selected.",
         (_, Some(_)) => "It opens this very moment, and holds the name, times and counts of your recorded load.",
         (_, None) => "The recorded load is too large for a link: send its file, too.",
     });
     leptos::task::spawn_local(async move {
-        state.notice.set(Some(if url::copy(&link).await {
-            Notice::info("Link copied.", detail)
+        state.notice.set(Some(if url::copy(&text).await {
+            Notice::info(title, detail)
         } else {
             Notice::info(
                 "Copy the link from the address bar.",

@@ -96,7 +96,7 @@ const BUDGETS: [Budget; 7] = [
         directory: "dist",
         part: Part::Named(is_later),
         // The kernel at work, seven autoscaling strategies, every bug on purpose, and the readers of recorded loads.
-        bytes: 620_000,
+        bytes: 625_000,
     },
 ];
 

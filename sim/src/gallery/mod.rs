@@ -8,14 +8,17 @@
 //! # Layout
 //!
 //! - [`specimens`]: the mutants, each with its owner and its scene.
+//! - [`Precedent`]: a system that had the bug.
 //! - [`Scene`]: kinds of scenarios that bring out a family of bugs.
 //! - [`hunt`]: runs a specimen until its owner has noticed; an [`Observed`] run says what broke.
 //! - [`Hunt`]: what came of it, a row of the kill matrix.
 
 mod hunt;
+mod precedents;
 mod scenes;
 mod specimens;
 
 pub use hunt::{Hunt, Kill, Observed, hunt, observe};
+pub use precedents::Precedent;
 pub use scenes::Scene;
 pub use specimens::{Specimen, scenes, specimens};

@@ -57,7 +57,7 @@ pub fn specimens() -> Vec<Specimen> {
     rows.filter_map(specimen).collect()
 }
 
-/// The seventeen bugs of Raft that real systems had.
+/// The bugs of Raft.
 const CONSENSUS: [Row; 17] = [
     (
         "commits_own_term_only",
@@ -99,7 +99,7 @@ const CONSENSUS: [Row; 17] = [
         "campaign_after_change",
         Invariant::MembershipSafety,
         GROWTH,
-        "a voter stands for election with a committed change of membership that it has not applied",
+        "a candidate counts votes by the membership that it has applied, not by the newest in its log",
     ),
     (
         "stale_write_proves_nothing",
@@ -135,7 +135,7 @@ const CONSENSUS: [Row; 17] = [
         "leader_checks_quorum",
         Invariant::Liveness,
         DEAF_LEADER,
-        "a leader that hears nobody goes on leading",
+        "a leader that hears no majority goes on leading",
     ),
     (
         "snapshot_from_before_joining",
@@ -147,7 +147,7 @@ const CONSENSUS: [Row; 17] = [
         "transfer_skips_pre_vote",
         Invariant::Liveness,
         HANDOVER,
-        "who is handed the leadership asks for pre-votes, and is refused by all who hear the leader",
+        "a node that is handed the leadership asks for pre-votes, and is refused by all that hear the leader",
     ),
     (
         "lease_allows_for_drift",
@@ -163,7 +163,7 @@ const CONSENSUS: [Row; 17] = [
     ),
 ];
 
-/// The bugs of replicated sets that designs had.
+/// The bugs of replicated sets.
 const SETS: [Row; 15] = [
     (
         "superseding_add_is_journalled",
@@ -181,13 +181,13 @@ const SETS: [Row; 15] = [
         "delta_stays_above_floor",
         Invariant::NoLostRemoval,
         FENCES,
-        "who lacks forgotten removals is sent a delta without them",
+        "a replica that lacks forgotten removals is sent a delta without them",
     ),
     (
         "floor_comes_with_full_state",
         Invariant::CompleteJournals,
         FENCES,
-        "who joins a full state claims a journal that it never had",
+        "a replica that joins a full state claims a journal that it never had",
     ),
     (
         "full_state_is_joined",
@@ -205,7 +205,7 @@ const SETS: [Row; 15] = [
         "cut_keeps_killers",
         Invariant::NoLostAdd,
         FENCES,
-        "a part of a delta says that an event is dead, and not who killed it",
+        "a part of a delta says that an event is dead, and not which event replaced it",
     ),
     (
         "durable_before_shown",

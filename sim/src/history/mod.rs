@@ -365,7 +365,10 @@ impl History {
                 self.mark(notice, MarkKind::Merge, text);
             }
             NoticeKind::Pruned { records, bytes } => {
-                let text = format!("prunes {records} records, {bytes} B");
+                let text = match records {
+                    1 => format!("prunes 1 record, {bytes} B"),
+                    _ => format!("prunes {records} records, {bytes} B"),
+                };
                 self.mark(notice, MarkKind::Prune, text);
             }
             NoticeKind::Decided {

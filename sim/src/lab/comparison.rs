@@ -8,7 +8,7 @@ use quorate::{Micros, NodeId};
 use serde::Serialize;
 
 use super::Lab;
-use crate::snapshot::{NodeView, Snapshot};
+use crate::snapshot::{NodeView, ProcessState, Snapshot};
 use crate::view::Focus;
 use crate::world::World;
 
@@ -192,7 +192,10 @@ fn facts(node: &NodeView, snapshot: &Snapshot) -> Vec<String> {
         names.collect::<Vec<_>>().join(", ")
     });
     vec![
-        format!("{:?}", node.process).to_lowercase(),
+        match node.process {
+            ProcessState::Starting { until } => format!("starting until {until} s"),
+            process => format!("{process:?}").to_lowercase(),
+        },
         raft.map(|raft| format!("{:?}", raft.role).to_lowercase())
             .unwrap_or_default(),
         number(|raft| raft.term),

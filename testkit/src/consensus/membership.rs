@@ -99,7 +99,9 @@ impl Consensus {
     /// if it is a voter there.
     pub(super) fn check_counted(&self, ledger: &mut Ledger, id: NodeId, term: u64) {
         let mut votes = self.ballots.get(&(term, id)).cloned().unwrap_or_default();
-        votes.push(id);
+        if !votes.contains(&id) {
+            votes.push(id);
+        }
         let broken = (!is_quorum(self.newest_membership(id), &votes)).then(|| {
             let words = format!(
                 "{id} leads term {term} by the votes of {}, which are no quorum of the newest membership in \

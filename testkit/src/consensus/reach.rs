@@ -147,7 +147,7 @@ impl Consensus {
         let broken = (terms > MOST_ELECTIONS).then(|| Finding {
             nodes: self.led.reach.well.clone(),
             words: format!(
-                "the term has grown {terms} times since {} s, and nobody came, went or was cut off",
+                "the term has grown {terms} times since {} s, and no node came, went or was cut off",
                 self.led.since
             ),
         });

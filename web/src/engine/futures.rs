@@ -1,15 +1,12 @@
 //! Two futures of one past: that of an action in the past, and the one that it replaced.
 
 use quorate::Micros;
-use quorate_sim::{Comparison, Difference, Divergence, Happening, Lab, LeaderTerm};
+use quorate_sim::{Difference, Divergence, Happening, Lab, LeaderTerm, Progress};
 
 use super::Engine;
 use crate::format;
 use crate::notice::Notice;
 use crate::protocol::OtherFuture;
-
-/// More differences than this are no answer any more.
-const MOST: usize = 4;
 
 /// The future that is not shown.
 #[derive(Debug)]
@@ -59,30 +56,47 @@ impl Engine {
         self.news.of_run = true;
     }
 
-    /// Tells where both part, and what differs now.
+    /// Tells where both part, and what differs at one and the same time: now, or where the other one ends. Not
+    /// inlined, since `web/later.txt` names it.
+    #[inline(never)]
     pub(super) fn compare_futures(&mut self) {
-        if let Some(other) = &self.other {
-            // An event further, since the one that parts them may be the next.
-            let further = |lab: &Lab| {
-                let mut lab = lab.fork();
-                lab.step_forward();
-                lab
-            };
-            let end = other.lab.end();
-            let comparison = further(self.driver.lab()).compare(&further(&other.lab));
-            let notice = match &comparison.divergence {
-                None => Notice::info("Both futures are the same so far.", ""),
-                Some(Divergence { event, sides }) => {
-                    let [here, there] = sides.each_ref().map(|side| happening(side.as_ref(), end));
-                    let title = format!("They part at event {}.", format::thousands(*event));
-                    let detail =
-                        format!("Here {here}, there {there}. {}", differences(&comparison));
-                    Notice::told(title, detail)
-                }
-            };
-            self.notify(notice);
-        }
+        let Some(other) = &self.other else {
+            return;
+        };
+        let labs = [self.driver.lab(), &other.lab];
+        let (at, end) = (labs[0].now().min(other.lab.history().end()), labs[1].end());
+        let [mut here, mut there] = labs.map(|lab| copy_at(lab, at));
+        let differences = here.compare(&there).differences;
+        // An event further, since the one that parts them may be the next.
+        here.step_forward();
+        there.step_forward();
+        let Some(Divergence { event, sides }) = here.compare(&there).divergence else {
+            return self.notify(Notice::info("Both futures are the same so far.", ""));
+        };
+        let [here, there] = sides.map(|side| happening(side.as_ref(), end));
+        let state = if differences.is_empty() {
+            "the nodes are the same."
+        } else {
+            "these nodes differ:"
+        };
+        let at = format::moment(at, end);
+        let title = format!("They part at event {}.", format::thousands(event));
+        let detail = format!("Here {here}, there {there}. At {at} {state}");
+        self.notify(Notice {
+            table: table(&differences),
+            ..Notice::told(title, detail)
+        });
     }
+}
+
+/// A copy of a run at a time that it has been at.
+fn copy_at(lab: &Lab, at: Micros) -> Lab {
+    let mut lab = lab.fork();
+    if lab.now() != at {
+        lab.seek(at);
+        while lab.continue_seek(u64::MAX) == Progress::Paused {}
+    }
+    lab
 }
 
 fn happening(side: Option<&Happening>, end: Micros) -> String {
@@ -92,31 +106,56 @@ fn happening(side: Option<&Happening>, end: Micros) -> String {
     )
 }
 
-/// What differs at the nodes.
-fn differences(comparison: &Comparison) -> String {
-    let all = &comparison.differences;
-    if all.is_empty() {
-        return "The nodes are the same now.".into();
+/// A row for each node that differs, below a head; nothing if none does.
+fn table(differences: &[Difference]) -> Vec<Vec<String>> {
+    if differences.is_empty() {
+        return Vec::new();
     }
-    let one = |it: &Difference| {
-        let Difference { node, what, sides } = it;
-        let known = |side: &String| {
-            if side.is_empty() {
-                "none".into()
-            } else {
-                side.clone()
-            }
+    let row = |of_node: &[Difference]| {
+        let side = |side: usize| {
+            let facts = of_node.iter().map(|it| match (it.what, &*it.sides[side]) {
+                (what, "") => format!("{what}: none"),
+                ("process" | "role", value) => value.to_owned(),
+                (what, value) => format!("{what}: {value}"),
+            });
+            facts.collect::<Vec<_>>().join(" · ")
         };
-        format!(
-            "{node}: {what} {} and {}",
-            known(&sides[0]),
-            known(&sides[1])
-        )
+        vec![of_node[0].node.to_string(), side(0), side(1)]
     };
-    let shown: Vec<String> = all.iter().take(MOST).map(one).collect();
-    let more = match all.len().saturating_sub(MOST) {
-        0 => String::new(),
-        more => format!("; and {more} more"),
-    };
-    format!("Now: {}{more}.", shown.join("; "))
+    let head = ["node", "in this future", "in the other"].map(String::from);
+    let rows = differences.chunk_by(|a, b| a.node == b.node).map(row);
+    [head.to_vec()].into_iter().chain(rows).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use quorate::NodeId;
+    use quorate_sim::Action;
+
+    use super::*;
+    use crate::protocol::Request;
+
+    fn go_to(engine: &mut Engine, at: Micros) {
+        let mut lab = engine.driver.lab().fork();
+        lab.seek(at);
+        while lab.continue_seek(u64::MAX) == Progress::Paused {}
+        engine.driver.exchange(&mut lab);
+    }
+
+    #[test]
+    fn both_futures_are_compared_at_one_time() {
+        let mut engine = Engine::default();
+        go_to(&mut engine, Micros::from_secs(9));
+        go_to(&mut engine, Micros::from_secs(2));
+        engine.answer(Request::Act(Action::Crash { node: NodeId(2) }), &|| 0.0);
+        // Beyond the end of the other future, that end counts.
+        for (now, compared) in [(5, "At 0:05.000 "), (20, "At 0:09.000 ")] {
+            go_to(&mut engine, Micros::from_secs(now));
+            let reply = engine.answer(Request::CompareFutures, &|| 0.0);
+            let notice = reply.notice.unwrap();
+            assert!(notice.detail.contains(compared), "{}", notice.detail);
+            let row = notice.table.iter().find(|row| row[0] == "n2").unwrap();
+            assert!(row[1].starts_with("crashed") && row[2].starts_with("running"));
+        }
+    }
 }

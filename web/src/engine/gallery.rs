@@ -1,6 +1,6 @@
 //! Rules that can be broken on purpose, and the search for a run in which that shows.
 //!
-//! Each is a bug that a real system had. A rule that is broken may do no harm for a long time, so one random run
+//! A rule that is broken may do no harm for a long time, so one random run
 //! after the other is tried, a few with each turn, until the invariant that the rule is there for breaks.
 
 use quorate_sim::gallery::{Specimen, observe, specimens};
@@ -10,6 +10,7 @@ use super::Engine;
 use super::driver::{COPIES, Stop};
 use crate::notice::Notice;
 use crate::part::{MISSING, Part, REMEDY};
+use crate::protocol::Rule;
 use crate::tab::Tab;
 
 /// So many runs are tried before the search is given up.
@@ -38,11 +39,15 @@ enum Found {
     GaveUp,
 }
 
-/// The rules, each with what a program does that breaks it.
-pub(super) fn rules() -> Vec<(String, &'static str)> {
-    let shown = specimens().into_iter().map(|it| (it.mutant.name(), it.bug));
-    shown
-        .filter(|(name, _)| !NOT_SHOWN.contains(&name.as_str()))
+/// The rules of the menu.
+pub(super) fn rules() -> Vec<Rule> {
+    let rule = |specimen: Specimen| Rule {
+        name: specimen.mutant.name(),
+        bug: specimen.bug,
+        precedent: specimen.precedent().map(|it| (it.system, it.account)),
+    };
+    let all = specimens().into_iter().map(rule);
+    all.filter(|rule| !NOT_SHOWN.contains(&rule.name.as_str()))
         .collect()
 }
 
@@ -138,25 +143,35 @@ impl Engine {
 
 #[cfg(test)]
 mod tests {
+    use quorate_sim::{Focus, MarkKind};
+
     use super::*;
+    use crate::story;
 
     #[test]
-    fn every_rule_is_missed_in_some_run() {
-        let mut hidden = Vec::new();
+    fn every_rule_is_missed_in_some_run_whose_story_has_three_to_six_steps() {
         assert!(rules().len() > 30);
-        for (name, _) in rules() {
+        for Rule { name, .. } in rules() {
             let mut search = Search::begin(&name).expect("it has this name");
-            let found = loop {
+            let lab = loop {
                 match search.go_on() {
-                    Found::Run(_) => break true,
+                    Found::Run(lab) => break lab,
                     Found::Nothing if search.seed < 60 => {}
-                    Found::Nothing | Found::GaveUp => break false,
+                    Found::Nothing | Found::GaveUp => panic!("{name} is to be left out"),
                 }
             };
-            if !found {
-                hidden.push(name);
+            let mut marks = lab.history().marks().iter();
+            let violation = marks.find(|mark| mark.kind == MarkKind::Violation).unwrap();
+            let invariants = lab.snapshot(&Focus::default()).invariants;
+            let steps = story::of(lab.history(), violation, &invariants);
+            let told = format!("{steps:?}");
+            match name.as_str() {
+                "stamps_are_hybrid" => assert!(told.contains("n1: write the note"), "{told}"),
+                "bounds_hold" => assert!(told.contains("3 → 2 nodes"), "{told}"),
+                _ => {}
             }
+            assert!((3..=6).contains(&steps.len()), "{name}: {told}");
+            assert!(steps.is_sorted_by_key(|(at, _)| *at), "{name}: {told}");
         }
-        assert_eq!(hidden, [""; 0], "are to be left out");
     }
 }

@@ -20,7 +20,7 @@ use super::first_look::Opening;
 use super::{Engine, lessons, linked_load, load};
 use crate::format;
 use crate::notice::{Notice, Offer};
-use crate::protocol::{Door, Link, LoadKind, Run, TracePlay};
+use crate::protocol::{Door, Link, LoadKind, Rule, Run, TracePlay};
 use crate::speed::Speed;
 use crate::tab::Tab;
 
@@ -367,7 +367,7 @@ fn broken_by(link: &Link) -> Mutant {
 }
 
 /// The rules that can be broken on purpose.
-pub(super) fn rules() -> Vec<(String, &'static str)> {
+pub(super) fn rules() -> Vec<Rule> {
     #[cfg(feature = "mutants")]
     return super::gallery::rules();
     #[cfg(not(feature = "mutants"))]

@@ -1,33 +1,29 @@
 //! What broke, and how it came to that: links into the run, as long as it is known, wherever the run stands.
 
 use leptos::prelude::*;
-use quorate::Micros;
-use quorate_sim::{History, Mark, MarkKind};
+use quorate_sim::{Mark, MarkKind};
 
 use crate::format;
 use crate::state::LabState;
+use crate::story::{self, Step};
 
 /// More violations say nothing new: they follow from the first.
 const MOST: usize = 5;
-
-/// So many things before a violation are told.
-const STEPS: usize = 5;
-
-/// Something that happened, as a link.
-type Step = (Micros, String);
 
 /// A card for each violation.
 #[component]
 pub(super) fn Broken() -> impl IntoView {
     let state = expect_context::<LabState>();
     let cards = Memo::new(move |_| {
-        state.reading.track();
+        let reading = state.reading.read();
         state.with_history(|history| {
             let marks = history.marks().iter();
             let violations = marks.filter(|mark| mark.kind == MarkKind::Violation);
-            let told = violations.take(MOST);
-            told.map(|mark| (step(mark), story(history, mark.event)))
-                .collect::<Vec<_>>()
+            let tell = |mark: &Mark| {
+                let story = story::of(history, mark, &reading.invariants);
+                ((mark.at, mark.text.clone()), story)
+            };
+            violations.take(MOST).map(tell).collect::<Vec<_>>()
         })
     });
     let excuse = move || {
@@ -60,31 +56,6 @@ pub(super) fn Broken() -> impl IntoView {
             {excuse}
         </div>
     }
-}
-
-fn step(mark: &Mark) -> Step {
-    (mark.at, mark.text.clone())
-}
-
-/// What led to an event: the last faults and elections before it, oldest first.
-fn story(history: &History, event: u64) -> Vec<Step> {
-    let marks = history.marks();
-    let before = &marks[..marks.partition_point(|mark| mark.event < event)];
-    let tells = |mark: &&Mark| {
-        matches!(
-            mark.kind,
-            MarkKind::Action | MarkKind::Election | MarkKind::SplitVote
-        )
-    };
-    let mut story: Vec<Step> = before
-        .iter()
-        .rev()
-        .filter(tells)
-        .take(STEPS)
-        .map(step)
-        .collect();
-    story.reverse();
-    story
 }
 
 fn link(state: LabState, (at, text): Step) -> impl IntoView + use<> {

@@ -4,7 +4,7 @@ use leptos::prelude::*;
 use web_sys::HtmlSelectElement;
 
 use crate::icon::{Icon, IconName};
-use crate::protocol::Request;
+use crate::protocol::{Request, Rule};
 use crate::state::LabState;
 
 /// The menu of rules, or the one that the nodes of this run break.
@@ -13,8 +13,8 @@ pub(super) fn Rules() -> impl IntoView {
     let state = expect_context::<LabState>();
     let broken = state.of_run(|run| {
         let name = run.broken.as_ref()?;
-        let rule = run.rules.iter().find(|(rule, _)| rule == name);
-        Some(rule.map_or("", |(_, bug)| *bug))
+        let rule = run.rules.iter().find(|rule| rule.name == *name);
+        Some(rule.map_or(("", None), |rule| (rule.bug, rule.precedent)))
     });
     let rules = state.of_run(|run| run.rules.clone());
     let choose = move |menu: HtmlSelectElement| {
@@ -26,25 +26,31 @@ pub(super) fn Rules() -> impl IntoView {
         }
     };
     let menu = move || {
-        let option = |(name, bug)| view! { <option value=name>{bug}</option> };
+        let group = move |label: &'static str, has_precedent: bool| {
+            let rules = rules.get().into_iter();
+            let members = rules.filter(|rule| rule.precedent.is_some() == has_precedent);
+            view! { <optgroup label=label>{members.map(option).collect_view()}</optgroup> }
+        };
         view! {
             <label class="field rules">
                 <span>"Break a rule"</span>
                 <select class="select" on:change:target=move |event| choose(event.target())>
-                    <option value="">"What real systems did wrong…"</option>
-                    {rules.get().into_iter().map(option).collect_view()}
+                    <option value="">"Choose a bug…"</option>
+                    {group("Bugs that real systems had", true)}
+                    {group("Rules that are easily left out", false)}
                 </select>
             </label>
         }
     };
-    let notice = move |bug: &'static str| {
+    let notice = move |bug: &'static str, account: Option<&'static str>| {
         view! {
             <div class="callout warn">
                 <Icon name=IconName::Warn />
                 <p>
                     <b>"These nodes break a rule: "</b>
                     {bug}
-                    "."
+                    ". "
+                    {account}
                 </p>
                 <button
                     class="btn small"
@@ -57,8 +63,16 @@ pub(super) fn Rules() -> impl IntoView {
         }
     };
     move || match broken.get() {
-        Some(bug) => notice(bug).into_any(),
+        Some((bug, precedent)) => notice(bug, precedent.map(|(_, account)| account)).into_any(),
         None if rules.read().is_empty() => ().into_any(),
         None => menu().into_any(),
     }
+}
+
+fn option(rule: Rule) -> impl IntoView {
+    let words = match rule.precedent {
+        Some((system, _)) => format!("{system}: {}", rule.bug),
+        None => rule.bug.to_owned(),
+    };
+    view! { <option value=rule.name>{words}</option> }
 }

@@ -15,14 +15,14 @@ const TRAIL: f64 = 30.0;
 const MOST_LABELS: usize = 9;
 /// Below this share of its time an election timer is shown as due.
 const DUE_PERMILLE: u32 = 200;
+/// A message that is under way for so many frames can be read.
+const READ_IN: u64 = 24;
 
-/// Whether messages are labelled.
+/// Which messages are labelled, where there is room: others would flicker by.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Captions {
-    /// Every message that there is room for.
-    Shown,
-    /// None: they would flicker by.
-    Hidden,
+pub(super) struct Captions {
+    /// Those that are under way for so long.
+    shortest: Micros,
 }
 
 /// Draws the timers and messages of `snapshot` over `scene`.
@@ -34,12 +34,10 @@ pub(super) fn draw(
     captions: Captions,
 ) {
     draw_timers(pen, scene, snapshot, motion);
-    let mut written = match (captions, scene.ring.density) {
-        (Captions::Shown, Density::Full | Density::Brief) => {
-            Some(scene.ring.obstacles().collect::<Vec<_>>())
-        }
-        _ => None,
-    };
+    let is_read = |flight: &FlightView| flight.arrives.since(flight.sent) >= captions.shortest;
+    let has_room = matches!(scene.ring.density, Density::Full | Density::Brief);
+    let mut written = (has_room && snapshot.flights.iter().any(is_read))
+        .then(|| scene.ring.obstacles().collect::<Vec<_>>());
     let bare = written.as_ref().map_or(0, Vec::len);
     for flight in &snapshot.flights {
         let Some(trip) = Trip::between(&scene.ring, flight.from, flight.to) else {
@@ -49,7 +47,7 @@ pub(super) fn draw(
         draw_flight(pen, flight, &trip, position);
         if let Some(written) = written
             .as_mut()
-            .filter(|written| written.len() < bare + MOST_LABELS)
+            .filter(|written| is_read(flight) && written.len() < bare + MOST_LABELS)
         {
             draw_caption(pen, flight, &trip, position, written);
         }
@@ -167,13 +165,13 @@ fn draw_caption(
     pen.haloed(Font::Mono, align, pen.palette().second, at, &flight.label);
 }
 
-/// Whether messages stand still long enough to be read: simulated time between two frames is
-/// short against the time a message takes.
+/// The messages that can be read when simulated time goes on by `pace` from frame to frame: in slow motion all,
+/// otherwise those of slow links.
 pub(super) fn captions(is_running: bool, pace: Micros) -> Captions {
-    if !is_running || pace < Micros(1_500) {
-        Captions::Shown
-    } else {
-        Captions::Hidden
+    let is_slow = !is_running || pace < Micros(1_500);
+    let frames = if is_slow { 0 } else { READ_IN };
+    Captions {
+        shortest: Micros(pace.0.saturating_mul(frames)),
     }
 }
 
@@ -183,8 +181,8 @@ mod tests {
 
     #[test]
     fn labels_are_hidden_when_they_would_flicker() {
-        assert_eq!(captions(true, Micros(800)), Captions::Shown);
-        assert_eq!(captions(true, Micros(16_000)), Captions::Hidden);
-        assert_eq!(captions(false, Micros(160_000)), Captions::Shown);
+        assert_eq!(captions(true, Micros(800)).shortest, Micros::ZERO);
+        assert_eq!(captions(true, Micros(16_000)).shortest, Micros(384_000));
+        assert_eq!(captions(false, Micros(160_000)).shortest, Micros::ZERO);
     }
 }

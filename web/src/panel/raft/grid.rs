@@ -11,7 +11,7 @@ use quorate::NodeId;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement, HtmlTableCellElement, HtmlTableRowElement};
 
-use super::view::{GridView, Square};
+use super::view::{GridView, Square, origin};
 use crate::canvas::{Glyph, GlyphKind};
 use crate::state::{LabState, Selection};
 use crate::width;
@@ -65,7 +65,7 @@ pub(super) fn LogGrid(
                 class="loggrid"
                 on:click=move |event| pick(closest_cell(event.target()))
                 on:keydown=move |event| walk(&event)
-                on:mouseover=move |event| explain(closest_cell(event.target()).as_ref(), grid)
+                on:mouseover=move |event| explain(closest_cell(event.target()).as_ref(), grid, state)
             >
                 <caption class="sr">
                     "Replicated log: one row per voter, one column per index, the term in each cell"
@@ -265,7 +265,7 @@ fn walk(event: &KeyboardEvent) {
 }
 
 /// Gives a cell its words when it is pointed at.
-fn explain(cell: Option<&HtmlTableCellElement>, grid: Memo<GridView>) {
+fn explain(cell: Option<&HtmlTableCellElement>, grid: Memo<GridView>, state: LabState) {
     let place = cell.and_then(|cell| Some((cell, row_of(cell)?, column_of(cell)?)));
     let Some((cell, row, at)) = place else {
         return;
@@ -273,9 +273,13 @@ fn explain(cell: Option<&HtmlTableCellElement>, grid: Memo<GridView>) {
     let grid = grid.read_untracked();
     let row = grid.rows.get(row);
     let square = row.and_then(|row| Some((row.node, row.squares.get(at)?)));
-    if let Some((node, square)) = square.filter(|(_, square)| square.cell.is_some()) {
-        let words = format!("{node}, index {}: {}", grid.columns[at], square.words());
-        cell.set_title(&words);
+    if let Some((node, square)) = square
+        && let Some(entry) = square.cell
+    {
+        let end = state.run.read_untracked().end;
+        let origin = state.with_history(|history| origin(&entry, history.leaders(), end));
+        let (index, words) = (grid.columns[at], square.words());
+        cell.set_title(&format!("{node}, index {index}: {words}. {origin}"));
     }
 }
 

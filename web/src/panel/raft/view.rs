@@ -1,10 +1,11 @@
 //! The log grid as data: which cell stands where, and what it looks like.
 
-use quorate::NodeId;
 use quorate::raft::{EntryKind, Role};
-use quorate_sim::{CellView, LogRow, LogView, Safety};
+use quorate::{Micros, NodeId};
+use quorate_sim::{CellView, LeaderTerm, LogRow, LogView, Safety};
 
 use crate::canvas::GlyphKind;
+use crate::format;
 
 /// The grid: one row per voter, one column per index.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -158,6 +159,23 @@ impl Square {
             }
         }
         words
+    }
+}
+
+/// Where an entry comes from, and what its safety means, in a run that lasts until `end`.
+pub(super) fn origin(entry: &CellView, leaders: &[LeaderTerm], end: Micros) -> String {
+    let why = match entry.safety {
+        _ if entry.conflicting => "Another entry is committed at this index, and will replace it.",
+        Safety::Volatile => "A crash of this node would lose it here.",
+        Safety::Durable => "This node does not know yet that a majority has it.",
+        Safety::Committed => "A majority has it on disk, so every later leader has it.",
+    };
+    match leaders.iter().rfind(|leader| leader.term == entry.term) {
+        Some(LeaderTerm { node, from, .. }) => {
+            let elected = format::moment(*from, end);
+            format!("It was appended by {node}, which was elected at {elected}. {why}")
+        }
+        None => why.to_owned(),
     }
 }
 

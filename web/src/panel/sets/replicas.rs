@@ -5,9 +5,9 @@ use leptos::prelude::*;
 use quorate::NodeId;
 use quorate_sim::Action;
 use wasm_bindgen::JsCast;
-use web_sys::Element;
+use web_sys::{Element, HtmlElement};
 
-use super::view::{Chip, Row};
+use super::view::{Chip, Row, added};
 use crate::format;
 use crate::icon::{Icon, IconName};
 use crate::seen::Seen;
@@ -106,7 +106,21 @@ fn ReplicaRow(node: NodeId) -> impl IntoView {
 /// The chip at a place of a row. Most of them stay as they are while others age.
 #[component]
 fn ChipAt(row: Memo<Row>, at: usize) -> impl IntoView {
+    let state = expect_context::<LabState>();
     let chip = Memo::new(move |_| row.read().chips.get(at).cloned());
+    // Looked up only when it is pointed at.
+    let explain = move |event: web_sys::MouseEvent| {
+        let Some(chip) = chip.get_untracked() else {
+            return;
+        };
+        let (now, end) = (
+            state.frame.read_untracked().now,
+            state.run.read_untracked().end,
+        );
+        if let Some(added) = state.with_history(|history| added(history, &chip.name, now, end)) {
+            event_target::<HtmlElement>(&event).set_title(&format!("{} {added}", chip.title));
+        }
+    };
     move || {
         let Chip {
             name,
@@ -118,7 +132,13 @@ fn ChipAt(row: Memo<Row>, at: usize) -> impl IntoView {
         let gone = if class.contains("tomb") { "gone" } else { "" };
         let shown = name.clone();
         Some(view! {
-            <span class=class style:--age=format!("{age_percent}%") title=title data-name=name>
+            <span
+                class=class
+                style:--age=format!("{age_percent}%")
+                title=title
+                data-name=name
+                on:mouseenter=explain
+            >
                 <span class=gone>{shown}</span>
                 <span class="dot">{note}</span>
             </span>

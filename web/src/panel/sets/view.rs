@@ -2,7 +2,7 @@
 
 use quorate::crdt::ReplicaId;
 use quorate::{Micros, NodeId};
-use quorate_sim::{ElementView, ReplicaView, SetsView, TombstoneView};
+use quorate_sim::{ElementView, History, ReplicaView, SetsView, TombstoneView};
 
 use crate::format;
 
@@ -64,21 +64,26 @@ impl Row {
 impl Chip {
     fn live(element: &ElementView) -> Self {
         let dots: Vec<_> = element.dots.iter().map(ToString::to_string).collect();
+        let adds: Vec<_> = dots.iter().map(|dot| format!("the add {dot}")).collect();
         Self {
             name: element.name.clone(),
             note: dots.join(" "),
             class: if element.fresh { "el new" } else { "el" },
             age_percent: 0,
-            title: format!("{}: live, kept by {}", element.name, dots.join(" and ")),
+            title: format!(
+                "{} is in the set: no removal that this replica knows has seen {}.",
+                element.name,
+                adds.join(" or ")
+            ),
         }
     }
 
     fn removed(removal: &TombstoneView, threshold: Micros) -> Self {
         let ripe = removal.age >= threshold;
         let known = if removal.stable {
-            "known to all"
+            "Every replica has that removal, so it may be forgotten"
         } else {
-            "not yet known to all"
+            "Not every replica is known to have that removal yet"
         };
         Self {
             name: removal.name.clone(),
@@ -88,9 +93,23 @@ impl Chip {
                 .checked_div(threshold.0)
                 .unwrap_or(100)
                 .min(100),
-            title: format!("{}: removed by {}, {known}", removal.name, removal.dot),
+            title: format!(
+                "{} was removed by {}, {} ago. {known}.",
+                removal.name,
+                removal.dot,
+                format::age(removal.age)
+            ),
         }
     }
+}
+
+/// When an element was last added up to `now`, and where, while the history has that event.
+pub(super) fn added(history: &History, element: &str, now: Micros, end: Micros) -> Option<String> {
+    let mut rows = history.events().rev().skip_while(|row| row.at > now);
+    let row =
+        rows.find(|row| row.kind == "set" && row.text.strip_prefix("add ") == Some(element))?;
+    let at = format::moment(row.at, end);
+    Some(format!("{} last added it at {at}.", row.node?))
 }
 
 /// What every replica has on disk of every other's events.

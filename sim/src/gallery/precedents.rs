@@ -1,0 +1,110 @@
+//! Where a bug of the gallery was met before.
+//!
+//! Only what can be looked up is listed. The other rules are those that a design easily leaves out.
+
+use super::Specimen;
+
+/// A system that had a bug.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Precedent {
+    /// Its name.
+    pub system: &'static str,
+    /// What happened there, in one sentence, with the number of the report in its own tracker.
+    pub account: &'static str,
+}
+
+impl Specimen {
+    /// A system that had this bug, if one is known.
+    pub fn precedent(&self) -> Option<Precedent> {
+        let name = self.mutant.name();
+        let (_, system, account) = *PRECEDENTS.iter().find(|(rule, ..)| *rule == name)?;
+        Some(Precedent { system, account })
+    }
+}
+
+/// The rule, the system, and what happened.
+const PRECEDENTS: [(&str, &str, &str); 14] = [
+    (
+        "commits_own_term_only",
+        "LogCabin",
+        "LogCabin had this bug in 2013 (#44); it is Figure 8 of the Raft paper.",
+    ),
+    (
+        "vote_outlives_role",
+        "CCF",
+        "Microsoft's CCF could elect two leaders in one term in this way until 2026 (#8094).",
+    ),
+    (
+        "vote_is_durable",
+        "Stateright",
+        "The Raft example of Stateright 0.31 stores no vote, and has two leaders in one term after a crash.",
+    ),
+    (
+        "ack_is_durable",
+        "etcd",
+        "An etcd of one member answered clients before its log was on disk (#14370).",
+    ),
+    (
+        "commit_needs_quorum",
+        "OpenRaft",
+        "An alpha of OpenRaft 0.10 could commit what only two of five voters had (#1802).",
+    ),
+    (
+        "change_after_own_commit",
+        "Raft's dissertation",
+        "The single-server changes of Raft's dissertation had this flaw, which was found in 2015.",
+    ),
+    (
+        "campaign_after_change",
+        "Quorate",
+        "Quorate 0.1.0 counted so, and could elect two leaders in one term.",
+    ),
+    (
+        "entries_before_hard_state",
+        "etcd",
+        "The manual of etcd's raft named the writes in this order until 2017 (#8455).",
+    ),
+    (
+        "pre_vote_checks_log",
+        "NuRaft",
+        "With ClickHouse's NuRaft a group changed its leader ten times in 32 minutes for this reason (#134).",
+    ),
+    (
+        "leader_checks_quorum",
+        "OpenRaft",
+        "In OpenRaft a leader that reached one voter of five kept the others from electing another (#2080).",
+    ),
+    (
+        "transfer_skips_pre_vote",
+        "Canonical's raft",
+        "In Canonical's raft the next heartbeat undid such a transfer until 2021 (#203).",
+    ),
+    (
+        "delta_attaches",
+        "Akka",
+        "In Akka Distributed Data, deltas out of order left gaps that acted as removals (#22188).",
+    ),
+    (
+        "forgetting_raises_floor",
+        "Cassandra",
+        "Cassandra forgets tombstones after gc_grace_seconds, and a replica that was away longer brings rows back.",
+    ),
+    (
+        "stamps_are_hybrid",
+        "Cassandra",
+        "In Cassandra the higher timestamp wins, so a clock that is behind loses the later write.",
+    ),
+];
+
+#[cfg(test)]
+mod tests {
+    use super::super::specimens;
+    use super::*;
+
+    #[test]
+    fn every_precedent_is_of_a_specimen() {
+        let found = specimens().into_iter().filter_map(|it| it.precedent());
+        assert_eq!(found.count(), PRECEDENTS.len());
+    }
+}
