@@ -22,8 +22,8 @@ impl Store {
         self.live = live;
         self.journal = Journal::default();
         self.journal.extend(&full.records);
-        self.context = full.context.clone();
-        self.floor = full.floor.clone();
+        self.context.clone_from(&full.context);
+        self.floor.clone_from(&full.floor);
         report
     }
 

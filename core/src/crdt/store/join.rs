@@ -120,13 +120,13 @@ impl Store {
         rest.validate_beside(live.dots(), |&dot| store.live.get(dot).is_some())?;
         store.table = table;
         store.retired = retired;
-        store.context = rest.context.clone();
+        store.context.clone_from(&rest.context);
         store.check_entries()?;
         {
             let mut held = store.held();
             rest.validate_seen(live.dots(), |dot| held.contains(dot))?;
         }
-        store.floor = rest.floor.clone();
+        store.floor.clone_from(&rest.floor);
         store.journal.extend(&rest.records);
         Ok(store)
     }

@@ -59,17 +59,17 @@ fn the_bytes_of_news_are_those_of_their_delta() {
     let mut single = 0;
     for seed in 0..64 {
         let [mut by_delta, mut by_store, mut receiver] = [0; 3].map(Session::new);
-        let mut received = Delta::default();
+        let mut reused = Delta::default();
         listen(seed, |store, since, delta| {
             let bytes = by_delta.encode(&delta);
             assert_eq!(by_store.encode_since(store, since), Some(bytes.clone()));
             assert_eq!(by_store, by_delta);
             let is_single = delta.live.len() == 1 && delta.records.is_empty();
             single += usize::from(is_single && delta.upto.excess_over(&delta.since) == 1);
-            receiver.decode_into(&bytes, &mut received).unwrap();
-            assert_eq!(received, delta, "nothing is left of the delta before it");
-            assert!(receiver.decode_into(&bytes, &mut received).is_err());
-            assert_eq!(received, delta, "a refused message changed it");
+            receiver.decode_into(&bytes, &mut reused).unwrap();
+            assert_eq!(reused, delta, "nothing is left of the delta before it");
+            assert!(receiver.decode_into(&bytes, &mut reused).is_err());
+            assert_eq!(reused, delta, "a refused message changed it");
         });
     }
     assert!(single > 200, "{single}");
