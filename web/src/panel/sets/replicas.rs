@@ -1,6 +1,6 @@
 //! One row per replica: its elements, its removals, and a form to add and remove.
 
-use leptos::html::Input;
+use leptos::html::{Div, Input};
 use leptos::prelude::*;
 use quorate::NodeId;
 use quorate_sim::Action;
@@ -53,7 +53,8 @@ pub(super) fn Replicas() -> impl IntoView {
 #[component]
 fn ReplicaRow(node: NodeId) -> impl IntoView {
     let state = expect_context::<LabState>();
-    let seen = Seen::new();
+    let (seen, frame) = (Seen::new(), NodeRef::<Div>::new());
+    seen.watch(move || frame.get().map(Element::from));
     let row = seen.view(state, move |snapshot| {
         let sets = &snapshot.sets;
         let replica = sets.replicas.iter().find(|replica| replica.node == node);
@@ -81,6 +82,7 @@ fn ReplicaRow(node: NodeId) -> impl IntoView {
     view! {
         <div
             class="replica"
+            node_ref=frame
             role="group"
             aria-label=format!("Replica {node}")
             on:contentvisibilityautostatechange=move |event: web_sys::Event| seen.follow(&event)
