@@ -11,6 +11,7 @@ use super::context::{Context, Ran, before_counting, counted};
 use crate::error::Error;
 use crate::process;
 use crate::tools;
+use crate::workspace::Workspace;
 
 /// Unit, property and integration tests of all crates.
 pub(super) fn native(context: &Context) -> Ran {
@@ -62,7 +63,7 @@ pub(super) fn wasm_in_chrome(context: &Context) -> Ran {
     wasm_pack.args(["--headless", "--chrome"]);
     wasm_pack.env("WASM_BINDGEN_USE_BROWSER", "1");
     // The defaults of 20 and 5 seconds are too short for a busy machine.
-    wasm_pack.env("WASM_BINDGEN_TEST_TIMEOUT", "300");
+    wasm_pack.env("WASM_BINDGEN_TEST_TIMEOUT", "600");
     wasm_pack.env("WASM_BINDGEN_TEST_DRIVER_TIMEOUT", "60");
     name_the_browser(context, &mut wasm_pack).map_err(before_counting)?;
     counted(wasm_pack.arg("wasm-tests"))
@@ -74,26 +75,29 @@ fn name_the_browser(context: &Context, wasm_pack: &mut Command) -> Result<(), Er
         wasm_pack.arg("--chromedriver").arg(driver);
     }
     if let Some(browser) = tools::browser_from_environment().map_err(Error::Other)? {
-        let capabilities = write_capabilities(&context.workspace.target(), &browser)?;
+        let capabilities = write_capabilities(&context.workspace, &browser)?;
         wasm_pack.env("WASM_BINDGEN_TEST_WEBDRIVER_JSON", capabilities);
     }
     Ok(())
 }
 
-/// The runner adds the arguments for headless use by itself.
-fn write_capabilities(target: &Path, browser: &Path) -> Result<PathBuf, Error> {
-    let file = target.join("webdriver.json");
-    let path = browser
-        .display()
-        .to_string()
-        .replace('\\', r"\\")
-        .replace('"', "\\\"");
-    let capabilities = format!(
-        "{{\"goog:chromeOptions\": {{\"binary\": \"{path}\", \
-         \"args\": [\"--disable-background-networking\", \"--disable-gpu\"]}}}}\n"
-    );
-    fs::write(&file, capabilities).map_err(Error::file(&file))?;
+/// Writes `wasm-tests/webdriver.json` once more, with the path of the browser in it.
+///
+/// That file lifts the driver's limit for a script. The tests keep the page's only thread busy, and a script of the
+/// runner that is under way when they begin waits for their end: on a slow machine for more than the 30 seconds that
+/// a driver allows by default.
+fn write_capabilities(workspace: &Workspace, browser: &Path) -> Result<PathBuf, Error> {
+    let usual = workspace.path("wasm-tests/webdriver.json");
+    let usual = fs::read_to_string(&usual).map_err(Error::file(&usual))?;
+    let file = workspace.target().join("webdriver.json");
+    fs::write(&file, with_browser(&usual, browser)).map_err(Error::file(&file))?;
     Ok(file)
+}
+
+fn with_browser(capabilities: &str, browser: &Path) -> String {
+    let path = browser.display().to_string();
+    let path = path.replace('\\', r"\\").replace('"', "\\\"");
+    capabilities.replacen("\"args\"", &format!("\"binary\": \"{path}\", \"args\""), 1)
 }
 
 fn cargo_test(context: &Context) -> Command {
@@ -120,4 +124,17 @@ fn wasm_pack(context: &Context) -> Command {
     let mut wasm_pack = context.tools.command("wasm-pack");
     wasm_pack.arg("test").current_dir(context.workspace.root());
     wasm_pack
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_browser_of_another_place_gets_the_same_time_for_a_script() {
+        let usual = include_str!("../../../wasm-tests/webdriver.json");
+        let capabilities = with_browser(usual, Path::new(r"C:\chrome.exe"));
+        assert!(capabilities.contains(r#""binary": "C:\\chrome.exe", "args""#));
+        assert!(capabilities.contains(r#""script": 600000"#));
+    }
 }
