@@ -110,16 +110,21 @@ fn set_add(size: usize) {
     assert_eq!(here.len(), there.len());
 }
 
-/// A set takes over one that has an element more.
+/// A set takes over one that has an element more, 500 times.
+///
+/// A single merge is too little to count: what the allocator has at hand changes it by more than 4 %, and that
+/// depends on the length of this program's path.
 fn set_merge(size: usize) {
     let mut here = set(1, size);
     let mut there = OrSet::new(ReplicaId::first(NodeId(2)));
     there.merge(&here).expect("both are in one epoch");
-    there
-        .add(Micros(size as u64 + 1), &name(1))
-        .expect("no id is used twice");
-    counted(|| here.merge(&there).expect("both are in one epoch"));
-    assert_eq!(here.len(), size + 1);
+    for added in 0..500 {
+        there
+            .add(Micros(size as u64 + 1), &name(2 * (added * 17 % size) + 1))
+            .expect("no id is used twice");
+        counted(|| here.merge(&there).expect("both are in one epoch"));
+    }
+    assert_eq!(here.len(), size + 500);
 }
 
 /// The whole state of a set is written and read.

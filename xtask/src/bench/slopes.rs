@@ -42,7 +42,7 @@ const SLOPES: [Slope; 6] = [
     Slope {
         kernel: "set-merge",
         what: "a merge of n elements, one apart, by the journal",
-        steps: Some(1),
+        steps: Some(500),
         sizes: [3, 5, 7],
         limit: 110,
     },
