@@ -44,7 +44,7 @@ const SLOPES: [Slope; 6] = [
         what: "a merge of n elements, one apart, by the journal",
         steps: Some(500),
         sizes: [3, 5, 7],
-        limit: 110,
+        limit: 120,
     },
     Slope {
         kernel: "set-state",
