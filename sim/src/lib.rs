@@ -65,7 +65,7 @@ pub use fragment::FragmentError;
 pub use history::Reign;
 pub use history::{
     EventRow, FaultBand, History, LaneRole, LeaderTerm, Mark, MarkKind, MessageTrace, RoleSpan,
-    Told, Update,
+    Told, Update, reason_in_words,
 };
 pub use lab::{CHECKPOINT_BYTES, Comparison, Difference, Divergence, Happening, Lab, Progress};
 pub use machine::{Operation, Reply};

@@ -131,7 +131,8 @@ impl History {
         let roles = self.roles(node);
         let last = roles.iter().rev().find(|span| span.term > 0);
         let term = last.map_or(0, |span| span.term);
-        let votes = (roles.first()).is_some_and(|first| first.role == LaneRole::Follower);
+        let before = roles.iter().rfind(|span| span.role != LaneRole::Off);
+        let votes = before.is_some_and(|span| span.role != LaneRole::Worker);
         let role = if votes {
             LaneRole::Follower
         } else {

@@ -381,7 +381,7 @@ impl History {
                 } else {
                     MarkKind::ScaleIn
                 };
-                self.mark(notice, kind, in_words(reason));
+                self.mark(notice, kind, reason_in_words(reason));
             }
             // Its end says all of it.
             NoticeKind::Invoked { .. } => {}
@@ -390,7 +390,11 @@ impl History {
             }
             NoticeKind::Ordered => self.row(notice, "fleet", "is ordered and boots".into()),
             NoticeKind::Ready => {
-                self.lane(notice, LaneRole::Worker, 0);
+                // One that has only drained is what it was.
+                let last = notice.node.and_then(|node| self.roles(node).last());
+                if last.is_none_or(|span| span.role == LaneRole::Off) {
+                    self.lane(notice, LaneRole::Worker, 0);
+                }
                 self.row(notice, "fleet", "is ready".into());
             }
             NoticeKind::Draining => self.row(notice, "fleet", "drains".into()),
@@ -558,11 +562,13 @@ impl History {
         });
     }
 
-    /// The same role in a later term.
+    /// The same role in a later term. A worker that learns of a term has joined the consensus.
     fn lane_of_term(&mut self, notice: &Notice, term: u64) {
         let last = notice.node.and_then(|node| self.roles(node).last());
-        if let Some(role) = last.map(|span| span.role) {
-            self.lane(notice, role, term);
+        match last.map(|span| span.role) {
+            Some(LaneRole::Worker) => self.lane(notice, LaneRole::Follower, term),
+            Some(role) => self.lane(notice, role, term),
+            None => {}
         }
     }
 
@@ -574,8 +580,8 @@ impl History {
     }
 }
 
-/// The reason of a decision in the words of people: it is typed as programs do.
-fn in_words(reason: &str) -> String {
+/// A reason of the autoscaler for a reader: `cpu 91 % is at least 80 %` for `cpu 91 % >= 80 %`, and `→` for `->`.
+pub fn reason_in_words(reason: &str) -> String {
     reason
         .replace("->", "→")
         .replace("<=", "is at most")

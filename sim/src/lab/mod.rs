@@ -334,6 +334,19 @@ mod tests {
     }
 
     #[test]
+    fn a_worker_that_has_joined_the_voters_has_the_lane_of_a_follower_also_after_a_restart() {
+        let mut lab = Lab::new(presets::find("flash-crowd").unwrap().scenario, None).unwrap();
+        lab.advance(Micros::from_secs(150), u64::MAX);
+        let node = quorate::NodeId(6);
+        let role = |lab: &Lab| lab.history().roles(node).last().unwrap().role;
+        assert!(lab.snapshot(&Focus::default()).nodes[5].raft.is_some());
+        assert_eq!(role(&lab), crate::LaneRole::Follower);
+        lab.act(Action::Crash { node }).unwrap();
+        lab.act(Action::Restart { node }).unwrap();
+        assert_eq!(role(&lab), crate::LaneRole::Follower);
+    }
+
+    #[test]
     fn what_the_history_has_the_world_forgets() {
         let preset = presets::find("five-nodes").unwrap();
         let mut lab = Lab::new(preset.scenario, None).unwrap();
