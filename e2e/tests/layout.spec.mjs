@@ -76,6 +76,14 @@ for (const [voters, count] of [[5, 5], [7, 7], [7, 20], [7, 50]]) {
   });
 }
 
+test("among fifty nodes every voter has its lane, and the workers share one", async ({ page }) => {
+  const lab = await openWith(page, scenario(7, 50));
+  await expect(lab.nodes).toHaveCount(50);
+  const names = page.getByRole("img", { name: /^Space-time diagram/ }).locator("canvas").last();
+  const written = async () => (await linesOn(names)).map(({ text }) => text).join(" ");
+  await expect.poll(written).toMatch(/^n1 \S+ n2 \S+ n3 .* n9 \S+ 41 workers$/);
+});
+
 test("a replica that is scrolled to is as new as those that were seen all the time", async ({ page }) => {
   const lab = await openWith(page, scenario(7, 50));
   await lab.tab("Sets");

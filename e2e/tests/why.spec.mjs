@@ -1,6 +1,7 @@
 // Why: what happened, what cannot happen, and what had to.
 import { expect } from "@playwright/test";
 import { scenario } from "../fleet.mjs";
+import { keepText, linesOn } from "./boxes.mjs";
 import { test } from "./lab.mjs";
 
 test("a lost majority is named", async ({ lab, page }) => {
@@ -39,6 +40,32 @@ test("what lies under the pointer is named", async ({ lab, page }) => {
     if (await page.getByTitle(/ to n\d+, /).count()) break;
   }
   await expect(page.getByTitle(/: n\d+ to n\d+, .*; it (took|was lost)/)).toBeVisible();
+});
+
+test("messages that are under way for long are labelled in a run at full speed", async ({ lab, page }) => {
+  await keepText(page);
+  await page.reload();
+  await expect(lab.nodes).toHaveCount(5);
+  await lab.give("slow.json", scenario(3, 3, { network: { latency_min: 2e6, latency_max: 3e6 } }));
+  await expect(page).toHaveTitle(/^3 nodes/);
+  await page.getByRole("slider", { name: "Speed" }).fill("4");
+  await lab.ensureRunning();
+  const moving = page.getByRole("region", { name: "Stage" }).locator("canvas").last();
+  await expect.poll(async () => (await linesOn(moving)).map(({ text }) => text).join()).toMatch(/vote/);
+});
+
+test("a decision is written in words, at a time as the clock writes it", async ({ lab, page }) => {
+  await lab.choose("flash-crowd");
+  await expect(lab.nodes).not.toHaveCount(5);
+  await lab.pause();
+  const panel = page.getByRole("tabpanel");
+  const proposals = panel.getByRole("listitem").filter({ hasText: "Proposals" });
+  await expect(async () => {
+    await panel.getByRole("button", { name: "Previous decision" }).click();
+    expect(await proposals.textContent()).toMatch(/% (is at (least|most)|[<>]=)/);
+  }).toPass({ intervals: [50] });
+  await expect(panel).not.toContainText(/[<>]=|->/, { timeout: 1_000 });
+  await expect(panel.getByRole("heading", { name: /^Decision at \d+:\d\d\.\d{3}$/ })).toBeVisible();
 });
 
 test("a node says since when it has its role, and why", async ({ lab }) => {

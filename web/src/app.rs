@@ -18,6 +18,7 @@ use crate::share::{Caption, Writing};
 use crate::stage::Stage;
 use crate::state::LabState;
 use crate::timeline::Timeline;
+use crate::tip::Tip;
 use crate::{animation, keys, theme, url};
 
 /// The laboratory.
@@ -67,6 +68,7 @@ pub fn App() -> impl IntoView {
                 {Step::Stage.makes(Stage)}
                 {Step::Tabs.makes(Inspector)}
                 {Step::Timeline.makes(Timeline)}
+                {Step::Timeline.makes(Tip)}
             </main>
         </div>
         {Step::Tabs.makes(move || view! { <LiveRegion /><FileDoor /><HelpDialog node_ref=help /> })}

@@ -15,14 +15,18 @@ pub enum Step {
     RunBar,
     /// The tools and the strip of the stage.
     Stage,
-    /// The places of the nodes, their buttons and the key.
+    /// The places of the nodes.
     Nodes,
+    /// Their buttons and the key.
+    Buttons,
     /// The canvases of the stage. With them the page is shown.
     Drawing,
     /// The tabs, and what is hidden at first.
     Tabs,
     /// The open panel.
     Panel,
+    /// What stands below its first section.
+    Details,
     /// The bar of the timeline.
     Timeline,
     /// The whole run.

@@ -40,8 +40,8 @@ pub fn HelpDialog(
                 <tbody>{SHORTCUTS.iter().map(row).collect_view()}</tbody>
             </table>
             <p class="sub">
-                "On the stage, the arrow keys move from node to node. In a log, they move from entry
-                to entry, and Enter selects."
+                "The arrow keys move from node to node, from entry to entry, from element to element and,
+                in a paused run, from message to message. What has the focus is explained beside it."
             </p>
         </dialog>
     }

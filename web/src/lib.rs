@@ -17,8 +17,9 @@
 //! - [`app`], [`masthead`], [`runbar`], [`help`], [`live`]: the shell; [`deferred`], [`loaded`]: when its views
 //!   are made.
 //! - [`panel`]: the tables and charts beside the stage.
-//! - [`stage`], [`timeline`], [`canvas`]: what is drawn.
-//! - [`keys`], [`theme`], [`format`](mod@format), [`icon`], [`partition`], [`width`]: the rest.
+//! - [`stage`], [`timeline`], [`canvas`]: what is drawn; [`why`]: what it means.
+//! - [`keys`], [`arrows`], [`tip`]: the keyboard.
+//! - [`theme`], [`format`](mod@format), [`icon`], [`partition`], [`width`]: the rest.
 
 #![allow(
     unreachable_pub,
@@ -27,6 +28,7 @@
 
 pub mod animation;
 pub mod app;
+pub mod arrows;
 pub mod canvas;
 pub mod connection;
 pub mod deferred;
@@ -61,7 +63,9 @@ mod story;
 pub mod tab;
 pub mod theme;
 pub mod timeline;
+pub mod tip;
 pub mod url;
+pub mod why;
 pub mod width;
 pub mod work;
 

@@ -1,7 +1,7 @@
 //! Decisions about the size of the fleet, in words.
 
 use quorate::Micros;
-use quorate_sim::DecisionView;
+use quorate_sim::{DecisionView, reason_in_words};
 
 use crate::protocol::{DecisionMark, DecisionWords, StepWords};
 
@@ -29,11 +29,29 @@ pub(super) fn in_words(view: &DecisionView) -> DecisionWords {
         steps: steps
             .map(|step| StepWords {
                 name: step.name.to_string(),
-                detail: step.detail,
+                detail: reason_in_words(&step.detail),
                 value: step.value,
                 binding: step.binding,
             })
             .collect(),
         what_would_change_it: view.decision.what_would_change_it(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use quorate_sim::{Focus, Lab, presets};
+
+    use super::*;
+
+    #[test]
+    fn no_step_of_a_decision_is_written_as_in_a_program() {
+        let mut lab = Lab::new(presets::find("flash-crowd").unwrap().scenario, None).unwrap();
+        lab.advance(Micros::from_secs(100), u64::MAX);
+        let decisions = lab.snapshot(&Focus::default()).scaling.decisions;
+        let steps = decisions.iter().flat_map(|view| in_words(view).steps);
+        let words: String = steps.map(|step| step.detail + &step.value).collect();
+        assert!(words.contains("% is at least 80.0 %"), "{words}");
+        assert!(!words.contains(['<', '>']), "{words}");
     }
 }

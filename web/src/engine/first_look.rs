@@ -22,7 +22,7 @@ impl Opening {
             "diurnal" => (8, Tab::Scaling, 0),
             "bad-network" => (2, Tab::Raft, 7_600),
             // The load of the night needs no more than the five voters.
-            "long-day" => (10, Tab::Scaling, 4_750_000),
+            "long-day" => (10, Tab::Scaling, 4_845_000),
             _ => (Speed::INITIAL.stop(), Tab::Raft, 0),
         };
         Self {

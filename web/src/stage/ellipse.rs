@@ -49,6 +49,14 @@ impl Ellipse {
         Self { center, half }
     }
 
+    /// A smaller and rounder one around the same centre.
+    pub(super) fn inner(self) -> Self {
+        const SHARE: f64 = 0.6;
+        let y = self.half.y * SHARE;
+        let half = Point::new((self.half.x * SHARE).min(y * 1.6), y);
+        Self { half, ..self }
+    }
+
     /// The point at `angle`.
     pub(super) fn at(self, angle: f64) -> Point {
         let (sin, cos) = angle.sin_cos();

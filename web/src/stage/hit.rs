@@ -4,15 +4,14 @@
 //! page. So the nodes are one tab stop, with arrow keys from one to the next, and only the links
 //! of the selected node have buttons, again as one tab stop.
 
-use leptos::ev::{KeyboardEvent, MouseEvent};
+use leptos::ev::MouseEvent;
 use leptos::prelude::*;
 use quorate::NodeId;
-use wasm_bindgen::JsCast as _;
-use web_sys::HtmlElement;
 
 use super::figure::spoken;
 use super::hover::{link_words, since};
 use super::scene::{FULL_MESH, Laid};
+use crate::arrows::move_focus;
 use crate::canvas::Point;
 use crate::state::{LabState, Selection};
 
@@ -101,6 +100,7 @@ fn NodeHit(
             aria-pressed=move || (state.selection.get() == Selection::Node(node)).to_string()
             aria-label=label
             title=title
+            data-tip
             on:mouseenter=move |_| is_pointed_at.set(true)
             on:mouseleave=move |_| is_pointed_at.set(false)
             on:focus=move |_| last_focus.set(Some(node))
@@ -187,47 +187,13 @@ fn LinkHit(
             aria-pressed=move || (state.selection.get() == selection).to_string()
             aria-label=label
             title=label
+            data-tip
             on:click=choose
         ></button>
     }
 }
 
-fn position(at: Point, unit: f64) -> String {
+/// The style that puts a button on a point of the picture.
+pub(super) fn position(at: Point, unit: f64) -> String {
     format!("left:{:.1}px;top:{:.1}px", at.x * unit, at.y * unit)
-}
-
-/// Moves the focus from one button of a group to the next with the arrow keys.
-fn move_focus(event: &KeyboardEvent) {
-    let step: i64 = match event.key().as_str() {
-        "ArrowRight" | "ArrowDown" => 1,
-        "ArrowLeft" | "ArrowUp" => -1,
-        _ => return,
-    };
-    let Some(button) = event
-        .target()
-        .and_then(|t| t.dyn_into::<HtmlElement>().ok())
-    else {
-        return;
-    };
-    let Some(siblings) = button.parent_element().map(|group| group.children()) else {
-        return;
-    };
-    let count = i64::from(siblings.length());
-    let index = (0..siblings.length()).find(|i| {
-        siblings
-            .item(*i)
-            .is_some_and(|sibling| *sibling == **button)
-    });
-    let Some(index) = index.filter(|_| count > 0) else {
-        return;
-    };
-    let next = u32::try_from((i64::from(index) + step).rem_euclid(count)).unwrap_or(0);
-    if let Some(next) = siblings
-        .item(next)
-        .and_then(|next| next.dyn_into::<HtmlElement>().ok())
-    {
-        event.prevent_default();
-        // It fails only for elements that cannot take the focus; buttons can.
-        let _refused = next.focus();
-    }
 }

@@ -7,18 +7,14 @@ use super::pick::link_at;
 use super::scene::Scene;
 use super::trip::{Motion, Trip};
 use crate::canvas::Point;
-use crate::format;
+use crate::{format, why};
 
 /// How near to a message a pointer has to be.
 const REACH: f64 = 9.0;
 
 /// The nearest message, or else the link; nothing beside them.
-pub(super) fn words_at(scene: &Scene, picture: &Snapshot, at: Point) -> String {
-    let place = |flight: &FlightView| {
-        let trip = Trip::between(&scene.ring, flight.from, flight.to)?;
-        let place = trip.position(flight, picture.now, &scene.division, Motion::Smooth);
-        Some(place.at.distance(at))
-    };
+pub(super) fn words_at(scene: &Scene, picture: &Snapshot, at: Point, motion: Motion) -> String {
+    let place = |flight| Some(place_of(scene, flight, picture.now, motion)?.distance(at));
     let flights = picture.flights.iter();
     let near = flights.filter_map(|flight| Some((place(flight)?, flight)));
     let nearest = near.min_by(|a, b| a.0.total_cmp(&b.0));
@@ -28,6 +24,17 @@ pub(super) fn words_at(scene: &Scene, picture: &Snapshot, at: Point) -> String {
             format!("Link {a}–{b}: {}", link_words(picture, (a, b)))
         }),
     }
+}
+
+/// Where a message is drawn.
+pub(super) fn place_of(
+    scene: &Scene,
+    flight: &FlightView,
+    now: Micros,
+    motion: Motion,
+) -> Option<Point> {
+    let trip = Trip::between(&scene.ring, flight.from, flight.to)?;
+    Some(trip.position(flight, now, &scene.division, motion).at)
 }
 
 /// The state of a link in words.
@@ -72,8 +79,8 @@ pub(super) fn since(history: &History, node: NodeId, now: Micros, end: Micros) -
     ))
 }
 
-/// `n1 to n3: append 53, term 2, 4 ms under way`.
-fn message(flight: &FlightView, now: Micros) -> String {
+/// `n1 to n3: append 53, term 2, 4 ms under way.`, and what it is for.
+pub(super) fn message(flight: &FlightView, now: Micros) -> String {
     let FlightView {
         from,
         to,
@@ -93,7 +100,8 @@ fn message(flight: &FlightView, now: Micros) -> String {
     } else {
         ""
     };
-    format!("{from} to {to}: {label}{term}, {way} under way{end}")
+    let why = why::message(flight.kind);
+    format!("{from} to {to}: {label}{term}, {way} under way{end}. {why}")
 }
 
 #[cfg(test)]
@@ -111,7 +119,10 @@ mod tests {
         let scene = scene(&picture);
         let [a, b] = [0, 1].map(|place: usize| scene.ring.places[place].at);
         let middle = a.towards(b, 0.5);
-        assert_eq!(words_at(&scene, &picture, middle), "Link n1–n2: whole");
+        assert_eq!(
+            words_at(&scene, &picture, middle, Motion::Smooth),
+            "Link n1–n2: whole"
+        );
         picture.flights = vec![FlightView {
             id: 1,
             from: NodeId(1),
@@ -124,11 +135,15 @@ mod tests {
             label: "heartbeat".into(),
         }];
         picture.now = Micros(4_000);
-        let words = words_at(&scene, &picture, middle);
+        let words = words_at(&scene, &picture, middle, Motion::Smooth);
         assert_eq!(
             words,
-            "n1 to n2: heartbeat, term 2, 4 ms under way; it will not arrive"
+            "n1 to n2: heartbeat, term 2, 4 ms under way; it will not arrive. \
+             A leader sends it so that no follower stands for election."
         );
-        assert_eq!(words_at(&scene, &picture, Point::new(-90.0, -90.0)), "");
+        assert_eq!(
+            words_at(&scene, &picture, Point::new(-90.0, -90.0), Motion::Smooth),
+            ""
+        );
     }
 }

@@ -2,8 +2,8 @@
 //!
 //! The picture is drawn on two canvases, because most of it stands still most of the time: the
 //! lower one is drawn when something happened, the upper one with every frame. Over both lie real
-//! buttons, one per node and one per link of the selected node, so that everything a pointer can
-//! reach a keyboard can reach too, and a table says the same in words.
+//! buttons, one per node, per link of the selected node and per message of a paused run, so that
+//! everything a pointer can reach a keyboard can reach too, and a table says the same in words.
 
 #![expect(
     unreachable_pub,
@@ -19,6 +19,7 @@ mod hit;
 mod hover;
 mod invitation;
 mod key;
+mod message_hit;
 mod more;
 mod motion;
 mod pick;

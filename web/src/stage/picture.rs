@@ -9,6 +9,7 @@ use quorate::Micros;
 
 use super::hit::Hits;
 use super::key::Key;
+use super::message_hit::MessageHits;
 use super::ring::Ring;
 use super::scene::{Laid, Scene};
 use super::trip::Motion;
@@ -25,10 +26,18 @@ pub(super) fn Picture() -> impl IntoView {
     let extent = use_extent(frame, state.theme_epoch);
     let nodes = Memo::new(move |_| {
         let picture = state.frame.read();
-        picture.nodes.iter().map(|node| node.id).collect::<Vec<_>>()
+        let all = || picture.nodes.iter();
+        let voters = all().filter(|node| node.raft.is_some());
+        (
+            all().map(|node| node.id).collect::<Vec<_>>(),
+            voters.map(|node| node.id).collect::<Vec<_>>(),
+        )
     });
     // Finding the places takes longer than a frame has, and they change with the nodes only.
-    let ring = Memo::new(move |_| Arc::new(Ring::new(&nodes.read(), extent.get())));
+    let ring = Memo::new(move |_| {
+        let (nodes, voters) = &*nodes.read();
+        Arc::new(Ring::new(nodes, voters, extent.get()))
+    });
     let laid = Memo::new(move |_| {
         let (extent, ring) = (extent.get(), ring.get());
         extent.is_visible().then(|| {
@@ -45,11 +54,13 @@ pub(super) fn Picture() -> impl IntoView {
         Point::new(x / extent.unit, y / extent.unit)
     };
     let words = RwSignal::new(String::new());
+    let reduced = ReducedMotion::query();
     let look = move |event: MouseEvent| {
         let under = laid.with_untracked(|laid| {
             let Laid { scene, extent } = laid.as_ref()?;
             let picture = state.frame.read_untracked();
-            Some(hover::words_at(scene, &picture, place(&event, *extent)))
+            let at = place(&event, *extent);
+            Some(hover::words_at(scene, &picture, at, Motion::of(reduced)))
         });
         words.set(under.unwrap_or_default());
     };
@@ -67,8 +78,9 @@ pub(super) fn Picture() -> impl IntoView {
         <div class="stage-canvas" node_ref=frame title=words on:click=choose on:mousemove=look>
             <canvas class="layer" node_ref=still.node() aria-hidden="true"></canvas>
             <canvas class="layer" node_ref=moving.node() aria-hidden="true"></canvas>
-            <Hits laid />
-            <Key />
+            {Step::Buttons.makes(move || view! { <Hits laid /> })}
+            {Step::Timeline.makes(move || view! { <MessageHits laid /> })}
+            {Step::Buttons.makes(Key)}
         </div>
     }
 }
@@ -95,11 +107,7 @@ fn draw_on_two_sheets(state: LabState, laid: Memo<Option<Laid>>) -> (Sheet, Shee
         let laid = laid.read();
         let pace = before.map_or(Micros::ZERO, |before| snapshot.now.since(before));
         let captions = motion::captions(state.running.get(), pace);
-        let way = if reduced.is_wanted() {
-            Motion::Stepwise
-        } else {
-            Motion::Smooth
-        };
+        let way = Motion::of(reduced);
         if let (Some(palette), Some(Laid { scene, extent })) = (&*palette, &*laid) {
             moving.draw(palette, *extent, palette.page, |pen| {
                 motion::draw(pen, scene, &snapshot, way, captions);

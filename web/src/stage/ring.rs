@@ -2,7 +2,8 @@
 //!
 //! All nodes stand on one ring, voters first, so that every link is a chord and no message passes
 //! through a third node. Spaced by equal angles, the nodes of a flat ring crowd together at its
-//! ends; larger crowds are therefore spaced by equal arcs.
+//! ends; larger crowds are therefore spaced by equal arcs. Among many workers the voters would stand side by side,
+//! with no room for their links: there they have a ring of their own, inside that of the workers.
 //!
 //! How large a node is and how much is written beside it depend on the room there is. A formula for
 //! that is right for the windows it was made for and fails in the next one. So arrangements are
@@ -48,6 +49,8 @@ const EDGE: f64 = 4.0;
 const FLATNESS: [f64; 6] = [1.25, 1.45, 1.7, 2.0, 2.4, 3.0];
 /// Up to this many nodes stand at equal angles.
 const FEW: usize = 5;
+/// Up to this many nodes, voters and workers share a ring.
+const MOST_ON_ONE_RING: usize = 16;
 
 /// The part of the stage that the nodes have: the rest is for the key, which has two lines, one on
 /// a low stage and none on a narrow one (`styles/stage.css` says the same).
@@ -65,65 +68,87 @@ pub(super) fn room(extent: Extent) -> Rect {
     )
 }
 
+/// Who is to be placed.
+#[derive(Clone, Copy)]
+struct Crowd<'a> {
+    nodes: &'a [NodeId],
+    /// Those of them that stand on the inner ring.
+    inner: &'a [NodeId],
+}
+
 impl Ring {
-    /// Places `nodes` on a stage of `extent`.
-    pub(super) fn new(nodes: &[NodeId], extent: Extent) -> Self {
+    /// Places `nodes`, of which `voters` vote, on a stage of `extent`.
+    pub(super) fn new(nodes: &[NodeId], voters: &[NodeId], extent: Extent) -> Self {
+        let are_few = nodes.len() > MOST_ON_ONE_RING && voters.len() * 2 < nodes.len();
+        let inner = if are_few { voters } else { &[] };
+        let crowd = Crowd { nodes, inner };
         let room = room(extent);
         let sizes = Density::WRITTEN
             .into_iter()
-            .filter(|density| may_fit(nodes.len(), *density, room))
+            .filter(|density| may_fit(crowd.nodes.len(), *density, room))
             .flat_map(|density| radii(density, extent).map(move |radius| (density, radius)));
         // A few nodes look best on a round ring; a crowd needs the longest one.
         let mut flatness = FLATNESS;
-        if nodes.len() > FEW {
+        if crowd.nodes.len() > FEW {
             flatness.reverse();
         }
         let rings = sizes.flat_map(|(density, radius)| {
-            flatness.map(|flat| Self::arranged(nodes, room, density, radius, flat))
+            flatness.map(|flat| Self::arranged(crowd, room, density, radius, flat))
         });
         let mut clear = rings.filter(|ring| ring.is_clear(room));
-        clear.next().unwrap_or_else(|| Self::silent(nodes, room))
+        clear.next().unwrap_or_else(|| Self::silent(crowd, room))
     }
 
     /// A crowd without words: nodes as large as their distance allows.
-    fn silent(nodes: &[NodeId], room: Rect) -> Self {
+    fn silent(crowd: Crowd<'_>, room: Rect) -> Self {
         let Radii { least, most, .. } = Density::Silent.radii();
-        let ring = |radius| Self::arranged(nodes, room, Density::Silent, radius, f64::INFINITY);
-        let tight = ring(least);
-        let next = tight.places.iter().cycle().skip(1);
-        let gaps = tight.places.iter().zip(next);
-        let gap = gaps
-            .map(|(a, b)| a.at.distance(b.at))
-            .fold(f64::INFINITY, f64::min);
-        ring((gap * 0.3).clamp(least, most))
+        let ring = |radius| Self::arranged(crowd, room, Density::Silent, radius, f64::INFINITY);
+        let tight = ring(least).places;
+        let gaps = tight.iter().enumerate().flat_map(|(i, a)| {
+            let earlier = tight[..i].iter();
+            earlier.map(|b| a.at.distance(b.at))
+        });
+        ring((gaps.fold(f64::INFINITY, f64::min) * 0.3).clamp(least, most))
     }
 
-    fn arranged(nodes: &[NodeId], room: Rect, density: Density, radius: f64, flat: f64) -> Self {
+    fn arranged(crowd: Crowd<'_>, room: Rect, density: Density, radius: f64, flat: f64) -> Self {
         let ellipse = |angles: &[f64]| {
             let around = |angle: &f64| (*angle, density.surroundings(*angle, radius));
             Ellipse::within(room, &angles.iter().map(around).collect::<Vec<_>>(), flat)
         };
-        let turn = |i: usize| TAU * real(i as u64) / real(nodes.len() as u64) - FRAC_PI_2;
-        let mut angles: Vec<f64> = (0..nodes.len()).map(turn).collect();
-        let mut ring = ellipse(&angles);
-        if nodes.len() > FEW {
-            angles = ring.equal_arcs(nodes.len());
-            ring = ellipse(&angles);
+        let count = crowd.nodes.len() - crowd.inner.len();
+        let turn = |i: usize| TAU * real(i as u64) / real(count as u64) - FRAC_PI_2;
+        let mut angles: Vec<f64> = (0..count).map(turn).collect();
+        let mut outer = ellipse(&angles);
+        if count > FEW {
+            angles = outer.equal_arcs(count);
+            outer = ellipse(&angles);
         }
-        let place = |(node, angle): (&NodeId, &f64)| {
-            let (at, (label, align)) = (ring.at(*angle), density.label(*angle, radius));
+        let inner = outer.inner();
+        let inner_angles = match crowd.inner.len() {
+            0 => Vec::new(),
+            count => inner.equal_arcs(count),
+        };
+        let mut rings = [
+            (outer, angles.into_iter()),
+            (inner, inner_angles.into_iter()),
+        ];
+        let place = |node: &NodeId| {
+            let (ring, angles) = &mut rings[usize::from(crowd.inner.contains(node))];
+            let angle = angles.next()?;
+            let (at, (label, align)) = (ring.at(angle), density.label(angle, radius));
             let label = Point::new(at.x + label.x, at.y + label.y);
-            Place {
+            Some(Place {
                 node: *node,
                 at,
                 label,
                 align,
-            }
+            })
         };
         Self {
             radius,
             density,
-            places: nodes.iter().zip(&angles).map(place).collect(),
+            places: crowd.nodes.iter().filter_map(place).collect(),
         }
     }
 
@@ -262,9 +287,13 @@ mod tests {
     fn nothing_on_the_stage_touches_anything() {
         for (width, height) in STAGES {
             let room = room(extent(width, height));
-            for count in crowds() {
-                let ring = Ring::new(&nodes(count), extent(width, height));
-                let what = format!("{count} nodes on {width}×{height}: {ring:?}");
+            let fleets =
+                crowds().flat_map(|count| [1, 3, 5, 9].map(|voters| (count, count.min(voters))));
+            for (count, voters) in fleets {
+                let ring = Ring::new(&nodes(count), &nodes(voters), extent(width, height));
+                assert_eq!(ring.places.len() as u64, count);
+                let what =
+                    format!("{voters} voters of {count} nodes on {width}×{height}: {ring:?}");
                 assert!(
                     ring.density == Density::Silent || ring.is_clear(room),
                     "{what}"
@@ -286,16 +315,35 @@ mod tests {
     }
 
     #[test]
+    fn among_many_workers_the_links_of_voters_pass_no_other_node() {
+        for (width, height) in &STAGES[..6] {
+            for (count, voters) in [(20, 5), (30, 3), (50, 5), (50, 9)] {
+                let ring = Ring::new(&nodes(count), &nodes(voters), extent(*width, *height));
+                let at = |node| ring.place(NodeId(node)).unwrap().at;
+                for (a, b) in (1..voters).flat_map(|a| (a + 1..=voters).map(move |b| (a, b))) {
+                    let mut others = (1..=count).filter(|other| *other != a && *other != b);
+                    assert!(
+                        others
+                            .all(|other| at(other).distance_to_segment(at(a), at(b))
+                                > ring.radius / 2.0),
+                        "n{a}–n{b} of {count} on {width}×{height}"
+                    );
+                }
+            }
+        }
+    }
+
+    #[test]
     fn five_nodes_have_all_their_words_on_every_laptop() {
         for (width, height) in &STAGES[..6] {
-            let ring = Ring::new(&nodes(5), extent(*width, *height));
+            let ring = Ring::new(&nodes(5), &[], extent(*width, *height));
             assert_eq!(ring.density, Density::Full, "{width}×{height}");
         }
     }
 
     #[test]
     fn nodes_grow_with_the_stage() {
-        let radius = |height| Ring::new(&nodes(5), extent(900.0, height)).radius;
+        let radius = |height| Ring::new(&nodes(5), &[], extent(900.0, height)).radius;
         let radii = [300.0, 400.0, 500.0, 600.0].map(radius);
         assert!(radii.is_sorted_by(|a, b| a < b), "{radii:?}");
     }
@@ -303,7 +351,7 @@ mod tests {
     #[test]
     fn beads_lie_on_their_link_and_off_other_nodes() {
         for count in 2..=10 {
-            let ring = Ring::new(&nodes(count), extent(822.0, 459.0));
+            let ring = Ring::new(&nodes(count), &[], extent(822.0, 459.0));
             for (a, b) in (1..count).flat_map(|a| (a + 1..=count).map(move |b| (a, b))) {
                 let bead = ring.bead(NodeId(a), NodeId(b)).unwrap();
                 let at = |node| ring.place(NodeId(node)).unwrap().at;
@@ -321,7 +369,7 @@ mod tests {
 
     #[test]
     fn crowds_are_spaced_by_equal_arcs() {
-        let ring = Ring::new(&nodes(16), extent(822.0, 459.0));
+        let ring = Ring::new(&nodes(16), &[], extent(822.0, 459.0));
         let gaps: Vec<_> = (0..16)
             .map(|i| ring.places[i].at.distance(ring.places[(i + 1) % 16].at))
             .collect();
@@ -333,7 +381,7 @@ mod tests {
     #[test]
     fn the_first_node_stands_at_the_top() {
         for count in [3, 5, 9, 20] {
-            let ring = Ring::new(&nodes(count), extent(822.0, 459.0));
+            let ring = Ring::new(&nodes(count), &[], extent(822.0, 459.0));
             let top = ring.places[0].at;
             assert!(ring.places.iter().all(|place| place.at.y >= top.y - 1e-6));
         }

@@ -177,7 +177,7 @@ pub(super) mod tests {
     /// The scene of `snapshot` on a laptop, with nothing selected.
     pub(in crate::stage) fn scene(snapshot: &Snapshot) -> Scene {
         let ids: Vec<_> = snapshot.nodes.iter().map(|node| node.id).collect();
-        let ring = Arc::new(Ring::new(&ids, STAGE));
+        let ring = Arc::new(Ring::new(&ids, &[], STAGE));
         Scene::new(snapshot, ring, STAGE, Selection::None)
     }
 

@@ -291,7 +291,7 @@ mod tests {
     }
 
     fn ring(count: u64) -> Ring {
-        Ring::new(&(1..=count).map(NodeId).collect::<Vec<_>>(), STAGE)
+        Ring::new(&(1..=count).map(NodeId).collect::<Vec<_>>(), &[], STAGE)
     }
 
     fn division(count: u64, sides: &[&[u64]]) -> Division {

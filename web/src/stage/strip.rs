@@ -59,8 +59,12 @@ fn idle_words(state: LabState, selection: Selection) -> String {
         Selection::Event(event) => state.with_history(|history| {
             let end = state.run.read().end;
             let row = history.events().rfind(|row| row.event == event);
-            row.map_or_else(hint, |row| {
-                format!("{}: {}", format::moment(row.at, end), row.text)
+            // Marks are kept for longer than rows.
+            let mark = || history.marks().iter().rfind(|mark| mark.event == event);
+            let known = row.map(|row| (row.at, &row.text));
+            let known = known.or_else(|| mark().map(|mark| (mark.at, &mark.text)));
+            known.map_or_else(hint, |(at, text)| {
+                format!("{}: {text}", format::moment(at, end))
             })
         }),
         _ => hint(),

@@ -9,7 +9,7 @@ use quorate_sim::FlightView;
 
 use super::ring::Ring;
 use super::side::{Border, Division};
-use crate::canvas::{Point, progress};
+use crate::canvas::{Point, ReducedMotion, progress};
 
 /// How far to the right of the link messages keep.
 const LANE: f64 = 6.0;
@@ -23,6 +23,17 @@ pub(super) enum Motion {
     Smooth,
     /// From event to event: a message under way waits halfway.
     Stepwise,
+}
+
+impl Motion {
+    /// As the user's system asks for.
+    pub(super) fn of(reduced: ReducedMotion) -> Self {
+        if reduced.is_wanted() {
+            Self::Stepwise
+        } else {
+            Self::Smooth
+        }
+    }
 }
 
 /// The way of one message.
@@ -119,7 +130,7 @@ mod tests {
     };
 
     fn ring() -> Ring {
-        Ring::new(&(1..=5).map(NodeId).collect::<Vec<_>>(), STAGE)
+        Ring::new(&(1..=5).map(NodeId).collect::<Vec<_>>(), &[], STAGE)
     }
 
     fn flight(lost: bool) -> FlightView {

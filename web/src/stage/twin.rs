@@ -6,7 +6,7 @@ use quorate_sim::{FlightView, LinkState, LinkView, NodeView};
 
 use super::figure::{safety_word, title};
 use super::motion::glyph;
-use crate::format::{count, percent};
+use crate::format::{count, moment, percent};
 use crate::state::LabState;
 
 /// The tables.
@@ -229,10 +229,11 @@ fn FlightTable() -> impl IntoView {
 
 #[component]
 fn FlightRow(flight: FlightView) -> impl IntoView {
+    let end = expect_context::<LabState>().run.read_untracked().end;
     let arrives = if flight.lost {
         "lost".to_owned()
     } else {
-        flight.arrives.to_string()
+        moment(flight.arrives, end)
     };
     view! {
         <tr>
@@ -241,7 +242,7 @@ fn FlightRow(flight: FlightView) -> impl IntoView {
             <td>{glyph(flight.kind).name()}</td>
             <td>{flight.label}</td>
             <td class="r mono">{flight.term}</td>
-            <td class="r mono">{flight.sent.to_string()}</td>
+            <td class="r mono">{moment(flight.sent, end)}</td>
             <td class="r mono">{arrives}</td>
         </tr>
     }

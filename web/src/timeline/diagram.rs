@@ -4,12 +4,12 @@
 //! the moment it arrived. Thickness is role, colour is term. What lies after the present is
 //! hatched: in a run that was sought back there is a past beyond it, but it has not happened.
 
-use quorate::raft::Role;
-use quorate::{Micros, NodeId};
-use quorate_sim::{FaultBand, History, LaneRole, NodeView, ProcessState, RoleSpan, Snapshot};
+use quorate::Micros;
+use quorate_sim::{FaultBand, History, LaneRole, RoleSpan};
 
+use super::lanes::{Lanes, within};
 use super::marks;
-use super::scale::{Scale, tick_label};
+use super::scale::tick_label;
 use super::strands::{Loom, Strands};
 use crate::canvas::{Align, Dash, Extent, Font, Palette, Pen, Point, Rect, Stroke, column, real};
 use crate::state::Selection;
@@ -18,17 +18,6 @@ use crate::state::Selection;
 const TOP: f64 = 13.0;
 /// The ticks below take this much.
 const TICKS: f64 = 17.0;
-
-/// A lane with its name and what its node is at present.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Lane {
-    /// The node.
-    pub(super) node: NodeId,
-    /// Its name.
-    pub(super) name: String,
-    /// What it is.
-    pub(super) role: &'static str,
-}
 
 /// All that the diagram is drawn from.
 #[derive(Clone, Copy, Debug)]
@@ -144,7 +133,11 @@ impl Diagram<'_> {
     }
 
     fn touched<'b>(&'b self, fault: &'b FaultBand) -> impl Iterator<Item = usize> + 'b {
-        fault.nodes.iter().filter_map(|node| self.loom.lane(*node))
+        let is_touched = |lane: &usize| {
+            let mut nodes = fault.nodes.iter();
+            nodes.any(|node| self.loom.lane(*node) == Some(*lane))
+        };
+        (0..self.loom.lanes.len()).filter(is_touched)
     }
 
     fn draw_lanes(&self, pen: &mut Pen<'_>) {
@@ -156,9 +149,22 @@ impl Diagram<'_> {
                 lines.add(Point::new(scale.left, y), Point::new(scale.right, y));
             }
         });
-        for (lane, node) in self.loom.lanes.iter().enumerate() {
-            for span in within(self.history.roles(*node), scale) {
-                self.draw_span(pen, lane, span);
+        for (place, lane) in self.loom.lanes.iter().enumerate() {
+            let spans = lane.nodes.iter();
+            let spans = spans.flat_map(|node| within(self.history.roles(*node), scale));
+            if lane.nodes.len() == 1 {
+                spans.for_each(|span| self.draw_span(pen, place, span));
+                continue;
+            }
+            // One line, from the first start of a worker to the last stop.
+            let working = spans.filter(|span| span.role == LaneRole::Worker).cloned();
+            let all = working.reduce(|a, b| RoleSpan {
+                from: a.from.min(b.from),
+                to: a.to.zip(b.to).map(|(a, b)| a.max(b)),
+                ..a
+            });
+            if let Some(all) = all {
+                self.draw_span(pen, place, &all);
             }
         }
     }
@@ -244,13 +250,6 @@ impl Diagram<'_> {
     }
 }
 
-/// The spans that cross the window. Spans are in order, so the search is logarithmic.
-fn within<'a>(spans: &'a [RoleSpan], scale: &Scale) -> &'a [RoleSpan] {
-    let first = spans.partition_point(|span| span.to.is_some_and(|to| to < scale.from));
-    let last = spans.partition_point(|span| span.from <= scale.to);
-    spans.get(first..last).unwrap_or_default()
-}
-
 /// Thickness is role, dashes are a role that is only tried or not there, colour is term.
 fn lane_stroke(role: LaneRole, term: u64, palette: &Palette) -> Stroke {
     let ink = palette.term(term);
@@ -264,51 +263,16 @@ fn lane_stroke(role: LaneRole, term: u64, palette: &Palette) -> Stroke {
     }
 }
 
-/// The lanes of a window: the nodes that exist now, and those that ran within it.
-pub(super) fn lanes(history: &History, picture: &Snapshot, from: Micros, to: Micros) -> Vec<Lane> {
-    let scale = Scale {
-        from,
-        to,
-        left: 0.0,
-        right: 1.0,
-    };
-    let runs = |node| {
-        within(history.roles(node), &scale)
-            .iter()
-            .any(|s| s.role != LaneRole::Off)
-    };
-    let lane = |node: NodeId| {
-        let view = picture.nodes.iter().find(|view| view.id == node);
-        let is_shown = view.is_some() || runs(node);
-        is_shown.then(|| Lane {
-            node,
-            name: node.to_string(),
-            role: view.map_or("off", lane_role),
-        })
-    };
-    history.lanes().filter_map(lane).collect()
-}
-
-/// What a node is at present, in one word beside its lane.
-fn lane_role(node: &NodeView) -> &'static str {
-    match (node.process, node.raft.as_ref().map(|raft| raft.role)) {
-        (ProcessState::Crashed, _) => "down",
-        (ProcessState::Paused, _) => "paused",
-        (_, Some(Role::Leader)) => "leader",
-        (_, Some(Role::Follower)) => "follower",
-        (_, Some(Role::Candidate)) => "candidate",
-        (_, Some(Role::PreCandidate)) => "pre-vote",
-        (ProcessState::Starting { .. }, None) => "starting",
-        (ProcessState::Draining, None) => "draining",
-        (ProcessState::Running, None) => "worker",
-    }
-}
-
 /// The distance between two names at which they do not touch yet.
 const NAME_HEIGHT: f64 = 9.4;
 
+/// How many lanes there is room to name.
+pub(super) fn room(extent: Extent) -> usize {
+    column((extent.height - TICKS - TOP).max(0.0) / NAME_HEIGHT)
+}
+
 /// Draws the names of the lanes.
-pub(super) fn draw_names(pen: &mut Pen<'_>, lanes: &[Lane], extent: Extent) {
+pub(super) fn draw_names(pen: &mut Pen<'_>, lanes: &Lanes, extent: Extent) {
     let palette = pen.palette();
     let (top, pitch) = rows(extent, lanes.len());
     // Where lanes are narrower than text, as many are named as there is room for.
@@ -318,7 +282,10 @@ pub(super) fn draw_names(pen: &mut Pen<'_>, lanes: &[Lane], extent: Extent) {
     } else {
         Font::Small
     };
-    for (i, lane) in lanes.iter().enumerate().step_by(every) {
+    // The last one always: it may be that of the workers.
+    let is_named =
+        |(i, _): &(usize, _)| i + 1 == lanes.len() || (i % every == 0 && i + every < lanes.len());
+    for (i, lane) in lanes.iter().enumerate().filter(is_named) {
         let y = top + pitch * (real(i as u64) + 0.5) + 4.0;
         pen.text(
             name_font,
@@ -340,35 +307,6 @@ pub(super) fn draw_names(pen: &mut Pen<'_>, lanes: &[Lane], extent: Extent) {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    fn span(from: u64, to: Option<u64>) -> RoleSpan {
-        RoleSpan {
-            from: Micros(from),
-            to: to.map(Micros),
-            role: LaneRole::Follower,
-            term: 1,
-        }
-    }
-
-    #[test]
-    fn only_spans_that_cross_the_window_are_drawn() {
-        let spans = [
-            span(0, Some(10)),
-            span(10, Some(20)),
-            span(20, Some(30)),
-            span(30, None),
-        ];
-        let scale = |from, to| Scale {
-            from: Micros(from),
-            to: Micros(to),
-            left: 0.0,
-            right: 1.0,
-        };
-        assert_eq!(within(&spans, &scale(12, 25)), &spans[1..3]);
-        assert_eq!(within(&spans, &scale(35, 99)), &spans[3..]);
-        assert_eq!(within(&spans, &scale(0, 1_000)), &spans[..]);
-        assert_eq!(within(&[], &scale(0, 1_000)), &[]);
-    }
 
     #[test]
     fn lanes_fill_the_height_between_funnel_and_ticks() {

@@ -6,13 +6,14 @@ use leptos::prelude::*;
 use quorate::Micros;
 use quorate_sim::Mark;
 
-use super::diagram::{self, Diagram, Lane};
+use super::diagram::{self, Diagram};
+use super::lanes::Lanes;
 use super::pointer::{Ground, select_mark};
 use super::scale::Scale;
 use super::strands::{Loom, Strands};
 use super::{View, hover, track, wheel};
 use crate::canvas::{Extent, Point, Sheet, column, real, use_extent, use_palette};
-use crate::format::{clock, clock_unit};
+use crate::format::moment;
 
 /// The space-time diagram.
 #[component]
@@ -22,8 +23,10 @@ pub(super) fn DiagramPane(view: View) -> impl IntoView {
     let lanes = Memo::new(move |_| {
         let picture = view.state.frame.read();
         let (from, to) = view.range();
+        let (extent, selection) = (extent.get(), view.state.selection.get());
+        let (window, room) = (track::scale(extent, from, to), diagram::room(extent));
         view.state
-            .with_history(|history| diagram::lanes(history, &picture, from, to))
+            .with_history(|history| Lanes::new(history, &picture, &window, room, selection))
     });
     let (names, moving) = draw_diagram(view, extent, lanes);
     let ground = Ground { node, extent };
@@ -55,7 +58,7 @@ pub(super) fn DiagramPane(view: View) -> impl IntoView {
 }
 
 /// Draws the names of the lanes when they change, the rest with every frame.
-fn draw_diagram(view: View, extent: ReadSignal<Extent>, lanes: Memo<Vec<Lane>>) -> (Sheet, Sheet) {
+fn draw_diagram(view: View, extent: ReadSignal<Extent>, lanes: Memo<Lanes>) -> (Sheet, Sheet) {
     let (names, moving) = (Sheet::new(), Sheet::new());
     let palette = use_palette(view.state.theme_epoch);
     Effect::new(move |_| {
@@ -78,17 +81,16 @@ fn draw_diagram(view: View, extent: ReadSignal<Extent>, lanes: Memo<Vec<Lane>>) 
         let scale = track::scale(extent, from, to);
         let above = track::scale(extent, Micros::ZERO, present.end);
         let brush = (above.x(from), above.x(to).min(above.right + 4.0));
-        let nodes: Vec<_> = lanes.iter().map(|lane| lane.node).collect();
-        let (top, pitch) = diagram::rows(extent, nodes.len());
-        let words = format!("{} {}", clock(present.now, until), clock_unit(until));
+        let (top, pitch) = diagram::rows(extent, lanes.len());
+        let words = moment(present.now, until);
         let loom = Loom {
             scale: &scale,
-            lanes: &nodes,
+            lanes: &lanes,
             top,
             pitch,
             now: present.now,
         };
-        let (clock, selection) = (words.trim_end(), view.state.selection.get());
+        let (clock, selection) = (words.as_str(), view.state.selection.get());
         moving.draw(palette, extent, palette.surface, |pen| {
             view.state.with_history(|history| {
                 let diagram = Diagram {
@@ -114,7 +116,7 @@ const CLICK: f64 = 4.0;
 struct Hand {
     view: View,
     ground: Ground,
-    lanes: Memo<Vec<Lane>>,
+    lanes: Memo<Lanes>,
     /// Where the pointer went down, and where it was last; the same until it has moved enough.
     held: StoredValue<Option<(f64, f64)>>,
     /// What lies under it.
@@ -166,22 +168,15 @@ impl Hand {
         };
         let lanes = self.lanes.read_untracked();
         let (top, pitch) = diagram::rows(self.ground.extent.get_untracked(), lanes.len());
-        let node = lanes
-            .get(column((at.y - top) / pitch))
-            .map(|lane| lane.node);
-        let is_here = |mark: &Mark| mark.node.is_some() && mark.node == node;
+        let lane = column((at.y - top) / pitch);
+        let is_here = |mark: &Mark| mark.node.and_then(|node| lanes.of(node)) == Some(lane);
         if !select_mark(self.view, &self.scale(), at.x, is_here) {
             self.view.seek(self.scale().time(at.x));
         }
     }
 
     fn look(&self, at: Point) {
-        let lanes: Vec<_> = self
-            .lanes
-            .read_untracked()
-            .iter()
-            .map(|lane| lane.node)
-            .collect();
+        let lanes = self.lanes.read_untracked();
         let rows = diagram::rows(self.ground.extent.get_untracked(), lanes.len());
         let words = hover::words_on_lanes(self.view, &self.scale(), &lanes, rows, at);
         if *self.words.read_untracked() != words {
@@ -202,12 +197,8 @@ impl Hand {
 
 /// What the diagram shows, in one sentence.
 fn spoken_diagram(view: View) -> String {
-    let lanes = view.state.reading.read().nodes.len();
+    let (nodes, until) = (view.state.reading.read().nodes.len(), view.until.get());
     let (from, to) = untrack(|| view.range());
-    let tenth = |at: Micros| format!("{}.{}", at.as_secs(), at.as_millis() / 100 % 10);
-    format!(
-        "Space-time diagram, {lanes} lanes, from {} to {} seconds",
-        tenth(from),
-        tenth(to)
-    )
+    let (from, to) = (moment(from, until), moment(to, until));
+    format!("Space-time diagram of {nodes} nodes, from {from} to {to}")
 }

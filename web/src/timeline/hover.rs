@@ -5,54 +5,60 @@ use quorate::{Micros, NodeId};
 use quorate_sim::{FlightKind, History, Mark, MessageTrace};
 
 use super::View;
+use super::lanes::Lanes;
 use super::scale::Scale;
 use crate::canvas::{Point, column, real};
-use crate::format;
+use crate::{format, why};
 
 /// How near the pointer has to be.
 const REACH: f64 = 6.0;
 
 /// The nearest mark of those that are here.
-pub(super) fn mark_at(
-    history: &History,
+pub(super) fn mark_at<'a>(
+    history: &'a History,
     scale: &Scale,
     x: f64,
     is_here: impl Fn(&Mark) -> bool,
-) -> Option<(Micros, String)> {
+) -> Option<&'a Mark> {
     let (from, to) = (scale.time(x - REACH), scale.time(x + REACH));
     let marks = history.marks();
     let first = marks.partition_point(|mark| mark.at < from);
     let near = marks[first..].iter().take_while(|mark| mark.at <= to);
     let distance = |mark: &&Mark| (scale.x(mark.at) - x).abs();
-    let nearest = near
-        .filter(|mark| is_here(mark))
-        .min_by(|a, b| distance(a).total_cmp(&distance(b)));
-    nearest.map(|mark| (mark.at, mark.text.clone()))
+    near.filter(|mark| is_here(mark))
+        .min_by(|a, b| distance(a).total_cmp(&distance(b)))
+}
+
+/// `0:01.250: n2 leads term 3. A majority voted for it.`
+pub(super) fn mark_words(mark: &Mark, end: Micros) -> String {
+    let at = format::moment(mark.at, end);
+    format!("{at}: {}. {}", mark.text, why::mark(mark.kind))
 }
 
 /// What happened on the lane under the pointer, or the message that passes there.
 pub(super) fn words_on_lanes(
     view: View,
     scale: &Scale,
-    lanes: &[NodeId],
+    lanes: &Lanes,
     (top, pitch): (f64, f64),
     at: Point,
 ) -> String {
     let end = view.until.get_untracked();
-    let node = lanes.get(column((at.y - top) / pitch)).copied();
-    let is_here = |mark: &Mark| mark.node.is_some() && mark.node == node;
+    let lane = column((at.y - top) / pitch);
+    let is_here = |mark: &Mark| mark.node.and_then(|node| lanes.of(node)) == Some(lane);
     let place = |message: &MessageTrace| {
         let y = |node: NodeId| {
-            let lane = lanes.iter().position(|lane| *lane == node)?;
+            let lane = lanes.of(node)?;
             Some(top + pitch * (real(lane as u64) + 0.5))
         };
         let from = Point::new(scale.x(message.sent), y(message.from)?);
         let to = Point::new(scale.x(message.arrives), y(message.to)?);
-        Some(at.distance_to_segment(from, to))
+        let is_drawn = lanes.of(message.from) != lanes.of(message.to);
+        is_drawn.then(|| at.distance_to_segment(from, to))
     };
     view.state.with_history(|history| {
-        if let Some((when, text)) = mark_at(history, scale, at.x, is_here) {
-            return format!("{}: {text}", format::moment(when, end));
+        if let Some(mark) = mark_at(history, scale, at.x, is_here) {
+            return mark_words(mark, end);
         }
         let (from, to) = (scale.time(at.x - REACH), scale.time(at.x + REACH));
         let near = history.messages_between(from, to);
@@ -86,5 +92,6 @@ fn words(message: &MessageTrace, end: Micros) -> String {
         )
     };
     let (from, to, sent) = (message.from, message.to, format::moment(message.sent, end));
-    format!("{sent}: {from} to {to}, {what}; {outcome}")
+    let why = why::message(message.kind);
+    format!("{sent}: {from} to {to}, {what}; {outcome}. {why}")
 }

@@ -18,6 +18,7 @@ mod diagram;
 mod diagram_pane;
 mod gesture;
 mod hover;
+mod lanes;
 mod marks;
 mod other_future;
 mod pointer;

@@ -7,6 +7,7 @@ use quorate_sim::Mark;
 use web_sys::{Element, MouseEvent};
 
 use super::View;
+use super::hover::mark_at;
 use super::scale::Scale;
 use crate::canvas::{Extent, Point};
 use crate::state::Selection;
@@ -50,16 +51,8 @@ pub(super) fn select_mark(
     x: f64,
     is_here: impl Fn(&Mark) -> bool,
 ) -> bool {
-    const REACH: f64 = 6.0;
-    let (from, to) = (scale.time(x - REACH), scale.time(x + REACH));
     let nearest = view.state.with_history(|history| {
-        let marks = history.marks();
-        let first = marks.partition_point(|mark| mark.at < from);
-        let near = marks[first..].iter().take_while(|mark| mark.at <= to);
-        near.filter(|mark| is_here(mark))
-            .map(|mark| ((scale.x(mark.at) - x).abs(), mark))
-            .min_by(|a, b| a.0.total_cmp(&b.0))
-            .map(|(_, mark)| (mark.event, mark.at))
+        mark_at(history, scale, x, is_here).map(|mark| (mark.event, mark.at))
     });
     let Some((event, at)) = nearest else {
         return false;

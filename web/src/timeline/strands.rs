@@ -6,6 +6,7 @@
 use quorate::{Micros, NodeId};
 use quorate_sim::{FlightKind, History, MessageTrace};
 
+use super::lanes::Lanes;
 use super::scale::Scale;
 use super::thin::Sieve;
 use crate::canvas::{Dash, Palette, Pen, Point, Stroke, progress, real, term_slot};
@@ -82,8 +83,8 @@ pub(super) struct Strands {
 pub(super) struct Loom<'a> {
     /// Time to the right.
     pub(super) scale: &'a Scale,
-    /// The nodes, from top to bottom.
-    pub(super) lanes: &'a [NodeId],
+    /// From top to bottom.
+    pub(super) lanes: &'a Lanes,
     /// The height of the first lane.
     pub(super) top: f64,
     /// The distance from lane to lane.
@@ -100,14 +101,14 @@ impl Loom<'_> {
 
     /// The lane of a node.
     pub(super) fn lane(&self, node: NodeId) -> Option<usize> {
-        self.lanes.iter().position(|other| *other == node)
+        self.lanes.of(node)
     }
 
-    /// A number for sender, receiver and look together.
+    /// A number for sender, receiver and look together; none for a message that stays on its lane.
     fn route(&self, message: &MessageTrace) -> Option<usize> {
         let (from, to) = (self.lane(message.from)?, self.lane(message.to)?);
         let look = Look::of(message.kind) as usize;
-        Some((from * self.lanes.len() + to) * Look::ALL.len() + look)
+        (from != to).then_some((from * self.lanes.len() + to) * Look::ALL.len() + look)
     }
 }
 

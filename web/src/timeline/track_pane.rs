@@ -4,7 +4,7 @@ use leptos::ev::{KeyboardEvent, PointerEvent, WheelEvent};
 use leptos::html::Div;
 use leptos::prelude::*;
 use quorate::Micros;
-use quorate_sim::{History, Mark, MarkKind};
+use quorate_sim::{Mark, MarkKind};
 
 use super::gesture::{Grip, grip_at};
 use super::pointer::{Ground, select_mark};
@@ -13,7 +13,7 @@ use super::thin::Columns;
 use super::track::{self, Outline};
 use super::{View, hover, wheel};
 use crate::canvas::{Extent, Point, Sheet, use_extent, use_palette};
-use crate::format::{self, clock, clock_unit};
+use crate::format;
 use crate::state::Selection;
 
 /// The upper track.
@@ -25,6 +25,14 @@ pub(super) fn TrackPane(view: View) -> impl IntoView {
     let hand = Hand::new(view, Ground { node, extent });
     let spoken = Memo::new(move |_| spoken_time(view));
     let now_ms = Memo::new(move |_| view.state.reading.read().now.as_millis() / 10 * 10);
+    let has_keys = RwSignal::new(false);
+    let title = move || {
+        if has_keys.get() {
+            last_mark(view)
+        } else {
+            hand.words.get()
+        }
+    };
     view! {
         <div
             class="track"
@@ -37,9 +45,15 @@ pub(super) fn TrackPane(view: View) -> impl IntoView {
             aria-valuemax=move || view.until.get().as_millis().to_string()
             aria-valuenow=move || now_ms.get().to_string()
             aria-valuetext=spoken
-            title=hand.words
+            title=title
+            data-tip
+            on:focus=move |_| has_keys.set(true)
+            on:blur=move |_| has_keys.set(false)
             on:pointerdown=move |event| hand.press(&event)
-            on:pointermove=move |event| hand.follow(&event)
+            on:pointermove=move |event| {
+                has_keys.set(false);
+                hand.follow(&event);
+            }
             on:pointerup=move |_| hand.release()
             on:pointercancel=move |_| hand.release()
             on:wheel=move |event| hand.turn_wheel(&event)
@@ -92,6 +106,25 @@ fn draw_track(view: View, extent: ReadSignal<Extent>) -> (Sheet, Sheet) {
         }
     });
     (still, moving)
+}
+
+/// Commits are too many to be drawn one by one.
+fn has_shape(mark: &Mark) -> bool {
+    mark.kind != MarkKind::Commit
+}
+
+/// The last mark up to the present, for the keyboard.
+fn last_mark(view: View) -> String {
+    const KEYS: &str = "Shift , and Shift . go from mark to mark.";
+    let (now, end) = (view.state.reading.read().now, view.until.get());
+    view.state.with_history(|history| {
+        let marks = history.marks();
+        let mut past = marks[..marks.partition_point(|mark| mark.at <= now)].iter();
+        past.rfind(|mark| has_shape(mark)).map_or_else(
+            || KEYS.to_owned(),
+            |mark| format!("{} {KEYS}", hover::mark_words(mark, end)),
+        )
+    })
 }
 
 /// The moment of the selected mark.
@@ -154,7 +187,6 @@ impl Hand {
         let Some(at) = self.ground.press(event) else {
             return;
         };
-        let has_shape = |mark: &Mark| mark.kind != MarkKind::Commit;
         if track::is_on_marks(at.y) && select_mark(self.view, &self.scale(), at.x, has_shape) {
             return;
         }
@@ -183,16 +215,15 @@ impl Hand {
     }
 
     fn look(&self, at: Point) {
-        let has_shape = |mark: &Mark| mark.kind != MarkKind::Commit;
         let end = self.view.until.get_untracked();
         let mark = track::is_on_marks(at.y).then(|| {
             let scale = self.scale();
-            let near = |history: &History| hover::mark_at(history, &scale, at.x, has_shape);
-            self.view.state.with_history(near)
+            self.view.state.with_history(|history| {
+                let mark = hover::mark_at(history, &scale, at.x, has_shape)?;
+                Some(hover::mark_words(mark, end))
+            })
         });
-        let words = mark.flatten().map_or_else(String::new, |(when, text)| {
-            format!("{}: {text}", format::moment(when, end))
-        });
+        let words = mark.flatten().unwrap_or_default();
         if *self.words.read_untracked() != words {
             self.words.set(words);
         }
@@ -244,11 +275,7 @@ fn press_key(view: View, event: &KeyboardEvent) {
 fn spoken_time(view: View) -> String {
     let picture = view.state.reading.read();
     let until = view.until.get();
-    let moment = |at| {
-        format!("{} {}", clock(at, until), clock_unit(until))
-            .trim_end()
-            .to_owned()
-    };
+    let moment = |at| format::moment(at, until);
     let leader = picture.leader.map_or_else(
         || "no leader".to_owned(),
         |leader| {

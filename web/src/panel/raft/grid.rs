@@ -9,12 +9,12 @@ use leptos::html::Div;
 use leptos::prelude::*;
 use quorate::NodeId;
 use wasm_bindgen::JsCast;
-use web_sys::{Element, HtmlElement, HtmlTableCellElement, HtmlTableRowElement};
+use web_sys::{Element, HtmlTableCellElement, HtmlTableRowElement};
 
 use super::view::{GridView, Square, origin};
 use crate::canvas::{Glyph, GlyphKind};
 use crate::state::{LabState, Selection};
-use crate::width;
+use crate::{arrows, width};
 
 /// Width of the names and of one column, in rem.
 const NAMES_REM: f64 = 6.6;
@@ -50,6 +50,13 @@ pub(super) fn LogGrid(
         };
         state.selection.set(now);
     };
+    // Only this cell has its words, and keeps them up with the log.
+    let looked_at = RwSignal::new_local(None);
+    Effect::new(move |_| {
+        if let Some(cell) = &*looked_at.read() {
+            explain(cell, &grid.read(), state);
+        }
+    });
     let voters = move || {
         grid.read()
             .rows
@@ -64,8 +71,16 @@ pub(super) fn LogGrid(
             <table
                 class="loggrid"
                 on:click=move |event| pick(closest_cell(event.target()))
-                on:keydown=move |event| walk(&event)
-                on:mouseover=move |event| explain(closest_cell(event.target()).as_ref(), grid, state)
+                on:keydown=move |event| {
+                    let cell = closest_cell(event.target());
+                    if event.key() == "Enter" {
+                        // The button of a column clicks by itself.
+                        pick(cell.filter(|cell| row_of(cell).is_some()));
+                    }
+                    walk(&event);
+                }
+                on:mouseover=move |event| looked_at.set(closest_cell(event.target()))
+                on:focusin=move |event| looked_at.set(closest_cell(event.target()))
             >
                 <caption class="sr">
                     "Replicated log: one row per voter, one column per index, the term in each cell"
@@ -246,41 +261,50 @@ fn columns_in(width_rem: f64) -> u32 {
         .clamp(FEWEST_COLUMNS, MOST_COLUMNS) as u32
 }
 
-/// Left and right move between the buttons of the columns.
+/// The arrow keys move between the buttons of the columns, and from them through the entries.
 fn walk(event: &KeyboardEvent) {
-    let Some(head) = closest_cell(event.target()) else {
-        return;
-    };
-    let next = match event.key().as_str() {
-        "ArrowLeft" => head.previous_element_sibling(),
-        "ArrowRight" => head.next_element_sibling(),
+    let step = match event.key().as_str() {
+        "ArrowLeft" => (0, -1),
+        "ArrowRight" => (0, 1),
+        "ArrowUp" => (-1, 0),
+        "ArrowDown" => (1, 0),
         _ => return,
     };
-    let button = next.and_then(|head| head.first_element_child());
-    if let Some(button) = button.and_then(|button| button.dyn_into::<HtmlElement>().ok()) {
-        event.prevent_default();
-        // An element that cannot take the focus leaves it where it is.
-        let _ = button.focus();
-    }
+    let next = closest_cell(event.target()).and_then(|cell| beside(&cell, step));
+    arrows::focus(event, next);
 }
 
-/// Gives a cell its words when it is pointed at.
-fn explain(cell: Option<&HtmlTableCellElement>, grid: Memo<GridView>, state: LabState) {
-    let place = cell.and_then(|cell| Some((cell, row_of(cell)?, column_of(cell)?)));
-    let Some((cell, row, at)) = place else {
-        return;
-    };
-    let grid = grid.read_untracked();
-    let row = grid.rows.get(row);
-    let square = row.and_then(|row| Some((row.node, row.squares.get(at)?)));
-    if let Some((node, square)) = square
-        && let Some(entry) = square.cell
-    {
-        let end = state.run.read_untracked().end;
-        let origin = state.with_history(|history| origin(&entry, history.leaders(), end));
-        let (index, words) = (grid.columns[at], square.words());
-        cell.set_title(&format!("{node}, index {index}: {words}. {origin}"));
+/// What takes the focus so many rows and columns away.
+fn beside(cell: &HtmlTableCellElement, (down, right): (i32, i32)) -> Option<Element> {
+    let row: HtmlTableRowElement = cell.parent_element()?.dyn_into().ok()?;
+    let rows = row.closest("table").ok()??.query_selector_all("tr").ok()?;
+    let row = rows.item(u32::try_from(row.row_index() + down).ok()?)?;
+    let column = u32::try_from(cell.cell_index() + right).ok();
+    let cells = row.dyn_into::<Element>().ok()?.children();
+    let next = cells.item(column.filter(|column| *column > 0)?)?;
+    if next.tag_name() == "TH" {
+        return next.first_element_child();
     }
+    // Only the cells that were visited, of some thousand.
+    next.set_attribute("tabindex", "-1").ok()?;
+    next.set_attribute("data-tip", "").ok()?;
+    Some(next)
+}
+
+/// Gives a cell its words.
+fn explain(cell: &HtmlTableCellElement, grid: &GridView, state: LabState) -> Option<()> {
+    let (row, at) = (grid.rows.get(row_of(cell)?)?, column_of(cell)?);
+    let (square, index) = (row.squares.get(at)?, grid.columns.get(at)?);
+    let end = state.run.read_untracked().end;
+    let words = square.cell.map_or_else(
+        || "no entry.".to_owned(),
+        |entry| {
+            let origin = state.with_history(|history| origin(&entry, history.leaders(), end));
+            format!("{}. {origin}", square.words())
+        },
+    );
+    cell.set_title(&format!("{}, index {index}: {words}", row.node));
+    Some(())
 }
 
 fn closest_cell(target: Option<web_sys::EventTarget>) -> Option<HtmlTableCellElement> {

@@ -8,6 +8,7 @@ mod view;
 use leptos::prelude::*;
 use quorate_sim::Focus;
 
+use crate::deferred::Step;
 use crate::format;
 use crate::icon::{Icon, IconName};
 use crate::loaded::loaded;
@@ -61,9 +62,7 @@ pub(super) fn RaftPanel() -> impl IntoView {
                 {loaded(Part::Rest, move || view! { <LogTable grid /> })}
             </Show>
         </section>
-        <Legend />
-        <EntryDetail selected />
-        <ProgressTable />
+        {Step::Details.makes(move || view! { <Legend /><EntryDetail selected /><ProgressTable /> })}
     }
 }
 

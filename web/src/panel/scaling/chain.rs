@@ -95,7 +95,7 @@ impl Record {
         let made = words.mark.at;
         let at = decisions.iter().position(|mark| mark.at == made)?;
         Some(Self {
-            time: format::clock(made, end) + format::clock_unit(end),
+            time: format::moment(made, end),
             before: at.checked_sub(1).map(|before| decisions[before].at),
             after: decisions.get(at + 1).map(|mark| mark.at),
             latest: decisions.last()?.at,

@@ -4,10 +4,10 @@ use leptos::html::{Div, Input};
 use leptos::prelude::*;
 use quorate::NodeId;
 use quorate_sim::Action;
-use wasm_bindgen::JsCast;
-use web_sys::{Element, HtmlElement};
+use web_sys::Element;
 
 use super::view::{Chip, Row, added};
+use crate::arrows::move_focus;
 use crate::format;
 use crate::icon::{Icon, IconName};
 use crate::seen::Seen;
@@ -63,16 +63,6 @@ fn ReplicaRow(node: NodeId) -> impl IntoView {
         })
     });
     let input = NodeRef::<Input>::new();
-    // Clicking a chip puts its name into the form, so that removing needs no typing.
-    let take_name = move |event: web_sys::MouseEvent| {
-        let target = event
-            .target()
-            .and_then(|target| target.dyn_into::<Element>().ok());
-        let chip = target.and_then(|target| target.closest("[data-name]").ok().flatten());
-        if let Some((input, chip)) = input.get_untracked().zip(chip) {
-            input.set_value(&chip.get_attribute("data-name").unwrap_or_default());
-        }
-    };
     let count = Memo::new(move |_| row.read().chips.len());
     let more = Memo::new(move |_| row.read().hidden);
     let hidden = move || {
@@ -94,9 +84,9 @@ fn ReplicaRow(node: NodeId) -> impl IntoView {
                 </small>
                 <small>{move || row.read().merged.clone()}</small>
             </div>
-            <div class="elems" on:click=take_name>
+            <div class="elems" on:keydown=move |event| move_focus(&event)>
                 <For each=move || 0..count.get() key=|at| *at let:at>
-                    <ChipAt row at />
+                    <ChipAt row at input />
                 </For>
                 {hidden}
             </div>
@@ -105,46 +95,44 @@ fn ReplicaRow(node: NodeId) -> impl IntoView {
     }
 }
 
-/// The chip at a place of a row. Most of them stay as they are while others age.
+/// The chip at a place of a row. Its button stays, and so keeps the focus while the element ages.
 #[component]
-fn ChipAt(row: Memo<Row>, at: usize) -> impl IntoView {
+fn ChipAt(row: Memo<Row>, at: usize, input: NodeRef<Input>) -> impl IntoView {
     let state = expect_context::<LabState>();
-    let chip = Memo::new(move |_| row.read().chips.get(at).cloned());
-    // Looked up only when it is pointed at.
-    let explain = move |event: web_sys::MouseEvent| {
-        let Some(chip) = chip.get_untracked() else {
-            return;
-        };
-        let (now, end) = (
-            state.frame.read_untracked().now,
-            state.run.read_untracked().end,
-        );
-        if let Some(added) = state.with_history(|history| added(history, &chip.name, now, end)) {
-            event_target::<HtmlElement>(&event).set_title(&format!("{} {added}", chip.title));
+    let chip = Memo::new(move |_| row.read().chips.get(at).cloned().unwrap_or_default());
+    let is_looked_at = RwSignal::new(false);
+    // It searches the history, which is too much work for all elements all the time.
+    let title = move || {
+        let Chip { name, title, .. } = &*chip.read();
+        let now = state.frame.read_untracked().now;
+        let end = state.run.read_untracked().end;
+        let added = || state.with_history(|history| added(history, name, now, end));
+        let added = is_looked_at.get().then(added).flatten();
+        added.map_or_else(|| title.clone(), |added| format!("{title} {added}"))
+    };
+    // So removing needs no typing.
+    let take_name = move |_| {
+        if let Some(input) = input.get_untracked() {
+            input.set_value(&chip.read_untracked().name);
         }
     };
-    move || {
-        let Chip {
-            name,
-            note,
-            class,
-            age_percent,
-            title,
-        } = chip.get()?;
-        let gone = if class.contains("tomb") { "gone" } else { "" };
-        let shown = name.clone();
-        Some(view! {
-            <span
-                class=class
-                style:--age=format!("{age_percent}%")
-                title=title
-                data-name=name
-                on:mouseenter=explain
-            >
-                <span class=gone>{shown}</span>
-                <span class="dot">{note}</span>
-            </span>
-        })
+    view! {
+        <button
+            type="button"
+            class=move || chip.read().class
+            style:--age=move || format!("{}%", chip.read().age_percent)
+            tabindex=if at == 0 { "0" } else { "-1" }
+            title=title
+            data-tip
+            on:click=take_name
+            on:mouseenter=move |_| is_looked_at.set(true)
+            on:mouseleave=move |_| is_looked_at.set(false)
+            on:focus=move |_| is_looked_at.set(true)
+            on:blur=move |_| _ = is_looked_at.try_set(false)
+        >
+            <span class="name">{move || chip.read().name.clone()}</span>
+            <span class="dot">{move || chip.read().note.clone()}</span>
+        </button>
     }
 }
 

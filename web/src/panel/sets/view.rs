@@ -10,7 +10,7 @@ use crate::format;
 const MOST_CHIPS: usize = 40;
 
 /// A live element or a remembered removal.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Chip {
     /// The element.
     pub(super) name: String,

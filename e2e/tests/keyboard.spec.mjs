@@ -1,0 +1,75 @@
+// What a pointer is told by resting on something, the keyboard is told by its focus.
+import { AxeBuilder } from "@axe-core/playwright";
+import { expect } from "@playwright/test";
+import { test } from "./lab.mjs";
+
+/** Presses Tab until the focus is on what the locator finds, or within it. */
+async function tabTo(page, locator) {
+  const hasFocus = () => locator.evaluate((element) => element.contains(document.activeElement));
+  for (let stops = 0; stops < 100 && !(await hasFocus()); stops += 1) await page.keyboard.press("Tab");
+  expect(await hasFocus()).toBe(true);
+}
+
+/** Pauses a run that has committed something, and names its leader. */
+async function pausedAtWork(lab) {
+  const leader = await lab.leaderName();
+  await expect(lab.node("n1")).toHaveAccessibleName(/commit [1-9]/);
+  await lab.pause();
+  return leader;
+}
+
+test("nodes and messages are explained, until Escape is pressed", async ({ lab, page }) => {
+  await pausedAtWork(lab);
+  const [tip, messages] = [page.getByRole("tooltip"), page.getByRole("group", { name: "Messages" })];
+  await expect(async () => {
+    await page.keyboard.press(".");
+    expect(await messages.getByRole("button").count()).toBeGreaterThan(1);
+  }).toPass();
+  await tabTo(page, page.getByRole("group", { name: "Nodes" }));
+  await expect(tip).toHaveText(/^n1, .*Since 0:0/);
+  await page.keyboard.press("ArrowRight");
+  await expect(tip).toHaveText(/^n2, .*Since 0:0/);
+
+  await page.keyboard.press("Tab");
+  await expect(tip).toHaveText(/^n\d to n\d: .* under way\. [A-Z].*\.$/);
+  const { violations } = await new AxeBuilder({ page }).analyze();
+  expect(violations.map(({ id, nodes }) => `${id}: ${nodes[0].html}`)).toEqual([]);
+  await page.keyboard.press("Escape");
+  await expect(tip).toBeHidden();
+});
+
+test("the arrow keys go through the log, and Enter selects an entry", async ({ lab, page }) => {
+  const leader = await pausedAtWork(lab);
+  const grid = page.getByRole("region", { name: "Log grid" });
+  await tabTo(page, grid.locator("thead"));
+  await page.keyboard.press("ArrowDown");
+  await expect(page.getByRole("tooltip")).toHaveText(/^n1, index \d+: no entry/);
+  for (let column = 0; column < 48; column += 1) await page.keyboard.press("ArrowLeft");
+  await expect(page.getByRole("tooltip")).toHaveText(new RegExp(`^n1, index 1: .*appended by ${leader}.*majority`));
+  await page.keyboard.press("ArrowDown");
+  await expect(page.getByRole("tooltip")).toHaveText(/^n2, index 1: /);
+  await page.keyboard.press("Enter");
+  await expect(page.getByText("entry 1 selected")).toBeVisible();
+});
+
+test("an element is explained, and removed without typing its name", async ({ lab, page }) => {
+  await pausedAtWork(lab);
+  await lab.tab("Sets");
+  await lab.add("n2", "anorak");
+  const anorak = lab.replica("n2").getByRole("button", { name: /^anorak/ });
+  await expect(anorak).toBeVisible();
+  await page.keyboard.press("Shift+Tab");
+  await page.keyboard.press("Shift+Tab");
+  await expect(page.getByRole("tooltip")).toHaveText(/^anorak is in the set: .* n2 last added it at 0:0/);
+  for (const key of ["Enter", "Tab", "Tab", "Tab", "Enter"]) await page.keyboard.press(key);
+  await expect(anorak).toHaveAccessibleDescription(/^anorak was removed/);
+});
+
+test("the timeline tells the mark that the keys have led to", async ({ lab, page }) => {
+  const leader = await pausedAtWork(lab);
+  await tabTo(page, page.getByRole("slider", { name: "Simulated time" }));
+  await page.keyboard.press("Home");
+  await expect(page.getByRole("tooltip")).toHaveText("Shift , and Shift . go from mark to mark.");
+  await page.keyboard.press("Shift+>");
+  await expect(page.getByRole("tooltip")).toHaveText(new RegExp(`^0:0.*${leader} leads.*A majority voted for it`));
+});

@@ -1,0 +1,183 @@
+//! Which nodes have a lane in the space-time diagram.
+//!
+//! Each has its own while there is room to name them all. Beyond that the workers share the last one, but for the
+//! selected worker: fifty lines in a hundred pixels are one block.
+
+use std::collections::BTreeMap;
+use std::ops::Deref;
+
+use quorate::NodeId;
+use quorate::raft::Role;
+use quorate_sim::{History, LaneRole, NodeView, ProcessState, RoleSpan, Snapshot};
+
+use super::scale::Scale;
+use crate::state::Selection;
+
+/// A lane with its name and what its nodes are at present.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Lane {
+    /// One node, or the workers.
+    pub(super) nodes: Vec<NodeId>,
+    /// The name of the node, or how many they are.
+    pub(super) name: String,
+    /// What they are.
+    pub(super) role: &'static str,
+}
+
+/// The lanes, from top to bottom.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Lanes {
+    lanes: Vec<Lane>,
+    places: BTreeMap<NodeId, usize>,
+}
+
+impl Deref for Lanes {
+    type Target = [Lane];
+
+    fn deref(&self) -> &[Lane] {
+        &self.lanes
+    }
+}
+
+impl Lanes {
+    /// Those of the nodes that exist now or ran within the window, where there is `room` for so many.
+    pub(super) fn new(
+        history: &History,
+        picture: &Snapshot,
+        window: &Scale,
+        room: usize,
+        selection: Selection,
+    ) -> Self {
+        let view = |node| picture.nodes.iter().find(|view| view.id == node);
+        let is_on = |span: &RoleSpan| span.role != LaneRole::Off;
+        let is_shown = |node: &NodeId| {
+            view(*node).is_some() || within(history.roles(*node), window).iter().any(is_on)
+        };
+        let shown: Vec<_> = history.lanes().filter(is_shown).collect();
+        let is_worker = |node: &NodeId| {
+            let last = history.roles(*node).iter().rfind(|span| is_on(span));
+            last.is_none_or(|span| span.role == LaneRole::Worker)
+                && selection != Selection::Node(*node)
+        };
+        let is_tight =
+            shown.len() > room && shown.iter().filter(|node| is_worker(node)).count() > 1;
+        let (shared, own): (Vec<_>, Vec<_>) = shown
+            .into_iter()
+            .partition(|node| is_tight && is_worker(node));
+        let own = own.into_iter().map(|node| Lane {
+            nodes: vec![node],
+            name: node.to_string(),
+            role: view(node).map_or("off", lane_role),
+        });
+        let shared = is_tight.then(|| Lane {
+            name: shared.len().to_string(),
+            nodes: shared,
+            role: "workers",
+        });
+        let lanes: Vec<_> = own.chain(shared).collect();
+        let mut places = BTreeMap::new();
+        for (place, lane) in lanes.iter().enumerate() {
+            for node in &lane.nodes {
+                places.insert(*node, place);
+            }
+        }
+        Self { lanes, places }
+    }
+
+    /// The place of the lane that a node is on.
+    pub(super) fn of(&self, node: NodeId) -> Option<usize> {
+        self.places.get(&node).copied()
+    }
+}
+
+/// The spans that cross the window. Spans are in order, so the search is logarithmic.
+pub(super) fn within<'a>(spans: &'a [RoleSpan], scale: &Scale) -> &'a [RoleSpan] {
+    let first = spans.partition_point(|span| span.to.is_some_and(|to| to < scale.from));
+    let last = spans.partition_point(|span| span.from <= scale.to);
+    spans.get(first..last).unwrap_or_default()
+}
+
+/// What a node is at present, in one word beside its lane.
+fn lane_role(node: &NodeView) -> &'static str {
+    match (node.process, node.raft.as_ref().map(|raft| raft.role)) {
+        (ProcessState::Crashed, _) => "down",
+        (ProcessState::Paused, _) => "paused",
+        (_, Some(Role::Leader)) => "leader",
+        (_, Some(Role::Follower)) => "follower",
+        (_, Some(Role::Candidate)) => "candidate",
+        (_, Some(Role::PreCandidate)) => "pre-vote",
+        (ProcessState::Starting { .. }, None) => "starting",
+        (ProcessState::Draining, None) => "draining",
+        (ProcessState::Running, None) => "worker",
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use quorate::Micros;
+    use quorate_sim::{Focus, Lab, Scenario};
+
+    use super::*;
+
+    fn span(from: u64, to: Option<u64>) -> RoleSpan {
+        RoleSpan {
+            from: Micros(from),
+            to: to.map(Micros),
+            role: LaneRole::Follower,
+            term: 1,
+        }
+    }
+
+    #[test]
+    fn only_spans_that_cross_the_window_are_drawn() {
+        let spans = [
+            span(0, Some(10)),
+            span(10, Some(20)),
+            span(20, Some(30)),
+            span(30, None),
+        ];
+        let scale = |from, to| Scale {
+            from: Micros(from),
+            to: Micros(to),
+            left: 0.0,
+            right: 1.0,
+        };
+        assert_eq!(within(&spans, &scale(12, 25)), &spans[1..3]);
+        assert_eq!(within(&spans, &scale(35, 99)), &spans[3..]);
+        assert_eq!(within(&spans, &scale(0, 1_000)), &spans[..]);
+        assert_eq!(within(&[], &scale(0, 1_000)), &[]);
+    }
+
+    #[test]
+    fn workers_share_a_lane_where_there_is_no_room_for_all() {
+        let fleet = r#"{ "version": 2, "name": "", "seed": 7, "until": 60000000, "voters": 3,
+            "load": { "kind": "constant", "requests_per_second": 50 },
+            "autoscale": { "strategy": { "kind": "threshold" },
+                           "guards": { "bounds": { "min_nodes": 14, "max_nodes": 14 } } } }"#;
+        let mut lab = Lab::new(Scenario::parse(fleet).unwrap(), None).unwrap();
+        lab.advance(Micros::from_secs(60), u64::MAX);
+        let picture = lab.snapshot(&Focus::default());
+        let window = Scale {
+            from: lab.now(),
+            to: lab.now(),
+            left: 0.0,
+            right: 1.0,
+        };
+        let lanes = |room, selection| Lanes::new(lab.history(), &picture, &window, room, selection);
+        let (all, last) = (picture.nodes.len(), picture.nodes.last().unwrap().id);
+        let voters = picture
+            .nodes
+            .iter()
+            .filter(|node| node.raft.is_some())
+            .count();
+        assert!(all > voters + 2, "{voters} of {all}");
+        assert_eq!(lanes(all, Selection::None).len(), all);
+
+        let tight = lanes(all - 1, Selection::None);
+        assert_eq!((tight.len(), tight.of(last)), (voters + 1, Some(voters)));
+        assert_eq!(tight[voters].name, (all - voters).to_string());
+
+        let chosen = lanes(all - 1, Selection::Node(last));
+        assert_eq!(chosen[chosen.of(last).unwrap()].nodes, [last]);
+    }
+}
