@@ -51,12 +51,13 @@ async function simulated(page) {
 }
 
 /** A row of the table of frames. */
-async function frames(nodes, speed, panel = "Raft") {
+async function frames(nodes, speed, panel = "Raft", section = undefined) {
   const page = await run(scenario(Math.min(nodes, 7), nodes, { until: 3_000e6 }), 10);
   await page.getByRole("tab", { name: panel }).click();
   // By then all nodes have started.
   await expect.poll(() => simulated(page), { timeout: 60_000 }).toBeGreaterThan(60);
   await expect(page.getByRole("group", { name: "Nodes" }).getByRole("button")).toHaveCount(nodes);
+  if (section) await page.getByRole("heading", { name: section }).evaluate((heading) => heading.scrollIntoView());
   await page.getByRole("slider", { name: "Speed" }).fill(String(STOPS[speed]));
   const [from, began] = [await simulated(page), performance.now()];
   const { work, count, long } = await page.evaluate(async (seconds) => {
@@ -69,7 +70,8 @@ async function frames(nodes, speed, panel = "Raft") {
   const reached = (((await simulated(page)) - from) * 1_000) / (performance.now() - began);
   const times = [0.5, 0.95].map((share) => percentile(work, share).toFixed(1)).join(" / ");
   const rate = Math.round(count / SECONDS);
-  console.log(`| ${nodes}, ${speed} ×, ${panel} | ${times} ms | ${long} | ${rate} | ${Math.round(reached)} × |`);
+  const what = `${nodes}, ${speed} ×, ${panel}${section ? ` at ${section}` : ""}`;
+  console.log(`| ${what} | ${times} ms | ${long} | ${rate} | ${Math.round(reached)} × |`);
   await page.close();
 }
 
@@ -139,6 +141,8 @@ for (const nodes of [5, 50]) {
   for (const speed of [1, 10, 100]) await frames(nodes, speed);
 }
 await frames(50, 10, "Sets");
+await frames(50, 10, "Sets", "Prune");
+for (const panel of ["Scaling", "Invariants", "Events"]) await frames(50, 10, panel);
 
 if (shots) {
   for (const [width, height, scheme] of [

@@ -84,6 +84,20 @@ test("among fifty nodes every voter has its lane, and the workers share one", as
   await expect.poll(written).toMatch(/^n1 \S+ n2 \S+ n3 .* n9 \S+ 41 workers$/);
 });
 
+test("of fifty replicas the ten furthest behind are compared, until all are asked for", async ({ page }) => {
+  const lab = await openWith(page, scenario(7, 50));
+  await expect(lab.nodes).toHaveCount(50);
+  await lab.tab("Sets");
+  await expect(lab.replica("n50")).toBeAttached();
+  await lab.pause();
+  const all = page.getByRole("button", { name: "Show all 50 replicas" });
+  const rows = page.getByRole("region", { name: "Durable version vectors" }).locator("tbody tr");
+  await page.getByRole("heading", { name: "Prune" }).scrollIntoViewIfNeeded();
+  await expect(rows).toHaveCount(10);
+  await all.click();
+  await expect(rows).toHaveCount(50);
+});
+
 test("a replica that is scrolled to is as new as those that were seen all the time", async ({ page }) => {
   const lab = await openWith(page, scenario(7, 50));
   await lab.tab("Sets");

@@ -390,11 +390,7 @@ impl History {
             }
             NoticeKind::Ordered => self.row(notice, "fleet", "is ordered and boots".into()),
             NoticeKind::Ready => {
-                // One that has only drained is what it was.
-                let last = notice.node.and_then(|node| self.roles(node).last());
-                if last.is_none_or(|span| span.role == LaneRole::Off) {
-                    self.lane(notice, LaneRole::Worker, 0);
-                }
+                self.lane_of_ready(notice);
                 self.row(notice, "fleet", "is ready".into());
             }
             NoticeKind::Draining => self.row(notice, "fleet", "drains".into()),
@@ -560,6 +556,14 @@ impl History {
             role,
             term,
         });
+    }
+
+    /// A node that has booted is a worker; one that has only drained is what it was.
+    fn lane_of_ready(&mut self, notice: &Notice) {
+        let last = notice.node.and_then(|node| self.roles(node).last());
+        if last.is_none_or(|span| span.role == LaneRole::Off) {
+            self.lane(notice, LaneRole::Worker, 0);
+        }
     }
 
     /// The same role in a later term. A worker that learns of a term has joined the consensus.

@@ -14,10 +14,6 @@ pub(super) fn BytesTable() -> impl IntoView {
     let seen = Seen::new();
     let bars = seen.view(state, |snapshot| Bar::all(&snapshot.sets));
     let count = Memo::new(move |_| bars.read().len());
-    let bar = move |at| {
-        let bar = Memo::new(move |_| bars.read().get(at).cloned());
-        move || bar.get().map(Bar::view)
-    };
     view! {
         <section
             class="sect apart"
@@ -29,7 +25,7 @@ pub(super) fn BytesTable() -> impl IntoView {
             </header>
             <div class="bytes">
                 <For each=move || 0..count.get() key=|at| *at let:at>
-                    {bar(at)}
+                    <BarAt bars at />
                 </For>
             </div>
             <div class="legend">
@@ -68,27 +64,35 @@ impl Bar {
         format!("{}.{}%", permille / 10, permille % 10)
     }
 
-    fn view(self) -> impl IntoView {
+    fn words(&self) -> String {
         let BytesView {
             live,
             context,
             journal,
         } = self.bytes;
-        let words = format!(
+        format!(
             "{}: {live} live, {context} context, {journal} journal",
             self.node
-        );
-        view! {
-            <div class="brow">
-                <span>{self.node.clone()}</span>
-                <div class="bar" role="img" aria-label=words.clone() title=words>
-                    <i class="live" style:width=self.width(live)></i>
-                    <i class="ctx" style:width=self.width(context)></i>
-                    <i class="tomb" style:width=self.width(journal)></i>
-                </div>
-                <span class="total mono">{format::bytes(total(self.bytes))}</span>
+        )
+    }
+}
+
+/// The bar at a place of the table. Its elements stay, and get other widths.
+#[component]
+fn BarAt(bars: Memo<Vec<Bar>>, at: usize) -> impl IntoView {
+    let bar = Memo::new(move |_| bars.read().get(at).cloned());
+    let text =
+        move |of: fn(&Bar) -> String| move || bar.read().as_ref().map(of).unwrap_or_default();
+    view! {
+        <div class="brow">
+            <span>{text(|bar| bar.node.clone())}</span>
+            <div class="bar" role="img" aria-label=text(Bar::words) title=text(Bar::words)>
+                <i class="live" style:width=text(|bar| bar.width(bar.bytes.live))></i>
+                <i class="ctx" style:width=text(|bar| bar.width(bar.bytes.context))></i>
+                <i class="tomb" style:width=text(|bar| bar.width(bar.bytes.journal))></i>
             </div>
-        }
+            <span class="total mono">{text(|bar| format::bytes(total(bar.bytes)))}</span>
+        </div>
     }
 }
 

@@ -2,6 +2,7 @@
 //! keeps it from forgetting.
 
 mod bytes;
+mod matrix;
 mod prune;
 mod replicas;
 mod stability;

@@ -1,22 +1,32 @@
 //! What is on whose disk, and who holds the frontier back.
 //!
-//! Fifty replicas have 2,500 cells. The browser makes those of a row from one text, and only when one of them has
-//! changed.
+//! Fifty replicas have 2,500 cells, which take a browser a fifth of a second to lay out and paint. So of many replicas
+//! those are shown that are furthest behind, until all are asked for. The browser makes the cells of a row from one
+//! text, and only when one of them has changed.
 
 use std::fmt::Write;
 
 use leptos::prelude::*;
 
-use super::view::{Lag, Matrix};
+use super::matrix::{Lag, Matrix};
 use crate::seen::Seen;
 use crate::state::LabState;
+
+/// The rows and the columns of an excerpt.
+const EXCERPT: usize = 10;
 
 /// The matrix of durable version vectors and their meet.
 #[component]
 pub(super) fn Stability() -> impl IntoView {
     let state = expect_context::<LabState>();
     let seen = Seen::new();
-    let matrix = seen.view(state, |snapshot| Matrix::new(&snapshot.sets));
+    let is_whole = RwSignal::new(false);
+    let matrix = seen.view(state, move |snapshot| {
+        let is_cut = !is_whole.get() && snapshot.sets.replicas.len() > EXCERPT;
+        let most = if is_cut { EXCERPT } else { usize::MAX };
+        Matrix::new(&snapshot.sets).excerpt(most)
+    });
+    let replicas = state.view(|snapshot| snapshot.sets.replicas.len());
     let epoch = state.view(|snapshot| format!("membership epoch {}", snapshot.sets.epoch));
     let columns = Memo::new(move |_| matrix.read().columns.clone());
     let heads = move || {
@@ -64,6 +74,19 @@ pub(super) fn Stability() -> impl IntoView {
                 </table>
             </div>
             <p class="sub verdict">{move || matrix.read().verdict.clone()}</p>
+            <Show when=move || { replicas.get() > EXCERPT }>
+                <button
+                    class="btn small"
+                    type="button"
+                    on:click=move |_| is_whole.update(|is_whole| *is_whole = !*is_whole)
+                >
+                    {move || if is_whole.get() {
+                        format!("Only the {EXCERPT} furthest behind")
+                    } else {
+                        format!("Show all {} replicas", replicas.get())
+                    }}
+                </button>
+            </Show>
         </section>
     }
 }

@@ -1,6 +1,5 @@
 //! The sets as data: chips, the matrix of vectors, and who holds whom back.
 
-use quorate::crdt::ReplicaId;
 use quorate::{Micros, NodeId};
 use quorate_sim::{ElementView, History, ReplicaView, SetsView, TombstoneView};
 
@@ -112,97 +111,6 @@ pub(super) fn added(history: &History, element: &str, now: Micros, end: Micros) 
     Some(format!("{} last added it at {at}.", row.node?))
 }
 
-/// What every replica has on disk of every other's events.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct Matrix {
-    /// The replicas whose events are counted, as columns.
-    pub(super) columns: Vec<String>,
-    /// One row per replica.
-    pub(super) rows: Vec<MatrixRow>,
-    /// The meet of all rows.
-    pub(super) frontier: Vec<u64>,
-    /// Who holds the frontier back, in words.
-    pub(super) verdict: String,
-}
-
-/// One replica's durable vector.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct MatrixRow {
-    /// The replica's node.
-    pub(super) node: String,
-    /// It holds the frontier back more than any other.
-    pub(super) holds_back: bool,
-    /// Events per column, and whether others know of more.
-    pub(super) cells: Vec<(u64, Lag)>,
-}
-
-/// Whether a replica lacks events that others have on disk.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Lag {
-    /// It has them all.
-    Even,
-    /// It lacks some.
-    Behind,
-}
-
-impl Matrix {
-    /// The matrix of the sets.
-    pub(super) fn new(sets: &SetsView) -> Self {
-        let mut columns: Vec<ReplicaId> = sets
-            .replicas
-            .iter()
-            .flat_map(|replica| replica.durable.iter())
-            .map(|(id, _)| id)
-            .collect();
-        columns.sort_unstable();
-        columns.dedup();
-        let most: Vec<u64> = columns
-            .iter()
-            .map(|column| most_of(sets, *column))
-            .collect();
-        let back = sets.held_back_by.map(|(replica, _)| replica.node);
-        let row = |replica: &ReplicaView| MatrixRow {
-            node: replica.node.to_string(),
-            holds_back: back == Some(replica.node),
-            cells: columns
-                .iter()
-                .zip(&most)
-                .map(|(column, most)| {
-                    let has = replica.durable.get(*column);
-                    (has, if has < *most { Lag::Behind } else { Lag::Even })
-                })
-                .collect(),
-        };
-        Self {
-            rows: sets.replicas.iter().map(row).collect(),
-            frontier: columns
-                .iter()
-                .map(|column| sets.frontier.get(*column))
-                .collect(),
-            verdict: verdict(sets.held_back_by),
-            columns: columns.iter().map(ToString::to_string).collect(),
-        }
-    }
-}
-
-fn most_of(sets: &SetsView, column: ReplicaId) -> u64 {
-    sets.replicas
-        .iter()
-        .map(|replica| replica.durable.get(column))
-        .max()
-        .unwrap_or(0)
-}
-
-fn verdict(held_back_by: Option<(ReplicaId, u64)>) -> String {
-    match held_back_by {
-        Some((replica, 1)) => format!("{replica} holds it back: 1 event is not on its disk."),
-        Some((replica, missing)) => {
-            format!("{replica} holds it back: {missing} events are not on its disk.")
-        }
-        None => String::from("No replica holds the frontier back: everything is on every disk."),
-    }
-}
-
 /// How many removals a prune would take now, of how many, over the replicas of some nodes.
 pub(super) fn prunable(sets: &SetsView, of: impl Fn(NodeId) -> bool) -> (usize, usize) {
     let removals = sets
@@ -218,6 +126,7 @@ pub(super) fn prunable(sets: &SetsView, of: impl Fn(NodeId) -> bool) -> (usize, 
 
 #[cfg(test)]
 mod tests {
+    use quorate::crdt::ReplicaId;
     use quorate::crdt::{Dot, VersionVector};
     use quorate_sim::BytesView;
 
@@ -325,12 +234,5 @@ mod tests {
         };
         assert_eq!(prunable(&sets, |_| true), (3, 4));
         assert_eq!(prunable(&sets, |node| node == NodeId(2)), (0, 0));
-    }
-
-    #[test]
-    fn the_verdict_names_who_holds_the_frontier_back() {
-        assert!(verdict(Some((replica(3), 1))).contains("n3 holds it back: 1 event is"));
-        assert!(verdict(Some((replica(3), 4))).contains("4 events are"));
-        assert!(verdict(None).starts_with("No replica"));
     }
 }

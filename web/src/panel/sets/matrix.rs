@@ -1,0 +1,187 @@
+//! The durable version vectors of all replicas as rows and columns.
+
+use std::cmp::Reverse;
+
+use quorate::crdt::ReplicaId;
+use quorate_sim::{ReplicaView, SetsView};
+
+/// What every replica has on disk of every other's events.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct Matrix {
+    /// The replicas whose events are counted, as columns.
+    pub(super) columns: Vec<String>,
+    /// One row per replica.
+    pub(super) rows: Vec<MatrixRow>,
+    /// The meet of all rows.
+    pub(super) frontier: Vec<u64>,
+    /// Who holds the frontier back, in words.
+    pub(super) verdict: String,
+}
+
+/// One replica's durable vector.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct MatrixRow {
+    /// The replica's node.
+    pub(super) node: String,
+    /// It holds the frontier back more than any other.
+    pub(super) holds_back: bool,
+    /// Events per column, and whether others know of more.
+    pub(super) cells: Vec<(u64, Lag)>,
+}
+
+/// Whether a replica lacks events that others have on disk.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Lag {
+    /// It has them all.
+    Even,
+    /// It lacks some.
+    Behind,
+}
+
+impl Matrix {
+    /// The matrix of the sets.
+    pub(super) fn new(sets: &SetsView) -> Self {
+        let mut columns: Vec<ReplicaId> = sets
+            .replicas
+            .iter()
+            .flat_map(|replica| replica.durable.iter())
+            .map(|(id, _)| id)
+            .collect();
+        columns.sort_unstable();
+        columns.dedup();
+        let most: Vec<u64> = columns
+            .iter()
+            .map(|column| most_of(sets, *column))
+            .collect();
+        let back = sets.held_back_by.map(|(replica, _)| replica.node);
+        let row = |replica: &ReplicaView| MatrixRow {
+            node: replica.node.to_string(),
+            holds_back: back == Some(replica.node),
+            cells: columns
+                .iter()
+                .zip(&most)
+                .map(|(column, most)| {
+                    let has = replica.durable.get(*column);
+                    (has, if has < *most { Lag::Behind } else { Lag::Even })
+                })
+                .collect(),
+        };
+        Self {
+            rows: sets.replicas.iter().map(row).collect(),
+            frontier: columns
+                .iter()
+                .map(|column| sets.frontier.get(*column))
+                .collect(),
+            verdict: verdict(sets.held_back_by),
+            columns: columns.iter().map(ToString::to_string).collect(),
+        }
+    }
+
+    /// At most so many rows and columns: those in which most is missing, in their order.
+    pub(super) fn excerpt(mut self, most: usize) -> Self {
+        let is_behind = |(_, lag): &(u64, Lag)| *lag == Lag::Behind;
+        let in_row = |row: &MatrixRow| {
+            let behind = row.cells.iter().filter(|cell| is_behind(cell)).count();
+            if row.holds_back { usize::MAX } else { behind }
+        };
+        let rows = heaviest(&self.rows.iter().map(in_row).collect::<Vec<_>>(), most);
+        keep(&mut self.rows, &rows);
+        let in_column = |at: usize| {
+            self.rows
+                .iter()
+                .filter(|row| is_behind(&row.cells[at]))
+                .count()
+        };
+        let columns = heaviest(
+            &(0..self.columns.len()).map(in_column).collect::<Vec<_>>(),
+            most,
+        );
+        keep(&mut self.columns, &columns);
+        keep(&mut self.frontier, &columns);
+        for row in &mut self.rows {
+            keep(&mut row.cells, &columns);
+        }
+        self
+    }
+}
+
+/// For each weight, whether it is among so many of the largest. Of equals the first ones are.
+fn heaviest(weights: &[usize], count: usize) -> Vec<bool> {
+    let ranked = || {
+        weights
+            .iter()
+            .enumerate()
+            .map(|(at, weight)| (weight, Reverse(at)))
+    };
+    let is_among = |own| ranked().filter(|other| *other > own).count() < count;
+    ranked().map(is_among).collect()
+}
+
+fn keep<T>(items: &mut Vec<T>, is_kept: &[bool]) {
+    let mut is_kept = is_kept.iter();
+    items.retain(|_| is_kept.next() == Some(&true));
+}
+
+fn most_of(sets: &SetsView, column: ReplicaId) -> u64 {
+    sets.replicas
+        .iter()
+        .map(|replica| replica.durable.get(column))
+        .max()
+        .unwrap_or(0)
+}
+
+fn verdict(held_back_by: Option<(ReplicaId, u64)>) -> String {
+    match held_back_by {
+        Some((replica, 1)) => format!("{replica} holds it back: 1 event is not on its disk."),
+        Some((replica, missing)) => {
+            format!("{replica} holds it back: {missing} events are not on its disk.")
+        }
+        None => String::from("No replica holds the frontier back: everything is on every disk."),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use quorate::NodeId;
+
+    use super::*;
+
+    #[test]
+    fn the_verdict_names_who_holds_the_frontier_back() {
+        assert!(
+            verdict(Some((ReplicaId::first(NodeId(3)), 1)))
+                .contains("n3 holds it back: 1 event is")
+        );
+        assert!(verdict(Some((ReplicaId::first(NodeId(3)), 4))).contains("4 events are"));
+        assert!(verdict(None).starts_with("No replica"));
+    }
+
+    #[test]
+    fn an_excerpt_has_what_is_missing() {
+        let row = |node: &str, holds_back, counts: [u64; 3]| MatrixRow {
+            node: node.into(),
+            holds_back,
+            cells: counts
+                .map(|count| (count, if count < 9 { Lag::Behind } else { Lag::Even }))
+                .into(),
+        };
+        let matrix = Matrix {
+            columns: ["n1", "n2", "n3"].map(String::from).into(),
+            rows: vec![
+                row("n1", false, [9, 9, 9]),
+                row("n2", false, [9, 9, 8]),
+                row("n3", true, [9, 2, 9]),
+            ],
+            frontier: vec![9, 2, 8],
+            verdict: String::new(),
+        };
+        assert_eq!(matrix.clone().excerpt(3), matrix);
+        let two = matrix.clone().excerpt(2);
+        assert_eq!(
+            (two.columns.join(" "), two.frontier),
+            ("n2 n3".into(), vec![2, 8])
+        );
+        assert_eq!(two.rows[0].cells, [(9, Lag::Even), (8, Lag::Behind)]);
+        assert_eq!(matrix.excerpt(1).rows[0].node, "n3");
+    }
+}
