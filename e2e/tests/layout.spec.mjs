@@ -81,7 +81,7 @@ test("among fifty nodes every voter has its lane, and the workers share one", as
   await expect(lab.nodes).toHaveCount(50);
   const names = page.getByRole("img", { name: /^Space-time diagram/ }).locator("canvas").last();
   const written = async () => (await linesOn(names)).map(({ text }) => text).join(" ");
-  await expect.poll(written).toMatch(/^n1 \S+ n2 \S+ n3 .* n9 \S+ 41 workers$/);
+  await expect.poll(written).toMatch(/^n1 \S+ n2 \S+ n3 .* n7 \S+ n8 learner n9 learner 41 workers$/);
 });
 
 test("of fifty replicas the ten furthest behind are compared, until all are asked for", async ({ page }) => {

@@ -229,7 +229,7 @@ pub struct LogView {
     pub rows: Vec<LogRow>,
     /// The leader's view of its peers; empty without a leader.
     pub progress: Vec<ProgressView>,
-    /// Who votes, as the leader knows it.
+    /// Who votes, as the leader knows it, or else the node that has committed most.
     pub voters: Vec<NodeId>,
     /// Who gets the log and does not vote.
     pub learners: Vec<NodeId>,

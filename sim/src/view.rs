@@ -55,7 +55,7 @@ pub(crate) fn snapshot(world: &World, focus: &Focus, status: String) -> Snapshot
             .collect(),
         flights: flights(world),
         links: world.env.network.broken_links(),
-        sides: sides(world),
+        sides: sides(world, leader),
         log: log_view(world, focus, leader),
         sets: sets_view(world, leader),
         scaling: scaling_view(world),
@@ -183,10 +183,10 @@ fn flights(world: &World) -> Vec<FlightView> {
 }
 
 /// The groups of running voters that reach each other, largest first; none if all do.
-fn sides(world: &World) -> Vec<Vec<NodeId>> {
-    let mut left: BTreeSet<NodeId> = world
-        .scenario()
-        .voter_ids()
+fn sides(world: &World, leader: Option<NodeId>) -> Vec<Vec<NodeId>> {
+    let (voters, _) = members(world, leader);
+    let mut left: BTreeSet<NodeId> = voters
+        .into_iter()
         .filter(|&id| world.node(id).is_up())
         .collect();
     let mut sides = Vec::new();
@@ -265,10 +265,15 @@ fn log_view(world: &World, focus: &Focus, leader: Option<NodeId>) -> LogView {
     }
 }
 
-/// The voters and the learners, as the leader knows them; without one, the voters at the start.
+/// The voters and the learners, as the leader knows them; without one, as the node does that has committed most.
 fn members(world: &World, leader: Option<NodeId>) -> (Vec<NodeId>, Vec<NodeId>) {
     let led_by = leader.and_then(|id| world.node(id).raft.as_ref());
-    match led_by.map(Raft::membership) {
+    let furthest = || {
+        let all = world.nodes.iter().filter_map(|node| node.raft.as_ref());
+        all.filter(|raft| raft.commit_index() > 0)
+            .max_by_key(|raft| raft.commit_index())
+    };
+    match led_by.or_else(furthest).map(Raft::membership) {
         Some(group) => (group.voters(), group.learners().to_vec()),
         None => (world.scenario().voter_ids().collect(), Vec::new()),
     }

@@ -10,14 +10,9 @@ use quorate_sim::Snapshot;
 /// the side that keeps its quorum, then the other.
 ///
 /// The company is taken from the voters that follow `node` on the ring, so that the sides lie
-/// side by side on the stage. Workers stay with the majority, except `node` itself.
+/// side by side on the stage. Workers and learners stay with the majority, except `node` itself.
 pub fn around(snapshot: &Snapshot, node: NodeId) -> Vec<Vec<NodeId>> {
-    let voters: Vec<_> = snapshot
-        .nodes
-        .iter()
-        .filter(|view| view.raft.is_some())
-        .map(|view| view.id)
-        .collect();
+    let voters = &snapshot.log.voters;
     let seats = voters.len().saturating_sub(1) / 2;
     let minority: Vec<_> = match voters.iter().position(|voter| *voter == node) {
         Some(start) => voters
@@ -40,7 +35,8 @@ pub fn around(snapshot: &Snapshot, node: NodeId) -> Vec<Vec<NodeId>> {
 
 #[cfg(test)]
 mod tests {
-    use quorate_sim::{Focus, Lab, presets};
+    use quorate::Micros;
+    use quorate_sim::{Action, Focus, Lab, presets};
 
     use super::*;
 
@@ -61,6 +57,25 @@ mod tests {
         assert_eq!(sides("leader-cut-off", 1), [vec![3, 4, 5], vec![1, 2]]);
         assert_eq!(sides("leader-cut-off", 5), [vec![2, 3, 4], vec![5, 1]]);
         assert_eq!(sides("three-carts", 2), [vec![1, 3], vec![2]]);
+    }
+
+    #[test]
+    fn a_group_that_has_grown_is_cut_by_its_voters_and_keeps_them_without_a_leader() {
+        let mut lab = Lab::new(presets::find("flash-crowd").unwrap().scenario, None).unwrap();
+        lab.advance(Micros::from_secs(150), u64::MAX);
+        let before = lab.snapshot(&Focus::default());
+        assert_eq!((before.log.voters.len(), before.log.learners.len()), (7, 1));
+        let leader = before.leader.unwrap();
+        let groups = around(&before, leader);
+        lab.act(Action::Partition { groups }).unwrap();
+        let sides = lab.snapshot(&Focus::default()).sides;
+        assert_eq!(sides.iter().map(Vec::len).collect::<Vec<_>>(), [4, 3]);
+        assert!(sides[1].contains(&leader));
+        lab.act(Action::Crash { node: leader }).unwrap();
+        assert_eq!(
+            lab.snapshot(&Focus::default()).log.voters,
+            before.log.voters
+        );
     }
 
     #[test]

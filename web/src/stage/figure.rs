@@ -73,7 +73,7 @@ impl<'a> Cluster<'a> {
             .find(|node| Some(node.id) == snapshot.leader);
         Self {
             snapshot,
-            voters: snapshot.nodes.iter().filter_map(raft).count(),
+            voters: snapshot.log.voters.len(),
             last_index: leader.and_then(raft).map_or(0, |raft| raft.last_index),
             loaded: snapshot
                 .nodes
@@ -97,7 +97,7 @@ impl<'a> Cluster<'a> {
             term: node.raft.as_ref().map_or(0, |raft| raft.term),
             votes: node.raft.is_some(),
             timed: is_timed(node),
-            title: title(node),
+            title: title(self.snapshot, node),
             numbers: self.numbers(node, density),
             tail: node
                 .raft
@@ -120,14 +120,14 @@ impl<'a> Cluster<'a> {
             Density::Brief => one(idle.map_or_else(|| work(node), term_and_commit)),
             Density::Narrow => match raft {
                 Some(raft) => {
-                    let title = match title(node) {
+                    let title = match title(self.snapshot, node) {
                         "Pre-candidate" => "Pre-vote",
                         title => title,
                     };
                     let role = format!("{title} · T{}", raft.term);
                     [role, format!("commit {}", raft.commit_index)]
                 }
-                None => [title(node).to_owned(), cpu(node)],
+                None => [title(self.snapshot, node).to_owned(), cpu(node)],
             },
             Density::Terse => match idle {
                 Some(raft) => [
@@ -227,7 +227,7 @@ pub(super) fn kind(node: &NodeView) -> GlyphKind {
 }
 
 /// The role of a node in words.
-pub(super) fn title(node: &NodeView) -> &'static str {
+pub(super) fn title(snapshot: &Snapshot, node: &NodeView) -> &'static str {
     match kind(node) {
         GlyphKind::Leader => "Leader",
         GlyphKind::Candidate => "Candidate",
@@ -236,6 +236,7 @@ pub(super) fn title(node: &NodeView) -> &'static str {
         GlyphKind::Starting => "Starting",
         GlyphKind::Draining => "Draining",
         GlyphKind::Crashed => "Crashed",
+        _ if snapshot.log.learners.contains(&node.id) => "Learner",
         _ => "Follower",
     }
 }
@@ -250,24 +251,24 @@ pub(super) fn is_timed(node: &NodeView) -> bool {
 }
 
 /// A node in one sentence, for those who hear the page.
-pub(super) fn spoken(node: &NodeView) -> String {
+pub(super) fn spoken(snapshot: &Snapshot, node: &NodeView) -> String {
     match &node.raft {
         Some(raft) => format!(
             "{}, {}, term {}, commit {}",
             node.id,
-            title(node),
+            title(snapshot, node),
             raft.term,
             raft.commit_index
         ),
-        None => format!("{}, {}, {}", node.id, title(node), work(node)),
+        None => format!("{}, {}, {}", node.id, title(snapshot, node), work(node)),
     }
 }
 
 /// Who a node is, in a few words.
-pub(super) fn standing(node: &NodeView) -> String {
+pub(super) fn standing(snapshot: &Snapshot, node: &NodeView) -> String {
     match &node.raft {
-        Some(raft) => format!("{} · term {}", title(node), raft.term),
-        None => title(node).to_owned(),
+        Some(raft) => format!("{} · term {}", title(snapshot, node), raft.term),
+        None => title(snapshot, node).to_owned(),
     }
 }
 
@@ -411,7 +412,7 @@ pub(super) mod tests {
         raft(&mut snapshot, 3).term = 5;
         raft(&mut snapshot, 3).commit_index = 51;
         assert_eq!(
-            spoken(&snapshot.nodes[3]),
+            spoken(&snapshot, &snapshot.nodes[3]),
             "n4, Follower, term 5, commit 51"
         );
     }

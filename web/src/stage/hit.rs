@@ -75,7 +75,7 @@ fn NodeHit(
     let label = Memo::new(move |_| {
         let picture = state.reading.read();
         let view = picture.nodes.iter().find(|view| view.id == node);
-        view.map_or_else(|| node.to_string(), spoken)
+        view.map_or_else(|| node.to_string(), |view| spoken(&picture, view))
     });
     let is_pointed_at = RwSignal::new(false);
     // It searches the history, which is too much work for all nodes all the time.
@@ -83,8 +83,8 @@ fn NodeHit(
         if !is_pointed_at.get() && last_focus.get() != Some(node) {
             return label.get();
         }
-        let (now, end) = (state.reading.read().now, state.run.read().end);
-        let since = state.with_history(|history| since(history, node, now, end));
+        let (picture, end) = (state.reading.read(), state.run.read().end);
+        let since = state.with_history(|history| since(history, &picture, node, end));
         format!("{}. {}", label.get(), since.unwrap_or_default())
     };
     let choose = move |event: MouseEvent| {

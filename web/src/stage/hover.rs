@@ -53,13 +53,24 @@ pub(super) fn link_words(snapshot: &Snapshot, (a, b): (NodeId, NodeId)) -> Strin
     }
 }
 
-/// Since when a node has the role that it has `now`, and why, in a run that lasts until `end`.
-pub(super) fn since(history: &History, node: NodeId, now: Micros, end: Micros) -> Option<String> {
-    let span = history.roles(node).iter().rfind(|span| span.from <= now)?;
+/// Since when a node has the role that it has in the picture, and why, in a run that lasts until `end`.
+pub(super) fn since(
+    history: &History,
+    picture: &Snapshot,
+    node: NodeId,
+    end: Micros,
+) -> Option<String> {
+    let span = history
+        .roles(node)
+        .iter()
+        .rfind(|span| span.from <= picture.now)?;
     let why = match span.role {
         LaneRole::Leader => "a majority voted for it",
         LaneRole::Candidate => "it began this term, and has no majority yet",
         LaneRole::PreCandidate => "it begins a term only if a majority would vote for it",
+        LaneRole::Follower if picture.log.learners.contains(&node) => {
+            "it gets the log, and has no vote"
+        }
         LaneRole::Follower if span.term == 0 => "every voter starts as a follower",
         LaneRole::Follower => "it stands for election only if it hears no leader",
         LaneRole::Worker => "it serves requests, and has no vote",

@@ -76,7 +76,7 @@ impl Scene {
             .iter()
             .map(|node| cluster.figure(node, ring.density))
             .collect();
-        let links = links(&faults, &ring, cluster.voters(), selection);
+        let links = links(&faults, &ring, snapshot.log.rows.len(), selection);
         let chosen = match selection {
             Selection::Link(a, b) => ring.place(a).zip(ring.place(b)).map(|(a, b)| (a.at, b.at)),
             _ => None,
@@ -91,7 +91,7 @@ impl Scene {
     }
 }
 
-/// All links that are drawn.
+/// All links that are drawn. Learners count as `voters` here: they get the log as well.
 fn links(faults: &Faults<'_>, ring: &Ring, voters: usize, selection: Selection) -> Vec<Link> {
     let is_crowd = ring.places.len() > FULL_MESH;
     let mut links = Vec::new();

@@ -84,11 +84,11 @@ struct Standing {
 }
 
 impl Standing {
-    fn of(view: &NodeView) -> Self {
+    fn of(snapshot: &Snapshot, view: &NodeView) -> Self {
         let role = view.raft.as_ref().map(|raft| raft.role);
         Self {
             is_down: view.process == ProcessState::Crashed,
-            votes: role.is_some(),
+            votes: snapshot.log.voters.contains(&view.id),
             leads: role == Some(Role::Leader),
         }
     }
@@ -99,11 +99,15 @@ fn NodeStrip(node: NodeId) -> impl IntoView {
     let state = expect_context::<LabState>();
     let role = Memo::new(move |_| {
         let picture = state.reading.read();
-        find(&picture, node).map_or_else(|| "has left the cluster".to_owned(), standing)
+        find(&picture, node).map_or_else(
+            || "has left the cluster".to_owned(),
+            |view| standing(&picture, view),
+        )
     });
     let words =
         Memo::new(move |_| find(&state.reading.read(), node).map_or_else(String::new, facts));
-    let applies = Memo::new(move |_| find(&state.reading.read(), node).map(Standing::of));
+    let applies =
+        state.view(move |picture| find(picture, node).map(|view| Standing::of(picture, view)));
     let choices = Memo::new(move |_| {
         let picture = state.reading.read();
         let choices = find(&picture, node).map(node_choices).unwrap_or_default();

@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 use quorate::NodeId;
-use quorate_sim::{FlightView, LinkState, LinkView, NodeView};
+use quorate_sim::{FlightView, LinkState, LinkView, NodeView, Snapshot};
 
 use super::figure::{safety_word, title};
 use super::motion::glyph;
@@ -63,14 +63,14 @@ fn NodeTable() -> impl IntoView {
 }
 
 /// The cells of a node's row, from its role on. A worker has no part in the consensus.
-fn cells(node: &NodeView) -> [String; 12] {
+fn cells(snapshot: &Snapshot, node: &NodeView) -> [String; 12] {
     let raft = node.raft.as_ref();
     let dash = || "–".to_owned();
     let number =
         |of: fn(&quorate_sim::RaftView) -> u64| raft.map_or_else(dash, |raft| of(raft).to_string());
     let newest = raft.and_then(|raft| raft.tail.last());
     [
-        title(node).to_owned(),
+        title(snapshot, node).to_owned(),
         number(|raft| raft.term),
         number(|raft| raft.commit_index),
         number(|raft| raft.stable_index),
@@ -95,14 +95,9 @@ fn NodeRow(node: NodeId) -> impl IntoView {
         false, true, true, true, true, false, true, true, true, true, true, true,
     ];
     let state = expect_context::<LabState>();
-    let row = Memo::new(move |_| {
-        state
-            .reading
-            .read()
-            .nodes
-            .iter()
-            .find(|view| view.id == node)
-            .map(cells)
+    let row = state.view(move |picture| {
+        let view = picture.nodes.iter().find(|view| view.id == node);
+        view.map(|view| cells(picture, view))
     });
     let column = |(i, is_numeric): (usize, bool)| {
         let cell = Memo::new(move |_| {

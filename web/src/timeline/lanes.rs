@@ -67,7 +67,7 @@ impl Lanes {
         let own = own.into_iter().map(|node| Lane {
             nodes: vec![node],
             name: node.to_string(),
-            role: view(node).map_or("off", lane_role),
+            role: view(node).map_or("off", |view| lane_role(picture, view)),
         });
         let shared = is_tight.then(|| Lane {
             name: shared.len().to_string(),
@@ -98,11 +98,12 @@ pub(super) fn within<'a>(spans: &'a [RoleSpan], scale: &Scale) -> &'a [RoleSpan]
 }
 
 /// What a node is at present, in one word beside its lane.
-fn lane_role(node: &NodeView) -> &'static str {
+fn lane_role(picture: &Snapshot, node: &NodeView) -> &'static str {
     match (node.process, node.raft.as_ref().map(|raft| raft.role)) {
         (ProcessState::Crashed, _) => "down",
         (ProcessState::Paused, _) => "paused",
         (_, Some(Role::Leader)) => "leader",
+        (_, Some(Role::Follower)) if picture.log.learners.contains(&node.id) => "learner",
         (_, Some(Role::Follower)) => "follower",
         (_, Some(Role::Candidate)) => "candidate",
         (_, Some(Role::PreCandidate)) => "pre-vote",

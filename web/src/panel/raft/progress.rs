@@ -102,17 +102,17 @@ impl Row {
     }
 }
 
-/// `leader n4, term 5, voters n1–n5`.
+/// `leader n4, term 5, 7 voters, 2 learners`.
 fn caption(snapshot: &Snapshot) -> String {
     let Some((leader, term)) = snapshot.leader.zip(leader_term(snapshot)) else {
         return String::from("no leader");
     };
-    let rows = &snapshot.log.rows;
-    let voters = match (rows.first(), rows.last()) {
-        (Some(first), Some(last)) => format!(", voters {}–{}", first.node, last.node),
-        _ => String::new(),
+    let voters = format::count(snapshot.log.voters.len(), "voter", "voters");
+    let learners = match snapshot.log.learners.len() {
+        0 => String::new(),
+        count => format!(", {}", format::count(count, "learner", "learners")),
     };
-    format!("leader {leader}, term {term}{voters}")
+    format!("leader {leader}, term {term}, {voters}{learners}")
 }
 
 fn leader_term(snapshot: &Snapshot) -> Option<u64> {
