@@ -75,7 +75,7 @@ fn name_the_browser(context: &Context, wasm_pack: &mut Command) -> Result<(), Er
         wasm_pack.arg("--chromedriver").arg(driver);
     }
     if let Some(browser) = tools::browser_from_environment().map_err(Error::Other)? {
-        let capabilities = write_capabilities(&context.workspace, &browser)?;
+        let capabilities = write_capabilities(context.workspace, &browser)?;
         wasm_pack.env("WASM_BINDGEN_TEST_WEBDRIVER_JSON", capabilities);
     }
     Ok(())
