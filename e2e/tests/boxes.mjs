@@ -92,7 +92,8 @@ export const covered = (root, { whole = false } = {}) =>
     };
     const words = (element) => element.ariaLabel || element.textContent.trim() || element.tagName;
     const faults = [];
-    for (const control of root.querySelectorAll("button, input, select")) {
+    // The buttons of messages are for the keyboard: they let the pointer through, and lie wherever their message is.
+    for (const control of root.querySelectorAll("button:not(.message-hit), input, select")) {
       if (!control.checkVisibility()) continue;
       const box = whole ? control.getBoundingClientRect() : clip(control);
       if (box.right - box.left < 8 || box.bottom - box.top < 8) continue;

@@ -33,7 +33,7 @@ test("what lies under the pointer is named", async ({ lab, page }) => {
   const middle = (box) => [box.x + box.width / 2, box.y + box.height / 2];
   const [[ax, ay], [bx, by]] = [middle(a), middle(b)];
   await page.mouse.move((ax + bx) / 2, (ay + by) / 2);
-  await expect(page.getByTitle(/^(Link n1–n2: whole|n1 to n2: .*|n2 to n1: .*)$/)).toBeVisible();
+  await expect(page.locator(".stage-canvas")).toHaveAttribute("title", /^(Link n1–n2: whole|n1 to n2: |n2 to n1: )/);
   const diagram = await page.getByRole("img", { name: /^Space-time diagram/ }).boundingBox();
   for (let x = diagram.x + 110; x < diagram.x + diagram.width; x += 4) {
     await page.mouse.move(x, diagram.y + diagram.height / 2);
