@@ -22,9 +22,11 @@ test("nodes and messages are explained, until Escape is pressed", async ({ lab, 
   await pausedAtWork(lab);
   const [tip, messages] = [page.getByRole("tooltip"), page.getByRole("group", { name: "Messages" })];
   await expect(async () => {
+    const before = await lab.events();
     await page.keyboard.press(".");
+    await expect.poll(() => lab.events()).toBeGreaterThan(before);
     expect(await messages.getByRole("button").count()).toBeGreaterThan(1);
-  }).toPass();
+  }).toPass({ intervals: [0] });
   await tabTo(page, page.getByRole("group", { name: "Nodes" }));
   await expect(tip).toHaveText(/^n1, .*Since 0:0/);
   await page.keyboard.press("ArrowRight");
