@@ -75,6 +75,34 @@ async function frames(nodes, speed, panel = "Raft", section = undefined) {
   await page.close();
 }
 
+/** Which of the things that a user does to fifty running nodes keep the page's thread for more than 50 ms. */
+async function acts() {
+  const page = await run(scenario(7, 50, { until: 3_000e6 }), 10);
+  await expect.poll(() => simulated(page), { timeout: 60_000 }).toBeGreaterThan(60);
+  const tab = (name) => [name, page.getByRole("tab", { name })];
+  const button = (name) => [name, page.getByRole("button", { name: new RegExp(`^${name}\\b`) }).first()];
+  const all = [
+    ...["Sets", "Scaling", "Invariants", "Events", "Lessons", "Raft"].map(tab),
+    ...["n2", "Partition", "Table", "Table", "Pause", "To the start"].map(button),
+  ];
+  const results = [];
+  for (const [name, target] of all) {
+    // Looking for it is work on that thread, too.
+    const { x, y, width, height } = await target.boundingBox();
+    await page.evaluate(passFrames, 10);
+    await page.mouse.click(x + width / 2, y + height / 2);
+    results.push(`${name} ${(await page.evaluate(passFrames, 90)) || "none"}`);
+  }
+  console.log(`longest task over 50 ms after a click: ${results.join(", ")}`);
+  await page.close();
+}
+
+/** Waits for so many frames, and returns the longest task since the last call. */
+async function passFrames(count) {
+  for (let frame = 0; frame < count; frame += 1) await new Promise(requestAnimationFrame);
+  return Math.max(0, ...window.longTasks.splice(0));
+}
+
 /** Notes on the page itself when it has drawn the first node: a question from outside would come late. */
 function noteFirstPicture() {
   window.firstPicture = new Promise((resolve) => {
@@ -143,6 +171,7 @@ for (const nodes of [5, 50]) {
 await frames(50, 10, "Sets");
 await frames(50, 10, "Sets", "Prune");
 for (const panel of ["Scaling", "Invariants", "Events"]) await frames(50, 10, panel);
+await acts();
 
 if (shots) {
   for (const [width, height, scheme] of [

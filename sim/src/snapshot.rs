@@ -225,7 +225,7 @@ pub struct LogView {
     pub from: u64,
     /// Last index shown. A log that is shorter leaves columns empty.
     pub to: u64,
-    /// One row per voter.
+    /// One row per voter or learner.
     pub rows: Vec<LogRow>,
     /// The leader's view of its peers; empty without a leader.
     pub progress: Vec<ProgressView>,

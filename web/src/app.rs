@@ -8,6 +8,7 @@ use crate::deferred::{self, Step};
 use crate::files::FileDoor;
 use crate::help::HelpDialog;
 use crate::live::LiveRegion;
+use crate::loaded::with_rest;
 use crate::masthead::Masthead;
 use crate::moment::{self, Moment};
 use crate::notice_bar::NoticeBar;
@@ -68,7 +69,7 @@ pub fn App() -> impl IntoView {
                 {Step::Stage.makes(Stage)}
                 {Step::Tabs.makes(Inspector)}
                 {Step::Timeline.makes(Timeline)}
-                {Step::Timeline.makes(Tip)}
+                {Step::Timeline.makes(|| with_rest(Tip))}
             </main>
         </div>
         {Step::Tabs.makes(move || view! { <LiveRegion /><FileDoor /><HelpDialog node_ref=help /> })}

@@ -6,6 +6,8 @@
 use gloo_timers::callback::Timeout;
 use leptos::prelude::*;
 
+use crate::turns;
+
 /// What is made, in its order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Step {
@@ -23,10 +25,6 @@ pub enum Step {
     Drawing,
     /// The tabs, and what is hidden at first.
     Tabs,
-    /// The open panel.
-    Panel,
-    /// What stands below its first section.
-    Details,
     /// The bar of the timeline.
     Timeline,
     /// The whole run.
@@ -48,22 +46,28 @@ pub fn start() {
 
 impl Taken {
     fn go_on(self) {
-        Timeout::new(0, move || {
-            let step = self.0.get_untracked() + 1;
-            self.0.set(step);
-            if step == Step::Drawing as u8 {
-                // The style sheet hides the page as long as this is there.
-                if let Some(loading) = document().get_element_by_id("loading") {
-                    loading.remove();
-                }
+        let taken = self.0.get_untracked();
+        if taken < Step::Drawing as u8 {
+            // Nothing is shown yet, so no frame is waited for.
+            Timeout::new(0, move || self.step()).forget();
+        } else if taken < Step::Diagram as u8 {
+            turns::take(move || {
+                self.step();
+                true
+            });
+        }
+    }
+
+    fn step(self) {
+        let step = self.0.get_untracked() + 1;
+        self.0.set(step);
+        if step == Step::Drawing as u8 {
+            // The style sheet hides the page as long as this is there.
+            if let Some(loading) = document().get_element_by_id("loading") {
+                loading.remove();
             }
-            if step < Step::Drawing as u8 {
-                self.go_on();
-            } else if step < Step::Diagram as u8 {
-                request_animation_frame(move || self.go_on());
-            }
-        })
-        .forget();
+        }
+        self.go_on();
     }
 }
 
@@ -74,13 +78,16 @@ impl Step {
         Memo::new(move |_| taken.get() >= self as u8)
     }
 
-    /// Nothing until this step, and then the view.
+    /// Nothing until this step, and then the view. Once the page is made, the view has a turn of its own.
     pub fn makes(self, view: impl Into<ViewFn>) -> AnyView {
         self.show(view.into())
     }
 
     fn show(self, view: ViewFn) -> AnyView {
         let is_due = self.is_due();
+        if is_due.get_untracked() {
+            return turns::soon(view);
+        }
         (move || is_due.get().then(|| untrack(|| view.run()))).into_any()
     }
 }

@@ -14,8 +14,8 @@
 //! - [`animation`], [`work`]: one turn of the engine per animation frame, and how long the page works for it.
 //! - [`moment`], [`url`], [`files`], [`keep`]: links and files, by which runs come in; [`share`], [`save`],
 //!   [`download`]: how they go out.
-//! - [`app`], [`masthead`], [`runbar`], [`help`], [`live`]: the shell; [`deferred`], [`loaded`]: when its views
-//!   are made.
+//! - [`app`], [`masthead`], [`runbar`], [`help`], [`live`]: the shell; [`deferred`], [`loaded`], [`turns`],
+//!   [`seen`], [`paged`]: when its views are made, and how much of them.
 //! - [`panel`]: the tables and charts beside the stage.
 //! - [`stage`], [`timeline`], [`canvas`]: what is drawn; [`why`]: what it means.
 //! - [`keys`], [`arrows`], [`tip`]: the keyboard.
@@ -47,6 +47,7 @@ pub mod masthead;
 pub mod moment;
 pub mod notice;
 pub mod notice_bar;
+pub mod paged;
 pub mod panel;
 pub mod part;
 pub mod partition;
@@ -64,6 +65,7 @@ pub mod tab;
 pub mod theme;
 pub mod timeline;
 pub mod tip;
+pub mod turns;
 pub mod url;
 pub mod why;
 pub mod width;

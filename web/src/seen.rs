@@ -12,9 +12,7 @@ use wasm_bindgen::{JsCast, JsValue};
 use web_sys::Element;
 
 use crate::state::LabState;
-
-/// Up to so many nodes, all that is laid out is kept up to date.
-const FEW: usize = 12;
+use crate::turns;
 
 #[wasm_bindgen]
 extern "C" {
@@ -69,21 +67,18 @@ impl Seen {
         });
     }
 
-    /// As [`LabState::view`], and as it was last while the element is not seen.
+    /// As [`turns::view`], which waits while the element is not seen.
     pub fn view<T>(
         self,
         state: LabState,
         derive: impl Fn(&Snapshot) -> T + Send + Sync + 'static,
     ) -> Memo<T>
     where
-        T: Clone + PartialEq + Send + Sync + 'static,
+        T: Clone + Default + PartialEq + Send + Sync + 'static,
     {
-        let is_busy = move || state.running.get() && state.reading.read().nodes.len() > FEW;
+        let is_busy = move || state.running.get() && turns::is_large(&state.reading.read());
         let waits = move || !self.is_laid_out.get() || (!self.is_in_sight.get() && is_busy());
-        Memo::new(move |last: Option<&T>| match last {
-            Some(last) if waits() => last.clone(),
-            _ => derive(&state.reading.read()),
-        })
+        turns::view(state, Signal::derive(waits), derive)
     }
 }
 

@@ -134,9 +134,42 @@ impl fmt::Display for Percent {
     }
 }
 
+/// Up to so many names are all written.
+const SHORT_LIST: usize = 12;
+
+/// `n1 n2 n3`, and of a fleet `n1 n5…n50`.
 fn list(f: &mut fmt::Formatter<'_>, nodes: &[NodeId]) -> fmt::Result {
-    for (at, node) in nodes.iter().enumerate() {
-        write!(f, "{}{node}", if at == 0 { "" } else { " " })?;
+    let is_long = nodes.len() > SHORT_LIST;
+    let runs = nodes.chunk_by(|a, b| is_long && a.0.checked_add(1) == Some(b.0));
+    for (at, run) in runs.enumerate() {
+        f.write_str(if at == 0 { "" } else { " " })?;
+        match run {
+            [first, second] => write!(f, "{first} {second}")?,
+            [first, .., last] => write!(f, "{first}…{last}")?,
+            [only] => write!(f, "{only}")?,
+            [] => {}
+        }
     }
     Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn partition(first: impl Iterator<Item = u64>, second: &[u64]) -> String {
+        let second = second.iter().copied().map(NodeId).collect();
+        let groups = vec![first.map(NodeId).collect(), second];
+        Action::Partition { groups }.to_string()
+    }
+
+    #[test]
+    fn a_partition_of_a_fleet_fits_a_line() {
+        let fleet = [1, 3, 4].into_iter().chain(8..=50);
+        assert_eq!(
+            partition(fleet, &[5, 6, 7]),
+            "partition n1 n3 n4 n8…n50 | n5 n6 n7"
+        );
+        assert_eq!(partition(3..=5, &[1, 2]), "partition n3 n4 n5 | n1 n2");
+    }
 }

@@ -1,7 +1,7 @@
 //! What happened, newest first.
 //!
-//! A run makes thousands of events a second. The table shows the newest that pass the filter, bounded. The filter
-//! looks through the newest events, and through all elections, decisions, faults and violations of the run.
+//! A run makes thousands of events a second. The table shows the newest that pass the filter, a page at a time. The
+//! filter looks through the newest events, and through all elections, decisions, faults and violations of the run.
 
 use std::borrow::Cow;
 use std::collections::BTreeSet;
@@ -14,20 +14,20 @@ use web_sys::Element;
 
 use crate::format;
 use crate::icon::{Icon, IconName};
+use crate::paged::Paged;
 use crate::state::{LabState, Selection};
-
-/// Rows shown.
-const MOST_ROWS: usize = 120;
+use crate::turns;
 
 /// The table of events and its filter.
 #[component]
 pub(super) fn EventsPanel() -> impl IntoView {
     let state = expect_context::<LabState>();
     let filter = RwSignal::new(Filter::default());
-    let page = Memo::new(move |_| {
-        let filter = filter.read();
-        let (now, end) = (state.reading.read().now, state.run.read().end);
-        state.with_history(|history| Page::new(known(history), &filter, now, end))
+    let paged = Paged::new();
+    let page = turns::view(state, false.into(), move |snapshot| {
+        let (filter, most) = (filter.read(), paged.most());
+        let (now, end) = (snapshot.now, state.run.read().end);
+        state.with_history(|history| Page::new(known(history), &filter, most, now, end))
     });
     let caption = move || {
         let page = page.read();
@@ -53,7 +53,11 @@ pub(super) fn EventsPanel() -> impl IntoView {
             state.visit(at);
         }
     };
-    let count = Memo::new(move |_| page.read().rows.len());
+    // The elements of a row stay at their place, and get other words.
+    let rows = move || {
+        let (rows, chosen) = (page.read().rows.clone(), chosen.get());
+        rows.into_iter().map(|row| row.view(chosen)).collect_view()
+    };
     view! {
         <section class="sect events">
             <header>
@@ -71,37 +75,11 @@ pub(super) fn EventsPanel() -> impl IntoView {
                             <th scope="col">"what happened"</th>
                         </tr>
                     </thead>
-                    <tbody>
-                        <For each=move || 0..count.get() key=|at| *at let:at>
-                            <EventLine page chosen at />
-                        </For>
-                    </tbody>
+                    <tbody>{rows}</tbody>
                 </table>
             </div>
+            {paged.button("Older events", Signal::derive(move || page.read().cut))}
         </section>
-    }
-}
-
-/// The event at a place of the table. Its elements stay, and get other words.
-#[component]
-fn EventLine(page: Memo<Page>, chosen: Memo<Option<u64>>, at: usize) -> impl IntoView {
-    let row = Memo::new(move |_| page.read().rows.get(at).cloned().unwrap_or_default());
-    let is_chosen = move || chosen.get() == Some(row.read().event);
-    view! {
-        <tr
-            class=move || if row.read().ahead { "ahead" } else { "" }
-            aria-selected=move || is_chosen().to_string()
-            data-event=move || row.read().event.to_string()
-        >
-            <th scope="row" class="mono">
-                <button type="button" class="link" title="Go there">
-                    {move || row.read().time.clone()}
-                </button>
-            </th>
-            <td>{move || row.read().node.clone()}</td>
-            <td>{move || row.read().kind}</td>
-            <td class="wide">{move || row.read().text.clone()}</td>
-        </tr>
     }
 }
 
@@ -202,10 +180,32 @@ struct Row {
     ahead: bool,
 }
 
+impl Row {
+    fn view(self, chosen: Option<u64>) -> impl IntoView {
+        view! {
+            <tr
+                class=if self.ahead { "ahead" } else { "" }
+                aria-selected=(chosen == Some(self.event)).to_string()
+                data-event=self.event.to_string()
+            >
+                <th scope="row" class="mono">
+                    <button type="button" class="link" title="Go there">
+                        {self.time}
+                    </button>
+                </th>
+                <td>{self.node}</td>
+                <td>{self.kind}</td>
+                <td class="wide">{self.text}</td>
+            </tr>
+        }
+    }
+}
+
 impl Page {
     fn new<'a>(
         newest_first: impl Iterator<Item = Cow<'a, EventRow>>,
         filter: &Filter,
+        most: usize,
         now: Micros,
         end: Micros,
     ) -> Self {
@@ -215,7 +215,7 @@ impl Page {
             if !filter.passes(&row) {
                 continue;
             }
-            if page.rows.len() == MOST_ROWS {
+            if page.rows.len() == most {
                 page.cut = true;
                 break;
             }
@@ -246,6 +246,8 @@ mod tests {
 
     use super::*;
 
+    const MOST_ROWS: usize = 10;
+
     fn row(event: u64, kind: &'static str, text: &str) -> EventRow {
         EventRow {
             at: Micros(event),
@@ -262,7 +264,7 @@ mod tests {
             kind: kind.into(),
         };
         let rows = rows.iter().rev().map(Cow::Borrowed);
-        Page::new(rows, &filter, Micros(5), Micros::from_secs(60))
+        Page::new(rows, &filter, MOST_ROWS, Micros(5), Micros::from_secs(60))
     }
 
     #[test]

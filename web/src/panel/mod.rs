@@ -17,12 +17,12 @@ use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
 
-use crate::deferred::Step;
 use crate::format;
 use crate::loaded::loaded;
 use crate::part::Part;
 use crate::state::LabState;
 use crate::tab::Tab;
+use crate::turns::soon;
 
 use events::EventsPanel;
 use invariants::InvariantsPanel;
@@ -36,13 +36,16 @@ use sets::SetsPanel;
 #[component]
 pub fn Inspector() -> impl IntoView {
     let state = expect_context::<LabState>();
-    let panel = move || match state.tab.get() {
-        Tab::Raft => view! { <RaftPanel /> }.into_any(),
-        Tab::Sets => loaded(Part::Rest, SetsPanel),
-        Tab::Scaling => loaded(Part::Rest, ScalingPanel),
-        Tab::Invariants => loaded(Part::Rest, InvariantsPanel),
-        Tab::Events => loaded(Part::Rest, EventsPanel),
-        Tab::Lessons => loaded(Part::Extras, LessonsPanel),
+    // A link or a lesson may name the tab that is open already.
+    let open = Memo::new(move |_| state.tab.get());
+    // Taking one panel apart and making the next are a task each.
+    let panel = move || match open.get() {
+        Tab::Raft => soon(RaftPanel),
+        Tab::Sets => soon(|| loaded(Part::Rest, SetsPanel)),
+        Tab::Scaling => soon(|| loaded(Part::Rest, ScalingPanel)),
+        Tab::Invariants => soon(|| loaded(Part::Rest, InvariantsPanel)),
+        Tab::Events => soon(|| loaded(Part::Rest, EventsPanel)),
+        Tab::Lessons => soon(|| loaded(Part::Extras, LessonsPanel)),
     };
     view! {
         <section class="panel" aria-label="Inspector">
@@ -61,7 +64,7 @@ pub fn Inspector() -> impl IntoView {
                 tabindex="0"
                 aria-labelledby=move || state.tab.get().id()
             >
-                {Step::Panel.makes(move || panel)}
+                {panel}
             </div>
         </section>
     }

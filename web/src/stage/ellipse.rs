@@ -1,6 +1,7 @@
 //! The ellipse that the nodes stand on.
 
 use core::f64::consts::{FRAC_PI_2, TAU};
+use std::sync::LazyLock;
 
 use crate::canvas::{Point, Rect, real};
 
@@ -15,6 +16,19 @@ pub(super) struct Ellipse {
 const STEEPEST: f64 = 1.1;
 /// The height is shared with the topmost node by all nodes below this, as the sine of their angle.
 const UPPER: f64 = -0.5;
+/// Its length is measured in so many steps.
+const STEPS: usize = 240;
+
+/// Sine and cosine at the end of each step: placing a crowd tries a hundred ellipses.
+static CIRCLE: LazyLock<Vec<(f64, f64)>> = LazyLock::new(|| {
+    let steps = 0..=STEPS as u64;
+    steps.map(|step| angle(real(step)).sin_cos()).collect()
+});
+
+/// The angle after so many steps from the top.
+fn angle(step: f64) -> f64 {
+    -FRAC_PI_2 + TAU * step / real(STEPS as u64)
+}
 
 impl Ellipse {
     /// The largest one on `stage`, at most `flatness` times as wide as high, that keeps all of
@@ -59,7 +73,10 @@ impl Ellipse {
 
     /// The point at `angle`.
     pub(super) fn at(self, angle: f64) -> Point {
-        let (sin, cos) = angle.sin_cos();
+        self.towards(angle.sin_cos())
+    }
+
+    fn towards(self, (sin, cos): (f64, f64)) -> Point {
         Point::new(
             self.center.x + self.half.x * cos,
             self.center.y + self.half.y * sin,
@@ -68,12 +85,10 @@ impl Ellipse {
 
     /// The angles of `count` places from the top, clockwise, an equal arc apart.
     pub(super) fn equal_arcs(self, count: usize) -> Vec<f64> {
-        const STEPS: usize = 240;
-        let angle = |step: f64| -FRAC_PI_2 + TAU * step / real(STEPS as u64);
         let mut lengths = vec![0.0];
-        let mut last = self.at(angle(0.0));
+        let mut last = self.towards(CIRCLE[0]);
         for step in 1..=STEPS {
-            let next = self.at(angle(real(step as u64)));
+            let next = self.towards(CIRCLE[step]);
             lengths.push(lengths[step - 1] + last.distance(next));
             last = next;
         }

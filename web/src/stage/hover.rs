@@ -39,17 +39,20 @@ pub(super) fn place_of(
 
 /// The state of a link in words.
 pub(super) fn link_words(snapshot: &Snapshot, (a, b): (NodeId, NodeId)) -> String {
-    match snapshot
+    let link = snapshot
         .links
         .iter()
-        .find(|link| (link.a, link.b) == (a, b))
-        .map(|link| link.state)
-    {
-        None => "whole".to_owned(),
-        Some(LinkState::Cut) => "cut".to_owned(),
-        Some(LinkState::CutForth | LinkState::CutBack) => "cut one way".to_owned(),
-        Some(LinkState::Changed) => "changed".to_owned(),
-        Some(LinkState::Lossy(permille)) => format!("loses {} %", permille / 10),
+        .find(|link| (link.a, link.b) == (a, b));
+    link.map_or_else(|| "whole".to_owned(), |link| link_state(link.state))
+}
+
+/// What is wrong with a link.
+pub(super) fn link_state(state: LinkState) -> String {
+    match state {
+        LinkState::Cut => "cut".to_owned(),
+        LinkState::CutForth | LinkState::CutBack => "cut one way".to_owned(),
+        LinkState::Changed => "changed".to_owned(),
+        LinkState::Lossy(permille) => format!("loses {}", format::percent(permille)),
     }
 }
 

@@ -16,6 +16,7 @@ use super::trip::Motion;
 use super::{ground, hover, motion, pick};
 use crate::canvas::{Extent, Point, ReducedMotion, Sheet, use_extent, use_palette};
 use crate::deferred::Step;
+use crate::loaded::with_rest;
 use crate::state::{LabState, Selection};
 
 /// The picture.
@@ -79,7 +80,7 @@ pub(super) fn Picture() -> impl IntoView {
             <canvas class="layer" node_ref=still.node() aria-hidden="true"></canvas>
             <canvas class="layer" node_ref=moving.node() aria-hidden="true"></canvas>
             {Step::Buttons.makes(move || view! { <Hits laid /> })}
-            {Step::Timeline.makes(move || view! { <MessageHits laid /> })}
+            {Step::Timeline.makes(move || with_rest(move || view! { <MessageHits laid /> }))}
             {Step::Buttons.makes(Key)}
         </div>
     }

@@ -1,22 +1,25 @@
 //! The stage in words: tables of nodes, links and messages.
 
 use leptos::prelude::*;
-use quorate::NodeId;
-use quorate_sim::{FlightView, LinkState, LinkView, NodeView, Snapshot};
+use quorate::{Micros, NodeId};
+use quorate_sim::{FlightView, NodeView, Snapshot};
 
 use super::figure::{safety_word, title};
+use super::hover::link_state;
 use super::motion::glyph;
 use crate::format::{count, moment, percent};
+use crate::paged::Paged;
 use crate::state::LabState;
+use crate::turns::{self, soon};
 
 /// The tables.
 #[component]
 pub(super) fn Twin() -> impl IntoView {
     view! {
         <div class="stage-twin" role="region" aria-label="The stage as tables" tabindex="0">
-            <NodeTable />
-            <LinkTable />
-            <FlightTable />
+            {soon(NodeTable)}
+            {soon(LinkTable)}
+            {soon(FlightTable)}
         </div>
     }
 }
@@ -24,15 +27,13 @@ pub(super) fn Twin() -> impl IntoView {
 #[component]
 fn NodeTable() -> impl IntoView {
     let state = expect_context::<LabState>();
-    let nodes = Memo::new(move |_| {
-        state
-            .reading
-            .read()
-            .nodes
-            .iter()
-            .map(|node| node.id)
-            .collect::<Vec<_>>()
+    let paged = Paged::new();
+    let nodes = turns::view(state, false.into(), move |picture| {
+        let shown = picture.nodes.iter().take(paged.most());
+        let rows = shown.map(|node| (node.id, cells(picture, node)));
+        rows.collect::<Vec<_>>()
     });
+    let is_cut = state.view(move |picture| picture.nodes.len() > paged.most());
     view! {
         <table class="table tight">
             <caption>"Nodes"</caption>
@@ -53,12 +54,9 @@ fn NodeTable() -> impl IntoView {
                     <th scope="col" class="r">"removed"</th>
                 </tr>
             </thead>
-            <tbody>
-                <For each=move || nodes.get() key=|node| *node let:node>
-                    <NodeRow node />
-                </For>
-            </tbody>
+            <tbody>{move || nodes.get().into_iter().map(node_row).collect_view()}</tbody>
         </table>
+        {paged.button("More nodes", is_cut.into())}
     }
 }
 
@@ -89,28 +87,17 @@ fn cells(snapshot: &Snapshot, node: &NodeView) -> [String; 12] {
     ]
 }
 
-#[component]
-fn NodeRow(node: NodeId) -> impl IntoView {
+fn node_row((node, cells): (NodeId, [String; 12])) -> impl IntoView {
     const NUMERIC: [bool; 12] = [
         false, true, true, true, true, false, true, true, true, true, true, true,
     ];
-    let state = expect_context::<LabState>();
-    let row = state.view(move |picture| {
-        let view = picture.nodes.iter().find(|view| view.id == node);
-        view.map(|view| cells(picture, view))
-    });
-    let column = |(i, is_numeric): (usize, bool)| {
-        let cell = Memo::new(move |_| {
-            row.read()
-                .as_ref()
-                .map_or_else(String::new, |cells| cells[i].clone())
-        });
-        view! { <td class=is_numeric.then_some("r mono")>{cell}</td> }
+    let cell = |(words, is_numeric): (String, bool)| {
+        view! { <td class=if is_numeric { "r mono" } else { "" }>{words}</td> }
     };
     view! {
         <tr>
             <th scope="row">{node.to_string()}</th>
-            {NUMERIC.into_iter().enumerate().map(column).collect_view()}
+            {cells.into_iter().zip(NUMERIC).map(cell).collect_view()}
         </tr>
     }
 }
@@ -126,6 +113,20 @@ fn LinkTable() -> impl IntoView {
             .filter(|link| exists(link.a) && exists(link.b))
             .collect::<Vec<_>>()
     });
+    let paged = Paged::new();
+    let rows = move || {
+        let links = links.get().into_iter().take(paged.most());
+        let rows = links.map(|link| {
+            view! {
+                <tr>
+                    <th scope="row">{format!("{}–{}", link.a, link.b)}</th>
+                    <td>{link_state(link.state)}</td>
+                </tr>
+            }
+        });
+        rows.collect_view()
+    };
+    let is_cut = Signal::derive(move || links.read().len() > paged.most());
     let sides = Memo::new(move |_| {
         let picture = state.reading.read();
         let side = |side: &Vec<NodeId>| {
@@ -155,43 +156,23 @@ fn LinkTable() -> impl IntoView {
                     <th scope="col">"state"</th>
                 </tr>
             </thead>
-            <tbody>
-                <For each=move || links.get() key=link_key let:link>
-                    <tr>
-                        <th scope="row">{format!("{}–{}", link.a, link.b)}</th>
-                        <td>{link_state(link.state)}</td>
-                    </tr>
-                </For>
-            </tbody>
+            <tbody>{rows}</tbody>
         </table>
-    }
-}
-
-/// A row is made anew when its state changes.
-fn link_key(link: &LinkView) -> (NodeId, NodeId, u32) {
-    let loss = match link.state {
-        LinkState::Cut => 1_000,
-        LinkState::CutForth => 1_001,
-        LinkState::CutBack => 1_002,
-        LinkState::Changed => 1_003,
-        LinkState::Lossy(permille) => permille,
-    };
-    (link.a, link.b, loss)
-}
-
-fn link_state(state: LinkState) -> String {
-    match state {
-        LinkState::Cut => "cut".to_owned(),
-        LinkState::CutForth | LinkState::CutBack => "cut one way".to_owned(),
-        LinkState::Changed => "changed".to_owned(),
-        LinkState::Lossy(permille) => format!("loses {}", percent(permille)),
+        {paged.button("More links", is_cut)}
     }
 }
 
 #[component]
 fn FlightTable() -> impl IntoView {
     let state = expect_context::<LabState>();
-    let flights = Memo::new(move |_| state.reading.read().flights.clone());
+    let paged = Paged::new();
+    let flights = turns::view(state, false.into(), |picture| picture.flights.clone());
+    let rows = move || {
+        let end = state.run.read().end;
+        let flights = flights.get().into_iter().take(paged.most());
+        flights.map(|flight| flight_row(flight, end)).collect_view()
+    };
+    let is_cut = Signal::derive(move || flights.read().len() > paged.most());
     let caption = move || {
         count(
             flights.read().len(),
@@ -213,18 +194,13 @@ fn FlightTable() -> impl IntoView {
                     <th scope="col" class="r">"arrives"</th>
                 </tr>
             </thead>
-            <tbody>
-                <For each=move || flights.get() key=|flight| flight.id let:flight>
-                    <FlightRow flight />
-                </For>
-            </tbody>
+            <tbody>{rows}</tbody>
         </table>
+        {paged.button("More messages", is_cut)}
     }
 }
 
-#[component]
-fn FlightRow(flight: FlightView) -> impl IntoView {
-    let end = expect_context::<LabState>().run.read_untracked().end;
+fn flight_row(flight: FlightView, end: Micros) -> impl IntoView {
     let arrives = if flight.lost {
         "lost".to_owned()
     } else {

@@ -3,7 +3,6 @@
 //! Each has its own while there is room to name them all. Beyond that the workers share the last one, but for the
 //! selected worker: fifty lines in a hundred pixels are one block.
 
-use std::collections::BTreeMap;
 use std::ops::Deref;
 
 use quorate::NodeId;
@@ -28,7 +27,8 @@ pub(super) struct Lane {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Lanes {
     lanes: Vec<Lane>,
-    places: BTreeMap<NodeId, usize>,
+    /// By the number of the node: each drawing asks for thousands of messages.
+    places: Vec<Option<usize>>,
 }
 
 impl Deref for Lanes {
@@ -75,10 +75,11 @@ impl Lanes {
             role: "workers",
         });
         let lanes: Vec<_> = own.chain(shared).collect();
-        let mut places = BTreeMap::new();
+        let mut places = Vec::new();
         for (place, lane) in lanes.iter().enumerate() {
-            for node in &lane.nodes {
-                places.insert(*node, place);
+            for at in lane.nodes.iter().flat_map(|node| usize::try_from(node.0)) {
+                places.resize(places.len().max(at + 1), None);
+                places[at] = Some(place);
             }
         }
         Self { lanes, places }
@@ -86,7 +87,7 @@ impl Lanes {
 
     /// The place of the lane that a node is on.
     pub(super) fn of(&self, node: NodeId) -> Option<usize> {
-        self.places.get(&node).copied()
+        *self.places.get(usize::try_from(node.0).ok()?)?
     }
 }
 

@@ -14,7 +14,7 @@ use web_sys::{Element, HtmlTableCellElement, HtmlTableRowElement};
 use super::view::{GridView, Square, origin};
 use crate::canvas::{Glyph, GlyphKind};
 use crate::state::{LabState, Selection};
-use crate::{arrows, width};
+use crate::{arrows, turns, width};
 
 /// Width of the names and of one column, in rem.
 const NAMES_REM: f64 = 6.6;
@@ -23,8 +23,10 @@ const COLUMN_REM: f64 = 1.6;
 const FEWEST_COLUMNS: f64 = 19.0;
 /// More would not be read.
 const MOST_COLUMNS: f64 = 48.0;
+/// The rows that are made in one turn.
+const ROWS_AT_ONCE: usize = 5;
 
-/// The grid: rows are voters, columns indices.
+/// The grid: rows are voters and learners, columns indices.
 #[component]
 pub(super) fn LogGrid(
     grid: Memo<GridView>,
@@ -57,12 +59,11 @@ pub(super) fn LogGrid(
             explain(cell, &grid.read(), state);
         }
     });
+    let rows = turns::growing(Memo::new(move |_| grid.read().rows.len()), ROWS_AT_ONCE);
     let voters = move || {
-        grid.read()
-            .rows
-            .iter()
-            .map(|row| row.node)
-            .collect::<Vec<_>>()
+        let grid = grid.read();
+        let made = grid.rows.iter().take(rows.get());
+        made.map(|row| row.node).collect::<Vec<_>>()
     };
     let count = Memo::new(move |_| grid.read().columns.len());
     let marked = Memo::new(move |_| grid.read().selected);

@@ -8,12 +8,12 @@ mod view;
 use leptos::prelude::*;
 use quorate_sim::Focus;
 
-use crate::deferred::Step;
 use crate::format;
 use crate::icon::{Icon, IconName};
 use crate::loaded::loaded;
 use crate::part::Part;
 use crate::state::{LabState, Selection};
+use crate::turns;
 
 use grid::{LogGrid, LogTable};
 use progress::ProgressTable;
@@ -29,8 +29,9 @@ pub(super) fn RaftPanel() -> impl IntoView {
     });
     let in_words = RwSignal::new(false);
     let columns = RwSignal::new(Focus::default().log_columns);
-    let grid =
-        Memo::new(move |_| GridView::new(&state.reading.read().log, selected.get(), columns.get()));
+    let grid = turns::view(state, false.into(), move |snapshot| {
+        GridView::new(&snapshot.log, selected.get(), columns.get())
+    });
     Effect::new(move |_| {
         state.set_focus(Focus {
             selected_index: selected.get(),
@@ -62,7 +63,7 @@ pub(super) fn RaftPanel() -> impl IntoView {
                 {loaded(Part::Rest, move || view! { <LogTable grid /> })}
             </Show>
         </section>
-        {Step::Details.makes(move || view! { <Legend /><EntryDetail selected /><ProgressTable /> })}
+        {turns::soon(move || view! { <Legend /><EntryDetail selected /><ProgressTable /> })}
     }
 }
 
@@ -95,11 +96,11 @@ fn Legend() -> impl IntoView {
 fn EntryDetail(selected: Memo<Option<u64>>) -> impl IntoView {
     let state = expect_context::<LabState>();
     let entry = state.view(|snapshot| snapshot.log.selected.clone());
-    let voters = state.view(|snapshot| snapshot.log.rows.len());
+    let logs = state.view(|snapshot| snapshot.log.rows.len());
     let facts = move || {
         let entry = entry.get()?;
         let nodes: Vec<_> = entry.durable_on.iter().map(ToString::to_string).collect();
-        let durable = format!("{} ({} of {})", nodes.join(" "), nodes.len(), voters.get());
+        let durable = format!("{} ({} of {})", nodes.join(" "), nodes.len(), logs.get());
         let facts = [
             ("index", format::thousands(entry.index)),
             ("term", entry.term.to_string()),

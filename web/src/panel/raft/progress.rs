@@ -7,13 +7,14 @@ use quorate_sim::{ProgressView, Snapshot};
 
 use crate::format;
 use crate::state::LabState;
+use crate::turns;
 
 /// One row per peer of the leader.
 #[component]
 pub(super) fn ProgressTable() -> impl IntoView {
     let state = expect_context::<LabState>();
     let caption = state.view(caption);
-    let rows = state.view(move |snapshot| {
+    let rows = turns::view(state, false.into(), move |snapshot| {
         let patience = state.run.read_untracked().patience;
         snapshot
             .log

@@ -6,6 +6,10 @@ use quorate_sim::{BytesView, SetsView};
 use crate::format;
 use crate::seen::Seen;
 use crate::state::LabState;
+use crate::turns;
+
+/// The bars that are made in one turn.
+const BARS_AT_ONCE: usize = 10;
 
 /// One bar per replica, all on one scale.
 #[component]
@@ -13,7 +17,7 @@ pub(super) fn BytesTable() -> impl IntoView {
     let state = expect_context::<LabState>();
     let seen = Seen::new();
     let bars = seen.view(state, |snapshot| Bar::all(&snapshot.sets));
-    let count = Memo::new(move |_| bars.read().len());
+    let count = turns::growing(Memo::new(move |_| bars.read().len()), BARS_AT_ONCE);
     view! {
         <section
             class="sect apart"
@@ -81,18 +85,20 @@ impl Bar {
 #[component]
 fn BarAt(bars: Memo<Vec<Bar>>, at: usize) -> impl IntoView {
     let bar = Memo::new(move |_| bars.read().get(at).cloned());
-    let text =
-        move |of: fn(&Bar) -> String| move || bar.read().as_ref().map(of).unwrap_or_default();
-    view! {
-        <div class="brow">
-            <span>{text(|bar| bar.node.clone())}</span>
-            <div class="bar" role="img" aria-label=text(Bar::words) title=text(Bar::words)>
-                <i class="live" style:width=text(|bar| bar.width(bar.bytes.live))></i>
-                <i class="ctx" style:width=text(|bar| bar.width(bar.bytes.context))></i>
-                <i class="tomb" style:width=text(|bar| bar.width(bar.bytes.journal))></i>
+    move || {
+        let bar = bar.get()?;
+        let (words, bytes) = (bar.words(), bar.bytes);
+        Some(view! {
+            <div class="brow">
+                <span>{bar.node.clone()}</span>
+                <div class="bar" role="img" aria-label=words.clone() title=words>
+                    <i class="live" style:width=bar.width(bytes.live)></i>
+                    <i class="ctx" style:width=bar.width(bytes.context)></i>
+                    <i class="tomb" style:width=bar.width(bytes.journal)></i>
+                </div>
+                <span class="total mono">{format::bytes(total(bytes))}</span>
             </div>
-            <span class="total mono">{text(|bar| format::bytes(total(bar.bytes)))}</span>
-        </div>
+        })
     }
 }
 

@@ -10,6 +10,8 @@ mod view;
 
 use leptos::prelude::*;
 
+use crate::turns::soon;
+
 use bytes::BytesTable;
 use prune::PruneForm;
 use replicas::Replicas;
@@ -21,9 +23,9 @@ pub(super) fn SetsPanel() -> impl IntoView {
     view! {
         <Replicas />
         <div class="cols">
-            <Stability />
-            <PruneForm />
-            <BytesTable />
+            {soon(Stability)}
+            {soon(PruneForm)}
+            {soon(BytesTable)}
         </div>
     }
 }

@@ -4,7 +4,8 @@ use leptos::html::{Div, Input};
 use leptos::prelude::*;
 use quorate::NodeId;
 use quorate_sim::Action;
-use web_sys::Element;
+use wasm_bindgen::JsCast;
+use web_sys::{Element, Event};
 
 use super::view::{Chip, Row, added};
 use crate::arrows::move_focus;
@@ -12,6 +13,10 @@ use crate::format;
 use crate::icon::{Icon, IconName};
 use crate::seen::Seen;
 use crate::state::LabState;
+use crate::turns;
+
+/// The rows that are made in one turn.
+const ROWS_AT_ONCE: usize = 5;
 
 /// The replicas and what they hold.
 #[component]
@@ -25,6 +30,8 @@ pub(super) fn Replicas() -> impl IntoView {
             .map(|replica| replica.node)
             .collect::<Vec<_>>()
     });
+    let made = turns::growing(Memo::new(move |_| nodes.read().len()), ROWS_AT_ONCE);
+    let nodes = move || nodes.get().into_iter().take(made.get());
     let caption = state.view(|snapshot| {
         let live = snapshot
             .sets
@@ -42,7 +49,7 @@ pub(super) fn Replicas() -> impl IntoView {
                 <span class="sub">{caption}</span>
             </header>
             <div class="replicas">
-                <For each=move || nodes.get() key=|node| *node let:node>
+                <For each=nodes key=|node| *node let:node>
                     <ReplicaRow node />
                 </For>
             </div>
@@ -63,12 +70,6 @@ fn ReplicaRow(node: NodeId) -> impl IntoView {
         })
     });
     let input = NodeRef::<Input>::new();
-    let count = Memo::new(move |_| row.read().chips.len());
-    let more = Memo::new(move |_| row.read().hidden);
-    let hidden = move || {
-        let hidden = more.get();
-        (hidden > 0).then(|| view! { <span class="sub">{format!("and {hidden} more")}</span> })
-    };
     view! {
         <div
             class="replica"
@@ -84,56 +85,82 @@ fn ReplicaRow(node: NodeId) -> impl IntoView {
                 </small>
                 <small>{move || row.read().merged.clone()}</small>
             </div>
-            <div class="elems" on:keydown=move |event| move_focus(&event)>
-                <For each=move || 0..count.get() key=|at| *at let:at>
-                    <ChipAt row at input />
-                </For>
-                {hidden}
-            </div>
+            <Chips row input />
             <ElementForm node input />
         </div>
     }
 }
 
-/// The chip at a place of a row. Its button stays, and so keeps the focus while the element ages.
+/// The chips of a row. A button stays at its place, and so keeps the focus while its element ages. Events are handled
+/// once for all of them.
 #[component]
-fn ChipAt(row: Memo<Row>, at: usize, input: NodeRef<Input>) -> impl IntoView {
+fn Chips(row: Memo<Row>, input: NodeRef<Input>) -> impl IntoView {
     let state = expect_context::<LabState>();
-    let chip = Memo::new(move |_| row.read().chips.get(at).cloned().unwrap_or_default());
-    let is_looked_at = RwSignal::new(false);
+    let (pointed_at, focused) = (RwSignal::new(None), RwSignal::new(None));
     // It searches the history, which is too much work for all elements all the time.
-    let title = move || {
-        let Chip { name, title, .. } = &*chip.read();
+    let last_add = move |name: &str| {
         let now = state.frame.read_untracked().now;
         let end = state.run.read_untracked().end;
-        let added = || state.with_history(|history| added(history, name, now, end));
-        let added = is_looked_at.get().then(added).flatten();
-        added.map_or_else(|| title.clone(), |added| format!("{title} {added}"))
+        state.with_history(|history| added(history, name, now, end))
+    };
+    let button = move |(at, chip): (usize, Chip)| {
+        let is_looked_at = [pointed_at.get(), focused.get()].contains(&Some(at));
+        let title = match is_looked_at.then(|| last_add(&chip.name)).flatten() {
+            Some(added) => format!("{} {added}", chip.title),
+            None => chip.title,
+        };
+        view! {
+            <button
+                type="button"
+                class=chip.class
+                style=format!("--age:{}%", chip.age_percent)
+                tabindex=if at == 0 { "0" } else { "-1" }
+                title=title
+                data-tip
+                data-at=at.to_string()
+            >
+                <span class="name">{chip.name}</span>
+                <span class="dot">{chip.note}</span>
+            </button>
+        }
+    };
+    let buttons = move || {
+        let chips = row.read().chips.clone();
+        chips.into_iter().enumerate().map(button).collect_view()
+    };
+    let hidden = move || {
+        let hidden = row.read().hidden;
+        (hidden > 0).then(|| view! { <span class="sub">{format!("and {hidden} more")}</span> })
     };
     // So removing needs no typing.
-    let take_name = move |_| {
-        if let Some(input) = input.get_untracked() {
-            input.set_value(&chip.read_untracked().name);
+    let take_name = move |event: &Event| {
+        let row = row.read_untracked();
+        let chip = place_of(event).and_then(|at| row.chips.get(at));
+        if let Some((input, chip)) = input.get_untracked().zip(chip) {
+            input.set_value(&chip.name);
         }
     };
     view! {
-        <button
-            type="button"
-            class=move || chip.read().class
-            style:--age=move || format!("{}%", chip.read().age_percent)
-            tabindex=if at == 0 { "0" } else { "-1" }
-            title=title
-            data-tip
-            on:click=take_name
-            on:mouseenter=move |_| is_looked_at.set(true)
-            on:mouseleave=move |_| is_looked_at.set(false)
-            on:focus=move |_| is_looked_at.set(true)
-            on:blur=move |_| _ = is_looked_at.try_set(false)
+        <div
+            class="elems"
+            on:keydown=move |event| move_focus(&event)
+            on:click=move |event| take_name(&event)
+            on:mouseover=move |event| pointed_at.set(place_of(&event))
+            on:mouseleave=move |_| pointed_at.set(None)
+            on:focusin=move |event| focused.set(place_of(&event))
+            on:focusout=move |_| _ = focused.try_set(None)
         >
-            <span class="name">{move || chip.read().name.clone()}</span>
-            <span class="dot">{move || chip.read().note.clone()}</span>
-        </button>
+            {buttons}
+            {hidden}
+        </div>
     }
+}
+
+/// The place in its row of the chip that an event is about.
+fn place_of(event: &Event) -> Option<usize> {
+    let target: Element = event.target()?.dyn_into().ok()?;
+    let chip = target.closest("[data-at]").ok()??;
+    chip.get_attribute("data-at")?.parse().ok()
 }
 
 #[component]

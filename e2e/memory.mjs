@@ -1,0 +1,47 @@
+// The memory of the page's two programs while a run grows to a hundred million events. It takes a quarter of an hour.
+//
+//   cargo xtask build && cd e2e && npm ci && npm run memory
+import { readFile } from "node:fs/promises";
+import { chromium, expect } from "@playwright/test";
+import { LAUNCH } from "./browser.mjs";
+import { DIST, serve } from "./serve.mjs";
+import { Lab } from "./tests/lab.mjs";
+
+const PORT = 4176;
+const MILLIONS = [10, 20, 50, 100];
+/** So many times *A long day* has that many events. */
+const DAYS = 8;
+
+/** The megabytes of the program that a script has started. Started a second time, it hands out what it has. */
+async function megabytes(script) {
+  const { memory } = await (await import(script)).default();
+  return (memory.buffer.byteLength / 1e6).toFixed(0);
+}
+
+/** The scenario that is open, as it is saved. */
+async function saved(page) {
+  const download = page.waitForEvent("download");
+  await page.getByRole("combobox", { name: "Save" }).selectOption("scenario");
+  return JSON.parse(await readFile(await (await download).path(), "utf8"));
+}
+
+const server = await serve(DIST, PORT);
+const browser = await chromium.launch(LAUNCH);
+const page = await browser.newPage({ viewport: { width: 1440, height: 900 }, baseURL: `http://127.0.0.1:${PORT}` });
+const lab = new Lab(page);
+await lab.open();
+await lab.choose("long-day");
+await lab.node("n6").waitFor();
+const day = await saved(page);
+await lab.give("days.json", JSON.stringify({ ...day, name: "Many days", until: day.until * DAYS }));
+await expect(page).toHaveTitle(/^Many days/);
+await page.getByRole("button", { name: "To the end" }).click();
+
+const pageScript = await page.locator("link[rel=modulepreload][href*=quorate-web]").evaluate((link) => link.href);
+for (const millions of MILLIONS) {
+  await expect.poll(() => lab.events(), { timeout: 1_800_000, intervals: [1_000] }).toBeGreaterThan(millions * 1e6);
+  const engine = await page.workers()[0].evaluate(megabytes, "/quorate-engine.js");
+  console.log(`| ${millions} million | ${engine} MB | ${await page.evaluate(megabytes, pageScript)} MB |`);
+}
+await browser.close();
+server.close();

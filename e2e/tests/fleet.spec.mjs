@@ -1,0 +1,70 @@
+// Fifty nodes are more than a frame has time for: the page makes and changes its rows a few at a time.
+import { expect } from "@playwright/test";
+import { scenario } from "../fleet.mjs";
+import { test } from "./lab.mjs";
+
+test.beforeEach(async ({ lab }) => {
+  await lab.give("scenario.json", scenario(7, 50));
+  await lab.faster(3);
+  await expect(lab.nodes).toHaveCount(50);
+});
+
+/** Notes for each task of the page how many rows of replicas it has made, and how many it has changed. */
+function noteRows() {
+  window.tasks = [];
+  let task;
+  const rowOf = (node) => (node.closest ? node : node.parentElement)?.closest(".replica");
+  const rowsIn = (node) => (node.matches?.(".replica") ? [node] : (node.querySelectorAll?.(".replica") ?? []));
+  const note = (changes) => {
+    if (!task) {
+      window.tasks.push((task = { made: new Set(), changed: new Set() }));
+      scheduler.postTask(() => (task = undefined), { priority: "user-blocking" });
+    }
+    for (const { target, addedNodes } of changes) {
+      for (const row of [...addedNodes].flatMap((node) => [...rowsIn(node)])) task.made.add(row);
+      if (rowOf(target) && !task.made.has(rowOf(target))) task.changed.add(rowOf(target));
+    }
+  };
+  const all = { subtree: true, childList: true, characterData: true };
+  new MutationObserver(note).observe(document.querySelector("[role=tabpanel]"), all);
+}
+
+test("no task makes more than five replicas, or changes more than one", async ({ lab, page }) => {
+  await page.evaluate(noteRows);
+  await lab.tab("Sets");
+  await expect(lab.replica("n50")).toBeAttached();
+  const sizes = (what) => page.evaluate((what) => window.tasks.map((task) => task[what].size).filter(Boolean), what);
+  await expect.poll(async () => (await sizes("changed")).length).toBeGreaterThan(30);
+  expect(Math.max(...(await sizes("made")))).toBe(5);
+  expect(Math.max(...(await sizes("changed")))).toBe(1);
+});
+
+test("older events are shown when they are asked for, and lead to their moment", async ({ lab, page }) => {
+  await lab.pause();
+  await lab.tab("Events");
+  const rows = page.getByRole("region", { name: "Events, newest first" }).locator("tbody tr");
+  await expect(rows).toHaveCount(25);
+  await page.getByRole("button", { name: "Older events" }).click();
+  await expect(rows).toHaveCount(50);
+  const time = rows.last().getByRole("button");
+  const moment = await time.textContent();
+  await time.click();
+  await expect(lab.time).toContainText(moment);
+  await page.getByRole("searchbox", { name: "Filter events by text or node" }).fill("leads term");
+  await expect(rows).toHaveCount(1);
+  await expect(page.getByRole("button", { name: "Older events" })).toBeHidden();
+});
+
+test("a partition of a fleet is told in one line, and in tables that have every node", async ({ lab, page }) => {
+  await lab.leaderName();
+  await lab.pause();
+  const stage = page.getByRole("region", { name: "Stage", exact: true });
+  await stage.getByRole("button", { name: "Partition" }).click();
+  await expect(stage).toContainText(/partition [^|]{0,20}…n50 \| n\d/);
+  await stage.getByRole("button", { name: "Table" }).click();
+  const nodes = stage.getByRole("table", { name: "Nodes" }).locator("tbody tr");
+  await expect(nodes).toHaveCount(25);
+  await stage.getByRole("button", { name: "More nodes" }).click();
+  await expect(nodes).toHaveCount(50);
+  await expect(stage.getByRole("button", { name: "More nodes" })).toBeHidden();
+});
