@@ -68,3 +68,21 @@ test("a partition of a fleet is told in one line, and in tables that have every 
   await expect(nodes).toHaveCount(50);
   await expect(stage.getByRole("button", { name: "More nodes" })).toBeHidden();
 });
+
+test("while the run moves, no event is shown as one of its future", async ({ lab, page }) => {
+  await lab.faster(3);
+  // These tables have their turns first, and the run goes on meanwhile.
+  await page.getByRole("region", { name: "Stage", exact: true }).getByRole("button", { name: "Table" }).click();
+  await lab.tab("Events");
+  const table = page.getByRole("region", { name: "Events, newest first" });
+  const ahead = await table.evaluate(async (table) => {
+    const [newest, ahead] = [new Set(), new Set()];
+    while (newest.size < 20) {
+      await new Promise(requestAnimationFrame);
+      newest.add(table.querySelector("tbody tr")?.dataset.event);
+      for (const row of table.querySelectorAll(".ahead")) ahead.add(row.dataset.event);
+    }
+    return [...ahead];
+  });
+  expect(ahead).toEqual([]);
+});

@@ -1,6 +1,9 @@
 // The lab as a test sees it: by roles and names, as a person with a screen reader would.
 import { expect, test as base } from "@playwright/test";
 
+/** The parts of a panel of a few nodes. */
+const MOST_PARTS = 6;
+
 export class Lab {
   constructor(page) {
     this.page = page;
@@ -79,8 +82,13 @@ export class Lab {
     return this.page.getByRole("status", { name: "Simulated time" });
   }
 
+  /** Opens a panel. It is made in parts, one with each frame. */
   async tab(name) {
     await this.page.getByRole("tab", { name: new RegExp(`^${name}`) }).click();
+    await expect(this.page.getByRole("tabpanel")).not.toBeEmpty();
+    await this.page.evaluate(async (parts) => {
+      for (let part = 0; part < parts; part += 1) await new Promise(requestAnimationFrame);
+    }, MOST_PARTS);
   }
 
   /** Chooses a file with this text. */

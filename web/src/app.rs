@@ -69,7 +69,7 @@ pub fn App() -> impl IntoView {
                 {Step::Stage.makes(Stage)}
                 {Step::Tabs.makes(Inspector)}
                 {Step::Timeline.makes(Timeline)}
-                {Step::Timeline.makes(|| with_rest(Tip))}
+                {Step::Timeline.makes(|| with_rest(|| view! { <Tip /> }))}
             </main>
         </div>
         {Step::Tabs.makes(move || view! { <LiveRegion /><FileDoor /><HelpDialog node_ref=help /> })}

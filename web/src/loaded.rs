@@ -11,7 +11,11 @@ pub fn loaded(part: Part, view: impl Into<ViewFn>) -> AnyView {
 
 /// The view, as soon as the rest of the program is here, and nothing in its place until then.
 pub fn with_rest(view: impl Into<ViewFn>) -> AnyView {
-    let (view, has_arrived) = (view.into(), RwSignal::new(false));
+    show_with_rest(view.into())
+}
+
+fn show_with_rest(view: ViewFn) -> AnyView {
+    let has_arrived = RwSignal::new(false);
     Part::Rest.then(Box::new(move |is_here| _ = has_arrived.try_set(is_here)));
     (move || has_arrived.get().then(|| untrack(|| view.run()))).into_any()
 }

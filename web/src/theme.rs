@@ -10,6 +10,7 @@ use wasm_bindgen::JsCast;
 use wasm_bindgen::closure::Closure;
 
 use crate::state::LabState;
+use crate::turns;
 
 /// The key under which the choice is stored; `index.html` reads it too.
 const STORAGE_KEY: &str = "quorate.theme";
@@ -82,8 +83,9 @@ pub fn watch(state: LabState) {
     });
 }
 
+/// The canvases follow in a turn of their own: the browser has the whole page to paint.
 fn bump(state: LabState) {
-    state.theme_epoch.update(|epoch| *epoch += 1);
+    turns::take(move || state.theme_epoch.try_update(|epoch| *epoch += 1).is_some());
 }
 
 fn system_is_dark() -> bool {

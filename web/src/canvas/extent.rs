@@ -1,5 +1,6 @@
 //! How large a canvas is, in the units it draws in.
 
+use gloo_timers::callback::Timeout;
 use leptos::html::ElementType;
 use leptos::prelude::*;
 use wasm_bindgen::JsCast as _;
@@ -76,7 +77,7 @@ where
 {
     let (extent, set_extent) = signal(Extent::default());
     let measure = move || {
-        if let Some(element) = node.get_untracked() {
+        if let Some(element) = node.try_get_untracked().flatten() {
             let new = Extent::of(element.as_ref());
             if new != extent.get_untracked() {
                 set_extent.set(new);
@@ -90,7 +91,8 @@ where
     });
     Effect::new(move |_| {
         let Some(element) = node.get() else { return };
-        let callback = Closure::<dyn FnMut()>::new(measure);
+        // Not in the task that has laid out the page anew: with all canvases drawn, it would take twice as long.
+        let callback = Closure::<dyn FnMut()>::new(move || _ = Timeout::new(0, measure).forget());
         if let Ok(observer) = ResizeObserver::new(callback.as_ref().unchecked_ref()) {
             observer.observe(element.as_ref());
             watch.set_value(Some(Watch {

@@ -24,9 +24,10 @@ pub(super) fn EventsPanel() -> impl IntoView {
     let state = expect_context::<LabState>();
     let filter = RwSignal::new(Filter::default());
     let paged = Paged::new();
-    let page = turns::view(state, false.into(), move |snapshot| {
+    let page = turns::view(state, false.into(), move |_| {
         let (filter, most) = (filter.read(), paged.most());
-        let (now, end) = (snapshot.now, state.run.read().end);
+        // The history belongs to the newest picture, which may be newer than the last reading.
+        let (now, end) = (state.frame.read_untracked().now, state.run.read().end);
         state.with_history(|history| Page::new(known(history), &filter, most, now, end))
     });
     let caption = move || {
