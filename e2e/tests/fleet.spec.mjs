@@ -3,10 +3,12 @@ import { expect } from "@playwright/test";
 import { scenario } from "../fleet.mjs";
 import { test } from "./lab.mjs";
 
-test.beforeEach(async ({ lab }) => {
+test.beforeEach(async ({ lab, page }) => {
   await lab.give("scenario.json", scenario(7, 50));
+  await expect(page).toHaveTitle(/^50 nodes/);
   await lab.faster(3);
   await expect(lab.nodes).toHaveCount(50);
+  await expect.poll(() => lab.events()).toBeGreaterThan(5_000);
 });
 
 /** Notes for each task of the page how many rows of replicas it has made, and how many it has changed. */
