@@ -88,6 +88,6 @@ impl Step {
         if is_due.get_untracked() {
             return turns::soon(view);
         }
-        (move || is_due.get().then(|| untrack(|| view.run()))).into_any()
+        turns::when(is_due.into(), view)
     }
 }

@@ -3,6 +3,7 @@
 use leptos::prelude::*;
 
 use crate::part::{MISSING, Part, REMEDY};
+use crate::turns;
 
 /// The view, as soon as its part is here. Until then the page says that it is loading, or that it could not.
 pub fn loaded(part: Part, view: impl Into<ViewFn>) -> AnyView {
@@ -17,7 +18,7 @@ pub fn with_rest(view: impl Into<ViewFn>) -> AnyView {
 fn show_with_rest(view: ViewFn) -> AnyView {
     let has_arrived = RwSignal::new(false);
     Part::Rest.then(Box::new(move |is_here| _ = has_arrived.try_set(is_here)));
-    (move || has_arrived.get().then(|| untrack(|| view.run()))).into_any()
+    turns::when(has_arrived.into(), view)
 }
 
 fn show(part: Part, view: ViewFn) -> AnyView {

@@ -59,6 +59,11 @@ pub fn soon(view: impl Into<ViewFn>) -> AnyView {
 fn show(view: ViewFn) -> AnyView {
     let is_due = RwSignal::new(false);
     take(move || is_due.try_set(true).is_none());
+    when(is_due.into(), view)
+}
+
+/// Nothing until it `is_due`, and then the view.
+pub fn when(is_due: Signal<bool>, view: ViewFn) -> AnyView {
     (move || is_due.get().then(|| untrack(|| view.run()))).into_any()
 }
 
