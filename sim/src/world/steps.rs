@@ -202,11 +202,12 @@ impl World {
     }
 
     /// No node starts from before its last snapshot, so none executes again what lies before all of
-    /// them.
+    /// them. Nothing is kept for one that is far behind.
     fn forget_executions(&mut self) {
         let members = self.nodes.iter().filter(|node| node.raft.is_some());
         let oldest = members.map(|node| node.raft_disk.durable().snapshot.position.index);
-        let oldest = oldest.min().unwrap_or(0);
+        let forgotten = self.env.observer.consensus.forgotten_index();
+        let oldest = oldest.min().unwrap_or(0).max(forgotten);
         self.env.observer.clients.executions.forget(oldest);
     }
 

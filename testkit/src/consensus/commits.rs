@@ -104,6 +104,10 @@ impl Consensus {
         term: u64,
         upto: u64,
     ) {
+        // A leader that was paused for long may count answers about entries that are forgotten by now.
+        if upto <= self.committed.forgotten() {
+            return;
+        }
         let host = self.host(id);
         let link = host.log.link(upto, &self.committed);
         let own = link.map(|link| link.term);

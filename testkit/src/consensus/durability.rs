@@ -70,6 +70,7 @@ impl Consensus {
         *hard_state = write.hard_state;
         if let Some(index) = write.installs {
             *log = Tail::at(index);
+            host.compacted = host.compacted.max(index);
         }
         if let Some(from) = write.truncate_from {
             log.truncate(from);

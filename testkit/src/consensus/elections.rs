@@ -7,7 +7,7 @@ use super::commits::LeaderTerm;
 use super::{Consensus, Finding, Host, Ledger};
 use crate::Invariant;
 
-/// So many leaders are kept, at least: no node campaigns in a term that every disk has left behind.
+/// So many leaders are kept, at least: no node wins in a term that all running nodes have left behind.
 const LEADERS: usize = 256;
 
 /// Something that may call for elections.
@@ -141,12 +141,13 @@ impl Consensus {
         }
     }
 
-    /// Leaders of terms that every disk has left behind.
+    /// Leaders of terms that the disk of every running node has left behind. One that is down may stay so.
     fn forget_leaders(&mut self) {
         if self.leaders.len() <= 2 * LEADERS {
             return;
         }
-        let terms = self.nodes().map(|(_, host)| host.durable.hard_state.term);
+        let running = self.nodes().filter(|(_, host)| host.is_up);
+        let terms = running.map(|(_, host)| host.durable.hard_state.term);
         let left_behind = terms.min().unwrap_or(0);
         let keep_from = self.leaders.keys().rev().nth(LEADERS).copied().unwrap_or(0);
         self.leaders = self.leaders.split_off(&keep_from.min(left_behind));

@@ -122,10 +122,12 @@ impl Consensus {
 
     /// What is seen of an index and a term must be what was seen of them first.
     fn check_matching(&mut self, ledger: &mut Ledger, id: NodeId, index: u64, link: Link) {
+        if index <= self.committed.forgotten() {
+            return;
+        }
         let committed = self.committed.get(index);
         let first = match committed {
             Some(entry) if entry.link.term == link.term => entry.link.hash,
-            // Only what is forgotten has no place among either, and no node can still append there.
             _ => *self.open.entry((index, link.term)).or_insert(link.hash),
         };
         let broken = (first != link.hash).then(|| {

@@ -79,10 +79,11 @@ impl Tail {
         }
     }
 
-    /// Whether the log has exactly what is committed at an index, and so before it.
+    /// Whether the log has exactly what is committed at an index, and so before it. What is forgotten counts as the
+    /// same.
     #[inline]
     pub(super) fn agrees(&self, index: u64, committed: &Chunks<Committed>) -> bool {
-        index <= self.base
+        index <= self.base.max(committed.forgotten())
             || self.link(index, committed) == committed.get(index).map(|entry| entry.link)
     }
 

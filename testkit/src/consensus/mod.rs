@@ -40,6 +40,10 @@ pub use self::elections::Disturbance;
 pub use self::reach::Reach;
 pub use self::reads::Confirmation;
 
+/// Nothing is kept for a node whose log ends so many entries before what is forgotten: it may never be back, and if it
+/// is, it gets a snapshot. Until then its old entries are compared with no others.
+const FAR_BEHIND: u64 = 1 << 16;
+
 /// What has been seen of elections, logs, commits and disks.
 #[derive(Clone, Debug)]
 pub struct Consensus {
@@ -55,6 +59,8 @@ pub struct Consensus {
     open: BTreeMap<(u64, u64), u64>,
     /// What is committed.
     committed: Chunks<Committed>,
+    /// See [`FAR_BEHIND`].
+    far_behind: u64,
     /// The digest of the state machine after each applied index.
     digests: Chunks<u64>,
     /// Every committed membership, with the index since which it holds.
@@ -80,6 +86,7 @@ impl Consensus {
             ballots: BTreeMap::new(),
             open: BTreeMap::new(),
             committed: Chunks::default(),
+            far_behind: FAR_BEHIND,
             digests: Chunks::default(),
             memberships: vec![(0, Arc::clone(&group))],
             committed_by: group,
@@ -207,16 +214,28 @@ impl Consensus {
         self.committed.last_index()
     }
 
+    /// Up to here it is no longer known what was committed: all nodes have compacted it away, or are far behind.
+    pub fn forgotten_index(&self) -> u64 {
+        self.committed.forgotten()
+    }
+
     /// Whether the entry of this term contradicts what is committed at its index.
     pub fn contradicts(&self, index: u64, term: u64) -> bool {
         let committed = self.committed.get(index);
         committed.is_some_and(|entry| entry.link.term != term)
     }
 
-    /// Forgets what no node can still refer to: what all have compacted away.
+    /// Forgets what no node can still refer to: what all have compacted away that are not [`FAR_BEHIND`].
     fn collect_garbage(&mut self) {
-        let compacted = self.nodes().map(|(_, host)| host.compacted).min();
-        let Some(upto) = compacted.and_then(|index| index.checked_sub(1)) else {
+        let is_needless = |upto: &u64| {
+            self.nodes().all(|(_, host)| {
+                let end = host.log.last_index().max(host.durable.log.last_index());
+                *upto < host.compacted || end + self.far_behind <= *upto
+            })
+        };
+        let compacted = self.nodes().map(|(_, host)| host.compacted);
+        let before = compacted.filter_map(|index| index.checked_sub(1));
+        let Some(upto) = before.filter(is_needless).max() else {
             return;
         };
         self.committed.forget(upto);

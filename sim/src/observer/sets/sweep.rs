@@ -1,9 +1,12 @@
 //! Forgetting what no replica can refer to any more.
 //!
 //! A payload event is done once every replica that has seen it has also seen a killer of it, in memory
-//! and on disk. A killing event is done once everything that it kills is, and every replica that has
-//! seen it has it below the floor. It may go if that was so at the last sweep already: what was
+//! and on disk. A killing event is done once that holds of everything that it kills, and every replica
+//! that has seen it has it below the floor. It may go if that was so at the last sweep already: what was
 //! under way then has arrived since.
+//!
+//! A killing event does not wait until what it kills is forgotten. Writes to one path kill each other in a
+//! chain, and a replica that is switched off with the first of them would keep them all.
 
 use std::collections::BTreeSet;
 
@@ -29,15 +32,16 @@ impl Sets {
     }
 
     fn is_done(&self, dot: Dot, fact: &Fact) -> bool {
-        let kills_matter = fact
-            .kills
-            .iter()
-            .any(|killed| self.facts.get(*killed).is_some());
-        if kills_matter || !fact.kills.is_empty() && !self.is_below_floors(dot) {
-            return false;
-        }
+        let mut kills = fact.kills.iter();
+        kills.all(|killed| self.facts.get(*killed).is_none() || self.is_dead(*killed))
+            && (fact.kills.is_empty() || self.is_below_floors(dot))
+            && (!fact.has_payload || self.is_dead(dot))
+    }
+
+    /// Whether the event is dead wherever it was seen.
+    fn is_dead(&self, dot: Dot) -> bool {
         let mut killers = self.facts.killers(dot).iter();
-        !fact.has_payload || killers.any(|killer| self.is_dead_by(dot, *killer))
+        killers.any(|killer| self.is_dead_by(dot, *killer))
     }
 
     /// Whether every replica that has seen the event has forgotten its record.

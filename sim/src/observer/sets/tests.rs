@@ -290,6 +290,27 @@ fn a_resurrection_is_seen_after_the_sweep() {
     assert_eq!(story.broken(), [Invariant::NoResurrection]);
 }
 
+/// Each add kills the one before it. The third replica has the first of them, and hears of no other until the end.
+#[test]
+fn a_replica_that_stays_away_keeps_only_what_it_has_seen_from_the_sweep() {
+    let mut story = Story::new();
+    story.add(0);
+    story.pull(2, 0);
+    story.sync(2);
+    for round in 1..=100 {
+        story.add(0);
+        let everything = story.stores[0].context().clone();
+        story.stores[0].raise_floor(&everything);
+        story.advance(Micros::from_secs(round * 10));
+        story.look(0);
+        story.sync(0);
+    }
+    let known = story.sets.facts.iter().count();
+    assert!(known < 12, "{known} events");
+    story.lie(2, 0);
+    assert!(story.broken().contains(&Invariant::NoLostRemoval));
+}
+
 #[test]
 fn a_mutation_that_kills_too_little_is_seen() {
     let mut story = Story::new();

@@ -119,3 +119,54 @@ fn what_all_nodes_have_compacted_away_is_forgotten() {
         .map(|(_, host)| host.log.last_index() - host.log.base());
     assert!(tails.max() < Some(200));
 }
+
+/// A node that stays away does not make the checker remember everything, and is not accused when it is back.
+#[test]
+fn nothing_is_kept_for_a_node_that_is_far_behind() {
+    let leave: [fn(&mut Cluster); 2] = [
+        |cluster| cluster.crash(n(3), 0),
+        |cluster| cluster.isolate(n(3)),
+    ];
+    for leave in leave {
+        let mut cluster = Cluster::new(3);
+        cluster.consensus.far_behind = 250;
+        cluster.elect(LEADER);
+        let round = |cluster: &mut Cluster, ids: &[u64]| {
+            for command in 0..100 {
+                cluster.propose(LEADER, &command.to_string()).unwrap();
+            }
+            cluster.run(Micros::from_millis(200));
+            ids.iter().for_each(|id| compact_all(cluster, *id));
+            cluster.consensus.committed.forgotten()
+        };
+        round(&mut cluster, &[1, 2, 3]);
+        let before = round(&mut cluster, &[1, 2]);
+        leave(&mut cluster);
+        assert_eq!(round(&mut cluster, &[1, 2]), before);
+        assert_eq!(round(&mut cluster, &[1, 2]), before);
+        assert!(round(&mut cluster, &[1, 2]) >= 500);
+
+        cluster.heal();
+        if !cluster.is_up(n(3)) {
+            cluster.restart(n(3));
+        }
+        cluster.run(Micros::from_secs(2));
+        // The snapshot that it has installed stands for a compaction.
+        assert!(round(&mut cluster, &[1, 2]) >= 500);
+        assert!(cluster.consensus.host(n(3)).compacted > 500);
+        assert!(cluster.raft(n(3)).applied_index() > 600);
+    }
+}
+
+#[test]
+fn a_node_that_is_down_keeps_no_old_leaders_known() {
+    let mut cluster = Cluster::with(3, 0, |config| config.check_quorum = false);
+    cluster.crash(n(3), 0);
+    for term in 0..600 {
+        cluster.elect(n(1 + term % 2));
+    }
+    assert!(cluster.consensus.leaders.len() < 520);
+    cluster.restart(n(3));
+    cluster.run(Micros::from_secs(1));
+    cluster.elect(n(3));
+}
