@@ -37,6 +37,8 @@ pub(super) enum Cause {
     Disk(NodeId),
     /// A clock drifts.
     Clock(NodeId),
+    /// It stands for the oldest faults, which are not kept one by one.
+    Many,
 }
 
 wire_struct!(FaultBand {
@@ -53,6 +55,7 @@ wire_enum!(Cause {
     3 Link(ends),
     4 Disk(node),
     5 Clock(node),
+    6 Many,
 });
 
 impl Cause {

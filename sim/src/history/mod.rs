@@ -1,10 +1,11 @@
 //! What happened in a run, as far as it can be drawn: leaders, faults, roles, marks, messages.
 //!
 //! Kept outside of the world, so that the world stays small enough to copy. Going back in time
-//! does not erase it; only acting in the past does, from there on. What grows with the run and is
-//! only of interest nearby (messages, event rows) is kept for the recent past alone.
+//! does not erase it; only acting in the past does, from there on. Messages and event rows are only
+//! of interest nearby, and are kept for the recent past alone. Of all else the oldest goes much later.
 
 mod faults;
+mod limits;
 mod marks;
 mod update;
 
@@ -13,6 +14,8 @@ use std::collections::{BTreeMap, VecDeque};
 use quorate::raft::{Role, RoleChangeReason};
 use quorate::{Micros, NodeId};
 
+use self::faults::Cause;
+use self::update::Stayed;
 use crate::notice::{Notice, NoticeKind};
 use crate::scenario::Scenario;
 use crate::snapshot::FlightKind;
@@ -41,6 +44,10 @@ pub struct History {
     stood_in: u64,
     /// Counts how often something was taken back.
     revision: u64,
+    /// Counts how often the oldest marks, leaders, faults or roles were dropped.
+    thinnings: u64,
+    /// What stayed as it was when something was last taken back.
+    stayed: Option<Stayed>,
 }
 
 /// A leader and its term.
@@ -197,7 +204,7 @@ impl History {
         self.end
     }
 
-    /// Leaders by term, in order of time.
+    /// Leaders by term, in order of time: the last ten thousand at least.
     pub fn leaders(&self) -> &[LeaderTerm] {
         &self.leaders
     }
@@ -208,7 +215,8 @@ impl History {
         self.leaders()
     }
 
-    /// Faults, in order of their beginning.
+    /// Faults, in order of their beginning: those that last, the last two thousand at least, and one band without
+    /// nodes for all others.
     pub fn faults(&self) -> &[FaultBand] {
         &self.faults
     }
@@ -218,7 +226,7 @@ impl History {
         &self.marks
     }
 
-    /// A node's roles, in order of time, without gaps.
+    /// A node's roles, in order of time, without gaps: the last two thousand at least.
     pub fn roles(&self, node: NodeId) -> &[RoleSpan] {
         self.roles.get(&node).map_or(&[], Vec::as_slice)
     }
@@ -283,6 +291,7 @@ impl History {
         self.marks.retain(|mark| mark.event <= event);
         self.rows.retain(|row| row.event <= event);
         self.messages.retain(|message| message.sent <= now);
+        self.stayed = Stayed::of(self);
         self.leaders.retain(|leader| leader.from <= now);
         self.stood_in = self.leaders.last().map_or(0, |leader| leader.term);
         self.faults.retain(|fault| fault.from <= now);
@@ -294,9 +303,12 @@ impl History {
         self.leaders
             .iter_mut()
             .for_each(|leader| reopen(&mut leader.to));
-        self.faults
-            .iter_mut()
-            .for_each(|fault| reopen(&mut fault.to));
+        for fault in &mut self.faults {
+            if fault.cause == Cause::Many {
+                fault.to = fault.to.min(Some(now));
+            }
+            reopen(&mut fault.to);
+        }
         for spans in self.roles.values_mut() {
             spans.retain(|span| span.from <= now);
             for span in spans {
@@ -520,9 +532,8 @@ impl History {
             text,
         };
         self.marks.push(mark);
-        if marks::thin(&mut self.marks) {
-            self.revision += 1;
-        }
+        // Each new leader and each new fault has a mark.
+        self.keep_limits();
     }
 
     fn row(&mut self, notice: &Notice, kind: &'static str, text: String) {
@@ -556,6 +567,7 @@ impl History {
             role,
             term,
         });
+        self.thinnings += u64::from(limits::thin_roles(spans));
     }
 
     /// A node that has booted is a worker; one that has only drained is what it was.

@@ -1,19 +1,21 @@
 //! What a copy of a history lacks: for a timeline in another thread than the run.
 //!
 //! Nearly all of a history only grows, so a copy is told its new ends. Where something was taken back, as by an
-//! action in the past, it is told everything anew.
+//! action in the past, it is told what lies after that place. Messages and rows are most of a history, and take a page
+//! several frames to read: they are told anew only if that place is not known, or lies before all of them.
 
 use std::collections::BTreeMap;
 
 use quorate::{Micros, NodeId};
 
-use super::{EventRow, FaultBand, History, LeaderTerm, Mark, MessageTrace, RoleSpan};
+use super::{EventRow, FaultBand, History, LONGEST, LeaderTerm, Mark, MessageTrace, RoleSpan};
 use crate::wire_struct;
 
 /// How much of a history its copy has.
 #[derive(Clone, Debug, Default)]
 pub struct Told {
     revision: Option<u64>,
+    thinnings: u64,
     leaders: Ends,
     faults: Ends,
     marks: usize,
@@ -23,6 +25,57 @@ pub struct Told {
     rows: u64,
     /// Messages that were under way: they may be lost yet.
     under_way: Vec<u64>,
+}
+
+/// The marks, messages and rows before these are as they were before something was taken back.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Stayed {
+    marks: usize,
+    messages: u64,
+    rows: u64,
+}
+
+impl Stayed {
+    /// Of a history that was cut just now. Nothing if no messages or rows are left: a copy may have older ones.
+    pub(super) fn of(history: &History) -> Option<Self> {
+        // Those that may still be under way may be lost in another way now.
+        let has_arrived = |message: &MessageTrace| message.sent + LONGEST < history.end;
+        let is_worth_it = !history.messages.is_empty() && !history.rows.is_empty();
+        is_worth_it.then(|| Self {
+            marks: history.marks.len(),
+            messages: history.messages_gone + history.messages.partition_point(has_arrived) as u64,
+            rows: history.rows_gone + history.rows.len() as u64,
+        })
+    }
+}
+
+impl Told {
+    /// Notes what the copy has that is no longer so in `history`; whether that is everything.
+    fn revise(&mut self, history: &History) -> bool {
+        let before = self.revision.replace(history.revision);
+        if std::mem::replace(&mut self.thinnings, history.thinnings) != history.thinnings {
+            self.forget_bands();
+            self.marks = 0;
+        }
+        if before == self.revision {
+            return false;
+        }
+        let is_one_later = before.is_some_and(|before| before + 1 == history.revision);
+        let stayed = history.stayed.filter(|_| is_one_later);
+        let (marks, messages, rows) =
+            stayed.map_or((0, 0, 0), |it| (it.marks, it.messages, it.rows));
+        self.forget_bands();
+        self.marks = self.marks.min(marks);
+        self.messages = self.messages.min(messages);
+        self.rows = self.rows.min(rows);
+        self.under_way.retain(|number| *number < messages);
+        stayed.is_none()
+    }
+
+    fn forget_bands(&mut self) {
+        (self.leaders, self.faults) = Default::default();
+        self.roles.clear();
+    }
 }
 
 /// A list whose items may still have to end.
@@ -54,7 +107,7 @@ pub struct Update {
     /// From this place on.
     leaders: (usize, Vec<LeaderTerm>),
     faults: (usize, Vec<FaultBand>),
-    marks: Vec<Mark>,
+    marks: (usize, Vec<Mark>),
     roles: Vec<(NodeId, (usize, Vec<RoleSpan>))>,
     /// The number of the first of the messages, and they.
     messages: (u64, Vec<MessageTrace>),
@@ -100,13 +153,7 @@ fn place(number: u64, gone: u64) -> usize {
 impl History {
     /// What a copy lacks that has been `told` so much, and has all of it then.
     pub fn update(&self, told: &mut Told) -> Update {
-        let anew = told.revision != Some(self.revision);
-        if anew {
-            *told = Told {
-                revision: Some(self.revision),
-                ..Told::default()
-            };
-        }
+        let anew = told.revise(self);
         let lost = self.lost_since(told);
         let first_message = told.messages.max(self.messages_gone);
         let first_row = told.rows.max(self.rows_gone);
@@ -122,7 +169,7 @@ impl History {
                 leader.to.is_none()
             }),
             faults: tail(&self.faults, &mut told.faults, |fault| fault.to.is_none()),
-            marks: self.marks[told.marks..].to_vec(),
+            marks: (told.marks, self.marks[told.marks..].to_vec()),
             roles: self.new_roles(&mut told.roles),
             messages: (first_message, messages.copied().collect()),
             lost,
@@ -146,7 +193,7 @@ impl History {
         self.last_event = update.last_event;
         replace_tail(&mut self.leaders, update.leaders);
         replace_tail(&mut self.faults, update.faults);
-        self.marks.extend(update.marks);
+        replace_tail(&mut self.marks, update.marks);
         for (node, spans) in update.roles {
             replace_tail(self.roles.entry(node).or_default(), spans);
         }
@@ -155,6 +202,7 @@ impl History {
             self.messages.clear();
             self.messages_gone = first;
         }
+        self.messages.truncate(place(first, self.messages_gone));
         for message in messages {
             self.add_message(message);
         }
@@ -170,6 +218,7 @@ impl History {
             self.rows.clear();
             self.rows_gone = first;
         }
+        self.rows.truncate(place(first, self.rows_gone));
         for row in rows {
             self.add_row(row);
         }
@@ -251,6 +300,34 @@ mod tests {
                 follow(&lab, &mut told, &mut copy);
             }
         }
+    }
+
+    #[test]
+    fn an_action_in_the_past_does_not_tell_the_time_before_it_again() {
+        let scenario = presets::find("five-nodes").unwrap().scenario;
+        let mut lab = Lab::new(scenario, None).unwrap();
+        let (mut told, mut copy) = (Told::default(), History::default());
+        let go_back = |lab: &mut Lab, seconds| {
+            lab.seek(Micros::from_secs(seconds));
+            while lab.seeking().is_some() {
+                lab.continue_seek(10_000);
+            }
+            lab.act(Action::Isolate { node: NodeId(1) }).unwrap();
+        };
+        lab.advance(Micros::from_secs(200), u64::MAX);
+        let all = to_bytes(&lab.history().update(&mut Told::default())).len();
+        follow(&lab, &mut told, &mut copy);
+        go_back(&mut lab, 190);
+        let again = to_bytes(&lab.history().update(&mut told.clone())).len();
+        assert!(again < all / 5, "{again} of {all} bytes");
+        follow(&lab, &mut told, &mut copy);
+        lab.advance(Micros::from_secs(195), u64::MAX);
+        follow(&lab, &mut told, &mut copy);
+        // Twice before the copy is told, and so to a place that is not known.
+        go_back(&mut lab, 150);
+        lab.advance(Micros::from_secs(180), u64::MAX);
+        go_back(&mut lab, 170);
+        follow(&lab, &mut told, &mut copy);
     }
 
     #[test]
