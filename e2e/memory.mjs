@@ -1,6 +1,6 @@
 // The memory of the page's two programs while a run grows to a hundred million events. It takes a quarter of an hour.
 //
-//   cargo xtask build && cd e2e && npm ci && npm run memory
+//   cargo xtask build && cd e2e && npm ci && npm run memory [-- faults]
 import { readFile } from "node:fs/promises";
 import { chromium, expect } from "@playwright/test";
 import { LAUNCH } from "./browser.mjs";
@@ -11,6 +11,11 @@ const PORT = 4176;
 const MILLIONS = [10, 20, 50, 100];
 /** So many times *A long day* has that many events. */
 const DAYS = 8;
+/** For the first scenario, whose workers come once and then stay away. */
+const FAULTS = {
+  until: 4 * 86_400e6,
+  faults: { crash_interval: 10e6, pause_interval: 10e6, partition_interval: 20e6 },
+};
 
 /** The megabytes of the program that a script has started. Started a second time, it hands out what it has. */
 async function megabytes(script) {
@@ -30,10 +35,14 @@ const browser = await chromium.launch(LAUNCH);
 const page = await browser.newPage({ viewport: { width: 1440, height: 900 }, baseURL: `http://127.0.0.1:${PORT}` });
 const lab = new Lab(page);
 await lab.open();
-await lab.choose("long-day");
-await lab.node("n6").waitFor();
-const day = await saved(page);
-await lab.give("days.json", JSON.stringify({ ...day, name: "Many days", until: day.until * DAYS }));
+const hasFaults = process.argv[2] === "faults";
+if (!hasFaults) {
+  await lab.choose("long-day");
+  await lab.node("n6").waitFor();
+}
+const first = await saved(page);
+const changes = hasFaults ? FAULTS : { until: first.until * DAYS };
+await lab.give("days.json", JSON.stringify({ ...first, name: "Many days", ...changes }));
 await expect(page).toHaveTitle(/^Many days/);
 await page.getByRole("button", { name: "To the end" }).click();
 

@@ -8,9 +8,9 @@ use quorate::Micros;
 use quorate_sim::{FaultBand, History, LaneRole, RoleSpan};
 
 use super::lanes::{Lanes, within};
-use super::marks;
 use super::scale::tick_label;
 use super::strands::{Loom, Strands};
+use super::{bands, marks};
 use crate::canvas::{Align, Dash, Extent, Font, Palette, Pen, Point, Rect, Stroke, column, real};
 use crate::state::Selection;
 
@@ -18,6 +18,9 @@ use crate::state::Selection;
 const TOP: f64 = 13.0;
 /// The ticks below take this much.
 const TICKS: f64 = 17.0;
+/// The short faults that are drawn, and the roles of all lanes together.
+const MOST_FAULTS: usize = 60;
+const MOST_ROLES: usize = 600;
 
 /// All that the diagram is drawn from.
 #[derive(Clone, Copy, Debug)]
@@ -114,13 +117,8 @@ impl Diagram<'_> {
 
     fn draw_faults(&self, pen: &mut Pen<'_>) {
         let palette = pen.palette();
-        let scale = self.loom.scale;
-        for fault in self.history.faults() {
-            let end = fault.to.unwrap_or(self.loom.now).min(self.loom.now);
-            if end < scale.from || fault.from > scale.to || fault.from > self.loom.now {
-                continue;
-            }
-            let (x0, x1) = (scale.x(fault.from), scale.x(end));
+        let axis = (self.loom.scale, self.loom.now);
+        for (fault, x0, x1) in bands::of_faults(self.history.faults(), axis, MOST_FAULTS) {
             for lane in self.touched(fault) {
                 let y = self.loom.y(lane) - self.loom.pitch / 2.0;
                 let band = Rect::new(x0, y + 0.5, x1 - x0, self.loom.pitch - 1.0);
@@ -150,12 +148,12 @@ impl Diagram<'_> {
             }
         });
         for (place, lane) in self.loom.lanes.iter().enumerate() {
-            let spans = lane.nodes.iter();
-            let spans = spans.flat_map(|node| within(self.history.roles(*node), scale));
-            if lane.nodes.len() == 1 {
-                spans.for_each(|span| self.draw_span(pen, place, span));
+            if let [node] = lane.nodes[..] {
+                self.draw_spans(pen, place, within(self.history.roles(node), scale));
                 continue;
             }
+            let spans = lane.nodes.iter();
+            let spans = spans.flat_map(|node| within(self.history.roles(*node), scale));
             // One line, from the first start of a worker to the last stop.
             let working = spans.filter(|span| span.role == LaneRole::Worker).cloned();
             let all = working.reduce(|a, b| RoleSpan {
@@ -163,25 +161,17 @@ impl Diagram<'_> {
                 to: a.to.zip(b.to).map(|(a, b)| a.max(b)),
                 ..a
             });
-            if let Some(all) = all {
-                self.draw_span(pen, place, &all);
-            }
+            self.draw_spans(pen, place, all.as_slice());
         }
     }
 
-    fn draw_span(&self, pen: &mut Pen<'_>, lane: usize, span: &RoleSpan) {
-        let scale = self.loom.scale;
-        let end = span.to.unwrap_or(self.loom.now).min(self.loom.now);
-        let (x0, x1) = (
-            scale.x(span.from).max(scale.left),
-            scale.x(end).min(scale.right),
-        );
-        if x1 <= x0 {
-            return;
+    fn draw_spans(&self, pen: &mut Pen<'_>, lane: usize, spans: &[RoleSpan]) {
+        let (axis, y) = ((self.loom.scale, self.loom.now), self.loom.y(lane));
+        let most = MOST_ROLES.div_ceil(self.loom.lanes.len());
+        for (span, x0, x1) in bands::in_a_row(spans, |span| (span.from, span.to), axis, most) {
+            let stroke = lane_stroke(span.role, span.term, pen.palette());
+            pen.line(stroke, Point::new(x0, y), Point::new(x1, y));
         }
-        let y = self.loom.y(lane);
-        let stroke = lane_stroke(span.role, span.term, pen.palette());
-        pen.line(stroke, Point::new(x0, y), Point::new(x1, y));
     }
 
     fn draw_future(&self, pen: &mut Pen<'_>) {

@@ -15,6 +15,8 @@ use crate::state::Selection;
 
 /// With more marks than this in the window they are drawn further apart.
 const MANY: usize = 300;
+/// With more elections and split votes than this, they are drawn apart, too.
+const MANY_ELECTIONS: usize = 60;
 /// At most so many marks say something.
 const MOST_WORDS: usize = 24;
 
@@ -24,9 +26,16 @@ pub(super) fn draw(pen: &mut Pen<'_>, history: &History, loom: &Loom<'_>, select
     let first = marks.partition_point(|mark| mark.at < loom.scale.from);
     let last = marks.partition_point(|mark| mark.at <= loom.scale.to.min(loom.now));
     let shown = marks.get(first..last).unwrap_or_default();
-    let crowding = if shown.len() > MANY { 2.0 } else { 1.0 };
-    // From where on a mark may stand on a lane: bars of commits, and shapes.
-    let mut free = vec![[f64::NEG_INFINITY; 2]; loom.lanes.len()];
+    let is_of_election =
+        |mark: &Event| matches!(mark.kind, MarkKind::Election | MarkKind::SplitVote);
+    let elections = shown.iter().filter(|mark| is_of_election(mark)).count();
+    let (crowding, between_elections) = match (shown.len() > MANY, elections > MANY_ELECTIONS) {
+        (_, true) => (5.0, 55.0),
+        (true, _) => (2.0, 0.0),
+        _ => (1.0, 0.0),
+    };
+    // From where on a mark may stand on a lane: bars of commits, elections, and other shapes.
+    let mut free = vec![[f64::NEG_INFINITY; 3]; loom.lanes.len()];
     let mut telling = Vec::new();
     for mark in shown {
         let lane = mark.node.and_then(|node| loom.lane(node)).unwrap_or(0);
@@ -36,12 +45,16 @@ pub(super) fn draw(pen: &mut Pen<'_>, history: &History, loom: &Loom<'_>, select
         let at = Point::new(loom.scale.x(mark.at), loom.y(lane));
         let (row, room) = match mark.kind {
             MarkKind::Commit => (0, 7.0 * crowding),
-            _ => (1, 11.0 * crowding),
+            _ if is_of_election(mark) => (1, between_elections),
+            _ => (2, 11.0 * crowding),
         };
         let is_chosen = selection == Selection::Event(mark.event);
-        let is_important = is_chosen || importance(mark.kind) <= importance(MarkKind::SplitVote);
-        if is_important || at.x >= free[row] {
+        if is_chosen || mark.kind == MarkKind::Violation || at.x >= free[row] {
             free[row] = at.x + room;
+            // No other shape lies on an election.
+            if row == 1 {
+                free[2] = free[2].max(at.x + 11.0 * crowding);
+            }
             draw_shape(pen, history, loom, mark, at);
             if is_chosen {
                 let accent = pen.palette().accent;

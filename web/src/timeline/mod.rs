@@ -13,6 +13,7 @@
     reason = "a view is a bundle of handles, and copied when the page is built"
 )]
 
+mod bands;
 mod bar;
 mod diagram;
 mod diagram_pane;

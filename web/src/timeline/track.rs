@@ -7,6 +7,7 @@
 use quorate::Micros;
 use quorate_sim::{FaultBand, History, LeaderTerm, MarkKind};
 
+use super::bands;
 use super::scale::{Scale, tick_label};
 use super::thin::{Columns, Kept};
 use crate::canvas::{Align, Extent, Font, GlyphKind, Mark, Pen, Point, Rect, Stroke, column, real};
@@ -19,6 +20,8 @@ const GRID_TOP: f64 = 17.0;
 const LEADERS: f64 = 20.0;
 const FAULTS: f64 = 40.0;
 const MARKS: f64 = 58.0;
+/// The leaders that are drawn, and the short faults.
+const MOST_BANDS: usize = 200;
 /// Where the track ends.
 pub(super) const BOTTOM: f64 = 78.0;
 
@@ -147,14 +150,8 @@ fn draw_leaders(pen: &mut Pen<'_>, leaders: &[LeaderTerm], reached: Micros, scal
     let palette = pen.palette();
     let track = Rect::new(scale.left, LEADERS, scale.width(), 16.0);
     pen.fill_rect(track, palette.quiet);
-    let mut drawn_to = f64::NEG_INFINITY;
-    for leader in leaders {
-        let (x0, x1) = (scale.x(leader.from), scale.x(leader.to.unwrap_or(reached)));
-        // Terms shorter than a pixel are drawn once per pixel.
-        if x1 < drawn_to + 1.0 {
-            continue;
-        }
-        drawn_to = x1;
+    let times = |leader: &LeaderTerm| (leader.from, leader.to);
+    for (leader, x0, x1) in bands::in_a_row(leaders, times, (scale, reached), MOST_BANDS) {
         let ink = palette.term(leader.term);
         pen.fill_rect(
             Rect::new(x0, LEADERS, (x1 - x0 - 1.0).max(1.5), 16.0),
@@ -172,8 +169,8 @@ fn draw_leaders(pen: &mut Pen<'_>, leaders: &[LeaderTerm], reached: Micros, scal
 
 fn draw_faults(pen: &mut Pen<'_>, faults: &[FaultBand], reached: Micros, scale: &Scale) {
     let palette = pen.palette();
-    for fault in faults {
-        let (x0, x1) = (scale.x(fault.from), scale.x(fault.to.unwrap_or(reached)));
+    let faults = bands::of_faults(faults, (scale, reached), MOST_BANDS);
+    for &(_, x0, x1) in &faults {
         let band = Rect::new(x0, FAULTS, (x1 - x0).max(3.0), 14.0);
         pen.fill_rect(band, palette.bad.fade(0.2));
         pen.fill_rect(
@@ -185,12 +182,11 @@ fn draw_faults(pen: &mut Pen<'_>, faults: &[FaultBand], reached: Micros, scale: 
         return;
     }
     let mut free_from = scale.left;
-    for (i, fault) in faults.iter().enumerate() {
-        let x = scale.x(fault.from);
+    for (i, &(fault, x, _)) in faults.iter().enumerate() {
         let width = 5.9 * real(fault.label.chars().count() as u64);
         let next = faults
             .get(i + 1)
-            .map_or(scale.right, |next| scale.x(next.from) - 4.0);
+            .map_or(scale.right, |(_, next, _)| next - 4.0);
         let y = FAULTS + 11.0;
         if x + 6.0 >= free_from && x + 6.0 + width <= next {
             let at = Point::new(x + 6.0, y);
@@ -204,8 +200,8 @@ fn draw_faults(pen: &mut Pen<'_>, faults: &[FaultBand], reached: Micros, scale: 
                 Point::new(x - 6.0, y),
                 &fault.label,
             );
-            free_from = x;
         }
+        free_from = free_from.max(x);
     }
 }
 

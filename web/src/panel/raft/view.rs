@@ -93,10 +93,17 @@ impl RowView {
             node: row.node,
             glyph: glyph_of(row.role),
             term: row.term,
-            caption: format!("T{} · commit {}", row.term, row.commit_index),
+            caption: caption(row.term, row.commit_index),
             squares: columns.iter().map(square).collect(),
         }
     }
+}
+
+/// What stands below the name of a node, where there is room for fifteen characters.
+fn caption(term: u64, commit_index: u64) -> String {
+    let is_short = term.to_string().len() + commit_index.to_string().len() <= 4;
+    let word = if is_short { "commit " } else { "" };
+    format!("T{term} · {word}{commit_index}")
 }
 
 impl Square {
@@ -129,10 +136,12 @@ impl Square {
         class
     }
 
-    /// What is printed in the cell: the term.
+    /// What is printed in the cell: the term, or its end if it has more than three digits.
     pub(super) fn digit(&self) -> String {
-        self.cell
-            .map_or_else(String::new, |cell| cell.term.to_string())
+        self.cell.map_or_else(String::new, |cell| match cell.term {
+            ..1_000 => cell.term.to_string(),
+            _ => format!("…{:02}", cell.term % 100),
+        })
     }
 
     /// The cell in words: `term 5, no-op, on disk, commit index`.
@@ -245,6 +254,19 @@ mod tests {
         let matched: Vec<_> = row.squares.iter().map(|square| square.matched).collect();
         assert_eq!(matched, [false, false, true, false]);
         assert_eq!(row.caption, "T5 · commit 11");
+    }
+
+    #[test]
+    fn terms_and_indices_of_a_long_run_fit() {
+        let cells = vec![
+            cell(10, 999, Safety::Committed),
+            cell(11, 1_605, Safety::Committed),
+        ];
+        let grid = GridView::new(&log(cells), None, 2);
+        let squares = &grid.row(NodeId(2)).expect("the only voter").squares;
+        assert_eq!([squares[0].digit(), squares[1].digit()], ["999", "…05"]);
+        assert!(squares[1].words().starts_with("term 1605"));
+        assert_eq!(caption(1_605, 66_259), "T1605 · 66259");
     }
 
     #[test]
