@@ -65,3 +65,20 @@ test("a part that does not arrive is named, and can be asked for again", async (
   await lab.breakRule();
   await expect(panel).toContainText("These nodes break a rule");
 });
+
+test("the keyboard has its tips also if the rest arrives at the second attempt", async ({ page }) => {
+  const lab = new Lab(page);
+  await page.route("**/quorate-web*_rest.wasm*", (route) => route.abort());
+  await lab.open();
+  await lab.leaderName();
+  await page.getByRole("tab", { name: "Sets" }).click();
+  const again = page.getByRole("tabpanel").getByRole("button", { name: "Try again" });
+  await expect(again).toBeVisible();
+  await page.unrouteAll();
+  await again.click();
+  await expect(lab.replica("n1")).toBeVisible();
+  await lab.node("n1").focus();
+  await page.keyboard.press("Tab");
+  await page.keyboard.press("Shift+Tab");
+  await expect(page.getByRole("tooltip")).toContainText("n1");
+});

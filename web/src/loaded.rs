@@ -17,7 +17,7 @@ pub fn with_rest(view: impl Into<ViewFn>) -> AnyView {
 
 fn show_with_rest(view: ViewFn) -> AnyView {
     let has_arrived = RwSignal::new(false);
-    Part::Rest.then(Box::new(move |is_here| _ = has_arrived.try_set(is_here)));
+    Part::Rest.watch(Box::new(move |is_here| _ = has_arrived.try_set(is_here)));
     turns::when(has_arrived.into(), view)
 }
 

@@ -33,12 +33,22 @@ struct Arrival {
     is_here: Cell<bool>,
     /// Not empty while it is under way.
     waiting: RefCell<Vec<Callback>>,
+    /// Told only when it has arrived, however many attempts that takes.
+    watching: RefCell<Vec<Callback>>,
+}
+
+impl Arrival {
+    const fn new() -> Self {
+        Self {
+            is_here: Cell::new(false),
+            waiting: RefCell::new(Vec::new()),
+            watching: RefCell::new(Vec::new()),
+        }
+    }
 }
 
 thread_local! {
-    static ARRIVALS: [Arrival; 2] = const {
-        [const { Arrival { is_here: Cell::new(false), waiting: RefCell::new(Vec::new()) } }; 2]
-    };
+    static ARRIVALS: [Arrival; 2] = const { [Arrival::new(), Arrival::new()] };
 }
 
 #[wasm_bindgen]
@@ -95,6 +105,14 @@ impl Part {
         }
     }
 
+    /// Tells when it has arrived, and does not fetch it.
+    pub fn watch(self, callback: Callback) {
+        if self.is_here() {
+            return callback(true);
+        }
+        self.with(|arrival| arrival.watching.borrow_mut().push(callback));
+    }
+
     fn download(self, can_be_used: bool) {
         spawn_local(async move {
             self.settle(can_be_used && self.load().await);
@@ -114,6 +132,12 @@ impl Part {
 
     fn settle(self, has_come: bool) {
         self.with(|arrival| arrival.is_here.update(|is_here| is_here || has_come));
+        if has_come {
+            for callback in self.with(|arrival| arrival.watching.take()) {
+                // It may have come in the middle of any call.
+                spawn_local(async move { callback(true) });
+            }
+        }
     }
 
     fn with<T>(self, look: impl FnOnce(&Arrival) -> T) -> T {
