@@ -96,6 +96,15 @@ test("of fifty replicas the ten furthest behind are compared, until all are aske
   await expect(rows).toHaveCount(10);
   await all.click();
   await expect(rows).toHaveCount(50);
+  const columns = page.getByRole("region", { name: "Durable version vectors" }).getByRole("columnheader");
+  await expect(columns).toHaveCount(11);
+  const pages = page.getByRole("combobox", { name: "Columns" });
+  await pages.selectOption({ index: 1 });
+  const [first] = (await pages.locator("option:checked").textContent()).match(/n\d+/);
+  await expect(columns.nth(1)).toHaveText(first);
+  await page.getByRole("button", { name: "Only the 10 furthest behind" }).click();
+  await expect(rows).toHaveCount(10);
+  await expect(pages).toBeHidden();
 });
 
 test("a replica that is scrolled to is as new as those that were seen all the time", async ({ page }) => {

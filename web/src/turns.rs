@@ -79,6 +79,15 @@ pub fn growing(count: Memo<usize>, step: usize) -> Memo<usize> {
     Memo::new(move |_| count.get().min(room.get()))
 }
 
+/// The same text, a turn after each change, and empty until the first.
+pub fn text(source: Memo<String>) -> Memo<String> {
+    let had_turn = after(Signal::derive(move || source.with(|_| true)));
+    Memo::new(move |_| {
+        let text = had_turn.get().then(|| source.get_untracked());
+        text.unwrap_or_default()
+    })
+}
+
 /// Whether the text of a picture is too much for one frame.
 pub fn is_large(picture: &Snapshot) -> bool {
     picture.nodes.len() > FEW
@@ -106,17 +115,25 @@ where
 /// Whether the fleet is large, and a signal that is set in a turn after each of its readings.
 fn follow(state: LabState, waits: Signal<bool>) -> (Memo<bool>, RwSignal<bool>) {
     let is_large = state.view(is_large);
+    let had_turn = after(Signal::derive(move || {
+        state.reading.track();
+        is_large.get() && !waits.get()
+    }));
+    (is_large, had_turn)
+}
+
+/// A signal that is set in a turn after whatever `is_wanted` reads has changed, if it still is wanted then.
+fn after(is_wanted: Signal<bool>) -> RwSignal<bool> {
     let (had_turn, is_waiting) = (RwSignal::new(false), StoredValue::new(false));
     Effect::new(move |_| {
-        state.reading.track();
-        if !is_large.get() || waits.get() || is_waiting.get_value() {
+        if !is_wanted.get() || is_waiting.get_value() {
             return;
         }
         is_waiting.set_value(true);
         take(move || {
-            let is_wanted = is_waiting.try_set_value(false).is_none() && !waits.get_untracked();
-            is_wanted && had_turn.try_set(true).is_none()
+            let is_there = is_waiting.try_set_value(false).is_none();
+            is_there && is_wanted.get_untracked() && had_turn.try_set(true).is_none()
         });
     });
-    (is_large, had_turn)
+    had_turn
 }

@@ -16,6 +16,8 @@ pub(super) struct Matrix {
     pub(super) frontier: Vec<u64>,
     /// Who holds the frontier back, in words.
     pub(super) verdict: String,
+    /// If it is one [`page`](Self::page): the columns of each, in words.
+    pub(super) pages: Vec<String>,
 }
 
 /// One replica's durable vector.
@@ -74,6 +76,7 @@ impl Matrix {
                 .collect(),
             verdict: verdict(sets.held_back_by),
             columns: columns.iter().map(ToString::to_string).collect(),
+            pages: Vec::new(),
         }
     }
 
@@ -96,10 +99,26 @@ impl Matrix {
             &(0..self.columns.len()).map(in_column).collect::<Vec<_>>(),
             most,
         );
-        keep(&mut self.columns, &columns);
-        keep(&mut self.frontier, &columns);
+        self.with_columns(&columns)
+    }
+
+    /// All rows, and those columns that are on a page of so many. A page beyond the last is the last.
+    pub(super) fn page(mut self, page: usize, size: usize) -> Self {
+        let words = |columns: &[String]| match columns {
+            [first, .., last] => format!("events of {first} to {last}"),
+            _ => format!("events of {}", columns.concat()),
+        };
+        self.pages = self.columns.chunks(size).map(words).collect();
+        let page = page.min(self.pages.len().saturating_sub(1));
+        let is_on_page = (0..self.columns.len()).map(|at| at / size == page);
+        self.with_columns(&is_on_page.collect::<Vec<_>>())
+    }
+
+    fn with_columns(mut self, is_kept: &[bool]) -> Self {
+        keep(&mut self.columns, is_kept);
+        keep(&mut self.frontier, is_kept);
         for row in &mut self.rows {
-            keep(&mut row.cells, &columns);
+            keep(&mut row.cells, is_kept);
         }
         self
     }
@@ -156,8 +175,7 @@ mod tests {
         assert!(verdict(None).starts_with("No replica"));
     }
 
-    #[test]
-    fn an_excerpt_has_what_is_missing() {
+    fn three() -> Matrix {
         let row = |node: &str, holds_back, counts: [u64; 3]| MatrixRow {
             node: node.into(),
             holds_back,
@@ -165,7 +183,7 @@ mod tests {
                 .map(|count| (count, if count < 9 { Lag::Behind } else { Lag::Even }))
                 .into(),
         };
-        let matrix = Matrix {
+        Matrix {
             columns: ["n1", "n2", "n3"].map(String::from).into(),
             rows: vec![
                 row("n1", false, [9, 9, 9]),
@@ -173,8 +191,24 @@ mod tests {
                 row("n3", true, [9, 2, 9]),
             ],
             frontier: vec![9, 2, 8],
-            verdict: String::new(),
-        };
+            ..Matrix::default()
+        }
+    }
+
+    #[test]
+    fn a_page_has_all_rows_and_its_own_columns() {
+        let first = three().page(0, 2);
+        assert_eq!(first.pages, ["events of n1 to n2", "events of n3"]);
+        assert_eq!((first.rows.len(), first.frontier), (3, vec![9, 2]));
+        let last = three().page(1, 2);
+        assert_eq!(last.columns, ["n3"]);
+        assert_eq!(last.rows[1].cells, [(8, Lag::Behind)]);
+        assert_eq!(three().page(7, 2), last);
+    }
+
+    #[test]
+    fn an_excerpt_has_what_is_missing() {
+        let matrix = three();
         assert_eq!(matrix.clone().excerpt(3), matrix);
         let two = matrix.clone().excerpt(2);
         assert_eq!(

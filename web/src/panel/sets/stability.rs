@@ -1,30 +1,37 @@
 //! What is on whose disk, and who holds the frontier back.
 //!
 //! Fifty replicas have 2,500 cells, which take a browser a fifth of a second to lay out and paint. So of many replicas
-//! those are shown that are furthest behind, until all are asked for. The browser makes the cells of a row from one
-//! text, and only when one of them has changed.
+//! those are shown that are furthest behind. When all are asked for, they have ten columns at a time, and their rows
+//! take turns. The browser makes the cells of some rows from one text, and only when one of them has changed.
 
 use std::fmt::Write;
 
 use leptos::prelude::*;
 
-use super::matrix::{Lag, Matrix};
+use super::matrix::{Lag, Matrix, MatrixRow};
 use crate::seen::Seen;
 use crate::state::LabState;
+use crate::turns;
 
-/// The rows and the columns of an excerpt.
+/// The rows and the columns of an excerpt, and the columns of a page.
 const EXCERPT: usize = 10;
+/// The rows that are made from one text.
+const GROUP: usize = 5;
 
 /// The matrix of durable version vectors and their meet.
 #[component]
 pub(super) fn Stability() -> impl IntoView {
     let state = expect_context::<LabState>();
     let seen = Seen::new();
-    let is_whole = RwSignal::new(false);
+    // Nothing while it is the excerpt.
+    let page = RwSignal::new(None::<usize>);
     let matrix = seen.view(state, move |snapshot| {
-        let is_cut = !is_whole.get() && snapshot.sets.replicas.len() > EXCERPT;
-        let most = if is_cut { EXCERPT } else { usize::MAX };
-        Matrix::new(&snapshot.sets).excerpt(most)
+        let matrix = Matrix::new(&snapshot.sets);
+        match page.get() {
+            _ if matrix.rows.len() <= EXCERPT => matrix,
+            Some(page) => matrix.page(page, EXCERPT),
+            None => matrix.excerpt(EXCERPT),
+        }
     });
     let replicas = state.view(|snapshot| snapshot.sets.replicas.len());
     let epoch = state.view(|snapshot| format!("membership epoch {}", snapshot.sets.epoch));
@@ -34,6 +41,12 @@ pub(super) fn Stability() -> impl IntoView {
         columns.get().into_iter().map(head).collect_view()
     };
     let count = Memo::new(move |_| matrix.read().rows.len());
+    let is_large = Memo::new(move |_| count.get() > EXCERPT);
+    let groups = move || {
+        let is_large = is_large.get();
+        let firsts = (0..count.get()).step_by(GROUP);
+        firsts.map(move |first| (first, is_large))
+    };
     let frontier = Memo::new(move |_| {
         let cells = matrix.read().frontier.clone();
         cells_of(
@@ -43,7 +56,7 @@ pub(super) fn Stability() -> impl IntoView {
     });
     view! {
         <section
-            class="sect apart"
+            class=move || if is_large.get() { "sect apart wide" } else { "sect apart" }
             on:contentvisibilityautostatechange=move |event: web_sys::Event| seen.follow(&event)
         >
             <header>
@@ -52,6 +65,9 @@ pub(super) fn Stability() -> impl IntoView {
                     {epoch}
                 </span>
             </header>
+            <Show when=move || { replicas.get() > EXCERPT }>
+                <Choice matrix page replicas />
+            </Show>
             <div class="scroll-x" tabindex="0" role="region" aria-label="Durable version vectors">
                 <table class="vv">
                     <caption class="sr">
@@ -63,45 +79,79 @@ pub(super) fn Stability() -> impl IntoView {
                             {heads}
                         </tr>
                     </thead>
-                    <tbody>
-                        <For each=move || 0..count.get() key=|at| *at let:at>
-                            <Row matrix at />
-                        </For>
-                    </tbody>
+                    <For each=groups key=|group| *group let:((first, is_large))>
+                        <Rows matrix first is_large />
+                    </For>
                     <tfoot>
                         <tr class="frontier" inner_html=frontier></tr>
                     </tfoot>
                 </table>
             </div>
             <p class="sub verdict">{move || matrix.read().verdict.clone()}</p>
-            <Show when=move || { replicas.get() > EXCERPT }>
-                <button
-                    class="btn small"
-                    type="button"
-                    on:click=move |_| is_whole.update(|is_whole| *is_whole = !*is_whole)
-                >
-                    {move || if is_whole.get() {
-                        format!("Only the {EXCERPT} furthest behind")
-                    } else {
-                        format!("Show all {} replicas", replicas.get())
-                    }}
-                </button>
-            </Show>
         </section>
     }
 }
 
+/// The way from the excerpt to all replicas, and from some of their columns to others.
 #[component]
-fn Row(matrix: Memo<Matrix>, at: usize) -> impl IntoView {
-    let row = Memo::new(move |_| matrix.read().rows.get(at).cloned());
-    let holds_back = Memo::new(move |_| row.read().as_ref().is_some_and(|row| row.holds_back));
-    let cells = move || {
-        let row = row.read();
-        row.as_ref()
-            .map(|row| cells_of(&row.node, row.cells.iter().copied()))
-            .unwrap_or_default()
+fn Choice(
+    matrix: Memo<Matrix>,
+    page: RwSignal<Option<usize>>,
+    replicas: Memo<usize>,
+) -> impl IntoView {
+    let pages = Memo::new(move |_| matrix.read().pages.clone());
+    let options = move || {
+        let option = |(at, words): (usize, String)| {
+            let is_shown = page.get_untracked() == Some(at);
+            view! { <option value=at.to_string() selected=is_shown>{words}</option> }
+        };
+        pages
+            .get()
+            .into_iter()
+            .enumerate()
+            .map(option)
+            .collect_view()
     };
-    view! { <tr class=move || if holds_back.get() { "back" } else { "" } inner_html=cells></tr> }
+    view! {
+        <p class="choice">
+            <button
+                class="btn small"
+                type="button"
+                on:click=move |_| page.update(|page| *page = page.is_none().then_some(0))
+            >
+                {move || if page.get().is_some() {
+                    format!("Only the {EXCERPT} furthest behind")
+                } else {
+                    format!("Show all {} replicas", replicas.get())
+                }}
+            </button>
+            <select
+                class="select small"
+                aria-label="Columns"
+                hidden=move || pages.read().len() < 2
+                on:change:target=move |event| page.set(event.target().value().parse().ok())
+            >
+                {options}
+            </select>
+        </p>
+    }
+}
+
+#[component]
+fn Rows(matrix: Memo<Matrix>, first: usize, is_large: bool) -> impl IntoView {
+    let html = Memo::new(move |_| {
+        let matrix = matrix.read();
+        let rows = matrix.rows.iter().skip(first).take(GROUP);
+        rows.map(row_of).collect::<String>()
+    });
+    let html = if is_large { turns::text(html) } else { html };
+    view! { <tbody inner_html=html></tbody> }
+}
+
+fn row_of(row: &MatrixRow) -> String {
+    let class = if row.holds_back { " class=back" } else { "" };
+    let cells = cells_of(&row.node, row.cells.iter().copied());
+    format!("<tr{class}>{cells}</tr>")
 }
 
 /// The cells of a row as HTML. The name is one of a replica or of ours, so that nothing in it has to be escaped.
