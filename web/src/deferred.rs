@@ -21,8 +21,10 @@ pub enum Step {
     Nodes,
     /// Their buttons and the key.
     Buttons,
-    /// The canvases of the stage. With them the page is shown.
+    /// The canvases of the stage.
     Drawing,
+    /// The page is shown.
+    Shown,
     /// The tabs, and what is hidden at first.
     Tabs,
     /// The bar of the timeline.
@@ -47,7 +49,7 @@ pub fn start() {
 impl Taken {
     fn go_on(self) {
         let taken = self.0.get_untracked();
-        if taken < Step::Drawing as u8 {
+        if taken < Step::Shown as u8 {
             // Nothing is shown yet, so no frame is waited for.
             Timeout::new(0, move || self.step()).forget();
         } else if taken < Step::Diagram as u8 {
@@ -61,7 +63,7 @@ impl Taken {
     fn step(self) {
         let step = self.0.get_untracked() + 1;
         self.0.set(step);
-        if step == Step::Drawing as u8 {
+        if step == Step::Shown as u8 {
             // The style sheet hides the page as long as this is there.
             if let Some(loading) = document().get_element_by_id("loading") {
                 loading.remove();

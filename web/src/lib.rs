@@ -75,6 +75,7 @@ use std::cell::Cell;
 use std::rc::Rc;
 
 use connection::Connection;
+use gloo_timers::callback::Timeout;
 use protocol::{Message, Request};
 use state::LabState;
 use work::FrameWork;
@@ -96,17 +97,21 @@ pub fn start() {
             return;
         };
         let work = Rc::new(FrameWork::exposed());
-        let state = Cell::new(None);
+        let state = Rc::new(Cell::new(None::<LabState>));
         let way = engine.clone();
         engine.listen(move |message| {
-            work.measure(|now_ms| {
-                if state.get().is_none() {
-                    state.set(mount(&way, &message));
-                }
+            if let Some(state) = state.get() {
+                return work.measure(|now_ms| state.take(message, now_ms));
+            }
+            // The browser has compiled all that reads a message in this task.
+            let (state, way) = (Rc::clone(&state), way.clone());
+            let begin = move || {
+                state.set(state.get().or_else(|| mount(&way, &message)));
                 if let Some(state) = state.get() {
-                    LabState::take(&state, message, now_ms);
+                    state.take(message, work::now_ms());
                 }
-            });
+            };
+            Timeout::new(0, begin).forget();
         });
         let (door, _) = app::asked_for();
         engine.send(&Request::Open(door));

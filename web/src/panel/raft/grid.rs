@@ -24,7 +24,7 @@ const FEWEST_COLUMNS: f64 = 19.0;
 /// More would not be read.
 const MOST_COLUMNS: f64 = 48.0;
 /// The rows that are made in one turn.
-const ROWS_AT_ONCE: usize = 5;
+const ROWS_AT_ONCE: usize = 3;
 
 /// The grid: rows are voters and learners, columns indices.
 #[component]

@@ -29,7 +29,9 @@ pub(super) fn RaftPanel() -> impl IntoView {
     });
     let in_words = RwSignal::new(false);
     let columns = RwSignal::new(Focus::default().log_columns);
-    let grid = turns::view(state, false.into(), move |snapshot| {
+    // On the way to another moment every cell would change with every reading.
+    let is_seeking = Memo::new(move |_| state.seeking.get().is_some());
+    let grid = turns::view(state, is_seeking.into(), move |snapshot| {
         GridView::new(&snapshot.log, selected.get(), columns.get())
     });
     Effect::new(move |_| {
@@ -42,6 +44,7 @@ pub(super) fn RaftPanel() -> impl IntoView {
         Some(index) => format!("entry {index} selected"),
         None => String::from("pick a column to see its entry"),
     };
+    let squares = move || turns::soon(move || view! { <LogGrid grid selected columns /> });
     view! {
         <section class="sect">
             <header>
@@ -59,7 +62,7 @@ pub(super) fn RaftPanel() -> impl IntoView {
                     </button>
                 </span>
             </header>
-            <Show when=move || in_words.get() fallback=move || view! { <LogGrid grid selected columns /> }>
+            <Show when=move || in_words.get() fallback=squares>
                 {loaded(Part::Rest, move || view! { <LogTable grid /> })}
             </Show>
         </section>
