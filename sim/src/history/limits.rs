@@ -1,8 +1,10 @@
 //! A run with random faults elects leaders and changes roles for as long as it goes on. When a list has twice what it
 //! keeps, its oldest items go. One band takes the place of the faults, so that their time does not look quiet.
 
+use quorate::NodeId;
+
 use super::faults::Cause;
-use super::{FaultBand, History, RoleSpan, marks};
+use super::{FaultBand, History, marks};
 
 const LEADERS: usize = 10_000;
 const FAULTS: usize = 2_000;
@@ -15,6 +17,13 @@ impl History {
         let has_dropped = marks::thin(&mut self.marks)
             | thin(&mut self.leaders, LEADERS, |leader| leader.to.is_some())
             | thin_faults(&mut self.faults);
+        self.thinnings += u64::from(has_dropped);
+    }
+
+    /// The same for the roles of a node.
+    pub(super) fn keep_limit_of_roles(&mut self, node: NodeId) {
+        let spans = self.roles.get_mut(&node);
+        let has_dropped = spans.is_some_and(|spans| thin(spans, ROLES, |_| true));
         self.thinnings += u64::from(has_dropped);
     }
 }
@@ -35,11 +44,6 @@ fn thin_faults(faults: &mut Vec<FaultBand>) -> bool {
     has_dropped
 }
 
-/// Drops the oldest roles of a node, if there are far too many; whether it did.
-pub(super) fn thin_roles(spans: &mut Vec<RoleSpan>) -> bool {
-    thin(spans, ROLES, |_| true)
-}
-
 /// Keeps the last so many items and those that have not ended, if there are twice as many; whether any went.
 fn thin<T>(items: &mut Vec<T>, kept: usize, has_ended: fn(&T) -> bool) -> bool {
     let before = items.len();
@@ -52,8 +56,8 @@ fn thin<T>(items: &mut Vec<T>, kept: usize, has_ended: fn(&T) -> bool) -> bool {
 
 #[cfg(test)]
 mod tests {
+    use quorate::Micros;
     use quorate::raft::{Role, RoleChangeReason};
-    use quorate::{Micros, NodeId};
 
     use super::*;
     use crate::history::Told;

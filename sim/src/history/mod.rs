@@ -4,6 +4,7 @@
 //! does not erase it; only acting in the past does, from there on. Messages and event rows are only
 //! of interest nearby, and are kept for the recent past alone. Of all else the oldest goes much later.
 
+mod cut;
 mod faults;
 mod limits;
 mod marks;
@@ -14,8 +15,6 @@ use std::collections::{BTreeMap, VecDeque};
 use quorate::raft::{Role, RoleChangeReason};
 use quorate::{Micros, NodeId};
 
-use self::faults::Cause;
-use self::update::Stayed;
 use crate::notice::{Notice, NoticeKind};
 use crate::scenario::Scenario;
 use crate::snapshot::FlightKind;
@@ -48,6 +47,14 @@ pub struct History {
     thinnings: u64,
     /// What stayed as it was when something was last taken back.
     stayed: Option<Stayed>,
+}
+
+/// The marks, messages and rows before these are as they were before something was taken back.
+#[derive(Clone, Copy, Debug)]
+struct Stayed {
+    marks: usize,
+    messages: u64,
+    rows: u64,
 }
 
 /// A leader and its term.
@@ -278,43 +285,6 @@ impl History {
             || "Waiting for the first election.".into(),
             |mark| format!("{} s: {}.", mark.at, mark.text),
         )
-    }
-
-    /// Forgets everything after an event.
-    pub(crate) fn truncate(&mut self, now: Micros, event: u64) {
-        self.end = now;
-        if event == self.last_event {
-            return;
-        }
-        self.last_event = event;
-        self.revision += 1;
-        self.marks.retain(|mark| mark.event <= event);
-        self.rows.retain(|row| row.event <= event);
-        self.messages.retain(|message| message.sent <= now);
-        self.stayed = Stayed::of(self);
-        self.leaders.retain(|leader| leader.from <= now);
-        self.stood_in = self.leaders.last().map_or(0, |leader| leader.term);
-        self.faults.retain(|fault| fault.from <= now);
-        let reopen = |to: &mut Option<Micros>| {
-            if to.is_some_and(|to| to > now) {
-                *to = None;
-            }
-        };
-        self.leaders
-            .iter_mut()
-            .for_each(|leader| reopen(&mut leader.to));
-        for fault in &mut self.faults {
-            if fault.cause == Cause::Many {
-                fault.to = fault.to.min(Some(now));
-            }
-            reopen(&mut fault.to);
-        }
-        for spans in self.roles.values_mut() {
-            spans.retain(|span| span.from <= now);
-            for span in spans {
-                reopen(&mut span.to);
-            }
-        }
     }
 
     /// Up to which event everything is known.
@@ -556,8 +526,10 @@ impl History {
     }
 
     fn lane(&mut self, notice: &Notice, role: LaneRole, term: u64) {
-        let spans = notice.node.and_then(|node| self.roles.get_mut(&node));
-        let Some(spans) = spans else { return };
+        let Some(node) = notice.node else { return };
+        let Some(spans) = self.roles.get_mut(&node) else {
+            return;
+        };
         if let Some(last) = spans.last_mut() {
             last.to = Some(notice.at);
         }
@@ -567,7 +539,7 @@ impl History {
             role,
             term,
         });
-        self.thinnings += u64::from(limits::thin_roles(spans));
+        self.keep_limit_of_roles(node);
     }
 
     /// A node that has booted is a worker; one that has only drained is what it was.

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 
 use quorate::{Micros, NodeId};
 
-use super::{EventRow, FaultBand, History, LONGEST, LeaderTerm, Mark, MessageTrace, RoleSpan};
+use super::{EventRow, FaultBand, History, LeaderTerm, Mark, MessageTrace, RoleSpan};
 use crate::wire_struct;
 
 /// How much of a history its copy has.
@@ -25,28 +25,6 @@ pub struct Told {
     rows: u64,
     /// Messages that were under way: they may be lost yet.
     under_way: Vec<u64>,
-}
-
-/// The marks, messages and rows before these are as they were before something was taken back.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct Stayed {
-    marks: usize,
-    messages: u64,
-    rows: u64,
-}
-
-impl Stayed {
-    /// Of a history that was cut just now. Nothing if no messages or rows are left: a copy may have older ones.
-    pub(super) fn of(history: &History) -> Option<Self> {
-        // Those that may still be under way may be lost in another way now.
-        let has_arrived = |message: &MessageTrace| message.sent + LONGEST < history.end;
-        let is_worth_it = !history.messages.is_empty() && !history.rows.is_empty();
-        is_worth_it.then(|| Self {
-            marks: history.marks.len(),
-            messages: history.messages_gone + history.messages.partition_point(has_arrived) as u64,
-            rows: history.rows_gone + history.rows.len() as u64,
-        })
-    }
 }
 
 impl Told {

@@ -136,7 +136,9 @@ fn nothing_is_kept_for_a_node_that_is_far_behind() {
                 cluster.propose(LEADER, &command.to_string()).unwrap();
             }
             cluster.run(Micros::from_millis(200));
-            ids.iter().for_each(|id| compact_all(cluster, *id));
+            for id in ids {
+                compact_all(cluster, *id);
+            }
             cluster.consensus.committed.forgotten()
         };
         round(&mut cluster, &[1, 2, 3]);
