@@ -23,8 +23,8 @@ const COLUMN_REM: f64 = 1.6;
 const FEWEST_COLUMNS: f64 = 19.0;
 /// More would not be read.
 const MOST_COLUMNS: f64 = 48.0;
-/// The rows that are made in one turn.
-const ROWS_AT_ONCE: usize = 3;
+/// The rows that are made in one turn: all of the first picture, since adding rows needs the rest of the program.
+const ROWS_AT_ONCE: usize = 5;
 
 /// The grid: rows are voters and learners, columns indices.
 #[component]
