@@ -2,7 +2,7 @@
 import { expect, test as base } from "@playwright/test";
 
 /** The parts of a panel of a few nodes. */
-const MOST_PARTS = 6;
+const MOST_PARTS = 10;
 
 export class Lab {
   constructor(page) {

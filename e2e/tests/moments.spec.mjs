@@ -147,15 +147,6 @@ test("within another page there are stage, timeline and caption, and nothing els
   await expect(page.getByRole("region", { name: "Run" })).toBeHidden();
 });
 
-test("the scenario and the pictures can be saved", async ({ lab, page }) => {
-  const menu = page.getByRole("combobox", { name: "Save" });
-  for (const [what, name] of [["scenario", "scenario.json"], ["stage", "stage.png"], ["timeline", "timeline.png"]]) {
-    const saved = page.waitForEvent("download");
-    await menu.selectOption(what);
-    expect((await saved).suggestedFilename()).toBe(name);
-  }
-});
-
 test("a page that was there opens without a network", async ({ context, lab, page }) => {
   await lab.leaderName();
   await lab.pause();

@@ -45,7 +45,9 @@ pub fn App() -> impl IntoView {
     });
     Effect::new(move |_| {
         let run = state.run.read();
-        document().set_title(&format!("{} · Quorate", run.name));
+        if !run.name.is_empty() {
+            document().set_title(&format!("{} · Quorate", run.name));
+        }
     });
 
     let help = NodeRef::<Dialog>::new();

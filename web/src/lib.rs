@@ -13,7 +13,7 @@
 //! - [`connection`], [`state`], [`selection`]: what is asked, and what all parts of the page share.
 //! - [`animation`], [`work`]: one turn of the engine per animation frame, and how long the page works for it.
 //! - [`moment`], [`url`], [`files`], [`keep`]: links and files, by which runs come in; [`share`], [`save`],
-//!   [`download`]: how they go out.
+//!   [`export`], [`download`]: how they go out.
 //! - [`app`], [`masthead`], [`runbar`], [`help`], [`live`]: the shell; [`deferred`], [`loaded`], [`turns`],
 //!   [`seen`], [`paged`]: when its views are made, and how much of them.
 //! - [`panel`]: the tables and charts beside the stage.
@@ -34,6 +34,7 @@ pub mod connection;
 pub mod deferred;
 pub mod download;
 pub mod engine;
+pub mod export;
 pub mod failure;
 pub mod files;
 pub mod format;
@@ -76,7 +77,7 @@ use std::rc::Rc;
 
 use connection::Connection;
 use gloo_timers::callback::Timeout;
-use protocol::{Message, Request};
+use protocol::{Message, Picture, Request};
 use state::LabState;
 use work::FrameWork;
 
@@ -98,20 +99,28 @@ pub fn start() {
         };
         let work = Rc::new(FrameWork::exposed());
         let state = Rc::new(Cell::new(None::<LabState>));
-        let way = engine.clone();
+        let (way, is_shown) = (engine.clone(), Rc::new(Cell::new(false)));
         engine.listen(move |message| {
-            if let Some(state) = state.get() {
+            if let Some(state) = state.get().filter(|_| is_shown.get()) {
                 return work.measure(|now_ms| state.take(message, now_ms));
             }
-            // The browser has compiled all that reads a message in this task.
-            let (state, way) = (Rc::clone(&state), way.clone());
-            let begin = move || {
-                state.set(state.get().or_else(|| mount(&way, &message)));
+            // The browser compiles each function at its first call. So reading the first message, making the page and
+            // giving the one to the other are a task each.
+            if let Message::Reply(reply) = &message
+                && let Some(picture) = reply.picture.clone()
+            {
+                let (state, way) = (Rc::clone(&state), way.clone());
+                let make = move || state.set(state.get().or_else(|| mount(way, picture)));
+                Timeout::new(0, make).forget();
+            }
+            let (state, is_shown) = (Rc::clone(&state), Rc::clone(&is_shown));
+            let give = move || {
                 if let Some(state) = state.get() {
+                    is_shown.set(true);
                     state.take(message, work::now_ms());
                 }
             };
-            Timeout::new(0, begin).forget();
+            Timeout::new(0, give).forget();
         });
         let (door, _) = app::asked_for();
         engine.send(&Request::Open(door));
@@ -119,11 +128,7 @@ pub fn start() {
 }
 
 /// Puts the page into the document, with its first picture.
-fn mount(engine: &Connection, message: &Message) -> Option<LabState> {
-    let Message::Reply(reply) = message else {
-        return None;
-    };
-    let (engine, picture) = (engine.clone(), reply.picture.clone()?);
+fn mount(engine: Connection, picture: Picture) -> Option<LabState> {
     let state = Rc::new(Cell::new(None));
     let made = Rc::clone(&state);
     leptos::mount::mount_to_body(move || {

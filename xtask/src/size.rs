@@ -95,8 +95,9 @@ const BUDGETS: [Budget; 7] = [
         what: "page, the rest of its programs",
         directory: "dist",
         part: Part::Named(is_later),
-        // The kernel at work, seven autoscaling strategies, every bug on purpose, and the readers of recorded loads.
-        bytes: 625_000,
+        // The kernel at work, seven autoscaling strategies, every bug on purpose, the readers of recorded loads, and
+        // what the page shows or saves only when it is asked to.
+        bytes: 640_000,
     },
 ];
 

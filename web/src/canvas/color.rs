@@ -5,7 +5,7 @@
 //! which a canvas cannot ask for, so the same mix is computed here. Mixing in sRGB instead would
 //! turn the washes grey and break the likeness between the canvas and the page around it.
 
-use core::fmt::{self, Write as _};
+use core::fmt;
 
 use crate::format;
 
@@ -90,6 +90,11 @@ impl Color {
         Self::from_oklab([at(0), at(1), at(2)])
     }
 
+    /// Red, green, blue and opacity.
+    pub(super) const fn channels(self) -> [u8; 4] {
+        [self.red, self.green, self.blue, self.alpha]
+    }
+
     /// Perceived lightness, from 0 to 1.
     pub fn lightness(self) -> f64 {
         self.oklab()[0]
@@ -125,45 +130,25 @@ impl Color {
 impl fmt::Display for Color {
     /// As CSS: `#rrggbbaa`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(
-            f,
-            "#{:02x}{:02x}{:02x}{:02x}",
-            self.red, self.green, self.blue, self.alpha
-        )
+        f.write_str(Css::new(*self).as_str())
     }
 }
 
-/// A colour in the notation of CSS, without an allocation: a drawing changes colour often.
-pub(super) struct Css {
-    bytes: [u8; 9],
-    length: usize,
-}
+/// A colour in the notation of CSS, without an allocation or a formatter: a drawing changes colour often.
+pub(super) struct Css([u8; 9]);
 
 impl Css {
     pub(super) fn new(color: Color) -> Self {
-        let mut css = Self {
-            bytes: [0; 9],
-            length: 0,
-        };
-        let written = write!(css, "{color}");
-        debug_assert!(written.is_ok(), "a colour takes nine characters");
-        css
+        let digit = |value: u8| b"0123456789abcdef"[usize::from(value & 0xf)];
+        let mut text = [b'#'; 9];
+        for (digits, channel) in text[1..].chunks_exact_mut(2).zip(color.channels()) {
+            digits.copy_from_slice(&[digit(channel >> 4), digit(channel)]);
+        }
+        Self(text)
     }
 
     pub(super) fn as_str(&self) -> &str {
-        core::str::from_utf8(&self.bytes[..self.length]).unwrap_or("#000")
-    }
-}
-
-impl fmt::Write for Css {
-    fn write_str(&mut self, text: &str) -> fmt::Result {
-        let end = self.length + text.len();
-        self.bytes
-            .get_mut(self.length..end)
-            .ok_or(fmt::Error)?
-            .copy_from_slice(text.as_bytes());
-        self.length = end;
-        Ok(())
+        core::str::from_utf8(&self.0).unwrap_or("#000")
     }
 }
 

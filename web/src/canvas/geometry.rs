@@ -112,6 +112,16 @@ impl Rect {
         self.y + self.height
     }
 
+    /// Its corners, clockwise from the upper left.
+    pub const fn corners(self) -> [Point; 4] {
+        [
+            Point::new(self.x, self.y),
+            Point::new(self.right(), self.y),
+            Point::new(self.right(), self.bottom()),
+            Point::new(self.x, self.bottom()),
+        ]
+    }
+
     /// Whether the two share any area.
     pub fn overlaps(self, other: Self) -> bool {
         self.x < other.right()

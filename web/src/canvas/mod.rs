@@ -8,22 +8,26 @@
 //! in sixteenths of a rem, and one table of [`GlyphKind`]s that the canvas and the page share.
 
 mod color;
+mod context;
 mod extent;
 mod geometry;
 pub mod glyph;
 mod outline;
+mod output;
 mod palette;
 mod pen;
 mod reduced;
 mod style;
 mod surface;
+pub mod svg;
 
 pub use color::Color;
 pub use extent::{Extent, root_font_size, use_extent};
 pub use geometry::{Point, Rect, column, progress, real};
 pub use glyph::{Dash, Glyph, GlyphKind, Ink};
+pub use output::Output;
 pub use palette::{Palette, TermInk, term_slot, use_palette};
 pub use pen::{Lines, Pen};
 pub use reduced::ReducedMotion;
 pub use style::{Align, Font, Mark, Stroke};
-pub use surface::Sheet;
+pub use surface::{Drawing, Sheet, redraw_for};

@@ -1,63 +1,34 @@
-//! Drawing, with as few calls into the browser as it takes.
-//!
-//! A call from WebAssembly into the canvas is cheap, but a colour or a font crosses as a string,
-//! and the canvas parses it again. A drawing that sets all its state before every line spends
-//! most of its time there. So the pen remembers what is set and only says what changes, and lines
-//! of one kind go into one path.
+//! Shapes, glyphs and text, on any [`Output`]. Lines of one kind go into one path, which a canvas draws much faster.
 
 use core::f64::consts::{FRAC_PI_2, TAU};
 
-use wasm_bindgen::JsValue;
-use web_sys::CanvasRenderingContext2d;
-
-use super::color::Css;
 use super::glyph::Layer;
 use super::outline::{Segment, on_circle};
+use super::output::{Caps, Output, Text};
 use super::{Align, Color, Dash, Extent, Font, GlyphKind, Mark, Palette, Point, Rect, Stroke};
 
-/// A pen on one canvas, for the time of one drawing.
+/// A pen, for the time of one drawing.
 #[derive(Debug)]
 pub struct Pen<'a> {
-    context: &'a CanvasRenderingContext2d,
+    output: &'a mut dyn Output,
     palette: &'a Palette,
     extent: Extent,
     paper: Color,
-    fill: Option<Color>,
-    stroke: Option<Color>,
-    width: f64,
-    dash: Dash,
-    font: Option<Font>,
-    align: Align,
-    round: bool,
 }
 
 impl<'a> Pen<'a> {
-    /// Clears the canvas and resets what earlier drawings left.
-    pub(super) fn start(
-        context: &'a CanvasRenderingContext2d,
+    /// `paper` is the colour that lies below.
+    pub fn new(
+        output: &'a mut dyn Output,
         palette: &'a Palette,
         extent: Extent,
         paper: Color,
     ) -> Self {
-        set_transform(context, scaling(extent.scale));
-        context.clear_rect(0.0, 0.0, extent.width + 1.0, extent.height + 1.0);
-        context.set_line_join("round");
-        context.set_line_cap("butt");
-        context.set_text_align("start");
-        context.set_text_baseline("alphabetic");
-        set_dash(context, Dash::Solid);
         Self {
-            context,
+            output,
             palette,
             extent,
             paper,
-            fill: None,
-            stroke: None,
-            width: f64::NAN,
-            dash: Dash::Solid,
-            font: None,
-            align: Align::Start,
-            round: false,
         }
     }
 
@@ -71,127 +42,80 @@ impl<'a> Pen<'a> {
         self.extent
     }
 
-    fn use_fill(&mut self, color: Color) {
-        if self.fill != Some(color) {
-            self.context.set_fill_style_str(Css::new(color).as_str());
-            self.fill = Some(color);
-        }
-    }
-
-    #[expect(
-        clippy::float_cmp,
-        reason = "the width is stored and compared as it was given"
-    )]
-    fn use_stroke(&mut self, stroke: Stroke) {
-        if self.stroke != Some(stroke.color) {
-            self.context
-                .set_stroke_style_str(Css::new(stroke.color).as_str());
-            self.stroke = Some(stroke.color);
-        }
-        if self.width != stroke.width {
-            self.context.set_line_width(stroke.width);
-            self.width = stroke.width;
-        }
-        if self.dash != stroke.dash {
-            set_dash(self.context, stroke.dash);
-            self.dash = stroke.dash;
-        }
-    }
-
-    fn use_round_caps(&mut self, round: bool) {
-        if self.round != round {
-            self.context
-                .set_line_cap(if round { "round" } else { "butt" });
-            self.round = round;
-        }
-    }
-
     /// Draws all lines that `add` puts into one path.
     pub fn lines(&mut self, stroke: Stroke, add: impl FnOnce(&mut Lines<'_>)) {
+        self.output.begin();
         let mut lines = Lines {
-            context: self.context,
+            output: self.output,
             empty: true,
         };
-        self.context.begin_path();
         add(&mut lines);
         if !lines.empty {
-            self.use_stroke(stroke);
-            self.context.stroke();
+            self.output.stroke(stroke, Caps::Flat);
         }
     }
 
     /// One straight line.
     pub fn line(&mut self, stroke: Stroke, from: Point, to: Point) {
-        self.lines(stroke, |lines| lines.add(from, to));
+        self.trace_corners(&[from, to]);
+        self.output.stroke(stroke, Caps::Flat);
     }
 
     /// One straight line with round ends.
     pub fn round_line(&mut self, stroke: Stroke, from: Point, to: Point) {
-        self.use_round_caps(true);
-        self.line(stroke, from, to);
-        self.use_round_caps(false);
+        self.trace_corners(&[from, to]);
+        self.output.stroke(stroke, Caps::Round);
     }
 
     /// A filled box.
     pub fn fill_rect(&mut self, rect: Rect, color: Color) {
-        self.use_fill(color);
-        self.context
-            .fill_rect(rect.x, rect.y, rect.width, rect.height);
+        self.output.fill_rect(rect, color);
     }
 
     /// The edge of a box.
     pub fn stroke_rect(&mut self, rect: Rect, stroke: Stroke) {
-        self.use_stroke(stroke);
-        self.context
-            .stroke_rect(rect.x, rect.y, rect.width, rect.height);
+        self.stroke_polygon(&rect.corners(), stroke);
     }
 
     /// A filled circle.
     pub fn fill_circle(&mut self, center: Point, radius: f64, color: Color) {
-        self.use_fill(color);
-        self.context.begin_path();
-        arc(self.context, center, radius, 0.0, TAU);
-        self.context.fill();
+        self.output.begin();
+        self.trace_arc(center, radius, 0.0, 1.0);
+        self.output.fill(color);
     }
 
     /// An arc around `center`, clockwise from 12 o'clock, of a share of the whole turn.
     pub fn arc(&mut self, stroke: Stroke, center: Point, radius: f64, turns: f64) {
-        self.use_stroke(stroke);
-        self.context.begin_path();
-        arc(
-            self.context,
-            center,
-            radius,
-            -FRAC_PI_2,
-            turns.min(1.0) * TAU - FRAC_PI_2,
-        );
-        self.context.stroke();
+        self.output.begin();
+        self.trace_arc(center, radius, 0.0, turns.min(1.0));
+        self.output.stroke(stroke, Caps::Flat);
+    }
+
+    /// `from` and `to` are turns from 12 o'clock.
+    fn trace_arc(&mut self, center: Point, radius: f64, from: f64, to: f64) {
+        let angle = |turns: f64| turns * TAU - FRAC_PI_2;
+        self.output
+            .arc(center, radius.max(0.0), angle(from), angle(to));
     }
 
     /// A filled polygon.
     pub fn fill_polygon(&mut self, corners: &[Point], color: Color) {
-        self.use_fill(color);
-        self.polygon(corners);
-        self.context.fill();
+        self.trace_corners(corners);
+        self.output.fill(color);
     }
 
     /// The edge of a polygon.
     pub fn stroke_polygon(&mut self, corners: &[Point], stroke: Stroke) {
-        self.use_stroke(stroke);
-        self.polygon(corners);
-        self.context.stroke();
+        self.trace_corners(corners);
+        self.output.close();
+        self.output.stroke(stroke, Caps::Flat);
     }
 
-    fn polygon(&mut self, corners: &[Point]) {
-        self.context.begin_path();
-        for (i, corner) in corners.iter().enumerate() {
-            if i == 0 {
-                self.context.move_to(corner.x, corner.y);
-            } else {
-                self.context.line_to(corner.x, corner.y);
-            }
+    fn trace_corners(&mut self, corners: &[Point]) {
+        self.output.begin();
+        for corner in corners {
+            self.output.line_to(*corner);
         }
-        self.context.close_path();
     }
 
     /// Diagonal lines, `spacing` apart, inside a polygon.
@@ -200,59 +124,33 @@ impl<'a> Pen<'a> {
         if area.width <= 0.0 || area.height <= 0.0 {
             return;
         }
-        self.clipped(
-            |pen| pen.polygon(corners),
-            |pen| {
-                let step = spacing * core::f64::consts::SQRT_2;
-                // Lines start on a grid of the whole canvas, so that areas side by side match.
-                let mut x = ((area.x - area.height) / step).floor() * step;
-                pen.lines(stroke, |lines| {
-                    while x < area.right() {
-                        let foot = x + area.y;
-                        lines.add(
-                            Point::new(foot - area.y, area.bottom()),
-                            Point::new(foot - area.y + area.height, area.y),
-                        );
-                        x += step;
-                    }
-                });
-            },
-        );
+        self.clipped(corners, |pen| {
+            let step = spacing * core::f64::consts::SQRT_2;
+            // Lines start on a grid of the whole canvas, so that areas side by side match.
+            let mut x = ((area.x - area.height) / step).floor() * step;
+            pen.lines(stroke, |lines| {
+                while x < area.right() {
+                    lines.add(
+                        Point::new(x, area.bottom()),
+                        Point::new(x + area.height, area.y),
+                    );
+                    x += step;
+                }
+            });
+        });
     }
 
     /// Draws only inside a box.
     pub fn inside(&mut self, rect: Rect, draw: impl FnOnce(&mut Self)) {
-        self.clipped(
-            |pen| {
-                pen.context.begin_path();
-                pen.context.rect(rect.x, rect.y, rect.width, rect.height);
-            },
-            draw,
-        );
+        self.clipped(&rect.corners(), draw);
     }
 
-    fn clipped(&mut self, path: impl FnOnce(&mut Self), draw: impl FnOnce(&mut Self)) {
-        self.context.save();
-        path(self);
-        self.context.clip();
-        let before = (
-            self.fill,
-            self.stroke,
-            self.width,
-            self.dash,
-            self.font,
-            self.align,
-        );
+    fn clipped(&mut self, corners: &[Point], draw: impl FnOnce(&mut Self)) {
+        self.trace_corners(corners);
+        self.output.close();
+        self.output.clip();
         draw(self);
-        self.context.restore();
-        (
-            self.fill,
-            self.stroke,
-            self.width,
-            self.dash,
-            self.font,
-            self.align,
-        ) = before;
+        self.output.restore();
     }
 
     /// A glyph.
@@ -272,19 +170,15 @@ impl<'a> Pen<'a> {
     fn layer(&mut self, layer: &Layer, mark: Mark) {
         self.trace(layer.outline, mark);
         if let Some(color) = self.palette.ink(layer.fill, mark.term, self.paper) {
-            self.use_fill(color);
-            self.context.fill();
+            self.output.fill(color);
         }
         if let Some(color) = self.palette.ink(layer.stroke, mark.term, self.paper) {
-            self.use_round_caps(layer.dash == Dash::Sparse);
-            let width = layer.weight * mark.weight;
-            self.use_stroke(Stroke {
-                color,
-                width,
-                dash: layer.dash,
-            });
-            self.context.stroke();
-            self.use_round_caps(false);
+            let caps = match layer.dash {
+                Dash::Sparse => Caps::Round,
+                _ => Caps::Flat,
+            };
+            let stroke = Stroke::solid(color, layer.weight * mark.weight).dashed(layer.dash);
+            self.output.stroke(stroke, caps);
         }
     }
 
@@ -294,87 +188,61 @@ impl<'a> Pen<'a> {
             let (x, y) = (x * mark.radius * mark.stretch, y * mark.radius);
             Point::new(mark.at.x + x * cos - y * sin, mark.at.y + x * sin + y * cos)
         };
-        let context = self.context;
-        context.begin_path();
+        self.output.begin();
         for segment in outline {
             match *segment {
-                Segment::Move(x, y) => {
-                    let to = place(x, y);
-                    context.move_to(to.x, to.y);
-                }
-                Segment::Line(x, y) => {
-                    let to = place(x, y);
-                    context.line_to(to.x, to.y);
-                }
+                Segment::Move(x, y) => self.output.move_to(place(x, y)),
+                Segment::Line(x, y) => self.output.line_to(place(x, y)),
                 Segment::Curve([ax, ay, bx, by, x, y]) => {
-                    let (a, b, to) = (place(ax, ay), place(bx, by), place(x, y));
-                    context.bezier_curve_to(a.x, a.y, b.x, b.y, to.x, to.y);
+                    self.output
+                        .curve_to([place(ax, ay), place(bx, by), place(x, y)]);
                 }
                 Segment::Arc(radius, from, to) => {
                     let start = on_circle(radius * mark.radius, from);
-                    context.move_to(mark.at.x + start.x, mark.at.y + start.y);
-                    let turn = |turns: f64| turns * TAU - FRAC_PI_2;
-                    arc(context, mark.at, radius * mark.radius, turn(from), turn(to));
+                    self.output.move_to(mark.at.moved(start, 1.0));
+                    self.trace_arc(mark.at, radius * mark.radius, from, to);
                 }
-                Segment::Close => context.close_path(),
+                Segment::Close => self.output.close(),
             }
         }
     }
 
     /// A line of text with its baseline at `at`.
-    pub fn text(&mut self, font: Font, align: Align, color: Color, at: Point, text: &str) {
-        self.use_text(font, align);
-        self.use_fill(color);
-        self.put(Context::fill_text, text, at);
+    pub fn text(&mut self, font: Font, align: Align, color: Color, at: Point, words: &str) {
+        self.output.text(Text {
+            words,
+            at,
+            align,
+            font,
+            color,
+            halo: None,
+        });
     }
 
     /// The same on a halo of the paper, which keeps it readable over lines.
-    pub fn haloed(&mut self, font: Font, align: Align, color: Color, at: Point, text: &str) {
-        self.use_text(font, align);
-        self.use_stroke(Stroke::solid(self.paper, 4.0));
-        self.put(Context::stroke_text, text, at);
-        self.use_fill(color);
-        self.put(Context::fill_text, text, at);
-    }
-
-    fn put(&self, how: fn(&Context, &str, f64, f64) -> Result<(), JsValue>, text: &str, at: Point) {
-        // The canvas refuses text only if a coordinate is not finite, and then draws nothing.
-        let _refused = how(self.context, text, at.x, at.y);
-    }
-
-    fn use_text(&mut self, font: Font, align: Align) {
-        if self.font != Some(font) {
-            self.context.set_font(self.palette.font(font));
-            self.font = Some(font);
-        }
-        if self.align != align {
-            self.context.set_text_align(match align {
-                Align::Start => "start",
-                Align::Middle => "center",
-                Align::End => "end",
-            });
-            self.align = align;
-        }
+    pub fn haloed(&mut self, font: Font, align: Align, color: Color, at: Point, words: &str) {
+        self.output.text(Text {
+            words,
+            at,
+            align,
+            font,
+            color,
+            halo: Some(Stroke::solid(self.paper, 4.0)),
+        });
     }
 
     /// Draws in coordinates that are moved to `origin` and turned by `angle`.
     pub fn turned(&mut self, origin: Point, angle: f64, draw: impl FnOnce(&mut Self)) {
-        let (sin, cos) = angle.sin_cos();
-        let scale = self.extent.scale;
-        let right = Point::new(cos * scale, sin * scale);
-        let origin = Point::new(origin.x * scale, origin.y * scale);
-        set_transform(self.context, [right, right.right(), origin]);
+        self.output.turn(origin, angle);
         draw(self);
-        set_transform(self.context, scaling(scale));
+        self.output.restore();
     }
 }
-
-type Context = CanvasRenderingContext2d;
 
 /// Lines that share one path.
 #[derive(Debug)]
 pub struct Lines<'a> {
-    context: &'a CanvasRenderingContext2d,
+    output: &'a mut dyn Output,
     empty: bool,
 }
 
@@ -382,8 +250,8 @@ impl Lines<'_> {
     /// Adds a straight line.
     pub fn add(&mut self, from: Point, to: Point) {
         self.empty = false;
-        self.context.move_to(from.x, from.y);
-        self.context.line_to(to.x, to.y);
+        self.output.move_to(from);
+        self.output.line_to(to);
     }
 
     /// Adds a small diagonal cross.
@@ -406,36 +274,6 @@ fn bounds(corners: &[Point], extent: Extent) -> Rect {
     let (x, y) = (least(|p| p.x).max(0.0), least(|p| p.y).max(0.0));
     let right = most(|p| p.x).min(extent.width);
     Rect::new(x, y, right - x, most(|p| p.y).min(extent.height) - y)
-}
-
-fn arc(context: &Context, center: Point, radius: f64, from: f64, to: f64) {
-    // The canvas refuses an arc only if its radius is negative.
-    let _refused = context.arc(center.x, center.y, radius.max(0.0), from, to);
-}
-
-/// Sets the two columns of a matrix and what is added.
-fn set_transform(context: &Context, [right, down, origin]: [Point; 3]) {
-    // The canvas never refuses a finite matrix.
-    let _refused = context.set_transform(right.x, right.y, down.x, down.y, origin.x, origin.y);
-}
-
-/// The matrix that only scales.
-fn scaling(scale: f64) -> [Point; 3] {
-    [
-        Point::new(scale, 0.0),
-        Point::new(0.0, scale),
-        Point::new(0.0, 0.0),
-    ]
-}
-
-fn set_dash(context: &Context, dash: Dash) {
-    let lengths: js_sys::Array = dash
-        .pattern()
-        .iter()
-        .map(|length| JsValue::from_f64(*length))
-        .collect();
-    // The canvas refuses only negative lengths.
-    let _refused = context.set_line_dash(&lengths);
 }
 
 #[cfg(test)]

@@ -13,6 +13,7 @@ use super::hover::{link_words, since};
 use super::scene::{FULL_MESH, Laid};
 use crate::arrows::move_focus;
 use crate::canvas::Point;
+use crate::loaded::with_rest;
 use crate::state::{LabState, Selection};
 
 /// The buttons.
@@ -50,7 +51,7 @@ pub(super) fn Hits(
                 <NodeHit node laid tab_stop last_focus />
             </For>
         </div>
-        <LinkHits laid />
+        {with_rest(move || view! { <LinkHits laid /> })}
     }
 }
 

@@ -96,7 +96,7 @@ fn draw_on_two_sheets(state: LabState, laid: Memo<Option<Laid>>) -> (Sheet, Shee
         let palette = palette.read();
         let laid = laid.read();
         if let (Some(palette), Some(Laid { scene, extent })) = (&*palette, &*laid) {
-            still.draw(palette, *extent, palette.page, |pen| {
+            still.draw(palette, *extent, palette.page, &|pen| {
                 ground::draw(pen, scene);
             });
         }
@@ -110,7 +110,7 @@ fn draw_on_two_sheets(state: LabState, laid: Memo<Option<Laid>>) -> (Sheet, Shee
         let captions = motion::captions(state.running.get(), pace);
         let way = Motion::of(reduced);
         if let (Some(palette), Some(Laid { scene, extent })) = (&*palette, &*laid) {
-            moving.draw(palette, *extent, palette.page, |pen| {
+            moving.draw(palette, *extent, palette.page, &|pen| {
                 motion::draw(pen, scene, &snapshot, way, captions);
             });
         }

@@ -64,7 +64,7 @@ fn draw_diagram(view: View, extent: ReadSignal<Extent>, lanes: Memo<Lanes>) -> (
     Effect::new(move |_| {
         let (palette, extent, lanes) = (palette.read(), extent.get(), lanes.read());
         if let Some(palette) = palette.as_ref().filter(|_| extent.is_visible()) {
-            names.draw(palette, extent, palette.surface, |pen| {
+            names.draw(palette, extent, palette.surface, &|pen| {
                 diagram::draw_names(pen, &lanes, extent);
             });
         }
@@ -91,7 +91,7 @@ fn draw_diagram(view: View, extent: ReadSignal<Extent>, lanes: Memo<Lanes>) -> (
             now: present.now,
         };
         let (clock, selection) = (words.as_str(), view.state.selection.get());
-        moving.draw(palette, extent, palette.surface, |pen| {
+        moving.draw(palette, extent, palette.surface, &|pen| {
             view.state.with_history(|history| {
                 let diagram = Diagram {
                     history,

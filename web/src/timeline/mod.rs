@@ -38,6 +38,7 @@ use quorate_sim::History;
 use self::window::{Edge, Present, Window};
 use crate::canvas::ReducedMotion;
 use crate::deferred::Step;
+use crate::loaded::with_rest;
 use crate::state::LabState;
 
 /// The timeline.
@@ -49,7 +50,7 @@ pub fn Timeline() -> impl IntoView {
             <bar::Bar view />
             <div class="timeline-canvas">
                 {Step::Track.makes(move || view! { <track_pane::TrackPane view /> })}
-                <other_future::OtherFutureLane view />
+                {with_rest(move || view! { <other_future::OtherFutureLane view /> })}
                 {Step::Diagram.makes(move || view! { <diagram_pane::DiagramPane view /> })}
             </div>
         </section>

@@ -86,7 +86,7 @@ fn draw_track(view: View, extent: ReadSignal<Extent>) -> (Sheet, Sheet) {
             return;
         };
         let until = view.until.get();
-        still.draw(palette, outline.extent, palette.surface, |pen| {
+        still.draw(palette, outline.extent, palette.surface, &|pen| {
             columns.update_value(|columns| {
                 view.state.with_history(|history| {
                     track::draw_still(pen, history, &outline, columns, until);
@@ -100,7 +100,7 @@ fn draw_track(view: View, extent: ReadSignal<Extent>) -> (Sheet, Sheet) {
         let range = view.range();
         if let Some(palette) = palette.as_ref().filter(|_| extent.is_visible()) {
             let scale = track::scale(extent, Micros::ZERO, present.end);
-            moving.draw(palette, extent, palette.surface, |pen| {
+            moving.draw(palette, extent, palette.surface, &|pen| {
                 track::draw_moving(pen, &scale, range, chosen.get(), present.now);
             });
         }

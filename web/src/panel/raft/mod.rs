@@ -10,7 +10,7 @@ use quorate_sim::Focus;
 
 use crate::format;
 use crate::icon::{Icon, IconName};
-use crate::loaded::loaded;
+use crate::loaded::{loaded, with_rest};
 use crate::part::Part;
 use crate::state::{LabState, Selection};
 use crate::turns;
@@ -44,6 +44,7 @@ pub(super) fn RaftPanel() -> impl IntoView {
         Some(index) => format!("entry {index} selected"),
         None => String::from("pick a column to see its entry"),
     };
+    let detail = move || view! { <EntryDetail selected /> };
     let squares = move || turns::soon(move || view! { <LogGrid grid selected columns /> });
     view! {
         <section class="sect">
@@ -66,7 +67,7 @@ pub(super) fn RaftPanel() -> impl IntoView {
                 {loaded(Part::Rest, move || view! { <LogTable grid /> })}
             </Show>
         </section>
-        {turns::soon(move || view! { <Legend /><EntryDetail selected /><ProgressTable /> })}
+        {turns::soon(move || view! { <Legend />{with_rest(detail)}<ProgressTable /> })}
     }
 }
 
