@@ -20,6 +20,22 @@ const MANY_ELECTIONS: usize = 60;
 /// At most so many marks say something.
 const MOST_WORDS: usize = 24;
 
+/// From where on each kind of mark may stand on a lane.
+#[derive(Clone, Copy)]
+struct Free {
+    commit: f64,
+    election: f64,
+    other: f64,
+}
+
+impl Free {
+    const EVERYWHERE: Self = Self {
+        commit: f64::NEG_INFINITY,
+        election: f64::NEG_INFINITY,
+        other: f64::NEG_INFINITY,
+    };
+}
+
 /// Draws the marks of `history` that lie in the window of `loom`.
 pub(super) fn draw(pen: &mut Pen<'_>, history: &History, loom: &Loom<'_>, selection: Selection) {
     let marks = history.marks();
@@ -34,8 +50,7 @@ pub(super) fn draw(pen: &mut Pen<'_>, history: &History, loom: &Loom<'_>, select
         (true, _) => (2.0, 0.0),
         _ => (1.0, 0.0),
     };
-    // From where on a mark may stand on a lane: bars of commits, elections, and other shapes.
-    let mut free = vec![[f64::NEG_INFINITY; 3]; loom.lanes.len()];
+    let mut free = vec![Free::EVERYWHERE; loom.lanes.len()];
     let mut telling = Vec::new();
     for mark in shown {
         let lane = mark.node.and_then(|node| loom.lane(node)).unwrap_or(0);
@@ -43,17 +58,17 @@ pub(super) fn draw(pen: &mut Pen<'_>, history: &History, loom: &Loom<'_>, select
             continue;
         };
         let at = Point::new(loom.scale.x(mark.at), loom.y(lane));
-        let (row, room) = match mark.kind {
-            MarkKind::Commit => (0, 7.0 * crowding),
-            _ if is_of_election(mark) => (1, between_elections),
-            _ => (2, 11.0 * crowding),
+        let (from, room) = match mark.kind {
+            MarkKind::Commit => (&mut free.commit, 7.0 * crowding),
+            _ if is_of_election(mark) => (&mut free.election, between_elections),
+            _ => (&mut free.other, 11.0 * crowding),
         };
         let is_chosen = selection == Selection::Event(mark.event);
-        if is_chosen || mark.kind == MarkKind::Violation || at.x >= free[row] {
-            free[row] = at.x + room;
+        if is_chosen || mark.kind == MarkKind::Violation || at.x >= *from {
+            *from = at.x + room;
             // No other shape lies on an election.
-            if row == 1 {
-                free[2] = free[2].max(at.x + 11.0 * crowding);
+            if is_of_election(mark) {
+                free.other = free.other.max(at.x + 11.0 * crowding);
             }
             draw_shape(pen, history, loom, mark, at);
             if is_chosen {
