@@ -153,6 +153,18 @@ mod tests {
     }
 
     #[test]
+    fn a_node_that_returns_from_far_behind_is_compared_from_what_is_kept_on() {
+        let (mut executions, mut ledger) = story();
+        executions.forget(9);
+        // The snapshot of the node that returns is older.
+        executions.forget(0);
+        executions.applied(&mut ledger, NodeId(3), 8, Some((7, 1)));
+        assert!(ledger.broken().is_empty());
+        executions.applied(&mut ledger, NodeId(3), 10, None);
+        assert_eq!(ledger.broken(), [Invariant::ExactlyOnce]);
+    }
+
+    #[test]
     fn a_command_of_a_session_that_has_ended_is_seen() {
         let (mut executions, mut ledger) = story();
         executions.ended(6);
