@@ -1,4 +1,5 @@
 // The lab as a test sees it: by roles and names, as a person with a screen reader would.
+import { readFile } from "node:fs/promises";
 import { expect, test as base } from "@playwright/test";
 
 /** The parts of a panel of a few nodes. */
@@ -95,6 +96,14 @@ export class Lab {
   async give(name, text) {
     const file = { name, mimeType: "text/plain", buffer: Buffer.from(text) };
     await this.page.getByLabel("Load trace or scenario file").setInputFiles(file);
+  }
+
+  /** Chooses a line of the menu Save, and returns the bytes of a file that must have this name. */
+  async save(label, name) {
+    const saved = this.page.waitForEvent("download");
+    await this.page.getByRole("combobox", { name: "Save" }).selectOption({ label });
+    expect((await saved).suggestedFilename()).toBe(name);
+    return readFile(await (await saved).path());
   }
 
   /** Has the leader commit what it alone has. */

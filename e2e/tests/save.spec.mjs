@@ -1,16 +1,7 @@
 // What the menu Save writes.
-import { readFile } from "node:fs/promises";
 import { expect } from "@playwright/test";
 import { scenario } from "../fleet.mjs";
 import { test } from "./lab.mjs";
-
-/** Chooses a line of the menu, and returns the bytes of a file that must have this name. */
-async function save(page, label, name) {
-  const saved = page.waitForEvent("download");
-  await page.getByRole("combobox", { name: "Save" }).selectOption({ label });
-  expect((await saved).suggestedFilename()).toBe(name);
-  return readFile(await (await saved).path());
-}
 
 /** On the page: how many pixels of the first picture are not paper, and how many of them the second has otherwise. */
 async function compare(addresses) {
@@ -34,12 +25,12 @@ async function compare(addresses) {
   return counts;
 }
 
-async function expectSamePictures(page) {
+async function expectSamePictures(lab) {
   for (const part of ["Stage", "Timeline"]) {
-    const png = await save(page, `${part} (PNG)`, `${part.toLowerCase()}.png`);
-    const svg = await save(page, `${part} (SVG)`, `${part.toLowerCase()}.svg`);
+    const png = await lab.save(`${part} (PNG)`, `${part.toLowerCase()}.png`);
+    const svg = await lab.save(`${part} (SVG)`, `${part.toLowerCase()}.svg`);
     const addresses = [["png", png], ["svg+xml", svg]].map(([type, it]) => `data:image/${type};base64,${it.toString("base64")}`);
-    const { drawn, different } = await page.evaluate(compare, addresses);
+    const { drawn, different } = await lab.page.evaluate(compare, addresses);
     expect(drawn, part).toBeGreaterThan(300);
     expect(different / drawn, part).toBeLessThan(0.05);
     expect(svg.toString(), part).toContain(">n1</text>");
@@ -47,7 +38,7 @@ async function expectSamePictures(page) {
 }
 
 test("the scenario is saved as a file that opens again", async ({ lab, page }) => {
-  const saved = JSON.parse(await save(page, "Scenario (JSON)", "scenario.json"));
+  const saved = JSON.parse(await lab.save("Scenario (JSON)", "scenario.json"));
   await lab.give("scenario.json", JSON.stringify({ ...saved, name: "Again" }));
   await expect(page).toHaveTitle(/^Again/);
 });
@@ -63,7 +54,7 @@ for (const [colorScheme, width, height] of [["light", 1440, 900], ["dark", 2560,
       await lab.pause();
       await page.getByRole("button", { name: /^Partition/ }).first().click();
       await expect(page.getByRole("button", { name: "Heal", exact: true })).toBeEnabled();
-      await expectSamePictures(page);
+      await expectSamePictures(lab);
     });
   });
 }

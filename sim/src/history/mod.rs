@@ -262,6 +262,12 @@ impl History {
             .filter(move |message| message.arrives >= from)
     }
 
+    /// From when on all messages are kept, if earlier ones are not.
+    pub fn messages_kept_from(&self) -> Option<Micros> {
+        let first = self.messages.front();
+        (self.messages_gone > 0).then(|| first.map_or(self.end, |message| message.sent))
+    }
+
     /// Events in words, oldest first, of those that are kept.
     pub fn events(&self) -> impl DoubleEndedIterator<Item = &EventRow> + '_ {
         self.rows.iter()

@@ -80,6 +80,7 @@ impl Diagram<'_> {
                 marks::draw(pen, self.history, &self.loom, self.selection);
             },
         );
+        self.draw_limit(pen);
         self.draw_now(pen);
     }
 
@@ -188,6 +189,22 @@ impl Diagram<'_> {
         ];
         let structure = pen.palette().structure;
         pen.hatch(&corners, 6.0, Stroke::solid(structure.fade(0.7), 1.0));
+    }
+
+    /// Lanes without messages would look like a time of silence.
+    fn draw_limit(&self, pen: &mut Pen<'_>) {
+        const WORDS: &str = "messages this old are not kept";
+        const WIDTH: f64 = 170.0;
+        let scale = self.loom.scale;
+        let kept_from = self.history.messages_kept_from();
+        let x = kept_from.map(|from| scale.x(from.min(self.loom.now)).min(scale.right));
+        if let Some(x) = x.filter(|x| *x > scale.left + WIDTH) {
+            let (color, at) = (
+                pen.palette().second,
+                Point::new(x - 6.0, self.bottom() - 2.0),
+            );
+            pen.haloed(Font::Small, Align::End, color, at, WORDS);
+        }
     }
 
     /// Where the present is written below the diagram, if it lies in the window.

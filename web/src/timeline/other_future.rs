@@ -1,54 +1,45 @@
 //! The lane of the future that an action in the past has replaced: who leads in it, and the way back to it.
 
+use leptos::html::Button;
 use leptos::prelude::*;
 use quorate::Micros;
 
-use super::View;
-use crate::canvas::{real, term_slot};
+use super::{View, track};
+use crate::canvas::{Sheet, use_extent, use_palette};
 use crate::protocol::{OtherFuture, Request};
 
 /// The lane, while there is another future.
 #[component]
 pub(super) fn OtherFutureLane(view: View) -> impl IntoView {
-    let state = view.state;
-    let other = state.of_run(|run| run.other.clone());
-    let bands = move |other: OtherFuture| {
-        let end = view.present.read().end;
-        let style = move |from: Micros, to: Micros| {
-            let part = |at: Micros| 100.0 * real(at.0) / real(end.0.max(1));
-            format!(
-                "left:{:.2}%;width:{:.2}%",
-                part(from),
-                part(to) - part(from)
-            )
-        };
-        let leads = other.leaders.into_iter().map(|leader| {
-            let from = leader.from.max(other.from);
-            let to = leader.to.unwrap_or(other.to);
-            let term = term_slot(leader.term);
-            view! {
-                <span class=format!("band t{term}") style=style(from, to)>
-                    {format!("T{} {}", leader.term, leader.node)}
-                </span>
-            }
-        });
-        view! {
-            <span class="band" style=style(other.from, other.to)></span>
-            {leads.collect_view()}
+    let other = view.state.of_run(|run| run.other.clone());
+    let is_there = Memo::new(move |_| other.read().is_some());
+    move || is_there.get().then(|| untrack(|| lane(view, other)))
+}
+
+fn lane(view: View, other: Memo<Option<OtherFuture>>) -> impl IntoView {
+    let (state, node, sheet) = (view.state, NodeRef::<Button>::new(), Sheet::new());
+    let extent = use_extent(node, state.theme_epoch);
+    let palette = use_palette(state.theme_epoch);
+    let end = Memo::new(move |_| view.present.read().end);
+    Effect::new(move |_| {
+        let (palette, other, extent) = (palette.read(), other.read(), extent.get());
+        if let (Some(palette), Some(other)) = (&*palette, &*other) {
+            let scale = track::scale(extent, Micros::ZERO, end.get());
+            sheet.draw(palette, extent, palette.surface, &|pen| {
+                track::draw_other_future(pen, other, &scale);
+            });
         }
-    };
-    let lane = move |future: OtherFuture| {
-        view! {
-            <button
-                class="other-future"
-                type="button"
-                title="Open the future that your action replaced. This one is kept."
-                on:click=move |_| state.ask(&Request::SwapFutures)
-            >
-                <span class="name">"other future"</span>
-                <span class="axis">{move || bands(future.clone())}</span>
-            </button>
-        }
-    };
-    move || other.get().map(lane)
+    });
+    view! {
+        <button
+            class="other-future"
+            node_ref=node
+            type="button"
+            aria-label="Other future"
+            title="Open the future that your action replaced. This one is kept."
+            on:click=move |_| state.ask(&Request::SwapFutures)
+        >
+            <canvas class="layer" node_ref=sheet.node() aria-hidden="true"></canvas>
+        </button>
+    }
 }

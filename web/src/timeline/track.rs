@@ -11,6 +11,7 @@ use super::bands;
 use super::scale::{Scale, tick_label};
 use super::thin::{Columns, Kept};
 use crate::canvas::{Align, Extent, Font, GlyphKind, Mark, Pen, Point, Rect, Stroke, column, real};
+use crate::protocol::OtherFuture;
 
 /// Where the axis starts on a wide page: names stand to the left of it.
 const NAMES: f64 = 104.0;
@@ -18,6 +19,8 @@ const NAMES: f64 = 104.0;
 const NARROW: f64 = 720.0;
 const GRID_TOP: f64 = 17.0;
 const LEADERS: f64 = 20.0;
+/// The height of a row of leaders.
+const ROW: f64 = 16.0;
 const FAULTS: f64 = 40.0;
 const MARKS: f64 = 58.0;
 /// The leaders that are drawn, and the short faults.
@@ -51,17 +54,33 @@ pub(super) struct Outline {
     pub(super) end: Micros,
     /// How many pixels of the axis are reached.
     reached: usize,
-    marks: (usize, Option<u64>),
+    marks: Marks,
     leaders: (usize, bool),
     faults: (usize, usize),
     run: u32,
 }
 
+/// How many marks there are, and the event of the last.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Marks(usize, Option<u64>);
+
+impl Marks {
+    pub(super) fn of(history: &History) -> Self {
+        let marks = history.marks();
+        Self(marks.len(), marks.last().map(|mark| mark.event))
+    }
+}
+
 impl Outline {
     /// The outline of `history` on an axis that ends at `end`. `run` tells runs apart.
-    pub(super) fn new(history: &History, extent: Extent, end: Micros, run: u32) -> Self {
+    pub(super) fn new(
+        history: &History,
+        marks: Marks,
+        extent: Extent,
+        end: Micros,
+        run: u32,
+    ) -> Self {
         let scale = scale(extent, Micros::ZERO, end);
-        let marks = history.marks();
         let open = history
             .faults()
             .iter()
@@ -72,7 +91,7 @@ impl Outline {
             end,
             // Open bands grow by two pixels at a time.
             reached: column(scale.x(history.end()) / 2.0),
-            marks: (marks.len(), marks.last().map(|mark| mark.event)),
+            marks,
             leaders: (
                 history.leaders().len(),
                 history
@@ -96,7 +115,9 @@ pub(super) fn draw_still(
 ) {
     let scale = scale(outline.extent, Micros::ZERO, outline.end);
     draw_axis(pen, &scale, until);
-    draw_leaders(pen, history.leaders(), history.end(), &scale);
+    let row = Rect::new(scale.left, LEADERS, scale.width(), ROW);
+    pen.fill_rect(row, pen.palette().quiet);
+    draw_leaders(pen, history.leaders(), history.end(), &scale, LEADERS);
     draw_faults(pen, history.faults(), history.end(), &scale);
     columns.update(history.marks(), &scale);
     draw_marks(pen, &columns.kept(), &scale);
@@ -146,23 +167,44 @@ fn draw_axis(pen: &mut Pen<'_>, scale: &Scale, until: Micros) {
     }
 }
 
-fn draw_leaders(pen: &mut Pen<'_>, leaders: &[LeaderTerm], reached: Micros, scale: &Scale) {
+/// Draws the lane of a future that is not shown, on the axis of the track.
+pub(super) fn draw_other_future(pen: &mut Pen<'_>, other: &OtherFuture, scale: &Scale) {
     let palette = pen.palette();
-    let track = Rect::new(scale.left, LEADERS, scale.width(), 16.0);
-    pen.fill_rect(track, palette.quiet);
+    let (left, right) = (scale.x(other.from), scale.x(other.to).min(scale.right));
+    // An action before the first election or at the last moment has a lane, too.
+    let row = Rect::new(left, 0.0, (right - left).max(3.0), ROW);
+    pen.fill_rect(row, palette.hairline);
+    let stretch = Scale {
+        from: other.from,
+        to: other.to.max(other.from + Micros(1)),
+        left,
+        right,
+    };
+    draw_leaders(pen, &other.leaders, other.to, &stretch, 0.0);
+    if !is_narrow(pen.extent()) {
+        let at = Point::new(16.0, 12.0);
+        pen.text(
+            Font::Small,
+            Align::Start,
+            palette.caption,
+            at,
+            "other future",
+        );
+    }
+}
+
+fn draw_leaders(pen: &mut Pen<'_>, leaders: &[LeaderTerm], reached: Micros, scale: &Scale, y: f64) {
+    let palette = pen.palette();
     let times = |leader: &LeaderTerm| (leader.from, leader.to);
     for (leader, x0, x1) in bands::in_a_row(leaders, times, (scale, reached), MOST_BANDS) {
         let ink = palette.term(leader.term);
-        pen.fill_rect(
-            Rect::new(x0, LEADERS, (x1 - x0 - 1.0).max(1.5), 16.0),
-            ink.fill,
-        );
+        pen.fill_rect(Rect::new(x0, y, (x1 - x0 - 1.0).max(1.5), ROW), ink.fill);
         let words = match x1 - x0 {
             62.0.. => format!("T{} {}", leader.term, leader.node),
             24.0.. => leader.node.to_string(),
             _ => continue,
         };
-        let at = Point::new(x0 + 5.0, LEADERS + 12.0);
+        let at = Point::new(x0 + 5.0, y + 12.0);
         pen.text(Font::Inside, Align::Start, ink.text, at, &words);
     }
 }

@@ -10,7 +10,7 @@ use super::gesture::{Grip, grip_at};
 use super::pointer::{Ground, select_mark};
 use super::scale::Scale;
 use super::thin::Columns;
-use super::track::{self, Outline};
+use super::track::{self, Marks, Outline};
 use super::{View, hover, wheel};
 use crate::canvas::{Extent, Point, Sheet, use_extent, use_palette};
 use crate::format;
@@ -69,13 +69,18 @@ pub(super) fn TrackPane(view: View) -> impl IntoView {
 fn draw_track(view: View, extent: ReadSignal<Extent>) -> (Sheet, Sheet) {
     let (still, moving) = (Sheet::new(), Sheet::new());
     let palette = use_palette(view.state.theme_epoch);
+    // At the pace of text: a busy run has a commit in nearly every frame.
+    let marks = Memo::new(move |_| {
+        view.state.reading.track();
+        view.state.with_history(Marks::of)
+    });
     let outline = Memo::new(move |_| {
         view.state.frame.track();
         let (extent, end) = (extent.get(), view.present.get().end);
-        let run = view.state.run_epoch.get();
+        let (marks, run) = (marks.get(), view.state.run_epoch.get());
         let outline = || {
             view.state
-                .with_history(|history| Outline::new(history, extent, end, run))
+                .with_history(|history| Outline::new(history, marks, extent, end, run))
         };
         extent.is_visible().then(outline)
     });
