@@ -145,3 +145,29 @@ test("the run bar has room for all it has, at every width and with a violation",
   }
   expect(lab.complaints).toEqual([]);
 });
+
+test("the bar of a commit index in the last column of the log is not cut off", async ({ page }) => {
+  const lab = new Lab(page);
+  await lab.open();
+  await lab.faster(6);
+  const grid = page.getByRole("region", { name: "Log grid" });
+  const roomBeside = () =>
+    grid.evaluate((frame) => {
+      const cell = frame.querySelector("td:last-child .cidx");
+      return cell ? frame.getBoundingClientRect().right - cell.getBoundingClientRect().right : 0;
+    });
+  await expect.poll(roomBeside, { timeout: 30_000 }).toBeGreaterThanOrEqual(5);
+});
+
+test("on a phone the lane of another future takes nothing from the track", async ({ page }) => {
+  const lab = new Lab(page);
+  await page.setViewportSize({ width: 390, height: 844 });
+  await lab.open();
+  await lab.leaderName();
+  await lab.pause();
+  await page.getByRole("button", { name: "One event back" }).click();
+  const track = page.getByRole("slider", { name: "Simulated time" });
+  await page.getByRole("button", { name: "Partition" }).click();
+  await expect(page.getByRole("button", { name: "Other future" })).toBeVisible();
+  expect((await track.boundingBox()).height).toBeGreaterThanOrEqual(78);
+});

@@ -21,6 +21,8 @@ const GRID_TOP: f64 = 17.0;
 const LEADERS: f64 = 20.0;
 /// The height of a row of leaders.
 const ROW: f64 = 16.0;
+/// The room that the words "other future" take.
+const NAME_OF_FUTURE: f64 = 72.0;
 const FAULTS: f64 = 40.0;
 const MARKS: f64 = 58.0;
 /// The leaders that are drawn, and the short faults.
@@ -181,16 +183,16 @@ pub(super) fn draw_other_future(pen: &mut Pen<'_>, other: &OtherFuture, scale: &
         right,
     };
     draw_leaders(pen, &other.leaders, other.to, &stretch, 0.0);
-    if !is_narrow(pen.extent()) {
-        let at = Point::new(16.0, 12.0);
-        pen.text(
-            Font::Small,
-            Align::Start,
-            palette.caption,
-            at,
-            "other future",
-        );
-    }
+    // Without a column of names it stands beside the lane, where there is room for it.
+    let (x, align) = if !is_narrow(pen.extent()) {
+        (16.0, Align::Start)
+    } else if left > NAME_OF_FUTURE {
+        (left - 6.0, Align::End)
+    } else {
+        (scale.right - 4.0, Align::End)
+    };
+    let at = Point::new(x, 12.0);
+    pen.haloed(Font::Small, align, palette.caption, at, "other future");
 }
 
 fn draw_leaders(pen: &mut Pen<'_>, leaders: &[LeaderTerm], reached: Micros, scale: &Scale, y: f64) {
