@@ -2,6 +2,10 @@
 //!
 //! `index.html` starts the engine beside the page, so that both load at once.
 
+use std::cell::Cell;
+use std::rc::Rc;
+
+use gloo_timers::callback::Timeout;
 use js_sys::{Promise, Reflect, Uint8Array};
 use quorate_sim::wire::{from_bytes, to_bytes};
 use wasm_bindgen::closure::Closure;
@@ -9,10 +13,14 @@ use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{File, MessageEvent, Worker};
 
 use crate::protocol::{Message, Request};
+use crate::work::now_ms;
 
 /// What `index.html` calls the engine, and the promise that it is ready.
 const ENGINE: &str = "quorateEngine";
 const READY: &str = "quorateEngineReady";
+
+/// A message of so many bytes has much of a history. It is read in one task and drawn in the next.
+const LARGE: u32 = 100_000;
 
 /// The engine, as the page knows it.
 #[derive(Clone, Debug)]
@@ -30,17 +38,30 @@ impl Connection {
         Some(Self { worker })
     }
 
-    /// Gives every message of the engine to `take`, as long as the page lives.
-    pub fn listen(&self, mut take: impl FnMut(Message) + 'static) {
+    /// Gives every message of the engine to `take`, with the milliseconds that it took to read, as long as the page
+    /// lives. The order is kept.
+    pub fn listen(&self, take: impl Fn(Message, f64) + 'static) {
+        let (take, waiting) = (Rc::new(take), Rc::new(Cell::new(0_u32)));
         let heard = Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
             // What is no bytes is the last word of an engine that broke, which `index.html` shows.
             let Ok(bytes) = event.data().dyn_into::<Uint8Array>() else {
                 return;
             };
-            match from_bytes(&bytes.to_vec()) {
-                Ok(message) => take(message),
-                Err(error) => panic!("the page and its engine are of two versions: {error}"),
+            let began_ms = now_ms();
+            let message = from_bytes(&bytes.to_vec()).unwrap_or_else(|error| {
+                panic!("the page and its engine are of two versions: {error}")
+            });
+            let read_ms = now_ms() - began_ms;
+            if bytes.length() < LARGE && waiting.get() == 0 {
+                return take(message, read_ms);
             }
+            waiting.update(|count| count + 1);
+            let (take, waiting) = (Rc::clone(&take), Rc::clone(&waiting));
+            let later = move || {
+                waiting.update(|count| count - 1);
+                take(message, read_ms);
+            };
+            Timeout::new(0, later).forget();
         });
         self.worker
             .set_onmessage(Some(heard.as_ref().unchecked_ref()));

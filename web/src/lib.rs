@@ -100,9 +100,9 @@ pub fn start() {
         let work = Rc::new(FrameWork::exposed());
         let state = Rc::new(Cell::new(None::<LabState>));
         let (way, is_shown) = (engine.clone(), Rc::new(Cell::new(false)));
-        engine.listen(move |message| {
+        engine.listen(move |message, read_ms| {
             if let Some(state) = state.get().filter(|_| is_shown.get()) {
-                return work.measure(|now_ms| state.take(message, now_ms));
+                return work.measure(read_ms, |now_ms| state.take(message, now_ms));
             }
             // The browser compiles each function at its first call. So reading the first message, making the page and
             // giving the one to the other are a task each.

@@ -47,14 +47,14 @@ impl FrameWork {
         }
     }
 
-    /// Does something, and records it with everything that it wakes.
-    pub fn measure(self: &Rc<Self>, work: impl FnOnce(f64)) {
+    /// Does something, and records it with everything that it wakes and what was `spent_ms` on it before.
+    pub fn measure(self: &Rc<Self>, spent_ms: f64, work: impl FnOnce(f64)) {
         let (samples, begin) = (Rc::clone(self), now_ms());
         work(begin);
         spawn_local(async move {
             tick().await;
             tick().await;
-            samples.record(now_ms() - begin);
+            samples.record(spent_ms + now_ms() - begin);
         });
     }
 

@@ -132,7 +132,13 @@ impl<T: Wire> Wire for Vec<T> {
     }
 
     fn read(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        (0..reader.count(1)?).map(|_| T::read(reader)).collect()
+        // Not by `collect`, which is several functions more for each type in what a browser downloads.
+        let count = reader.count(1)?;
+        let mut items = Self::with_capacity(count);
+        for _ in 0..count {
+            items.push(T::read(reader)?);
+        }
+        Ok(items)
     }
 }
 
