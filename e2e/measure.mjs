@@ -2,7 +2,7 @@
 //
 //   cargo xtask build && cd e2e && npm ci && npm run measure [-- DIRECTORY FOR SCREENSHOTS]
 import { chromium, expect } from "@playwright/test";
-import { LAUNCH } from "./browser.mjs";
+import { atRest, LAUNCH } from "./browser.mjs";
 import { scenario } from "./fleet.mjs";
 import { DIST, serve, serveSlowly } from "./serve.mjs";
 
@@ -75,34 +75,6 @@ async function frames(nodes, speed, panel = "Raft", section = undefined) {
   await page.close();
 }
 
-/** Which of the things that a user does to fifty running nodes keep the page's thread for more than 50 ms. */
-async function acts() {
-  const page = await run(scenario(7, 50, { until: 3_000e6 }), 10);
-  await expect.poll(() => simulated(page), { timeout: 60_000 }).toBeGreaterThan(60);
-  const tab = (name) => [name, page.getByRole("tab", { name })];
-  const button = (name) => [name, page.getByRole("button", { name: new RegExp(`^${name}\\b`) }).first()];
-  const all = [
-    ...["Sets", "Scaling", "Invariants", "Events", "Lessons", "Raft"].map(tab),
-    ...["n2", "Partition", "Table", "Table", "Pause", "To the start"].map(button),
-  ];
-  const results = [];
-  for (const [name, target] of all) {
-    // Looking for it is work on that thread, too.
-    const { x, y, width, height } = await target.boundingBox();
-    await page.evaluate(passFrames, 10);
-    await page.mouse.click(x + width / 2, y + height / 2);
-    results.push(`${name} ${(await page.evaluate(passFrames, 90)) || "none"}`);
-  }
-  console.log(`longest task over 50 ms after a click: ${results.join(", ")}`);
-  await page.close();
-}
-
-/** Waits for so many frames, and returns the longest task since the last call. */
-async function passFrames(count) {
-  for (let frame = 0; frame < count; frame += 1) await new Promise(requestAnimationFrame);
-  return Math.max(0, ...window.longTasks.splice(0));
-}
-
 /** Notes on the page itself when it has drawn the first node: a question from outside would come late. */
 function noteFirstPicture() {
   window.firstPicture = new Promise((resolve) => {
@@ -122,20 +94,6 @@ async function longestTaskOfStart() {
   return Math.max(0, ...window.longTasks) || "none";
 }
 
-/** Waits until the browser's processes use the processor no more: a visitor's browser has started before the visit. */
-async function browserAtRest() {
-  const session = await browser.newBrowserCDPSession();
-  let used = -Infinity;
-  const secondsSinceLastLook = async () => {
-    const { processInfo } = await session.send("SystemInfo.getProcessInfo");
-    const before = used;
-    used = processInfo.reduce((sum, { cpuTime }) => sum + cpuTime, 0);
-    return Math.abs(used - before);
-  };
-  await expect.poll(secondsSinceLastLook, { intervals: [250], timeout: 30_000 }).toBeLessThan(0.03);
-  await session.detach();
-}
-
 /** How long a new visitor waits for the first picture, over so many megabits a second and with a slower processor. */
 async function firstPicture(megabits, slowdown) {
   const line = await serveSlowly(DIST, SLOW_PORT, megabits);
@@ -145,7 +103,7 @@ async function firstPicture(megabits, slowdown) {
     const page = await context.newPage();
     await page.addInitScript(noteFirstPicture);
     await page.addInitScript(noteLongTasks);
-    await browserAtRest();
+    await atRest(browser);
     const session = await context.newCDPSession(page);
     await session.send("Emulation.setCPUThrottlingRate", { rate: slowdown });
     await page.goto(`http://127.0.0.1:${SLOW_PORT}/`, { waitUntil: "commit" });
@@ -171,7 +129,6 @@ for (const nodes of [5, 50]) {
 await frames(50, 10, "Sets");
 await frames(50, 10, "Sets", "Prune");
 for (const panel of ["Scaling", "Invariants", "Events"]) await frames(50, 10, panel);
-await acts();
 
 if (shots) {
   for (const [width, height, scheme] of [
