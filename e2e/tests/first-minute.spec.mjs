@@ -38,6 +38,32 @@ test("one thing after the other is suggested, until it was done or dismissed", a
   await expect(suggestion).toHaveCount(0);
 });
 
+test("a suggestion that was followed does not return with a selection, another run or a reload", async ({ lab, page }) => {
+  const suggestion = page.getByRole("group", { name: "Try this" });
+  await lab.leaderName();
+  await lab.faster(3);
+  for (const name of [/^Crash the leader/, /^Start/]) await suggestion.getByRole("button", { name }).click();
+  await expect(suggestion).toContainText("off with a minority");
+  await lab.node("n2").click();
+  await expect(suggestion).toHaveCount(0);
+  await page.keyboard.press("Escape");
+  await expect(suggestion).toContainText("off with a minority");
+  for (const name of [/minority/, /both sides/, /^Heal/, /crowd/]) await suggestion.getByRole("button", { name }).click();
+  await expect(page).toHaveTitle(/^Flash crowd/);
+  const hint = page.getByRole("region", { name: "Selection" });
+  await lab.leaderName();
+  await expect(hint).toContainText("Select a node");
+  await page.reload();
+  await lab.leaderName();
+  await expect(hint).toContainText("Select a node");
+});
+
+test("a recording of less than one request a second has a curve", async ({ lab, page }) => {
+  const rows = [6, 12, 30, 12].map((count, minute) => `2020-01-01 00:0${minute}:00,${count}`);
+  await lab.give("small.csv", ["period,count", ...rows].join("\n"));
+  await expect(page.getByTitle("Its highest point")).toHaveText("0.5");
+});
+
 test("the button that crashed a node starts that node again", async ({ lab, page }) => {
   const first = await lab.leaderName();
   await lab.faster(3);

@@ -223,7 +223,7 @@ pub struct Run {
     pub fleet: Fleet,
     /// How its trace is played, if it has one.
     pub trace: Option<TracePlay>,
-    /// The load from the beginning to the end, at equal distances, in requests per second.
+    /// The load from the beginning to the end, at equal distances, in thousandths of requests per second.
     pub curve: Vec<u64>,
     /// What reproduces it, actions by hand included: the end of a link.
     pub address: String,

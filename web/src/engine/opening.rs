@@ -341,7 +341,7 @@ impl Engine {
                 |_| Vec::new(),
                 |curve| {
                     (0..=CURVE)
-                        .map(|part| curve.rate_at(moment(part)) / 1_000)
+                        .map(|part| curve.rate_at(moment(part)))
                         .collect()
                 },
             ),

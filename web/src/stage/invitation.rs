@@ -13,7 +13,7 @@ use crate::protocol::Door;
 use crate::state::LabState;
 use crate::tab::Tab;
 
-/// The key under which it is stored that the steps were dismissed.
+/// The key under which it is stored that the steps were taken or dismissed.
 const STORAGE_KEY: &str = "quorate.invited";
 
 /// What is added on both sides of a partition.
@@ -132,37 +132,51 @@ fn is_on_both_sides(picture: &Snapshot) -> bool {
     picture.sides.iter().all(|side| side.iter().any(has))
 }
 
+/// The step that is next. It outlives the invitation, which makes way for every selection.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Next(RwSignal<Step>);
+
+impl Next {
+    /// Goes on with what happens in any run, as long as the caller's owner lives.
+    pub(super) fn follow(state: LabState) -> Self {
+        let step = RwSignal::new(if is_dismissed() {
+            Step::Over
+        } else {
+            Step::Crash
+        });
+        Effect::new(move |_| {
+            let next = step.get().after(&state.reading.read());
+            if next != step.get_untracked() {
+                step.set(next);
+            }
+        });
+        Self(step)
+    }
+
+    /// Nothing more is offered, at later visits either.
+    fn end(self) {
+        self.0.set(Step::Over);
+        if let Ok(Some(storage)) = window().local_storage() {
+            // A browser that stores nothing invites again next time.
+            let _ = storage.set_item(STORAGE_KEY, "dismissed");
+        }
+    }
+}
+
 /// The invitation, or what else there is to say while nothing is selected.
 #[component]
 pub(super) fn Invitation(
+    next: Next,
     /// What is said where there is nothing to try.
     hint: Signal<String>,
 ) -> impl IntoView {
-    let state = expect_context::<LabState>();
-    let step = RwSignal::new(if is_dismissed() {
-        Step::Over
-    } else {
-        Step::Crash
-    });
-    Effect::new(move |_| {
-        let next = step.get().after(&state.reading.read());
-        if next != step.get_untracked() {
-            step.set(next);
-        }
-    });
+    let (state, Next(step)) = (expect_context::<LabState>(), next);
     // A lesson has its own tasks.
     let is_lesson = move || state.tab.get() == Tab::Lessons;
     let node = Memo::new(move |_| {
         let node = step.get().node(&state.reading.read());
         node.filter(|_| !is_lesson())
     });
-    let dismiss = move |_| {
-        step.set(Step::Over);
-        if let Ok(Some(storage)) = window().local_storage() {
-            // A browser that stores nothing invites again next time.
-            let _ = storage.set_item(STORAGE_KEY, "dismissed");
-        }
-    };
     let card = move || {
         let now = step.get();
         let node = node.get()?;
@@ -170,7 +184,7 @@ pub(super) fn Invitation(
         let take = move |_| {
             now.take(state, node);
             if now == Step::Load {
-                step.set(Step::Over);
+                next.end();
             }
         };
         Some(view! {
@@ -184,7 +198,7 @@ pub(super) fn Invitation(
                     type="button"
                     aria-label="No more suggestions"
                     title="No more suggestions"
-                    on:click=dismiss
+                    on:click=move |_| next.end()
                 >
                     <Icon name=IconName::Cross />
                 </button>

@@ -7,7 +7,7 @@ use quorate_sim::{Action, NodeView, ProcessState, Snapshot};
 
 use super::figure::{facts, standing};
 use super::hover::link_words;
-use super::invitation::Invitation;
+use super::invitation::{Invitation, Next};
 use super::more::{More, link_choices, node_choices};
 use crate::format;
 use crate::icon::{Icon, IconName};
@@ -22,13 +22,14 @@ const LOSS_PERMILLE: u32 = 300;
 #[component]
 pub(super) fn Strip() -> impl IntoView {
     let state = expect_context::<LabState>();
+    let next = Next::follow(state);
     let content = move || match state.selection.get() {
         Selection::Node(node) => loaded(Part::Rest, move || view! { <NodeStrip node /> }),
         Selection::Link(a, b) => loaded(Part::Rest, move || view! { <LinkStrip a b /> }),
         selection => {
             let words = Memo::new(move |_| idle_words(state, selection));
             if selection == Selection::None {
-                view! { <Invitation hint=words.into() /> }.into_any()
+                view! { <Invitation next hint=words.into() /> }.into_any()
             } else {
                 view! { <p>{words}</p> }.into_any()
             }
