@@ -171,3 +171,18 @@ test("on a phone the lane of another future takes nothing from the track", async
   await expect(page.getByRole("button", { name: "Other future" })).toBeVisible();
   expect((await track.boundingBox()).height).toBeGreaterThanOrEqual(78);
 });
+
+test("the facts of a selected node are whole beside every panel", async ({ page }) => {
+  const lab = new Lab(page);
+  await lab.open();
+  await lab.leaderName();
+  await lab.node("n2").click();
+  const facts = page.getByRole("region", { name: "Selection" }).getByText(/on disk/);
+  for (const [width, height] of [[1440, 900], [1366, 650], [1280, 620]]) {
+    await page.setViewportSize({ width, height });
+    for (const tab of ["Raft", "Scaling"]) {
+      await lab.tab(tab);
+      expect(await facts.evaluate((it) => it.scrollWidth - it.clientWidth), `${width} ${tab}`).toBe(0);
+    }
+  }
+});

@@ -145,6 +145,12 @@ test("within another page there are stage, timeline and caption, and nothing els
   await expect(page.getByRole("slider", { name: "Simulated time" })).toBeVisible();
   await expect(page.getByRole("tab")).toHaveCount(0);
   await expect(page.getByRole("region", { name: "Run" })).toBeHidden();
+  // A slide, an article, an article on a phone: no frame scrolls.
+  for (const [width, height] of [[1280, 540], [960, 540], [760, 480], [390, 480]]) {
+    await page.setViewportSize({ width, height });
+    await expect.poll(() => page.evaluate(() => document.documentElement.scrollHeight), `${width}`).toBe(height);
+    await expect(page.getByRole("slider", { name: "Simulated time" })).toBeInViewport({ ratio: 1 });
+  }
 });
 
 test("a page that was there opens without a network", async ({ context, lab, page }) => {
