@@ -48,7 +48,9 @@ test("a suggestion that was followed does not return with a selection, another r
   await expect(suggestion).toHaveCount(0);
   await page.keyboard.press("Escape");
   await expect(suggestion).toContainText("off with a minority");
-  for (const name of [/minority/, /both sides/, /^Heal/, /crowd/]) await suggestion.getByRole("button", { name }).click();
+  for (const name of [/minority/, /both sides/, /^Heal/, /crowd/]) {
+    await suggestion.getByRole("button", { name }).click();
+  }
   await expect(page).toHaveTitle(/^Flash crowd/);
   const hint = page.getByRole("region", { name: "Selection" });
   await lab.leaderName();
