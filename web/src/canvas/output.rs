@@ -29,6 +29,20 @@ pub struct Text<'a> {
     pub halo: Option<Stroke>,
 }
 
+impl<'a> Text<'a> {
+    /// Without a halo.
+    pub const fn plain(font: Font, align: Align, color: Color, at: Point, words: &'a str) -> Self {
+        Self {
+            words,
+            at,
+            align,
+            font,
+            color,
+            halo: None,
+        }
+    }
+}
+
 /// The part of the 2D context that the page uses. There is one path, which stays until the next begins.
 pub trait Output: core::fmt::Debug {
     /// Empties the path.

@@ -209,25 +209,14 @@ impl<'a> Pen<'a> {
 
     /// A line of text with its baseline at `at`.
     pub fn text(&mut self, font: Font, align: Align, color: Color, at: Point, words: &str) {
-        self.output.text(Text {
-            words,
-            at,
-            align,
-            font,
-            color,
-            halo: None,
-        });
+        self.output.text(Text::plain(font, align, color, at, words));
     }
 
     /// The same on a halo of the paper, which keeps it readable over lines.
     pub fn haloed(&mut self, font: Font, align: Align, color: Color, at: Point, words: &str) {
         self.output.text(Text {
-            words,
-            at,
-            align,
-            font,
-            color,
             halo: Some(Stroke::solid(self.paper, 4.0)),
+            ..Text::plain(font, align, color, at, words)
         });
     }
 
