@@ -1,8 +1,4 @@
 //! Files as people have them: the same twelve hours, written in many ways.
-#![allow(
-    clippy::unwrap_used,
-    reason = "a test that cannot be set up has failed"
-)]
 
 use std::fmt::Write as _;
 use std::io::Cursor;

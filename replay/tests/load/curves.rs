@@ -1,8 +1,4 @@
 //! Load curves: recorded and synthetic, and the specifications that ask for them.
-#![allow(
-    clippy::unwrap_used,
-    reason = "a test that cannot be set up has failed"
-)]
 
 use std::sync::Arc;
 
@@ -10,7 +6,7 @@ use proptest::prelude::*;
 use quorate::Micros;
 use quorate_replay::load::{Gaps, LoadCurve, LoadError, LoadSpec, Trace, TraceSpec};
 
-const FLASH_DAY: &[u8] = include_bytes!("../data/flash_day.csv");
+const FLASH_DAY: &[u8] = include_bytes!("../../data/flash_day.csv");
 
 const fn secs(secs: u64) -> Micros {
     Micros::from_secs(secs)

@@ -1,14 +1,10 @@
 //! A trace in ticks of another length: nothing is lost, and what is invented is what was asked for.
-#![allow(
-    clippy::unwrap_used,
-    reason = "a test that cannot be set up has failed"
-)]
 
 use proptest::prelude::*;
 use quorate::Micros;
 use quorate_replay::load::{GapRule, Interpolation, Refinement, Trace};
 
-const FLASH_DAY: &[u8] = include_bytes!("../data/flash_day.csv");
+const FLASH_DAY: &[u8] = include_bytes!("../../data/flash_day.csv");
 
 fn trace(text: &str) -> Trace {
     Trace::parse("test.csv", text.as_bytes()).unwrap()

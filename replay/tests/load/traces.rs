@@ -1,8 +1,4 @@
 //! The public traces. They are not kept here: the feature `traces` says that they are at hand.
-#![allow(
-    clippy::unwrap_used,
-    reason = "a test that cannot be set up has failed"
-)]
 
 use std::path::Path;
 use std::sync::Arc;

@@ -1,8 +1,4 @@
 //! What monitoring systems answer in JSON: the same three hours from each.
-#![allow(
-    clippy::unwrap_used,
-    reason = "a test that cannot be set up has failed"
-)]
 
 use std::io::Cursor;
 

@@ -1,8 +1,4 @@
 //! Traces from the answers of Prometheus, and files with bad rows, repeats and holes.
-#![allow(
-    clippy::unwrap_used,
-    reason = "a test that cannot be set up has failed"
-)]
 
 use std::fmt::Write as _;
 

@@ -1,8 +1,4 @@
 //! Traces from CSV: what is found, what is counted, and what is refused with line and column.
-#![allow(
-    clippy::unwrap_used,
-    reason = "a test that cannot be set up has failed"
-)]
 
 use proptest::prelude::*;
 use quorate::Micros;

@@ -1,0 +1,14 @@
+//! Load traces: reading them, and the curves made from them.
+#![allow(
+    clippy::unwrap_used,
+    reason = "a test that cannot be set up has failed"
+)]
+
+mod answers;
+mod csv;
+mod curves;
+mod files;
+mod prometheus;
+mod ticks;
+#[cfg(feature = "traces")]
+mod traces;
