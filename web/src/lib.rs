@@ -3,12 +3,7 @@
 //!
 //! # Layout
 //!
-//! The page and the run are two programs of this one crate, in two threads:
-//!
-//! - [`engine`]: the run. It answers what the page asks for.
-//! - [`protocol`], [`notice`], [`speed`], [`tab`]: what both know; [`part`]: what of each is loaded later.
-//!
-//! The rest is the page:
+//! This crate is the page. The simulation runs in a worker, and is in [`quorate_engine`].
 //!
 //! - [`connection`], [`state`], [`selection`]: what is asked, and what all parts of the page share.
 //! - [`animation`], [`work`]: one turn of the engine per animation frame, and how long the page works for it.
@@ -19,7 +14,7 @@
 //! - [`panel`]: the tables and charts beside the stage.
 //! - [`stage`], [`timeline`], [`canvas`]: what is drawn; [`why`]: what it means.
 //! - [`keys`], [`arrows`], [`tip`]: the keyboard.
-//! - [`theme`], [`format`](mod@format), [`icon`], [`partition`], [`width`]: the rest.
+//! - [`theme`], [`icon`], [`partition`], [`width`]: the rest.
 
 #![allow(
     unreachable_pub,
@@ -33,11 +28,8 @@ pub mod canvas;
 pub mod connection;
 pub mod deferred;
 pub mod download;
-pub mod engine;
 pub mod export;
-pub mod failure;
 pub mod files;
-pub mod format;
 pub mod help;
 pub mod icon;
 pub mod keep;
@@ -46,23 +38,17 @@ pub mod live;
 pub mod loaded;
 pub mod masthead;
 pub mod moment;
-pub mod notice;
 pub mod notice_bar;
 pub mod paged;
 pub mod panel;
-pub mod part;
 pub mod partition;
-pub mod protocol;
 pub mod runbar;
 pub mod save;
 pub mod seen;
 pub mod selection;
 pub mod share;
-pub mod speed;
 pub mod stage;
 pub mod state;
-mod story;
-pub mod tab;
 pub mod theme;
 pub mod timeline;
 pub mod tip;
@@ -78,6 +64,7 @@ use std::rc::Rc;
 use connection::Connection;
 use gloo_timers::callback::Timeout;
 use protocol::{Message, Picture, Request};
+use quorate_engine::{failure, format, notice, part, protocol, speed, story, tab};
 use state::LabState;
 use work::FrameWork;
 

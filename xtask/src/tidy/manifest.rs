@@ -24,7 +24,7 @@ const LIBRARIES: &[&str] = &[
 ];
 
 /// Each member of the workspace, its package, and the packages of the workspace it may know.
-pub(super) const MEMBERS: [(&str, &str, &[&str]); 12] = [
+pub(super) const MEMBERS: [(&str, &str, &[&str]); 13] = [
     // Its tests move a group of nodes.
     ("core", "quorate", &["quorate-testkit"]),
     ("json", "quorate-json", &["quorate"]),
@@ -34,7 +34,12 @@ pub(super) const MEMBERS: [(&str, &str, &[&str]); 12] = [
     ("sim", "quorate-sim", PARTS),
     ("cli", "quorate-cli", LIBRARIES),
     ("npm", "quorate-wasm", LIBRARIES),
-    ("web", "quorate-web", LIBRARIES),
+    ("engine", "quorate-engine", LIBRARIES),
+    (
+        "web",
+        "quorate-web",
+        &["quorate", "quorate-engine", "quorate-sim"],
+    ),
     (
         "wasm-tests",
         "wasm-tests",

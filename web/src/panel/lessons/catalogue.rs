@@ -237,8 +237,8 @@ mod tests {
     use quorate_sim::{Action, Focus, Lab};
 
     use super::*;
-    use crate::engine::lessons;
     use crate::partition;
+    use quorate_engine::run::lessons;
 
     /// The run of a lesson where it opens.
     fn opened(lesson: &Lesson) -> Lab {

@@ -8,7 +8,7 @@ use crate::speed::Speed;
 use crate::tab::Tab;
 
 /// The run of a lesson, and how it opens: slow enough to see what it is about.
-pub(crate) fn find(slug: &str) -> Option<(Scenario, Opening)> {
+pub fn find(slug: &str) -> Option<(Scenario, Opening)> {
     let preset = |slug| presets::find(slug).map(|preset| preset.scenario);
     let quiet = |voters| Scenario::quiet("", voters);
     // Stops of the scale of speeds, and milliseconds.

@@ -70,7 +70,7 @@ fn merge(sets: &mut BTreeMap<NodeId, TombstoneOrSet>, sides: &[Vec<NodeId>], now
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::engine::lessons;
+    use crate::run::lessons;
 
     #[test]
     fn an_element_comes_back_when_its_removal_is_forgotten() {

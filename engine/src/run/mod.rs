@@ -7,11 +7,11 @@ mod classic;
 mod decisions;
 mod driver;
 mod file;
-mod first_look;
+pub mod first_look;
 mod futures;
 #[cfg(feature = "mutants")]
 mod gallery;
-pub(crate) mod lessons;
+pub mod lessons;
 mod linked_load;
 mod load;
 mod opening;

@@ -6,10 +6,14 @@ use crate::speed::Speed;
 use crate::tab::Tab;
 
 /// The speed, the panel and the moment at which a run opens.
-pub(crate) struct Opening {
-    pub(crate) speed: Speed,
-    pub(crate) tab: Tab,
-    pub(crate) at: Micros,
+#[derive(Debug)]
+pub struct Opening {
+    /// The initial speed.
+    pub speed: Speed,
+    /// The panel that is open.
+    pub tab: Tab,
+    /// The simulated time at which the run is first shown.
+    pub at: Micros,
 }
 
 impl Opening {

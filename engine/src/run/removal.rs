@@ -81,7 +81,7 @@ mod tests {
     use quorate_sim::Focus;
 
     use super::*;
-    use crate::engine::lessons;
+    use crate::run::lessons;
 
     /// What is said of a lesson's run after so many seconds.
     fn said(slug: &str, secs: u64) -> Option<String> {

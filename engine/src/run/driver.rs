@@ -23,7 +23,7 @@ const EVENTS_PER_CHUNK: u64 = 64;
 
 /// One run, and what it is doing.
 #[derive(Debug)]
-pub struct Driver {
+pub(super) struct Driver {
     lab: Lab,
     mode: Mode,
     speed: Speed,
@@ -63,7 +63,7 @@ impl Pace {
 
 /// What the run does between two turns.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Mode {
+pub(super) enum Mode {
     /// Nothing.
     Paused,
     /// It follows the wall clock at the chosen speed.
@@ -93,7 +93,7 @@ impl Cadence {
 
 /// What came of a turn.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Turn {
+pub(super) struct Turn {
     /// The picture is not the one that was published last.
     pub changed: bool,
     /// How far a seek has come, in thousandths, while one is under way.
@@ -104,7 +104,7 @@ pub struct Turn {
 
 /// Why a run stopped by itself.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Stop {
+pub(super) enum Stop {
     /// An invariant broke.
     Violated,
     /// It reached the end of the scenario.
@@ -113,7 +113,7 @@ pub enum Stop {
 
 impl Driver {
     /// Takes charge of a fresh run, paused.
-    pub fn new(mut lab: Lab, speed: Speed, focus: Focus) -> Self {
+    pub(super) fn new(mut lab: Lab, speed: Speed, focus: Focus) -> Self {
         // The page shows none of them.
         lab.keep_operations(0);
         Self {
@@ -128,24 +128,24 @@ impl Driver {
     }
 
     /// The run.
-    pub const fn lab(&self) -> &Lab {
+    pub(super) const fn lab(&self) -> &Lab {
         &self.lab
     }
 
     /// What the run does.
-    pub const fn mode(&self) -> Mode {
+    pub(super) const fn mode(&self) -> Mode {
         self.mode
     }
 
     /// Changes what the run does.
-    pub fn set_mode(&mut self, mode: Mode) {
+    pub(super) fn set_mode(&mut self, mode: Mode) {
         self.mode = mode;
         self.unseen = true;
         self.pace = Pace::default();
     }
 
     /// Runs or pauses.
-    pub fn toggle(&mut self) {
+    pub(super) fn toggle(&mut self) {
         self.set_mode(match self.mode {
             Mode::Paused => Mode::Running,
             Mode::Running | Mode::FlatOut => Mode::Paused,
@@ -153,63 +153,63 @@ impl Driver {
     }
 
     /// How fast it is to run.
-    pub const fn speed(&self) -> Speed {
+    pub(super) const fn speed(&self) -> Speed {
         self.speed
     }
 
     /// What it reaches of that, in thousandths, if it is clearly less.
-    pub const fn reached(&self) -> Option<u32> {
+    pub(super) const fn reached(&self) -> Option<u32> {
         self.pace.permille
     }
 
     /// Changes the speed from the next turn on.
-    pub fn set_speed(&mut self, speed: Speed) {
+    pub(super) fn set_speed(&mut self, speed: Speed) {
         self.speed = speed;
         self.pace = Pace::default();
     }
 
     /// Changes which part of the log snapshots show.
-    pub fn set_focus(&mut self, focus: Focus) {
+    pub(super) fn set_focus(&mut self, focus: Focus) {
         self.unseen |= self.focus != focus;
         self.focus = focus;
     }
 
     /// Which part of the log snapshots show.
-    pub const fn focus(&self) -> &Focus {
+    pub(super) const fn focus(&self) -> &Focus {
         &self.focus
     }
 
     /// Whether there is a picture that was not taken yet.
-    pub const fn has_news(&self) -> bool {
+    pub(super) const fn has_news(&self) -> bool {
         self.unseen
     }
 
     /// Has the picture taken again.
-    pub const fn look_again(&mut self) {
+    pub(super) const fn look_again(&mut self) {
         self.unseen = true;
     }
 
     /// The picture now.
-    pub fn snapshot(&mut self) -> Snapshot {
+    pub(super) fn snapshot(&mut self) -> Snapshot {
         self.unseen = false;
         self.lab.snapshot(&self.focus)
     }
 
     /// Acts on the cluster now. A refused action changes nothing.
-    pub fn act(&mut self, action: Action) -> Result<(), ActionError> {
+    pub(super) fn act(&mut self, action: Action) -> Result<(), ActionError> {
         self.lab.act(action)?;
         self.unseen = true;
         Ok(())
     }
 
     /// Takes charge of another run of the same scenario, and gives back this one.
-    pub const fn exchange(&mut self, other: &mut Lab) {
+    pub(super) const fn exchange(&mut self, other: &mut Lab) {
         std::mem::swap(&mut self.lab, other);
         self.unseen = true;
     }
 
     /// Undoes the last action, or redoes it, and starts a seek to that moment. False if there is none.
-    pub fn edit(&mut self, direction: Direction) -> bool {
+    pub(super) fn edit(&mut self, direction: Direction) -> bool {
         let found = match direction {
             Direction::Back => self.lab.undo(),
             Direction::Forward => self.lab.redo(),
@@ -219,25 +219,25 @@ impl Driver {
     }
 
     /// Starts a seek; the following turns carry it out.
-    pub fn seek(&mut self, to: Micros) {
+    pub(super) fn seek(&mut self, to: Micros) {
         self.lab.seek(to);
         self.unseen = true;
     }
 
     /// Pauses and processes one event.
-    pub fn step_forward(&mut self) -> Option<Stop> {
+    pub(super) fn step_forward(&mut self) -> Option<Stop> {
         self.set_mode(Mode::Paused);
         stop_of(self.lab.step_forward())
     }
 
     /// Pauses and starts a seek to one event back.
-    pub fn step_back(&mut self) {
+    pub(super) fn step_back(&mut self) {
         self.set_mode(Mode::Paused);
         self.lab.step_back();
     }
 
     /// Goes to the end: first of what has happened already, then of the scenario.
-    pub fn seek_end(&mut self) {
+    pub(super) fn seek_end(&mut self) {
         let seen = self.lab.history().end();
         if self.lab.now() < seen {
             self.seek(seen);
@@ -248,7 +248,7 @@ impl Driver {
 
     /// One turn at wall time `wall_ms`, which rises from turn to turn. `clock` reads the same
     /// wall clock while the turn works.
-    pub fn turn(&mut self, cadence: Cadence, wall_ms: f64, clock: &dyn Fn() -> f64) -> Turn {
+    pub(super) fn turn(&mut self, cadence: Cadence, wall_ms: f64, clock: &dyn Fn() -> f64) -> Turn {
         let elapsed_ms = self.last_turn_ms.map_or(0.0, |last| wall_ms - last);
         self.last_turn_ms = Some(wall_ms);
         let seeks = self.lab.seeking().is_some();

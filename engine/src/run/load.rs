@@ -13,7 +13,7 @@ use quorate_sim::load::{LoadSpec, Trace, TraceSpec};
 use crate::protocol::{Fleet, LoadKind};
 
 /// How much faster than recorded a dropped trace is played: a day of minutes in 24 of them.
-pub const TRACE_SPEED: u32 = 60;
+pub(super) const TRACE_SPEED: u32 = 60;
 
 /// A trace of weeks has quiet ones; what its nodes are fitted to is the first day that is played.
 const DAY: Micros = Micros::from_secs(86_400);
@@ -33,7 +33,7 @@ pub(super) const fn kind(scenario: &Scenario) -> LoadKind {
 
 /// The same scenario under a day and a night: four of them, from half of the smallest fleet to
 /// three quarters of the largest.
-pub fn diurnal(scenario: &Scenario) -> Scenario {
+pub(super) fn diurnal(scenario: &Scenario) -> Scenario {
     let scenario = with_room(scenario);
     let (calm, busy) = range(&scenario);
     let period_s = (scenario.until.as_secs() / 4).max(60);
@@ -48,7 +48,7 @@ pub fn diurnal(scenario: &Scenario) -> Scenario {
 }
 
 /// The same scenario under a flash crowd, within the same range.
-pub fn flash_crowd(scenario: &Scenario) -> Scenario {
+pub(super) fn flash_crowd(scenario: &Scenario) -> Scenario {
     let scenario = with_room(scenario);
     let (base, peak) = range(&scenario);
     let crowd = LoadSpec::FlashCrowd {
@@ -68,7 +68,12 @@ pub fn flash_crowd(scenario: &Scenario) -> Scenario {
 
 /// The same scenario under a trace, `speed` times faster than recorded, from `from` or its first
 /// row to its end. A place outside the trace is refused when the run is opened.
-pub fn traced(scenario: &Scenario, trace: &Trace, from: Option<String>, speed: u32) -> Scenario {
+pub(super) fn traced(
+    scenario: &Scenario,
+    trace: &Trace,
+    from: Option<String>,
+    speed: u32,
+) -> Scenario {
     let mut scenario = with_room(scenario);
     let begin = begin(from.as_deref(), trace);
     let (_, max_nodes) = scenario.fleet_bounds();
@@ -84,7 +89,7 @@ pub fn traced(scenario: &Scenario, trace: &Trace, from: Option<String>, speed: u
 }
 
 /// The nodes of a scenario.
-pub fn fleet(scenario: &Scenario) -> Fleet {
+pub(super) fn fleet(scenario: &Scenario) -> Fleet {
     let (least, most) = scenario.fleet_bounds();
     Fleet {
         capacity: scenario.service.capacity_per_node,
@@ -94,7 +99,7 @@ pub fn fleet(scenario: &Scenario) -> Fleet {
 }
 
 /// The same scenario with other nodes; what makes no sense stays as it is.
-pub fn sized(scenario: &Scenario, fleet: Fleet) -> Scenario {
+pub(super) fn sized(scenario: &Scenario, fleet: Fleet) -> Scenario {
     let mut scenario = scenario.clone();
     scenario.service.capacity_per_node = fleet.capacity.max(1);
     let bounds = Bounds::new(fleet.least, fleet.most).ok();
@@ -105,7 +110,7 @@ pub fn sized(scenario: &Scenario, fleet: Fleet) -> Scenario {
 }
 
 /// The file a scenario cannot run without.
-pub const fn wanted_trace(scenario: &Scenario) -> Option<&TraceSpec> {
+pub(super) const fn wanted_trace(scenario: &Scenario) -> Option<&TraceSpec> {
     match &scenario.load {
         LoadSpec::Trace(spec) => Some(spec),
         _ => None,

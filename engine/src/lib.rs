@@ -1,0 +1,18 @@
+//! The engine of the laboratory: it runs the simulation in a worker and answers the page's requests.
+//!
+//! This crate does not depend on Leptos, so an edit to the page does not recompile it.
+//!
+//! - [`run`]: the simulation and the worker around it.
+//! - [`protocol`], [`notice`], [`speed`], [`tab`]: the messages between the page and the worker.
+//! - [`format`](mod@format), [`story`]: text that both produce.
+//! - [`part`], [`failure`]: deferred loading and panic reports, which both need.
+
+pub mod failure;
+pub mod format;
+pub mod notice;
+pub mod part;
+pub mod protocol;
+pub mod run;
+pub mod speed;
+pub mod story;
+pub mod tab;
