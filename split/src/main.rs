@@ -2,7 +2,7 @@
 //! lessons, files and everything else that a run may want later.
 //!
 //! Trunk calls it after a release build, with the folder that it has built into. What is later, `web/later.txt`
-//! says. The program fetches those parts by itself (`web/src/part.rs`). A module that cannot do that stays whole.
+//! says. The program fetches those parts by itself (`engine/src/part.rs`). A module that cannot do that stays whole.
 //!
 //! Binaryen has a program for this, `wasm-split`, which its npm package lacks, and that is where most machines get
 //! `wasm-opt` from.
@@ -57,21 +57,37 @@ fn main() -> ExitCode {
 fn cut_all(folder: &Path) -> Result<(), String> {
     let of_file = |path: &Path, error: &Error| format!("{}: {error}", path.display());
     let entries = fs::read_dir(folder).map_err(|error| of_file(folder, &error.into()))?;
+    let mut functions = Vec::new();
     for entry in entries {
         let path = entry
             .map_err(|error| of_file(folder, &error.into()))?
             .path();
         let name = path.file_name().and_then(OsStr::to_str);
         if let Some(name) = name.and_then(|name| name.strip_suffix(Part::First.ending())) {
-            cut(&path, name).map_err(|error| of_file(&path, &error))?;
+            cut(&path, name, &mut functions).map_err(|error| of_file(&path, &error))?;
         }
     }
-    Ok(())
+    let unmatched = part::unmatched(LATER, &functions);
+    if unmatched.is_empty() {
+        return Ok(());
+    }
+    Err(format!(
+        "these lines of web/later.txt match no function. Correct or remove them, or mark the function \
+         `#[inline(never)]`:\n{}",
+        unmatched.join("\n")
+    ))
 }
 
-fn cut(path: &Path, name: &str) -> Result<(), Error> {
+/// Splits one module, and adds the names of its functions to `functions`.
+fn cut(path: &Path, name: &str, functions: &mut Vec<String>) -> Result<(), Error> {
     let module = fs::read(path)?;
-    let Some(cut) = Cut::through(Survey::of(&module)?, |function| Part::of(function, LATER)) else {
+    let survey = Survey::of(&module)?;
+    functions.extend(
+        survey
+            .defined()
+            .map(|(function, _)| survey.name(function).to_owned()),
+    );
+    let Some(cut) = Cut::through(survey, |function| Part::of(function, LATER)) else {
         return Ok(());
     };
     if let Some(folder) = env::var_os(REPORTS) {

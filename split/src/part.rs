@@ -26,14 +26,7 @@ impl Part {
 
     /// The earliest part that a list allows for a function of this name.
     pub(crate) fn of(function: &str, list: &str) -> Self {
-        let lines = list
-            .lines()
-            .filter(|line| !line.is_empty() && !line.starts_with('#'));
-        let paths = |sign| {
-            lines
-                .clone()
-                .filter_map(move |line| line.strip_prefix(sign))
-        };
+        let paths = |sign| lines(list).filter_map(move |line| line.strip_prefix(sign));
         // Not what merely has a type of that path as a parameter: code that runs on every visit may call it.
         let is_defined_under = |path| function.trim_start_matches('<').starts_with(path);
         if paths("!").any(|path| function.contains(path)) {
@@ -48,9 +41,30 @@ impl Part {
     }
 }
 
+/// The lines of a list that match none of these functions, for example because a function was renamed.
+pub(crate) fn unmatched<'a>(list: &'a str, functions: &[String]) -> Vec<&'a str> {
+    let is_matched = |line: &str| {
+        let path = line.trim_start_matches(['!', '?']);
+        functions.iter().any(|function| function.contains(path))
+    };
+    lines(list).filter(|line| !is_matched(line)).collect()
+}
+
+fn lines(list: &str) -> impl Iterator<Item = &str> {
+    list.lines()
+        .filter(|line| !line.is_empty() && !line.starts_with('#'))
+}
+
 #[cfg(test)]
 mod tests {
-    use super::Part;
+    use super::{Part, unmatched};
+
+    #[test]
+    fn a_line_that_matches_no_function_is_found() {
+        let list = "# stage\n\npanel\n?panel::lessons\n!Drop\n?export\ntip";
+        let functions = ["<panel::lessons as Drop>".to_owned()];
+        assert_eq!(unmatched(list, &functions), ["?export", "tip"]);
+    }
 
     #[test]
     fn a_path_with_a_sign_goes_before_one_without() {
