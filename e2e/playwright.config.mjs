@@ -13,6 +13,8 @@ export default defineConfig({
   timeout: 180_000,
   expect: { timeout: 60_000 },
   reporter: "list",
+  // Only a release build is split into parts. Tests of the parts are tagged `@release`.
+  projects: [{ name: "development", grepInvert: /@release/ }, { name: "release" }],
   use: {
     baseURL: `http://127.0.0.1:${PORT}`,
     launchOptions: LAUNCH,

@@ -3,9 +3,9 @@ import { readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "@playwright/test";
 import { DIST, serve } from "../serve.mjs";
-import { Lab } from "./lab.mjs";
+import { Lab, RELEASE } from "./lab.mjs";
 
-test("no program travels twice, although all are kept for when there is no network", async ({ page }) => {
+test("no program travels twice, although all are kept for when there is no network", RELEASE, async ({ page }) => {
   const server = await serve(DIST, 0);
   try {
     const asked = [];
@@ -21,7 +21,7 @@ test("no program travels twice, although all are kept for when there is no netwo
   }
 });
 
-test("the bar of the download counts towards the size that the program has", async () => {
+test("the bar of the download counts towards the size that the program has", RELEASE, async () => {
   const page = await readFile(join(DIST, "index.html"), "utf8");
   const [, file, bytes] = page.match(/'([^']+_bg\.wasm)', (\d+),/);
   expect(Number(bytes)).toBe((await stat(join(DIST, file))).size);

@@ -5,6 +5,9 @@ import { expect, test as base } from "@playwright/test";
 /** The parts of a panel of a few nodes. */
 const MOST_PARTS = 10;
 
+/** Marks a test that needs a release build of the page. */
+export const RELEASE = { tag: "@release" };
+
 export class Lab {
   constructor(page) {
     this.page = page;
@@ -66,11 +69,12 @@ export class Lab {
     await this.page.getByRole("combobox", { name: "Scenario" }).selectOption(scenario);
   }
 
-  /** Waits until the browser keeps both programs, each in three parts. */
+  /** Waits until the browser keeps both programs. A release build has each in three parts. */
   async keptForOffline() {
+    const files = base.info().project.name === "release" ? 6 : 2;
     const kept = () =>
       this.page.evaluate(async () => (await (await caches.open("quorate")).keys()).map(({ url }) => url));
-    await expect.poll(async () => (await kept()).filter((url) => url.includes(".wasm")).length).toBe(6);
+    await expect.poll(async () => (await kept()).filter((url) => url.includes(".wasm")).length).toBe(files);
   }
 
   async pause() {

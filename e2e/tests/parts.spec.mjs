@@ -1,11 +1,11 @@
 // Each program comes in three parts. `web/later.txt` says what is in which; these tests say whether it is right.
 import { expect, test } from "@playwright/test";
-import { Lab } from "./lab.mjs";
+import { Lab, RELEASE } from "./lab.mjs";
 
 // What a service worker fetches cannot be held back here.
 test.use({ serviceWorkers: "block" });
 
-test("the first picture needs one part of the program, and the page answers while the rest is under way", async ({ page }) => {
+test("the first picture needs one part of the program, and the page answers while the rest is under way", RELEASE, async ({ page }) => {
   const lab = new Lab(page);
   const asked = [];
   let letThrough;
@@ -32,7 +32,7 @@ test("the first picture needs one part of the program, and the page answers whil
   expect(lab.complaints.filter((complaint) => !complaint.includes("Service Worker"))).toEqual([]);
 });
 
-test("lessons and deliberate bugs are loaded when they are asked for", async ({ page }) => {
+test("lessons and deliberate bugs are loaded when they are asked for", RELEASE, async ({ page }) => {
   const lab = new Lab(page);
   const asked = [];
   page.on("request", (request) => asked.push(...(request.url().match(/(web|engine)(?=.*_extras\.wasm)/g) ?? [])));
@@ -49,7 +49,7 @@ test("lessons and deliberate bugs are loaded when they are asked for", async ({ 
   expect(asked).toEqual(["engine", "web"]);
 });
 
-test("a part that does not arrive is named, and can be asked for again", async ({ page }) => {
+test("a part that does not arrive is named, and can be asked for again", RELEASE, async ({ page }) => {
   const lab = new Lab(page);
   const missing = "A part of the program did not arrive.";
   await page.route("**/*_extras.wasm*", (route) => route.abort());
@@ -66,7 +66,7 @@ test("a part that does not arrive is named, and can be asked for again", async (
   await expect(panel).toContainText("These nodes break a rule");
 });
 
-test("the keyboard has its tips also if the rest arrives at the second attempt", async ({ page }) => {
+test("the keyboard has its tips also if the rest arrives at the second attempt", RELEASE, async ({ page }) => {
   const lab = new Lab(page);
   await page.route("**/quorate-web*_rest.wasm*", (route) => route.abort());
   await lab.open();

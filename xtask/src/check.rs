@@ -2,6 +2,7 @@
 
 use std::process::Command;
 
+use crate::cargo;
 use crate::error::Error;
 use crate::process;
 use crate::report::Report;
@@ -10,15 +11,11 @@ use crate::tidy;
 use crate::tools::{Tool, Toolbox};
 use crate::workspace::Workspace;
 
-/// The crates that run in a browser or in Node: their code for wasm is checked apart.
-const WASM_CRATES: [&str; 6] = [
-    "--package",
-    "quorate-wasm",
-    "--package",
-    "quorate-web",
-    "--package",
-    "wasm-tests",
-];
+/// The crates that have code for WebAssembly only. The page has none, so it is linted natively.
+const WASM_CRATES: [&str; 4] = ["--package", "quorate-wasm", "--package", "wasm-tests"];
+
+/// Lints and documentation also cover the code that writes the schema.
+const SCHEMA: [&str; 2] = ["--features", "quorate-sim/schema"];
 
 /// Runs the checks.
 pub(crate) fn run(workspace: &Workspace) -> Result<(), Error> {
@@ -32,7 +29,7 @@ pub(crate) fn run_checks(workspace: &Workspace, report: &mut Report) {
     let targets = [Tool::WasmTarget, Tool::BareTarget, Tool::Node];
     let tools = Toolbox::prepare(workspace, &targets);
     report.check("format", || {
-        process::run(cargo(workspace).args(["fmt", "--all", "--check"]))
+        process::run(cargo::command(workspace).args(["fmt", "--all", "--check"]))
     });
     report.check("tidy", || tidy::run(workspace));
     report.check("schema", || schema::check(workspace));
@@ -41,19 +38,18 @@ pub(crate) fn run_checks(workspace: &Workspace, report: &mut Report) {
         kernel_without_std(workspace)
     });
     report.check("lints", || {
-        let all = [
-            "--workspace",
-            "--features",
-            "quorate/hmac,quorate/mutants,quorate-cli/mutants,quorate-sim/schema",
-        ];
-        process::run(deny(clippy(workspace).args(all)))
+        process::run(deny(
+            clippy(workspace)
+                .args(cargo::native(workspace))
+                .args(SCHEMA),
+        ))
     });
     report.check("lints-wasm", || {
         tools.require(&[Tool::WasmTarget])?;
         let mut clippy = clippy(workspace);
         process::run(deny(
             clippy
-                .args(["--target", "wasm32-unknown-unknown"])
+                .args(["--no-deps", "--target", cargo::WASM])
                 .args(WASM_CRATES),
         ))
     });
@@ -74,9 +70,13 @@ fn kernel_without_std(workspace: &Workspace) -> Result<(), Error> {
         "--target",
         "x86_64-unknown-none",
     ];
-    process::run(cargo(workspace).args(check))?;
+    process::run(cargo::command(workspace).args(check))?;
     for features in ["serde", "hmac", "serde,hmac"] {
-        process::run(cargo(workspace).args(check).args(["--features", features]))?;
+        process::run(
+            cargo::command(workspace)
+                .args(check)
+                .args(["--features", features]),
+        )?;
     }
     Ok(())
 }
@@ -96,10 +96,13 @@ fn lint_scripts(workspace: &Workspace, tools: &Toolbox) -> Result<(), Error> {
 /// Documentation of programs, then of libraries: the program `quorate` and the library `quorate`
 /// share a directory, and the library's is the one to keep.
 fn documentation(workspace: &Workspace) -> Result<(), Error> {
+    // With `--examples`, Cargo resolves features as it does for the lints, and does not check the dependencies again.
     for kind in ["--bins", "--lib"] {
         process::run(
-            cargo(workspace)
-                .args(["doc", "--workspace", "--no-deps", kind])
+            cargo::command(workspace)
+                .args(["doc", "--no-deps", "--examples", kind])
+                .args(cargo::native(workspace))
+                .args(SCHEMA)
                 .env("RUSTDOCFLAGS", "-D warnings"),
         )?;
     }
@@ -107,17 +110,11 @@ fn documentation(workspace: &Workspace) -> Result<(), Error> {
 }
 
 fn clippy(workspace: &Workspace) -> Command {
-    let mut cargo = cargo(workspace);
+    let mut cargo = cargo::command(workspace);
     cargo.args(["clippy", "--all-targets"]);
     cargo
 }
 
 fn deny(clippy: &mut Command) -> &mut Command {
     clippy.args(["--", "-D", "warnings"])
-}
-
-fn cargo(workspace: &Workspace) -> Command {
-    let mut cargo = process::command("cargo");
-    cargo.current_dir(workspace.root());
-    cargo
 }

@@ -6,6 +6,7 @@
 //! One file per command; what they share is [`process`], [`workspace`] and [`tools`].
 
 mod bench;
+mod cargo;
 mod check;
 mod counts;
 mod error;
@@ -39,12 +40,14 @@ struct Arguments {
 enum Command {
     /// Install what is missing, build the page and serve it on <http://127.0.0.1:8080>
     Serve(page::ServeOptions),
-    /// Install what is missing and run every test
+    /// Install what is missing and run the tests, on development builds
     Test(test::Options),
     /// Check format, lints, tidy and documentation
     Check,
     /// `check`, then `test`: what must pass before a change lands
     Ci,
+    /// Test what only a release needs: optimized builds, sizes, instruction counts, bundlers
+    ReleaseCheck,
     /// Check the rules of ARCHITECTURE.md that a program can check
     Tidy,
     /// Build the page into dist/
@@ -58,7 +61,7 @@ enum Command {
     /// Measure our own sets beside those of other libraries
     Bench(bench::Options),
     /// Install every tool and print the line that puts them on PATH
-    Tools,
+    Tools(tools::Options),
 }
 
 fn main() -> ExitCode {
@@ -79,13 +82,14 @@ fn run(command: &Command, workspace: &Workspace) -> Result<(), Error> {
         Command::Test(options) => test::run(workspace, options),
         Command::Check => check::run(workspace),
         Command::Ci => run_all(workspace),
+        Command::ReleaseCheck => test::run(workspace, &test::Options::release_check()),
         Command::Tidy => tidy::run(workspace),
         Command::Build(options) => page::build_alone(workspace, options),
         Command::Pack(options) => pack::pack_alone(workspace, options),
         Command::Schema => schema::write(workspace),
         Command::Size => size::run(workspace),
         Command::Bench(options) => bench::run(workspace, options),
-        Command::Tools => tools::print_path(workspace),
+        Command::Tools(options) => tools::print_path(workspace, options),
     }
 }
 

@@ -12,18 +12,24 @@ use std::thread;
 
 use clap::Args;
 
+use crate::cargo::{self, Profile};
 use crate::error::Error;
 use crate::process;
 use crate::tools::{Tool, Toolbox};
 use crate::workspace::Workspace;
 
 /// What building the package needs.
-pub(crate) const TOOLS: &[Tool] = &[
-    Tool::WasmTarget,
-    Tool::WasmOpt,
-    Tool::WasmBindgen,
-    Tool::Node,
-];
+pub(crate) const fn tools(profile: Profile) -> &'static [Tool] {
+    match profile {
+        Profile::Development => &[Tool::WasmTarget, Tool::WasmBindgen, Tool::Node],
+        Profile::Release => &[
+            Tool::WasmTarget,
+            Tool::WasmOpt,
+            Tool::WasmBindgen,
+            Tool::Node,
+        ],
+    }
+}
 
 /// A WebAssembly module of the package.
 #[derive(Debug)]
@@ -74,17 +80,6 @@ const MODULES: [Module; 5] = [
     },
 ];
 
-/// The profile of all modules, but for the level of these crates.
-const PROFILE: &str = "wasm-release";
-pub(crate) const OURS: [&str; 6] = [
-    "quorate",
-    "quorate-json",
-    "quorate-lincheck",
-    "quorate-replay",
-    "quorate-sim",
-    "quorate-testkit",
-];
-
 /// Otherwise `wasm-opt` puts every function that has one caller into it. The functions that come of
 /// that are so large that engines compile them badly: the simulator was a fifteenth slower, and larger
 /// after gzip. The page asks for the same in `index.html`.
@@ -113,22 +108,41 @@ pub(crate) struct PackOptions {
 
 /// Builds and packs, setting up what is missing, and prints where the tarball is.
 pub(crate) fn pack_alone(workspace: &Workspace, options: &PackOptions) -> Result<(), Error> {
-    let tools = Toolbox::complete(workspace, TOOLS)?;
+    let tools = Toolbox::complete(workspace, tools(Profile::Release))?;
     let is_wanted =
         |name: &str| options.only.is_empty() || options.only.iter().any(|it| it == name);
-    println!("{}", build(workspace, &tools, is_wanted)?.display());
+    let tarball = build(workspace, &tools, Profile::Release, is_wanted)?;
+    println!("{}", tarball.display());
     Ok(())
 }
 
 /// Builds `npm/dist/` and packs it; returns the tarball.
-pub(crate) fn pack(workspace: &Workspace, tools: &Toolbox) -> Result<PathBuf, Error> {
-    tools.require(TOOLS)?;
-    build(workspace, tools, |_| true)
+pub(crate) fn pack(
+    workspace: &Workspace,
+    tools: &Toolbox,
+    profile: Profile,
+) -> Result<PathBuf, Error> {
+    tools.require(self::tools(profile))?;
+    let tarball = build(workspace, tools, profile, |_| true);
+    if profile == Profile::Development {
+        // npm installs and publishes whatever is there, which must never be a development build.
+        empty(&workspace.path("npm/dist"))?;
+    }
+    tarball
+}
+
+/// The directory of the tarball.
+pub(crate) fn destination(workspace: &Workspace, profile: Profile) -> PathBuf {
+    workspace.target().join(match profile {
+        Profile::Development => "npm-dev",
+        Profile::Release => "npm",
+    })
 }
 
 fn build(
     workspace: &Workspace,
     tools: &Toolbox,
+    profile: Profile,
     is_wanted: impl Fn(&str) -> bool,
 ) -> Result<PathBuf, Error> {
     let dist = workspace.path("npm/dist");
@@ -143,9 +157,11 @@ fn build(
     thread::scope(|scope| {
         let mut finishing = Vec::new();
         for module in wanted {
-            let compiled = compile(workspace, module)?;
+            let compiled = compile(workspace, module, profile)?;
             let dist = &dist;
-            finishing.push(scope.spawn(move || finish(workspace, module, &compiled, dist, tools)));
+            finishing.push(
+                scope.spawn(move || finish(workspace, module, profile, &compiled, dist, tools)),
+            );
         }
         finishing
             .into_iter()
@@ -159,20 +175,23 @@ fn build(
     for licence in ["LICENSE-MIT", "LICENSE-APACHE"] {
         copy(&workspace.path(licence), &dist.join(licence))?;
     }
-    archive(workspace, tools)
+    archive(workspace, tools, &destination(workspace, profile))
 }
 
 /// Makes the files of the package from a compiled module.
 fn finish(
     workspace: &Workspace,
     module: &Module,
+    profile: Profile,
     compiled: &Path,
     dist: &Path,
     tools: &Toolbox,
 ) -> Result<(), Error> {
     let name = module.name;
     bind(compiled, name, dist, tools)?;
-    optimise(&dist.join(format!("{name}_bg.wasm")), module, tools)?;
+    if profile == Profile::Release {
+        optimise(&dist.join(format!("{name}_bg.wasm")), module, tools)?;
+    }
     complete_types(&dist.join(format!("{name}.d.ts")))?;
     let unused = dist.join(format!("{name}_bg.wasm.d.ts"));
     fs::remove_file(&unused).map_err(Error::file(&unused))?;
@@ -199,24 +218,40 @@ fn generated(dist: &Path, modules: &[&Module]) -> Result<Vec<(PathBuf, Vec<u8>)>
 }
 
 /// Compiles a module, and returns a copy that the next one does not replace.
-fn compile(workspace: &Workspace, module: &Module) -> Result<PathBuf, Error> {
-    let target = "wasm32-unknown-unknown";
-    let levels = OURS.map(|name| {
-        let level = module.compiled;
-        format!("profile.{PROFILE}.package.{name}.opt-level={level}")
-    });
+fn compile(workspace: &Workspace, module: &Module, profile: Profile) -> Result<PathBuf, Error> {
+    let mut cargo = cargo::command(workspace);
+    let mut directory = workspace.target();
+    match profile {
+        Profile::Development => cargo.arg("build").args(cargo::page(profile)),
+        Profile::Release => {
+            // Cargo locks its directory, and the page is linked at the same time.
+            directory.push("npm-build");
+            cargo
+                .args([
+                    "rustc",
+                    "--target",
+                    cargo::WASM,
+                    "--profile",
+                    profile.name(),
+                ])
+                .args(cargo::optimized_at(profile.name(), module.compiled))
+                // The crate is a Rust library, too, for its tests; built as both it would go without link-time
+                // optimisation.
+                .args(["--crate-type", "cdylib", "--target-dir"])
+                .arg(&directory)
+        }
+    };
     process::run(
-        process::command("cargo")
-            .args(["rustc", "--package", "quorate-wasm", "--target", target])
-            .args(["--no-default-features", "--features", module.feature])
-            .args(["--profile", PROFILE])
-            .args(levels.iter().flat_map(|level| ["--config", level]))
-            // The crate is a Rust library, too, for its tests; built as both it would go without link-time
-            // optimisation.
-            .args(["--lib", "--crate-type", "cdylib"])
-            .current_dir(workspace.root()),
+        cargo
+            .args([
+                "--package",
+                "quorate-wasm",
+                "--lib",
+                "--no-default-features",
+            ])
+            .arg(format!("--features=quorate-wasm/{}", module.feature)),
     )?;
-    let compiled = workspace.target().join(target).join(PROFILE);
+    let compiled = directory.join(cargo::WASM).join(profile.name());
     let kept = compiled.join(format!("{}.wasm", module.name));
     copy(&compiled.join("quorate_wasm.wasm"), &kept)?;
     Ok(kept)
@@ -345,14 +380,13 @@ fn copy_entries(source: &Path, dist: &Path) -> Result<(), Error> {
     Ok(())
 }
 
-fn archive(workspace: &Workspace, tools: &Toolbox) -> Result<PathBuf, Error> {
-    let destination = workspace.target().join("npm");
-    empty(&destination)?;
+fn archive(workspace: &Workspace, tools: &Toolbox, destination: &Path) -> Result<PathBuf, Error> {
+    empty(destination)?;
     let output = process::capture(
         tools
             .command("npm")
             .args(["pack", "--silent", "--pack-destination"])
-            .arg(&destination)
+            .arg(destination)
             .current_dir(workspace.path("npm")),
     )?;
     match output

@@ -2,21 +2,29 @@
 
 use std::fs;
 use std::net::{Ipv4Addr, TcpListener};
+use std::process::Command;
+use std::thread;
 
 use clap::Args;
 
+use crate::cargo::{self, Profile};
 use crate::error::Error;
 use crate::process;
 use crate::tools::{Tool, Toolbox};
 use crate::workspace::Workspace;
 
 /// What a build of the page needs.
-pub(crate) const TOOLS: &[Tool] = &[
-    Tool::WasmTarget,
-    Tool::WasmOpt,
-    Tool::WasmBindgen,
-    Tool::Trunk,
-];
+pub(crate) const fn tools(profile: Profile) -> &'static [Tool] {
+    match profile {
+        Profile::Development => &[Tool::WasmTarget, Tool::WasmBindgen, Tool::Trunk],
+        Profile::Release => &[
+            Tool::WasmTarget,
+            Tool::WasmOpt,
+            Tool::WasmBindgen,
+            Tool::Trunk,
+        ],
+    }
+}
 
 /// How to build.
 #[derive(Debug, Default, Args)]
@@ -35,41 +43,41 @@ pub(crate) struct ServeOptions {
     /// Open a browser tab once the page is built
     #[arg(long)]
     open: bool,
+    /// Serve the optimized build that is shipped; every edit then takes minutes to rebuild
+    #[arg(long)]
+    release: bool,
 }
 
-/// Serves the release build and rebuilds it when a source file changes, until interrupted.
+/// Serves the page and rebuilds it when a source file changes, until interrupted.
 pub(crate) fn serve(workspace: &Workspace, options: &ServeOptions) -> Result<(), Error> {
     let port = options.port;
     refuse_taken_port(port)?;
-    let tools = Toolbox::complete(workspace, TOOLS)?;
-    println!("Building the page: about 3 minutes on two cores the first time, then seconds.");
+    let profile = Profile::release_if(options.release);
+    let estimate = match profile {
+        Profile::Development => {
+            "about 4 minutes on two cores the first time, seconds after an edit"
+        }
+        Profile::Release => "about 7 minutes on two cores the first time, minutes after an edit",
+    };
+    println!("Building the page: {estimate}. Missing tools add to that.");
     println!("It will be at http://127.0.0.1:{port} (Ctrl-C stops it).");
-    let mut trunk = tools.command("trunk");
-    trunk.args(["serve", "--release", "--port", &port.to_string()]);
+    let tools = install_while_compiling(workspace, profile)?;
+    let mut trunk = trunk(workspace, &tools, "serve", profile);
+    trunk.args(["--port", &port.to_string()]);
     if options.open {
         trunk.arg("--open");
     }
-    process::hand_over_to(plain(&mut trunk).current_dir(workspace.root()))
+    process::hand_over_to(&mut trunk)
 }
 
-/// Builds the page into `dist/`, setting up what is missing.
+/// Builds the release page into `dist/`, setting up what is missing.
 pub(crate) fn build_alone(workspace: &Workspace, options: &BuildOptions) -> Result<(), Error> {
-    build_at(workspace, &Toolbox::complete(workspace, TOOLS)?, options)
-}
-
-/// Builds the page into `dist/`: bare `trunk build --release`, with nothing but PATH changed.
-pub(crate) fn build(workspace: &Workspace, tools: &Toolbox) -> Result<(), Error> {
-    build_at(workspace, tools, &BuildOptions::default())
-}
-
-fn build_at(workspace: &Workspace, tools: &Toolbox, options: &BuildOptions) -> Result<(), Error> {
-    tools.require(TOOLS)?;
-    let mut trunk = tools.command("trunk");
-    trunk.args(["build", "--release"]);
+    let tools = Toolbox::complete(workspace, tools(Profile::Release))?;
+    let mut trunk = trunk(workspace, &tools, "build", Profile::Release);
     if let Some(url) = &options.public_url {
         trunk.args(["--public-url", url]);
     }
-    process::run(plain(&mut trunk).current_dir(workspace.root()))?;
+    process::run(&mut trunk)?;
     let Some(url) = &options.public_url else {
         return Ok(());
     };
@@ -78,14 +86,39 @@ fn build_at(workspace: &Workspace, tools: &Toolbox, options: &BuildOptions) -> R
     fs::write(&page, with_preview_at(&text, url)).map_err(Error::file(&page))
 }
 
+/// Builds the page into `dist/`: plain `trunk build`, with nothing but PATH changed.
+pub(crate) fn build(workspace: &Workspace, tools: &Toolbox, profile: Profile) -> Result<(), Error> {
+    tools.require(self::tools(profile))?;
+    process::run(&mut trunk(workspace, tools, "build", profile))
+}
+
+/// Installs the tools and compiles the page at the same time, because each alone leaves a core idle for long stretches.
+fn install_while_compiling(workspace: &Workspace, profile: Profile) -> Result<Toolbox, Error> {
+    Toolbox::require_quick(workspace, tools(profile))?;
+    thread::scope(|scope| {
+        scope.spawn(|| {
+            process::label_output(Some("page"));
+            let mut cargo = cargo::command(workspace);
+            // Trunk reports a compile error again, and then waits for the fix.
+            let _ = process::run(cargo.args(["build", "--locked"]).args(cargo::page(profile)));
+        });
+        Toolbox::complete(workspace, tools(profile))
+    })
+}
+
 /// The page with the whole address of its preview: chats and feeds follow no relative one.
 fn with_preview_at(page: &str, url: &str) -> String {
     const TAG: &str = r#"property="og:image" content=""#;
     page.replacen(TAG, &format!("{TAG}{}/", url.trim_end_matches('/')), 1)
 }
 
-/// Trunk reads `NO_COLOR` as a boolean and refuses the customary `NO_COLOR=1`.
-fn plain(trunk: &mut std::process::Command) -> &mut std::process::Command {
+fn trunk(workspace: &Workspace, tools: &Toolbox, action: &str, profile: Profile) -> Command {
+    let mut trunk = tools.command("trunk");
+    trunk.arg(action).current_dir(workspace.root());
+    if profile == Profile::Release {
+        trunk.arg("--release");
+    }
+    // Trunk reads `NO_COLOR` as a boolean and refuses the customary `NO_COLOR=1`.
     if std::env::var_os("NO_COLOR").is_some() {
         trunk.env("NO_COLOR", "true");
     }

@@ -1,12 +1,22 @@
 //! Child processes: shown before they run, never silent about how they ended.
 
+use std::cell::Cell;
 use std::env;
 use std::ffi::OsStr;
-use std::io::{self, BufRead, BufReader};
+use std::io::{self, BufRead, BufReader, PipeReader};
 use std::path::{Path, PathBuf};
-use std::process::{Command, ExitStatus, Stdio};
+use std::process::{Child, Command, ExitStatus, Stdio};
 
 use crate::error::Error;
+
+thread_local! {
+    static LABEL: Cell<Option<&'static str>> = const { Cell::new(None) };
+}
+
+/// Starts every line of the commands that this thread runs with a label, to tell them from those of other threads.
+pub(crate) fn label_output(label: Option<&'static str>) {
+    LABEL.set(label);
+}
 
 /// A command whose environment is the user's own.
 ///
@@ -24,6 +34,10 @@ pub(crate) fn command(program: impl AsRef<OsStr>) -> Command {
 
 /// Runs a command to its end, after showing it.
 pub(crate) fn run(command: &mut Command) -> Result<(), Error> {
+    if LABEL.get().is_some() {
+        let status = observe(command, |_| {})?;
+        return succeeded(command, status);
+    }
     show(command);
     let status = command
         .status()
@@ -71,16 +85,9 @@ pub(crate) fn observe(
     mut observe: impl FnMut(&str),
 ) -> Result<ExitStatus, Error> {
     show(command);
-    let mut child = command
-        .stdin(Stdio::null())
-        .stdout(Stdio::piped())
-        .spawn()
-        .map_err(|source| not_started(command, source))?;
-    let stdout = child
-        .stdout
-        .take()
-        .expect("standard output was piped two lines above");
-    let mut reader = BufReader::new(stdout);
+    let (mut child, output) =
+        spawn_piped(command).map_err(|source| not_started(command, source))?;
+    let mut reader = BufReader::new(output);
     let mut line = Vec::new();
     // A runner may print bytes that are not UTF-8; they must not end the reading.
     while reader
@@ -88,7 +95,7 @@ pub(crate) fn observe(
         .is_ok_and(|length| length > 0)
     {
         let text = String::from_utf8_lossy(&line);
-        println!("{}", text.trim_end_matches(['\n', '\r']));
+        println!("{}{}", prefix(), text.trim_end_matches(['\n', '\r']));
         observe(&text);
         line.clear();
     }
@@ -138,7 +145,25 @@ pub(crate) fn version_of(program: &Path) -> Option<String> {
 
 /// Shows a command before it runs.
 pub(crate) fn show(command: &Command) {
-    eprintln!("\x1b[2m$ {}\x1b[0m", line(command));
+    eprintln!("{}\x1b[2m$ {}\x1b[0m", prefix(), line(command));
+}
+
+fn prefix() -> String {
+    LABEL
+        .get()
+        .map_or_else(String::new, |label| format!("[{label}] "))
+}
+
+/// Starts a command with its standard output in a pipe. Where lines are labeled, its standard error goes there too.
+fn spawn_piped(command: &mut Command) -> io::Result<(Child, PipeReader)> {
+    let (reader, writer) = io::pipe()?;
+    if LABEL.get().is_some() {
+        command.stderr(writer.try_clone()?);
+    }
+    let child = command.stdin(Stdio::null()).stdout(writer).spawn();
+    // The command holds the writing ends, and the reader sees the end of the output only when they are closed.
+    command.stdout(Stdio::inherit()).stderr(Stdio::inherit());
+    Ok((child?, reader))
 }
 
 fn succeeded(command: &Command, status: ExitStatus) -> Result<(), Error> {
@@ -196,6 +221,16 @@ mod tests {
         .expect("sh runs");
         assert_eq!(lines, ["one", "two"]);
         assert_eq!(status.code(), Some(3));
+    }
+
+    #[test]
+    fn labeled_output_includes_standard_error() {
+        super::label_output(Some("suite"));
+        let mut output = String::new();
+        let script = "echo one; echo two >&2";
+        observe(command("sh").args(["-c", script]), |line| output += line).expect("sh runs");
+        super::label_output(None);
+        assert_eq!(output, "one\ntwo\n");
     }
 
     #[test]

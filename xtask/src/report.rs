@@ -61,6 +61,11 @@ impl Report {
         });
     }
 
+    /// Adds the steps of a report that was written at the same time.
+    pub(crate) fn append(&mut self, other: Self) {
+        self.rows.extend(other.rows);
+    }
+
     /// Whether a step of this name has run and failed.
     pub(crate) fn has_failed(&self, name: &str) -> bool {
         self.rows

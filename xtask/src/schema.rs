@@ -5,8 +5,8 @@
 
 use std::process::Command;
 
+use crate::cargo;
 use crate::error::Error;
-use crate::pack::OURS;
 use crate::process;
 use crate::workspace::Workspace;
 
@@ -21,12 +21,11 @@ pub(crate) fn check(workspace: &Workspace) -> Result<(), Error> {
 }
 
 fn test(workspace: &Workspace) -> Command {
-    let mut cargo = process::command("cargo");
+    let mut cargo = cargo::command(workspace);
     cargo
-        .args(["test", "--package", "quorate-sim", "--features", "schema"])
-        .args(["--test", "formats"])
-        // It simulates nothing: to optimise would take longer than all of the test.
-        .args(OURS.map(|name| format!("--config=profile.dev.package.{name}.opt-level=0")))
-        .current_dir(workspace.root());
+        .arg("test")
+        .args(cargo::native(workspace))
+        .args(["--features", "quorate-sim/schema", "--test", "formats"])
+        .args(cargo::unoptimized());
     cargo
 }

@@ -8,6 +8,7 @@ use std::ffi::OsStr;
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use crate::cargo::Profile;
 use crate::counts::Counts;
 use crate::error::Error;
 use crate::pack;
@@ -108,9 +109,10 @@ pub(crate) fn run(workspace: &Workspace) -> Result<(), Error> {
             "sizes are those after gzip, which is missing. Install it: sudo apt-get install gzip";
         return Err(Error::Other(what.to_owned()));
     }
-    let tools = Toolbox::complete(workspace, &[page::TOOLS, pack::TOOLS].concat())?;
-    page::build(workspace, &tools)?;
-    pack::pack(workspace, &tools)?;
+    let needed = [page::tools(Profile::Release), pack::tools(Profile::Release)];
+    let tools = Toolbox::complete(workspace, &needed.concat())?;
+    page::build(workspace, &tools, Profile::Release)?;
+    pack::pack(workspace, &tools, Profile::Release)?;
     let counts = measure(workspace)?;
     match counts.failed {
         0 => Ok(()),

@@ -17,10 +17,10 @@ pub(super) const PROGRAM: &str = "../shared/compat/run";
 /// Runs it. What it builds is kept, and the next time only what changed is built again.
 pub(super) fn run(context: &Context) -> Ran {
     let workspace = context.workspace;
-    let tarball = javascript::packed(workspace).map_err(before_counting)?;
+    let tarball = javascript::packed(context).map_err(before_counting)?;
     let built = workspace.target().join("compat");
     keep_apart(&built.join("typescript")).map_err(before_counting)?;
-    let mut program = context.tools.command("python3");
+    let mut program = context.in_background("python3");
     program
         .arg(workspace.path(PROGRAM))
         .arg(workspace.root())

@@ -1,5 +1,8 @@
 //! What a suite is given, and what it gives back.
 
+use std::process::Command;
+
+use crate::cargo::Profile;
 use crate::counts::Counts;
 use crate::error::Error;
 use crate::process;
@@ -14,6 +17,24 @@ pub(super) type Ran = Result<Counts, (Counts, Error)>;
 pub(super) struct Context<'a> {
     pub(super) workspace: &'a Workspace,
     pub(super) tools: &'a Toolbox,
+    /// How the page and the npm package are built.
+    pub(super) profile: Profile,
+    /// Whether other suites run at the same time.
+    pub(super) has_several_lanes: bool,
+}
+
+impl Context<'_> {
+    /// A command that mostly compiles or computes. Beside other suites it runs at a low priority, so that it does not
+    /// delay browsers and servers, which have timeouts.
+    pub(super) fn in_background(&self, program: &str) -> Command {
+        let mut command = self.tools.command(program);
+        if self.has_several_lanes && process::find_on_path("nice").is_some() {
+            command = self.tools.command("nice");
+            command.args(["-n", "10", program]);
+        }
+        command.current_dir(self.workspace.root());
+        command
+    }
 }
 
 /// An error before any test ran.
@@ -22,7 +43,7 @@ pub(super) fn before_counting(error: Error) -> (Counts, Error) {
 }
 
 /// Runs a test runner and reads its counts.
-pub(super) fn counted(runner: &mut std::process::Command) -> Ran {
+pub(super) fn counted(runner: &mut Command) -> Ran {
     let mut counts = Counts::default();
     let status = process::observe(runner, |line| counts.read(line));
     match status {

@@ -5,19 +5,23 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use super::context::{Context, Ran, before_counting, counted};
+use crate::cargo::Profile;
 use crate::counts::Counts;
 use crate::error::Error;
-use crate::process;
 use crate::workspace::Workspace;
+use crate::{pack, process};
 
-/// The directories of `npm/consumers/` that are npm packages.
+/// The consumer that is a suite of its own.
+pub(super) const BUNDLERS: &str = "npm/consumers/bundlers";
+
+/// The other directories of `npm/consumers/` that are npm packages.
 pub(super) fn consumers(workspace: &Workspace) -> Vec<PathBuf> {
     let Ok(entries) = fs::read_dir(workspace.path("npm/consumers")) else {
         return Vec::new();
     };
     let mut directories: Vec<PathBuf> = entries
         .filter_map(|entry| Some(entry.ok()?.path()))
-        .filter(|path| path.join("package.json").is_file())
+        .filter(|path| path.join("package.json").is_file() && !path.ends_with(BUNDLERS))
         .collect();
     directories.sort();
     directories
@@ -25,13 +29,13 @@ pub(super) fn consumers(workspace: &Workspace) -> Vec<PathBuf> {
 
 /// Tests of each consumer, in a copy outside the package: inside it, imports would find the sources
 /// that the tarball forgot.
-pub(super) fn run_consumers(context: &Context) -> Ran {
-    let tarball = packed(context.workspace).map_err(before_counting)?;
+pub(super) fn run_consumers(context: &Context, consumers: &[PathBuf]) -> Ran {
+    let tarball = packed(context).map_err(before_counting)?;
     let mut total = Counts::default();
-    for consumer in consumers(context.workspace) {
+    for consumer in consumers {
         let name = consumer.file_name().unwrap_or_default();
         let copy = context.workspace.target().join("consumers").join(name);
-        set_up(context, &consumer, &copy, &tarball).map_err(|error| (total, error))?;
+        set_up(context, consumer, &copy, &tarball).map_err(|error| (total, error))?;
         let mut node = context.tools.command("node");
         // A test that failed may have left a connection open, which would keep its process alive.
         node.args(["--test", "--test-force-exit", "--test-timeout=600000"])
@@ -63,9 +67,13 @@ pub(super) fn end_to_end(context: &Context) -> Ran {
         .tools
         .install_locked(&directory)
         .map_err(before_counting)?;
+    let project = match context.profile {
+        Profile::Development => "development",
+        Profile::Release => "release",
+    };
     let mut playwright = context.tools.command("npx");
     playwright
-        .args(["--no-install", "playwright", "test"])
+        .args(["--no-install", "playwright", "test", "--project", project])
         .current_dir(&directory);
     if let Some(browser) = context.tools.browser() {
         playwright.env("CHROME", browser);
@@ -90,8 +98,8 @@ fn set_up(context: &Context, from: &Path, to: &Path, tarball: &Path) -> Result<(
 }
 
 /// The tarball that the build of the package left.
-pub(super) fn packed(workspace: &Workspace) -> Result<PathBuf, Error> {
-    let directory = workspace.target().join("npm");
+pub(super) fn packed(context: &Context) -> Result<PathBuf, Error> {
+    let directory = pack::destination(context.workspace, context.profile);
     let entries = fs::read_dir(&directory).map_err(Error::file(&directory))?;
     let mut files = entries.filter_map(|entry| Some(entry.ok()?.path()));
     files

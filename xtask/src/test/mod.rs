@@ -7,34 +7,56 @@ mod javascript;
 mod rust;
 mod suite;
 
+use std::thread;
+
 use clap::{Args, ValueEnum};
 
+use crate::cargo::Profile;
 use crate::counts::Counts;
 use crate::error::Error;
 use crate::report::Report;
 use crate::tools::{Tool, Toolbox};
 use crate::workspace::Workspace;
-use crate::{bench, pack, page, size};
+use crate::{bench, pack, page, process, size};
 use context::{Context, Ran, before_counting};
-use suite::Suite;
+use suite::{Lane, Suite};
 
 /// Which tests to run.
 #[derive(Debug, Default, Args)]
 pub(crate) struct Options {
-    /// Only these suites, and the builds they need [default: all]
+    /// Only these suites, and the builds they need [default: all that are not release only]
     #[arg(value_enum)]
     suites: Vec<Suite>,
-    /// All suites but these
+    /// The default suites without these
     #[arg(long, value_enum, num_args = 1.., value_name = "SUITES", conflicts_with = "suites")]
     except: Vec<Suite>,
+    /// Test release builds of the page and the npm package; the suite `size` implies this
+    #[arg(long)]
+    release: bool,
 }
 
 impl Options {
+    /// The options of `cargo xtask release-check`.
+    pub(crate) fn release_check() -> Self {
+        Self {
+            suites: Suite::RELEASE_CHECK.to_vec(),
+            except: Vec::new(),
+            release: true,
+        }
+    }
+
     fn wanted(&self) -> Vec<Suite> {
         let mut all = Suite::value_variants().to_vec();
-        all.retain(|suite| self.suites.is_empty() || self.suites.contains(suite));
-        all.retain(|suite| !self.except.contains(suite));
+        if self.suites.is_empty() {
+            all.retain(|suite| !suite.is_release_only() && !self.except.contains(suite));
+        } else {
+            all.retain(|suite| self.suites.contains(suite));
+        }
         all
+    }
+
+    fn profile(&self) -> Profile {
+        Profile::release_if(self.release || self.suites.contains(&Suite::Size))
     }
 }
 
@@ -47,21 +69,36 @@ pub(crate) fn run(workspace: &Workspace, options: &Options) -> Result<(), Error>
 
 /// Runs the tests as the last part of a longer report.
 pub(crate) fn run_suites(workspace: &Workspace, options: &Options, report: &mut Report) {
+    let profile = options.profile();
     let is_present = |suite: Suite| suite.is_present(workspace);
     let needed: Vec<Tool> = selected(&options.wanted(), is_present)
         .iter()
-        .flat_map(|suite| suite.tools())
+        .flat_map(|suite| suite.tools(profile))
         .copied()
         .collect();
-    let context = Context {
-        workspace,
-        tools: &Toolbox::prepare(workspace, &needed),
-    };
+    let tools = &Toolbox::prepare(workspace, &needed);
     // Nothing is built for minutes for a suite that cannot run.
-    let can_run = |suite: Suite| is_present(suite) && context.tools.require(suite.tools()).is_ok();
-    for suite in selected(&options.wanted(), can_run) {
-        context.run(suite, report);
-    }
+    let can_run = |suite: Suite| is_present(suite) && tools.require(suite.tools(profile)).is_ok();
+    let suites = &selected(&options.wanted(), can_run);
+    let context = &Context {
+        workspace,
+        tools,
+        profile,
+        has_several_lanes: suites.windows(2).any(|two| two[0].lane() != two[1].lane()),
+    };
+    thread::scope(|scope| {
+        let lanes = [Lane::Native, Lane::Package, Lane::Page].map(|lane| {
+            scope.spawn(move || {
+                let mut report = Report::default();
+                context.run_lane(lane, suites, &mut report);
+                report
+            })
+        });
+        for lane in lanes {
+            report.append(lane.join().expect("no suite panics"));
+        }
+    });
+    context.run_lane(Lane::Last, suites, report);
 }
 
 /// The wanted suites and the builds they need, in order.
@@ -79,6 +116,13 @@ fn selected(chosen: &[Suite], is_present: impl Fn(Suite) -> bool) -> Vec<Suite> 
 }
 
 impl Context<'_> {
+    fn run_lane(&self, lane: Lane, suites: &[Suite], report: &mut Report) {
+        for &suite in suites.iter().filter(|suite| suite.lane() == lane) {
+            process::label_output(self.has_several_lanes.then(|| suite.name()));
+            self.run(suite, report);
+        }
+    }
+
     fn run(&self, suite: Suite, report: &mut Report) {
         if !suite.is_present(self.workspace) {
             return report.absent(suite.name());
@@ -94,13 +138,17 @@ impl Context<'_> {
         match suite {
             Suite::Package => {
                 report.check(suite.name(), || {
-                    pack::pack(self.workspace, self.tools).map(drop)
+                    pack::pack(self.workspace, self.tools, self.profile).map(drop)
                 });
             }
-            Suite::Page => report.check(suite.name(), || page::build(self.workspace, self.tools)),
+            Suite::Page => report.check(suite.name(), || {
+                page::build(self.workspace, self.tools, self.profile)
+            }),
             Suite::Fuzz => report.check(suite.name(), || rust::fuzz(self)),
             _ => report.suite(suite.name(), || {
-                self.tools.require(suite.tools()).map_err(before_counting)?;
+                self.tools
+                    .require(suite.tools(self.profile))
+                    .map_err(before_counting)?;
                 self.tests(suite)
             }),
         }
@@ -112,7 +160,13 @@ impl Context<'_> {
             Suite::Doc => rust::documentation(self),
             Suite::WasmNode => rust::wasm_in_node(self),
             Suite::WasmChrome => rust::wasm_in_chrome(self),
-            Suite::Consumers => javascript::run_consumers(self),
+            Suite::WasmPack => rust::wasm_pack(self),
+            Suite::Consumers => {
+                javascript::run_consumers(self, &javascript::consumers(self.workspace))
+            }
+            Suite::Bundlers => {
+                javascript::run_consumers(self, &[self.workspace.path(javascript::BUNDLERS)])
+            }
             Suite::Compat => compat::run(self),
             Suite::E2e => javascript::end_to_end(self),
             Suite::Size => size::measure(self.workspace).map_err(before_counting),
@@ -126,22 +180,41 @@ impl Context<'_> {
 mod tests {
     use clap::ValueEnum as _;
 
-    use super::{Options, Suite, selected};
+    use super::{Lane, Options, Profile, Suite, selected};
+
+    fn named(suites: &[Suite]) -> Options {
+        Options {
+            suites: suites.to_vec(),
+            ..Options::default()
+        }
+    }
 
     #[test]
-    fn some_suites_and_all_but_these_are_all_suites_once() {
-        let some = vec![Suite::Page, Suite::Doc];
-        let named = Options {
-            suites: some.clone(),
-            except: Vec::new(),
-        };
+    fn some_suites_and_all_but_these_are_the_default_suites_once() {
+        let some = [Suite::Page, Suite::Doc];
         let others = Options {
-            suites: Vec::new(),
-            except: some,
+            except: some.to_vec(),
+            ..Options::default()
         };
-        let mut both = [named.wanted(), others.wanted()].concat();
+        let mut both = [named(&some).wanted(), others.wanted()].concat();
         both.sort();
+        assert_eq!(both, Options::default().wanted());
+    }
+
+    #[test]
+    fn every_suite_runs_by_default_or_in_the_release_check() {
+        let mut both = [Options::default(), Options::release_check()]
+            .map(|options| options.wanted())
+            .concat();
+        both.sort();
+        both.dedup();
         assert_eq!(both, Suite::value_variants());
+    }
+
+    #[test]
+    fn sizes_are_measured_on_release_builds() {
+        assert_eq!(named(&[Suite::Size]).profile(), Profile::Release);
+        assert_eq!(Options::default().profile(), Profile::Development);
     }
 
     #[test]
@@ -151,22 +224,15 @@ mod tests {
             selected(&[Suite::E2e], |suite| suite != Suite::E2e),
             [Suite::E2e]
         );
-        assert_eq!(
-            selected(&Options::default().wanted(), |_| true),
-            Suite::value_variants()
-        );
     }
 
     #[test]
-    fn builds_come_before_what_tests_them() {
-        let all = selected(&Options::default().wanted(), |_| true);
-        for (position, suite) in all.iter().enumerate() {
-            assert!(
-                suite
-                    .after()
-                    .iter()
-                    .all(|build| all[..position].contains(build))
-            );
+    fn builds_end_before_what_tests_them_starts() {
+        for suite in Suite::value_variants() {
+            for build in suite.after() {
+                let is_ordered = build.lane() == suite.lane() || suite.lane() == Lane::Last;
+                assert!(is_ordered && build < suite, "{build:?}, {suite:?}");
+            }
         }
     }
 }

@@ -1,13 +1,11 @@
-//! The suites that cargo and wasm-pack run.
-//!
-//! The wasm suites are bare: what differs from a person typing `wasm-pack test` after the line that
-//! `cargo xtask tools` prints is said here and nowhere else.
+//! The suites that Cargo and wasm-pack run.
 
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use super::context::{Context, Ran, before_counting, counted};
+use crate::cargo::{self, Profile};
 use crate::error::Error;
 use crate::process;
 use crate::tools;
@@ -51,32 +49,36 @@ pub(super) fn fuzz(context: &Context) -> Result<(), Error> {
     Ok(())
 }
 
-/// `wasm-pack test --node wasm-tests`.
+/// The tests of `wasm-tests` in Node.
 pub(super) fn wasm_in_node(context: &Context) -> Ran {
-    counted(wasm_pack(context).args(["--node", "wasm-tests"]))
+    counted(&mut wasm_test(context))
 }
 
-/// `wasm-pack test --headless --chrome wasm-tests`, with the tests that are not tied to an
-/// environment run in the browser too: without the variable they are skipped, and the run is green.
+/// The same tests in headless Chrome.
 pub(super) fn wasm_in_chrome(context: &Context) -> Ran {
-    let mut wasm_pack = wasm_pack(context);
-    wasm_pack.args(["--headless", "--chrome"]);
-    wasm_pack.env("WASM_BINDGEN_USE_BROWSER", "1");
+    let mut cargo = wasm_test(context);
+    cargo.env("WASM_BINDGEN_USE_BROWSER", "1");
     // The defaults of 20 and 5 seconds are too short for a busy machine.
-    wasm_pack.env("WASM_BINDGEN_TEST_TIMEOUT", "600");
-    wasm_pack.env("WASM_BINDGEN_TEST_DRIVER_TIMEOUT", "60");
-    name_the_browser(context, &mut wasm_pack).map_err(before_counting)?;
-    counted(wasm_pack.arg("wasm-tests"))
+    cargo.env("WASM_BINDGEN_TEST_TIMEOUT", "600");
+    cargo.env("WASM_BINDGEN_TEST_DRIVER_TIMEOUT", "60");
+    name_the_browser(context, &mut cargo).map_err(before_counting)?;
+    counted(&mut cargo)
 }
 
-/// Hands on `CHROME` and `CHROMEDRIVER`, which wasm-pack itself does not read.
-fn name_the_browser(context: &Context, wasm_pack: &mut Command) -> Result<(), Error> {
-    if let Some(driver) = tools::driver_from_environment().map_err(Error::Other)? {
-        wasm_pack.arg("--chromedriver").arg(driver);
-    }
+/// Checks that `wasm-pack test` works. The suites above run all of the tests, so this one runs a few, unoptimized.
+pub(super) fn wasm_pack(context: &Context) -> Ran {
+    let mut wasm_pack = context.in_background("wasm-pack");
+    wasm_pack.args(["test", "--node", "wasm-tests"]);
+    counted(wasm_pack.args(cargo::unoptimized()).args(["--", "codec"]))
+}
+
+/// Tells the runner which driver and browser to use. Without this it prefers Firefox's driver and ignores `CHROME`.
+fn name_the_browser(context: &Context, cargo: &mut Command) -> Result<(), Error> {
+    let driver = tools::driver_from_environment().map_err(Error::Other)?;
+    cargo.env("CHROMEDRIVER", driver.unwrap_or("chromedriver".into()));
     if let Some(browser) = tools::browser_from_environment().map_err(Error::Other)? {
         let capabilities = write_capabilities(context.workspace, &browser)?;
-        wasm_pack.env("WASM_BINDGEN_TEST_WEBDRIVER_JSON", capabilities);
+        cargo.env("WASM_BINDGEN_TEST_WEBDRIVER_JSON", capabilities);
     }
     Ok(())
 }
@@ -101,29 +103,21 @@ fn with_browser(capabilities: &str, browser: &Path) -> String {
 }
 
 fn cargo_test(context: &Context) -> Command {
-    let mut cargo = process::command("cargo");
-    cargo.args(["test", "--workspace", "--no-fail-fast"]);
-    // No crate of the workspace needs the feature, and it has tests.
-    cargo.args([
-        "--features",
-        "quorate/hmac,quorate/mutants,quorate-sim/mutants,quorate-cli/mutants,quorate-web/mutants",
-    ]);
-    // The public load traces and recorded histories are too large to be kept in the repository.
-    let has = |data| context.workspace.path("../shared/data").join(data).exists();
-    if has("traces") && has("histories") {
-        cargo.args([
-            "--features",
-            "quorate-lincheck/traces,quorate-replay/traces",
-        ]);
-    }
-    cargo.current_dir(context.workspace.root());
+    let mut cargo = context.in_background("cargo");
+    cargo.args(["test", "--no-fail-fast"]);
+    cargo.args(cargo::native(context.workspace));
     cargo
 }
 
-fn wasm_pack(context: &Context) -> Command {
-    let mut wasm_pack = context.tools.command("wasm-pack");
-    wasm_pack.arg("test").current_dir(context.workspace.root());
-    wasm_pack
+/// `.cargo/config.toml` names the runner.
+fn wasm_test(context: &Context) -> Command {
+    let mut cargo = context.tools.command("cargo");
+    cargo
+        .arg("test")
+        .args(cargo::page(Profile::Development))
+        .args(["--package", "wasm-tests", "--test", "*"])
+        .current_dir(context.workspace.root());
+    cargo
 }
 
 #[cfg(test)]

@@ -3,11 +3,12 @@
 use clap::ValueEnum;
 
 use super::{compat, javascript, rust};
+use crate::cargo::Profile;
 use crate::tools::Tool;
 use crate::workspace::Workspace;
 use crate::{pack, page};
 
-/// A suite of tests, or a build that later suites test. They run in this order.
+/// A suite of tests, or a build that later suites test. Those of one [`Lane`] run in this order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, ValueEnum)]
 pub(crate) enum Suite {
     /// Unit, property and integration tests of all crates; with the public load traces and recorded histories, where
@@ -16,29 +17,57 @@ pub(crate) enum Suite {
     Native,
     /// The examples in the documentation
     Doc,
-    /// A minute of coverage-guided fuzzing of the decoders, where nightly and cargo-fuzz are
-    Fuzz,
-    /// The kernel and the simulator compiled to wasm, in Node
-    WasmNode,
-    /// The same in headless Chrome, and the tests that need a document
-    WasmChrome,
     /// Build of the npm package
     Package,
     /// Programs that use the packed npm package
     Consumers,
+    /// The packed npm package in every supported bundler (release only)
+    Bundlers,
     /// Programs and stored data of released versions, where they lie beside the checkout
     Compat,
     /// Build of the page
     Page,
     /// The page in a real browser
     E2e,
-    /// Download sizes against their budgets
-    Size,
-    /// Instructions of six pieces of work against their base
+    /// The kernel and the simulator compiled to wasm, in Node
+    WasmNode,
+    /// The same in headless Chrome, and the tests that need a document
+    WasmChrome,
+    /// Instructions of six pieces of work against their base (release only)
     Instructions,
+    /// A few of the wasm tests, started by wasm-pack (release only)
+    WasmPack,
+    /// A minute of coverage-guided fuzzing of the decoders, where nightly and cargo-fuzz are (release only)
+    Fuzz,
+    /// Download sizes against their budgets (release only)
+    Size,
+}
+
+/// Suites that run one after the other. Lanes run side by side, so that a core compiles while a browser test waits.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Lane {
+    /// Suites that need neither build.
+    Native,
+    /// The npm package and its users.
+    Package,
+    /// The page, and the tests that share its build.
+    Page,
+    /// Suites that need both builds. They start when the other lanes have ended.
+    Last,
 }
 
 impl Suite {
+    /// What `cargo xtask release-check` runs, on release builds.
+    pub(super) const RELEASE_CHECK: [Self; 7] = [
+        Self::Consumers,
+        Self::Bundlers,
+        Self::E2e,
+        Self::Instructions,
+        Self::WasmPack,
+        Self::Fuzz,
+        Self::Size,
+    ];
+
     pub(crate) fn name(self) -> &'static str {
         match self {
             Self::Native => "native",
@@ -46,8 +75,10 @@ impl Suite {
             Self::Fuzz => "fuzz",
             Self::WasmNode => "wasm-node",
             Self::WasmChrome => "wasm-chrome",
+            Self::WasmPack => "wasm-pack",
             Self::Package => "package",
             Self::Consumers => "consumers",
+            Self::Bundlers => "bundlers",
             Self::Compat => "compat",
             Self::Page => "page",
             Self::E2e => "e2e",
@@ -56,34 +87,53 @@ impl Suite {
         }
     }
 
-    pub(crate) fn tools(self) -> &'static [Tool] {
+    /// Whether `cargo xtask test` runs it only when it is named.
+    pub(super) fn is_release_only(self) -> bool {
+        matches!(
+            self,
+            Self::Bundlers | Self::Instructions | Self::WasmPack | Self::Fuzz | Self::Size
+        )
+    }
+
+    pub(super) fn lane(self) -> Lane {
+        match self {
+            Self::Native | Self::Doc | Self::Instructions | Self::WasmPack | Self::Fuzz => {
+                Lane::Native
+            }
+            Self::Package | Self::Consumers | Self::Bundlers | Self::Compat => Lane::Package,
+            Self::Page | Self::E2e | Self::WasmNode | Self::WasmChrome => Lane::Page,
+            Self::Size => Lane::Last,
+        }
+    }
+
+    pub(crate) fn tools(self, profile: Profile) -> &'static [Tool] {
         match self {
             Self::Native | Self::Doc | Self::Fuzz | Self::Size => &[],
-            Self::WasmNode => &[
+            Self::WasmNode => &[Tool::WasmTarget, Tool::WasmBindgen, Tool::Node],
+            Self::WasmChrome => &[
+                Tool::WasmTarget,
+                Tool::WasmBindgen,
+                Tool::Browser,
+                Tool::BrowserDriver,
+            ],
+            Self::WasmPack => &[
                 Tool::WasmTarget,
                 Tool::WasmBindgen,
                 Tool::WasmPack,
                 Tool::Node,
             ],
-            Self::WasmChrome => &[
-                Tool::WasmTarget,
-                Tool::WasmBindgen,
-                Tool::WasmPack,
-                Tool::Browser,
-                Tool::BrowserDriver,
-            ],
             Self::Instructions => &[Tool::Valgrind],
-            Self::Package => pack::TOOLS,
-            Self::Page => page::TOOLS,
+            Self::Package => pack::tools(profile),
+            Self::Page => page::tools(profile),
             Self::Compat => &[Tool::Node, Tool::Python],
-            Self::Consumers | Self::E2e => &[Tool::Node, Tool::Browser],
+            Self::Consumers | Self::Bundlers | Self::E2e => &[Tool::Node, Tool::Browser],
         }
     }
 
     /// The builds it tests.
     pub(crate) fn after(self) -> &'static [Suite] {
         match self {
-            Self::Consumers | Self::Compat => &[Self::Package],
+            Self::Consumers | Self::Bundlers | Self::Compat => &[Self::Package],
             Self::E2e => &[Self::Page],
             Self::Size => &[Self::Package, Self::Page],
             _ => &[],
@@ -96,11 +146,12 @@ impl Suite {
         match self {
             Self::Native | Self::Doc => true,
             Self::Fuzz => has("core/fuzz/Cargo.toml") && rust::can_fuzz(),
-            Self::WasmNode | Self::WasmChrome => has("wasm-tests/Cargo.toml"),
+            Self::WasmNode | Self::WasmChrome | Self::WasmPack => has("wasm-tests/Cargo.toml"),
             Self::Package => has("npm/package.json"),
             Self::Consumers => {
                 has("npm/package.json") && !javascript::consumers(workspace).is_empty()
             }
+            Self::Bundlers => has("npm/package.json") && has(javascript::BUNDLERS),
             Self::Compat => has("npm/package.json") && has(compat::PROGRAM),
             Self::Page => has("index.html"),
             Self::E2e => has("e2e/package.json"),

@@ -1,7 +1,8 @@
-//! Tools that are built from source by `cargo install`.
+//! Tools that are written in Rust: prebuilt where conda-forge has the pinned version, built by `cargo install`
+//! otherwise.
 //!
-//! Their release profiles optimise for years of use and take up to half an hour on a small machine;
-//! these tools run for seconds, so they are built with little optimisation instead. `cargo install`
+//! Their release profiles take up to half an hour on a small machine. These tools run for seconds, so they are built
+//! without TLS, and only the few crates in which they spend their time are optimized. `cargo install`
 //! writes the executables last and all at once, and a directory counts as installed only if every
 //! executable in it runs and states its version: an interrupted installation is repeated, and the
 //! build directory that it left behind lets it go on where it stopped.
@@ -11,6 +12,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use super::conda;
 use crate::error::Error;
 use crate::process;
 
@@ -28,6 +30,10 @@ pub(crate) struct CargoTool {
     /// Executables; all of one version, all in one directory.
     programs: &'static [&'static str],
     lock: LockFile,
+    /// Whether conda-forge has this version under the same name.
+    is_on_conda_forge: bool,
+    /// The dependencies that are optimized.
+    optimized: &'static [&'static str],
     /// Build time on two idle cores.
     minutes: &'static str,
 }
@@ -48,7 +54,16 @@ pub(crate) fn bindings_generator(version: String) -> CargoTool {
         version,
         programs: &["wasm-bindgen", "wasm-bindgen-test-runner"],
         lock: LockFile::Ignored,
-        minutes: "2",
+        is_on_conda_forge: false,
+        // It reads and writes the whole page after every edit.
+        optimized: &[
+            "rustc-demangle",
+            "walrus",
+            "wasm-bindgen-cli-support",
+            "wasm-encoder",
+            "wasmparser",
+        ],
+        minutes: "1.5",
     }
 }
 
@@ -59,7 +74,9 @@ pub(crate) fn wasm_pack() -> CargoTool {
         version: WASM_PACK_VERSION.to_owned(),
         programs: &["wasm-pack"],
         lock: LockFile::Published,
-        minutes: "2",
+        is_on_conda_forge: false,
+        optimized: &[],
+        minutes: "1.5",
     }
 }
 
@@ -70,7 +87,10 @@ pub(crate) fn trunk() -> CargoTool {
         version: TRUNK_VERSION.to_owned(),
         programs: &["trunk"],
         lock: LockFile::Published,
-        minutes: "4",
+        is_on_conda_forge: true,
+        // It hashes the whole page after every edit.
+        optimized: &["seahash", "sha2"],
+        minutes: "3",
     }
 }
 
@@ -84,7 +104,7 @@ impl CargoTool {
         let cache = cache_directory()?;
         let root = cache.join(format!("{}-{}", self.package, self.version));
         let programs = root.join("bin");
-        if !self.is_in(&programs) {
+        if !self.is_in(&programs) && !self.download(&root) {
             self.install(&cache, &root)?;
         }
         Ok(Some(programs))
@@ -102,6 +122,13 @@ impl CargoTool {
         self.programs.iter().all(|program| {
             process::version_of(&directory.join(program)).as_deref() == Some(&self.version)
         })
+    }
+
+    /// Installs the prebuilt tool, and returns whether it runs.
+    fn download(&self, root: &Path) -> bool {
+        self.is_on_conda_forge
+            && conda::install(self.package, &self.version, root)
+            && self.is_in(&root.join("bin"))
     }
 
     fn install(&self, cache: &Path, root: &Path) -> Result<(), String> {
@@ -135,25 +162,29 @@ impl CargoTool {
 
     fn install_command(&self, root: &Path, build: &Path) -> Command {
         let mut command = process::command("cargo");
-        command.args([
-            "install",
-            self.package,
-            "--version",
-            &self.version,
-            "--force",
-            "--root",
-        ]);
-        command.arg(root);
+        command.args(["install", self.package, "--version", &self.version]);
+        command.args(["--force", "--debug", "--no-default-features"]);
+        for setting in [
+            "debug",
+            "debug-assertions",
+            "incremental",
+            "overflow-checks",
+        ] {
+            command.arg(format!("--config=profile.dev.{setting}=false"));
+        }
+        for name in self.optimized {
+            command.arg(format!("--config=profile.dev.package.{name}.opt-level=1"));
+        }
+        for program in self.programs {
+            command.args(["--bin", program]);
+        }
+        command.arg("--root").arg(root);
         if self.lock == LockFile::Published {
             command.arg("--locked");
         }
         // Outside the checkout: its toolchain file and configuration are not about this build.
         command.current_dir(root.parent().unwrap_or(root));
         command.env("CARGO_TARGET_DIR", build);
-        command.env("CARGO_PROFILE_RELEASE_OPT_LEVEL", "1");
-        command.env("CARGO_PROFILE_RELEASE_LTO", "off");
-        command.env("CARGO_PROFILE_RELEASE_CODEGEN_UNITS", "16");
-        command.env("CARGO_PROFILE_RELEASE_DEBUG", "0");
         command.env_remove("RUSTFLAGS");
         command.env_remove("CARGO_BUILD_TARGET");
         command
@@ -237,6 +268,8 @@ mod tests {
             version: "1.0.0".to_owned(),
             programs: &["cargo", "no-such-program"],
             lock: LockFile::Published,
+            is_on_conda_forge: false,
+            optimized: &[],
             minutes: "0",
         };
         assert!(!tool.is_on_path());

@@ -2,12 +2,13 @@
 //!
 //! A script that installs into the user's own directories breaks other projects, and one that only
 //! names what is missing leaves the work to the reader. Here each tool is looked for on PATH first
-//! and used if its version is right; what is missing is built into a cache of its own, one
+//! and used if its version is right; what is missing is installed into a cache of its own, one
 //! directory per tool and version, and put on PATH for child processes only. A tool that cannot be
 //! installed from here is explained with the exact command to run, and only what needs it fails.
 
 mod browser;
 mod cargo_tool;
+mod conda;
 mod debian;
 mod node;
 mod python;
@@ -21,6 +22,9 @@ use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use clap::Args;
+
+use crate::cargo;
 use crate::error::Error;
 use crate::process;
 use crate::workspace::Workspace;
@@ -41,11 +45,11 @@ pub(crate) enum Tool {
     WasmOpt,
     /// Chromium or Chrome.
     Browser,
-    /// `chromedriver`, through which wasm-pack drives the browser.
+    /// `chromedriver`, through which the wasm test runner drives the browser.
     BrowserDriver,
     /// `wasm-bindgen` and `wasm-bindgen-test-runner`, of exactly the version in `Cargo.lock`.
     WasmBindgen,
-    /// `wasm-pack`, the runner of the tests in Node and in the browser.
+    /// `wasm-pack`, for running the wasm tests by hand.
     WasmPack,
     /// `trunk`, the bundler of the page.
     Trunk,
@@ -62,17 +66,26 @@ impl Tool {
     }
 }
 
-/// Everything a command may ask for.
-const ALL: &[Tool] = &[
+/// What `cargo xtask check` and `cargo xtask test` install.
+const MINIMAL: &[Tool] = &[
     Tool::WasmTarget,
     Tool::Node,
-    Tool::WasmOpt,
     Tool::Browser,
     Tool::BrowserDriver,
     Tool::WasmBindgen,
-    Tool::WasmPack,
     Tool::Trunk,
 ];
+
+/// What release builds and `wasm-pack test` need in addition.
+const ADDITIONAL: &[Tool] = &[Tool::WasmOpt, Tool::WasmPack];
+
+/// Which tools to install.
+#[derive(Debug, Args)]
+pub(crate) struct Options {
+    /// Leave out wasm-opt and wasm-pack, which `check`, `test` and `serve` do not need
+    #[arg(long)]
+    minimal: bool,
+}
 
 /// What was found or installed, and what could not be.
 #[derive(Debug, Default)]
@@ -104,15 +117,20 @@ impl Toolbox {
     /// As [`Toolbox::prepare`], for a command that is of no use without any of the tools: what is
     /// missing is an error before another tool is built for minutes.
     pub(crate) fn complete(workspace: &Workspace, tools: &[Tool]) -> Result<Self, Error> {
+        Self::require_quick(workspace, tools)?;
+        let toolbox = Self::prepare(workspace, tools);
+        toolbox.require(tools)?;
+        Ok(toolbox)
+    }
+
+    /// Installs the tools that need no long build, and fails if one of them is missing.
+    pub(crate) fn require_quick(workspace: &Workspace, tools: &[Tool]) -> Result<(), Error> {
         let quick: Vec<Tool> = tools
             .iter()
             .copied()
             .filter(|tool| !tool.takes_minutes())
             .collect();
-        Self::prepare(workspace, &quick).require(&quick)?;
-        let toolbox = Self::prepare(workspace, tools);
-        toolbox.require(tools)?;
-        Ok(toolbox)
+        Self::prepare(workspace, &quick).require(&quick)
     }
 
     /// An error that names everything missing among `tools`, with the way to get it.
@@ -144,7 +162,7 @@ impl Toolbox {
 
     fn add(&mut self, workspace: &Workspace, tool: Tool) -> Result<(), String> {
         match tool {
-            Tool::WasmTarget => rust_target::ensure(rust_target::WASM),
+            Tool::WasmTarget => rust_target::ensure(cargo::WASM),
             Tool::BareTarget => rust_target::ensure(rust_target::BARE),
             Tool::Node => node::check(),
             Tool::WasmOpt => self.add_directory(wasm_opt::ensure()),
@@ -194,10 +212,11 @@ impl Toolbox {
 }
 
 /// Installs every tool and prints, alone on standard output, the line that puts them on PATH.
-pub(crate) fn print_path(workspace: &Workspace) -> Result<(), Error> {
-    let toolbox = Toolbox::prepare(workspace, ALL);
+pub(crate) fn print_path(workspace: &Workspace, options: &Options) -> Result<(), Error> {
+    let wanted = [MINIMAL, if options.minimal { &[] } else { ADDITIONAL }].concat();
+    let toolbox = Toolbox::prepare(workspace, &wanted);
     println!("{}", toolbox.export_line());
-    toolbox.require(ALL)?;
+    toolbox.require(&wanted)?;
     // ESLint and TypeScript.
     toolbox.install_locked(&workspace.path("npm"))
 }

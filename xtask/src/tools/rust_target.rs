@@ -5,8 +5,6 @@ use std::path::Path;
 
 use crate::process;
 
-/// What the browser and Node run.
-pub(crate) const WASM: &str = "wasm32-unknown-unknown";
 /// A target without `std`: a dependency that needs an operating system does not compile for it.
 pub(crate) const BARE: &str = "x86_64-unknown-none";
 

@@ -1,0 +1,116 @@
+//! The features and profiles that all commands pass to Cargo.
+//!
+//! Cargo compiles a crate again for every different set of features, including the features of its dependencies. The
+//! commands therefore take their arguments from here, and share one native build and one WebAssembly build.
+
+use std::process::Command;
+
+use crate::process;
+use crate::workspace::Workspace;
+
+/// The features that are tested and linted natively. Those of the two programs enable `mutants` in all libraries.
+const FEATURES: &str = "quorate/hmac,quorate-cli/mutants,quorate-web/mutants";
+
+/// The tests on public load traces and recorded histories, which are too large for the repository.
+const TRACES: &str = "quorate-lincheck/traces,quorate-replay/traces";
+
+/// The WebAssembly target.
+pub(crate) const WASM: &str = "wasm32-unknown-unknown";
+
+/// The libraries that do the work of a simulation.
+const LIBRARIES: [&str; 6] = [
+    "quorate",
+    "quorate-json",
+    "quorate-lincheck",
+    "quorate-replay",
+    "quorate-sim",
+    "quorate-testkit",
+];
+
+/// How the page and the npm package are built.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Profile {
+    /// Quick to build: no link-time optimization and no `wasm-opt`.
+    Development,
+    /// What is shipped.
+    Release,
+}
+
+impl Profile {
+    /// The profile that a `--release` flag selects.
+    pub(crate) const fn release_if(is_release: bool) -> Self {
+        if is_release {
+            Self::Release
+        } else {
+            Self::Development
+        }
+    }
+
+    /// Its name in `Cargo.toml` and `index.html`.
+    pub(crate) const fn name(self) -> &'static str {
+        match self {
+            Self::Development => "wasm-dev",
+            Self::Release => "wasm-release",
+        }
+    }
+}
+
+/// Cargo, in the root of the workspace.
+pub(crate) fn command(workspace: &Workspace) -> Command {
+    let mut cargo = process::command("cargo");
+    cargo.current_dir(workspace.root());
+    cargo
+}
+
+/// The arguments that select the native build: all packages, with the features that are tested.
+pub(crate) fn native(workspace: &Workspace) -> Vec<&'static str> {
+    let mut arguments = vec!["--workspace", "--features", FEATURES];
+    let has = |data| workspace.path("../shared/data").join(data).exists();
+    if has("traces") && has("histories") {
+        arguments.extend(["--features", TRACES]);
+    }
+    arguments
+}
+
+/// The arguments with which trunk builds the page.
+///
+/// A command that adds another `--package` to them reuses the page's build of the kernel and the simulator.
+pub(crate) const fn page(profile: Profile) -> [&'static str; 8] {
+    [
+        "--target",
+        WASM,
+        "--profile",
+        profile.name(),
+        "--package",
+        "quorate-web",
+        "--features",
+        "quorate-web/mutants",
+    ]
+}
+
+/// The arguments that set the optimization level of the libraries in a profile. The level is a TOML value.
+pub(crate) fn optimized_at(profile: &str, level: &str) -> [String; 6] {
+    LIBRARIES.map(|name| format!("--config=profile.{profile}.package.{name}.opt-level={level}"))
+}
+
+/// The arguments for a build whose tests take less time than optimizing it would.
+pub(crate) fn unoptimized() -> [String; 6] {
+    optimized_at("dev", "0")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::Profile;
+
+    #[test]
+    fn trunk_builds_both_programs_with_the_same_profiles_and_features() {
+        let page = include_str!("../../index.html");
+        for attribute in [
+            format!("data-cargo-profile-dev=\"{}\"", Profile::Development.name()),
+            format!("data-cargo-profile-release=\"{}\"", Profile::Release.name()),
+            "data-cargo-features=\"mutants\"".to_owned(),
+        ] {
+            assert_eq!(page.matches(&attribute).count(), 2, "{attribute}");
+        }
+    }
+}
