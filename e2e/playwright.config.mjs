@@ -13,8 +13,12 @@ export default defineConfig({
   timeout: 180_000,
   expect: { timeout: 60_000 },
   reporter: "list",
-  // Only a release build is split into parts. Tests of the parts are tagged `@release`.
-  projects: [{ name: "development", grepInvert: /@release/ }, { name: "release" }],
+  // `tests/tags.mjs` explains the tags.
+  projects: [
+    { name: "development", grepInvert: /@release/ },
+    { name: "release-check", grep: /@release|@both/ },
+    { name: "release" },
+  ],
   use: {
     baseURL: `http://127.0.0.1:${PORT}`,
     launchOptions: LAUNCH,

@@ -3,7 +3,8 @@ import { readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "@playwright/test";
 import { DIST, serve } from "../serve.mjs";
-import { Lab, RELEASE } from "./lab.mjs";
+import { Lab } from "./lab.mjs";
+import { RELEASE } from "./tags.mjs";
 
 test("no program travels twice, although all are kept for when there is no network", RELEASE, async ({ page }) => {
   const server = await serve(DIST, 0);

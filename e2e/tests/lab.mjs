@@ -5,9 +5,6 @@ import { expect, test as base } from "@playwright/test";
 /** The parts of a panel of a few nodes. */
 const MOST_PARTS = 10;
 
-/** Marks a test that needs a release build of the page. */
-export const RELEASE = { tag: "@release" };
-
 export class Lab {
   constructor(page) {
     this.page = page;
@@ -71,7 +68,7 @@ export class Lab {
 
   /** Waits until the browser keeps both programs. A release build has each in three parts. */
   async keptForOffline() {
-    const files = base.info().project.name === "release" ? 6 : 2;
+    const files = base.info().project.name === "development" ? 2 : 6;
     const kept = () =>
       this.page.evaluate(async () => (await (await caches.open("quorate")).keys()).map(({ url }) => url));
     await expect.poll(async () => (await kept()).filter((url) => url.includes(".wasm")).length).toBe(files);

@@ -2,6 +2,7 @@
 import { AxeBuilder } from "@axe-core/playwright";
 import { expect, test } from "@playwright/test";
 import { Lab } from "./lab.mjs";
+import { BOTH, RELEASE } from "./tags.mjs";
 
 let lab;
 
@@ -13,7 +14,7 @@ test.afterEach(() => {
   expect(lab.complaints).toEqual([]);
 });
 
-test("a leader appears, and another when it crashes", async () => {
+test("a leader appears, and another when it crashes", BOTH, async () => {
   await lab.open();
   await lab.ensureRunning();
   await lab.faster(3);
@@ -29,7 +30,7 @@ test("a leader appears, and another when it crashes", async () => {
   await expect(lab.node(first)).not.toHaveAccessibleName(/crashed/i);
 });
 
-test("an element added on each side of a partition survives it", async ({ page }) => {
+test("an element added on each side of a partition survives it", BOTH, async ({ page }) => {
   await lab.open();
   await lab.ensureRunning();
   await lab.faster(3);
@@ -71,7 +72,7 @@ function trace() {
   return ["period,count", ...minutes].join("\n");
 }
 
-test("a load trace makes the fleet grow", async ({ page }) => {
+test("a load trace makes the fleet grow", BOTH, async ({ page }) => {
   await lab.open();
   await lab.give("rush.csv", trace());
   await lab.ensureRunning();
@@ -110,7 +111,7 @@ test("a file that can be read in more than one way is asked about", async ({ pag
   await expect(page.getByRole("tabpanel")).toContainText("shops.csv");
 });
 
-test("a link reproduces the run, and a damaged one says so", async ({ page }) => {
+test("a link reproduces the run, and a damaged one says so", BOTH, async ({ page }) => {
   await lab.open();
   await lab.ensureRunning();
   await lab.faster(3);
@@ -130,7 +131,7 @@ test("a link reproduces the run, and a damaged one says so", async ({ page }) =>
   await expect(page.getByText(/cut off or was changed/)).toBeVisible();
 });
 
-test("going back finds what was", async ({ page }) => {
+test("going back finds what was", BOTH, async ({ page }) => {
   await lab.open();
   await lab.ensureRunning();
   await lab.faster(3);
@@ -150,7 +151,8 @@ test("a wasm file that does not load is reported in words", async ({ page }) => 
 
 for (const [width, height] of [[1440, 900], [390, 844]]) {
   for (const colorScheme of ["light", "dark"]) {
-    test(`axe finds nothing at ${width} in ${colorScheme}`, async ({ page }) => {
+    const details = width === 1440 && colorScheme === "light" ? {} : RELEASE;
+    test(`axe finds nothing at ${width} in ${colorScheme}`, details, async ({ page }) => {
       await page.setViewportSize({ width, height });
       await page.emulateMedia({ colorScheme, reducedMotion: "reduce" });
       await lab.open();

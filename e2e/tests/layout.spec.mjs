@@ -3,6 +3,7 @@ import { expect, test } from "@playwright/test";
 import { boxesOf, circlesOverlap, covered, keepText, linesOn, overlap, overlapsCircle, pairs } from "./boxes.mjs";
 import { scenario } from "../fleet.mjs";
 import { Lab } from "./lab.mjs";
+import { RELEASE } from "./tags.mjs";
 
 // Each test goes through all windows, which takes a busy machine longer than the usual limit.
 test.describe.configure({ timeout: 540_000 });
@@ -50,7 +51,8 @@ async function faultsOfStage(page) {
 }
 
 for (const [voters, count] of [[5, 5], [7, 7], [7, 20], [7, 50]]) {
-  test(`${count} nodes and all controls keep clear of each other in every window`, async ({ page }) => {
+  const details = count === 5 ? {} : RELEASE;
+  test(`${count} nodes and all controls keep clear of each other in every window`, details, async ({ page }) => {
     const lab = await openWith(page, scenario(voters, count));
     await expect(lab.nodes).toHaveCount(count);
     await expect(lab.leader).toHaveCount(1);

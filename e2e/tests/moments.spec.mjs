@@ -1,6 +1,7 @@
 // Moments: links, reloads, the way back, and what was done by hand.
 import { expect } from "@playwright/test";
 import { Lab, test } from "./lab.mjs";
+import { BOTH } from "./tags.mjs";
 
 test("a link and a reload lead to the moment that was shown", async ({ context, lab, page }) => {
   await lab.choose("three-carts");
@@ -90,7 +91,7 @@ test("what was done by hand can be undone and redone", async ({ lab, page }) => 
   await expect(page.getByRole("button", { name: "Undo" })).toBeDisabled();
 });
 
-test("an action in the past keeps the other future, to be opened and compared", async ({ lab, page }) => {
+test("an action in the past keeps the other future, to be opened and compared", BOTH, async ({ lab, page }) => {
   const leader = await lab.leaderName();
   await lab.faster(4);
   await expect.poll(() => lab.events()).toBeGreaterThan(500);
@@ -153,7 +154,7 @@ test("within another page there are stage, timeline and caption, and nothing els
   }
 });
 
-test("a page that was there opens without a network", async ({ context, lab, page }) => {
+test("a page that was there opens without a network", BOTH, async ({ context, lab, page }) => {
   await lab.leaderName();
   await lab.pause();
   // This panel is in the rest of the program.

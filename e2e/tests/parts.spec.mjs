@@ -1,6 +1,7 @@
 // Each program comes in three parts. `web/later.txt` says what is in which; these tests say whether it is right.
 import { expect, test } from "@playwright/test";
-import { Lab, RELEASE } from "./lab.mjs";
+import { Lab } from "./lab.mjs";
+import { RELEASE } from "./tags.mjs";
 
 // What a service worker fetches cannot be held back here.
 test.use({ serviceWorkers: "block" });

@@ -2,6 +2,7 @@
 import { expect } from "@playwright/test";
 import { scenario } from "../fleet.mjs";
 import { test } from "./lab.mjs";
+import { BOTH } from "./tags.mjs";
 
 /** On the page: how many pixels of the first picture are not paper, and how many of them the second has otherwise. */
 async function compare(addresses) {
@@ -47,7 +48,7 @@ for (const [colorScheme, width, height] of [["light", 1440, 900], ["dark", 2560,
   test.describe(`${colorScheme}, ${width} pixels wide`, () => {
     test.use({ colorScheme, viewport: { width, height } });
 
-    test("SVG and PNG show the same partition, whatever the run is called", async ({ lab, page }) => {
+    test("SVG and PNG show the same partition, whatever the run is called", BOTH, async ({ lab, page }) => {
       await lab.give("scenario.json", scenario(5, 5, { name: "<b> & \"c\"" }));
       await expect(page).toHaveTitle(/^<b>/);
       await lab.leaderName();

@@ -3,6 +3,7 @@ import { expect } from "@playwright/test";
 import { scenario } from "../fleet.mjs";
 import { keepText, linesOn } from "./boxes.mjs";
 import { test } from "./lab.mjs";
+import { BOTH } from "./tags.mjs";
 
 test("a lost majority is named", async ({ lab, page }) => {
   await lab.leaderName();
@@ -136,7 +137,7 @@ test("old elections are found among the events", async ({ lab, page }) => {
   await expect(page.getByRole("tabpanel")).toContainText("leads term 1");
 });
 
-test("a lesson is guessed, done, and explained", async ({ lab, page }) => {
+test("a lesson is guessed, done, and explained", BOTH, async ({ lab, page }) => {
   await lab.tab("Lessons");
   await page.getByRole("button", { name: "The first election" }).click();
   const lesson = page.getByRole("tabpanel");
@@ -149,7 +150,7 @@ test("a lesson is guessed, done, and explained", async ({ lab, page }) => {
   await expect(lesson.getByText("done")).toHaveCount(1);
 });
 
-test("a broken rule is shown in a run in which it does harm, and how it came to that", async ({ lab, page }) => {
+test("a broken rule is shown in a run in which it does harm, and how it came to that", BOTH, async ({ lab, page }) => {
   await lab.breakRule();
   const panel = page.getByRole("tabpanel");
   await expect(panel).toContainText("These nodes break a rule: a leader commits what it alone has.");

@@ -19,6 +19,8 @@ pub(super) struct Context<'a> {
     pub(super) tools: &'a Toolbox,
     /// How the page and the npm package are built.
     pub(super) profile: Profile,
+    /// Whether to leave out the browser tests for which the development build is enough.
+    pub(super) is_release_check: bool,
     /// Whether other suites run at the same time.
     pub(super) has_several_lanes: bool,
 }

@@ -9,7 +9,7 @@ use crate::cargo::Profile;
 use crate::counts::Counts;
 use crate::error::Error;
 use crate::workspace::Workspace;
-use crate::{pack, process};
+use crate::{pack, process, tools};
 
 /// The consumer that is a suite of its own.
 pub(super) const BUNDLERS: &str = "npm/consumers/bundlers";
@@ -69,13 +69,17 @@ pub(super) fn end_to_end(context: &Context) -> Ran {
         .map_err(before_counting)?;
     let project = match context.profile {
         Profile::Development => "development",
+        Profile::Release if context.is_release_check => "release-check",
         Profile::Release => "release",
     };
     let mut playwright = context.tools.command("npx");
     playwright
         .args(["--no-install", "playwright", "test", "--project", project])
         .current_dir(&directory);
-    if let Some(browser) = context.tools.browser() {
+    if let Some(browser) = tools::headless_shell()
+        .as_deref()
+        .or(context.tools.browser())
+    {
         playwright.env("CHROME", browser);
     }
     counted(&mut playwright)

@@ -33,6 +33,8 @@ pub(crate) struct Options {
     /// Test release builds of the page and the npm package; the suite `size` implies this
     #[arg(long)]
     release: bool,
+    #[arg(skip)]
+    is_release_check: bool,
 }
 
 impl Options {
@@ -42,6 +44,7 @@ impl Options {
             suites: Suite::RELEASE_CHECK.to_vec(),
             except: Vec::new(),
             release: true,
+            is_release_check: true,
         }
     }
 
@@ -84,6 +87,7 @@ pub(crate) fn run_suites(workspace: &Workspace, options: &Options, report: &mut 
         workspace,
         tools,
         profile,
+        is_release_check: options.is_release_check,
         has_several_lanes: suites.windows(2).any(|two| two[0].lane() != two[1].lane()),
     };
     thread::scope(|scope| {

@@ -14,6 +14,9 @@ const NAMES: [&str; 5] = [
     "chrome",
 ];
 
+/// The program and the Debian package of Chromium without its user interface.
+pub(super) const HEADLESS_SHELL: &str = "chromium-headless-shell";
+
 /// The browser to start.
 pub(crate) fn find() -> Result<PathBuf, String> {
     if let Some(path) = from_environment("CHROME")? {
@@ -24,6 +27,12 @@ pub(crate) fn find() -> Result<PathBuf, String> {
          the browser's path)"
             .to_owned()
     })
+}
+
+/// The headless shell, unless `CHROME` names a browser. It opens a page in half the processor time.
+pub(crate) fn headless_shell() -> Option<PathBuf> {
+    let is_named = browser_from_environment() != Ok(None);
+    process::find_on_path(HEADLESS_SHELL).filter(|_| !is_named)
 }
 
 /// Whether wasm-pack will find a driver.

@@ -53,7 +53,20 @@ fn missing_packages(wanted: &BTreeSet<Tool>) -> Vec<&'static str> {
 
 fn install(privilege: Privilege, packages: &[&str]) -> Result<(), Error> {
     process::run_aside(privilege.apt_get().arg("update"))?;
-    process::run_aside(privilege.apt_get().args(["install", "-y"]).args(packages))
+    let mut install = privilege.apt_get();
+    install.args(["install", "-y"]).args(packages);
+    // Only together with Chromium: on its own it could upgrade the user's browser. Not every distribution has it.
+    if packages.contains(&"chromium") && is_available(browser::HEADLESS_SHELL) {
+        install.arg(browser::HEADLESS_SHELL);
+    }
+    process::run_aside(&mut install)
+}
+
+fn is_available(package: &str) -> bool {
+    let shown = process::command("apt-cache")
+        .args(["show", package])
+        .output();
+    shown.is_ok_and(|shown| shown.status.success() && !shown.stdout.is_empty())
 }
 
 /// How this user may run `apt-get`.

@@ -29,7 +29,7 @@ use crate::error::Error;
 use crate::process;
 use crate::workspace::Workspace;
 
-pub(crate) use browser::{browser_from_environment, driver_from_environment};
+pub(crate) use browser::{browser_from_environment, driver_from_environment, headless_shell};
 pub(crate) use cargo_tool::{TRUNK_VERSION, WASM_PACK_VERSION};
 
 /// Something a command needs on the machine.
