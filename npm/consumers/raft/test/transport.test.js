@@ -1,9 +1,12 @@
 // What goes between two nodes, without the nodes.
 
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { mock, test } from "node:test";
 
 const { Transport } = await import(new URL("raft/node/transport.js", import.meta.resolve("quorate/raft.wasm")));
+
+// The transport closes a connection that is silent for a few seconds, which happens on a busy machine.
+mock.timers.enable({ apis: ["setInterval"] });
 
 /** One end, and a promise of the peer that it meets. */
 function end(t, id, host) {
