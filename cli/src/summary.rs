@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use crate::load::Load;
 use quorate::Micros;
-use quorate_sim::{Breach, InvariantView, Outage, OutageCause, Verdict, World};
+use quorate_sim::{Breach, InvariantView, Orders, Outage, OutageCause, Verdict, World};
 use serde::Serialize;
 
 /// The result of a run. Its field names are stable: they are the JSON format.
@@ -26,6 +26,8 @@ pub(crate) struct Summary {
     scaled_out: u64,
     drained: u64,
     stopped: u64,
+    orders: OrderFacts,
+    replicas: ReplicaFacts,
     outage: Option<OutageFacts>,
     trace: Option<TraceFacts>,
     verdict: VerdictFacts,
@@ -33,6 +35,34 @@ pub(crate) struct Summary {
     /// The verdict as a sentence, for people.
     #[serde(skip)]
     reading: String,
+    /// When the scenario would have ended, in seconds.
+    #[serde(skip)]
+    until_s: f64,
+}
+
+/// What became of the scaling orders.
+#[derive(Debug, Serialize)]
+struct OrderFacts {
+    completed: u64,
+    abandoned: u64,
+    in_progress: usize,
+    recently_abandoned: Vec<AbandonedFacts>,
+}
+
+#[derive(Debug, Serialize)]
+struct AbandonedFacts {
+    at_s: f64,
+    order: String,
+    reason: String,
+}
+
+/// Whether the running nodes agree at the end of the run.
+#[derive(Debug, Serialize)]
+struct ReplicaFacts {
+    /// The running nodes that take part in Raft.
+    with_log: usize,
+    distinct_logs: usize,
+    distinct_sets: usize,
 }
 
 #[derive(Debug, Serialize)]
@@ -95,6 +125,7 @@ impl Summary {
         wall: Duration,
     ) -> Self {
         let (scenario, scalings) = (world.scenario(), world.scalings());
+        let agreement = world.agreement();
         Self {
             scenario: scenario.name.clone(),
             seed: scenario.seed,
@@ -109,6 +140,13 @@ impl Summary {
             scaled_out: scalings.out,
             drained: scalings.draining,
             stopped: scalings.stopped,
+            orders: OrderFacts::of(world.orders()),
+            replicas: ReplicaFacts {
+                with_log: agreement.with_log,
+                distinct_logs: agreement.distinct_logs,
+                distinct_sets: agreement.distinct_sets,
+            },
+            until_s: seconds(scenario.until),
             outage: world.outage().as_ref().map(OutageFacts::of),
             trace: load.map(|load| TraceFacts {
                 name: load.trace.name().into(),
@@ -129,6 +167,49 @@ impl Summary {
 
     pub(crate) fn to_json(&self) -> String {
         serde_json::to_string(self).expect("plain data has a JSON form")
+    }
+}
+
+impl OrderFacts {
+    fn of(orders: &Orders) -> Self {
+        let abandoned = orders.recently_abandoned().map(|abandoned| AbandonedFacts {
+            at_s: seconds(abandoned.at),
+            order: abandoned.order.clone(),
+            reason: abandoned.reason.clone(),
+        });
+        Self {
+            completed: orders.completed(),
+            abandoned: orders.abandoned(),
+            in_progress: orders.in_progress(),
+            recently_abandoned: abandoned.collect(),
+        }
+    }
+}
+
+impl fmt::Display for OrderFacts {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Self {
+            completed,
+            abandoned,
+            in_progress,
+            ..
+        } = self;
+        writeln!(
+            f,
+            "orders     {completed} completed, {abandoned} abandoned, {in_progress} in progress"
+        )?;
+        for AbandonedFacts {
+            at_s,
+            order,
+            reason,
+        } in &self.recently_abandoned
+        {
+            writeln!(
+                f,
+                "           at {at_s:.3} s the order to {order} was abandoned: {reason}"
+            )?;
+        }
+        Ok(())
     }
 }
 
@@ -232,7 +313,27 @@ impl fmt::Display for Summary {
             self.drained,
             self.stopped
         )?;
+        write!(f, "{}", self.orders)?;
+        let compared = |distinct: usize| match distinct {
+            0 | 1 => "equal".to_owned(),
+            _ => format!("{distinct} different"),
+        };
+        writeln!(
+            f,
+            "replicas   {} logs on {} Raft members, {} sets on {} running nodes",
+            compared(self.replicas.distinct_logs),
+            self.replicas.with_log,
+            compared(self.replicas.distinct_sets),
+            self.fleet
+        )?;
         writeln!(f, "digest     {}", self.digest)?;
+        self.write_verdict(f)
+    }
+}
+
+impl Summary {
+    /// The verdict, and the state of each invariant.
+    fn write_verdict(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         writeln!(f, "verdict    {}", self.reading)?;
         if let VerdictFacts::ExpectedLoss {
             remedy: Some(remedy),
@@ -241,6 +342,14 @@ impl fmt::Display for Summary {
         {
             writeln!(f, "remedy     {remedy}")?;
         }
+        let is_clean = matches!(self.verdict, VerdictFacts::Clean);
+        if !is_clean && self.simulated_s < self.until_s {
+            let (stopped, until) = (self.simulated_s, self.until_s);
+            writeln!(
+                f,
+                "stopped    at {stopped:.3} s of {until:.3} s: nothing was checked after that"
+            )?;
+        }
         for InvariantFacts {
             name,
             checks,
@@ -248,7 +357,9 @@ impl fmt::Display for Summary {
         } in &self.invariants
         {
             match witness {
-                None => writeln!(f, "  holds    {name} ({checks} checks)")?,
+                None if *checks == 0 => writeln!(f, "  untested {name}")?,
+                None if is_clean => writeln!(f, "  holds    {name} ({checks} checks)")?,
+                None => writeln!(f, "  so far   {name} ({checks} checks)")?,
                 Some(witness) => writeln!(f, "  BROKEN   {name}: {witness}")?,
             }
         }

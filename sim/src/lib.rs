@@ -43,11 +43,13 @@ mod mutant;
 mod network;
 mod node;
 mod notice;
+mod orders;
 mod pause;
 mod queue;
 mod reports;
 mod scenario;
 mod service;
+mod situation;
 mod snapshot;
 mod view;
 mod world;
@@ -71,12 +73,14 @@ pub use lab::{CHECKPOINT_BYTES, Comparison, Difference, Divergence, Happening, L
 pub use machine::{Operation, Reply};
 pub use mutant::Mutant;
 pub use notice::{Notice, NoticeKind};
+pub use orders::{AbandonedOrder, Orders};
 #[cfg(feature = "schema")]
 pub use scenario::schema::scenario_schema;
 pub use scenario::{
     ClockSpec, DiskSpec, FaultSpec, NetworkSpec, PruneSpec, RaftSpec, ReadSpec, Scenario,
     ScenarioError, ServiceSpec, SetSpec, WorkloadSpec,
 };
+pub use situation::{Situation, Situations};
 pub use snapshot::*;
 pub use view::Focus;
-pub use world::{ActionError, Outage, OutageCause, Recording, Scalings, World};
+pub use world::{ActionError, Agreement, Outage, OutageCause, Recording, Scalings, World};

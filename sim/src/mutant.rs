@@ -17,13 +17,31 @@ use crate::scenario::Scenario;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Mutant(Option<Broken>);
 
-/// A rule of one part of the kernel.
+/// A rule of one part of the kernel, or of its host.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Broken {
     Consensus(raft::Rule),
     Sets(crdt::Rule),
     Scaling(autoscale::Rule),
+    Host(HostRule),
 }
+
+/// A rule of the host: the code of a node that connects the parts of the kernel.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum HostRule {
+    /// A worker that was scaled in takes part in Raft again when a leader adds it.
+    ReturningWorkerRejoins,
+    /// A log on disk does not make a worker a member: outside the group it needs the leader's updates.
+    OldLogIsNotMembership,
+    /// A new leader finishes the removals that its predecessor ordered.
+    SuccessorFinishesRemovals,
+}
+
+const OF_HOSTS: [HostRule; 3] = [
+    HostRule::ReturningWorkerRejoins,
+    HostRule::OldLogIsNotMembership,
+    HostRule::SuccessorFinishesRemovals,
+];
 
 /// The rules of the autoscaler that a cluster depends on, whatever its policy. The others make a
 /// decision a good one, and are tested where decisions are.
@@ -47,7 +65,8 @@ impl Mutant {
         let consensus = raft::Rule::ALL.into_iter().map(Broken::Consensus);
         let sets = crdt::Rule::ALL.into_iter().map(Broken::Sets);
         let scaling = OF_CLUSTERS.into_iter().map(Broken::Scaling);
-        let all = consensus.chain(sets).chain(scaling);
+        let hosts = OF_HOSTS.into_iter().map(Broken::Host);
+        let all = consensus.chain(sets).chain(scaling).chain(hosts);
         all.map(|broken| Self(Some(broken))).collect()
     }
 
@@ -63,6 +82,7 @@ impl Mutant {
             Some(Broken::Consensus(rule)) => format!("{rule:?}"),
             Some(Broken::Sets(rule)) => format!("{rule:?}"),
             Some(Broken::Scaling(rule)) => format!("{rule:?}"),
+            Some(Broken::Host(rule)) => format!("{rule:?}"),
         };
         let mut name = String::new();
         for letter in rule.chars() {
@@ -72,6 +92,11 @@ impl Mutant {
             name.extend(letter.to_lowercase());
         }
         name
+    }
+
+    /// Whether the nodes break this rule of the host.
+    pub(crate) fn breaks(self, rule: HostRule) -> bool {
+        cfg!(feature = "mutants") && self.0 == Some(Broken::Host(rule))
     }
 }
 

@@ -41,6 +41,8 @@ pub(crate) enum Duty {
 #[derive(Clone, Debug)]
 pub(crate) struct Reports {
     latest: BTreeMap<NodeId, (Micros, Report)>,
+    /// When each replica was last admitted to the sets.
+    admitted: BTreeMap<NodeId, Micros>,
     max_age: Micros,
     /// Since when it listens.
     since: Micros,
@@ -51,6 +53,7 @@ impl Reports {
     pub(crate) fn new(interval: Micros, now: Micros) -> Self {
         Self {
             latest: BTreeMap::new(),
+            admitted: BTreeMap::new(),
             max_age: Micros(interval.0.saturating_mul(3)),
             since: now,
         }
@@ -67,10 +70,15 @@ impl Reports {
         (now.since(*at) <= self.max_age).then_some(report)
     }
 
-    /// For how long nothing was heard of a node.
+    /// A node was admitted to the sets. Its first report may still be on its way, so it is not silent yet.
+    pub(crate) fn expect_from(&mut self, now: Micros, node: NodeId) {
+        self.admitted.insert(node, now);
+    }
+
+    /// How long a node has been silent since it was admitted.
     pub(crate) fn silence(&self, now: Micros, node: NodeId) -> Micros {
         let last = self.latest.get(&node).map_or(self.since, |(at, _)| *at);
-        now.since(last)
+        now.since(last.max(self.admitted.get(&node).copied().unwrap_or_default()))
     }
 
     /// The fleet as this node sees it: the voters that are there for good, and the workers there

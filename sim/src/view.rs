@@ -74,7 +74,7 @@ fn node_view(world: &World, node: &Node) -> Option<NodeView> {
     };
     let store = node.replica.as_ref().map(Replica::store);
     let root = set_path();
-    let is_member = node.raft.is_some() || !node.raft_disk.durable().is_blank();
+    let is_member = node.raft.is_some() || node.has_joined_group();
     Some(NodeView {
         id: node.id,
         process,

@@ -3,7 +3,7 @@
 use std::ops::ControlFlow;
 
 use quorate_sim::Mutant;
-use quorate_sim::gallery::{hunt, observe, scenes, specimens};
+use quorate_sim::gallery::{all_scenes, hunt, observe, specimens};
 
 #[test]
 fn every_mutant_is_killed_by_its_own_invariant() {
@@ -24,9 +24,9 @@ fn every_mutant_is_killed_by_its_own_invariant() {
 
 #[test]
 fn the_program_without_a_bug_violates_nothing_in_any_scene() {
-    for scene in scenes() {
+    for scene in all_scenes() {
         for seed in 0..6 {
-            let seen = observe(&scene, seed, Mutant::NONE, None).unwrap();
+            let seen = observe(scene, seed, Mutant::NONE, None).unwrap();
             assert!(
                 seen.violations.is_empty(),
                 "{} {seed}: {seen:?}",

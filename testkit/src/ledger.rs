@@ -97,6 +97,11 @@ impl Ledger {
         self.now
     }
 
+    /// The number of the current event, counted from 1.
+    pub fn event(&self) -> u64 {
+        self.event
+    }
+
     /// Counts a check; `broken` says how, if it failed. The first witness is kept.
     #[inline]
     pub fn check(&mut self, invariant: Invariant, broken: Option<Finding>) {

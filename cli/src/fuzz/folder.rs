@@ -4,7 +4,7 @@ use std::fs::{self, File, TryLockError};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-use quorate_sim::fuzz::{Campaign, Model, Signature};
+use quorate_sim::fuzz::{Campaign, Coverage, Model, Signature};
 use quorate_sim::{Mutant, Scenario};
 
 use crate::atomic;
@@ -12,6 +12,8 @@ use crate::failure::Failure;
 
 /// The file that says what is done.
 const STATE: &str = "campaign.json";
+/// The file that says which rare situations were reached. Release 0.1.0 did not write it.
+const COVERAGE: &str = "coverage.json";
 /// The file that is locked while a campaign is at work.
 const LOCK: &str = "campaign.lock";
 /// How often the state is written while nothing is found.
@@ -74,6 +76,21 @@ impl Folder {
         Ok(campaign)
     }
 
+    /// The situations that the campaign has reached so far.
+    pub(super) fn coverage(&self) -> Result<Coverage, Failure> {
+        let path = self.path.join(COVERAGE);
+        if !path.exists() || !self.path.join(STATE).exists() {
+            return Ok(Coverage::default());
+        }
+        let json =
+            fs::read_to_string(&path).map_err(|error| Failure::Unreadable(path.clone(), error))?;
+        serde_json::from_str(&json).map_err(|error| {
+            let what =
+                format!("{error}; delete this file to continue the campaign without its counts");
+            Failure::State(path, what)
+        })
+    }
+
     /// The scenarios that are kept of a failure: as it was found, and the smallest. What cannot be read is
     /// told and left as it is.
     pub(super) fn scenarios(&self, signature: &Signature) -> Vec<Scenario> {
@@ -90,15 +107,13 @@ impl Folder {
         read.collect()
     }
 
-    /// Writes the scenario of a failure, and that it was found.
+    /// Writes the scenario of a failure.
     pub(super) fn write_failure(
-        &mut self,
+        &self,
         signature: &Signature,
         scenario: &Scenario,
-        campaign: &Campaign,
     ) -> Result<(), Failure> {
-        atomic::write(&self.found(signature), &scenario.to_json())?;
-        self.write(campaign)
+        atomic::write(&self.found(signature), &scenario.to_json())
     }
 
     /// Writes the smallest scenario of a failure.
@@ -111,16 +126,31 @@ impl Folder {
     }
 
     /// Writes what is done, if that was some time ago.
-    pub(super) fn write_now_and_then(&mut self, campaign: &Campaign) -> Result<(), Failure> {
+    pub(super) fn write_now_and_then(
+        &mut self,
+        campaign: &Campaign,
+        coverage: &Coverage,
+    ) -> Result<(), Failure> {
         if self.written.elapsed() < INTERVAL {
             return Ok(());
         }
-        self.write(campaign)
+        self.write(campaign, coverage)
     }
 
-    /// Writes what is done.
-    pub(super) fn write(&mut self, campaign: &Campaign) -> Result<(), Failure> {
+    /// Writes the progress. Coverage comes first: after a crash in between, seeds run again but count once.
+    pub(super) fn write(
+        &mut self,
+        campaign: &Campaign,
+        coverage: &Coverage,
+    ) -> Result<(), Failure> {
         self.written = Instant::now();
+        let json = serde_json::to_string_pretty(coverage).expect("plain data has a JSON form");
+        atomic::write(&self.path.join(COVERAGE), &json)?;
+        self.write_campaign(campaign)
+    }
+
+    /// Writes which seeds are done and what they found.
+    pub(super) fn write_campaign(&self, campaign: &Campaign) -> Result<(), Failure> {
         atomic::write(&self.path.join(STATE), &campaign.to_json())
     }
 

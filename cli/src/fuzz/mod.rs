@@ -4,6 +4,7 @@
 //! that was found is lost; and the folder says which seeds are done, so the same command goes on
 //! where it was. What is found does not depend on how many threads look for it.
 
+mod coverage;
 mod folder;
 mod retrial;
 mod seeds;
@@ -15,7 +16,7 @@ use std::time::{Duration, Instant};
 
 use clap::Args;
 use quorate_sim::Mutant;
-use quorate_sim::fuzz::{Campaign, Failure as Known, LossTally, Model, Signature};
+use quorate_sim::fuzz::{Campaign, Coverage, Failure as Known, LossTally, Model, Signature};
 use quorate_sim::shrink::{DEFAULT_RUNS, NotFailing, story};
 use serde_json::{Value, json};
 
@@ -72,8 +73,11 @@ pub(crate) fn run(arguments: &FuzzArguments) -> Result<ExitCode, Failure> {
         Some(folder) => folder.campaign(mutant, model)?,
         None => Campaign::new(&mutant.name(), model),
     };
+    let mut reached = folder
+        .as_ref()
+        .map_or_else(|| Ok(Coverage::default()), Folder::coverage)?;
     interrupt::listen();
-    let retrial = match &mut folder {
+    let retrial = match &folder {
         Some(folder) => shrink::quiet_panics(|| Retrial::of(folder, &mut campaign, mutant))?,
         None => Retrial::default(),
     };
@@ -88,6 +92,7 @@ pub(crate) fn run(arguments: &FuzzArguments) -> Result<ExitCode, Failure> {
             jobs,
             mutant,
             &mut campaign,
+            &mut reached,
             folder.as_mut(),
         )
     })?;
@@ -97,9 +102,11 @@ pub(crate) fn run(arguments: &FuzzArguments) -> Result<ExitCode, Failure> {
     if arguments.json {
         let mut object = to_json(arguments, &campaign, ran, took, &found);
         object["mended"] = retrial.mended.iter().map(failure_json).collect();
+        object["coverage"] = coverage::to_json(&reached);
         println!("{object}");
     } else {
         print(arguments, &campaign, ran, took, &retrial);
+        coverage::print(&reached, campaign.done.len());
         for found in found {
             print!("\n{}", found.words);
         }

@@ -5,7 +5,9 @@
 
 use std::collections::BTreeMap;
 
-use quorate_sim::fuzz::{Campaign, Failure as Known, Outcome, Signature, run_with, swarm_of};
+use quorate_sim::fuzz::{
+    Campaign, Failure as Known, Outcome, Signature, campaign_scenario, run_with,
+};
 use quorate_sim::{Mutant, Scenario};
 
 use super::folder::Folder;
@@ -24,7 +26,7 @@ pub(super) struct Retrial {
 impl Retrial {
     /// Runs the scenarios of all known failures, until there is an interruption.
     pub(super) fn of(
-        folder: &mut Folder,
+        folder: &Folder,
         campaign: &mut Campaign,
         mutant: Mutant,
     ) -> Result<Self, Failure> {
@@ -38,7 +40,7 @@ impl Retrial {
             }
             let mut scenarios = folder.scenarios(&signature);
             if scenarios.is_empty() {
-                scenarios.push(swarm_of(campaign.model, failure.seed));
+                scenarios.push(campaign_scenario(campaign.model, failure.seed));
             }
             let (scenario, outcome) = try_all(scenarios, &failure, mutant)?;
             let found = outcome
@@ -52,7 +54,8 @@ impl Retrial {
                 }
                 Some(mended) => {
                     if let Some(other) = found {
-                        folder.write_failure(&other, &scenario, campaign)?;
+                        folder.write_failure(&other, &scenario)?;
+                        folder.write_campaign(campaign)?;
                         let failing = (failure.seed, scenario);
                         retrial.failing.insert(other.id(), failing);
                     }
@@ -61,7 +64,7 @@ impl Retrial {
             }
         }
         if !retrial.mended.is_empty() {
-            folder.write(campaign)?;
+            folder.write_campaign(campaign)?;
         }
         Ok(retrial)
     }
@@ -76,7 +79,7 @@ impl Retrial {
         let tried = self.failing.get(&signature.id());
         let tried = tried.filter(|(tried, _)| *tried == seed);
         tried.map_or_else(
-            || swarm_of(campaign.model, seed),
+            || campaign_scenario(campaign.model, seed),
             |(_, scenario)| scenario.clone(),
         )
     }

@@ -7,8 +7,10 @@ use std::thread;
 use std::time::Duration;
 
 use indicatif::{ProgressBar, ProgressStyle};
-use quorate_sim::Mutant;
-use quorate_sim::fuzz::{Campaign, Model, News, Outcome, Ranges, run_with, swarm_of};
+use quorate_sim::fuzz::{
+    Campaign, Coverage, Model, News, Outcome, Ranges, campaign_scenario, explore,
+};
+use quorate_sim::{Mutant, Situations};
 
 use super::folder::Folder;
 use super::seeds::Seeds;
@@ -26,6 +28,7 @@ pub(super) fn run_all(
     jobs: usize,
     mutant: Mutant,
     campaign: &mut Campaign,
+    coverage: &mut Coverage,
     mut folder: Option<&mut Folder>,
 ) -> Result<(), Failure> {
     let progress = progress_bar(seeds);
@@ -39,14 +42,17 @@ pub(super) fn run_all(
             scope.spawn(move || run_some(seeds, next, done, (mutant, model), &sender));
         }
         drop(sender);
-        for (seed, found) in receiver {
+        for (seed, found, situations) in receiver {
+            coverage.record(seed, situations);
             let news = campaign.record(seed, &found);
             let written = match (&mut folder, &found.violation, news) {
                 (Some(folder), Some(violation), News::Failure) => {
-                    let scenario = swarm_of(model, seed);
-                    folder.write_failure(&violation.signature(), &scenario, campaign)
+                    let scenario = campaign_scenario(model, seed);
+                    folder
+                        .write_failure(&violation.signature(), &scenario)
+                        .and_then(|()| folder.write(campaign, coverage))
                 }
-                (Some(folder), _, _) => folder.write_now_and_then(campaign),
+                (Some(folder), _, _) => folder.write_now_and_then(campaign, coverage),
                 _ => Ok(()),
             };
             if written.is_err() {
@@ -65,7 +71,7 @@ pub(super) fn run_all(
     });
     progress.finish_and_clear();
     outcome?;
-    folder.map_or(Ok(()), |folder| folder.write(campaign))
+    folder.map_or(Ok(()), |folder| folder.write(campaign, coverage))
 }
 
 /// Takes the next seed until there is none, or it is interrupted.
@@ -74,7 +80,7 @@ fn run_some(
     next: &AtomicU64,
     done: &Ranges,
     (mutant, model): (Mutant, Model),
-    sender: &Sender<(u64, Outcome)>,
+    sender: &Sender<(u64, Outcome, Situations)>,
 ) {
     while !interrupt::happened() {
         let seed = next.fetch_add(1, Ordering::Relaxed);
@@ -84,9 +90,9 @@ fn run_some(
         if done.contains(seed) {
             continue;
         }
-        let outcome = run_with(&swarm_of(model, seed), mutant);
-        let outcome = outcome.expect("a swarm's scenario is a possible one");
-        if sender.send((seed, outcome)).is_err() {
+        let explored = explore(&campaign_scenario(model, seed), mutant);
+        let (outcome, situations) = explored.expect("a generated scenario is valid");
+        if sender.send((seed, outcome, situations)).is_err() {
             return;
         }
     }

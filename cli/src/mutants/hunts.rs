@@ -5,7 +5,7 @@ use std::ops::ControlFlow;
 
 use indicatif::{ProgressBar, ProgressStyle};
 use quorate_sim::Mutant;
-use quorate_sim::gallery::{Hunt, Specimen, hunt, observe, scenes, specimens};
+use quorate_sim::gallery::{Hunt, Specimen, all_scenes, hunt, observe, specimens};
 
 use crate::failure::Failure;
 use crate::mutant::Named;
@@ -92,12 +92,12 @@ fn progress(length: usize) -> ProgressBar {
 /// What the program without a bug violates in any scene.
 fn false_alarms(seeds: u64) -> Result<Vec<FalseAlarm>, Failure> {
     let mut alarms = Vec::new();
-    for scene in scenes() {
+    for scene in all_scenes() {
         for seed in 0..seeds {
             if interrupt::happened() {
                 return Ok(alarms);
             }
-            let seen = observe(&scene, seed, Mutant::NONE, None).map_err(Failure::SetUp)?;
+            let seen = observe(scene, seed, Mutant::NONE, None).map_err(Failure::SetUp)?;
             let violations = seen.violations.iter();
             let words = violations.map(|it| format!("{}: {}", it.invariant, it.words));
             alarms.extend(words.chain(seen.panic).map(|words| FalseAlarm {

@@ -35,6 +35,28 @@ fn a_campaign_is_summed_up_the_same_with_any_number_of_threads() {
 }
 
 #[test]
+fn a_campaign_reports_the_situations_it_reached_and_those_it_never_reached() {
+    let out = folder("coverage");
+    let short = json(&["fuzz", "--seeds", "13..15", "--out", &out, "--json"]);
+    let never = short["coverage"]["never"].as_array().unwrap();
+    assert!(never.contains(&"third_cycle".into()), "{never:?}");
+    // Seed 15 is a long run.
+    let long = json(&["fuzz", "--seeds", "13..16", "--out", &out, "--json"]);
+    assert_eq!(long["coverage"]["runs"], 3);
+    let reached = &long["coverage"]["reached"]["third_cycle"];
+    assert_eq!(*reached, serde_json::json!({ "runs": 1, "seed": 15 }));
+
+    // A folder of release 0.1.0 has no counts.
+    fs::remove_file(PathBuf::from(&out).join("coverage.json")).unwrap();
+    let text = quorate(&["fuzz", "--seeds", "13..17", "--out", &out]).stdout;
+    assert!(text.contains("counted in only 1 of the 4 runs"), "{text}");
+    assert!(
+        text.contains("never      a worker was scaled in for the third time"),
+        "{text}"
+    );
+}
+
+#[test]
 fn a_campaign_goes_on_where_it_was() {
     let out = folder("campaign");
     let first = json(&["fuzz", "--seeds", "0..3", "--out", &out, "--json"]);

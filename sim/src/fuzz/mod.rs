@@ -10,12 +10,16 @@
 //!
 //! - [`swarm`], [`swarm_of`]: a seed becomes a scenario; [`Fault`] is what can be in it, and outside of
 //!   the fault model [`OutsideFault`].
-//! - [`run`], [`run_with`]: a scenario becomes an [`Outcome`].
+//! - [`long_swarm`]: a scenario with several scaling cycles. [`campaign_scenario`] mixes both kinds.
+//! - [`run`], [`run_with`]: a scenario becomes an [`Outcome`]. [`explore`] also lists the rare situations that
+//!   the run reached, and [`Coverage`] counts them for a campaign.
 //! - [`Peace`]: the end of a run, in which all must come right again.
 //! - [`Campaign`]: many outcomes become a few distinct [`Failure`]s.
 
 mod campaign;
+mod coverage;
 mod fault;
+mod long;
 mod outcome;
 mod outside;
 mod peace;
@@ -23,10 +27,12 @@ mod ranges;
 mod swarm;
 
 pub use campaign::{Campaign, Failure, LossTally, News};
+pub use coverage::{Coverage, Reached};
 pub use fault::Fault;
+pub use long::{campaign_scenario, long_swarm};
 #[cfg(feature = "mutants")]
 pub(crate) use outcome::words_of;
-pub use outcome::{ExpectedLoss, Outcome, Signature, Violation, run, run_with};
+pub use outcome::{ExpectedLoss, Outcome, Signature, Violation, explore, run, run_with};
 pub use outside::OutsideFault;
 pub use peace::Peace;
 pub use ranges::Ranges;

@@ -13,6 +13,7 @@ use crate::fault_model::{Breach, Loss, Verdict};
 use crate::mutant::Mutant;
 use crate::observer::Invariant;
 use crate::scenario::{Scenario, ScenarioError};
+use crate::situation::Situations;
 use crate::world::{Recording, World};
 
 /// What came of a run. The same scenario has the same outcome, wherever it runs.
@@ -88,6 +89,14 @@ pub fn run(scenario: &Scenario) -> Result<Outcome, ScenarioError> {
 
 /// Runs a scenario on a program with a bug.
 pub fn run_with(scenario: &Scenario, mutant: Mutant) -> Result<Outcome, ScenarioError> {
+    explore(scenario, mutant).map(|(outcome, _)| outcome)
+}
+
+/// Like [`run_with`], and also returns the rare situations that the run reached.
+pub fn explore(
+    scenario: &Scenario,
+    mutant: Mutant,
+) -> Result<(Outcome, Situations), ScenarioError> {
     let mut world = World::with_mutant(scenario.clone(), None, Recording::Off, mutant)?;
     // A kernel that finds itself in an impossible state panics, which is a failure like any other.
     // The world is not used afterwards but for its counts.
@@ -103,13 +112,14 @@ pub fn run_with(scenario: &Scenario, mutant: Mutant) -> Result<Outcome, Scenario
             Some(breach) => (None, Some(ExpectedLoss { breach, violation })),
         },
     };
-    Ok(Outcome {
+    let outcome = Outcome {
         events: world.events(),
         simulated: world.now(),
         digest: world.digest(),
         violation,
         loss,
-    })
+    };
+    Ok((outcome, world.situations()))
 }
 
 /// What a panic said.

@@ -52,20 +52,14 @@ pub fn swarm_of(model: Model, seed: u64) -> Scenario {
         scenario.load = crowd(voters);
         scenario.service.startup = Micros::from_secs(1 + random.below(6));
     }
-    scenario.network = network(&mut random);
-    scenario.raft = consensus(&mut random, &scenario.network);
+    draw_settings(&mut scenario, &mut random);
     let silence = match workers {
         0 => peace::silence(&scenario.raft),
         _ => peace::silence(&scenario.raft).max(peace::CATCH_UP),
     };
     scenario.until = troubled + peace::USE + silence;
-    scenario.disk = disk(&mut random);
-    scenario.clocks = clocks(&mut random);
-    scenario.sets = sets(&mut random);
-    scenario.workload = workload(&mut random);
     scenario.workload.until = troubled + peace::USE;
-    fit_to_pipeline(&mut scenario.workload, &mut scenario.raft);
-    let mut draw = Draw {
+    let draw = Draw {
         random: &mut random,
         voters: u64::from(voters),
         nodes: u64::from(voters + workers),
@@ -73,15 +67,31 @@ pub fn swarm_of(model: Model, seed: u64) -> Scenario {
         until: troubled,
         actions: Vec::new(),
     };
+    scenario.actions = add_faults(draw, model);
+    scenario
+}
+
+/// Draws the settings of the network, Raft, the disks, the clocks, the sets and the workload.
+pub(super) fn draw_settings(scenario: &mut Scenario, random: &mut Random) {
+    scenario.network = network(random);
+    scenario.raft = consensus(random, &scenario.network);
+    scenario.disk = disk(random);
+    scenario.clocks = clocks(random);
+    scenario.sets = sets(random);
+    scenario.workload = workload(random);
+    fit_to_pipeline(&mut scenario.workload, &mut scenario.raft);
+}
+
+/// Adds random faults to the actions drawn so far, and repairs everything at `draw.until`.
+pub(super) fn add_faults(mut draw: Draw<'_>, model: Model) -> Vec<TimedAction> {
     strike_all(&mut draw);
     if model == Model::Outside {
         outside::strike_some(&mut draw, START);
     }
     let mut actions = draw.actions;
     actions.sort_by_key(|timed| timed.at);
-    make_peace(&mut actions, troubled);
-    scenario.actions = actions;
-    scenario
+    make_peace(&mut actions, draw.until);
+    actions
 }
 
 /// Draws which faults there are, and lets each strike a few times.

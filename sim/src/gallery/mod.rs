@@ -21,4 +21,6 @@ mod specimens;
 pub use hunt::{Hunt, Kill, Observed, hunt, observe};
 pub use precedents::Precedent;
 pub use scenes::Scene;
-pub use specimens::{Specimen, scenes, specimens};
+#[expect(deprecated, reason = "released programs may use it")]
+pub use specimens::scenes;
+pub use specimens::{Specimen, all_scenes, specimens};

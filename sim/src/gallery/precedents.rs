@@ -24,7 +24,7 @@ impl Specimen {
 }
 
 /// The rule, the system, and what happened.
-const PRECEDENTS: [(&str, &str, &str); 14] = [
+const PRECEDENTS: [(&str, &str, &str); 15] = [
     (
         "commits_own_term_only",
         "LogCabin",
@@ -94,6 +94,11 @@ const PRECEDENTS: [(&str, &str, &str); 14] = [
         "stamps_are_hybrid",
         "Cassandra",
         "In Cassandra the higher timestamp wins, so a clock that is behind loses the later write.",
+    ),
+    (
+        "old_log_is_not_membership",
+        "Quorate",
+        "In the simulator of Quorate 0.1.0, a worker that was scaled in and ordered again never rejoined.",
     ),
 ];
 

@@ -2,7 +2,7 @@
 
 use super::scenes::{
     BEHIND, CLOSINGS, CROWDS, DEAF_LEADER, DUELS, FENCES, GROWTH, HANDOVER, LEASES, NEWCOMERS,
-    OVERTAKEN, RETURNS, SLOW_DISKS, SWARM, Scene,
+    OVERTAKEN, RETURNS, SLOW_DISKS, SWARM, Scene, WAVES,
 };
 use crate::mutant::Mutant;
 use crate::observer::Invariant;
@@ -23,9 +23,9 @@ pub struct Specimen {
 /// A row of the catalogue: the name of a rule, who owns it, where it shows, what is done wrong.
 type Row = (&'static str, Invariant, Scene, &'static str);
 
-/// Every kind of scene.
-pub fn scenes() -> [Scene; 14] {
-    [
+/// Every kind of scene. Later releases may add more.
+pub fn all_scenes() -> &'static [Scene] {
+    &[
         SWARM,
         DUELS,
         SLOW_DISKS,
@@ -40,12 +40,22 @@ pub fn scenes() -> [Scene; 14] {
         CLOSINGS,
         RETURNS,
         CROWDS,
+        WAVES,
     ]
+}
+
+/// The first 14 kinds of scene.
+#[deprecated(
+    since = "0.1.1",
+    note = "use `all_scenes`, which includes the newer scenes"
+)]
+pub fn scenes() -> [Scene; 14] {
+    std::array::from_fn(|index| all_scenes()[index])
 }
 
 /// Every mutant of this build; none without the feature `mutants`.
 pub fn specimens() -> Vec<Specimen> {
-    let rows = CONSENSUS.iter().chain(&SETS).chain(&SCALING);
+    let rows = CONSENSUS.iter().chain(&SETS).chain(&SCALING).chain(&HOSTS);
     let specimen = |&(name, owner, scene, bug): &Row| {
         Some(Specimen {
             mutant: Mutant::find(name)?,
@@ -288,6 +298,28 @@ const SCALING: [Row; 5] = [
         Invariant::ScaleBudget,
         CROWDS,
         "a share of the fleet is one of the fleet as it has grown meanwhile",
+    ),
+];
+
+/// Bugs in the host. Each misses one of the deadlines that refine liveness.
+const HOSTS: [Row; 3] = [
+    (
+        "returning_worker_rejoins",
+        Invariant::Liveness,
+        WAVES,
+        "a worker that was scaled in ignores the leader that adds it again",
+    ),
+    (
+        "old_log_is_not_membership",
+        Invariant::Liveness,
+        WAVES,
+        "a returning worker is fenced at once, and expects to learn that from a log it is no longer sent",
+    ),
+    (
+        "successor_finishes_removals",
+        Invariant::Liveness,
+        WAVES,
+        "a new leader does not finish the removals that its predecessor ordered",
     ),
 ];
 

@@ -71,6 +71,14 @@ pub(crate) enum Applied {
     },
     /// The membership of the sets has changed.
     Replicas,
+    /// The membership of the sets has changed, and has admitted the replica of a node.
+    Admitted {
+        node: NodeId,
+        /// Whether it had been a member before.
+        returns: bool,
+        /// Whether it brought events of a replica that was already closed.
+        reopens: bool,
+    },
     /// Orders for the platform, of a leader's autoscaler: those that change the size and were not
     /// applied before, and the workers to boot.
     Scaling {
@@ -219,9 +227,20 @@ impl StateMachine {
         let Ok(table) = self.table.apply(index, &entry) else {
             return Applied::Nothing;
         };
+        let applied = match &entry {
+            crdt::Entry::Readmit { replica, seen } => Applied::Admitted {
+                node: replica.node,
+                returns: self.table.member(*replica).is_some(),
+                reopens: self
+                    .table
+                    .closed()
+                    .any(|(closed, at)| seen.get(closed) > at),
+            },
+            _ => Applied::Replicas,
+        };
         self.table = Arc::new(table);
         self.admissions.push((index, Arc::new(entry)));
-        Applied::Replicas
+        applied
     }
 
     /// Applies the orders of a leader, unless it led in another term than the entry was written in: a

@@ -15,6 +15,7 @@ use crate::machine::{Applied, Command};
 use crate::network::Parcel;
 use crate::notice::NoticeKind;
 use crate::queue::NodeEvent;
+use crate::situation::Situation;
 use crate::world::Environment;
 
 /// A step of a member that is not over before committed entries are applied.
@@ -95,6 +96,9 @@ impl Node {
     /// Gives the disk what a step asked to be written, with the state of the snapshot that it starts
     /// over from, if it does.
     fn persist(&mut self, env: &mut Environment, persist: Persist) {
+        if persist.truncate_from.is_some() {
+            env.situations.insert(Situation::LogTruncated);
+        }
         let wanted = persist.snapshot.as_ref().map(|it| it.position.index);
         let received = &mut self.snapshots.received;
         let received = received.take_if(|(at, _)| Some(*at) == wanted);
@@ -113,6 +117,9 @@ impl Node {
             Some(change) => {
                 if change.to == Role::Leader {
                     env.observer.scaling.term_began(change.term);
+                    if self.id.0 > u64::from(env.scenario.voters) {
+                        env.situations.insert(Situation::WorkerLed);
+                    }
                 }
                 NoticeKind::Role {
                     from: change.from,

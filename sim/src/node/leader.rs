@@ -9,6 +9,7 @@ use quorate::{Micros, NodeId};
 
 use super::Node;
 use crate::machine::{Memory, Scaling, WorkerState};
+use crate::mutant::HostRule;
 use crate::network::Parcel;
 use crate::reports::Duty;
 use crate::scenario::Scenario;
@@ -137,8 +138,13 @@ impl Node {
     pub(crate) fn leaving(&self) -> Vec<(NodeId, Option<Member>)> {
         let table = self.machine.table();
         let workers = self.machine.fleet().workers();
+        let finishes = |order: OrderId| {
+            order.term == self.last.term || !self.mutant.breaks(HostRule::SuccessorFinishesRemovals)
+        };
         workers
-            .filter(|(_, state)| matches!(state, WorkerState::Leaving { .. }))
+            .filter(
+                |(_, state)| matches!(state, WorkerState::Leaving { order } if finishes(*order)),
+            )
             .map(|(worker, _)| (worker, table.member(ReplicaId::first(worker))))
             .collect()
     }

@@ -21,7 +21,7 @@ use quorate::{Micros, NodeId};
 use crate::clock::Clock;
 use crate::disk::{RaftDisk, ReplicaDisk, VoterImage};
 use crate::machine::StateMachine;
-use crate::mutant::Mutant;
+use crate::mutant::{HostRule, Mutant};
 use crate::pause::Pause;
 use crate::queue::{Event, NodeEvent};
 use crate::reports::Reports;
@@ -96,6 +96,10 @@ pub(crate) struct Node {
     pub(crate) duty_sent: Micros,
     /// The last order for which it was asked to hand over what it has.
     pub(crate) handover: Option<OrderId>,
+    /// How many times this worker has been scaled in.
+    pub(crate) times_scaled_in: u32,
+    /// Whether it was scaled in and no leader has added it to the group since. This is stored on its disk.
+    pub(crate) has_left_group: bool,
     pub(crate) service: Service,
     /// When the armed timers fire; the far future if none is armed.
     pub(crate) raft_timer: Micros,
@@ -146,6 +150,8 @@ impl Node {
             duty_term: 0,
             duty_sent: Micros::ZERO,
             handover: None,
+            times_scaled_in: 0,
+            has_left_group: false,
             service: Service::IDLE,
             raft_timer: Micros::MAX,
             replica_timer: Micros::MAX,
@@ -214,6 +220,13 @@ impl Node {
     /// Whether it has died and not been restarted.
     pub(crate) fn is_crashed(&self) -> bool {
         matches!(self.process, Process::Crashed | Process::CrashedDraining)
+    }
+
+    /// Whether it belongs to the Raft group, as far as its disk says. A worker that was scaled in still has its
+    /// old log, but is an outsider until a leader adds it again.
+    pub(crate) fn has_joined_group(&self) -> bool {
+        let has_left = self.has_left_group && !self.mutant.breaks(HostRule::OldLogIsNotMembership);
+        !has_left && !self.raft_disk.durable().is_blank()
     }
 
     /// Whether it takes work.

@@ -16,6 +16,7 @@ use crate::pause::Pause;
 use crate::queue::NodeEvent;
 use crate::reports::Reports;
 use crate::service::Service;
+use crate::situation::Situation;
 use crate::world::{ActionError, Environment, values};
 
 impl Node {
@@ -26,7 +27,7 @@ impl Node {
         let scenario = Arc::clone(&env.scenario);
         self.life += 1;
         self.reports = Reports::new(scenario.service.report_interval, env.now);
-        if self.id.0 <= u64::from(scenario.voters) || !self.raft_disk.durable().is_blank() {
+        if self.id.0 <= u64::from(scenario.voters) || self.has_joined_group() {
             self.start_raft(env)?;
         }
         self.process = match self.process {
@@ -60,6 +61,9 @@ impl Node {
     /// [`start`](Self::start).
     pub(crate) fn join_group(&mut self, env: &mut Environment) -> Result<(), ActionError> {
         self.start_raft(env)?;
+        if std::mem::take(&mut self.has_left_group) {
+            env.situations.insert(Situation::WorkerRejoined);
+        }
         self.observe_start(env);
         Ok(())
     }
@@ -67,6 +71,9 @@ impl Node {
     fn start_raft(&mut self, env: &mut Environment) -> Result<(), ActionError> {
         let scenario = &env.scenario;
         let (restored, state) = self.raft_disk.durable().restored();
+        if state.is_some() {
+            env.situations.insert(Situation::RestartFromSnapshot);
+        }
         self.machine = match state {
             Some(state) => StateMachine::restored(&state),
             None => self.mutant.machine(scenario),
@@ -108,8 +115,22 @@ impl Node {
         self.last.fresh.clear();
     }
 
+    /// The worker has left the cluster and is switched off. It keeps its disks.
+    pub(crate) fn scale_in(&mut self, env: &mut Environment) {
+        self.halt(Process::Absent);
+        self.has_left_group = !self.raft_disk.durable().is_blank();
+        self.times_scaled_in += 1;
+        env.situations.insert(Situation::WorkerStopped);
+        if self.times_scaled_in == 3 {
+            env.situations.insert(Situation::ThirdCycle);
+        }
+    }
+
     /// The machine crashes.
     pub(crate) fn crash(&mut self, env: &mut Environment) {
+        if self.process == Process::Draining {
+            env.situations.insert(Situation::CrashWhileDraining);
+        }
         let random = &mut env.disk_random;
         // One draw decides about both disks: they are parts of one machine.
         let tearing = if self.disk.torn_permille > 0 && random.chance(self.disk.torn_permille) {
@@ -130,6 +151,9 @@ impl Node {
 
     /// Tells the observer what a crash has left of the writes to the log, and that the process is gone.
     fn observe_crash(&self, env: &mut Environment, log: &Remains<VoterImage>) {
+        if log.torn.is_some() {
+            env.situations.insert(Situation::TornWrite);
+        }
         let (consensus, ledger) = env.consensus();
         for done in &log.done {
             match *done {
@@ -140,6 +164,9 @@ impl Node {
         }
         if let Some(torn) = &log.torn {
             consensus.torn(ledger, self.id, &torn.parts, torn.entries);
+        }
+        if log.lost > 0 {
+            consensus.rolled_back(ledger, self.id, &self.raft_disk.durable().restored().0);
         }
         consensus.crashed(ledger, self.id);
     }

@@ -13,6 +13,7 @@ use crate::machine::WorkerState;
 use crate::network::Parcel;
 use crate::notice::NoticeKind;
 use crate::queue::NodeEvent;
+use crate::situation::Situation;
 use crate::world::Environment;
 use crate::world::values::{counter_path, is_register};
 
@@ -160,6 +161,7 @@ impl Node {
         }
         let pruned = effects.pruned.as_ref();
         if let Some(report) = pruned.filter(|report| report.tags_removed > 0) {
+            env.situations.insert(Situation::TombstonesPruned);
             let kind = NoticeKind::Pruned {
                 records: report.tags_removed,
                 bytes: report.bytes_before - report.bytes_after,

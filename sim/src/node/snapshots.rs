@@ -14,6 +14,7 @@ use crate::disk::VoterWrite;
 use crate::machine::StateMachine;
 use crate::network::Parcel;
 use crate::queue::NodeEvent;
+use crate::situation::Situation;
 use crate::world::Environment;
 
 /// Snapshots under way to the disk.
@@ -86,6 +87,7 @@ impl Node {
         let is_later = index > self.machine.applied_index();
         if is_later {
             self.machine = machine;
+            env.situations.insert(Situation::SnapshotInstalled);
             let (consensus, ledger) = env.consensus();
             consensus.state_installed(ledger, self.id, index, self.machine.digest());
         }

@@ -10,6 +10,7 @@
 //! world), and what no node can refer to any more is forgotten.
 
 mod clients;
+mod deadlines;
 mod scaling;
 mod sets;
 
@@ -22,6 +23,7 @@ use crate::machine::Execution;
 use crate::snapshot::InvariantView;
 
 pub use clients::{Answer, Clients, Executions, OperationId, Registers};
+pub(crate) use deadlines::{CATCH_UP_LIMIT, Deadlines, LogPosition};
 pub use quorate_testkit::{
     Confirmation, Consensus, Disturbance, Invariant, InvariantGroup, Ledger, Reach, Violation,
 };
@@ -134,15 +136,25 @@ impl Observer {
 
     /// One row per invariant, those of a group together.
     pub fn rows(&self) -> Vec<InvariantView> {
-        let view = |(invariant, tally): (Invariant, &Tally)| InvariantView {
-            name: invariant.name(),
-            statement: invariant.statement(),
-            group: invariant.group().name(),
-            checks: tally.checks,
-            last_checked: tally.last_checked,
-            event: tally.violation.as_ref().map(|violation| violation.event),
-            witness: tally.violation.as_ref().map(ToString::to_string),
-        };
+        let view =
+            |(it, tally): (Invariant, &Tally)| row(it.name(), it.statement(), it.group(), tally);
         self.ledger.tallies().map(view).collect()
+    }
+}
+
+fn row(
+    name: &'static str,
+    statement: &'static str,
+    group: InvariantGroup,
+    tally: &Tally,
+) -> InvariantView {
+    InvariantView {
+        name,
+        statement,
+        group: group.name(),
+        checks: tally.checks,
+        last_checked: tally.last_checked,
+        event: tally.violation.as_ref().map(|violation| violation.event),
+        witness: tally.violation.as_ref().map(ToString::to_string),
     }
 }

@@ -16,6 +16,7 @@ use crate::notice::{Notice, NoticeKind};
 use crate::observer::{Consensus, Ledger, Observer, Scaling, Sets};
 use crate::queue::{Event, Queue};
 use crate::scenario::{DiskSpec, Scenario};
+use crate::situation::Situations;
 
 /// What all nodes and clients share.
 #[derive(Clone, Debug)]
@@ -31,6 +32,7 @@ pub(crate) struct Environment {
     pub(crate) observer: Observer,
     /// What broke so far: assumptions and invariants.
     pub(crate) faults: FaultLog,
+    pub(crate) situations: Situations,
     pub(super) recording: Recording,
     pub(super) notices: Vec<Notice>,
 }
@@ -47,6 +49,7 @@ impl Environment {
             disk_random: Random::new(seeds.next_u64()),
             observer: Observer::new(scenario.observer_setting()),
             faults: FaultLog::default(),
+            situations: Situations::default(),
             recording,
             notices: Vec::new(),
             scenario: Arc::clone(scenario),

@@ -15,6 +15,7 @@ use crate::action::Action;
 use crate::network::Parcel;
 use crate::node::Node;
 use crate::notice::NoticeKind;
+use crate::orders::Stage;
 use crate::pause::Waiting;
 use crate::queue::{Event, NodeEvent, RandomFault};
 
@@ -127,6 +128,8 @@ impl World {
         reach::observe(&mut self.env, &self.nodes);
         self.activity.look(&self.env, &self.nodes, &self.clients);
         reach::observe_leadership(&mut self.env, &self.actions);
+        let orders = &self.platform.orders;
+        self.progress.check(&mut self.env, &self.nodes, orders);
         self.run_leaders();
         self.platform.serve(&self.env, &mut self.nodes);
     }
@@ -205,6 +208,7 @@ impl World {
 
     /// A worker's boot is over.
     pub(super) fn boot(&mut self, id: NodeId) {
+        self.platform.orders.node_done(id, &Stage::Booting);
         let kind = match self.start_process(id) {
             Ok(()) => NoticeKind::Ready,
             Err(error) => {

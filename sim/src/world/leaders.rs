@@ -10,7 +10,9 @@
 //! applied: a deposed leader's decision is never committed, or is void because its term is over, and
 //! a new leader's autoscaler goes on from what the last committed decision left.
 
-use quorate::autoscale::controller::{Effect, Effects, Event as ControllerEvent, Input, OrderId};
+use quorate::autoscale::controller::{
+    Effect, Effects, Event as ControllerEvent, Failure, Input, OrderId,
+};
 use quorate::crdt::{Entry, Member, ReplicaId};
 use quorate::raft::{self, MemberChange, MembershipChange};
 use quorate::{Micros, NodeId};
@@ -20,6 +22,7 @@ use super::{SERVE_INTERVAL, World};
 use crate::machine::{Command, Scaling};
 use crate::network::Parcel;
 use crate::queue::Event;
+use crate::situation::Situation;
 
 impl World {
     /// Leaders look after the others.
@@ -37,6 +40,7 @@ impl World {
             let limit = self.env.scenario.sets.fence_after;
             if limit > Micros::ZERO {
                 for id in self.nodes[leader].silent(now, limit) {
+                    self.env.situations.insert(Situation::SilentReplicaFenced);
                     self.fence(leader, id);
                 }
             }
@@ -99,13 +103,23 @@ impl World {
 
     /// Tells the observer which orders were given, and which are over.
     fn observe_orders(&mut self, id: NodeId, effects: &Effects) {
-        let (scaling, ledger) = self.env.scaling();
         for event in &effects.events {
+            let (scaling, ledger) = self.env.scaling();
             match event {
                 ControllerEvent::ScaleOutCompleted { order, .. }
-                | ControllerEvent::ScaleInCompleted { order, .. }
-                | ControllerEvent::ScaleOutFailed { order, .. }
-                | ControllerEvent::ScaleInFailed { order, .. } => scaling.closed(name(*order)),
+                | ControllerEvent::ScaleInCompleted { order, .. } => scaling.closed(name(*order)),
+                ControllerEvent::ScaleOutFailed { order, failure, .. }
+                | ControllerEvent::ScaleInFailed { order, failure, .. } => {
+                    scaling.closed(name(*order));
+                    self.platform
+                        .orders
+                        .given_up(self.env.now, *order, failure.to_string());
+                    if matches!(failure, Failure::Fenced { .. }) {
+                        self.env
+                            .situations
+                            .insert(Situation::LeaderChangedDuringOrder);
+                    }
+                }
                 ControllerEvent::ScaleOutStarted { order, .. }
                 | ControllerEvent::ScaleInStarted { order, .. } => {
                     scaling.ordered(ledger, id, name(*order));
@@ -197,6 +211,9 @@ impl World {
                 Some(Member::Fenced { .. }) => {}
                 Some(Member::Closed { .. } | Member::Expired { .. }) | None => {
                     if self.nodes[leader].is_in_group(worker) {
+                        if worker == leader {
+                            self.env.situations.insert(Situation::LeaderScaledIn);
+                        }
                         self.change_group(leader, MemberChange::Remove(worker));
                     } else {
                         self.propose(leader, &Command::Stop { worker });

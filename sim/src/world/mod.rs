@@ -7,10 +7,12 @@
 //! - `clients`, `platform`, `random_faults`, `activity`: parts with fields of their own, as well.
 //! - `events`, `steps`, `leaders`, `faults`: what joins them. An event leads to a step of a node, and that
 //!   to what others have to do.
-//! - `reach`, `record`, `outage`, `description`: what is told of a run.
+//! - `progress`: which nodes and orders must make progress, and by when.
+//! - `reach`, `record`, `outage`, `agreement`, `description`: what is told of a run.
 
 mod action_list;
 mod activity;
+mod agreement;
 mod clients;
 mod description;
 mod environment;
@@ -20,6 +22,7 @@ mod leaders;
 mod nodes;
 mod outage;
 mod platform;
+mod progress;
 mod random_faults;
 mod reach;
 mod record;
@@ -32,6 +35,7 @@ use quorate::{Micros, NodeId, Random, raft};
 use quorate_lincheck::History;
 use quorate_replay::load::{LoadCurve, Trace};
 
+pub use agreement::Agreement;
 pub(crate) use environment::Environment;
 pub use faults::ActionError;
 pub use outage::{Outage, OutageCause};
@@ -44,13 +48,16 @@ use crate::clock::Clock;
 use crate::digest::Digest;
 use crate::mutant::Mutant;
 use crate::node::Node;
+use crate::orders::Orders;
 use crate::queue::Event;
 use crate::scenario::{Scenario, ScenarioError};
+use crate::situation::Situations;
 use action_list::ActionList;
 use activity::Activity;
 use clients::Clients;
 use nodes::Nodes;
 use platform::Platform;
+use progress::Progress;
 use random_faults::{RandomFaults, draw_drift};
 
 /// A simulated cluster in the middle of a run.
@@ -68,6 +75,7 @@ pub struct World {
     actions: ActionList,
     random_faults: RandomFaults,
     activity: Activity,
+    progress: Progress,
     /// When the last event happened; time may have moved on since.
     last_event: Micros,
     digest: Digest,
@@ -116,6 +124,7 @@ impl World {
             },
             random_faults: RandomFaults::new(seeds.next_u64()),
             activity: Activity::default(),
+            progress: Progress::new(&scenario),
             last_event: Micros::ZERO,
             digest: Digest::default(),
         };
@@ -169,6 +178,16 @@ impl World {
     /// How often the fleet was scaled.
     pub fn scalings(&self) -> Scalings {
         self.platform.scalings
+    }
+
+    /// What became of the scaling orders.
+    pub fn orders(&self) -> &Orders {
+        &self.platform.orders
+    }
+
+    /// The rare situations that the run has reached.
+    pub fn situations(&self) -> Situations {
+        self.env.situations
     }
 
     /// What clients have done so far.

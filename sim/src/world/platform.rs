@@ -5,7 +5,7 @@
 use std::collections::VecDeque;
 
 use quorate::autoscale::Decision;
-use quorate::autoscale::controller::OrderId;
+use quorate::autoscale::controller::{Effect, OrderId};
 use quorate::{Micros, NodeId};
 use quorate_replay::load::LoadCurve;
 
@@ -15,7 +15,9 @@ use crate::machine::Sizing;
 use crate::node::{DECISIONS, Process};
 use crate::notice::NoticeKind;
 use crate::observer::OrderName;
+use crate::orders::{AbandonedOrder, Orders, Stage};
 use crate::queue::NodeEvent;
+use crate::situation::Situation;
 use crate::snapshot::{DecisionView, LoadPoint};
 
 /// How many samples of the load are kept for the chart.
@@ -39,6 +41,7 @@ pub(crate) struct Platform {
     pub(crate) points: VecDeque<LoadPoint>,
     pub(crate) decisions: VecDeque<DecisionView>,
     pub(super) scalings: Scalings,
+    pub(super) orders: Orders,
     /// The highest log index whose order was carried out.
     last_order: u64,
 }
@@ -51,6 +54,7 @@ impl Platform {
             points: VecDeque::new(),
             decisions: VecDeque::new(),
             scalings: Scalings::default(),
+            orders: Orders::default(),
             last_order: 0,
         }
     }
@@ -109,7 +113,7 @@ impl Platform {
         env: &mut Environment,
         nodes: &mut Nodes,
         (by, index, term): (NodeId, u64, u64),
-        (sizes, boot): (&[Sizing], &[NodeId]),
+        (effects, sizes, boot): (&[Effect], &[Sizing], &[NodeId]),
     ) {
         if index <= self.last_order {
             return;
@@ -120,6 +124,9 @@ impl Platform {
             let (scaling, ledger) = (&mut observer.scaling, &mut observer.ledger);
             scaling.executed(ledger, by, name(*order), term, (*from, *to));
         }
+        for effect in effects {
+            self.track(env, effect, sizes, boot);
+        }
         for &worker in boot {
             self.boot(env, nodes, worker);
         }
@@ -127,6 +134,44 @@ impl Platform {
         let there = u32::try_from(there.count()).expect("at most 100 nodes");
         let (scaling, ledger) = env.scaling();
         scaling.sized(ledger, there);
+    }
+
+    /// Records what an applied effect means for its order. `sizes` has the orders that changed the fleet.
+    fn track(&mut self, env: &mut Environment, effect: &Effect, sizes: &[Sizing], boot: &[NodeId]) {
+        let (now, orders) = (env.now, &mut self.orders);
+        match effect {
+            Effect::Drain { order, nodes } => {
+                orders.advance(now, *order, Stage::Draining, nodes.clone())
+            }
+            Effect::CancelDrain { order, .. } => {
+                if let Some(abandoned) = orders.cancelled(now, *order) {
+                    report(env, abandoned);
+                }
+            }
+            Effect::ScaleTo { order, .. } if sizes.iter().all(|it| it.order != *order) => {}
+            Effect::ScaleTo {
+                order,
+                from,
+                to,
+                remove,
+            } if to < from => {
+                orders.advance(now, *order, Stage::Leaving, remove.clone());
+            }
+            Effect::ScaleTo {
+                order, from, to, ..
+            } if boot.len() == (to - from) as usize => {
+                orders.advance(now, *order, Stage::Booting, boot.to_vec());
+            }
+            Effect::ScaleTo { from, to, .. } => {
+                let order = format!("scale from {from} to {to} nodes");
+                let reason = format!(
+                    "only {} of the {} machines it needs were free",
+                    boot.len(),
+                    to - from
+                );
+                report(env, orders.abandon(now, order, reason));
+            }
+        }
     }
 
     fn boot(&mut self, env: &mut Environment, nodes: &mut Nodes, worker: NodeId) {
@@ -154,15 +199,22 @@ impl Platform {
         }
         self.last_order = index;
         self.scalings.stopped += 1;
+        self.orders.node_done(worker, &Stage::Leaving);
         let others = nodes[by].machine.table().active();
         let others: Vec<NodeId> = others.map(|replica| replica.node).collect();
         let (sets, ledger) = env.sets();
         sets.switched_off(ledger, worker, others);
-        nodes[worker].halt(Process::Absent);
+        nodes[worker].scale_in(env);
         let (consensus, ledger) = env.consensus();
         consensus.crashed(ledger, worker);
         env.notice(Some(worker), NoticeKind::Stopped);
     }
+}
+
+fn report(env: &mut Environment, abandoned: &AbandonedOrder) {
+    env.situations.insert(Situation::OrderAbandoned);
+    let text = abandoned.to_string();
+    env.notice(None, NoticeKind::Impossible { text });
 }
 
 /// How the service is doing now.

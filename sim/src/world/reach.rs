@@ -82,6 +82,41 @@ pub(super) fn can_take_over(env: &Environment, node: &Node) -> bool {
     is_well(env, node, MILD_DRIFT) && links.iter().all(is_whole)
 }
 
+/// The nodes that are well and can exchange messages with the leader and with each other. The list is empty if
+/// the network loses too many messages to promise anything.
+pub(super) fn connected<'a>(env: &Environment, nodes: &'a Nodes, leader: &Node) -> Vec<&'a Node> {
+    if env.scenario.network.loss_permille > MOST_LOSS {
+        return Vec::new();
+    }
+    let backlog = env.scenario.raft.election_timeout;
+    let is_usable = |node: &&Node| {
+        let (a, b) = (node.id, leader.id);
+        let queues = [
+            node.raft_disk.queue(env.now),
+            node.replica_disk.queue(env.now),
+            env.network.queue(env.now, a, b),
+            env.network.queue(env.now, b, a),
+        ];
+        is_well(env, node, MILD_DRIFT) && queues.iter().all(|queue| *queue < backlog)
+    };
+    let mut connected: Vec<&Node> = nodes.iter().filter(is_usable).collect();
+    let links = broken_links(env);
+    for link in links
+        .iter()
+        .filter(|link| link.a == leader.id || link.b == leader.id)
+    {
+        connected.retain(|node| node.id == leader.id || node.id != link.a && node.id != link.b);
+    }
+    let near_leader: Vec<NodeId> = connected.iter().map(|node| node.id).collect();
+    for link in links
+        .iter()
+        .filter(|link| near_leader.contains(&link.a) && near_leader.contains(&link.b))
+    {
+        connected.retain(|node| node.id != link.a && node.id != link.b);
+    }
+    connected
+}
+
 /// Links between nodes that are not as the scenario has them.
 fn broken_links(env: &Environment) -> Vec<LinkView> {
     let mut links = env.network.broken_links();

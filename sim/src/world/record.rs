@@ -56,9 +56,11 @@ impl World {
         self.env.observer.is_violated()
     }
 
-    /// The state of every invariant.
+    /// The state of every invariant: those of [`Invariant::ALL`] in that order, then those with a deadline.
     pub fn invariants(&self) -> Vec<InvariantView> {
-        self.env.observer.rows()
+        let mut rows = self.env.observer.rows();
+        rows.extend(self.progress.deadlines.rows());
+        rows
     }
 
     /// Whether the group is at rest: one leader, and every member has its log, all of it committed and

@@ -16,10 +16,12 @@ use crate::action::Action;
 use crate::clients::is_client;
 use crate::disk::{VoterSynced, VoterWrite};
 use crate::machine::{Applied, Command};
+use crate::mutant::HostRule;
 use crate::network::Parcel;
 use crate::notice::NoticeKind;
 use crate::pause::Waiting;
 use crate::queue::NodeEvent;
+use crate::situation::Situation;
 
 impl World {
     /// A message arrives, unless it was lost, or caught by a cut, or no node is there: its node takes
@@ -83,8 +85,10 @@ impl World {
                 self.nodes[to].take_handover(&mut self.env, (term, sent), order);
             }
             Parcel::Admissions(entries) => {
-                // A member reads them in the log.
-                if self.nodes[to].raft.is_none() {
+                // The leader sends these only to nodes outside the group. Such a node may still run Raft,
+                // because a deposed leader has called on it, but it will never find them in its log.
+                let node = &self.nodes[to];
+                if node.raft.is_none() || !node.mutant.breaks(HostRule::OldLogIsNotMembership) {
                     self.enter(to, &entries);
                 }
             }
@@ -111,6 +115,10 @@ impl World {
     /// A worker starts to take part in the group, if it can.
     #[cold]
     fn join_group(&mut self, id: NodeId) -> bool {
+        let node = &self.nodes[id];
+        if node.has_left_group && node.mutant.breaks(HostRule::ReturningWorkerRejoins) {
+            return false;
+        }
         if let Err(error) = self.nodes[id].join_group(&mut self.env) {
             let text = error.to_string();
             self.env.notice(Some(id), NoticeKind::Impossible { text });
@@ -251,13 +259,30 @@ impl World {
                 ..
             } => nodes[id].answer_write(env, (client, request), answer),
             Applied::Replicas => self.feed_replica(id),
+            Applied::Admitted {
+                node,
+                returns,
+                reopens,
+            } => {
+                if !nodes[id].mutant.breaks(HostRule::OldLogIsNotMembership) {
+                    nodes[id].reports.expect_from(env.now, node);
+                }
+                if returns {
+                    env.situations.insert(Situation::ReplicaReadmitted);
+                }
+                if reopens {
+                    env.situations.insert(Situation::ReplicaReopened);
+                }
+                self.feed_replica(id);
+            }
             Applied::Scaling {
                 scaling,
                 sizes,
                 boot,
             } => {
                 let by = (id, index, term);
-                self.platform.scale(env, nodes, by, (&sizes, &boot));
+                self.platform
+                    .scale(env, nodes, by, (&scaling.orders, &sizes, &boot));
                 self.scaled(id, &scaling);
             }
             Applied::Stop { worker } => {

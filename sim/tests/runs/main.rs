@@ -24,3 +24,4 @@ mod paths;
 mod pauses;
 mod scaling;
 mod travel;
+mod waves;

@@ -2,8 +2,8 @@
 
 use quorate::{Micros, NodeId};
 use quorate_sim::{
-    Action, Assumption, DiskChange, FaultSpec, Loss, ReadSpec, Scenario, TimedAction, Verdict,
-    World,
+    Action, Assumption, DiskChange, FaultSpec, Loss, ReadSpec, Recording, Scenario, TimedAction,
+    Verdict, World,
 };
 
 use crate::cluster::{at, five, nodes, run, run_until, world};
@@ -48,6 +48,23 @@ fn lying_disks_end_in_an_expected_loss() {
         scenario
     });
     assert!(lost >= 5, "only {lost} of 10 runs lost anything");
+}
+
+/// Every voter defers its syncs for 30 seconds, and then the power fails.
+#[test]
+fn a_power_failure_with_deferred_syncs_breaks_the_durability_of_the_log() {
+    let mut scenario = five(60);
+    scenario.disk.lying_permille = 1_000;
+    let crashes = (1..=5).map(|node| at(30_000, Action::Crash { node: NodeId(node) }));
+    scenario.actions = crashes.collect();
+    let mut world = World::new(scenario, None, Recording::Off).unwrap();
+    while world.step() && !world.is_violated() {}
+    let rows = world.invariants().into_iter();
+    let broken: Vec<_> = rows
+        .filter_map(|row| row.witness.and(Some(row.name)))
+        .collect();
+    assert_eq!(broken, ["Quorum durability", "Durable promises"]);
+    assert!(matches!(world.verdict(), Verdict::ExpectedLoss { .. }));
 }
 
 /// A disk that lies and whose machine never dies has broken nothing.

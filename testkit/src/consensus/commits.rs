@@ -251,14 +251,7 @@ impl Consensus {
         if upto == 0 {
             return;
         }
-        let group = &self.committed_by;
-        let lacks = |voter: &NodeId| {
-            let durable = self.known(*voter).map(|host| &host.durable.log);
-            !durable
-                .is_some_and(|log| log.last_index() >= upto && log.agrees(upto, &self.committed))
-        };
-        let without: Vec<NodeId> = group.voters().into_iter().filter(lacks).collect();
-        let broken = is_quorum(group, &without).then(|| {
+        let broken = self.quorum_without_commit().map(|without| {
             let words = format!(
                 "with what {id} has on disk, index {upto} is committed and {} form a quorum \
                  without it",
@@ -267,6 +260,18 @@ impl Consensus {
             Finding::of(id, words)
         });
         ledger.check(Invariant::QuorumDurability, broken);
+    }
+
+    /// The voters whose disks lack the last committed entry, if they form a quorum.
+    pub(super) fn quorum_without_commit(&self) -> Option<Vec<NodeId>> {
+        let (group, upto) = (&self.committed_by, self.committed.last_index());
+        let lacks = |voter: &NodeId| {
+            let durable = self.known(*voter).map(|host| &host.durable.log);
+            !durable
+                .is_some_and(|log| log.last_index() >= upto && log.agrees(upto, &self.committed))
+        };
+        let without: Vec<NodeId> = group.voters().into_iter().filter(lacks).collect();
+        is_quorum(group, &without).then_some(without)
     }
 }
 

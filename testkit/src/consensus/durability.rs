@@ -6,7 +6,7 @@
 //! then.
 
 use quorate::NodeId;
-use quorate::raft::{Body, Boundary, Message, PersistPart, Raft, Verdict};
+use quorate::raft::{Body, Boundary, Message, PersistPart, Raft, Restored, Verdict};
 
 use super::mirror::{Committed, Durable, Write};
 use super::{Consensus, Finding, Ledger, Link, Tail};
@@ -79,6 +79,33 @@ impl Consensus {
             log.push(link);
         }
         log.fold(host.commit_index, &self.committed);
+    }
+
+    /// A crash lost writes that the disk had reported as synced, and left only `disk`. Call it before
+    /// [`Consensus::crashed`].
+    ///
+    /// Waiting for the restart would miss the loss: a leader has acknowledged its entries to no other node.
+    pub fn rolled_back(&mut self, ledger: &mut Ledger, id: NodeId, disk: &Restored) {
+        let Some(host) = self.known(id) else { return };
+        let believed = &host.durable.log;
+        let has = |index: u64, term: u64| {
+            believed
+                .link(index, &self.committed)
+                .is_some_and(|it| it.term == term)
+        };
+        let entries = (disk.boundary.index + 1..).zip(&disk.entries);
+        let matching = entries.filter(|(index, entry)| has(*index, entry.term()));
+        let kept = matching
+            .last()
+            .map_or(disk.boundary.index, |(index, _)| index);
+        let had = believed.last_index().min(self.committed.last_index());
+        self.host_mut(id).durable.log.truncate(kept + 1);
+        let broken = (kept < had && self.quorum_without_commit().is_some()).then(|| {
+            let words = format!("{id} had reported its log as synced up to index {had}, and a crash left only {kept}");
+            Finding::of(id, words)
+        });
+        self.check_quorum_durability(ledger, id);
+        ledger.check(Invariant::DurablePromises, broken);
     }
 
     /// A process died: what was not synced is gone.

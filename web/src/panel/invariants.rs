@@ -22,8 +22,12 @@ pub(super) fn InvariantsPanel() -> impl IntoView {
             .collect::<Vec<_>>()
     });
     let groups = state.view(|snapshot| {
-        let mut groups: Vec<_> = snapshot.invariants.iter().map(|row| row.group).collect();
-        groups.dedup();
+        let mut groups = Vec::new();
+        for row in &snapshot.invariants {
+            if !groups.contains(&row.group) {
+                groups.push(row.group);
+            }
+        }
         groups
     });
     let caption = state.view(|snapshot| {

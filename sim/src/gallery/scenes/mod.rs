@@ -14,7 +14,7 @@ mod storage;
 use quorate::{Micros, Random};
 
 use crate::action::{Action, TimedAction};
-use crate::fuzz::swarm;
+use crate::fuzz::{Model, long_swarm, swarm};
 use crate::scenario::Scenario;
 
 pub(super) use crowds::CROWDS;
@@ -58,6 +58,14 @@ pub(super) const SWARM: Scene = Scene {
     name: "swarm",
     about: "a random cluster under random faults",
     draw: swarm,
+    meddling: Meddling::None,
+};
+
+/// Workers leave and return.
+pub(super) const WAVES: Scene = Scene {
+    name: "waves",
+    about: "the load rises and falls several times, under random faults",
+    draw: |seed| long_swarm(Model::Inside, seed),
     meddling: Meddling::None,
 };
 

@@ -11,6 +11,7 @@ use crate::machine::Operation;
 use crate::node::Node;
 use crate::notice::NoticeKind;
 use crate::queue::RandomFault;
+use crate::situation::Situation;
 
 pub use error::ActionError;
 
@@ -78,6 +79,10 @@ impl World {
             _ => change_network(env, action),
         }
         reach::note_disturbance(&mut self.env, &self.nodes);
+        self.progress.note_fault(&self.env, &self.nodes);
+        if self.running() == 0 {
+            self.env.situations.insert(Situation::AllNodesDown);
+        }
         Ok(())
     }
 

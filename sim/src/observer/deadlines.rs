@@ -1,0 +1,255 @@
+//! Invariants with a deadline: nodes catch up, and scaling orders come to an end.
+//!
+//! A cluster that has split in silence violates no safety property. These invariants bound how long a healthy
+//! node may stay behind. They refine [`Invariant::Liveness`]: each has a row of its own in a report, and a
+//! [`Verdict`](crate::Verdict) names `Liveness`, because the released enum cannot gain variants.
+
+use std::collections::BTreeMap;
+
+use quorate::crdt::VersionVector;
+use quorate::{Micros, NodeId};
+use quorate_testkit::{Finding, Invariant, InvariantGroup, Ledger, Tally, Violation};
+
+use crate::snapshot::InvariantView;
+
+/// An invariant with a deadline.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Deadline {
+    Log,
+    Sets,
+    Order,
+}
+
+/// The name, the group and the statement of each [`Deadline`], in its order.
+const ROWS: [(&str, InvariantGroup, &str); 3] = [
+    (
+        "Log catch-up",
+        InvariantGroup::Consensus,
+        "A connected node that has a place in the Raft group has the leader's log within 60 s, or is still \
+         receiving it.",
+    ),
+    (
+        "Set catch-up",
+        InvariantGroup::Sets,
+        "A connected node has the set events of all connected nodes within 60 s, or is still receiving them.",
+    ),
+    (
+        "Order outcome",
+        InvariantGroup::Scaling,
+        "An accepted scaling order completes, or is reported as abandoned with a reason, within 60 s of its \
+         drain or boot.",
+    ),
+];
+
+/// How long a node may stay behind without progress. Scenarios with slow timers get more time.
+pub(crate) const CATCH_UP_LIMIT: Micros = Micros::from_secs(60);
+
+/// A node's way towards a fixed goal. The goal does not move with the leader, so a node that keeps making
+/// progress reaches it.
+#[derive(Clone, Debug)]
+struct Pursuit<Goal> {
+    goal: Goal,
+    /// The shortest distance to the goal so far, and when the node reached it.
+    distance: u64,
+    since: Micros,
+}
+
+/// One pursuit for each node that is being watched.
+#[derive(Clone, Debug, Default)]
+struct Pursuits<Goal>(BTreeMap<NodeId, Pursuit<Goal>>);
+
+impl<Goal: Clone> Pursuits<Goal> {
+    /// Measures a node's distance to its goal. A node that has no goal, or has reached it, gets `latest`.
+    /// Returns the goal if the node has come no closer for more than `limit`.
+    fn stalled(
+        &mut self,
+        (node, now, limit): (NodeId, Micros, Micros),
+        latest: &Goal,
+        distance_to: impl Fn(&Goal) -> u64,
+    ) -> Option<Goal> {
+        if let Some(pursuit) = self.0.get_mut(&node) {
+            let distance = distance_to(&pursuit.goal);
+            if distance < pursuit.distance {
+                (pursuit.distance, pursuit.since) = (distance, now);
+            }
+            if distance > 0 {
+                let is_late = now.since(pursuit.since) > limit;
+                return is_late
+                    .then(|| self.0.remove(&node))
+                    .flatten()
+                    .map(|late| late.goal);
+            }
+        }
+        self.0.remove(&node);
+        let distance = distance_to(latest);
+        if distance > 0 {
+            let (goal, since) = (latest.clone(), now);
+            self.0.insert(
+                node,
+                Pursuit {
+                    goal,
+                    distance,
+                    since,
+                },
+            );
+        }
+        None
+    }
+}
+
+/// Where a node stands with respect to the leader's log.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum LogPosition {
+    /// It is a member of the group and has applied the log up to this index.
+    Member { applied: u64 },
+    /// It is waiting for a free place in a group of this size.
+    Waiting { members: u64 },
+}
+
+/// The state of the invariants with a deadline.
+#[derive(Clone, Debug)]
+pub(crate) struct Deadlines {
+    limit: Micros,
+    tallies: [Tally; ROWS.len()],
+    logs: Pursuits<u64>,
+    sets: Pursuits<VersionVector>,
+}
+
+impl Deadlines {
+    /// Invariants that allow `limit` without progress.
+    pub(crate) fn new(limit: Micros) -> Self {
+        Self {
+            limit,
+            tallies: Default::default(),
+            logs: Pursuits::default(),
+            sets: Pursuits::default(),
+        }
+    }
+
+    /// Stops the clocks of the nodes that are not expected to catch up at the moment.
+    pub(crate) fn watch_only(&mut self, logs: &[NodeId], sets: &[NodeId]) {
+        self.logs.0.retain(|node, _| logs.contains(node));
+        self.sets.0.retain(|node, _| sets.contains(node));
+    }
+
+    /// Checks that a node is getting closer to what the leader has committed.
+    pub(crate) fn check_log(
+        &mut self,
+        ledger: &mut Ledger,
+        (node, position): (NodeId, LogPosition),
+        (leader, committed): (NodeId, u64),
+    ) {
+        let distance_to = |goal: &u64| match position {
+            LogPosition::Member { applied } => goal.saturating_sub(applied),
+            // Nodes are added one at a time, so the queue moves whenever the group grows.
+            LogPosition::Waiting { members } => u64::MAX - members,
+        };
+        let limit = self.limit;
+        let stalled = self
+            .logs
+            .stalled((node, ledger.now(), limit), &committed, distance_to);
+        let finding = stalled.map(|goal| {
+            let state = match position {
+                LogPosition::Member { applied } => {
+                    format!("has applied only {applied} of {goal} committed entries")
+                }
+                LogPosition::Waiting { .. } => {
+                    "has not been added to the Raft group, which has a free place".into()
+                }
+            };
+            let text = format!(
+                "{node} has been connected to the leader {leader} for {limit} s and {state}"
+            );
+            Finding::about([node, leader], text)
+        });
+        self.check(ledger, Deadline::Log, finding);
+    }
+
+    /// Checks that a node, which has seen the events `seen`, is getting closer to `all`.
+    pub(crate) fn check_sets(
+        &mut self,
+        ledger: &mut Ledger,
+        (node, seen): (NodeId, &VersionVector),
+        all: &VersionVector,
+    ) {
+        let limit = self.limit;
+        let distance_to = |goal: &VersionVector| goal.excess_over(seen);
+        let stalled = self
+            .sets
+            .stalled((node, ledger.now(), limit), all, distance_to);
+        let finding = stalled.map(|goal| {
+            let missing = distance_to(&goal);
+            let text = format!(
+                "{node} has been connected for {limit} s and still lacks {missing} of the set events that the \
+                 other connected nodes had"
+            );
+            Finding::of(node, text)
+        });
+        self.check(ledger, Deadline::Sets, finding);
+    }
+
+    /// Checks an open scaling order that has been due for `overdue`. `describe` says what it is waiting for.
+    pub(crate) fn check_order(
+        &mut self,
+        ledger: &mut Ledger,
+        overdue: Micros,
+        describe: impl FnOnce() -> Finding,
+    ) {
+        let is_new = self.tallies[Deadline::Order as usize].violation.is_none();
+        let finding = (is_new && overdue > self.limit).then(describe);
+        self.check(ledger, Deadline::Order, finding);
+    }
+
+    /// One row for each invariant.
+    pub(crate) fn rows(&self) -> impl Iterator<Item = InvariantView> {
+        let rows = ROWS.iter().zip(&self.tallies);
+        rows.map(|(&(name, group, statement), tally)| super::row(name, statement, group, tally))
+    }
+
+    fn check(&mut self, ledger: &mut Ledger, deadline: Deadline, finding: Option<Finding>) {
+        let tally = &mut self.tallies[deadline as usize];
+        tally.checks += 1;
+        tally.last_checked = ledger.now();
+        let Some(finding) = finding else { return };
+        tally.violation.get_or_insert_with(|| {
+            Box::new(Violation {
+                invariant: Invariant::Liveness,
+                event: ledger.event(),
+                at: ledger.now(),
+                nodes: finding.nodes.clone(),
+                words: finding.words.clone(),
+            })
+        });
+        ledger.check(Invariant::Liveness, Some(finding));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The second at which the log invariant breaks for a member that has applied `applied(second)` entries,
+    /// while the leader commits ten entries a second.
+    fn first_violation(applied: impl Fn(u64) -> u64) -> Option<u64> {
+        let (mut deadlines, mut ledger) = (Deadlines::new(CATCH_UP_LIMIT), Ledger::default());
+        (1..1_000).find(|&second| {
+            ledger.advance(Micros::from_secs(second));
+            let position = LogPosition::Member {
+                applied: applied(second),
+            };
+            deadlines.check_log(&mut ledger, (NodeId(2), position), (NodeId(1), second * 10));
+            ledger.is_violated()
+        })
+    }
+
+    #[test]
+    fn a_node_that_stops_making_progress_misses_the_deadline() {
+        assert_eq!(first_violation(|_| 0), Some(62));
+        assert_eq!(first_violation(|second| second.min(100) * 10), Some(162));
+    }
+
+    #[test]
+    fn a_slow_node_that_keeps_making_progress_does_not() {
+        assert_eq!(first_violation(|second| second / 50), None);
+    }
+}

@@ -1,0 +1,157 @@
+//! The outcome of every scaling order that the log has accepted.
+//!
+//! An order counts as completed when the machines have booted or stopped, whatever the autoscaler believes.
+//! It counts as abandoned when it has been cancelled through the log and a leader has given the reason.
+
+use std::collections::VecDeque;
+use std::fmt;
+
+use quorate::autoscale::controller::OrderId;
+use quorate::{Micros, NodeId};
+
+/// How many abandoned orders are kept.
+const KEPT: usize = 16;
+
+/// What became of the scaling orders of a run.
+#[derive(Clone, Debug, Default)]
+pub struct Orders {
+    open: Vec<OpenOrder>,
+    completed: u64,
+    abandoned: u64,
+    recently_abandoned: VecDeque<AbandonedOrder>,
+}
+
+/// A scaling order that was accepted and will not be completed.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct AbandonedOrder {
+    /// When it was abandoned.
+    pub at: Micros,
+    /// What was ordered, such as "remove n7 n8".
+    pub order: String,
+    /// Why it was abandoned.
+    pub reason: String,
+}
+
+/// An order that is in progress.
+#[derive(Clone, Debug)]
+pub(crate) struct OpenOrder {
+    pub(crate) id: OrderId,
+    pub(crate) stage: Stage,
+    /// The nodes that it is waiting for.
+    pub(crate) nodes: Vec<NodeId>,
+    /// When it entered this stage.
+    pub(crate) since: Micros,
+}
+
+/// What an open order is waiting for.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Stage {
+    Booting,
+    Draining,
+    /// A leader has given up on the drain for this reason. The log has not cancelled it yet.
+    Cancelling(String),
+    Leaving,
+}
+
+impl Orders {
+    /// How many orders were completed.
+    pub const fn completed(&self) -> u64 {
+        self.completed
+    }
+
+    /// How many orders were abandoned.
+    pub const fn abandoned(&self) -> u64 {
+        self.abandoned
+    }
+
+    /// How many orders are in progress.
+    pub const fn in_progress(&self) -> usize {
+        self.open.len()
+    }
+
+    /// The last 16 abandoned orders, oldest first.
+    pub fn recently_abandoned(&self) -> impl Iterator<Item = &AbandonedOrder> {
+        self.recently_abandoned.iter()
+    }
+
+    /// The orders in progress.
+    pub(crate) fn open(&self) -> &[OpenOrder] {
+        &self.open
+    }
+
+    /// The log has accepted an order, or has moved it to its next stage.
+    pub(crate) fn advance(&mut self, now: Micros, id: OrderId, stage: Stage, nodes: Vec<NodeId>) {
+        self.open.retain(|order| order.id != id);
+        self.open.push(OpenOrder {
+            id,
+            stage,
+            nodes,
+            since: now,
+        });
+    }
+
+    /// A node has finished booting or leaving.
+    pub(crate) fn node_done(&mut self, node: NodeId, stage: &Stage) {
+        let before = self.open.len();
+        self.open.retain_mut(|order| {
+            if order.stage == *stage {
+                order.nodes.retain(|other| *other != node);
+            }
+            !order.nodes.is_empty()
+        });
+        self.completed += (before - self.open.len()) as u64;
+    }
+
+    /// A leader has given up on an order. Only a drain can be cancelled: the log carries out later stages
+    /// under any leader.
+    pub(crate) fn given_up(&mut self, now: Micros, id: OrderId, reason: String) {
+        let is_draining = |order: &&mut OpenOrder| order.id == id && order.stage == Stage::Draining;
+        if let Some(order) = self.open.iter_mut().find(is_draining) {
+            (order.stage, order.since) = (Stage::Cancelling(reason), now);
+        }
+    }
+
+    /// The log has cancelled a drain. An order for which no leader gave a reason stays open, and misses its
+    /// deadline.
+    pub(crate) fn cancelled(&mut self, now: Micros, id: OrderId) -> Option<&AbandonedOrder> {
+        let place = self.open.iter().position(|order| order.id == id)?;
+        let Stage::Cancelling(reason) = self.open[place].stage.clone() else {
+            return None;
+        };
+        let order = self.open.remove(place).to_string();
+        Some(self.abandon(now, order, reason))
+    }
+
+    /// Records an abandoned order.
+    pub(crate) fn abandon(&mut self, at: Micros, order: String, reason: String) -> &AbandonedOrder {
+        self.abandoned += 1;
+        if self.recently_abandoned.len() == KEPT {
+            self.recently_abandoned.pop_front();
+        }
+        self.recently_abandoned
+            .push_back(AbandonedOrder { at, order, reason });
+        &self.recently_abandoned[self.recently_abandoned.len() - 1]
+    }
+}
+
+impl fmt::Display for OpenOrder {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(if self.stage == Stage::Booting {
+            "add"
+        } else {
+            "remove"
+        })?;
+        self.nodes.iter().try_for_each(|node| write!(f, " {node}"))
+    }
+}
+
+impl fmt::Display for AbandonedOrder {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(
+            f,
+            "the order to {} was abandoned: {}",
+            self.order, self.reason
+        )
+    }
+}

@@ -1,0 +1,42 @@
+//! Whether the running nodes hold the same data at this moment.
+
+use std::collections::BTreeSet;
+
+use super::World;
+
+/// How many different logs and sets the running nodes hold. A committed entry or a set event that is
+/// still in flight counts as a difference.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Agreement {
+    /// How many running nodes take part in Raft. Workers beyond the size of the group have no log.
+    pub with_log: usize,
+    /// How many different logs they hold, up to the highest commit index.
+    pub distinct_logs: usize,
+    /// How many different states of the sets the running nodes hold.
+    pub distinct_sets: usize,
+}
+
+impl World {
+    /// Compares the logs and the sets of the running nodes.
+    pub fn agreement(&self) -> Agreement {
+        let committed = self.commit_index();
+        let logs = || {
+            self.nodes
+                .iter()
+                .filter_map(|node| Some(node.raft.as_ref()?.log()))
+        };
+        let sets = self
+            .nodes
+            .iter()
+            .filter_map(|node| Some(node.replica.as_ref()?.store().live_hash()));
+        Agreement {
+            with_log: logs().count(),
+            distinct_logs: logs()
+                .map(|log| log.prefix_hash_at(committed))
+                .collect::<BTreeSet<_>>()
+                .len(),
+            distinct_sets: sets.collect::<BTreeSet<_>>().len(),
+        }
+    }
+}

@@ -1,0 +1,198 @@
+//! Decides which nodes and orders must make progress, and checks them against their deadlines.
+//!
+//! Nothing is expected of a node while a fault can explain its lag. Its clock starts when it runs, can reach
+//! the others and has a leader that commits, and starts again after every change of leader.
+
+use quorate::autoscale::controller::ControllerSettings;
+use quorate::crdt::{ReplicaId, Store, VersionVector};
+use quorate::raft::{Raft, Standing};
+use quorate::{Micros, NodeId};
+use quorate_testkit::Finding;
+
+use super::environment::Environment;
+use super::nodes::Nodes;
+use super::reach;
+use crate::machine::WorkerState;
+use crate::node::Node;
+use crate::observer::{CATCH_UP_LIMIT, Deadlines, LogPosition};
+use crate::orders::{Orders, Stage};
+use crate::scenario::Scenario;
+
+/// The deadlines of a run, and the state of the cluster that they depend on.
+#[derive(Clone, Debug)]
+pub(super) struct Progress {
+    pub(super) deadlines: Deadlines,
+    /// The leader's term, commit index and last index at the previous check.
+    previous: (u64, u64, u64),
+    /// Since when one leader has been committing, and since when every replica has been connected as well.
+    led_since: Micros,
+    whole_since: Micros,
+}
+
+/// The part of the cluster that must make progress.
+struct Healthy<'a> {
+    leader: &'a Node,
+    raft: &'a Raft,
+    /// The nodes that can reach the others, without the workers that are leaving.
+    connected: Vec<&'a Node>,
+    /// Whether every active replica is connected. Replicas join and leave only when all others have reported.
+    is_whole: bool,
+}
+
+impl Progress {
+    pub(super) fn new(scenario: &Scenario) -> Self {
+        Self {
+            deadlines: Deadlines::new(limit(scenario)),
+            previous: (0, 0, 0),
+            led_since: Micros::ZERO,
+            whole_since: Micros::ZERO,
+        }
+    }
+
+    /// Checks every deadline. Call it once a second.
+    pub(super) fn check(&mut self, env: &mut Environment, nodes: &Nodes, orders: &Orders) {
+        let healthy = Healthy::of(env, nodes).filter(|healthy| self.keeps_committing(healthy.raft));
+        self.restart_clocks(env, healthy.as_ref());
+        let Some(healthy) = healthy else { return };
+        let ledger = &mut env.observer.ledger;
+        let leader = (healthy.leader.id, healthy.raft.commit_index());
+        for node in healthy.logs(&env.scenario) {
+            self.deadlines.check_log(ledger, node, leader);
+        }
+        let mut all = VersionVector::new();
+        for replica in healthy.replicas().filter_map(|node| node.replica.as_ref()) {
+            all.join(&replica.table().expand(replica.durable()));
+        }
+        for node in healthy.replicas() {
+            if let Some(store) = store(node) {
+                let seen = store.table().expand(store.context());
+                self.deadlines.check_sets(ledger, (node.id, &seen), &all);
+            }
+        }
+        self.check_orders(env, orders);
+    }
+
+    /// Stops the clocks that a fault affects. Call it after every fault, which may be over by the next check.
+    pub(super) fn note_fault(&mut self, env: &Environment, nodes: &Nodes) {
+        self.restart_clocks(env, Healthy::of(env, nodes).as_ref());
+    }
+
+    /// Whether the leader is the one of the previous check, and has committed something if it had to.
+    fn keeps_committing(&mut self, leader: &Raft) -> bool {
+        let now = (leader.term(), leader.commit_index(), leader.last_index());
+        let (term, committed, last) = std::mem::replace(&mut self.previous, now);
+        term == leader.term() && (committed == last || committed < leader.commit_index())
+    }
+
+    fn restart_clocks(&mut self, env: &Environment, healthy: Option<&Healthy<'_>>) {
+        let Some(healthy) = healthy else {
+            (self.led_since, self.whole_since) = (env.now, env.now);
+            return self.deadlines.watch_only(&[], &[]);
+        };
+        if !healthy.is_whole {
+            self.whole_since = env.now;
+        }
+        let logs: Vec<NodeId> = healthy.logs(&env.scenario).map(|(id, _)| id).collect();
+        let sets: Vec<NodeId> = healthy.replicas().map(|node| node.id).collect();
+        self.deadlines.watch_only(&logs, &sets);
+    }
+
+    fn check_orders(&mut self, env: &mut Environment, orders: &Orders) {
+        for order in orders.open() {
+            let drain_timeout = ControllerSettings::default()
+                .drain_timeout
+                .unwrap_or_default();
+            let (since, allowed, state) = match order.stage {
+                Stage::Booting => (Micros::ZERO, env.scenario.service.startup, "booting"),
+                Stage::Draining => (self.led_since, drain_timeout, "draining"),
+                Stage::Cancelling(_) => (self.led_since, Micros::ZERO, "being cancelled"),
+                Stage::Leaving => (self.whole_since, Micros::ZERO, "leaving"),
+            };
+            let waited = env.now.since(since.max(order.since));
+            self.deadlines.check_order(&mut env.observer.ledger, waited.since(allowed), || Finding {
+                nodes: order.nodes.clone(),
+                words: format!(
+                    "the order to {order} is neither completed nor abandoned: it has been {state} for {waited} s"
+                ),
+            });
+        }
+    }
+}
+
+impl<'a> Healthy<'a> {
+    /// `None` if there is no working leader, or if an assumption of the fault model was broken.
+    fn of(env: &Environment, nodes: &'a Nodes) -> Option<Self> {
+        let leader = &nodes[nodes.leader()?];
+        let raft = leader.raft.as_ref()?;
+        let mut connected = reach::connected(env, nodes, leader);
+        let has = |id: NodeId| connected.iter().any(|node| node.id == id);
+        if !has(leader.id) || !env.faults.breaches().is_empty() {
+            return None;
+        }
+        // A new replica knows only the first voters.
+        let is_whole = env.scenario.voter_ids().any(has)
+            && leader
+                .machine
+                .table()
+                .active()
+                .all(|replica| has(replica.node));
+        let fleet = leader.machine.fleet();
+        connected.retain(|node| !matches!(fleet.state(node.id), Some(WorkerState::Leaving { .. })));
+        Some(Self {
+            leader,
+            raft,
+            connected,
+            is_whole,
+        })
+    }
+
+    /// The nodes that must have the log: the members of the group, and workers for which it has a place.
+    fn logs(&self, scenario: &Scenario) -> impl Iterator<Item = (NodeId, LogPosition)> {
+        let group = self.raft.membership();
+        let (voters, learners) = (group.incoming().len(), group.learners().len());
+        let has_place = learners < scenario.raft.max_learners as usize
+            || learners == 0 && voters < scenario.raft.max_voters as usize;
+        self.connected.iter().filter_map(move |node| {
+            let position = if group.standing(node.id) == Standing::Outsider {
+                let serves =
+                    self.leader.machine.fleet().state(node.id) == Some(WorkerState::Active);
+                let members = (voters + learners) as u64;
+                (has_place && serves && self.is_whole)
+                    .then_some(LogPosition::Waiting { members })?
+            } else {
+                let applied = node.raft.as_ref().map_or(0, Raft::applied_index);
+                LogPosition::Member { applied }
+            };
+            Some((node.id, position))
+        })
+    }
+
+    /// The nodes that must have each other's set events.
+    fn replicas(&self) -> impl Iterator<Item = &'a Node> {
+        let table = self.leader.machine.table();
+        let is_admitted = |node: &Node| {
+            table.is_active(ReplicaId::first(node.id))
+                && store(node).is_some_and(|it| it.retired().is_none())
+        };
+        let connected = self.connected.iter().copied();
+        connected.filter(move |node| self.is_whole || is_admitted(node))
+    }
+}
+
+fn store(node: &Node) -> Option<&Store> {
+    node.replica.as_ref().map(quorate::crdt::Replica::store)
+}
+
+/// The time allowed without progress: [`CATCH_UP_LIMIT`], or more if the scenario's timers are slow.
+fn limit(scenario: &Scenario) -> Micros {
+    let fleet = u64::from(scenario.fleet_bounds().1);
+    let timers = [
+        (scenario.raft.election_timeout, 30),
+        (scenario.service.report_interval, 10),
+        // A replica picks its peers at random.
+        (scenario.sets.sync_interval, 10 * fleet.max(4)),
+        (scenario.network.latency_max + scenario.disk.sync_max, 100),
+    ];
+    let spans = timers.map(|(interval, times)| Micros(interval.0.saturating_mul(times)));
+    spans.into_iter().fold(CATCH_UP_LIMIT, Micros::max)
+}
