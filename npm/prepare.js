@@ -10,7 +10,7 @@ if (!existsSync(new URL("dist/index.js", import.meta.url))) {
   const { error, status } = spawnSync("cargo", ["xtask", "pack"], { cwd: root, stdio: "inherit" });
   if (error) {
     const what = "the repository has no built package, and building it needs Rust (https://rustup.rs)";
-    console.error(`quorate: ${what}; a release needs nothing: npm install quorate`);
+    console.error(`quorate: ${what}; install Rust, or install a tarball made with 'cargo xtask pack'`);
   }
   process.exitCode = error ? 1 : status;
 }

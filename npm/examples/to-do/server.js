@@ -1,4 +1,5 @@
 // Serves the page, and the documents behind it: `node server.js`, with a token in TOKEN.
+// Run `cargo xtask pack` and then `npm install` in this folder first.
 
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";

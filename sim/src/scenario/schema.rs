@@ -10,13 +10,10 @@ use serde_json::{Map, Value, json};
 use super::limits::NODES;
 use super::{Scenario, versions};
 
-const ID: &str = "https://github.com/quorate/quorate/blob/main/docs/scenario.schema.json";
-
 /// The schema, as it stands in `docs/scenario.schema.json`.
 pub fn scenario_schema() -> Value {
     let mut schema = SchemaGenerator::default().into_root_schema_for::<Scenario>();
     complete(&mut schema);
-    schema.insert("$id".into(), ID.into());
     schema.insert("title".into(), "Quorate scenario".into());
     let mut schema = schema.to_value();
     if let Some(Value::Object(definitions)) = schema.get_mut("$defs") {
