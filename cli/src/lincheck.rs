@@ -7,7 +7,7 @@ use std::process::ExitCode;
 
 use clap::Args;
 use quorate_lincheck::format::{Format, Recorded};
-use quorate_lincheck::{DEFAULT_STEPS, Participant, Report, Verdict, Witness};
+use quorate_lincheck::{DEFAULT_STEPS, Numbering, Participant, Report, Verdict, Witness};
 use serde_json::{Value, json};
 
 use crate::failure::Failure;
@@ -17,7 +17,7 @@ use crate::failure::Failure;
 pub(crate) struct LincheckArguments {
     /// A file with what clients did, or `-` for standard input.
     history: String,
-    /// How it is written: jsonl, jepsen or kv; guessed from its first line if left out.
+    /// The format: jsonl, jepsen (EDN, JSON or a log) or kv. By default it is guessed from the content.
     #[arg(long, value_name = "NAME")]
     format: Option<Format>,
     /// The most configurations that are tried for each key.
@@ -37,12 +37,12 @@ pub(crate) fn run(arguments: &LincheckArguments) -> Result<ExitCode, Failure> {
         Some(format) => format,
         None => Format::guess(&bytes).map_err(refuse)?,
     };
-    let recorded = Recorded::read(&bytes, format).map_err(refuse)?;
+    let (recorded, numbering) = Recorded::read_numbered(&bytes, format).map_err(refuse)?;
     let report = recorded.check(arguments.steps);
     if arguments.json {
-        println!("{}", to_json(&report, format));
+        println!("{}", to_json(&report, format, numbering));
     } else {
-        print(&report, arguments.steps);
+        print(&report, arguments.steps, numbering);
     }
     Ok(match report.verdict {
         Verdict::Linearizable => ExitCode::SUCCESS,
@@ -61,10 +61,12 @@ fn read(name: &str) -> Result<Vec<u8>, Failure> {
     fs::read(path).map_err(|error| Failure::Unreadable(path.into(), error))
 }
 
-fn print(report: &Report, steps: u64) {
+fn print(report: &Report, steps: u64, numbering: Numbering) {
     match &report.verdict {
         Verdict::Linearizable => println!("linearizable"),
-        Verdict::NotLinearizable(witness) => println!("not linearizable\n{witness}"),
+        Verdict::NotLinearizable(witness) => {
+            println!("not linearizable\n{}", witness.display(numbering))
+        }
         Verdict::Undecided { key } => {
             println!("undecided: {steps} steps were not enough for {key}; --steps allows more");
         }
@@ -75,7 +77,7 @@ fn print(report: &Report, steps: u64) {
     );
 }
 
-fn to_json(report: &Report, format: Format) -> Value {
+fn to_json(report: &Report, format: Format, numbering: Numbering) -> Value {
     let mut object = json!({
         "verdict": match report.verdict {
             Verdict::Linearizable => "linearizable",
@@ -83,6 +85,7 @@ fn to_json(report: &Report, format: Format) -> Value {
             Verdict::Undecided { .. } => "undecided",
         },
         "format": format.name(),
+        "position_unit": numbering.unit(),
         "operations": report.operations,
         "unknown": report.unknown,
         "keys": report.keys,
@@ -90,13 +93,13 @@ fn to_json(report: &Report, format: Format) -> Value {
     });
     match &report.verdict {
         Verdict::Linearizable => {}
-        Verdict::NotLinearizable(witness) => object["witness"] = witness_json(witness),
+        Verdict::NotLinearizable(witness) => object["witness"] = witness_json(witness, numbering),
         Verdict::Undecided { key } => object["key"] = key.as_str().into(),
     }
     object
 }
 
-fn witness_json(witness: &Witness) -> Value {
+fn witness_json(witness: &Witness, numbering: Numbering) -> Value {
     let ordered = witness.last_ordered.iter().map(|ordered| {
         let mut object = participant_json(&ordered.participant);
         object["state"] = ordered.state.as_str().into();
@@ -111,7 +114,7 @@ fn witness_json(witness: &Witness) -> Value {
         "ordered": witness.ordered,
         "last_ordered": ordered.collect::<Vec<_>>(),
         "window": witness.window.iter().map(participant_json).collect::<Vec<_>>(),
-        "text": witness.to_string(),
+        "text": witness.display(numbering).to_string(),
     })
 }
 

@@ -42,6 +42,26 @@ pub enum Outcome<A> {
     Unknown,
 }
 
+/// What the positions of a history count.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Numbering {
+    /// A position is the line on which an event starts, from 1.
+    Lines,
+    /// A position is the number of an event in the file, from 1, because some events share a line.
+    Events,
+}
+
+impl Numbering {
+    /// The word for one position: `line` or `event`.
+    pub const fn unit(self) -> &'static str {
+        match self {
+            Self::Lines => "line",
+            Self::Events => "event",
+        }
+    }
+}
+
 /// Why an event cannot be part of a history.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum HistoryError {

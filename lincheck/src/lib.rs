@@ -35,7 +35,7 @@
 //! - [`History`], [`Recorder`]: who asked what when, and what was answered.
 //! - [`Specification`]: one machine; [`Register`] and [`Versioned`] are two.
 //! - [`check`]: the verdict, with a [`Witness`] that a person can follow.
-//! - [`mod@format`]: histories as files: JSON lines, Jepsen's logs, key-value logs.
+//! - [`mod@format`]: histories as files: JSON lines, and Jepsen's EDN, JSON and logs.
 //! - [`generate`]: histories from a seed, for tests and measurements.
 
 pub mod format;
@@ -54,7 +54,7 @@ mod verdict;
 mod versioned;
 mod witness;
 
-pub use history::{History, HistoryError, Operation, Outcome, Recorder};
+pub use history::{History, HistoryError, Numbering, Operation, Outcome, Recorder};
 pub use register::{Answer, Call, Register, Value};
 pub use specification::Specification;
 pub use verdict::{DEFAULT_STEPS, Report, Verdict, check};

@@ -8,7 +8,7 @@
 use std::collections::BTreeSet;
 use std::fmt;
 
-use super::history::Operation;
+use super::history::{Numbering, Operation};
 use super::partition::Partition;
 use super::search::Search;
 use super::specification::Specification;
@@ -112,6 +112,11 @@ impl Witness {
         }
     }
 
+    /// Formats the witness like [`Display`](fmt::Display), but calls positions what `numbering` says they are.
+    pub fn display(&self, numbering: Numbering) -> impl fmt::Display {
+        Numbered(self, numbering)
+    }
+
     fn write_possible(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let more = self.possible.len().saturating_sub(POSSIBLE);
         let told = &self.possible[..self.possible.len() - more];
@@ -129,17 +134,17 @@ impl Witness {
         Ok(())
     }
 
-    fn write_window(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+    fn write_window(&self, f: &mut fmt::Formatter<'_>, numbering: Numbering) -> fmt::Result {
         let (answered, unknown): (Vec<_>, Vec<_>) = self
             .window
             .iter()
             .partition(|participant| participant.answered_at.is_some());
         for participant in answered {
-            write!(f, "\n    {participant}")?;
+            write!(f, "\n    {}", Numbered(participant, numbering))?;
         }
         let more = unknown.len().saturating_sub(Self::SHOWN);
-        for participant in &unknown[more..] {
-            write!(f, "\n    {participant}")?;
+        for &participant in &unknown[more..] {
+            write!(f, "\n    {}", Numbered(participant, numbering))?;
         }
         if more > 0 {
             write!(f, "\n    and {more} earlier ones whose outcome is unknown")?;
@@ -148,51 +153,67 @@ impl Witness {
     }
 }
 
+/// A witness or one of its operations, with the unit of its positions.
+struct Numbered<'a, T>(&'a T, Numbering);
+
 impl fmt::Display for Witness {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Participant { client, words, .. } = &self.impossible;
-        write!(
-            f,
-            "line {}: client {client} {words}, but {} {} ",
-            self.position,
-            self.key,
-            if self.is_complete {
-                "could only be"
-            } else {
-                "was, in the orders that were tried,"
-            }
-        )?;
-        self.write_possible(f)?;
-        match self.last_ordered.len() {
-            0 => f.write_str("\n  nothing was done before"),
-            shown if shown == self.ordered => f.write_str("\n  an order of what was done before:"),
-            shown => write!(
-                f,
-                "\n  an order of the {} operations before, of which the last {shown}:",
-                self.ordered
-            ),
-        }?;
-        for Ordered { participant, state } in &self.last_ordered {
-            write!(f, "\n    {participant} → {state}")?;
-        }
-        f.write_str("\n  what was open and cannot be put behind it:")?;
-        self.write_window(f)
+        Numbered(self, Numbering::Lines).fmt(f)
     }
 }
 
 impl fmt::Display for Participant {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let lines = match self.answered_at {
-            Some(at) => format!("lines {}–{at}", self.called_at),
-            None => format!("line {}", self.called_at),
-        };
+        Numbered(self, Numbering::Lines).fmt(f)
+    }
+}
+
+impl fmt::Display for Numbered<'_, Witness> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Self(witness, numbering) = *self;
+        let Participant { client, words, .. } = &witness.impossible;
         write!(
             f,
-            "{lines:<16}  client {} {}",
-            self.client,
-            shortened(&self.words)
+            "{} {}: client {client} {words}, but {} {} ",
+            numbering.unit(),
+            witness.position,
+            witness.key,
+            if witness.is_complete {
+                "could only be"
+            } else {
+                "was, in the orders that were tried,"
+            }
         )?;
-        if self.answered_at.is_none() {
+        witness.write_possible(f)?;
+        match witness.last_ordered.len() {
+            0 => f.write_str("\n  nothing was done before"),
+            shown if shown == witness.ordered => {
+                f.write_str("\n  an order of what was done before:")
+            }
+            shown => write!(
+                f,
+                "\n  an order of the {} operations before, of which the last {shown}:",
+                witness.ordered
+            ),
+        }?;
+        for Ordered { participant, state } in &witness.last_ordered {
+            write!(f, "\n    {} → {state}", Numbered(participant, numbering))?;
+        }
+        f.write_str("\n  what was open and cannot be put behind it:")?;
+        witness.write_window(f, numbering)
+    }
+}
+
+impl fmt::Display for Numbered<'_, Participant> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let (participant, unit) = (self.0, self.1.unit());
+        let span = match participant.answered_at {
+            Some(at) => format!("{unit}s {}–{at}", participant.called_at),
+            None => format!("{unit} {}", participant.called_at),
+        };
+        let action = shortened(&participant.words);
+        write!(f, "{span:<16}  client {} {action}", participant.client)?;
+        if participant.answered_at.is_none() {
             f.write_str(", outcome unknown")?;
         }
         Ok(())

@@ -50,6 +50,21 @@ fn a_history_without_an_order_is_shown_where_it_breaks() {
 }
 
 #[test]
+fn positions_count_events_when_a_history_is_on_one_line() {
+    let history = r#"[{"process":0,"type":"invoke","f":"read"},{"process":0,"type":"ok","f":"read","value":3}]"#;
+    let ran = quorate_with(&["lincheck", "-"], history);
+    assert!(
+        ran.stdout.starts_with("not linearizable\nevent 2: "),
+        "{}",
+        ran.stdout
+    );
+    let ran = quorate_with(&["lincheck", "-", "--json"], history);
+    let report: serde_json::Value = serde_json::from_str(&ran.stdout).unwrap();
+    assert_eq!(report["position_unit"], "event");
+    assert_eq!(report["witness"]["line"], 2);
+}
+
+#[test]
 fn a_history_with_a_hole_is_refused_with_its_line() {
     let hole = file("hole.jsonl", "{\"client\":7,\"type\":\"ok\"}\n");
     assert_eq!(

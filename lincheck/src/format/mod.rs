@@ -1,18 +1,19 @@
 //! Histories as files.
 //!
-//! JSON lines of our own, what Jepsen logs and stores, and logs of key-value stores. Each line is an event, and
-//! its number is its position. A history with a hole in it would give a verdict on something that never happened,
-//! so every bad line is an error.
+//! Quorate's own JSON lines, Jepsen's histories (EDN, JSON or a log), and histories of key-value stores. The
+//! position of an event is its line, unless events share a line: see [`Numbering`]. An event that cannot be read is
+//! an error, because skipping it could change the verdict.
 
-mod clojure;
+mod jepsen;
 mod jsonl;
 
 use std::str::FromStr;
 
-use super::history::{History, HistoryError};
+use super::history::{History, HistoryError, Numbering};
 use super::register::{Answer, Call, Register, Value};
 use super::verdict::{Report, check};
 use super::versioned::{Versioned, VersionedAnswer, VersionedCall};
+use jepsen::Notation;
 
 pub use jsonl::{to_jsonl, versioned_to_jsonl};
 
@@ -21,7 +22,7 @@ pub use jsonl::{to_jsonl, versioned_to_jsonl};
 pub enum Format {
     /// JSON, one event a line.
     JsonLines,
-    /// What a test of registers by Jepsen logs or stores: `jepsen.log`, `history.txt`, `history.edn`.
+    /// A Jepsen history of registers: `history.edn`, `history.txt`, `jepsen.log`, or the same events in JSON.
     Jepsen,
     /// What a test of a key-value store logs: get, put and append.
     KeyValue,
@@ -66,8 +67,8 @@ pub enum ReadError {
     Empty,
     /// Its first line is in none of the formats.
     #[error(
-        "line {line}: this is neither JSON, nor a line of Jepsen's log, nor of a key-value log; \
-         name the format if it is one"
+        "line {line}: this is not a history in JSON or EDN, or a Jepsen log; \
+         check the file, or name its format"
     )]
     UnknownFormat {
         /// The number of the line, from 1.
@@ -88,43 +89,36 @@ impl Format {
         }
     }
 
-    /// Guesses the format from the first line that has an event.
+    /// Guesses the format from the content.
     pub fn guess(bytes: &[u8]) -> Result<Self, ReadError> {
         let text = text(bytes)?;
         let (line, first) = lines(text).next().ok_or(ReadError::Empty)?;
-        let is_map = |line: &str| line.starts_with(['{', '#', '[']);
-        let format = |line: &str| match line
-            .trim_start_matches('[')
-            .strip_prefix('{')
-            .map(str::trim_start)
-        {
-            Some(rest) if rest.starts_with(':') && rest.contains(":key ") => Self::KeyValue,
-            Some(rest) if !rest.starts_with(':') => Self::JsonLines,
-            _ => Self::Jepsen,
-        };
-        if first.starts_with("INFO") || is_map(first) {
-            return Ok(format(first));
+        let notation = Notation::of(text);
+        if notation == Notation::Json && first.starts_with('{') && !starts_with_process(text) {
+            return Ok(Self::JsonLines);
         }
-        let event = lines(text).find(|(_, line)| !is_map(line) && clojure::is_event(line));
-        event.map_or(Err(ReadError::UnknownFormat { line }), |_| Ok(Self::Jepsen))
+        match jepsen::guess(text) {
+            Some(format) => Ok(format),
+            None if notation != Notation::Log || first.starts_with("INFO") => Ok(Self::Jepsen),
+            None => Err(ReadError::UnknownFormat { line }),
+        }
     }
 }
 
 impl Recorded {
     /// Reads a history.
     pub fn read(bytes: &[u8], format: Format) -> Result<Self, ReadError> {
+        Self::read_numbered(bytes, format).map(|(recorded, _)| recorded)
+    }
+
+    /// Reads a history, and returns what its positions count.
+    pub fn read_numbered(bytes: &[u8], format: Format) -> Result<(Self, Numbering), ReadError> {
         let text = text(bytes)?;
-        let recorded = match format {
-            Format::JsonLines => jsonl::read(text)?,
-            Format::Jepsen => Self::Registers(Register::default(), clojure::read(text)?),
-            Format::KeyValue => {
-                let register = Register {
-                    initial: Some(Value::Text("".into())),
-                };
-                Self::Registers(register, clojure::read(text)?)
-            }
-        };
-        Ok(recorded)
+        match format {
+            Format::JsonLines => Ok((jsonl::read(text)?, Numbering::Lines)),
+            Format::Jepsen => jepsen::read(text, None),
+            Format::KeyValue => jepsen::read(text, Some(Value::Text("".into()))),
+        }
     }
 
     /// Judges it, with a budget of configurations for each key.
@@ -136,6 +130,12 @@ impl Recorded {
     }
 }
 
+/// Whether the first JSON object has Jepsen's field `process`, where `jsonl` has `client`.
+fn starts_with_process(text: &str) -> bool {
+    let mut values = serde_json::Deserializer::from_str(text).into_iter::<serde_json::Value>();
+    matches!(values.next(), Some(Ok(first)) if first.get("process").is_some())
+}
+
 /// The lines that are not empty, with their numbers.
 fn lines(text: &str) -> impl Iterator<Item = (u64, &str)> {
     let numbered = (1..).zip(text.lines().map(str::trim));
@@ -143,6 +143,7 @@ fn lines(text: &str) -> impl Iterator<Item = (u64, &str)> {
 }
 
 fn text(bytes: &[u8]) -> Result<&str, ReadError> {
+    let bytes = bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(bytes);
     str::from_utf8(bytes).map_err(|error| {
         let before = &bytes[..error.valid_up_to()];
         let lines = before.split(|&byte| byte == b'\n').count();

@@ -21,7 +21,7 @@ const WRITE: &str = r#"{"client":1,"type":"invoke","op":"write","key":"x","value
 const OK: &str = r#"{"client":1,"type":"ok"}"#;
 
 #[test]
-fn the_format_is_guessed_from_the_first_line() {
+fn the_format_is_guessed_from_the_content() {
     let guess = |text: &str| Format::guess(text.as_bytes());
     assert_eq!(guess(OVERLAPPING), Ok(Format::JsonLines));
     assert_eq!(guess(LOST_APPEND), Ok(Format::KeyValue));

@@ -12,6 +12,7 @@ pub use std::prelude::v1::test;
 mod effort;
 mod every_order;
 mod formats;
+mod jepsen;
 /// Shared: small histories with known verdicts, and the digest of many.
 pub mod verdicts;
 mod witness;
