@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 /// The set of answered operations that are in order, and the state: the place of the first that is
-/// missing, the state, and 64 operations a word from the word of the first missing one on.
+/// missing, the state with what is covered, and 64 operations a word from the word of the first missing one on.
 pub(super) type Ordered = Rc<[u64]>;
 /// A set of operations of unknown outcome, 64 a word, without zeros at the end.
 pub(super) type Used = Rc<[u64]>;

@@ -79,7 +79,7 @@ impl<'a, S: Specification> Machine<'a, S> {
     }
 
     /// Whether an operation fits a state and leaves another one.
-    fn changes(&self, state: u32, operation: u32) -> bool {
+    pub(super) fn changes(&self, state: u32, operation: u32) -> bool {
         let after = self.after(state, operation);
         after.is_some_and(|after| after != *self.state(state))
     }
@@ -114,6 +114,17 @@ impl<'a, S: Specification> Machine<'a, S> {
     pub(super) fn only_grows(&self, operation: u32) -> bool {
         self.specification
             .only_grows(&self.operation(operation).call)
+    }
+
+    /// Whether an update overwrites or grows, and neither it nor the initial state can make another update fail.
+    pub(super) fn is_blind(&self, operation: u32) -> bool {
+        let can_grow = |state: &S::State| self.specification.can_always_grow(state);
+        (self.overwrites(operation) || self.only_grows(operation))
+            && can_grow(self.state(Self::INITIAL))
+            && self
+                .after(Self::INITIAL, operation)
+                .as_ref()
+                .is_some_and(can_grow)
     }
 
     pub(super) fn only_reads(&self, operation: u32) -> bool {

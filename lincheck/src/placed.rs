@@ -86,12 +86,15 @@ impl Placed {
         self.last_word = to.last_word;
     }
 
-    /// The set of operations in order, and the state.
-    pub(super) fn configuration(&self, state: u32) -> Vec<u64> {
+    /// The set of operations in order, the state, and the place before which updates are covered.
+    pub(super) fn configuration(&self, state: u32, covered: u32) -> Vec<u64> {
         let from = self.first_missing / 64;
         let to = self.last_word.max(from);
         let mut words = Vec::with_capacity(3 + to - from);
-        words.extend([self.first_missing as u64, u64::from(state)]);
+        words.extend([
+            self.first_missing as u64,
+            u64::from(covered) << 32 | u64::from(state),
+        ]);
         words.push(self.words[from] & !below(self.first_missing));
         words.extend(&self.words[from + 1..=to]);
         let used = words.iter().rposition(|&word| word != 0);

@@ -106,6 +106,10 @@ impl Specification for Register {
         }
     }
 
+    fn can_always_grow(&self, state: &Self::State) -> bool {
+        !matches!(state, Some(Value::Integer(_)))
+    }
+
     fn describe(&self, call: &Call, answer: Option<&Answer>) -> String {
         match (call, answer) {
             (Call::Read, Some(Answer::Found(found))) => format!("read {}", Shown(found.as_ref())),

@@ -46,6 +46,13 @@ pub trait Specification {
         true
     }
 
+    /// Whether every call that only grows fits this state and all states that it can grow into. If so, the search
+    /// need not order appends that are overwritten before any read. It may return `false` where the truth is `true`,
+    /// which costs time.
+    fn can_always_grow(&self, _: &Self::State) -> bool {
+        false
+    }
+
     /// What a client did, in words that follow its name: `read 4`.
     fn describe(&self, call: &Self::Call, answer: Option<&Self::Answer>) -> String;
 

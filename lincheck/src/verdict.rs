@@ -13,6 +13,10 @@ pub const DEFAULT_STEPS: u64 = 2_000_000;
 /// second.
 const WITNESS_STEPS: u64 = 200_000;
 
+/// The budget of each key in the first round, and the factor by which it grows from round to round.
+const FIRST_STEPS: u64 = 20_000;
+const GROWTH: u64 = 8;
+
 /// Whether there was one order.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Verdict {
@@ -46,7 +50,9 @@ pub struct Report {
 ///
 /// The time is linear in the operations where few of them overlap, and exponential in how many changes
 /// of one key overlap and are never seen apart: the problem is NP-complete (Gibbons and Korach 1997).
-/// If several keys have no order, the witness is for the one that shows it first.
+///
+/// The keys are searched in rounds with growing budgets, and the first round that finds a violation is the last. So a
+/// hard key does not delay the verdict on another. The witness is the earliest violation of that round.
 pub fn check<S: Specification>(
     specification: &S,
     history: &History<S::Call, S::Answer>,
@@ -60,54 +66,82 @@ pub fn check<S: Specification>(
         keys: partitions.len(),
         steps: 0,
     };
-    let mut earliest: Option<Witness> = None;
-    for partition in &partitions {
-        let mut search = Search::new(specification, partition, steps, None);
-        let found = search.run();
-        report.steps += search.spent();
-        match found {
-            Found::Order { .. } => {}
-            Found::OutOfSteps => {
-                let key = partition.key.to_string();
-                if report.verdict == Verdict::Linearizable {
-                    report.verdict = Verdict::Undecided { key };
-                }
-            }
-            Found::Nothing => {
+    let mut undecided: Vec<_> = partitions.iter().collect();
+    let mut refuted = Vec::new();
+    let mut budget = FIRST_STEPS;
+    while refuted.is_empty() && !undecided.is_empty() {
+        budget = if undecided.len() == 1 {
+            steps
+        } else {
+            budget.min(steps)
+        };
+        undecided.retain(|&partition| {
+            let mut search = Search::new(specification, partition, budget, None);
+            let found = search.run();
+            report.steps += search.spent();
+            if found == Found::Nothing {
                 let reached = search.furthest().position;
-                let budget = steps.min(search.spent() + WITNESS_STEPS);
-                let (witness, spent) = explain(specification, partition, reached, budget);
-                report.steps += spent;
-                let is_first = |known: &Witness| witness.position < known.position;
-                if earliest.as_ref().is_none_or(is_first) {
-                    earliest = Some(witness);
-                }
+                let steps = steps.min(search.spent() + WITNESS_STEPS);
+                refuted.push(Refuted {
+                    partition,
+                    reached,
+                    steps,
+                });
             }
+            found == Found::OutOfSteps
+        });
+        if budget == steps {
+            break;
         }
+        budget = budget.saturating_mul(GROWTH);
     }
-    if let Some(witness) = earliest {
+    if let Some(witness) = explain(specification, refuted, &mut report.steps) {
         report.verdict = Verdict::NotLinearizable(Box::new(witness));
+    } else if let Some(partition) = undecided.first() {
+        let key = partition.key.to_string();
+        report.verdict = Verdict::Undecided { key };
     }
     report
 }
 
-/// Why there is no order, and what it took to see: the first answer that no order explains, and then
-/// all that the key could be there. Where the budget is not enough for either, the witness says so.
+/// A key whose operations have no order.
+struct Refuted<'a, S: Specification> {
+    partition: &'a Partition<'a, S::Call, S::Answer>,
+    /// Every answer before this position can be explained.
+    reached: u64,
+    /// The budget of each search for its witness.
+    steps: u64,
+}
+
+/// Finds the first answer that no order explains on any of these keys, and then every state that the key could have
+/// there. Adds its steps to `spent`. If the budget is too small for either search, the witness says so.
 fn explain<S: Specification>(
     specification: &S,
-    partition: &Partition<'_, S::Call, S::Answer>,
-    reached: u64,
-    steps: u64,
-) -> (Witness, u64) {
-    let (position, is_first, mut spent) =
-        first_impossible(specification, partition, reached, steps);
-    let known = partition.until(position);
-    let mut search = Search::new(specification, &known, steps, Some(position));
+    mut refuted: Vec<Refuted<'_, S>>,
+    spent: &mut u64,
+) -> Option<Witness> {
+    refuted.sort_unstable_by_key(|key| key.reached);
+    let mut earliest: Option<(u64, bool, &Refuted<'_, S>)> = None;
+    for key in &refuted {
+        let best = earliest.map_or(u64::MAX, |(position, ..)| position);
+        if key.reached > best {
+            break;
+        }
+        let (position, is_first, steps) =
+            first_impossible(specification, key.partition, key.reached, key.steps);
+        *spent += steps;
+        if position < best {
+            earliest = Some((position, is_first, key));
+        }
+    }
+    let (position, is_first, key) = earliest?;
+    let known = key.partition.until(position);
+    let mut search = Search::new(specification, &known, key.steps, Some(position));
     let found = search.run();
-    spent += search.spent();
+    *spent += search.spent();
     let mut witness = Witness::new(specification, &known, &search);
     witness.is_complete = is_first && found == Found::Nothing;
-    (witness, spent)
+    Some(witness)
 }
 
 /// The position of the first answer that no order explains, at or after one that an order reached;

@@ -82,9 +82,23 @@ impl Witness {
                 operation.answer().map(|(_, answer)| answer),
             ),
         };
-        let state = |id: u32| shortened(&search.describe(id));
         let order = search.order(furthest.last);
-        let in_order: BTreeSet<u32> = order.iter().map(|(operation, _)| *operation).collect();
+        let in_order: BTreeSet<u32> = order.iter().copied().collect();
+        let mut state = specification.initial();
+        let mut last_ordered = Vec::new();
+        for (at, &operation) in order.iter().enumerate() {
+            let operation = partition.operations[operation as usize];
+            let answer = operation.answer().map(|(_, answer)| answer);
+            let after = specification.apply(&state, &operation.call, answer);
+            state = after.expect("the search found this order");
+            if at + Self::SHOWN >= order.len() {
+                last_ordered.push(Ordered {
+                    participant: describe(operation),
+                    state: shortened(&specification.describe_state(&state)),
+                });
+            }
+        }
+        let possible = furthest.states.iter();
         let window = (0..)
             .zip(&partition.operations)
             .take_while(|(_, operation)| operation.called_at < position)
@@ -98,16 +112,12 @@ impl Witness {
             key: partition.key.to_string(),
             position,
             impossible: describe(impossible),
-            possible: furthest.states.iter().map(|&id| state(id)).collect(),
+            possible: possible
+                .map(|&id| shortened(&search.describe(id)))
+                .collect(),
             is_complete: true,
             ordered: order.len(),
-            last_ordered: order[order.len().saturating_sub(Self::SHOWN)..]
-                .iter()
-                .map(|&(operation, after)| Ordered {
-                    participant: describe(partition.operations[operation as usize]),
-                    state: state(after),
-                })
-                .collect(),
+            last_ordered,
             window: window.map(|(_, operation)| describe(operation)).collect(),
         }
     }

@@ -30,3 +30,20 @@ fn every_recorded_history_has_its_known_verdict() {
         assert!(!undecided, "{name} in {} steps", report.steps);
     }
 }
+
+/// Fifty clients append to ten keys, and overwrite them now and then.
+#[test]
+fn a_hard_history_and_each_of_its_keys_take_few_steps() {
+    let text = std::fs::read_to_string(folder().join("../hard-histories/kv_c50-bad.txt")).unwrap();
+    let keys = (0..10).map(|key| format!(":key \"{key}\""));
+    for part in keys.chain([String::new()]) {
+        let lines: Vec<&str> = text.lines().filter(|line| line.contains(&part)).collect();
+        let recorded = Recorded::read(lines.join("\n").as_bytes(), Format::KeyValue).unwrap();
+        let report = recorded.check(DEFAULT_STEPS);
+        assert!(
+            matches!(report.verdict, Verdict::NotLinearizable(_)),
+            "{part}"
+        );
+        assert!(report.steps < 50_000, "{part}: {} steps", report.steps);
+    }
+}

@@ -5,7 +5,11 @@
 
 use quorate::Random;
 use quorate_lincheck::generate::{Appends, Options, linearizable, mutated};
-use quorate_lincheck::{DEFAULT_STEPS, Register, Report, Verdict, check};
+use quorate_lincheck::{
+    Answer, Call, DEFAULT_STEPS, Recorder, Register, Report, Value, Verdict, check,
+};
+
+use super::key_value::Store;
 
 /// Of 50 clients on 10 keys, as it happened and with one answer falsified.
 fn judge(appends: Appends, unknown_permille: u32, seed: u64) -> [Report; 2] {
@@ -62,5 +66,66 @@ fn appends_take_few_steps() {
             most < bound,
             "{most} steps with {unknown_permille} ‰ unknown"
         );
+    }
+}
+
+/// Any order of the appends before a put would do, and there are factorially many.
+#[test]
+fn appends_that_are_overwritten_take_few_steps() {
+    for (stale_permille, unknown_permille) in [(0, 0), (0, 20), (30, 0), (30, 20)] {
+        let store = Store {
+            operations: 400,
+            clients: 20,
+            values: 1_000_000,
+            put_permille: 60,
+            unknown_permille,
+            stale_permille,
+        };
+        for seed in 0..5 {
+            let report = check(&Register::default(), &store.history(seed), 50_000);
+            let is_expected = match report.verdict {
+                Verdict::Linearizable => stale_permille == 0,
+                Verdict::NotLinearizable(_) => stale_permille > 0,
+                Verdict::Undecided { .. } => false,
+            };
+            assert!(is_expected, "{store:?}, seed {seed}: {:?}", report.verdict);
+        }
+    }
+}
+
+#[test]
+fn a_hard_key_does_not_delay_a_violation_on_another() {
+    let steps = |keys: &[&str]| {
+        let mut recorder = Recorder::default();
+        let mut at = 0;
+        // Concurrent writes, and then a read of something else: the search tries every subset of the writes.
+        for (key, writers) in keys.iter().zip([24, 1]) {
+            for client in 0..writers {
+                let write = Call::Write(Some(Value::Integer(client.into())));
+                recorder
+                    .call(at + client, client, (*key).into(), write)
+                    .unwrap();
+            }
+            for client in 0..writers {
+                recorder
+                    .answer(at + 30 + client, client, Answer::Done)
+                    .unwrap();
+            }
+            recorder
+                .call(at + 60, 0, (*key).into(), Call::Read)
+                .unwrap();
+            recorder.answer(at + 61, 0, Answer::Found(None)).unwrap();
+            at += 100;
+        }
+        let report = check(&Register::default(), &recorder.finish(), 100_000);
+        (
+            matches!(report.verdict, Verdict::NotLinearizable(_)),
+            report.steps,
+        )
+    };
+    assert!(!steps(&["hard"]).0);
+    for keys in [["a", "b"], ["b", "a"]] {
+        let (is_refuted, steps) = steps(&keys);
+        assert!(is_refuted && steps < 40_000, "{steps} steps");
     }
 }

@@ -13,6 +13,8 @@ use quorate_lincheck::{
     Answer, Call, History, Operation, Recorder, Register, Specification, Value, Verdict, check,
 };
 
+use super::key_value::Store;
+
 type States = BTreeMap<Arc<str>, Option<Value>>;
 
 /// Whether some order explains every answer.
@@ -139,28 +141,69 @@ fn both_judges_agree_on_arbitrary_histories() {
 #[test]
 fn the_witness_has_the_first_impossible_answer_and_every_state_there() {
     for seed in 0..2_000 {
-        let history = arbitrary_history(seed, 7);
-        let report = check(&Register::default(), &history, 1_000_000);
-        let Verdict::NotLinearizable(witness) = report.verdict else {
-            continue;
-        };
-        let answers = history.operations().iter().filter_map(Operation::answer);
-        let impossible = answers
-            .map(|(at, _)| at)
-            .filter(|&at| !explains_until(&history, at, &mut |_, _| {}));
-        assert_eq!(Some(witness.position), impossible.min(), "seed {seed}");
-
-        let mut possible = BTreeSet::new();
-        explains_until(&history, witness.position, &mut |missing, states| {
-            if missing == witness.position {
-                let state = states.get("x").cloned().flatten();
-                possible.insert(Register::default().describe_state(&state));
-            }
-        });
-        assert!(witness.is_complete);
-        assert_eq!(witness.possible.len(), possible.len(), "seed {seed}");
-        assert_eq!(BTreeSet::from_iter(witness.possible), possible);
+        assert_same_witness(&arbitrary_history(seed, 7), seed);
     }
+}
+
+/// Few distinct values make it ambiguous which append a read saw, and which write hid the others.
+#[test]
+fn both_judges_agree_on_appends_that_are_overwritten() {
+    let mut violations = 0;
+    for seed in 0..6_000 {
+        let mut random = Random::new(!seed);
+        let store = Store {
+            operations: 9,
+            clients: 2 + random.index(4),
+            values: [1, 2, 3, 100][random.index(4)],
+            put_permille: 250,
+            unknown_permille: [0, 0, 150][random.index(3)],
+            stale_permille: 500,
+        };
+        violations += u32::from(assert_same_witness(&store.history(seed), seed));
+    }
+    assert!(
+        (1_000..5_000).contains(&violations),
+        "{violations} violations"
+    );
+}
+
+/// Compares the verdict and the witness with those of brute force. Returns whether there is a violation.
+fn assert_same_witness(history: &History<Call, Answer>, seed: u64) -> bool {
+    let report = check(&Register::default(), history, 1_000_000);
+    let Verdict::NotLinearizable(witness) = report.verdict else {
+        assert!(
+            report.verdict == Verdict::Linearizable && has_order(history),
+            "seed {seed}"
+        );
+        return false;
+    };
+    let answers = history.operations().iter().filter_map(Operation::answer);
+    let impossible = answers
+        .map(|(at, _)| at)
+        .filter(|&at| !explains_until(history, at, &mut |_, _| {}));
+    assert_eq!(Some(witness.position), impossible.min(), "seed {seed}");
+
+    let mut possible = BTreeSet::new();
+    explains_until(history, witness.position, &mut |missing, states| {
+        if missing == witness.position {
+            let state = states.get("x").cloned().flatten();
+            possible.insert(Register::default().describe_state(&state));
+        }
+    });
+    assert!(witness.is_complete, "seed {seed}");
+    assert_eq!(witness.possible.len(), possible.len(), "seed {seed}");
+    assert_eq!(BTreeSet::from_iter(witness.possible), possible);
+    for (at, earlier) in witness.last_ordered.iter().enumerate() {
+        let answers = witness.last_ordered[at..]
+            .iter()
+            .filter_map(|later| later.participant.answered_at);
+        let called_at = earlier.participant.called_at;
+        assert!(
+            answers.min().is_none_or(|first| called_at < first),
+            "seed {seed}"
+        );
+    }
+    true
 }
 
 proptest! {

@@ -13,6 +13,7 @@ mod effort;
 mod every_order;
 mod formats;
 mod jepsen;
+mod key_value;
 /// Shared: small histories with known verdicts, and the digest of many.
 pub mod verdicts;
 mod witness;

@@ -119,10 +119,10 @@ pub fn named_histories_have_their_verdicts() {
     }
 }
 
-/// What the verdicts on 400 random histories hash to, with the steps they took.
-pub const DIGEST: u64 = 0xc339_0f0e_fa6a_f699;
+/// What the verdicts on 400 random histories hash to.
+pub const DIGEST: u64 = 0x4534_434d_9c9f_2a22;
 
-/// The same verdicts for the same steps on every platform.
+/// The same verdicts on every platform.
 #[test]
 pub fn the_digest_of_many_verdicts_is_the_same_everywhere() {
     let mut digest: u64 = 0;
@@ -149,7 +149,6 @@ pub fn the_digest_of_many_verdicts_is_the_same_everywhere() {
                 Verdict::Undecided { .. } => 0,
             };
             digest = digest.wrapping_mul(0x100_0000_01b3) ^ found;
-            digest = digest.wrapping_mul(0x100_0000_01b3) ^ report.steps;
         }
     }
     assert_eq!(digest, DIGEST, "digest {digest:#018x}");

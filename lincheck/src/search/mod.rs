@@ -12,20 +12,23 @@
 //! - one of them that overwrites is used only if something that may come next needs what it writes.
 //!   Otherwise the next write hides it, and it might as well not have happened;
 //! - of answered operations that write the same, the one with the earliest answer comes first;
-//! - where a state can only grow (appends), the next read tells what it must grow into, and any other
-//!   is a dead end. Otherwise no two orders of appends ever lead to the same state, and none is
-//!   given up before that read.
+//! - with appends, the coming reads rule out most states: see [`Lookahead`].
+
+mod unknown;
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use super::explored::{self, Explored, Ordered, Used};
+use super::explored::{self, Explored, Used};
 use super::furthest::Furthest;
+use super::lookahead::Lookahead;
 use super::machine::Machine;
-use super::partition::{Ended, Partition};
+use super::partition::Partition;
 use super::placed::{Mark, Placed};
 use super::specification::Specification;
+use super::trail::{NO_STEP, Trail};
+use unknown::{Open, Urgency};
 
 /// What became of a search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -38,33 +41,22 @@ pub(super) enum Found {
     OutOfSteps,
 }
 
-/// One operation put in its place, and what it led to.
+/// Where an order has led.
 #[derive(Clone, Copy, Debug)]
-struct Step {
-    before: u32,
-    operation: u32,
+struct Point {
     state: u32,
-}
-
-/// A configuration from which operations of unknown outcome have not been tried yet.
-#[derive(Clone, Debug)]
-struct Open {
-    ordered: Ordered,
-    state: u32,
-    used: Used,
-    limit: u64,
+    /// The last step of the order.
     step: u32,
+    /// The missing updates before this place are covered by an overwrite, and may be skipped.
+    covered: u32,
 }
-
-/// What is tried first: few operations of unknown outcome beyond what was needed, then a late limit,
-/// then what came first.
-type Urgency = (u32, Reverse<u64>, u64);
 
 /// A configuration on the stack, with what is still to be tried from it.
 #[derive(Debug)]
 struct Frame {
-    state: u32,
-    step: u32,
+    point: Point,
+    /// The position of the first answer that is missing.
+    limit: u64,
     /// What was in order before this configuration was entered.
     before: Mark,
     /// Its candidates are from here to the end of the frame above, the next one last.
@@ -74,14 +66,15 @@ struct Frame {
 /// The state of a configuration in which it does not matter.
 const ANY_STATE: u32 = u32::MAX;
 
-/// The step before the first.
-const NO_STEP: u32 = u32::MAX;
+/// Marks a candidate that is to be skipped, not applied.
+const SKIP: u32 = 1 << 31;
 
-/// A search under way.
+/// A running search.
 pub(super) struct Search<'a, S: Specification> {
     partition: &'a Partition<'a, S::Call, S::Answer>,
     machine: Machine<'a, S>,
-    steps: Vec<Step>,
+    lookahead: Lookahead<'a>,
+    trail: Trail,
     /// The answered operations that are in order.
     placed: Placed,
     frames: Vec<Frame>,
@@ -99,10 +92,6 @@ pub(super) struct Search<'a, S: Specification> {
     furthest: Furthest,
     spent: u64,
     budget: u64,
-    /// Whether there are states that can only grow.
-    looks_ahead: bool,
-    /// The first call without an answer that may do more than grow.
-    first_unbounded: u64,
 }
 
 impl<'a, S: Specification> Search<'a, S> {
@@ -113,23 +102,17 @@ impl<'a, S: Specification> Search<'a, S> {
         impossible: Option<u64>,
     ) -> Self {
         let mut machine = Machine::new(specification, partition);
-        let unknown = partition.unknown.iter();
-        let unbounded = unknown
-            .filter(|unknown| !machine.only_grows(unknown.operation))
-            .map(|unknown| unknown.called_at);
-        let first_unbounded = unbounded.min().unwrap_or(u64::MAX);
         let answered = partition.answered.iter();
         let written = answered.map(|answered| machine.written(answered.operation));
         let written = written.collect();
         let unknown = partition.unknown.iter();
         let written_unknown = unknown.map(|unknown| machine.written(unknown.operation));
         let written_unknown = written_unknown.collect();
-        let mut calls = partition.operations.iter().map(|operation| &operation.call);
-        let looks_ahead = calls.any(|call| specification.only_grows(call));
         Self {
             partition,
+            lookahead: Lookahead::new(&machine, partition, impossible),
             machine,
-            steps: Vec::new(),
+            trail: Trail::default(),
             placed: Placed::new(partition.answered.len()),
             frames: Vec::new(),
             candidates: Vec::new(),
@@ -142,14 +125,17 @@ impl<'a, S: Specification> Search<'a, S> {
             furthest: Furthest::new(impossible),
             spent: 0,
             budget,
-            looks_ahead,
-            first_unbounded,
         }
     }
 
     /// Searches until there is an order, or none, or no budget.
     pub(super) fn run(&mut self) -> Found {
-        let mut found = self.descend(Machine::<S>::INITIAL, NO_STEP);
+        let start = Point {
+            state: Machine::<S>::INITIAL,
+            step: NO_STEP,
+            covered: 0,
+        };
+        let mut found = self.descend(start, true);
         while found == Found::Nothing {
             let Some((_, open)) = self.open.pop_first() else {
                 break;
@@ -174,79 +160,15 @@ impl<'a, S: Specification> Search<'a, S> {
         self.machine.describe(state)
     }
 
-    /// The order that ends with a step: places of operations, and the state after each.
-    pub(super) fn order(&self, last: u32) -> Vec<(u32, u32)> {
-        let mut order = Vec::new();
-        let mut at = last;
-        while at != NO_STEP {
-            let step = self.steps[at as usize];
-            order.push((step.operation, step.state));
-            at = step.before;
-        }
-        order.reverse();
-        order
-    }
-
-    /// From a configuration, tries every operation of unknown outcome.
-    fn use_one_more(&mut self, open: &Open) -> Found {
-        self.placed.restore(&open.ordered);
-        let pending = self.pending(open.limit);
-        self.used = Rc::clone(&open.used);
-        for place in 0..self.partition.unknown.len() {
-            let unknown = self.partition.unknown[place];
-            if unknown.called_at > open.limit {
-                break;
-            }
-            let is_used = |place: usize| explored::contains(&open.used, place);
-            if is_used(place) || unknown.twin.is_some_and(|twin| !is_used(twin)) {
-                continue;
-            }
-            let written = self.written_unknown[place];
-            if written.is_some_and(|written| !self.is_seen(written, open, &pending)) {
-                continue;
-            }
-            let state = written.or_else(|| self.machine.apply(open.state, unknown.operation));
-            let Some(state) = state else {
-                continue;
-            };
-            // Using it up for nothing leaves fewer choices than not using it.
-            if state == open.state {
-                continue;
-            }
-            self.used = explored::with(&open.used, place);
-            let step = self.push_step(open.step, unknown.operation, state);
-            let found = self.descend(state, step);
-            if found != Found::Nothing {
-                return found;
-            }
-            self.used = Rc::clone(&open.used);
-        }
-        self.placed.forget(&open.ordered);
-        Found::Nothing
-    }
-
-    /// The answered operations that may come next and depend on the state.
-    fn pending(&self, limit: u64) -> Vec<u32> {
-        let answered = &self.partition.answered;
-        let missing = self.placed.missing().map_while(|place| answered.get(place));
-        missing
-            .take_while(|next| next.called_at < limit)
-            .map(|next| next.operation)
-            .filter(|&operation| !self.machine.overwrites(operation))
-            .collect()
-    }
-
-    /// Whether anything that may come next needs what was written. What is overwritten next might as well
-    /// not have happened.
-    fn is_seen(&mut self, written: u32, open: &Open, pending: &[u32]) -> bool {
-        open.limit == self.furthest.impossible()
-            || pending.iter().any(|&next| self.machine.fits(written, next))
-            || self.is_built_on(written, open.limit)
+    /// The operations of the order that ends with a step.
+    pub(super) fn order(&self, last: u32) -> Vec<u32> {
+        self.trail
+            .order(last, |operation| self.machine.overwrites(operation))
     }
 
     /// Depth first over the answered operations, from the configuration that is set up.
-    fn descend(&mut self, state: u32, step: u32) -> Found {
-        let mut entered = self.enter(state, step, self.placed.mark());
+    fn descend(&mut self, point: Point, is_due: bool) -> Found {
+        let mut entered = self.enter(point, self.placed.mark(), is_due);
         loop {
             match entered {
                 Entered::Complete(last) => return Found::Order { last },
@@ -256,78 +178,148 @@ impl<'a, S: Specification> Search<'a, S> {
             let Some(frame) = self.frames.last() else {
                 return Found::Nothing;
             };
-            let (state, step, start) = (frame.state, frame.step, frame.candidates);
+            let (point, limit, start) = (frame.point, frame.limit, frame.candidates);
             if self.candidates.len() == start {
                 let frame = self.frames.pop().expect("it was there a moment ago");
                 self.placed.take_back(frame.before);
                 entered = Entered::Pointless;
                 continue;
             }
-            let place = self
+            let candidate = self
                 .candidates
                 .pop()
                 .expect("there are more than at the start");
-            let operation = self.partition.answered[place as usize].operation;
-            entered = match self.machine.apply(state, operation) {
-                None => Entered::Pointless,
-                Some(next) => {
-                    let before = self.placed.mark();
-                    self.placed.insert(place);
-                    let step = self.push_step(step, operation, next);
-                    self.enter(next, step, before)
-                }
+            entered = self.take(point, limit, candidate);
+        }
+    }
+
+    /// Applies or skips a candidate, and enters the configuration that follows.
+    fn take(&mut self, from: Point, limit: u64, candidate: u32) -> Entered {
+        let place = candidate & !SKIP;
+        let next = self.partition.answered[place as usize];
+        let (point, is_due) = if candidate == place {
+            let Some(state) = self.machine.apply(from.state, next.operation) else {
+                return Entered::Pointless;
             };
+            let is_due = next.answered_at == limit && place >= from.covered;
+            (self.advance(from, limit, next.operation, state), is_due)
+        } else {
+            let step = self.trail.push(from.step, next.operation, true);
+            (Point { step, ..from }, true)
+        };
+        let before = self.placed.mark();
+        self.placed.insert(place);
+        self.enter(point, before, is_due)
+    }
+
+    /// Extends an order by an operation that leads to `state`.
+    fn advance(&mut self, from: Point, limit: u64, operation: u32, state: u32) -> Point {
+        let covered = if self.lookahead.hides && self.machine.overwrites(operation) {
+            small(
+                self.partition
+                    .answered
+                    .partition_point(|next| next.called_at < limit),
+            )
+        } else {
+            from.covered
+        };
+        let step = self.trail.push(from.step, operation, false);
+        Point {
+            state,
+            step,
+            covered,
         }
     }
 
     /// Enters a configuration: takes what fits and only reads, and if it is a new configuration,
-    /// puts it on the stack with its candidates. Otherwise everything is as before.
-    fn enter(&mut self, state: u32, step: u32, before: Mark) -> Entered {
-        let start = self.candidates.len();
-        let steps = self.steps.len();
-        let (step, limit) = self.take_what_only_reads(state, step);
+    /// puts it on the stack with its candidates. Otherwise everything is as before. `is_due` says that the last
+    /// operation could not wait.
+    fn enter(&mut self, from: Point, before: Mark, is_due: bool) -> Entered {
+        let (start, steps, state) = (self.candidates.len(), self.trail.len(), from.state);
+        let (step, limit) = self.take_what_only_reads(state, from.step);
         if limit == u64::MAX {
             return Entered::Complete(step);
         }
         let (machine, used) = (&self.machine, &self.used);
         let room = || machine.room(|place| !explored::contains(used, place));
         self.furthest.note(limit, state, step, room);
-        let known_as = if self.matters(state, limit, start) {
-            state
+        let covered = self.still_covered(from.covered, start);
+        let is_hidden = self
+            .lookahead
+            .is_hidden(&self.machine, &self.placed, state, covered);
+        let matters = if self.lookahead.hides {
+            !is_hidden
         } else {
-            ANY_STATE
+            self.matters(state, limit, start)
         };
-        let ordered = self.placed.configuration(known_as);
+        let ordered = self
+            .placed
+            .configuration(if matters { state } else { ANY_STATE }, covered);
         self.spent += 1 + ordered.len() as u64 / 8;
         if self.spent > self.budget || self.furthest.is_full() {
             return Entered::OutOfSteps;
         }
-        let new = if self.is_dead_end(state) {
+        let is_needless = is_hidden && !is_due && step == from.step;
+        let new = if is_needless
+            || self
+                .lookahead
+                .is_dead_end(&self.machine, &self.placed, state)
+        {
             None
         } else {
             self.explored.insert(&ordered, &self.used)
         };
         let Some(ordered) = new else {
             self.candidates.truncate(start);
-            self.steps.truncate(steps);
+            if self.furthest.last != step {
+                self.trail.truncate(steps);
+            }
             self.placed.take_back(before);
             return Entered::Pointless;
         };
-        if !self.partition.unknown.is_empty() {
-            self.put_off(ordered, state, limit, step);
-        }
-        // The one with the earliest answer is tried first, so it comes last.
-        let answered = &self.partition.answered;
-        self.candidates[start..]
-            .sort_unstable_by_key(|&at| Reverse(answered[at as usize].answered_at));
-        self.drop_twins(start);
-        self.frames.push(Frame {
+        let point = Point {
             state,
             step,
+            covered,
+        };
+        if !self.partition.unknown.is_empty() {
+            self.put_off(ordered, point, limit);
+        }
+        self.arrange(start, covered);
+        self.frames.push(Frame {
+            point,
+            limit,
             before,
             candidates: start,
         });
         Entered::Frame
+    }
+
+    /// The smallest place that covers the same candidates as `covered`, so that equal configurations have equal keys.
+    fn still_covered(&self, covered: u32, start: usize) -> u32 {
+        let is_update = |place: u32| {
+            !self
+                .machine
+                .only_reads(self.partition.answered[place as usize].operation)
+        };
+        let mut candidates = self.candidates[start..].iter().rev();
+        candidates
+            .find(|&&place| place < covered && is_update(place))
+            .map_or(0, |place| place + 1)
+    }
+
+    /// Sorts the candidates so that the one with the earliest answer is tried first. If that one is covered,
+    /// skipping it is tried next.
+    fn arrange(&mut self, start: usize, covered: u32) {
+        let answered = &self.partition.answered;
+        self.candidates[start..]
+            .sort_unstable_by_key(|&at| Reverse(answered[at as usize].answered_at));
+        self.drop_twins(start);
+        let last = self.candidates.len() - 1;
+        let due = self.candidates[last];
+        if due < covered && !self.machine.only_reads(answered[due as usize].operation) {
+            self.candidates.insert(last, due | SKIP);
+        }
     }
 
     /// Whether anything that may come next fits the state and does not overwrite it. Otherwise
@@ -367,44 +359,6 @@ impl<'a, S: Specification> Search<'a, S> {
         self.candidates.truncate(kept);
     }
 
-    /// Whether the state cannot become what is read next, because until then it can only grow.
-    fn is_dead_end(&self, state: u32) -> bool {
-        if !self.looks_ahead {
-            return false;
-        }
-        let mut read = None;
-        let answered = &self.partition.answered;
-        for next in self.placed.missing().map_while(|place| answered.get(place)) {
-            if read.is_some_and(|read: &Ended| next.called_at > read.answered_at) {
-                break;
-            }
-            if self.machine.only_reads(next.operation) {
-                if next.answered_at != self.furthest.impossible() {
-                    read.get_or_insert(next);
-                }
-            } else if !self.machine.only_grows(next.operation) {
-                return false;
-            }
-        }
-        let read = read.filter(|read| read.answered_at < self.first_unbounded);
-        read.is_some_and(|read| !self.machine.leads_to(state, read.operation))
-    }
-
-    /// Remembers that operations of unknown outcome can be tried from here.
-    fn put_off(&mut self, ordered: Ordered, state: u32, limit: u64, step: u32) {
-        let used: u32 = self.used.iter().map(|word| word.count_ones()).sum();
-        let needed = *self.needed.entry(limit).or_insert(used);
-        let urgency = (used.saturating_sub(needed), Reverse(limit), self.spent);
-        let open = Open {
-            ordered,
-            state,
-            used: Rc::clone(&self.used),
-            limit,
-            step,
-        };
-        self.open.insert(urgency, open);
-    }
-
     /// Puts in order what can come next and only reads, until nothing does. Leaves the candidates of
     /// the end on their stack; returns the last step, and the position of the first answer that is
     /// missing, `u64::MAX` if none is.
@@ -420,7 +374,7 @@ impl<'a, S: Specification> Search<'a, S> {
                     && self.machine.apply(state, operation) == Some(state)
                 {
                     self.placed.insert(place);
-                    step = self.push_step(step, operation, state);
+                    step = self.trail.push(step, operation, false);
                     took = true;
                 }
             }
@@ -447,16 +401,6 @@ impl<'a, S: Specification> Search<'a, S> {
         }
         limit
     }
-
-    fn push_step(&mut self, before: u32, operation: u32, state: u32) -> u32 {
-        let step = small(self.steps.len());
-        self.steps.push(Step {
-            before,
-            operation,
-            state,
-        });
-        step
-    }
 }
 
 /// What came of entering a configuration.
@@ -473,5 +417,5 @@ enum Entered {
 }
 
 fn small(number: usize) -> u32 {
-    u32::try_from(number).expect("a history of less than 2^32 events, searched with a budget")
+    u32::try_from(number).expect("a history of less than 2^31 events, searched with a budget")
 }
