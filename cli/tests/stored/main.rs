@@ -39,30 +39,25 @@ impl Left {
         let today = scratch.join("today");
         fs::create_dir_all(&today).unwrap();
         let reads = (self.begin)(&today);
-        releases::write_reads(
-            &today,
+        let mut files = releases::read_folder(&today);
+        releases::insert_reads(
+            &mut files,
             reads.iter().map(|(name, says)| (name.as_str(), says)),
         );
-        if let Some(release) = releases::new(&folder) {
-            copy(&today, &release);
-        }
-        for release in releases::all(&folder).into_iter().chain([today]) {
-            // The command changes what it goes on with.
+        releases::add(&folder, &files);
+        for (release, files) in releases::all(&folder)
+            .into_iter()
+            .chain([("today".into(), files)])
+        {
+            // The command changes the files, so it gets a copy.
             let opened = scratch.join("opened");
-            copy(&release, &opened);
-            let (expected, found) = (releases::reads(&release), (self.go_on)(&opened));
-            let place = release.display().to_string();
-            releases::assert_same(&expected.into(), &found.into(), &place);
+            fs::create_dir(&opened).unwrap();
+            for (name, bytes) in &files {
+                fs::write(opened.join(name), bytes).unwrap();
+            }
+            let (expected, found) = (releases::reads(&files), (self.go_on)(&opened));
+            releases::assert_same(&expected.into(), &found.into(), &release);
             fs::remove_dir_all(opened).unwrap();
         }
-    }
-}
-
-/// Copies the files of a folder.
-fn copy(from: &Path, to: &Path) {
-    fs::create_dir_all(to).unwrap();
-    for entry in fs::read_dir(from).unwrap() {
-        let file = entry.unwrap();
-        fs::copy(file.path(), to.join(file.file_name())).unwrap();
     }
 }

@@ -1,12 +1,11 @@
 //! Files that say what is in them by themselves: bytes in, their content out.
 
 use std::collections::BTreeSet;
-use std::fs;
 use std::path::Path;
 
 use serde_json::Value;
 
-use crate::releases::{self, READS, assert_same};
+use crate::releases::{self, Files, READS, assert_same};
 
 /// What reads the files with this extension, and says what is in them.
 pub(crate) type Reader = (&'static str, fn(&[u8]) -> Value);
@@ -25,33 +24,23 @@ pub(crate) struct Sample {
 /// Every file of every release reads as it did, and so does what is written today.
 pub(crate) fn check(folder: &str, readers: &[Reader], samples: &[Sample]) {
     let folder = Path::new(folder);
-    if let Some(release) = releases::new(folder) {
-        fs::create_dir(&release).unwrap();
-        for sample in samples {
-            fs::write(release.join(sample.file), &sample.bytes).unwrap();
-        }
-        releases::write_reads(
-            &release,
-            samples.iter().map(|sample| (sample.file, &sample.says)),
-        );
-    }
-    for release in releases::all(folder) {
-        let expected = releases::reads(&release);
-        let names = fs::read_dir(&release)
-            .unwrap()
-            .map(|entry| entry.unwrap().file_name());
-        let names: BTreeSet<String> = names.map(|name| name.into_string().unwrap()).collect();
+    let mut today: Files = samples
+        .iter()
+        .map(|sample| (sample.file.into(), sample.bytes.clone()))
+        .collect();
+    releases::insert_reads(
+        &mut today,
+        samples.iter().map(|sample| (sample.file, &sample.says)),
+    );
+    releases::add(folder, &today);
+    for (release, files) in releases::all(folder) {
+        let expected = releases::reads(&files);
+        let names: BTreeSet<&str> = files.keys().map(String::as_str).collect();
         let known = expected.keys().map(String::as_str).chain([READS]);
-        assert_eq!(
-            names,
-            known.map(str::to_owned).collect(),
-            "{}",
-            release.display()
-        );
+        assert_eq!(names, known.collect(), "{release}");
         for (file, expected) in expected {
-            let path = release.join(&file);
-            let found = read(readers, &file, &fs::read(&path).unwrap());
-            assert_same(&expected, &found, &path.display().to_string());
+            let found = read(readers, &file, &files[&file]);
+            assert_same(&expected, &found, &format!("{release}/{file}"));
         }
     }
     for Sample { file, bytes, says } in samples {

@@ -1,12 +1,15 @@
-//! Folders of what the program of a release stored, and what it has to read as for ever.
+//! The files that each release stored, and what they must always read as.
 //!
-//! A folder is named by the commit of the release. Beside the files lies `reads.json`, with a line for each
-//! that says what is in it. What a reader says on top of that is new and no difference.
+//! A release has a folder named by its commit. Its `reads.json` has a line for each file that says what is in it.
+//! A reader may return more than that.
 //!
-//! `QUORATE_RELEASE=NAME cargo test --workspace --test stored` adds the folder of a new release: the files that
-//! its program writes, which the same tests make anyway to see that today's program reads what it writes.
+//! Each content is kept once. If an earlier release stored the same bytes, `borrowed.json` beside the folders has
+//! the path of that copy. A release that stored exactly what an earlier one did is not recorded.
+//!
+//! `QUORATE_RELEASE=NAME cargo test --workspace --test stored` adds a release from the files that are written today.
 
-use std::path::{Path, PathBuf};
+use std::collections::BTreeMap;
+use std::path::Path;
 use std::{env, fs};
 
 use serde_json::{Map, Value};
@@ -14,42 +17,126 @@ use serde_json::{Map, Value};
 /// The file with what the others must read as.
 pub(crate) const READS: &str = "reads.json";
 
-/// The folders of the releases.
-pub(crate) fn all(folder: &Path) -> Vec<PathBuf> {
-    let entries = fs::read_dir(folder)
-        .unwrap()
-        .map(|entry| entry.unwrap().path());
-    let folders: Vec<PathBuf> = entries.filter(|path| path.is_dir()).collect();
-    assert!(!folders.is_empty(), "{} has no release", folder.display());
-    folders
+const BORROWED: &str = "borrowed.json";
+
+/// The contents of files, by name.
+pub(crate) type Files = BTreeMap<String, Vec<u8>>;
+
+/// For each release, the path of the earlier copy of each file that is not in its own folder.
+type Borrowed = BTreeMap<String, BTreeMap<String, String>>;
+
+/// All files of every release, including the borrowed ones.
+pub(crate) fn all(folder: &Path) -> BTreeMap<String, Files> {
+    let mut releases = own_files(folder);
+    let paths = paths_by_content(&releases);
+    assert!(!paths.is_empty(), "{} has no release", folder.display());
+    for (release, files) in borrowed(folder) {
+        let read = |(name, path)| (name, fs::read(folder.join::<String>(path)).unwrap());
+        releases
+            .entry(release)
+            .or_default()
+            .extend(files.into_iter().map(read));
+    }
+    releases
 }
 
-/// The folder to be written of a new release, if one is named.
-pub(crate) fn new(folder: &Path) -> Option<PathBuf> {
-    let release = folder.join(env::var_os("QUORATE_RELEASE")?);
+/// Adds the release that `QUORATE_RELEASE` names, if it is set. Writes only contents that are new.
+pub(crate) fn add(folder: &Path, files: &Files) {
+    let Ok(release) = env::var("QUORATE_RELEASE") else {
+        return;
+    };
+    let known = all(folder);
+    if known.values().any(|stored| stored == files) {
+        return;
+    }
     assert!(
-        !release.exists(),
-        "{} is there, and stays",
-        release.display()
+        !known.contains_key(&release),
+        "release {release} exists with other files; choose a new name"
     );
-    Some(release)
+    let (mut paths, mut borrowed) = (paths_by_content(&own_files(folder)), borrowed(folder));
+    for (name, bytes) in files {
+        if let Some(path) = paths.get(bytes) {
+            borrowed
+                .entry(release.clone())
+                .or_default()
+                .insert(name.clone(), path.clone());
+        } else {
+            fs::create_dir_all(folder.join(&release)).unwrap();
+            fs::write(folder.join(&release).join(name), bytes).unwrap();
+            paths.insert(bytes.clone(), format!("{release}/{name}"));
+        }
+    }
+    if !borrowed.is_empty() {
+        let text = serde_json::to_string_pretty(&borrowed).unwrap() + "\n";
+        fs::write(folder.join(BORROWED), text).unwrap();
+    }
+}
+
+/// The files in a folder.
+pub(crate) fn read_folder(folder: &Path) -> Files {
+    let entries = fs::read_dir(folder).unwrap().map(Result::unwrap);
+    let read = |entry: fs::DirEntry| {
+        (
+            entry.file_name().into_string().unwrap(),
+            fs::read(entry.path()).unwrap(),
+        )
+    };
+    entries.map(read).collect()
+}
+
+/// The files in the folder of each release.
+fn own_files(folder: &Path) -> BTreeMap<String, Files> {
+    let entries = fs::read_dir(folder).unwrap().map(Result::unwrap);
+    let releases = entries.filter(|entry| entry.path().is_dir());
+    let read = |entry: fs::DirEntry| {
+        (
+            entry.file_name().into_string().unwrap(),
+            read_folder(&entry.path()),
+        )
+    };
+    releases.map(read).collect()
+}
+
+/// Where each content is stored. Fails if one is stored twice.
+fn paths_by_content(releases: &BTreeMap<String, Files>) -> BTreeMap<Vec<u8>, String> {
+    let mut paths = BTreeMap::new();
+    for (release, files) in releases {
+        for (name, bytes) in files {
+            if let Some(other) = paths.insert(bytes.clone(), format!("{release}/{name}")) {
+                panic!(
+                    "{release}/{name} duplicates {other}; delete the newer one and list it in {BORROWED}"
+                );
+            }
+        }
+    }
+    paths
+}
+
+fn borrowed(folder: &Path) -> Borrowed {
+    let path = folder.join(BORROWED);
+    if !path.exists() {
+        return Borrowed::new();
+    }
+    serde_json::from_slice(&fs::read(path).unwrap()).unwrap()
 }
 
 /// What the files of a release must read as.
-pub(crate) fn reads(release: &Path) -> Map<String, Value> {
-    serde_json::from_slice(&fs::read(release.join(READS)).unwrap()).unwrap()
+pub(crate) fn reads(files: &Files) -> Map<String, Value> {
+    serde_json::from_slice(&files[READS]).unwrap()
 }
 
-/// Writes that, with a line for each.
-pub(crate) fn write_reads<'a>(release: &Path, reads: impl Iterator<Item = (&'a str, &'a Value)>) {
+/// Adds `reads.json` to the files, with a line for each entry.
+pub(crate) fn insert_reads<'a>(
+    files: &mut Files,
+    reads: impl Iterator<Item = (&'a str, &'a Value)>,
+) {
     let lines: Vec<String> = reads
         .map(|(file, says)| format!("\"{file}\": {says}"))
         .collect();
-    fs::write(
-        release.join(READS),
-        format!("{{\n{}\n}}\n", lines.join(",\n")),
-    )
-    .unwrap();
+    files.insert(
+        READS.into(),
+        format!("{{\n{}\n}}\n", lines.join(",\n")).into(),
+    );
 }
 
 /// What was there is there, and says the same.

@@ -50,12 +50,16 @@ test("an autoscaler that is saved and opened goes on as if nothing had been", as
 
 test("the memory of every released version opens, and binds", async () => {
   const folder = `${process.env.QUORATE_ROOT}/cli/tests/stored/memory`;
-  const releases = await readdir(folder);
-  assert.ok(releases.length > 0);
+  // A file that equals an earlier one is stored once, and `borrowed.json` has its path.
+  const borrowed = JSON.parse(await readFile(`${folder}/borrowed.json`, "utf8"));
+  const releases = new Set([...(await readdir(folder)), ...Object.keys(borrowed)]);
+  releases.delete("borrowed.json");
+  assert.ok(releases.size > 0);
   for (const release of releases) {
-    const expected = JSON.parse(await readFile(`${folder}/${release}/reads.json`, "utf8"));
+    const read = (file) => readFile(`${folder}/${borrowed[release]?.[file] ?? `${release}/${file}`}`, "utf8");
+    const expected = JSON.parse(await read("reads.json"));
     for (const kind of KINDS) {
-      const autoscaler = new Autoscaler(kind, await readFile(`${folder}/${release}/${kind}.json`, "utf8"));
+      const autoscaler = new Autoscaler(kind, await read(`${kind}.json`));
       // Six idle nodes, seen twice a minute; without a memory they would be fewer at once.
       const decisions = [5, 6, 7].map((time) => {
         const load = { cpu: 150, memory: 150, queue: 15, window_micros: 30e6 };

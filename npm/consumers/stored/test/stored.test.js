@@ -1,9 +1,10 @@
 // What earlier releases of the package saved opens, whole. Each has a folder in `releases/`, with `reads.json`: what
 // its files must say. `QUORATE_RELEASE=NAME cargo xtask test consumers` adds the folder of a new one.
+// Each content is kept once: see `releases.js`.
 
 import assert from "node:assert/strict";
 import { cp, mkdtemp, rm } from "node:fs/promises";
-import { mkdirSync, readFileSync, readdirSync, writeFileSync } from "node:fs";
+import { readFileSync, readdirSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
@@ -11,6 +12,8 @@ import { test } from "node:test";
 import { Doc, GCounter, OrSet, init } from "quorate";
 import { storeInDirectory } from "quorate/directory";
 import { RaftNode } from "quorate/raft/node";
+
+import { addRelease, listReleases, pathsByContent, restoreRelease } from "../releases.js";
 
 await init();
 
@@ -126,27 +129,31 @@ async function check(folder, expected) {
   for (const file of files) assert.deepEqual(await read(join(folder, file)), expected[file], file);
 }
 
-test("what is saved today says what went in", async (t) => {
+async function temporaryFolder(t) {
   const folder = await mkdtemp(join(tmpdir(), "quorate-"));
   t.after(() => rm(folder, { recursive: true }));
-  await check(folder, await write(folder));
+  return folder;
+}
+
+test("what is saved today says what went in", async (t) => {
+  const folder = await temporaryFolder(t);
+  const expected = await write(folder);
+  await check(folder, expected);
+  if (!process.env.QUORATE_RELEASE) return;
+  const lines = Object.entries(expected).map(([file, says]) => `${JSON.stringify(file)}: ${JSON.stringify(says)}`);
+  writeFileSync(join(folder, "reads.json"), `{\n${lines.join(",\n")}\n}\n`);
+  // This test runs in a copy, and the release belongs in the project.
+  addRelease(`${process.env.QUORATE_ROOT}/npm/consumers/stored/releases`, process.env.QUORATE_RELEASE, folder);
 });
 
 const releases = new URL("../releases/", import.meta.url).pathname;
 
-if (process.env.QUORATE_RELEASE) {
-  // This is a copy; what is to stay belongs into the project.
-  const folder = `${process.env.QUORATE_ROOT}/npm/consumers/stored/releases/${process.env.QUORATE_RELEASE}`;
-  mkdirSync(folder);
-  const lines = Object.entries(await write(folder)).map(
-    ([file, says]) => `${JSON.stringify(file)}: ${JSON.stringify(says)}`,
-  );
-  writeFileSync(`${folder}/reads.json`, `{\n${lines.join(",\n")}\n}\n`);
-}
+test("each content is stored once", () => assert.ok(pathsByContent(releases).size > 0));
 
-for (const release of readdirSync(releases)) {
-  test(`what ${release} saved opens whole`, async () => {
-    const folder = join(releases, release);
+for (const release of listReleases(releases)) {
+  test(`what ${release} saved opens whole`, async (t) => {
+    const folder = await temporaryFolder(t);
+    restoreRelease(releases, release, folder);
     await check(folder, JSON.parse(readFileSync(join(folder, "reads.json"), "utf8")));
   });
 }
