@@ -1,4 +1,4 @@
-//! What the coming reads say about a state, in histories with appends.
+//! Pruning rules for histories with appends, based on the reads that come next.
 //!
 //! No two orders of appends lead to the same state, so remembering configurations does not help. Two rules do:
 //!
@@ -8,7 +8,7 @@
 //!
 //! The second rule needs a way to hide an append that could wait. So an overwrite *covers* the updates that are open
 //! when it takes effect: each may have come just before it, unseen. The search may apply a covered update later, or
-//! skip it when its answer is due. It never has to choose a subset, or an order, of the updates that nobody read.
+//! skip it when its answer is due. It never has to choose a subset, or an order, of the unread updates.
 
 use super::machine::Machine;
 use super::partition::{Ended, Partition};

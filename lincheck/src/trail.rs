@@ -1,7 +1,28 @@
 //! The orders that a search has tried, as a tree of steps.
 
 /// The step before the first.
-pub(super) const NO_STEP: u32 = u32::MAX;
+const NO_STEP: u32 = u32::MAX;
+
+/// The end of an order.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Point {
+    pub(super) state: u32,
+    /// The last step of the order.
+    pub(super) step: u32,
+    /// The missing updates before this place are covered by an overwrite, and may be skipped.
+    pub(super) covered: u32,
+}
+
+impl Point {
+    /// The end of the empty order.
+    pub(super) fn start(state: u32) -> Self {
+        Self {
+            state,
+            step: NO_STEP,
+            covered: 0,
+        }
+    }
+}
 
 /// One operation put in its place.
 #[derive(Clone, Copy, Debug)]

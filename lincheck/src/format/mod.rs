@@ -13,7 +13,6 @@ use super::history::{History, HistoryError, Numbering};
 use super::register::{Answer, Call, Register, Value};
 use super::verdict::{Report, check};
 use super::versioned::{Versioned, VersionedAnswer, VersionedCall};
-use jepsen::Notation;
 
 pub use jsonl::{to_jsonl, versioned_to_jsonl};
 
@@ -93,15 +92,12 @@ impl Format {
     pub fn guess(bytes: &[u8]) -> Result<Self, ReadError> {
         let text = text(bytes)?;
         let (line, first) = lines(text).next().ok_or(ReadError::Empty)?;
-        let notation = Notation::of(text);
-        if notation == Notation::Json && first.starts_with('{') && !starts_with_process(text) {
+        if first.starts_with('{') && jepsen::is_json(text) && !starts_with_process(text) {
             return Ok(Self::JsonLines);
         }
-        match jepsen::guess(text) {
-            Some(format) => Ok(format),
-            None if notation != Notation::Log || first.starts_with("INFO") => Ok(Self::Jepsen),
-            None => Err(ReadError::UnknownFormat { line }),
-        }
+        let is_log = first.starts_with("INFO");
+        let format = jepsen::guess(text).or(is_log.then_some(Self::Jepsen));
+        format.ok_or(ReadError::UnknownFormat { line })
     }
 }
 

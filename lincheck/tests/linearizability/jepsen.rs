@@ -94,6 +94,19 @@ fn other_fields_and_nemesis_events_may_hold_anything() {
 }
 
 #[test]
+fn a_history_without_client_operations_is_linearizable() {
+    for text in ["[]", "[{:process :nemesis, :type :info, :f :kill}]"] {
+        let report = judge(text);
+        assert_eq!(
+            (report.verdict, report.operations),
+            (Verdict::Linearizable, 0)
+        );
+    }
+    assert!(Recorded::read(b"; only a comment", Format::Jepsen).is_err());
+    assert!(refusal("{:process :a :type :ok :f :add}").contains("integer"));
+}
+
+#[test]
 fn json_is_read_as_an_array_or_an_object_a_line() {
     let plain = json(str::to_owned);
     let nemesis = r#"{"process":"nemesis","type":"info","f":"kill","value":{"n1":["a\/b",true]}}"#;

@@ -39,7 +39,7 @@ impl Store {
                     calls += 1;
                 }
                 Some(_) if random.chance(self.unknown_permille) => {
-                    recorder.give_up(at, client).unwrap()
+                    recorder.give_up(at, client).unwrap();
                 }
                 Some((_, Some(answer))) => recorder.answer(at, client, answer).unwrap(),
                 Some((call, None)) => {

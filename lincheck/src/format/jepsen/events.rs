@@ -47,7 +47,7 @@ pub(super) struct Event<'a> {
 
 /// How a file is written.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(in crate::format) enum Notation {
+pub(super) enum Notation {
     Edn,
     Json,
     Log,
@@ -55,7 +55,7 @@ pub(in crate::format) enum Notation {
 
 impl Notation {
     /// Tells the notation from the first value inside any opening brackets.
-    pub(in crate::format) fn of(text: &str) -> Self {
+    pub(super) fn of(text: &str) -> Self {
         let mut reader = Reader::edn(text, 1);
         loop {
             match reader.peek(0) {
@@ -71,7 +71,7 @@ impl Notation {
     }
 }
 
-/// Reads all client events.
+/// Reads all client events. A history in EDN or JSON may have none.
 pub(super) fn read(text: &str) -> Result<Vec<Event<'_>>, ReadError> {
     match Notation::of(text) {
         Notation::Edn => from_maps(Reader::edn(text, 1)),
@@ -82,6 +82,7 @@ pub(super) fn read(text: &str) -> Result<Vec<Event<'_>>, ReadError> {
 
 /// Reads maps that follow each other, at the top level or in sequences.
 fn from_maps(mut reader: Reader<'_>) -> Result<Vec<Event<'_>>, ReadError> {
+    reader.peek(0)?.ok_or(ReadError::Empty)?;
     let mut events = Vec::new();
     let mut open: Vec<(char, u64)> = Vec::new();
     let mut number = 0;
@@ -142,9 +143,11 @@ fn from_map(map: Datum<'_>, line: u64, number: u64) -> Result<Option<Event<'_>>,
     };
     let function = function.as_ref().map(name).ok_or_else(|| missing("f"));
     let function = function.and_then(|name| Function::parse(&name));
+    let kind = kind.as_ref().map(name).ok_or_else(|| missing("type"));
+    let kind = kind.and_then(|name| Kind::parse(&name));
     let Ok(client) = name(&process).parse() else {
         // Skipping a client's operation would falsify the verdict.
-        if function.is_ok() && process.name() != Some("nemesis") {
+        if (function.is_ok() || kind == Ok(Kind::Ok)) && process.name() != Some("nemesis") {
             return Err(format!(
                 "`process` is {process}; give each client a non-negative integer"
             ));
@@ -155,7 +158,7 @@ fn from_map(map: Datum<'_>, line: u64, number: u64) -> Result<Option<Event<'_>>,
         line,
         number,
         process: client,
-        kind: Kind::parse(&name(&kind.ok_or_else(|| missing("type"))?))?,
+        kind: kind?,
         function: function?,
         key: key.filter(|key| *key != Datum::Nil),
         value,
@@ -180,7 +183,7 @@ fn from_log(text: &str) -> Result<Vec<Event<'_>>, ReadError> {
         reader.take_line();
         reader.take(reader.rest().len() - reader.rest().trim_start().len());
     }
-    Ok(events)
+    Err(ReadError::Empty)
 }
 
 /// Parses `PROCESS :TYPE :F VALUE`. Returns `None` for any other line.

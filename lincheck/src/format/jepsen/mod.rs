@@ -11,18 +11,24 @@ use std::collections::BTreeMap;
 use super::{Format, ReadError, Recorded, at, bad};
 use crate::history::{Numbering, Recorder};
 use crate::register::{Answer, Call, Register, Value};
-pub(super) use events::Notation;
-use events::{Event, Function, Kind};
+use events::{Event, Function, Kind, Notation};
 use syntax::Datum;
 
 /// The key in a history of a single register.
 const KEY: &str = "register";
 
+/// Whether the text starts like JSON.
+pub(super) fn is_json(text: &str) -> bool {
+    Notation::of(text) == Notation::Json
+}
+
 /// Tells a key-value store from a register by its operations. Returns `None` if the text has no event.
 pub(super) fn guess(text: &str) -> Option<Format> {
-    // Reading the history reports the error.
-    let Ok(events) = events::read(text) else {
-        return Some(Format::Jepsen);
+    let events = match events::read(text) {
+        Ok(events) => events,
+        Err(ReadError::Empty) => return None,
+        // Reading the history reports the error.
+        Err(_) => return Some(Format::Jepsen),
     };
     let is_key_value = |event: &Event<'_>| {
         matches!(
@@ -33,15 +39,12 @@ pub(super) fn guess(text: &str) -> Option<Format> {
     if events.iter().any(is_key_value) {
         return Some(Format::KeyValue);
     }
-    (!events.is_empty()).then_some(Format::Jepsen)
+    Some(Format::Jepsen)
 }
 
 /// Reads a history whose registers start with `initial`, which is also what `nil` stands for.
 pub(super) fn read(text: &str, initial: Option<Value>) -> Result<(Recorded, Numbering), ReadError> {
     let events = events::read(text)?;
-    if events.is_empty() {
-        return Err(ReadError::Empty);
-    }
     let numbering = if events.is_sorted_by(|a, b| a.line < b.line) {
         Numbering::Lines
     } else {

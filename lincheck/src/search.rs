@@ -14,21 +14,18 @@
 //! - of answered operations that write the same, the one with the earliest answer comes first;
 //! - with appends, the coming reads rule out most states: see [`Lookahead`].
 
-mod unknown;
-
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use super::explored::{self, Explored, Used};
+use super::explored::{self, Explored, Ordered, Used};
 use super::furthest::Furthest;
 use super::lookahead::Lookahead;
 use super::machine::Machine;
 use super::partition::Partition;
 use super::placed::{Mark, Placed};
 use super::specification::Specification;
-use super::trail::{NO_STEP, Trail};
-use unknown::{Open, Urgency};
+use super::trail::{Point, Trail};
 
 /// What became of a search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -41,15 +38,18 @@ pub(super) enum Found {
     OutOfSteps,
 }
 
-/// Where an order has led.
-#[derive(Clone, Copy, Debug)]
-struct Point {
-    state: u32,
-    /// The last step of the order.
-    step: u32,
-    /// The missing updates before this place are covered by an overwrite, and may be skipped.
-    covered: u32,
+/// A configuration from which operations of unknown outcome have not been tried yet.
+#[derive(Clone, Debug)]
+struct Open {
+    ordered: Ordered,
+    point: Point,
+    used: Used,
+    limit: u64,
 }
+
+/// What is tried first: few operations of unknown outcome beyond what was needed, then a late limit,
+/// then what came first.
+type Urgency = (u32, Reverse<u64>, u64);
 
 /// A configuration on the stack, with what is still to be tried from it.
 #[derive(Debug)]
@@ -130,12 +130,7 @@ impl<'a, S: Specification> Search<'a, S> {
 
     /// Searches until there is an order, or none, or no budget.
     pub(super) fn run(&mut self) -> Found {
-        let start = Point {
-            state: Machine::<S>::INITIAL,
-            step: NO_STEP,
-            covered: 0,
-        };
-        let mut found = self.descend(start, true);
+        let mut found = self.descend(Point::start(Machine::<S>::INITIAL), true);
         while found == Found::Nothing {
             let Some((_, open)) = self.open.pop_first() else {
                 break;
@@ -164,6 +159,63 @@ impl<'a, S: Specification> Search<'a, S> {
     pub(super) fn order(&self, last: u32) -> Vec<u32> {
         self.trail
             .order(last, |operation| self.machine.overwrites(operation))
+    }
+
+    /// From a configuration, tries every operation of unknown outcome.
+    fn use_one_more(&mut self, open: &Open) -> Found {
+        self.placed.restore(&open.ordered);
+        let pending = self.pending(open.limit);
+        self.used = Rc::clone(&open.used);
+        for place in 0..self.partition.unknown.len() {
+            let unknown = self.partition.unknown[place];
+            if unknown.called_at > open.limit {
+                break;
+            }
+            let is_used = |place: usize| explored::contains(&open.used, place);
+            if is_used(place) || unknown.twin.is_some_and(|twin| !is_used(twin)) {
+                continue;
+            }
+            let written = self.written_unknown[place];
+            if written.is_some_and(|written| !self.is_seen(written, open, &pending)) {
+                continue;
+            }
+            let state = written.or_else(|| self.machine.apply(open.point.state, unknown.operation));
+            let Some(state) = state else {
+                continue;
+            };
+            // Using it up for nothing leaves fewer choices than not using it, unless it covers an update.
+            if state == open.point.state && !(self.lookahead.hides && written.is_some()) {
+                continue;
+            }
+            self.used = explored::with(&open.used, place);
+            let point = self.advance(open.point, open.limit, unknown.operation, state);
+            let found = self.descend(point, false);
+            if found != Found::Nothing {
+                return found;
+            }
+            self.used = Rc::clone(&open.used);
+        }
+        self.placed.forget(&open.ordered);
+        Found::Nothing
+    }
+
+    /// The answered operations that may come next and depend on the state.
+    fn pending(&self, limit: u64) -> Vec<u32> {
+        let answered = &self.partition.answered;
+        let missing = self.placed.missing().map_while(|place| answered.get(place));
+        missing
+            .take_while(|next| next.called_at < limit)
+            .map(|next| next.operation)
+            .filter(|&operation| !self.machine.overwrites(operation))
+            .collect()
+    }
+
+    /// Whether anything that may come next needs what was written. What is overwritten next might as well
+    /// not have happened.
+    fn is_seen(&mut self, written: u32, open: &Open, pending: &[u32]) -> bool {
+        open.limit == self.furthest.impossible()
+            || pending.iter().any(|&next| self.machine.fits(written, next))
+            || self.is_built_on(written, open.limit)
     }
 
     /// Depth first over the answered operations, from the configuration that is set up.
@@ -357,6 +409,20 @@ impl<'a, S: Specification> Search<'a, S> {
             }
         }
         self.candidates.truncate(kept);
+    }
+
+    /// Remembers that operations of unknown outcome can be tried from here.
+    fn put_off(&mut self, ordered: Ordered, point: Point, limit: u64) {
+        let used: u32 = self.used.iter().map(|word| word.count_ones()).sum();
+        let needed = *self.needed.entry(limit).or_insert(used);
+        let urgency = (used.saturating_sub(needed), Reverse(limit), self.spent);
+        let open = Open {
+            ordered,
+            point,
+            used: Rc::clone(&self.used),
+            limit,
+        };
+        self.open.insert(urgency, open);
     }
 
     /// Puts in order what can come next and only reads, until nothing does. Leaves the candidates of
