@@ -65,7 +65,7 @@ fn print(report: &Report, steps: u64, numbering: Numbering) {
     match &report.verdict {
         Verdict::Linearizable => println!("linearizable"),
         Verdict::NotLinearizable(witness) => {
-            println!("not linearizable\n{}", witness.display(numbering))
+            println!("not linearizable\n{}", witness.display(numbering));
         }
         Verdict::Undecided { key } => {
             println!("undecided: {steps} steps were not enough for {key}; --steps allows more");
