@@ -118,14 +118,17 @@ test("a replica that is scrolled to is as new as those that were seen all the ti
   await expect.poll(() => lab.events()).toBeGreaterThan(before + 20_000);
   await lab.pause();
   const outOfSight = await last.textContent();
-  await last.scrollIntoViewIfNeeded();
-  await expect.poll(() => last.textContent()).not.toBe(outOfSight);
+  // The replicas above it grow as they are filled in, and can push it out of sight again.
+  const scrolledTo = async () => {
+    await last.scrollIntoViewIfNeeded();
+    return last.textContent();
+  };
+  await expect.poll(scrolledTo).not.toBe(outOfSight);
   const seen = await last.textContent();
   // A panel that is opened anew shows what is.
   await lab.tab("Raft");
   await lab.tab("Sets");
-  await last.scrollIntoViewIfNeeded();
-  await expect.poll(() => last.textContent()).toBe(seen);
+  await expect.poll(scrolledTo).toBe(seen);
   expect(lab.complaints).toEqual([]);
 });
 

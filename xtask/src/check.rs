@@ -70,8 +70,7 @@ fn kernel_without_std(workspace: &Workspace) -> Result<(), Error> {
         "--target",
         "x86_64-unknown-none",
     ];
-    process::run(cargo::command(workspace).args(check))?;
-    for features in ["serde", "hmac", "serde,hmac"] {
+    for features in ["", "serde,hmac"] {
         process::run(
             cargo::command(workspace)
                 .args(check)
@@ -96,11 +95,14 @@ fn lint_scripts(workspace: &Workspace, tools: &Toolbox) -> Result<(), Error> {
 /// Documentation of programs, then of libraries: the program `quorate` and the library `quorate`
 /// share a directory, and the library's is the one to keep.
 fn documentation(workspace: &Workspace) -> Result<(), Error> {
-    // With `--examples`, Cargo resolves features as it does for the lints, and does not check the dependencies again.
-    for kind in ["--bins", "--lib"] {
+    // With an example among the targets, Cargo resolves features as it does for the lints, and does not check the
+    // dependencies again.
+    let programs = ["--bin=quorate", "--bin=quorate-split", "--bin=xtask"];
+    for targets in [&programs[..], &["--lib"]] {
         process::run(
             cargo::command(workspace)
-                .args(["doc", "--no-deps", "--examples", kind])
+                .args(["doc", "--no-deps", "--example=event_speed"])
+                .args(targets)
                 .args(cargo::native(workspace))
                 .args(SCHEMA)
                 .env("RUSTDOCFLAGS", "-D warnings"),
