@@ -90,7 +90,7 @@ pub(crate) fn trunk() -> CargoTool {
         is_on_conda_forge: true,
         // It hashes the whole page after every edit.
         optimized: &["seahash", "sha2"],
-        minutes: "3",
+        minutes: "2.5",
     }
 }
 
@@ -134,8 +134,8 @@ impl CargoTool {
     fn install(&self, cache: &Path, root: &Path) -> Result<(), String> {
         let build = cache.join(format!("build-{}-{}", self.package, self.version));
         eprintln!(
-            "installing {} {} into {} (about {} minutes on two idle cores; once per user and \
-             version)",
+            "installing {} {} into {} (about {} minutes on two idle cores, longer beside \
+             another build; once per user and version)",
             self.package,
             self.version,
             root.display(),
