@@ -35,6 +35,10 @@ const LATER: &str = include_str!("../../web/later.txt");
 /// Names a folder for what tells how to change `web/later.txt`: the functions of each first part.
 const REPORTS: &str = "QUORATE_SPLIT_REPORTS";
 
+/// Makes a line of `web/later.txt` that matches no function an error. Otherwise it is a warning, because another version
+/// of the compiler may inline the function, and the page works all the same.
+const STRICT: &str = "QUORATE_SPLIT_STRICT";
+
 fn main() -> ExitCode {
     let of_trunk = |name: &str| env::var_os(format!("TRUNK_{name}"));
     let Some(folder) = of_trunk("STAGING_DIR") else {
@@ -71,11 +75,16 @@ fn cut_all(folder: &Path) -> Result<(), String> {
     if unmatched.is_empty() {
         return Ok(());
     }
-    Err(format!(
+    let message = format!(
         "these lines of web/later.txt match no function. Correct or remove them, or mark the function \
          `#[inline(never)]`:\n{}",
         unmatched.join("\n")
-    ))
+    );
+    if env::var_os(STRICT).is_some() {
+        return Err(message);
+    }
+    eprintln!("warning: {message}");
+    Ok(())
 }
 
 /// Splits one module, and adds the names of its functions to `functions`.

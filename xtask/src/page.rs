@@ -86,10 +86,10 @@ pub(crate) fn build_alone(workspace: &Workspace, options: &BuildOptions) -> Resu
     fs::write(&page, with_preview_at(&text, url)).map_err(Error::file(&page))
 }
 
-/// Builds the page into `dist/`: plain `trunk build`, with nothing but PATH changed.
+/// Builds the page into `dist/` for tests and measurements. A stale line in `web/later.txt` fails a release build.
 pub(crate) fn build(workspace: &Workspace, tools: &Toolbox, profile: Profile) -> Result<(), Error> {
     tools.require(self::tools(profile))?;
-    process::run(&mut trunk(workspace, tools, "build", profile))
+    process::run(trunk(workspace, tools, "build", profile).env("QUORATE_SPLIT_STRICT", "1"))
 }
 
 /// Installs the tools and compiles the page at the same time, because each alone leaves a core idle for long stretches.

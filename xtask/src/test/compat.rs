@@ -19,7 +19,7 @@ pub(super) fn run(context: &Context) -> Ran {
     let workspace = context.workspace;
     let tarball = javascript::packed(context).map_err(before_counting)?;
     let built = workspace.target().join("compat");
-    keep_apart(&built.join("typescript")).map_err(before_counting)?;
+    keep_apart(&built).map_err(before_counting)?;
     let mut program = context.in_background("python3");
     program
         .arg(workspace.path(PROGRAM))
@@ -29,8 +29,8 @@ pub(super) fn run(context: &Context) -> Ran {
     counted(&mut program)
 }
 
-/// Makes a folder a package of its own. npm would install into the next one above otherwise, which is this
-/// repository's.
+/// Makes a folder a package of its own. Otherwise Node finds this repository's `package.json` above it, and resolves
+/// `quorate` to `npm/dist` instead of the tarball.
 fn keep_apart(folder: &Path) -> Result<(), Error> {
     fs::create_dir_all(folder).map_err(Error::file(folder))?;
     let package = folder.join("package.json");
