@@ -35,8 +35,8 @@ const LATER: &str = include_str!("../../web/later.txt");
 /// Names a folder for what tells how to change `web/later.txt`: the functions of each first part.
 const REPORTS: &str = "QUORATE_SPLIT_REPORTS";
 
-/// Makes a line of `web/later.txt` that matches no function an error. Otherwise it is a warning, because another version
-/// of the compiler may inline the function, and the page works all the same.
+/// Makes a line of `web/later.txt` that matches no function an error. Otherwise it is a warning, because another
+/// compiler version may inline the function, and the page works all the same.
 const STRICT: &str = "QUORATE_SPLIT_STRICT";
 
 fn main() -> ExitCode {
