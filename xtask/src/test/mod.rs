@@ -3,6 +3,7 @@
 
 mod compat;
 mod context;
+mod install;
 mod javascript;
 mod rust;
 mod suite;
@@ -171,6 +172,7 @@ impl Context<'_> {
             Suite::Bundlers => {
                 javascript::run_consumers(self, &[self.workspace.path(javascript::BUNDLERS)])
             }
+            Suite::Install => install::run(self),
             Suite::Compat => compat::run(self),
             Suite::E2e => javascript::end_to_end(self),
             Suite::Size => size::measure(self.workspace).map_err(before_counting),

@@ -2,7 +2,7 @@
 
 use clap::ValueEnum;
 
-use super::{compat, javascript, rust};
+use super::{compat, install, javascript, rust};
 use crate::cargo::Profile;
 use crate::tools::Tool;
 use crate::workspace::Workspace;
@@ -23,6 +23,8 @@ pub(crate) enum Suite {
     Consumers,
     /// The packed npm package in every supported bundler (release only)
     Bundlers,
+    /// The commands of docs/install.md, outside the checkout (release only)
+    Install,
     /// Programs and stored data of released versions, where they lie beside the checkout
     Compat,
     /// Build of the page
@@ -58,9 +60,10 @@ pub(super) enum Lane {
 
 impl Suite {
     /// What `cargo xtask release-check` runs, on release builds.
-    pub(super) const RELEASE_CHECK: [Self; 7] = [
+    pub(super) const RELEASE_CHECK: [Self; 8] = [
         Self::Consumers,
         Self::Bundlers,
+        Self::Install,
         Self::E2e,
         Self::Instructions,
         Self::WasmPack,
@@ -79,6 +82,7 @@ impl Suite {
             Self::Package => "package",
             Self::Consumers => "consumers",
             Self::Bundlers => "bundlers",
+            Self::Install => "install",
             Self::Compat => "compat",
             Self::Page => "page",
             Self::E2e => "e2e",
@@ -91,7 +95,12 @@ impl Suite {
     pub(super) fn is_release_only(self) -> bool {
         matches!(
             self,
-            Self::Bundlers | Self::Instructions | Self::WasmPack | Self::Fuzz | Self::Size
+            Self::Bundlers
+                | Self::Install
+                | Self::Instructions
+                | Self::WasmPack
+                | Self::Fuzz
+                | Self::Size
         )
     }
 
@@ -100,7 +109,9 @@ impl Suite {
             Self::Native | Self::Doc | Self::Instructions | Self::WasmPack | Self::Fuzz => {
                 Lane::Native
             }
-            Self::Package | Self::Consumers | Self::Bundlers | Self::Compat => Lane::Package,
+            Self::Package | Self::Consumers | Self::Bundlers | Self::Install | Self::Compat => {
+                Lane::Package
+            }
             Self::Page | Self::E2e | Self::WasmNode | Self::WasmChrome => Lane::Page,
             Self::Size => Lane::Last,
         }
@@ -125,6 +136,7 @@ impl Suite {
             Self::Instructions => &[Tool::Valgrind],
             Self::Package => pack::tools(profile),
             Self::Page => page::tools(profile),
+            Self::Install => &[Tool::Node],
             Self::Compat => &[Tool::Node, Tool::Python],
             Self::Consumers | Self::Bundlers | Self::E2e => &[Tool::Node, Tool::Browser],
         }
@@ -133,7 +145,7 @@ impl Suite {
     /// The builds it tests.
     pub(crate) fn after(self) -> &'static [Suite] {
         match self {
-            Self::Consumers | Self::Bundlers | Self::Compat => &[Self::Package],
+            Self::Consumers | Self::Bundlers | Self::Install | Self::Compat => &[Self::Package],
             Self::E2e => &[Self::Page],
             Self::Size => &[Self::Package, Self::Page],
             _ => &[],
@@ -152,6 +164,7 @@ impl Suite {
                 has("npm/package.json") && !javascript::consumers(workspace).is_empty()
             }
             Self::Bundlers => has("npm/package.json") && has(javascript::BUNDLERS),
+            Self::Install => has(install::MANUAL) && has(".git"),
             Self::Compat => has("npm/package.json") && has(compat::PROGRAM),
             Self::Page => has("index.html"),
             Self::E2e => has("e2e/package.json"),
