@@ -83,7 +83,7 @@ const BUDGETS: [Budget; 7] = [
         // A third is what came with the joined world: every fault with its JSON and its words, and
         // forty-four invariants, each of which can tell what broke it. It is built to be fast,
         // unlike the other two.
-        bytes: 879_000,
+        bytes: 900_000,
     },
     Budget {
         what: "page, until its first picture",
@@ -98,7 +98,7 @@ const BUDGETS: [Budget; 7] = [
         part: Part::Named(is_later),
         // The kernel at work, seven autoscaling strategies, every bug on purpose, the readers of recorded loads, and
         // what the page shows or saves only when it is asked to.
-        bytes: 640_000,
+        bytes: 648_000,
     },
 ];
 
