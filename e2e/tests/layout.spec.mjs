@@ -78,7 +78,7 @@ for (const [voters, count] of [[5, 5], [7, 7], [7, 20], [7, 50]]) {
   });
 }
 
-test("among fifty nodes every voter has its lane, and the workers share one", async ({ page }) => {
+test("among fifty nodes every voter has its lane, and the workers share one", RELEASE, async ({ page }) => {
   const lab = await openWith(page, scenario(7, 50));
   await expect(lab.nodes).toHaveCount(50);
   const names = page.getByRole("img", { name: /^Space-time diagram/ }).locator("canvas").last();
@@ -86,7 +86,7 @@ test("among fifty nodes every voter has its lane, and the workers share one", as
   await expect.poll(written).toMatch(/^n1 \S+ n2 \S+ n3 .* n7 \S+ n8 learner n9 learner 41 workers$/);
 });
 
-test("of fifty replicas the ten furthest behind are compared, until all are asked for", async ({ page }) => {
+test("of fifty replicas the ten furthest behind are compared, until all are asked for", RELEASE, async ({ page }) => {
   const lab = await openWith(page, scenario(7, 50));
   await expect(lab.nodes).toHaveCount(50);
   await lab.tab("Sets");

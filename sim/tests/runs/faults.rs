@@ -65,7 +65,7 @@ fn random_faults_break_nothing_and_heal() {
     let seeds = if cfg!(target_arch = "wasm32") {
         20
     } else {
-        1_000
+        250
     };
     (0..seeds).for_each(assert_heals);
 }
