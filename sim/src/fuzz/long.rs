@@ -53,7 +53,7 @@ pub fn long_swarm(model: Model, seed: u64) -> Scenario {
     let mut draw = Draw {
         random,
         // Workers vote and lead too, so every kind of fault may strike them.
-        voters: u64::from(if seed / ONE_IN % 2 == 0 {
+        voters: u64::from(if (seed / ONE_IN).is_multiple_of(2) {
             fleet
         } else {
             voters

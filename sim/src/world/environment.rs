@@ -18,6 +18,9 @@ use crate::queue::{Event, Queue};
 use crate::scenario::{DiskSpec, Scenario};
 use crate::situation::Situations;
 
+/// How often the service works and is measured.
+pub(super) const SERVE_INTERVAL: Micros = Micros::from_secs(1);
+
 /// What all nodes and clients share.
 #[derive(Clone, Debug)]
 pub(crate) struct Environment {

@@ -9,8 +9,9 @@ use std::sync::Arc;
 
 use quorate::{Micros, NodeId, crdt, raft};
 
+use super::environment::SERVE_INTERVAL;
 use super::faults::ActionError;
-use super::{SERVE_INTERVAL, World, reach};
+use super::{World, reach};
 use crate::action::Action;
 use crate::network::Parcel;
 use crate::node::Node;

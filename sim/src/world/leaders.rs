@@ -17,8 +17,9 @@ use quorate::crdt::{Entry, Member, ReplicaId};
 use quorate::raft::{self, MemberChange, MembershipChange};
 use quorate::{Micros, NodeId};
 
+use super::World;
+use super::environment::SERVE_INTERVAL;
 use super::platform::name;
-use super::{SERVE_INTERVAL, World};
 use crate::machine::{Command, Scaling};
 use crate::network::Parcel;
 use crate::queue::Event;

@@ -81,9 +81,6 @@ pub struct World {
     digest: Digest,
 }
 
-/// How often the service works and is measured.
-const SERVE_INTERVAL: Micros = Micros::from_secs(1);
-
 impl World {
     /// A cluster at time zero: the voters run, the workers do not exist yet.
     pub fn new(

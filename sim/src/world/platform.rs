@@ -141,7 +141,7 @@ impl Platform {
         let (now, orders) = (env.now, &mut self.orders);
         match effect {
             Effect::Drain { order, nodes } => {
-                orders.advance(now, *order, Stage::Draining, nodes.clone())
+                orders.advance(now, *order, Stage::Draining, nodes.clone());
             }
             Effect::CancelDrain { order, .. } => {
                 if let Some(abandoned) = orders.cancelled(now, *order) {

@@ -4,9 +4,8 @@
 
 use quorate::{Micros, NodeId};
 
-use super::SERVE_INTERVAL;
 use super::action_list::ActionList;
-use super::environment::Environment;
+use super::environment::{Environment, SERVE_INTERVAL};
 use super::nodes::Nodes;
 use crate::action::{Action, DiskChange};
 use crate::clients::is_client;
