@@ -38,8 +38,9 @@ test("the smallest host commits, and has it again after it was killed", LIMIT, a
   const cwd = await emptyDirectory(t);
   for (const count of [1, 2, 3]) {
     const host = spawn(process.execPath, [file], { cwd, stdio: ["ignore", "pipe", "inherit"] });
-    const lines = createInterface(host.stdout);
-    for (let line = 0; line < count; line += 1) assert.deepEqual(await once(lines, "line"), ["hello"]);
+    // An iterator buffers lines that arrive in one chunk. `once` would miss all but the first.
+    const lines = createInterface(host.stdout)[Symbol.asyncIterator]();
+    for (let line = 0; line < count; line += 1) assert.equal((await lines.next()).value, "hello");
     host.kill("SIGKILL");
     await once(host, "exit");
   }
