@@ -12,7 +12,12 @@ use crate::tools::{Tool, Toolbox};
 use crate::workspace::Workspace;
 
 /// The crates that have code for WebAssembly only. The page has none, so it is linted natively.
-const WASM_CRATES: [&str; 4] = ["--package", "quorate-wasm", "--package", "wasm-tests"];
+const WASM_CRATES: [&str; 4] = [
+    "--package=quorate-wasm",
+    "--package=wasm-tests",
+    "--package=quorate-engine",
+    "--features=quorate-engine/mutants",
+];
 
 /// Lints and documentation also cover the code that writes the schema.
 const SCHEMA: [&str; 2] = ["--features", "quorate-sim/schema"];
