@@ -2,6 +2,7 @@
 import { expect } from "@playwright/test";
 import { scenario } from "../fleet.mjs";
 import { test } from "./lab.mjs";
+import { RELEASE } from "./tags.mjs";
 
 test.beforeEach(async ({ lab, page }) => {
   await lab.give("scenario.json", scenario(7, 50));
@@ -31,7 +32,7 @@ function noteRows() {
   new MutationObserver(note).observe(document.querySelector("[role=tabpanel]"), all);
 }
 
-test("no task makes more than five replicas, or changes more than one", async ({ lab, page }) => {
+test("no task makes more than five replicas, or changes more than one", RELEASE, async ({ lab, page }) => {
   await page.evaluate(noteRows);
   await lab.tab("Sets");
   await expect(lab.replica("n50")).toBeAttached();
@@ -41,7 +42,7 @@ test("no task makes more than five replicas, or changes more than one", async ({
   expect(Math.max(...(await sizes("changed")))).toBe(1);
 });
 
-test("older events are shown when they are asked for, and lead to their moment", async ({ lab, page }) => {
+test("older events are shown when they are asked for, and lead to their moment", RELEASE, async ({ lab, page }) => {
   await lab.pause();
   await lab.tab("Events");
   const rows = page.getByRole("region", { name: "Events, newest first" }).locator("tbody tr");
@@ -71,7 +72,7 @@ test("a partition of a fleet is told in one line, and in tables that have every 
   await expect(stage.getByRole("button", { name: "More nodes" })).toBeHidden();
 });
 
-test("while the run moves, no event is shown as one of its future", async ({ lab, page }) => {
+test("while the run moves, no event is shown as one of its future", RELEASE, async ({ lab, page }) => {
   await lab.faster(3);
   // These tables have their turns first, and the run goes on meanwhile.
   await page.getByRole("region", { name: "Stage", exact: true }).getByRole("button", { name: "Table" }).click();

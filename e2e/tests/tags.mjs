@@ -2,8 +2,8 @@
 // ask for `cargo xtask test e2e --release`.
 
 /**
- * Runs in `cargo xtask release-check` only: the test needs the parts of a release build, or it repeats a slow test at
- * another size or in another theme.
+ * Runs in `cargo xtask release-check` only: the test needs the parts of a release build, draws fifty nodes for
+ * long, or repeats a slow test at another size or in another theme.
  * @type {import("@playwright/test").TestDetails}
  */
 export const RELEASE = { tag: "@release" };

@@ -111,7 +111,7 @@ test("the run bar and the panel count the same invariants", async ({ lab, page }
   const badge = page.getByRole("button", { name: /invariants hold/ });
   await badge.click();
   await expect(page.getByRole("tab", { name: "Invariants", exact: true })).toBeVisible();
-  await expect(page.getByRole("tabpanel")).toContainText(`${parseInt(await badge.textContent())} of 44 have applied`);
+  await expect(page.getByRole("tabpanel")).toContainText(`${parseInt(await badge.textContent())} of 47 have applied`);
 });
 
 test("nodes can be of another size and number", async ({ lab, page }) => {

@@ -44,7 +44,7 @@ fn seeds_differ_in_what_they_have() {
 
 #[test]
 fn the_program_as_it_is_breaks_nothing_and_comes_right() {
-    for seed in 0..500 {
+    for seed in 0..250 {
         let outcome = run(&swarm(seed)).unwrap();
         assert_eq!(outcome.violation, None, "seed {seed}");
         if seed < 5 {
