@@ -119,6 +119,8 @@ impl Node {
     pub(crate) fn scale_in(&mut self, env: &mut Environment) {
         self.halt(Process::Absent);
         self.has_left_group = !self.raft_disk.durable().is_blank();
+        // Its next term is then reported as new, which tells the history that it has joined the group.
+        self.last = super::LastSeen::default();
         self.times_scaled_in += 1;
         env.situations.insert(Situation::WorkerStopped);
         if self.times_scaled_in == 3 {

@@ -2,7 +2,9 @@
 
 use quorate::{Micros, NodeId};
 use quorate_sim::load::LoadSpec;
-use quorate_sim::{Action, NoticeKind, Recording, Scenario, Situation, Verdict, World, presets};
+use quorate_sim::{
+    Action, Lab, LaneRole, NoticeKind, Recording, Scenario, Situation, Verdict, World, presets,
+};
 
 /// Five voters and up to four workers, under a load that peaks every 15 minutes.
 fn waves(seconds: u64) -> Scenario {
@@ -49,6 +51,15 @@ fn workers_that_return_have_the_log_and_the_sets_and_can_leave_again() {
         let row = world.invariants().into_iter().find(|row| row.name == name);
         assert!(row.unwrap().checks > 0, "{name}");
     }
+}
+
+#[test]
+fn the_history_shows_a_worker_that_returns_as_a_follower_again() {
+    let mut lab = Lab::new(waves(1_400), None).unwrap();
+    lab.advance(lab.end(), u64::MAX);
+    let roles = lab.history().roles(NodeId(6));
+    assert!(roles.iter().any(|span| span.role == LaneRole::Off));
+    assert_eq!(roles.last().unwrap().role, LaneRole::Follower);
 }
 
 #[test]
