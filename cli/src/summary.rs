@@ -326,6 +326,9 @@ impl fmt::Display for Summary {
             compared(self.replicas.distinct_sets),
             self.fleet
         )?;
+        if self.replicas.distinct_logs.max(self.replicas.distinct_sets) > 1 {
+            writeln!(f, "           writes in flight count as differences")?;
+        }
         writeln!(f, "digest     {}", self.digest)?;
         self.write_verdict(f)
     }

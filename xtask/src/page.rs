@@ -59,7 +59,7 @@ pub(crate) fn serve(workspace: &Workspace, options: &ServeOptions) -> Result<(),
         }
         Profile::Release => "about 7 minutes on two cores the first time, minutes after an edit",
     };
-    println!("Building the page: {estimate}. Missing tools add to that.");
+    println!("Building the page: {estimate}. Missing tools add up to 3 minutes.");
     println!("It will be at http://127.0.0.1:{port} (Ctrl-C stops it).");
     let tools = install_while_compiling(workspace, profile)?;
     let mut trunk = trunk(workspace, &tools, "serve", profile);
