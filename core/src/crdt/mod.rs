@@ -31,6 +31,7 @@
 //!   [`Layout`]; a [`HybridClock`] stamps what the last writer wins.
 //! - [`Greeting`], [`Answer`]: an exchange that notices where two programs used one replica id.
 //! - [`doc`]: documents of maps, lists, sets and counters within each other, with JSON in them.
+//! - [`sync`]: what an application needs around a document: the sync protocol, presence, undo and storage.
 //! - [`keyspace`]: named values of all types, and tags on them, over one store.
 //! - [`Replica`]: a store that takes part in a cluster: one door, numbered persists, messages
 //!   that leave only when what they cover is durable. [`ChangeLog`] keeps its disk in one file,
@@ -45,6 +46,7 @@
 pub mod doc;
 pub mod keyspace;
 pub mod seed;
+pub mod sync;
 
 mod delta;
 mod dot;

@@ -65,12 +65,7 @@ impl Path {
     /// This path and one more segment.
     #[must_use]
     pub fn child(&self, segment: &[u8]) -> Self {
-        if first_zero(segment).is_none() {
-            return Self::closed(self.as_bytes(), segment);
-        }
-        let mut bytes = Vec::from(self.as_bytes());
-        push_segment(&mut bytes, segment);
-        Self::new(&bytes)
+        self.as_ref().child(segment)
     }
 
     /// Bytes that came from outside, of a path that lacks the end of its last segment.
@@ -212,6 +207,16 @@ impl<'a> PathRef<'a> {
         let mut segments = self.segments();
         let only = segments.next()?;
         segments.next().is_none().then_some(only)
+    }
+
+    /// This path and one more segment.
+    pub(super) fn child(self, segment: &[u8]) -> Path {
+        if first_zero(segment).is_none() {
+            return Path::closed(self.0, segment);
+        }
+        let mut bytes = Vec::from(self.0);
+        push_segment(&mut bytes, segment);
+        Path::new(&bytes)
     }
 
     /// A path of its own.

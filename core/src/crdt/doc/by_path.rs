@@ -12,10 +12,6 @@ use crate::crdt::{Path, PathRef};
 pub(super) struct ByPath<V>(Vec<(Path, V)>);
 
 impl<V> ByPath<V> {
-    pub(super) fn is_empty(&self) -> bool {
-        self.0.is_empty()
-    }
-
     pub(super) fn get(&self, path: &Path) -> Option<&V> {
         let at = self.find(path.as_ref()).ok()?;
         Some(&self.0[at].1)
@@ -33,14 +29,10 @@ impl<V> ByPath<V> {
         &mut self.0[at].1
     }
 
-    /// Takes out what lies at and under a path.
-    pub(super) fn remove_under(&mut self, path: &Path) {
-        let (Ok(from) | Err(from)) = self.find(path.as_ref());
-        let under = self.0[from..]
-            .iter()
-            .take_while(|(other, _)| other.is_under(path));
-        let to = from + under.count();
-        self.0.drain(from..to);
+    pub(super) fn remove(&mut self, path: PathRef<'_>) {
+        if let Ok(at) = self.find(path) {
+            self.0.remove(at);
+        }
     }
 
     fn find(&self, path: PathRef<'_>) -> Result<usize, usize> {

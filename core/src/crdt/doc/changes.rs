@@ -1,345 +1,372 @@
-//! What was changed, and how it is undone.
+//! Change events: what a step changed, with old and new values.
 //!
-//! An event says what is there now, and a user interface, or a person who presses *undo*, asks what was there
-//! before. So while it is watched, a document notes the state of every place before the first change to it: of a
-//! key, an item, an element, a counter. What differs in the end is what changed, whichever replica did it, and in
-//! however many events.
+//! The state before the step is the current one, without the events that the step added and with those that it
+//! removed. Each key, item, element and counter that the step touched is compared between the two.
 
-use alloc::boxed::Box;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 use core::mem;
 
-use super::layout::{Held, Part, item_of, parent, part_of};
-use super::read::{count_at, held_at, text};
-use super::register::value_at;
-use super::{Doc, DocError, Json, Place, Shape};
-use crate::Micros;
+use super::counter::total;
+use super::layout::{self, Held, Part, item_of, moved_path, parent, part_of, register_path};
+use super::notes::{Note, net};
+use super::read::{json_key, text};
+use super::register::winner;
+use super::{Doc, DocRule, Json, Place, Shape, Undo};
 use crate::crdt::path_order::order_of;
-use crate::crdt::{FullState, Kind, LiveEvent, Path, PathRef, Record, Write};
+use crate::crdt::{Live, Path, PathRef, Store};
 
-/// How a place was before it was changed. Of several notes on one the first counts.
-#[derive(Clone, Debug)]
-pub(super) struct Note {
-    spot: Path,
-    before: State,
-    /// What a container had in it.
-    json: Option<Json>,
-}
-
-/// What is at a place; nothing, if the container around it is gone.
-#[derive(Clone, Debug, PartialEq, Eq)]
-enum State {
-    Nothing,
-    /// The value of a key's or an item's register.
-    Held(Box<[u8]>),
-    /// An element is there, a flag is up.
-    Present,
-    Count(i128),
-    /// Where an item was moved to.
-    Position(Box<[u8]>),
-}
-
-/// Something that is different now.
+/// Something that a step changed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Change {
     /// The name of the outermost container, and the keys within. The last one is a key, an item, or an element of
     /// a set.
     pub path: Vec<Step>,
-    /// What was there. Of a container that was deleted: what was in it then.
+    /// The value before the step.
     pub old: Option<Json>,
-    /// What is there. Where it is the same, an item was moved.
+    /// The value after the step. For an item that was moved, it equals `old`.
     pub new: Option<Json>,
 }
 
-/// A step on the way to something.
+/// One part of the path of a [`Change`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Step {
     /// A name, a key, or an element.
     Name(String),
     /// An item of a list.
     Item {
-        /// Its name, which stays when it is moved.
+        /// Its ID, which stays when it is moved.
         name: Vec<u8>,
-        /// Where it is now; `None` if it was deleted.
+        /// Its index after the step; `None` if it was deleted.
         index: Option<usize>,
     },
 }
 
-/// What takes changes back.
-#[derive(Clone, Debug, Default)]
-pub struct Undo(Vec<Undone>);
-
-#[derive(Clone, Debug)]
-struct Undone {
-    spot: Path,
-    before: State,
-    after: State,
+/// A [`Change`] with what is needed to apply it to a plain copy of the document.
+///
+/// Apply the patches of a step in order. For a list item, take it out at `from`, then put it in at `to`: an
+/// insertion has only `to`, a deletion only `from`, and a move has both. Any other patch sets or deletes the value
+/// at its path.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Patch {
+    /// What changed.
+    pub change: Change,
+    /// The index of a deleted or moved item, after the patches before this one.
+    pub from: Option<usize>,
+    /// The index that an inserted or moved item gets, after the patches before this one.
+    pub to: Option<usize>,
 }
 
-impl Undo {
-    /// Whether there is nothing to take back.
-    pub fn is_empty(&self) -> bool {
-        self.0.is_empty()
-    }
+/// A patch before it is put in order.
+struct Draft {
+    change: Change,
+    /// Patches are sorted by this. The insertions, moves and deletions of a list come before changes in its items.
+    order: Path,
+    /// The list, and the positions that the item leaves and takes.
+    splice: Option<(Path, Option<Vec<u8>>, Option<Vec<u8>>)>,
+}
+
+/// A document and what a step did to it.
+struct Diff<'a> {
+    doc: &'a Doc,
+    /// Sorted by path.
+    notes: Vec<&'a Note>,
+}
+
+/// Which side of a [`Diff`] is read.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Side {
+    Before,
+    After,
 }
 
 impl Doc {
-    /// Begins to note what is changed, or ends it.
-    pub fn watch(&mut self, is_watched: bool) {
-        if is_watched != self.notes.is_some() {
-            self.notes = is_watched.then(Vec::new);
-        }
-    }
-
-    /// What changed since the last call, in the order of places, and what takes it back.
+    /// What changed since the last call, and what reverts the local edits among it. Needs [`watch`](Self::watch).
     pub fn changes(&mut self) -> (Vec<Change>, Undo) {
+        let undo = self.undone();
+        let patches = self.patches().into_iter();
+        (patches.map(|patch| patch.change).collect(), undo)
+    }
+
+    /// What changed since the last call, as patches for a plain copy. Needs [`watch`](Self::watch).
+    pub fn patches(&mut self) -> Vec<Patch> {
         let notes = self.notes.as_mut().map(mem::take).unwrap_or_default();
-        let (mut changes, mut undo) = (Vec::new(), Vec::new());
-        // What came or went with the container around it is told with that one.
-        let mut told: Option<&Path> = None;
-        for (note, after) in self.differing(&notes) {
-            let Note { spot, before, json } = note;
-            if !told.is_some_and(|told| spot.is_under(told)) {
-                if before.container().is_some() || after.container().is_some() {
-                    told = Some(spot);
-                }
-                changes.push(self.change(spot, before, json.clone(), &after));
-            }
-            undo.push(Undone::new(note, after));
+        let diff = Diff {
+            doc: self,
+            notes: net(&notes, false),
+        };
+        let mut drafts = Vec::new();
+        let name = |note: &Note| layout::prefix(note.event.path.as_ref(), 1).to_path();
+        for notes in diff.notes.chunk_by(|a, b| b.event.path.is_under(&name(a))) {
+            diff.compare_name(&name(notes[0]), notes, &mut drafts);
         }
-        (changes, Undo(undo))
+        self.sequence(drafts)
     }
 
-    /// What takes back all that changed since the last call of [`changes`](Self::changes), which still tells it.
-    pub fn undone(&self) -> Undo {
-        let notes = self.notes.as_deref().unwrap_or_default();
-        let differing = self.differing(notes).into_iter();
-        Undo(
-            differing
-                .map(|(note, after)| Undone::new(note, after))
-                .collect(),
-        )
+    /// Forgets what changed since the last call.
+    pub(in crate::crdt) fn discard_changes(&mut self) {
+        self.notes.iter_mut().for_each(Vec::clear);
     }
 
-    /// The notes on places that are different now, by place, with what is there.
-    fn differing<'a>(&self, notes: &'a [Note]) -> Vec<(&'a Note, State)> {
-        let paths: Vec<&[u8]> = notes.iter().map(|note| note.spot.as_bytes()).collect();
-        let mut last: Option<&Path> = None;
-        let mut differing = Vec::new();
-        for note in order_of(&paths).into_iter().map(|place| &notes[place]) {
-            if last.replace(&note.spot) != Some(&note.spot) {
-                let state = self.state_of(&note.spot);
-                if note.before != state {
-                    differing.push((note, state));
-                }
-            }
-        }
-        differing
-    }
-
-    /// Takes changes back, as far as what they made is still there. Sums are counted back, whatever was counted
-    /// since.
-    pub fn undo(&mut self, now: Micros, undo: &Undo) -> Result<(), DocError> {
-        for Undone {
-            spot,
-            before,
-            after,
-        } in &undo.0
-        {
-            if [before, after]
+    /// Sorts the drafts, and works out the indices that hold when they are applied one after the other.
+    fn sequence(&self, drafts: Vec<Draft>) -> Vec<Patch> {
+        let orders: Vec<&[u8]> = drafts.iter().map(|draft| draft.order.as_bytes()).collect();
+        let order = order_of(&orders);
+        let list = |index: &usize| drafts[*index].splice.as_ref().map(|splice| &splice.0);
+        let mut indices = Vec::new();
+        for run in order.chunk_by(|a, b| list(a) == list(b)) {
+            let splices = run
                 .iter()
-                .any(|state| matches!(state, State::Count(_)))
-            {
-                self.count_back(now, spot, before, after)?;
-            } else if self.state_of(spot) == *after {
-                self.restore(now, spot, before)?;
-            }
-        }
-        Ok(())
-    }
-
-    fn count_back(
-        &mut self,
-        now: Micros,
-        spot: &Path,
-        before: &State,
-        after: &State,
-    ) -> Result<(), DocError> {
-        let counter = Place {
-            path: spot.clone(),
-            shape: Shape::Counter,
-        };
-        let by = i64::try_from(before.count() - after.count()).map_err(|_| DocError::Overflow)?;
-        if self.exists(&counter) {
-            self.increment(now, &counter, by)?;
-        }
-        Ok(())
-    }
-
-    fn restore(&mut self, now: Micros, spot: &Path, state: &State) -> Result<(), DocError> {
-        match state {
-            State::Nothing => self.remove_under(now, spot),
-            State::Held(value) => {
-                let held = Held::trusted(value).expect("it was held before");
-                self.hold(now, spot, held)
-            }
-            State::Present => {
-                self.note(|| spot.clone());
-                self.store.record(now, spot, Write::Put(Box::default()))?;
-                Ok(())
-            }
-            State::Position(position) => {
-                self.move_to(now, &parent(spot.as_ref(), 3).to_path(), position)
-            }
-            State::Count(_) => {
-                let nothing = State::Nothing;
-                self.count_back(now, spot, state, &nothing)
-            }
-        }
-    }
-
-    /// Notes how a place is, before it is changed for the first time.
-    pub(super) fn note(&mut self, spot: impl FnOnce() -> Path) {
-        let Some(last) = self.notes.as_deref().map(<[Note]>::last) else {
-            return;
-        };
-        let spot = spot();
-        if last.is_some_and(|last| last.spot == spot) {
-            return;
-        }
-        let before = self.state_of(&spot);
-        let json = before
-            .container()
-            .map(|shape| self.json(&Place::in_entry(&spot, shape)));
-        if let Some(notes) = &mut self.notes {
-            notes.push(Note { spot, before, json });
-        }
-    }
-
-    /// Notes everything at and under a path.
-    pub(super) fn note_under(&mut self, path: &Path) {
-        if self.notes.is_some() {
-            let spots = self
-                .store
-                .live_under(path)
-                .filter_map(|live| spot_of(live.path));
-            for spot in spots.collect::<Vec<Path>>() {
-                self.note(|| spot);
-            }
-        }
-    }
-
-    /// Notes what a delta is about to change.
-    pub(super) fn note_news(&mut self, live: &[LiveEvent], records: &[Record]) {
-        if self.notes.is_none() {
-            return;
-        }
-        let context = self.store.context();
-        let new = live.iter().filter(|event| !context.contains(event.dot));
-        let mut spots: Vec<Path> = new
-            .filter_map(|event| spot_of(event.path.as_ref()))
-            .collect();
-        let killed = records.iter().flat_map(|record| record.kills.iter());
-        let killed = killed.filter_map(|&dot| spot_of(self.store.get(dot)?.path));
-        spots.extend(killed);
-        for spot in spots {
-            self.note(|| spot);
-        }
-    }
-
-    /// Notes what a full state is about to change: it says of everything that it has seen whether it is there.
-    pub(super) fn note_state(&mut self, full: &FullState) {
-        if self.notes.is_none() {
-            return;
-        }
-        self.note_news(&full.live, &[]);
-        let is_listed = |dot| {
-            full.live
-                .binary_search_by_key(&dot, |event| event.dot)
-                .is_ok()
-        };
-        let dead = self
-            .store
-            .iter()
-            .filter(|live| full.context.contains(live.dot) && !is_listed(live.dot));
-        let spots: Vec<Path> = dead.filter_map(|live| spot_of(live.path)).collect();
-        for spot in spots {
-            self.note(|| spot);
-        }
-    }
-
-    fn state_of(&self, spot: &Path) -> State {
-        let is_there = Place::around(spot.as_ref()).is_none_or(|place| self.exists(&place));
-        if !is_there {
-            return State::Nothing;
-        }
-        let value = |value: Option<&[u8]>| value.map(Box::from);
-        match part_of(spot.as_ref()) {
-            Some(Part::Element | Part::Flag) => {
-                let is_live = self.store.live_at(spot).next().is_some();
-                if is_live {
-                    State::Present
-                } else {
-                    State::Nothing
+                .filter_map(|&index| drafts[index].splice.as_ref());
+            // Positions that are still to be taken, and those that moved items still have to leave. Both ascend.
+            let (mut entering, mut leaving) = (Vec::new(), Vec::<&[u8]>::new());
+            for (_, old, new) in splices.clone() {
+                entering.extend(new.as_deref());
+                if let (Some(old), Some(_)) = (old, new) {
+                    leaving.insert(below(&leaving, old), old);
                 }
             }
-            Some(Part::Moved) => {
-                value(value_at(&self.store, spot)).map_or(State::Nothing, State::Position)
+            if !self.keeps(DocRule::IndicesAreSequential) {
+                leaving.clear();
             }
-            _ if is_contents(spot.as_ref()) => State::Count(count_at(&self.store, spot)),
-            _ => {
-                let register = spot.child(&[Kind::Register as u8]);
-                value(value_at(&self.store, &register)).map_or(State::Nothing, State::Held)
+            let mut entered = 0;
+            for (list, old, new) in splices {
+                let index = |position: &[u8], leaving: &[&[u8]]| {
+                    let rank = self.lists.get(list).map_or(0, |items| items.rank(position));
+                    (rank + below(leaving, position))
+                        .saturating_sub(below(&entering[entered..], position))
+                };
+                let from = old.as_deref().map(|old| index(old, &leaving));
+                leaving.retain(|position| Some(*position) != old.as_deref());
+                indices.push((from, new.as_deref().map(|new| index(new, &leaving))));
+                entered += usize::from(new.is_some());
             }
         }
-    }
-
-    fn change(&self, spot: &Path, before: &State, json: Option<Json>, after: &State) -> Change {
-        let part = part_of(spot.as_ref());
-        if part == Some(Part::Moved) {
-            let entry = parent(spot.as_ref(), 3).to_path();
-            let held = held_at(&self.store, &entry).map(|held| self.json_of(&entry, held));
-            return Change {
-                path: self.steps(entry.as_ref()),
-                old: held.clone(),
-                new: held,
+        let (mut drafts, mut indices) = (drafts, indices.into_iter());
+        let patch = |index: usize| {
+            let Draft { change, splice, .. } = &mut drafts[index];
+            let (from, to) = splice
+                .as_ref()
+                .and_then(|_| indices.next())
+                .unwrap_or_default();
+            let change = Change {
+                path: mem::take(&mut change.path),
+                old: change.old.take(),
+                new: change.new.take(),
             };
-        }
-        let plain = |state: &State| match state {
-            State::Nothing if part == Some(Part::Flag) => Some(Json::of("false")),
-            State::Nothing | State::Position(_) => None,
-            State::Present => Some(Json::of("true")),
-            State::Count(count) => Some(Json::of(&count.to_string())),
-            State::Held(value) => Some(self.json_of(spot, Held::trusted(value)?)),
+            Patch { change, from, to }
         };
-        Change {
-            path: self.steps(spot.as_ref()),
-            old: json.or_else(|| plain(before)),
-            new: plain(after),
+        order.into_iter().map(patch).collect()
+    }
+}
+
+impl<'a> Diff<'a> {
+    /// Compares the containers of one top-level name.
+    fn compare_name(&self, name: &Path, notes: &[&Note], drafts: &mut Vec<Draft>) {
+        let first = |side| self.first(name, side).and_then(Place::outermost);
+        let (old, new) = (first(Side::Before), first(Side::After));
+        if old.is_some() && new.is_some() && old != new {
+            // Another container has the plain name now.
+            for side in [Side::Before, Side::After] {
+                let part = self.part(name, side);
+                for (key, place) in part.json_keys() {
+                    let json = Some(part.json(&place));
+                    let (old, new) = if side == Side::Before {
+                        (json, None)
+                    } else {
+                        (None, json)
+                    };
+                    let path = Vec::from([Step::Name(key)]);
+                    drafts.push(Draft {
+                        change: Change { path, old, new },
+                        order: name.clone(),
+                        splice: None,
+                    });
+                }
+            }
+            return;
+        }
+        let first = new.or(old).map(|place| place.shape);
+        let spots: Vec<PathRef<'_>> = notes
+            .iter()
+            .map(|note| spot_of(note.event.path.as_ref()))
+            .collect();
+        let bytes: Vec<&[u8]> = spots.iter().map(|spot| spot.as_bytes()).collect();
+        let mut last = None;
+        let mut checked: Option<(Place, bool)> = None;
+        for index in order_of(&bytes) {
+            let (spot, event) = (spots[index], notes[index].event.path.as_ref());
+            let place = Place::around(event).filter(|_| last.replace(spot) != Some(spot));
+            let Some(place) = place else { continue };
+            // What came or went with a container is reported with that container.
+            let stays = match &checked {
+                Some((checked, stays)) if *checked == place => *stays,
+                _ => self.stays(&place),
+            };
+            if stays {
+                let is_first = Place::outermost(event).map(|place| place.shape) == first;
+                let path = self.steps(event, spot, is_first);
+                self.compare(&place, &spot.to_path(), &path, drafts);
+            }
+            checked = Some((place, stays));
         }
     }
 
-    fn json_of(&self, entry: &Path, held: Held<'_>) -> Json {
+    /// Compares one key, item, element, counter or flag.
+    fn compare(&self, place: &Place, spot: &Path, path: &[Step], drafts: &mut Vec<Draft>) {
+        let mut push = |old, new, order, splice| {
+            let path = path.to_vec();
+            let change = Change { path, old, new };
+            drafts.push(Draft {
+                change,
+                order,
+                splice,
+            });
+        };
+        let sides = [Side::Before, Side::After];
+        if !matches!(place.shape, Shape::Map | Shape::List) {
+            let [old, new] = sides.map(|side| self.scalar(place.shape, spot, side));
+            if old != new {
+                push(old, new, spot.clone(), None);
+            }
+            return;
+        }
+        let [old, new] = sides.map(|side| self.held(spot, side));
+        let json = |held: Option<Held<'_>>, side| held.map(|held| self.json(spot, held, side));
+        if let Some(Step::Item { name, .. }) = path.last() {
+            let position = |held: Option<Held<'_>>, side| {
+                let moved = held.map(|_| self.value(&moved_path(spot), side));
+                moved.map(|moved| moved.unwrap_or(name).to_vec())
+            };
+            let (from, to) = (position(old, Side::Before), position(new, Side::After));
+            if from != to {
+                let (rank, position) = match (&from, &to) {
+                    (_, Some(to)) => (2, &to[..]),
+                    (from, None) => (1, from.as_deref().unwrap_or_default()),
+                };
+                let order = place.path.child(&[rank]).child(position);
+                let before = json(old, Side::Before);
+                let is_move = old.is_some() && new.is_some();
+                let after = if is_move {
+                    before.clone()
+                } else {
+                    json(new, Side::After)
+                };
+                push(before, after, order, Some((place.path.clone(), from, to)));
+                if !is_move {
+                    return;
+                }
+            }
+        }
+        if old != new {
+            push(
+                json(old, Side::Before),
+                json(new, Side::After),
+                spot.clone(),
+                None,
+            );
+        }
+    }
+
+    /// Whether a container exists both before and after the step.
+    fn stays(&self, place: &Place) -> bool {
+        let held_before =
+            |(entry, shape)| self.held(&entry, Side::Before) == Some(Held::Container(shape));
+        self.doc.exists(place) && place.enclosing().all(held_before)
+    }
+
+    /// The value of an element, a counter or a flag.
+    fn scalar(&self, shape: Shape, spot: &Path, side: Side) -> Option<Json> {
+        let live = self.live(spot, side);
+        let text = match shape {
+            Shape::Counter => total(spot, &mut live.into_iter()).to_string(),
+            Shape::Set if live.is_empty() => return None,
+            _ => String::from(if live.is_empty() { "false" } else { "true" }),
+        };
+        let bytes = Vec::new();
+        Some(Json { text, bytes })
+    }
+
+    fn json(&self, entry: &Path, held: Held<'_>, side: Side) -> Json {
         let mut json = Json::default();
-        self.put_held(&mut json, entry.as_ref(), held);
+        if side == Side::Before && matches!(held, Held::Container(_)) {
+            self.part(entry, side)
+                .put_held(&mut json, entry.as_ref(), held);
+        } else {
+            self.doc.put_held(&mut json, entry.as_ref(), held);
+        }
         json
     }
 
+    fn held(&self, entry: &Path, side: Side) -> Option<Held<'_>> {
+        Held::trusted(self.value(&register_path(entry.as_ref()), side)?)
+    }
+
+    fn value(&self, register: &Path, side: Side) -> Option<&'a [u8]> {
+        winner(&mut self.live(register, side).into_iter())
+    }
+
+    /// A document that has only the events under a path.
+    fn part(&self, under: &Path, side: Side) -> Doc {
+        Doc::of(Store::showing(&self.live(under, side)))
+    }
+
+    /// The live events under a path, in no particular order.
+    fn live(&self, under: &Path, side: Side) -> Vec<Live<'a>> {
+        let mut live: Vec<Live<'a>> = self.kept(under, side).collect();
+        live.extend(self.removed(under, side));
+        live
+    }
+
+    /// The first path under this one at which something is live.
+    fn first(&self, under: &Path, side: Side) -> Option<PathRef<'a>> {
+        let firsts = [
+            self.kept(under, side).next(),
+            self.removed(under, side).next(),
+        ];
+        firsts.into_iter().flatten().map(|live| live.path).min()
+    }
+
+    /// The events under a path that are live now and on the given side.
+    fn kept(&self, under: &Path, side: Side) -> impl Iterator<Item = Live<'a>> {
+        let live = self.doc.store.live_from(under);
+        let live = live.take_while(|live| live.path.is_under(under.as_ref()));
+        live.filter(move |live| {
+            let mut notes = self.notes_under(live.path);
+            side == Side::After || !notes.any(|note| note.is_added && note.event.dot == live.dot)
+        })
+    }
+
+    /// The events under a path that are live only on the given side.
+    fn removed(&self, under: &Path, side: Side) -> impl Iterator<Item = Live<'a>> {
+        let notes = self
+            .notes_under(under.as_ref())
+            .take_while(move |_| side == Side::Before);
+        notes
+            .filter(|note| !note.is_added)
+            .map(|note| Live::from(&note.event))
+    }
+
+    fn notes_under(&self, path: PathRef<'_>) -> impl Iterator<Item = &'a Note> {
+        let start = self
+            .notes
+            .partition_point(|note| note.event.path.as_ref() < path);
+        let notes = self.notes[start..].iter().copied();
+        notes.take_while(move |note| note.event.path.as_ref().is_under(path))
+    }
+
     /// The names on the way to a spot.
-    fn steps(&self, spot: PathRef<'_>) -> Vec<Step> {
+    fn steps(&self, event: PathRef<'_>, spot: PathRef<'_>, is_first: bool) -> Vec<Step> {
         let mut steps = Vec::new();
-        for (index, segment) in spot
-            .segments()
-            .enumerate()
-            .filter(|(index, _)| index % 2 == 0)
-        {
-            steps.push(match item_of(&segment) {
-                None => Step::Name(text(&segment).to_string()),
-                Some(name) => {
-                    let count = spot.segments().count();
-                    let list = parent(spot, count - index).to_path();
-                    let items = self.lists.get(&list);
+        for (index, segment) in spot.segments().enumerate().step_by(2) {
+            steps.push(match (item_of(&segment), Place::outermost(event)) {
+                (None, Some(place)) if index == 0 => {
+                    Step::Name(json_key(text(&segment), place.shape, is_first))
+                }
+                (None, _) => Step::Name(text(&segment).to_string()),
+                (Some(name), _) => {
+                    let items = self.doc.lists.get(&layout::prefix(spot, index).to_path());
                     Step::Item {
                         name: name.to_vec(),
                         index: items.and_then(|items| items.find(name)),
@@ -351,56 +378,17 @@ impl Doc {
     }
 }
 
-impl Undone {
-    fn new(note: &Note, after: State) -> Self {
-        Self {
-            spot: note.spot.clone(),
-            before: note.before.clone(),
-            after,
-        }
-    }
+/// How many of the ascending positions lie below one.
+fn below(positions: &[&[u8]], position: &[u8]) -> usize {
+    positions.partition_point(|other| *other < position)
 }
 
-impl State {
-    fn container(&self) -> Option<Shape> {
-        match self {
-            Self::Held(value) => match Held::trusted(value)? {
-                Held::Container(shape) => Some(shape),
-                _ => None,
-            },
-            _ => None,
-        }
+/// The key, item, element, counter or flag that an event belongs to.
+fn spot_of(event: PathRef<'_>) -> PathRef<'_> {
+    match part_of(event) {
+        Some(Part::Held) => parent(event, 1),
+        Some(Part::Row(_)) => parent(event, 2),
+        Some(Part::Moved) => parent(event, 3),
+        _ => event,
     }
-
-    fn count(&self) -> i128 {
-        match self {
-            Self::Count(count) => *count,
-            _ => 0,
-        }
-    }
-}
-
-impl Json {
-    fn of(text: &str) -> Self {
-        Self {
-            text: text.to_string(),
-            bytes: Vec::new(),
-        }
-    }
-}
-
-/// The place that an event at this path changes.
-fn spot_of(path: PathRef<'_>) -> Option<Path> {
-    let spot = match part_of(path)? {
-        Part::Held => parent(path, 1),
-        Part::Row(_) => parent(path, 2),
-        Part::Element | Part::Flag | Part::Moved => path,
-        Part::Around => return None,
-    };
-    Some(spot.to_path())
-}
-
-/// Whether it is the path of what a container has in it, and not of a key: names and kinds take turns.
-fn is_contents(path: PathRef<'_>) -> bool {
-    path.segments().count().is_multiple_of(2)
 }

@@ -1,6 +1,6 @@
 //! Why something was not done to a document.
 
-use super::Shape;
+use super::shape::Shape;
 use crate::crdt::{ClockExhausted, StoreError, WriteError};
 
 /// Why something was not done. The document is as it was.
@@ -36,6 +36,12 @@ pub enum DocError {
     /// The value is no JSON.
     #[error("the value is no JSON")]
     NotJson,
+    /// The name of a top-level container starts with a zero character.
+    #[error("the name of a container cannot begin with a zero character")]
+    BadName,
+    /// More than 30 containers would lie within each other.
+    #[error("containers are nested more than 30 levels deep")]
+    TooDeep,
     /// What a replica has counted would not fit into 64 bits.
     #[error("the sum does not fit into 64 bits")]
     Overflow,

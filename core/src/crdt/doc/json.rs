@@ -11,7 +11,7 @@ use core::fmt::Write as _;
 const DEPTH_MAX: usize = 256;
 
 /// Whether the text is one JSON value, without space around it.
-pub(super) fn is_json(text: &str) -> bool {
+pub(in crate::crdt) fn is_json(text: &str) -> bool {
     let mut rest = Rest(text.as_bytes());
     let is_padded = |end: Option<&u8>| end.is_none_or(u8::is_ascii_whitespace);
     !is_padded(text.as_bytes().first())
@@ -20,8 +20,28 @@ pub(super) fn is_json(text: &str) -> bool {
         && rest.0.is_empty()
 }
 
+/// The elements of a JSON array, as text; `None` if the text is no array.
+pub(in crate::crdt) fn elements(array: &str) -> Option<Vec<&str>> {
+    let mut rest = Rest(array.as_bytes());
+    let mut elements = Vec::new();
+    rest.space();
+    rest.take(b"[").then_some(())?;
+    loop {
+        rest.space();
+        if rest.take(b"]") {
+            rest.space();
+            return rest.0.is_empty().then_some(elements);
+        }
+        (elements.is_empty() || rest.take(b",")).then_some(())?;
+        rest.space();
+        let start = array.len() - rest.0.len();
+        rest.values()?;
+        elements.push(array.get(start..array.len() - rest.0.len())?);
+    }
+}
+
 /// Writes a text as a JSON string.
-pub(super) fn put_string(out: &mut String, text: &str) {
+pub(in crate::crdt) fn put_string(out: &mut String, text: &str) {
     out.push('"');
     let is_plain = |&byte: &u8| byte >= b' ' && byte != b'"' && byte != b'\\';
     if text.as_bytes().iter().all(is_plain) {

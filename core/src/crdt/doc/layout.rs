@@ -33,7 +33,7 @@ pub(super) const DEPTH_MAX: usize = 32;
 /// The first byte of an item's name in its list.
 pub(super) const ITEM: u8 = 0xff;
 /// The first byte of a row's name in its counter.
-const ROW: u8 = 0xfe;
+pub(super) const ROW: u8 = 0xfe;
 /// The name of the position that an item was moved to.
 const MOVED: [u8; 1] = [0xfd];
 
@@ -44,6 +44,9 @@ const CONTAINER: u8 = 1;
 
 /// How the path of a register ends.
 pub(super) const REGISTER: [u8; 3] = [Kind::Register as u8, 0, 1];
+
+/// How the path of a row ends.
+const ROW_END: [u8; 3] = [Kind::Counter as u8, 0, 1];
 
 /// What an event of a document is about.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -185,6 +188,11 @@ impl<'a> Held<'a> {
         }
     }
 
+    /// Whether the value of a register names a container.
+    pub(super) fn is_container(value: &[u8]) -> bool {
+        value.first() == Some(&CONTAINER)
+    }
+
     /// The value of a register.
     pub(super) fn to_value(self) -> Cow<'a, [u8]> {
         match self {
@@ -239,12 +247,32 @@ pub(super) fn row_under(path: PathRef<'_>, replica: ReplicaId) -> Path {
     row_path(&parent(path, 2).to_path(), replica)
 }
 
+/// The path of the register that says what an entry holds.
+pub(super) fn register_path(entry: PathRef<'_>) -> Path {
+    entry.child(&[Kind::Register as u8])
+}
+
 /// The path without its last segments.
 pub(super) fn parent(path: PathRef<'_>, segments: usize) -> PathRef<'_> {
-    let count = path.segments().count().saturating_sub(segments);
-    let rest = path.below(count).map_or(0, |rest| rest.as_bytes().len());
+    prefix(path, path.segments().count().saturating_sub(segments))
+}
+
+/// The first segments of a path.
+pub(super) fn prefix(path: PathRef<'_>, segments: usize) -> PathRef<'_> {
+    let rest = path.below(segments).map_or(0, |rest| rest.as_bytes().len());
     let bytes = path.as_bytes();
     PathRef::trusted(&bytes[..bytes.len() - rest])
+}
+
+/// The entries that have to hold something for an event at this path to show, from the outermost.
+pub(super) fn entries_around(event: PathRef<'_>) -> impl Iterator<Item = PathRef<'_>> {
+    let (bytes, mut rest) = (event.as_bytes(), event.below(1));
+    core::iter::from_fn(move || {
+        rest = rest?.below(2);
+        let below = rest?.as_bytes();
+        let is_inside = !below.is_empty() && below != REGISTER && below != ROW_END;
+        is_inside.then(|| PathRef::trusted(&bytes[..bytes.len() - below.len()]))
+    })
 }
 
 /// Whether the path can have the name of an item in it. Quicker than to read it, and most have none.
@@ -257,6 +285,6 @@ pub(super) fn shape_of_key(key: &[u8]) -> Option<Shape> {
     match key.first() {
         Some(&ITEM) => Some(Shape::List),
         Some(&ROW) => Some(Shape::Counter),
-        _ => (*key != MOVED).then_some(Shape::Map),
+        first => (first != MOVED.first()).then_some(Shape::Map),
     }
 }

@@ -29,69 +29,85 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!
-//! # What wins
+//! [`Doc::edit`] offers the same with typed values. [`SyncedDoc`](super::sync::SyncedDoc) adds the sync protocol,
+//! presence, undo history and storage.
 //!
-//! - Of two values for one key, the later one, by a [`HybridClock`]. A value wins over a deletion that has not
-//!   seen it.
-//! - A container that is deleted goes with all that is in it, also with what is changed in it at the same time.
-//! - An element of a set that is added wins over its removal; a flag that is put up over one that is taken down.
-//! - An item of a list has one place: the last that it was moved to. Items that two replicas insert at one place
-//!   one after the other stay together.
+//! # Conflict rules
 //!
-//! # Layout
-//!
-//! `layout` has the paths. `position` and `sequence` are the order of lists, `read` and `write` what can be done,
-//! `changes` what was changed and how it is undone, `adopt` opens sets and counters that stood alone.
+//! - A write replaces the values that its replica has seen. Of concurrent writes to one key, the one with the later
+//!   time wins. A write wins over a concurrent deletion of its key.
+//! - A deleted container disappears with its contents, including concurrent edits inside it.
+//! - Adding an element to a set wins over a concurrent removal, and raising a flag over lowering it.
+//! - An item of a list has one position: the last that it was moved to. Items that one replica inserts one after the
+//!   other stay together.
+//! - Containers of different shapes can have the same top-level name. [`Doc::to_json`] shows them all.
 
 mod adopt;
 mod by_path;
 mod changes;
+mod counter;
 mod error;
-mod json;
+#[cfg(feature = "serde")]
+mod handles;
+pub(super) mod json;
 mod layout;
+mod merge;
+mod notes;
+mod order;
 mod place;
 mod position;
 mod read;
 mod register;
+mod repair;
+mod rules;
+mod salvage;
 mod sequence;
 mod shape;
+#[cfg(feature = "serde")]
+mod typed;
+mod undo;
 mod write;
 
-pub use changes::{Change, Step, Undo};
+pub use changes::{Change, Patch, Step};
 pub use error::DocError;
+#[cfg(feature = "serde")]
+pub use handles::{CounterMut, Edit, FlagMut, ListMut, MapMut, SetMut};
 pub use layout::Held;
 pub use place::{Key, Place};
 pub use read::Json;
+pub use rules::DocRule;
 pub use shape::Shape;
+#[cfg(feature = "serde")]
+pub use typed::{Item, ItemId, List, Map, ReadError};
+pub use undo::Undo;
 
 use alloc::vec::Vec;
 
 use by_path::ByPath;
-use changes::Note;
-use layout::{Part, part_of};
+use counter::Sums;
+use notes::Note;
 use position::Positions;
+use repair::Orphans;
 use sequence::Sequence;
 
-use super::store::Amounts;
-use super::types::alone::{own_store, stands_alone};
-use super::{
-    ApplyError, Delta, FullState, HybridClock, Kind, Layout, LiveEvent, MergeReport, PathRef,
-    ReconcileError, ReplicaId, Replicated, Store,
-};
-use crate::Micros;
+use super::types::alone::stands_alone;
+use super::{ReplicaId, Store};
 
-/// A document: see the [module](self).
+/// A replicated document of maps, lists, sets, counters and flags. See the [module](self).
 #[derive(Clone, Debug)]
 pub struct Doc {
     store: Store,
-    /// Above every stamp seen. Not part of the value: it is found again when a state is read.
-    clock: HybridClock,
-    /// Made for the first item that is put into a list here.
+    revision: u64,
+    /// Created when this replica first puts an item into a list.
     positions: Option<Positions>,
-    /// The items of every list, by the path of its contents. Found again, like the clock.
+    /// The order of every list, by the path of its contents. Derived from the store.
     lists: ByPath<Sequence>,
-    /// How it was before, while it is watched.
+    /// What the current step did, while the document is watched.
     notes: Option<Vec<Note>>,
+    sums: Sums,
+    orphans: Orphans,
+    #[cfg(feature = "mutants")]
+    broken: Option<DocRule>,
 }
 
 impl Doc {
@@ -101,86 +117,20 @@ impl Doc {
     }
 
     fn of(store: Store) -> Self {
-        let mut clock = HybridClock::new();
-        for live in store.iter().filter(|live| is_stamped(live.path)) {
-            register::observe(&mut clock, live);
-        }
         let mut doc = Self {
             store,
-            clock,
+            revision: 1,
             positions: None,
             lists: ByPath::default(),
             notes: None,
+            sums: Sums::default(),
+            orphans: Orphans::default(),
+            #[cfg(feature = "mutants")]
+            broken: None,
         };
         doc.find_lists();
         doc
     }
-
-    /// Joins something, and finds out what it did to the lists.
-    fn joined(
-        &mut self,
-        live: &[LiveEvent],
-        join: impl FnOnce(&mut Store) -> Result<MergeReport, ApplyError>,
-    ) -> Result<MergeReport, ApplyError> {
-        let report = join(&mut self.store)?;
-        self.observe(live);
-        self.follow(&report);
-        Ok(report)
-    }
 }
 
 stands_alone!(Doc);
-
-impl Replicated for Doc {
-    own_store!();
-
-    fn observe(&mut self, live: &[LiveEvent]) {
-        register::observe_all(&mut self.clock, live, is_register);
-    }
-
-    fn apply(&mut self, delta: &Delta) -> Result<MergeReport, ApplyError> {
-        Self::check_delta(delta)?;
-        register::check_times(&delta.live, is_register)?;
-        self.note_news(&delta.live, &delta.records);
-        self.joined(&delta.live, |store| store.apply(delta))
-    }
-
-    fn apply_full(&mut self, full: &FullState) -> Result<MergeReport, ApplyError> {
-        Self::check_full(full)?;
-        register::check_times(&full.live, is_register)?;
-        self.note_state(full);
-        self.joined(&full.live, |store| store.apply_full(full))
-    }
-
-    /// What was counted here under the old id is counted under the new one.
-    fn reconcile(
-        &mut self,
-        _now: Micros,
-        replica: ReplicaId,
-        theirs: &FullState,
-    ) -> Result<(), ReconcileError> {
-        Self::check_full(theirs).map_err(ApplyError::from)?;
-        register::check_times(&theirs.live, is_register).map_err(ApplyError::from)?;
-        self.note_state(theirs);
-        let amounts = Amounts {
-            are_at: |path| matches!(part_of(path), Some(Part::Row(_))),
-            under: layout::row_under,
-            of_others: self.store.news_of_others(&theirs.context),
-        };
-        self.store.reconcile(replica, theirs, Some(&amounts))?;
-        self.observe(&theirs.live);
-        self.positions = None;
-        self.find_lists();
-        Ok(())
-    }
-}
-
-/// Whether an event at this path carries the stamp of a clock.
-fn is_stamped(path: PathRef<'_>) -> bool {
-    // Quicker than to read the whole path, and most others end here.
-    path.as_bytes().ends_with(&layout::REGISTER) && Kind::of_path(path) == Some(Kind::Register)
-}
-
-fn is_register(event: &LiveEvent) -> bool {
-    is_stamped(event.path.as_ref())
-}

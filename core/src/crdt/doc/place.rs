@@ -2,9 +2,10 @@
 
 use alloc::vec::Vec;
 
-use super::layout::{DEPTH_MAX, ITEM, Part, item_segment, parent, part_of, shape_of_key};
+use super::error::DocError;
+use super::layout::{DEPTH_MAX, ITEM, Part, item_segment, parent, part_of, prefix, shape_of_key};
 use super::shape::Shape;
-use crate::crdt::{Path, PathRef};
+use crate::crdt::{Kind, Path, PathRef};
 
 /// Where a container is in its document, whether something is in it or not.
 ///
@@ -80,6 +81,35 @@ impl Place {
             path: path.to_path(),
             shape,
         })
+    }
+
+    /// The top-level container that an event belongs to.
+    pub(super) fn outermost(event: PathRef<'_>) -> Option<Self> {
+        let path = prefix(event, 2);
+        let shape = match Kind::of_segment(&event.segments().nth(1)?)? {
+            Kind::Set => Shape::Set,
+            Kind::Flag => Shape::Flag,
+            _ => shape_of_key(event.relative_to(path)?.as_bytes())?,
+        };
+        let path = path.to_path();
+        Some(Self { path, shape })
+    }
+
+    /// Whether an event lies in this container, at any depth. A map, a list and a counter of the same name share a
+    /// path, and differ in their keys.
+    pub(super) fn holds(&self, event: PathRef<'_>) -> bool {
+        event.relative_to(self.path.as_ref()).is_some_and(|rest| {
+            let key = rest.as_bytes();
+            self.shape.kind() != Kind::Map || shape_of_key(key) == Some(self.shape)
+        })
+    }
+
+    pub(super) fn expect(&self, shape: Shape) -> Result<(), DocError> {
+        if self.shape == shape {
+            Ok(())
+        } else {
+            Err(DocError::WrongShape { is: self.shape })
+        }
     }
 
     /// The place as bytes, without its shape.

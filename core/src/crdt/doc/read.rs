@@ -5,14 +5,15 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::fmt::Write as _;
 
+use super::counter::total;
 use super::json::put_string;
-use super::layout::{Held, REGISTER, amount, shape_of_key};
+use super::layout::{Held, REGISTER, shape_of_key};
 use super::register::{Written, value_at};
 use super::sequence::{Item, Sequence};
 use super::{Doc, Key, Place, Shape};
 use crate::crdt::path::END;
 use crate::crdt::types::ew_flag;
-use crate::crdt::{Kind, Path, PathRef, SetRef, Store};
+use crate::crdt::{Kind, Path, PathRef, Store};
 
 /// Data of a document as JSON.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -82,32 +83,26 @@ impl Doc {
 
     /// Whether an element is in the set.
     pub fn contains(&self, set: &Place, element: &str) -> bool {
-        self.set(set).contains(element) && self.exists(set)
+        self.store
+            .is_live_under(&set.path.child(element.as_bytes()))
+            && self.exists(set)
     }
 
     /// The elements of a set, in the order of their bytes.
     pub fn elements(&self, set: &Place) -> impl Iterator<Item = Cow<'_, str>> {
-        self.in_set(set)
-            .filter_map(|element| match element.only()? {
-                Cow::Borrowed(element) => str::from_utf8(element).ok().map(Cow::Borrowed),
-                Cow::Owned(element) => String::from_utf8(element).ok().map(Cow::Owned),
-            })
+        let exists = self.exists(set);
+        let elements = self.in_set(set).take_while(move |_| exists);
+        elements.filter_map(|element| match element.only()? {
+            Cow::Borrowed(element) => str::from_utf8(element).ok().map(Cow::Borrowed),
+            Cow::Owned(element) => String::from_utf8(element).ok().map(Cow::Owned),
+        })
     }
 
     /// The elements of a set, as they lie in their paths.
     fn in_set<'a>(&'a self, set: &Place) -> impl Iterator<Item = PathRef<'a>> + use<'a> {
         let path = set.path.clone();
-        let paths = self.exists(set).then(|| self.store.paths_from(&path));
-        let paths = paths.into_iter().flatten();
+        let paths = self.store.paths_from(&path);
         paths.map_while(move |other| other.relative_to(path.as_ref()))
-    }
-
-    /// What the replicas have counted together.
-    pub fn count(&self, counter: &Place) -> i128 {
-        if !self.exists(counter) {
-            return 0;
-        }
-        count_at(&self.store, &counter.path)
     }
 
     /// Whether a flag is up.
@@ -134,9 +129,12 @@ impl Doc {
             names.push(0);
             names.extend_from_slice(name.as_bytes().strip_suffix(&END).unwrap_or_default());
         };
+        if !self.exists(place) {
+            return String::new();
+        }
         if place.shape == Shape::Set {
             self.in_set(place).for_each(push);
-        } else if self.exists(place) {
+        } else {
             let entries = self.entries(place);
             entries
                 .filter_map(|entry| entry.path.relative_to(place.path.as_ref()))
@@ -163,54 +161,43 @@ impl Doc {
         json
     }
 
-    /// The containers that have a name of their own and something in them, by name.
+    /// The top-level containers that are not empty, by name.
     pub fn places(&self) -> impl Iterator<Item = (String, Place)> + '_ {
         let mut live = self.store.iter().peekable();
         core::iter::from_fn(move || {
-            let first = live.next()?;
-            let bytes = first.path.as_bytes();
-            let rest = first.path.below(2)?.as_bytes();
-            let path = PathRef::trusted(&bytes[..bytes.len() - rest.len()]);
-            while live.next_if(|next| next.path.is_under(path)).is_some() {}
-            Some((first.path, path))
-        })
-        .filter_map(|(first, path)| {
-            let name = String::from_utf8(first.segments().next()?.into_owned()).ok()?;
-            let key = first.segments().nth(2);
-            let shape = match Kind::of_segment(&first.segments().nth(1)?)? {
-                Kind::Set => Shape::Set,
-                Kind::Flag => Shape::Flag,
-                _ => shape_of_key(&key?)?,
-            };
-            let path = path.to_path();
-            Some((name, Place { path, shape }))
+            let first = live.next()?.path;
+            let place = Place::outermost(first)?;
+            while live.next_if(|next| place.holds(next.path)).is_some() {}
+            Some((String::from(text(&first.segments().next()?)), place))
         })
     }
 
-    /// The whole document: an object of its containers by name. Of two containers with one name the first
-    /// counts, by the order of their kinds: map, list and counter, then set, then flag.
+    /// The whole document: an object of the top-level containers that are not empty.
+    ///
+    /// If containers of several shapes have the same name, the first in the order flag, map, counter, list, set gets
+    /// the name. The others get keys such as `todos:list`.
     pub fn to_json(&self) -> Json {
         let mut json = Json::default();
-        let mut previous = None;
         json.text.push('{');
-        for (name, place) in self.places() {
-            if previous.as_ref() == Some(&name) {
-                continue;
-            }
-            if previous.is_some() {
-                json.text.push(',');
-            }
-            put_string(&mut json.text, &name);
+        for (index, (key, place)) in self.json_keys().iter().enumerate() {
+            json.separate(index);
+            put_string(&mut json.text, key);
             json.text.push(':');
-            self.put_place(&mut json, &place);
-            previous = Some(name);
+            self.put_place(&mut json, place);
         }
         json.text.push('}');
         json
     }
 
-    pub(super) fn set(&self, set: &Place) -> SetRef<'_, String> {
-        SetRef::new(&self.store, set.path.clone())
+    /// The top-level containers with their keys in [`to_json`](Self::to_json).
+    pub(super) fn json_keys(&self) -> Vec<(String, Place)> {
+        let mut previous = None;
+        let keys = self.places().map(|(name, place)| {
+            let key = json_key(&name, place.shape, previous.as_ref() != Some(&name));
+            previous = Some(name);
+            (key, place)
+        });
+        keys.collect()
     }
 
     /// What is in a map or a list, in the order of the store.
@@ -255,13 +242,15 @@ impl Doc {
             }
             Shape::Set => {
                 json.text.push('[');
-                for (index, element) in self.elements(place).enumerate() {
+                for (index, element) in self.in_set(place).filter_map(PathRef::only).enumerate() {
                     json.separate(index);
-                    put_string(&mut json.text, &element);
+                    put_string(&mut json.text, text(&element));
                 }
                 json.text.push(']');
             }
-            Shape::Counter => json.put(&count_at(&self.store, &place.path)),
+            Shape::Counter => {
+                json.put(&total(&place.path, &mut self.store.live_under(&place.path)))
+            }
             Shape::Flag => json.put(&ew_flag::is_enabled(&self.store, &place.path)),
         }
     }
@@ -318,11 +307,14 @@ pub(super) fn held_at<'a>(store: &'a Store, entry: &Path) -> Option<Held<'a>> {
     Held::trusted(value_at(store, &entry.child(&[Kind::Register as u8]))?)
 }
 
-pub(super) fn count_at(store: &Store, counter: &Path) -> i128 {
-    let rows = store.live_under(counter);
-    rows.filter_map(|live| amount(live.payload))
-        .map(i128::from)
-        .sum()
+/// The key of a top-level container in [`Doc::to_json`].
+pub(super) fn json_key(name: &str, shape: Shape, is_first: bool) -> String {
+    let mut key = String::from(name);
+    if !is_first {
+        key.push(':');
+        key.push_str(shape.name());
+    }
+    key
 }
 
 /// What is in the map or list at a path: every key once. One pass over all that lies under it.

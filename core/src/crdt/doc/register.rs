@@ -1,17 +1,19 @@
-//! What the last writer wrote.
+//! Registers: the last writer wins.
 //!
-//! As [`LwwRegister`](crate::crdt::LwwRegister), but a stamp takes two bytes in place of twelve: an event has a time
-//! already, and its stamp is rarely another one.
+//! A write removes every value that its replica has seen, so only concurrent writes are ever compared, by the time
+//! of their events. No clock is carried from one write to another: one wrong clock affects only its own writes.
+//!
+//! A payload starts with an offset to that time and a counter. Version 0.1.0 kept a hybrid clock in them; they are
+//! still compared, and written as zeros.
 
-use alloc::boxed::Box;
 use alloc::vec::Vec;
 
-use super::{Doc, DocError};
+use super::layout::{Held, REGISTER};
+use super::notes::ALL;
+use super::{Doc, DocError, DocRule};
 use crate::Micros;
 use crate::codec::{Reader, put_varint};
-use crate::crdt::{
-    ForeignEvent, HybridClock, Live, LiveEvent, Path, ReplicaId, Stamp, Store, Write,
-};
+use crate::crdt::{ForeignEvent, Kind, Live, LiveEvent, Path, PathRef, ReplicaId, Stamp, Store};
 
 /// A write to a register. Of concurrent ones the greatest shows.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -44,23 +46,35 @@ pub(super) fn value_of(payload: &[u8]) -> Option<&[u8]> {
 /// The value of the register at a path.
 pub(super) fn value_at<'a>(store: &'a Store, path: &Path) -> Option<&'a [u8]> {
     let live = store.live_from(path);
-    let live = live.take_while(|live| live.path == path.as_ref());
+    winner(&mut live.take_while(|live| live.path == path.as_ref()))
+}
+
+/// The value that wins among the live events of a register.
+pub(super) fn winner<'a>(live: &mut dyn Iterator<Item = Live<'a>>) -> Option<&'a [u8]> {
     live.filter_map(Written::of)
         .max()
         .map(|written| written.value)
 }
 
-/// The year 4253. A replica writes above every stamp it has seen, so one at the end of time would be the last for all.
+pub(super) fn is_register(path: PathRef<'_>) -> bool {
+    // The first test is quicker, and most other paths fail it.
+    path.as_bytes().ends_with(&REGISTER) && Kind::of_path(path) == Some(Kind::Register)
+}
+
+/// Whether an event says that an entry holds a container.
+pub(super) fn is_container(live: Live<'_>) -> bool {
+    value_of(live.payload).is_some_and(Held::is_container) && is_register(live.path)
+}
+
+/// The year 4253. Version 0.1.0 stamps each write above all that it has seen, and would run out of stamps.
 const LATEST: Micros = Micros(1 << 56);
 
-/// Refuses events of registers that claim to be from the far future.
-pub(super) fn check_times(
-    live: &[LiveEvent],
-    is_register: impl Fn(&LiveEvent) -> bool,
-) -> Result<(), ForeignEvent> {
+/// Refuses writes that claim to be from the far future.
+pub(super) fn check_times(live: &[LiveEvent]) -> Result<(), ForeignEvent> {
     let is_late = |event: &&LiveEvent| {
-        let written = || Written::of((*event).into());
-        is_register(event) && written().is_some_and(|written| written.stamp.time > LATEST)
+        let written = Written::of((*event).into());
+        written.is_some_and(|written| written.stamp.time > LATEST)
+            && is_register(event.path.as_ref())
     };
     match live.iter().find(is_late) {
         None => Ok(()),
@@ -72,37 +86,20 @@ pub(super) fn check_times(
     }
 }
 
-/// Takes note of the stamp of an event, if it is one of a register.
-pub(super) fn observe(clock: &mut HybridClock, live: Live<'_>) {
-    if let Some(written) = Written::of(live) {
-        clock.observe(written.stamp);
-    }
-}
-
-/// The same of events that came in.
-pub(super) fn observe_all(
-    clock: &mut HybridClock,
-    live: &[LiveEvent],
-    is_register: impl Fn(&LiveEvent) -> bool,
-) {
-    for event in live.iter().filter(|event| is_register(event)) {
-        observe(clock, event.into());
-    }
-}
-
 impl Doc {
-    /// Writes to the register at a path, in place of all that were seen.
+    /// Writes to the register at a path, in place of all values that were seen.
     pub(super) fn write(&mut self, now: Micros, path: &Path, value: &[u8]) -> Result<(), DocError> {
-        let mut clock = self.clock;
-        let stamp = clock.tick(now).map_err(DocError::Clock)?;
         let mut payload = Vec::with_capacity(2 + value.len());
-        put_varint(&mut payload, stamp.time.0 - now.0);
-        put_varint(&mut payload, u64::from(stamp.logical));
+        let mut later = 0;
+        if !self.keeps(DocRule::LaterWriteWins) {
+            let stamps = self.store.iter().filter(|live| is_register(live.path));
+            let latest = stamps.filter_map(Written::of).max();
+            later = latest.map_or(0, |latest| latest.stamp.time.since(now).0);
+        }
+        put_varint(&mut payload, later);
+        put_varint(&mut payload, 0);
         payload.extend_from_slice(value);
-        self.store
-            .record(now, path, Write::Put(Box::from(payload)))?;
-        self.clock = clock;
-        Ok(())
+        self.record(now, path, Some(&payload), ALL)
     }
 }
 

@@ -106,6 +106,12 @@ impl Sequence {
         }
     }
 
+    /// How many items lie before a position. O(log n).
+    pub(super) fn rank(&self, position: &[u8]) -> usize {
+        let (Ok(index) | Err(index)) = self.index_of(position);
+        index
+    }
+
     /// The items in their order.
     pub(super) fn iter(&self) -> impl Iterator<Item = &Item> + Clone {
         self.runs.iter().flatten()

@@ -170,12 +170,12 @@ pub(super) fn read_filled<'a, T>(
 }
 
 /// A difference, either way round, as a number that is small if it is.
-pub(super) fn zigzag(difference: u64) -> u64 {
+pub(in crate::crdt) fn zigzag(difference: u64) -> u64 {
     (difference << 1) ^ (difference >> 63).wrapping_neg()
 }
 
 /// The difference again.
-pub(super) fn unzigzag(value: u64) -> u64 {
+pub(in crate::crdt) fn unzigzag(value: u64) -> u64 {
     (value >> 1) ^ (value & 1).wrapping_neg()
 }
 

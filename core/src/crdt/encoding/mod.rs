@@ -32,6 +32,7 @@ pub use session::{Session, SessionError};
 
 pub(super) use replicas::{put_replica, put_vector, read_next_replica, read_replica, read_vector};
 
+pub(super) use columns::{unzigzag, zigzag};
 pub(super) use replicas::sorted;
 
 use interval::Interval;

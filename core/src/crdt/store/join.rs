@@ -189,7 +189,7 @@ impl Store {
 
     /// Our live dots that the sender has seen, as its table reads it, and does not list: they are
     /// dead.
-    pub(super) fn not_listed(&self, full: &FullState, table: &Table) -> Kills {
+    pub(in crate::crdt) fn not_listed(&self, full: &FullState, table: &Table) -> Kills {
         let mut listed = full.live.iter().map(|event| event.dot).peekable();
         let mut is_listed = |dot: Dot| {
             while let Some(next) = listed.peek() {

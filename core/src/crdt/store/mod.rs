@@ -158,11 +158,7 @@ impl Store {
         path: Path,
         write: Write,
     ) -> Result<Option<Event>, StoreError> {
-        if self.standing == Standing::Superseded {
-            return Err(StoreError::Superseded {
-                replica: self.replica,
-            });
-        }
+        self.check_sound()?;
         let (payload, under) = match write {
             Write::Put(payload) => (Some(payload), Some(self.live.find_under(path.as_ref()))),
             Write::Append(payload) => (Some(payload), None),
@@ -174,11 +170,7 @@ impl Store {
         if payload.is_none() && kills.is_empty() {
             return Ok(None);
         }
-        let made = self.context.get(self.replica);
-        let counter = made.checked_add(1).ok_or(StoreError::Exhausted {
-            replica: self.replica,
-        })?;
-        let dot = Dot::new(self.replica, counter);
+        let dot = self.next_dot()?;
         let event = Event {
             dot,
             path,
@@ -188,6 +180,58 @@ impl Store {
         };
         self.incorporate(&event, under.as_ref());
         Ok(Some(event))
+    }
+
+    /// Makes an event that kills exactly `kills`, which must be live under `path`. Returns its dot, or `None` if
+    /// nothing would change.
+    pub(super) fn record_killing(
+        &mut self,
+        at: Micros,
+        path: &Path,
+        payload: Option<&[u8]>,
+        kills: Kills,
+    ) -> Result<Option<Dot>, StoreError> {
+        self.check_sound()?;
+        if payload.is_none() && kills.is_empty() {
+            return Ok(None);
+        }
+        let event = Event {
+            dot: self.next_dot()?,
+            path: path.clone(),
+            payload: payload.map(Into::into),
+            kills,
+            at,
+        };
+        self.incorporate(&event, None);
+        Ok(Some(event.dot))
+    }
+
+    /// A store for reading only, in which these events are live.
+    pub(super) fn showing(events: &[Live<'_>]) -> Self {
+        let mut store = Self::new(ReplicaId::default());
+        for (&event, counter) in events.iter().zip(1..) {
+            // The live set takes the events of a replica in the order of their counters.
+            let dot = Dot::new(event.dot.replica, counter);
+            store.live.insert(Live { dot, ..event });
+        }
+        store
+    }
+
+    fn check_sound(&self) -> Result<(), StoreError> {
+        let replica = self.replica;
+        match self.standing {
+            Standing::Sound => Ok(()),
+            Standing::Superseded => Err(StoreError::Superseded { replica }),
+        }
+    }
+
+    fn next_dot(&self) -> Result<Dot, StoreError> {
+        let replica = self.replica;
+        let counter = self.context.get(replica).checked_add(1);
+        Ok(Dot::new(
+            replica,
+            counter.ok_or(StoreError::Exhausted { replica })?,
+        ))
     }
 
     /// Takes back an event of this replica from its own log, after a restart.

@@ -33,6 +33,17 @@ impl Store {
         theirs: &FullState,
         amounts: Option<&Amounts>,
     ) -> Result<(), ReconcileError> {
+        *self = self.reconciled(replica, theirs, amounts)?;
+        Ok(())
+    }
+
+    /// The result of [`reconcile`](Self::reconcile), as a new store.
+    pub(in crate::crdt) fn reconciled(
+        &self,
+        replica: ReplicaId,
+        theirs: &FullState,
+        amounts: Option<&Amounts>,
+    ) -> Result<Self, ReconcileError> {
         self.check_unused(replica, theirs)?;
         let mut joined = Self::new(replica);
         joined.rules = self.rules;
@@ -56,8 +67,7 @@ impl Store {
                 joined.record(live.at, &path, Write::Append(live.payload.into()))?;
             }
         }
-        *self = joined;
-        Ok(())
+        Ok(joined)
     }
 
     /// Refuses an id that either side has used, and members of a table: a new id has to be admitted

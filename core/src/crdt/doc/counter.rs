@@ -1,0 +1,195 @@
+//! Counters. Each replica keeps its own sum in a row, and the value is the total of all rows.
+//!
+//! Undoing a deletion puts the deleted rows back as *restored amounts*, in the row of the replica that undoes. In
+//! place of a time, a restored amount carries a hash of the event that it restores. If several replicas restore the
+//! same event, it counts once.
+
+use alloc::vec::Vec;
+
+use xxhash_rust::xxh3::xxh3_64;
+
+use super::by_path::ByPath;
+use super::layout::{self, Part, amount, part_of, row_path};
+use super::notes::NONE;
+use super::{Doc, DocError, Place};
+use crate::Micros;
+use crate::crdt::{Dot, Live, Path, PathRef};
+
+/// Marks the time of an event as the identity of a restored amount. Real times are far below it.
+const RESTORED: u64 = 1 << 62;
+
+/// How many of its own sums a replica remembers at least.
+const REMEMBERED: usize = 1_024;
+
+/// The sums that this replica wrote since it was opened.
+///
+/// A row that is written while another replica clears the counter survives with its whole sum. When the clearing
+/// arrives, the owner subtracts the part that it removed.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Sums {
+    written: Vec<Sum>,
+    /// Events among `written` that other replicas have removed.
+    removed: Vec<Dot>,
+    /// For each counter, the last of these events.
+    cleared: ByPath<Option<Dot>>,
+}
+
+#[derive(Clone, Debug)]
+struct Sum {
+    dot: Dot,
+    counter: Path,
+    amount: i64,
+}
+
+impl Sums {
+    /// Notes that another replica removed an event of this one.
+    pub(super) fn note_removed(&mut self, dot: Dot) {
+        if self.written.iter().any(|sum| sum.dot == dot) {
+            self.removed.push(dot);
+        }
+    }
+
+    /// Whether another replica has cleared what this event added.
+    pub(super) fn is_cleared(&self, counter: &Path, dot: Dot) -> bool {
+        let last = self.cleared.get(counter).copied().flatten();
+        last.is_some_and(|last| last.replica == dot.replica && last.counter >= dot.counter)
+    }
+}
+
+impl Doc {
+    /// Adds to a counter. A negative amount subtracts.
+    pub fn increment(&mut self, now: Micros, counter: &Place, by: i64) -> Result<(), DocError> {
+        counter.expect(super::Shape::Counter)?;
+        self.ensure(now, counter)?;
+        self.add_to_row(now, &counter.path, by)
+    }
+
+    /// The total of all replicas.
+    pub fn count(&self, counter: &Place) -> i128 {
+        if !self.exists(counter) {
+            return 0;
+        }
+        total(&counter.path, &mut self.store.live_under(&counter.path))
+    }
+
+    /// Whether this replica holds restored amounts. Version 0.1.0 would overwrite them if it took the ID over.
+    pub(in crate::crdt) fn holds_restored_amounts(&self) -> bool {
+        let own = self.store.replica();
+        let mut live = self.store.iter();
+        live.any(|live| live.dot.replica == own && is_restored(live) && is_row(live.path))
+    }
+
+    pub(super) fn add_to_row(
+        &mut self,
+        now: Micros,
+        counter: &Path,
+        by: i64,
+    ) -> Result<(), DocError> {
+        if by == 0 {
+            return Ok(());
+        }
+        let row = row_path(counter, self.store.replica());
+        let before = self.own_sum(&row);
+        let amount = before.unwrap_or(0).checked_add(by);
+        let amount = amount.ok_or(DocError::Overflow)?;
+        let payload = amount.to_le_bytes();
+        self.record(now, &row, Some(&payload), &|live| !is_restored(live))?;
+        let written = &mut self.sums.written;
+        if before.is_none() {
+            written.retain(|sum| sum.counter != *counter);
+        }
+        if written.len() == 2 * REMEMBERED {
+            written.drain(..REMEMBERED);
+        }
+        let own = self.store.replica();
+        written.push(Sum {
+            dot: Dot::new(own, self.store.context().get(own)),
+            counter: counter.clone(),
+            amount,
+        });
+        Ok(())
+    }
+
+    /// Puts a deleted row back, unless some replica has done so.
+    pub(super) fn restore_amount(
+        &mut self,
+        counter: &Path,
+        deleted: Live<'_>,
+    ) -> Result<(), DocError> {
+        let Dot {
+            replica,
+            counter: n,
+        } = deleted.dot;
+        let name = [replica.node.0, replica.incarnation, n].map(u64::to_le_bytes);
+        let identity = if is_restored(deleted) {
+            deleted.at
+        } else {
+            Micros(RESTORED | (xxh3_64(name.as_flattened()) % RESTORED))
+        };
+        if self
+            .store
+            .live_under(counter)
+            .any(|live| live.at == identity)
+        {
+            return Ok(());
+        }
+        let row = row_path(counter, self.store.replica());
+        self.record(identity, &row, Some(deleted.payload), NONE)
+    }
+
+    /// Subtracts from this replica's rows what other replicas have cleared.
+    pub(super) fn correct_sums(&mut self, now: Micros) -> Result<(), DocError> {
+        while let Some(dot) = self.sums.removed.pop() {
+            let written = &mut self.sums.written;
+            let Some(removed) = written.iter().find(|sum| sum.dot == dot).cloned() else {
+                continue;
+            };
+            let counter = &removed.counter;
+            written.retain(|sum| sum.counter != *counter || sum.dot > dot);
+            for sum in written.iter_mut().filter(|sum| sum.counter == *counter) {
+                sum.amount = sum.amount.wrapping_sub(removed.amount);
+            }
+            *self.sums.cleared.make(counter.as_ref()) = Some(dot);
+            let own = self.store.replica();
+            if own == dot.replica && self.own_sum(&row_path(counter, own)).is_some() {
+                self.add_to_row(now, counter, removed.amount.wrapping_neg())?;
+            }
+        }
+        Ok(())
+    }
+
+    /// The sum in a row, without restored amounts.
+    fn own_sum(&self, row: &Path) -> Option<i64> {
+        let live = self
+            .store
+            .live_under(row)
+            .filter(|live| !is_restored(*live));
+        live.filter_map(|live| amount(live.payload))
+            .reduce(i64::wrapping_add)
+    }
+}
+
+/// The value of a counter, given the live events under its path.
+pub(super) fn total(counter: &Path, live: &mut dyn Iterator<Item = Live<'_>>) -> i128 {
+    let (mut total, mut restored) = (0, Vec::new());
+    // A map or a list of the same name lies under the same path.
+    let key = counter.as_bytes().len();
+    for row in live.filter(|live| live.path.as_bytes().get(key) == Some(&layout::ROW)) {
+        if is_restored(row) {
+            if restored.contains(&row.at) {
+                continue;
+            }
+            restored.push(row.at);
+        }
+        total += i128::from(amount(row.payload).unwrap_or(0));
+    }
+    total
+}
+
+pub(super) fn is_restored(row: Live<'_>) -> bool {
+    row.at.0 / RESTORED == 1
+}
+
+pub(super) fn is_row(path: PathRef<'_>) -> bool {
+    matches!(part_of(path), Some(Part::Row(_)))
+}

@@ -1,0 +1,271 @@
+//! Editing a document with Rust values.
+
+use serde::Serialize;
+
+use super::typed::{ItemId, to_json};
+use super::{Doc, DocError, Held, Key, Place, Shape};
+use crate::Micros;
+
+/// Edits a document at one point in time. See [`Doc::edit`].
+#[derive(Debug)]
+pub struct Edit<'a> {
+    doc: &'a mut Doc,
+    now: Micros,
+}
+
+/// A container to write to. A place that cannot exist is reported by the first write.
+#[derive(Debug)]
+struct Handle<'a> {
+    doc: &'a mut Doc,
+    now: Micros,
+    place: Result<Place, DocError>,
+}
+
+/// A map, for editing. A nested container is created by the first write to it.
+#[derive(Debug)]
+pub struct MapMut<'a>(Handle<'a>);
+
+/// A list, for editing.
+#[derive(Debug)]
+pub struct ListMut<'a>(Handle<'a>);
+
+/// A set of strings, for editing.
+#[derive(Debug)]
+pub struct SetMut<'a>(Handle<'a>);
+
+/// A counter, for editing.
+#[derive(Debug)]
+pub struct CounterMut<'a>(Handle<'a>);
+
+/// A flag, for editing.
+#[derive(Debug)]
+pub struct FlagMut<'a>(Handle<'a>);
+
+impl Doc {
+    /// Edits the document with typed values. `now` is the time since the Unix epoch, and decides between concurrent
+    /// writes. Needs the feature `serde`.
+    ///
+    /// ```
+    /// use quorate::crdt::ReplicaId;
+    /// use quorate::crdt::doc::Doc;
+    /// use quorate::{Micros, NodeId};
+    ///
+    /// let mut doc = Doc::new(ReplicaId::first(NodeId(1)));
+    /// let mut edit = doc.edit(Micros(1));
+    /// let mut todos = edit.list("todos");
+    /// let tent = todos.push_map()?;
+    /// todos.map(&tent).set("title", "tent")?;
+    /// todos.map(&tent).counter("votes").add(2)?;
+    ///
+    /// #[derive(Debug, PartialEq, serde::Deserialize)]
+    /// struct Todo {
+    ///     title: String,
+    ///     votes: i64,
+    /// }
+    /// for (id, todo) in doc.list("todos").iter() {
+    ///     assert_eq!(id, tent);
+    ///     assert_eq!(todo.to::<Todo>()?, Todo { title: "tent".into(), votes: 2 });
+    /// }
+    /// assert!(doc.list("todos").get::<u32>(0).is_err());
+    /// # Ok::<(), Box<dyn std::error::Error>>(())
+    /// ```
+    pub fn edit(&mut self, now: Micros) -> Edit<'_> {
+        Edit { doc: self, now }
+    }
+}
+
+/// The methods that open a container by name, for a type with a method `open`.
+macro_rules! containers {
+    ($what:literal) => {
+        #[doc = concat!("The map ", $what)]
+        pub fn map(&mut self, name: &str) -> MapMut<'_> {
+            MapMut(self.open(name, Shape::Map))
+        }
+
+        #[doc = concat!("The list ", $what)]
+        pub fn list(&mut self, name: &str) -> ListMut<'_> {
+            ListMut(self.open(name, Shape::List))
+        }
+
+        #[doc = concat!("The set ", $what)]
+        pub fn set_of(&mut self, name: &str) -> SetMut<'_> {
+            SetMut(self.open(name, Shape::Set))
+        }
+
+        #[doc = concat!("The counter ", $what)]
+        pub fn counter(&mut self, name: &str) -> CounterMut<'_> {
+            CounterMut(self.open(name, Shape::Counter))
+        }
+
+        #[doc = concat!("The flag ", $what)]
+        pub fn flag(&mut self, name: &str) -> FlagMut<'_> {
+            FlagMut(self.open(name, Shape::Flag))
+        }
+    };
+}
+
+impl Edit<'_> {
+    containers!("with this top-level name.");
+
+    fn open(&mut self, name: &str, shape: Shape) -> Handle<'_> {
+        Handle {
+            doc: self.doc,
+            now: self.now,
+            place: Place::new(name, shape).ok_or(DocError::BadName),
+        }
+    }
+}
+
+impl MapMut<'_> {
+    containers!("under this key.");
+
+    /// Stores a value as JSON. It is replaced as a whole; use [`map`](Self::map) for fields that merge.
+    pub fn set(&mut self, key: &str, value: &(impl Serialize + ?Sized)) -> Result<(), DocError> {
+        self.0.put(Key::Name(key), Held::Json(&to_json(value)?))
+    }
+
+    /// Stores bytes, which JavaScript reads as a `Uint8Array`.
+    pub fn set_bytes(&mut self, key: &str, bytes: &[u8]) -> Result<(), DocError> {
+        self.0.put(Key::Name(key), Held::Bytes(bytes))
+    }
+
+    /// Deletes a key with its contents. Returns whether it was there.
+    pub fn remove(&mut self, key: &str) -> Result<bool, DocError> {
+        self.0
+            .with(|doc, now, map| doc.remove(now, map, Key::Name(key)))
+    }
+
+    /// Deletes all keys.
+    pub fn clear(&mut self) -> Result<(), DocError> {
+        self.0.with(Doc::clear)
+    }
+
+    fn open(&mut self, key: &str, shape: Shape) -> Handle<'_> {
+        self.0.within(Key::Name(key), shape)
+    }
+}
+
+impl ListMut<'_> {
+    /// Inserts a value before the item at an index.
+    pub fn insert(
+        &mut self,
+        index: usize,
+        value: &(impl Serialize + ?Sized),
+    ) -> Result<ItemId, DocError> {
+        self.insert_held(Some(index), Held::Json(&to_json(value)?))
+    }
+
+    /// Appends a value.
+    pub fn push(&mut self, value: &(impl Serialize + ?Sized)) -> Result<ItemId, DocError> {
+        self.insert_held(None, Held::Json(&to_json(value)?))
+    }
+
+    /// Inserts an empty map. Fill it through [`map`](Self::map).
+    pub fn insert_map(&mut self, index: usize) -> Result<ItemId, DocError> {
+        self.insert_held(Some(index), Held::Container(Shape::Map))
+    }
+
+    /// Appends an empty map.
+    pub fn push_map(&mut self) -> Result<ItemId, DocError> {
+        self.insert_held(None, Held::Container(Shape::Map))
+    }
+
+    /// The map that an item holds.
+    pub fn map(&mut self, id: &ItemId) -> MapMut<'_> {
+        MapMut(self.0.within(Key::Item(&id.0), Shape::Map))
+    }
+
+    /// Replaces the value of an item.
+    pub fn set(&mut self, id: &ItemId, value: &(impl Serialize + ?Sized)) -> Result<(), DocError> {
+        self.0.put(Key::Item(&id.0), Held::Json(&to_json(value)?))
+    }
+
+    /// Moves an item so that it has this index afterwards.
+    pub fn move_to(&mut self, id: &ItemId, index: usize) -> Result<(), DocError> {
+        self.0.with(|doc, now, list| {
+            let from = doc.index_of(list, &id.0).ok_or(DocError::Deleted)?;
+            doc.shift(now, list, from, index)
+        })
+    }
+
+    /// Deletes an item with its contents. Returns whether it was there.
+    pub fn remove(&mut self, id: &ItemId) -> Result<bool, DocError> {
+        self.0
+            .with(|doc, now, list| doc.remove(now, list, Key::Item(&id.0)))
+    }
+
+    /// Deletes all items.
+    pub fn clear(&mut self) -> Result<(), DocError> {
+        self.0.with(Doc::clear)
+    }
+
+    fn insert_held(&mut self, index: Option<usize>, value: Held<'_>) -> Result<ItemId, DocError> {
+        self.0.with(|doc, now, list| {
+            let index = index.unwrap_or_else(|| doc.length(list));
+            doc.insert(now, list, index, value).map(ItemId)
+        })
+    }
+}
+
+impl SetMut<'_> {
+    /// Adds an element.
+    pub fn insert(&mut self, element: &str) -> Result<(), DocError> {
+        self.0.with(|doc, now, set| doc.add(now, set, element))
+    }
+
+    /// Removes an element. Returns whether it was there.
+    pub fn remove(&mut self, element: &str) -> Result<bool, DocError> {
+        self.0.with(|doc, now, set| doc.discard(now, set, element))
+    }
+
+    /// Removes all elements.
+    pub fn clear(&mut self) -> Result<(), DocError> {
+        self.0.with(Doc::clear)
+    }
+}
+
+impl CounterMut<'_> {
+    /// Adds an amount, which may be negative.
+    pub fn add(&mut self, amount: i64) -> Result<(), DocError> {
+        self.0
+            .with(|doc, now, counter| doc.increment(now, counter, amount))
+    }
+
+    /// Resets the counter to zero.
+    pub fn clear(&mut self) -> Result<(), DocError> {
+        self.0.with(Doc::clear)
+    }
+}
+
+impl FlagMut<'_> {
+    /// Raises or lowers the flag.
+    pub fn set(&mut self, is_up: bool) -> Result<(), DocError> {
+        self.0.with(|doc, now, flag| doc.raise(now, flag, is_up))
+    }
+}
+
+impl Handle<'_> {
+    fn with<R>(
+        &mut self,
+        edit: impl FnOnce(&mut Doc, Micros, &Place) -> Result<R, DocError>,
+    ) -> Result<R, DocError> {
+        edit(
+            self.doc,
+            self.now,
+            self.place.as_ref().map_err(|error| *error)?,
+        )
+    }
+
+    fn put(&mut self, key: Key<'_>, value: Held<'_>) -> Result<(), DocError> {
+        self.with(|doc, now, place| doc.put(now, place, key, value))
+    }
+
+    fn within(&mut self, key: Key<'_>, shape: Shape) -> Handle<'_> {
+        let place = self.place.as_ref().map_err(|error| *error);
+        Handle {
+            place: place.and_then(|place| place.within(key, shape).ok_or(DocError::TooDeep)),
+            doc: self.doc,
+            now: self.now,
+        }
+    }
+}

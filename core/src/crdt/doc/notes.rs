@@ -1,0 +1,130 @@
+//! The events that a step added and removed. Change events and undo are both derived from them.
+
+use alloc::vec::Vec;
+
+use super::{Doc, DocError, DocRule};
+use crate::Micros;
+use crate::crdt::path_order::order_of;
+use crate::crdt::{Dot, Live, LiveEvent, Path};
+
+/// An event that became live, or stopped being live.
+#[derive(Clone, Debug)]
+pub(super) struct Note {
+    pub(super) event: LiveEvent,
+    pub(super) is_added: bool,
+    /// Whether an edit of this replica did it, as opposed to a merge or maintenance.
+    pub(super) is_local: bool,
+}
+
+/// Selects the live events that a new event removes.
+pub(super) type Filter<'a> = &'a dyn Fn(Live<'_>) -> bool;
+
+/// Removes everything under the path.
+pub(super) const ALL: Filter<'static> = &|_| true;
+/// Removes nothing.
+pub(super) const NONE: Filter<'static> = &|_| false;
+
+impl Doc {
+    /// Starts or stops recording what changes, for [`changes`](Self::changes) and [`undone`](Self::undone).
+    pub fn watch(&mut self, is_watched: bool) {
+        if is_watched != self.notes.is_some() {
+            self.notes = is_watched.then(Vec::new);
+        }
+    }
+
+    /// Makes one event, which removes the selected events under `path` and leaves `payload` at it. Every local
+    /// event is made here. Without a payload and anything to remove, nothing happens.
+    pub(super) fn record(
+        &mut self,
+        at: Micros,
+        path: &Path,
+        payload: Option<&[u8]>,
+        removes: Filter<'_>,
+    ) -> Result<(), DocError> {
+        let (mut kills, mut removed) = (Vec::new(), Vec::new());
+        for live in self.store.live_under(path).filter(|live| removes(*live)) {
+            kills.push(live.dot);
+            if self.notes.is_some() || payload.is_none() {
+                removed.push(LiveEvent::from(live));
+            }
+        }
+        let kills = kills.into_iter().collect();
+        let Some(dot) = self.store.record_killing(at, path, payload, kills)? else {
+            return Ok(());
+        };
+        self.revision += 1;
+        self.settle(path.as_ref());
+        for event in removed {
+            self.settle(event.path.as_ref());
+            self.note(Live::from(&event), false, true);
+        }
+        if let Some(payload) = payload {
+            let path = path.as_ref();
+            let added = Live {
+                dot,
+                at,
+                path,
+                payload,
+            };
+            self.note(added, true, true);
+        }
+        Ok(())
+    }
+
+    /// Runs edits that undo must not revert.
+    pub(super) fn untracked<R>(&mut self, edits: impl FnOnce(&mut Self) -> R) -> R {
+        let start = self.notes.as_ref().map_or(0, Vec::len);
+        let result = edits(self);
+        for note in self.notes.iter_mut().flat_map(|notes| &mut notes[start..]) {
+            note.is_local = false;
+        }
+        result
+    }
+
+    pub(super) fn note(&mut self, live: Live<'_>, is_added: bool, is_local: bool) {
+        let is_local = is_local || !self.keeps(DocRule::UndoIsLocal);
+        if let Some(notes) = &mut self.notes {
+            // The store has the payload of an added event. Only undo needs it later.
+            let payload = if is_added && !is_local {
+                &[]
+            } else {
+                live.payload
+            };
+            notes.push(Note {
+                event: Live { payload, ..live }.into(),
+                is_added,
+                is_local,
+            });
+        }
+    }
+
+    /// Copies of those events that are live.
+    pub(super) fn copies(&self, dots: &mut dyn Iterator<Item = Dot>) -> Vec<LiveEvent> {
+        dots.filter_map(|dot| self.store.get(dot).map(LiveEvent::from))
+            .collect()
+    }
+}
+
+/// The notes sorted by path, without the events that were both added and removed.
+pub(super) fn net(notes: &[Note], only_local: bool) -> Vec<&Note> {
+    let paths: Vec<&[u8]> = notes
+        .iter()
+        .map(|note| note.event.path.as_bytes())
+        .collect();
+    let mut net: Vec<&Note> = Vec::new();
+    for note in order_of(&paths).into_iter().map(|index| &notes[index]) {
+        if only_local && !note.is_local {
+            continue;
+        }
+        let added = net
+            .iter()
+            .rev()
+            .take_while(|other| !note.is_added && other.event.path == note.event.path)
+            .position(|other| other.is_added && other.event.dot == note.event.dot);
+        match added {
+            Some(back) => drop(net.remove(net.len() - 1 - back)),
+            None => net.push(note),
+        }
+    }
+    net
+}

@@ -1,0 +1,68 @@
+//! Rules of documents that a test can break on purpose, to check that the simulation notices.
+
+use super::Doc;
+
+/// A rule that documents rely on. With the feature `mutants`, a document can be told to break one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum DocRule {
+    /// A merge that removes one of two concurrent moves updates the order of the list.
+    OrderFollowsMerges,
+    /// A server sends nothing that is not yet stored.
+    StoreBeforeSend,
+    /// The write after a failed one replaces everything.
+    RewriteAfterFailure,
+    /// Only a torn last write is cut from a log.
+    DamageIsReported,
+    /// The later of two concurrent writes wins, whatever other clocks have shown.
+    LaterWriteWins,
+    /// Undo does not revert updates that were received during a step.
+    UndoIsLocal,
+    /// Undo keeps a container that holds other users' edits.
+    UndoKeepsOthersEdits,
+    /// A container that undo removed comes back for an edit made at the same time.
+    UndoneContainerReturns,
+    /// The indices of list changes are valid in the order in which the changes are reported.
+    IndicesAreSequential,
+    /// A link that can lose messages compares versions and repeats unanswered requests.
+    LinksRetry,
+}
+
+impl DocRule {
+    /// Every rule.
+    pub const ALL: &[Self] = &[
+        Self::OrderFollowsMerges,
+        Self::StoreBeforeSend,
+        Self::RewriteAfterFailure,
+        Self::DamageIsReported,
+        Self::LaterWriteWins,
+        Self::UndoIsLocal,
+        Self::UndoKeepsOthersEdits,
+        Self::UndoneContainerReturns,
+        Self::IndicesAreSequential,
+        Self::LinksRetry,
+    ];
+}
+
+#[cfg(feature = "mutants")]
+impl Doc {
+    /// Makes this document break a rule.
+    pub fn break_rule(&mut self, rule: DocRule) {
+        self.broken = Some(rule);
+    }
+
+    pub(in crate::crdt) fn keeps(&self, rule: DocRule) -> bool {
+        self.broken != Some(rule)
+    }
+}
+
+#[cfg(not(feature = "mutants"))]
+impl Doc {
+    #[expect(
+        clippy::unused_self,
+        reason = "with the feature `mutants` it depends on the document"
+    )]
+    pub(in crate::crdt) const fn keeps(&self, _: DocRule) -> bool {
+        true
+    }
+}

@@ -1,0 +1,205 @@
+//! Undo: remove the events that a step added, and make those again that it removed.
+//!
+//! An event that is made again keeps its time and its payload. That identifies it for earlier steps, and it does not
+//! win over a write that another replica made in the meantime.
+
+use alloc::vec::Vec;
+
+use super::counter::{is_restored, is_row, total};
+use super::layout::{self, amount, moved_path, row_path};
+use super::notes::{ALL, NONE, Note, net};
+use super::register::is_container;
+use super::{Doc, DocError, DocRule, Place};
+use crate::Micros;
+use crate::crdt::{Live, Path};
+
+/// What reverts the local edits of one step. See [`Doc::undo`].
+#[derive(Clone, Debug, Default)]
+pub struct Undo(Vec<Note>);
+
+impl Undo {
+    /// Whether there is nothing to revert.
+    pub fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    /// Whether the step only wrote values that were there already.
+    pub(in crate::crdt) fn changes_nothing(&self) -> bool {
+        let mut paths = self.0.chunk_by(|a, b| a.event.path == b.event.path);
+        paths.all(|notes| {
+            let is_same = |note: &Note| note.event.payload == notes[0].event.payload;
+            notes.iter().all(is_same) && notes.iter().any(|note| note.is_added != notes[0].is_added)
+        })
+    }
+
+    /// The part that concerns these containers and what they contain.
+    #[must_use]
+    pub fn within(&self, scope: &[Place]) -> Self {
+        let notes = self.0.iter().filter(|note| {
+            let path = note.event.path.as_ref();
+            // The step may have created the container, or those around it.
+            let creates = |place: &Place| {
+                is_container(Live::from(&note.event))
+                    && place.path.as_ref().is_under(layout::parent(path, 1))
+            };
+            scope
+                .iter()
+                .any(|place| place.holds(path) || creates(place))
+        });
+        Self(notes.cloned().collect())
+    }
+}
+
+impl Doc {
+    /// What reverts the local edits since the last call of [`changes`](Self::changes). Merged updates are not part
+    /// of it.
+    pub fn undone(&self) -> Undo {
+        self.undone_from(0)
+    }
+
+    /// Reverts the edits of a step.
+    ///
+    /// A value that was overwritten or deleted since stays as it is. A container that the step created is removed
+    /// only if it is empty afterwards. What the step added to a counter is subtracted.
+    pub fn undo(&mut self, now: Micros, undo: &Undo) -> Result<(), DocError> {
+        let paths = || undo.0.chunk_by(|a, b| a.event.path == b.event.path);
+        // Paths at which the removed events may come back.
+        let mut free = Vec::new();
+        // Containers last. Their paths sort after those of the containers within them.
+        for containers in [false, true] {
+            for notes in paths() {
+                let creates = |note: &Note| note.is_added && is_container(Live::from(&note.event));
+                if notes.iter().any(creates) == containers && self.retract(now, notes)? {
+                    free.push(notes);
+                }
+            }
+        }
+        // A container has to be back before its contents. Each pass restores one more level.
+        loop {
+            let mut blocked = Vec::new();
+            for &notes in &free {
+                if !self.restore(notes)? {
+                    blocked.push(notes);
+                }
+            }
+            if blocked.len() == free.len() {
+                return Ok(());
+            }
+            free = blocked;
+        }
+    }
+
+    /// Reverts steps, the last one first, without making that part of the current step. Sets `redo` to what
+    /// reverts it in turn. Needs [`watch`](Self::watch).
+    pub(in crate::crdt) fn revert(
+        &mut self,
+        now: Micros,
+        steps: &[Undo],
+        redo: &mut Undo,
+    ) -> Result<(), DocError> {
+        self.untracked(|doc| {
+            let start = doc.notes.as_ref().map_or(0, Vec::len);
+            let result = steps.iter().rev().try_for_each(|step| doc.undo(now, step));
+            *redo = doc.undone_from(start);
+            result
+        })
+    }
+
+    fn undone_from(&self, start: usize) -> Undo {
+        let notes = self.notes.as_deref().unwrap_or_default();
+        Undo(net(&notes[start..], true).into_iter().cloned().collect())
+    }
+
+    /// Removes what a step added at one path. Returns whether what it removed there should come back.
+    fn retract(&mut self, now: Micros, notes: &[Note]) -> Result<bool, DocError> {
+        let path = &notes[0].event.path;
+        if is_row(path.as_ref()) {
+            self.retract_row(now, notes)?;
+            return Ok(true);
+        }
+        let mut is_free = notes.iter().all(|note| !note.is_added);
+        for added in events(notes, true) {
+            if is_container(added) && self.keeps(DocRule::UndoKeepsOthersEdits) {
+                let entry = layout::parent(added.path, 1).to_path();
+                let moved = moved_path(&entry);
+                let is_content =
+                    |live: Live<'_>| live.path != added.path && live.path != moved.as_ref();
+                if self.store.live_under(&entry).any(is_content) {
+                    continue;
+                }
+            } else if is_container(added) {
+                self.record(now, &layout::parent(added.path, 1).to_path(), None, ALL)?;
+            }
+            is_free |= self.remove_event(now, path, added)?;
+        }
+        Ok(is_free)
+    }
+
+    fn retract_row(&mut self, now: Micros, notes: &[Note]) -> Result<(), DocError> {
+        let counter = layout::parent(notes[0].event.path.as_ref(), 2).to_path();
+        for added in events(notes, true) {
+            if is_restored(added) {
+                self.remove_event(now, &counter, added)?;
+            } else if self.store.is_live_under(&counter)
+                && !self.sums.is_cleared(&counter, added.dot)
+            {
+                let sum = |row: Live<'_>| amount(row.payload).unwrap_or(0);
+                let before = events(notes, false).find(|row| !is_restored(*row));
+                self.add_to_row(
+                    now,
+                    &counter,
+                    before.map_or(0, sum).wrapping_sub(sum(added)),
+                )?;
+                let row = row_path(&counter, self.store.replica());
+                if before.is_none() && total(&counter, &mut self.store.live_under(&row)) == 0 {
+                    self.record(now, &row, None, ALL)?;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Removes an event, or its copies if it was deleted and restored. Returns whether there was one.
+    fn remove_event(
+        &mut self,
+        now: Micros,
+        under: &Path,
+        event: Live<'_>,
+    ) -> Result<bool, DocError> {
+        let is_live = self.store.get(event.dot) == Some(event);
+        let revision = self.revision;
+        self.record(now, under, None, &|live| {
+            is_copy(live, event) && (!is_live || live.dot == event.dot)
+        })?;
+        Ok(self.revision != revision)
+    }
+
+    /// Makes the events again that a step removed at one path. Returns `false` if their container is missing.
+    fn restore(&mut self, notes: &[Note]) -> Result<bool, DocError> {
+        let path = &notes[0].event.path;
+        let Some(place) = Place::around(path.as_ref()).filter(|place| self.exists(place)) else {
+            return Ok(false);
+        };
+        if is_row(path.as_ref()) {
+            let was_subtracted = events(notes, true).any(|row| !is_restored(row));
+            for row in events(notes, false).filter(|row| is_restored(*row) || !was_subtracted) {
+                self.restore_amount(&place.path, row)?;
+            }
+        } else if !self.store.is_live_under(path) {
+            for event in events(notes, false) {
+                self.record(event.at, path, Some(event.payload), NONE)?;
+            }
+        }
+        Ok(true)
+    }
+}
+
+fn is_copy(one: Live<'_>, other: Live<'_>) -> bool {
+    (one.at, one.payload) == (other.at, other.payload)
+}
+
+/// The events that were added, or those that were removed.
+fn events(notes: &[Note], added: bool) -> impl Iterator<Item = Live<'_>> {
+    let notes = notes.iter().filter(move |note| note.is_added == added);
+    notes.map(|note| Live::from(&note.event))
+}

@@ -1,0 +1,74 @@
+//! Why an update, a message or stored data was refused.
+
+use crate::codec::DecodeError;
+use crate::crdt::{AnswerError, ApplyError, EncodingError, ReconcileError};
+
+/// Why an update, a message or stored data was refused.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[non_exhaustive]
+pub enum SyncError {
+    /// The bytes are damaged, or in a newer format.
+    #[error(transparent)]
+    Encoding(#[from] EncodingError),
+    /// The update cannot be merged, or shows that two programs used one replica ID.
+    #[error(transparent)]
+    Refused(#[from] AnswerError),
+    /// Two documents that used one replica ID could not be reconciled.
+    #[error(transparent)]
+    Reconcile(#[from] ReconcileError),
+    /// The other side sent a kind of message that this version does not know.
+    #[error("there is no message of kind {0}; is the other side newer? If so, upgrade this side")]
+    UnknownMessage(u8),
+    /// The document would grow beyond [`LinkOptions::document_bytes`](super::LinkOptions::document_bytes).
+    #[error(
+        "the document would exceed its limit of {0} bytes; delete some of it, or raise the limit"
+    )]
+    TooLarge(usize),
+    /// A server refuses messages until a write succeeds again.
+    #[error("the document cannot be stored at the moment; try again later")]
+    StorageFailed,
+    /// Repeated sync requests did not make the two sides equal.
+    #[error("the two sides still differ after repeated sync requests; reconnect")]
+    Stuck,
+    /// A log cannot be read.
+    #[error("the log is damaged at byte {offset}, or a newer version wrote it: {cause}")]
+    Log {
+        /// Where the record starts.
+        offset: usize,
+        /// What is wrong with the record.
+        cause: EncodingError,
+    },
+}
+
+impl SyncError {
+    /// Whether it shows that two programs used one replica ID.
+    /// [`SyncedDoc::reconcile`](super::SyncedDoc::reconcile) recovers from that.
+    pub fn is_reused_id(&self) -> bool {
+        matches!(
+            self,
+            Self::Refused(
+                AnswerError::Clash { .. } | AnswerError::Refused(ApplyError::OwnEventsAhead { .. })
+            )
+        )
+    }
+
+    /// Whether the update builds on events that have not arrived.
+    pub(super) fn is_gap(&self) -> bool {
+        matches!(
+            self,
+            Self::Refused(AnswerError::Refused(ApplyError::Gap { .. }))
+        )
+    }
+}
+
+impl From<DecodeError> for SyncError {
+    fn from(error: DecodeError) -> Self {
+        Self::Encoding(error.into())
+    }
+}
+
+impl From<ApplyError> for SyncError {
+    fn from(error: ApplyError) -> Self {
+        Self::Refused(error.into())
+    }
+}

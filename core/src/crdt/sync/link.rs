@@ -1,0 +1,310 @@
+//! The state of one connection: what the other side understands, and what this side is waiting for.
+
+use alloc::sync::Arc;
+use alloc::vec::Vec;
+
+use super::error::SyncError;
+use super::event::{Event, LinkId, Origin, Source};
+use super::message::{HELLO, OFFER, OFFER_WITHOUT_STREAM, PRESENCE, PROBE, UPDATE, weight};
+use super::outbox::{CHUNK_BYTES, Outbox};
+use super::stream::Stream;
+use crate::crdt::doc::{Doc, DocRule};
+use crate::crdt::{Delta, Greeting, Replicated, VersionVector};
+
+/// After this many sync requests in a row that changed nothing, a link gives up.
+const MOST_REQUESTS: u8 = 32;
+/// After this many failures of the stream encoding, the transport is taken to be unsuitable for it.
+const MOST_STREAM_FAILURES: u8 = 3;
+/// The longest wait before a request is repeated, in ticks.
+const LONGEST_WAIT: u8 = 12;
+
+/// Which side of what kind of connection a link is.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Role {
+    /// Connects to a [`Server`](Self::Server) over a reliable, ordered transport such as a WebSocket. Long messages
+    /// travel in chunks of 32 KiB. When the transport fails, close the link and open another.
+    Client,
+    /// Answers a [`Client`](Self::Client). It sends nothing until all stores of the document have it.
+    Server,
+    /// One of two equals, on a transport that may lose, repeat and reorder messages.
+    Peer,
+    /// A [`Peer`](Self::Peer) that keeps its state if a replica ID was used twice, as a server does.
+    Leader,
+    /// A member of a channel on which everyone receives every message, such as the tabs of a browser.
+    Broadcast,
+}
+
+/// How a link behaves.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct LinkOptions {
+    /// Which side this is.
+    pub role: Role,
+    /// The origin of what arrives. [`Origin::REMOTE`] by default.
+    pub origin: Origin,
+    /// Updates that would grow the document beyond this size are refused. The size counts keys, values and 32 bytes
+    /// for each value. There is no limit by default.
+    pub document_bytes: Option<usize>,
+}
+
+impl LinkOptions {
+    /// The defaults for a role.
+    pub const fn new(role: Role) -> Self {
+        Self {
+            role,
+            origin: Origin::REMOTE,
+            document_bytes: None,
+        }
+    }
+}
+
+impl Role {
+    pub(super) fn is_reliable(self) -> bool {
+        matches!(self, Self::Client | Self::Server)
+    }
+
+    pub(super) fn leads(self) -> bool {
+        matches!(self, Self::Server | Self::Leader)
+    }
+}
+
+/// Which messages the other side understands.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Peer {
+    Unknown,
+    /// Those of version 0.1.0.
+    Old,
+    Current,
+}
+
+/// What this side is waiting for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Awaits {
+    Nothing,
+    /// The version that ends the reply to a sync request.
+    Version,
+    /// The same after a reconciliation. Full states that arrive until then were sent before it.
+    VersionAfterReconcile,
+    /// The sync response that a client owes after its request showed that it is ahead.
+    Answer,
+    /// The full state, asked for with this number.
+    Everything(u32),
+}
+
+#[derive(Debug)]
+pub(super) struct Link {
+    pub(super) id: LinkId,
+    pub(super) options: LinkOptions,
+    pub(super) peer: Peer,
+    /// Whether the last message was an offer.
+    pub(super) is_offered: bool,
+    pub(super) awaits: Awaits,
+    pub(super) outbox: Outbox,
+    /// The chunks of a message so far.
+    pub(super) chunks: Vec<u8>,
+    pub(super) stream: Stream,
+    pub(super) stream_failures: u8,
+    /// The hash of the last version that was answered in full.
+    pub(super) answered: Option<u64>,
+    /// Sync requests since the last progress.
+    pub(super) requests: u8,
+    /// The revision to confirm, and the revision and version that the probe in flight asks about.
+    pub(super) wanted: Option<u64>,
+    probe: Option<(u64, VersionVector)>,
+    /// Whether something was sent since the last probe.
+    is_unverified: bool,
+    /// Ticks since the last request, and how many to wait.
+    waited: u8,
+    patience: u8,
+    /// Whether this participant has said that it left.
+    pub(super) has_left: bool,
+}
+
+impl Link {
+    pub(super) fn new(id: LinkId, options: LinkOptions) -> Self {
+        Self {
+            id,
+            options,
+            peer: Peer::Unknown,
+            is_offered: false,
+            awaits: Awaits::Nothing,
+            outbox: Outbox::default(),
+            chunks: Vec::new(),
+            stream: Stream::default(),
+            stream_failures: 0,
+            answered: None,
+            requests: 0,
+            wanted: None,
+            probe: None,
+            is_unverified: false,
+            waited: 0,
+            patience: 1,
+            has_left: false,
+        }
+    }
+
+    pub(super) fn source(&self) -> Source {
+        Source {
+            origin: self.options.origin,
+            link: Some(self.id),
+        }
+    }
+
+    /// Notes what the other side understands.
+    pub(super) fn meet(&mut self, peer: Peer, wants_stream: bool) {
+        self.peer = peer;
+        self.outbox.uses_stream = wants_stream;
+        // Where messages get lost, a long series of chunks would hardly ever arrive whole.
+        self.outbox.uses_chunks = peer == Peer::Current && self.options.role.is_reliable();
+    }
+
+    /// Passes on what happened since the version `earlier`.
+    pub(super) fn relay(
+        &mut self,
+        delta: Option<&Arc<Delta>>,
+        earlier: &VersionVector,
+        revision: u64,
+    ) {
+        // The handshake will carry it, and by then it is known whether it can travel in chunks.
+        let is_large = || delta.is_none_or(|delta| weight(delta) > CHUNK_BYTES);
+        let role = self.options.role;
+        if self.peer == Peer::Unknown
+            && (role == Role::Server || role == Role::Client && is_large())
+        {
+            return;
+        }
+        self.is_unverified = true;
+        self.outbox.push_update(delta, earlier, revision);
+    }
+
+    pub(super) fn offer(&mut self, doc: &Doc) {
+        if self.options.role != Role::Broadcast {
+            let has_failed = self.stream_failures >= MOST_STREAM_FAILURES;
+            let offer = if has_failed {
+                OFFER_WITHOUT_STREAM
+            } else {
+                OFFER
+            };
+            self.outbox.push(doc, PRESENCE, offer.to_vec());
+        }
+    }
+
+    /// Sends a sync request.
+    pub(super) fn request(&mut self, doc: &Doc) {
+        self.offer(doc);
+        self.outbox.push(doc, HELLO, doc.greeting().encode());
+        if self.awaits != Awaits::VersionAfterReconcile {
+            self.awaits = Awaits::Version;
+        }
+        (self.probe, self.waited, self.is_unverified) = (None, 0, true);
+    }
+
+    /// Sends a sync request because something is missing, unless a reply is on its way.
+    pub(super) fn request_missing(&mut self, doc: &Doc) -> Result<(), SyncError> {
+        if self.awaits == Awaits::Nothing {
+            self.count_request()?;
+            self.request(doc);
+        }
+        Ok(())
+    }
+
+    pub(super) fn count_request(&mut self) -> Result<(), SyncError> {
+        self.requests = (self.requests + 1) % MOST_REQUESTS;
+        if self.requests == 0 {
+            return Err(SyncError::Stuck);
+        }
+        Ok(())
+    }
+
+    pub(super) fn restart_after_reconcile(&mut self, doc: &Doc) {
+        self.outbox.drop_updates();
+        self.awaits = Awaits::VersionAfterReconcile;
+        self.wanted = self.wanted.map(|_| doc.revision());
+        self.request(doc);
+    }
+
+    /// Sends what a replica with this version lacks.
+    pub(super) fn answer(&mut self, doc: &Doc, theirs: &Greeting) {
+        if let Some(answer) = doc.store().answer_bytes(theirs) {
+            self.is_unverified = true;
+            self.outbox.push(doc, UPDATE, answer.bytes);
+        }
+    }
+
+    /// Asks for a sync if the other side's version has something that has not arrived, or is equal with different
+    /// contents. Returns whether all is well.
+    pub(super) fn compare(&mut self, doc: &Doc, theirs: &Greeting) -> Result<bool, SyncError> {
+        let is_well = doc.context().covers(&theirs.context)
+            && (*doc.context() != theirs.context || doc.store().is_told_by(theirs));
+        if !is_well {
+            self.request_missing(doc)?;
+        }
+        Ok(is_well)
+    }
+
+    /// Handles a version that replies to a probe.
+    pub(super) fn settle_probe(
+        &mut self,
+        doc: &Doc,
+        theirs: &Greeting,
+        is_stored: bool,
+    ) -> Result<Option<Event>, SyncError> {
+        let probe = self.probe.take();
+        let (true, Some((revision, version))) = (self.compare(doc, theirs)?, probe) else {
+            return Ok(None);
+        };
+        if !theirs.context.covers(&version) {
+            return self.request_missing(doc).map(|()| None);
+        }
+        (self.requests, self.patience) = (0, 1);
+        let wanted = self.wanted;
+        self.wanted = wanted.filter(|wanted| *wanted > revision);
+        Ok(wanted.map(|_| Event::Confirmed {
+            link: self.id,
+            revision,
+            is_stored,
+        }))
+    }
+
+    /// Sends a probe if a confirmation is wanted and nothing else is in progress.
+    pub(super) fn advance(&mut self, doc: &Doc) {
+        if self.wanted.is_some() {
+            self.send_probe(doc);
+        }
+    }
+
+    /// Repeats an unanswered request, and checks that what was sent has arrived.
+    pub(super) fn tick(&mut self, doc: &Doc) {
+        if self.options.role.is_reliable()
+            || !doc.keeps(DocRule::LinksRetry)
+            || !self.outbox.is_empty()
+        {
+            return;
+        }
+        if self.awaits == Awaits::Nothing && self.probe.is_none() {
+            if self.is_unverified && self.peer == Peer::Current {
+                self.send_probe(doc);
+            }
+            return;
+        }
+        self.waited += 1;
+        if self.waited > self.patience {
+            self.patience = (self.patience * 2).min(LONGEST_WAIT);
+            self.request(doc);
+        }
+    }
+
+    fn send_probe(&mut self, doc: &Doc) {
+        if self.awaits != Awaits::Nothing || self.probe.is_some() {
+            return;
+        }
+        if self.peer == Peer::Current {
+            self.outbox.push(doc, PROBE, doc.greeting().encode());
+        } else {
+            self.request(doc);
+        }
+        self.probe = Some((doc.revision(), doc.context().clone()));
+        (self.is_unverified, self.waited) = (false, 0);
+    }
+}

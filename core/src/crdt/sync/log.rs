@@ -1,0 +1,223 @@
+//! The log of a document: a snapshot, and the updates since then.
+//!
+//! ```text
+//! log    = record with the snapshot, empty record, record with an update…
+//! record = length (4 bytes), format (1), checksum of both (4), update, 0xff
+//! ```
+//!
+//! The length is little-endian and counts everything after itself. An update has its own checksum. The first two
+//! records are written atomically, and each later write is one record.
+//!
+//! Only the last write can be torn: it is too short, it ends in zeros, or it is not a record at all and none follows.
+//! Everything else that cannot be read is damage.
+//!
+//! A log of version 0.1.0 has records of a length and an update. It is read, and the next write replaces it. That
+//! version refuses the current format as damaged: the empty record keeps it from taking the snapshot for a torn write.
+
+use alloc::vec::Vec;
+
+use xxhash_rust::xxh3::xxh3_64;
+
+use super::error::SyncError;
+use crate::NodeId;
+use crate::codec::{DecodeError, Kind};
+use crate::crdt::doc::Doc;
+use crate::crdt::{Delta, EncodingError, News, ReplicaId, Replicated};
+
+const FORMAT: u8 = 2;
+const LENGTH: usize = 4;
+const HEADER: usize = LENGTH + 1 + 4;
+const END: u8 = 0xff;
+
+/// What a log holds.
+pub(super) struct Contents {
+    /// Each with the offset of its record.
+    pub(super) updates: Vec<(usize, News)>,
+    /// Where the torn write starts, or the length of the log.
+    pub(super) intact: usize,
+    pub(super) snapshot_size: usize,
+    /// Whether the log is in the current format and has its first two records.
+    pub(super) can_append: bool,
+}
+
+/// What [`recover`] found.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Recovery {
+    /// A log to use in place of the damaged one.
+    pub log: Vec<u8>,
+    /// How many updates were readable.
+    pub records: usize,
+    /// How many of these build on one that is lost.
+    pub dependent: usize,
+    /// How many bytes belong to no readable record.
+    pub unreadable_bytes: usize,
+}
+
+/// Builds a new log from the readable records of a damaged one.
+///
+/// An update that builds on a lost one cannot be merged. With `reapply` its edits are made again under a new replica
+/// ID, derived from `seed`. Use that if no other replica has the document. Otherwise leave them out: the other
+/// replicas send the originals with their next sync, and counters would count them twice.
+pub fn recover(bytes: &[u8], reapply: bool, seed: u64) -> Recovery {
+    let mut doc = Doc::new(ReplicaId::fresh(NodeId(seed >> 44), seed.to_le_bytes()));
+    let (mut offset, mut records, mut unreadable_bytes) = (0, 0, 0);
+    let mut dependent: Vec<Delta> = Vec::new();
+    while offset < bytes.len() {
+        let rest = &bytes[offset..];
+        let Ok((update, len)) = record(rest, false).or_else(|_| record(rest, true)) else {
+            (offset, unreadable_bytes) = (offset + 1, unreadable_bytes + 1);
+            continue;
+        };
+        offset += len;
+        records += usize::from(update.is_some());
+        if let Some(News::Delta(delta)) = update.filter(|update| doc.join(update).is_err()) {
+            dependent.push(delta);
+        }
+    }
+    if reapply {
+        // A new ID has every counter left, so nothing is refused.
+        let _ = doc.salvage(&dependent);
+    }
+    Recovery {
+        log: frame(&doc.store().news_since(None).bytes, true),
+        records,
+        dependent: dependent.len(),
+        unreadable_bytes,
+    }
+}
+
+/// An update as a record, or as the start of a log.
+pub(super) fn frame(update: &[u8], is_snapshot: bool) -> Vec<u8> {
+    let mut out = Vec::with_capacity(update.len() + 2 * (HEADER + 1));
+    for content in [update, &[]].into_iter().take(1 + usize::from(is_snapshot)) {
+        let len = u32::try_from(HEADER - LENGTH + content.len() + 1)
+            .expect("a document is smaller than 4 GiB");
+        let start = out.len();
+        out.extend_from_slice(&len.to_le_bytes());
+        out.push(FORMAT);
+        out.extend_from_slice(&checksum(&out[start..]));
+        out.extend_from_slice(content);
+        out.push(END);
+    }
+    out
+}
+
+/// Reads a log. Without `reports_damage`, which only a mutant leaves out, damage counts as a torn write.
+pub(super) fn read(bytes: &[u8], reports_damage: bool) -> Result<Contents, SyncError> {
+    let is_old = checked_length(bytes).is_none()
+        && (without_zeros(bytes).len() < LENGTH + 2 || starts_old_record(bytes));
+    let mut contents = Contents {
+        updates: Vec::new(),
+        intact: 0,
+        snapshot_size: 0,
+        can_append: false,
+    };
+    while contents.intact < bytes.len() {
+        let (offset, rest) = (contents.intact, &bytes[contents.intact..]);
+        match record(rest, is_old) {
+            Ok((update, len)) => {
+                contents
+                    .updates
+                    .extend(update.map(|update| (offset, update)));
+                contents.intact += len;
+                contents.can_append = !is_old && offset > 0;
+                if offset == 0 {
+                    contents.snapshot_size = len;
+                }
+            }
+            Err(cause) => {
+                let is_snapshot = offset == 0
+                    && (!is_old || rest.get(LENGTH + 2) == Some(&(Kind::FullState as u8)));
+                if reports_damage && (is_snapshot || !is_torn(rest, is_old)) {
+                    return Err(SyncError::Log { offset, cause });
+                }
+                break;
+            }
+        }
+    }
+    Ok(contents)
+}
+
+/// The update in the record at the start of `bytes`, if it is not empty, and the length of the record.
+fn record(bytes: &[u8], is_old: bool) -> Result<(Option<News>, usize), EncodingError> {
+    let len = if is_old {
+        length(bytes)
+    } else {
+        checked_length(bytes)
+    };
+    let len = len.ok_or(DecodeError::Checksum)?;
+    let record = bytes.get(..len).ok_or(DecodeError::Truncated {
+        offset: bytes.len(),
+    })?;
+    if is_old {
+        return Ok((Some(News::decode(&record[LENGTH..])?), len));
+    }
+    if record[LENGTH] != FORMAT {
+        let (found, newest) = (record[LENGTH], FORMAT);
+        return Err(DecodeError::UnknownVersion { found, newest }.into());
+    }
+    match &record[HEADER..] {
+        [END] => Ok((None, len)),
+        [update @ .., END] => Ok((Some(News::decode(update)?), len)),
+        _ => Err(DecodeError::Checksum.into()),
+    }
+}
+
+/// Whether the rest of a log, which starts with an unreadable record, is what a crash leaves of one write.
+fn is_torn(rest: &[u8], is_old: bool) -> bool {
+    let written = without_zeros(rest).len();
+    if let Some(len) = checked_length(rest).filter(|_| !is_old) {
+        return rest[LENGTH] == FORMAT && rest.len() <= len && written < len;
+    }
+    // An old record ends with four bytes of checksum, some of which may be zeros.
+    if is_old
+        && length(rest).is_some_and(|len| len <= rest.len() && len < written + 4 && len > LENGTH)
+    {
+        return false;
+    }
+    // If only the header is damaged, its update is whole, or another record follows.
+    let (start, trailer) = if is_old { (LENGTH, 0) } else { (HEADER, 1) };
+    let mut ends = written.saturating_sub(HEADER + trailer)..=(written + 4).min(rest.len());
+    let is_whole = ends.any(|end| {
+        rest.get(start..end)
+            .is_some_and(|update| News::decode(update).is_ok())
+    });
+    let is_record = |offset: usize| {
+        let later = &rest[offset..];
+        if is_old {
+            starts_old_record(later) && record(later, true).is_ok()
+        } else {
+            checked_length(later).is_some()
+        }
+    };
+    !is_whole && !(1..written).any(is_record)
+}
+
+/// The length of a record, as its first bytes state it.
+fn length(record: &[u8]) -> Option<usize> {
+    let len = usize::try_from(u32::from_le_bytes(*record.first_chunk()?)).ok()?;
+    Some(len.saturating_add(LENGTH))
+}
+
+/// The length of a record whose header is intact.
+fn checked_length(record: &[u8]) -> Option<usize> {
+    let (fields, check) = record.get(..HEADER)?.split_at(LENGTH + 1);
+    length(record).filter(|len| *len > HEADER && checksum(fields) == check)
+}
+
+fn checksum(fields: &[u8]) -> [u8; 4] {
+    let [a, b, c, d, ..] = xxh3_64(fields).to_le_bytes();
+    [a, b, c, d]
+}
+
+fn starts_old_record(bytes: &[u8]) -> bool {
+    bytes.get(LENGTH..LENGTH + 2) == Some(b"QR")
+}
+
+fn without_zeros(bytes: &[u8]) -> &[u8] {
+    &bytes[..bytes
+        .iter()
+        .rposition(|&byte| byte != 0)
+        .map_or(0, |last| last + 1)]
+}

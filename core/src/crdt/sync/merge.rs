@@ -1,0 +1,177 @@
+//! Merging updates in any order, and answering versions.
+
+use alloc::vec::Vec;
+
+use super::event::Source;
+use super::message::{Update, event_weight};
+use super::pending::Pending;
+use super::{Origin, SyncError, SyncedDoc};
+use crate::Micros;
+use crate::crdt::{AnswerError, ApplyError, Greeting, News, Replicated, VersionVector};
+
+impl SyncedDoc {
+    /// What this replica has seen, for [`update_for`](Self::update_for) at another.
+    pub fn version(&self) -> Vec<u8> {
+        self.doc.greeting().encode()
+    }
+
+    /// What a replica with this [`version`](Self::version) lacks; `None` if nothing.
+    pub fn update_for(&self, version: &[u8]) -> Result<Option<Vec<u8>>, SyncError> {
+        let answer = self.doc.store().answer_bytes(&Greeting::decode(version)?);
+        Ok(answer.map(|answer| answer.bytes))
+    }
+
+    /// The whole document as an update.
+    pub fn full_update(&self) -> Vec<u8> {
+        self.doc.store().news_since(None).bytes
+    }
+
+    /// Merges an update. Updates may arrive late, twice and in any order.
+    ///
+    /// Returns `false` if something is missing: the update builds on one that has not arrived and waits for it, or
+    /// more than 64 MiB were waiting and some were dropped. Ask the sender with [`version`](Self::version) then.
+    pub fn apply(&mut self, now: Micros, update: &[u8], origin: Origin) -> Result<bool, SyncError> {
+        let is_merged = self.merge_or_park(now, Update::decode(update)?, origin.into())?;
+        Ok(is_merged && self.doc.context().covers(&self.pending.dropped))
+    }
+
+    /// Whether updates are waiting for others.
+    pub fn has_waiting_updates(&self) -> bool {
+        !self.pending.is_empty()
+    }
+
+    /// Recovers after two programs used one replica ID, given the other side's [`full_update`](Self::full_update).
+    ///
+    /// This replica takes a new ID. Afterwards it has everything that either side showed, including what only one
+    /// of them had deleted.
+    pub fn reconcile(
+        &mut self,
+        now: Micros,
+        everything: &[u8],
+        origin: Origin,
+    ) -> Result<(), SyncError> {
+        let theirs = Update::decode(everything)?.into_news().into_full();
+        let theirs = theirs.ok_or_else(|| ApplyError::Gap {
+            since: self.doc.context().clone(),
+            have: VersionVector::new(),
+        })?;
+        let replica = self.unused_id(&theirs.context);
+        self.doc.reconcile(now, replica, &theirs)?;
+        self.unused = Some(0);
+        // Events have other names now, so nothing that was sent, stored or kept waiting can be built on.
+        self.pending = Pending::default();
+        self.published.0 = VersionVector::new();
+        self.writers.iter_mut().for_each(super::Writer::rewrite);
+        let mut links = core::mem::take(&mut self.links);
+        self.end_step(now, origin.into());
+        for link in &mut links {
+            link.restart_after_reconcile(&self.doc);
+        }
+        self.links = links;
+        Ok(())
+    }
+
+    /// Merges an update, or keeps it until it fits. Returns whether it was merged.
+    pub(super) fn merge_or_park(
+        &mut self,
+        now: Micros,
+        update: Update,
+        source: Source,
+    ) -> Result<bool, SyncError> {
+        match self.merge(now, &update, source) {
+            Err(error) if error.is_gap() => {
+                self.pending.park(update, source, self.doc.context());
+                Ok(false)
+            }
+            merged => merged.map(|()| true),
+        }
+    }
+
+    /// Merges an update, and then those that were waiting for it.
+    pub(super) fn merge(
+        &mut self,
+        now: Micros,
+        update: &Update,
+        source: Source,
+    ) -> Result<(), SyncError> {
+        self.join(update)?;
+        self.end_step(now, source);
+        let mut ready = Vec::new();
+        if !self.pending.is_empty() {
+            self.pending.release(update.news().context(), &mut ready);
+        }
+        while let Some(waiting) = ready.pop() {
+            let (update, source) = *waiting.update;
+            match self.join(&update) {
+                Ok(()) => {
+                    self.end_step(now, source);
+                    self.pending.release(update.news().context(), &mut ready);
+                }
+                Err(error) if error.is_gap() => {
+                    self.pending.park(update, source, self.doc.context())
+                }
+                // The next sync with its sender reports what is wrong.
+                Err(_) => self.pending.dropped.join(update.news().context()),
+            }
+        }
+        Ok(())
+    }
+
+    fn join(&mut self, update: &Update) -> Result<(), SyncError> {
+        self.give_way(update.news().context());
+        match update {
+            Update::Answer(answer) => self.doc.accept(answer)?,
+            Update::Plain(news) => {
+                // An event whose name was seen is skipped as a duplicate. If it is another event, say so.
+                let (store, mut live) = (self.doc.store(), update.live().iter());
+                let clash = live.find(|event| {
+                    store.context().contains(event.dot)
+                        && store
+                            .get(event.dot)
+                            .is_some_and(|own| own != (*event).into())
+                });
+                if let Some(event) = clash {
+                    return Err(AnswerError::Clash {
+                        dot: Some(event.dot),
+                    }
+                    .into());
+                }
+                self.doc.join(news)?
+            }
+        };
+        Ok(())
+    }
+
+    /// Refuses an update that would grow the document beyond a limit. One that shrinks it is always accepted.
+    pub(super) fn check_size(&self, update: &Update, limit: usize) -> Result<(), SyncError> {
+        let store = self.doc.store();
+        let new = update
+            .live()
+            .iter()
+            .filter(|event| !store.context().contains(event.dot));
+        let added: usize = new.map(|event| event_weight(event.into())).sum();
+        let size = store.size();
+        let size = (size.content + size.dots).saturating_add(added);
+        if size <= limit {
+            return Ok(());
+        }
+        let kills = match update.news() {
+            News::Delta(delta) => {
+                let kills = delta
+                    .records
+                    .iter()
+                    .flat_map(|record| record.kills.iter().copied());
+                kills.collect()
+            }
+            News::Full(full) => store.not_listed(full, store.table()),
+        };
+        let removed = kills
+            .chunk_by(|a, b| a == b)
+            .filter_map(|same| store.get(same[0]));
+        let removed: usize = removed.map(event_weight).sum();
+        if added > removed && size - removed > limit {
+            return Err(SyncError::TooLarge(limit));
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,94 @@
+//! The messages of the sync protocol. Each is one byte for its kind, followed by its content.
+//!
+//! Version 0.1.0 knows the kinds up to [`PRESENCE`] and fails on others. A newer peer therefore announces itself with
+//! an [`OFFER`] just before its sync request, and sends the other kinds only to a peer that did the same.
+
+use alloc::vec::Vec;
+
+use crate::crdt::{Answer, Delta, EncodingError, Live, LiveEvent, News};
+
+/// A sync request, with a version. The receiver replies with what is missing and with [`VERSION`].
+pub(super) const HELLO: u8 = 1;
+/// A version. The receiver replies with what is missing.
+pub(super) const VERSION: u8 = 2;
+/// An update, or a sync response.
+pub(super) const UPDATE: u8 = 3;
+/// Asks for the full state, because a replica ID was used twice. If both sides ask, the lower number answers.
+pub(super) const ASK_ALL: u8 = 4;
+/// The full state, for a side that has to continue under another ID.
+pub(super) const ALL: u8 = 5;
+/// Participants, as a JSON array of `[id, clock, state]`.
+pub(super) const PRESENCE: u8 = 6;
+/// A piece of a long message, and its last piece.
+pub(super) const CHUNK: u8 = 7;
+pub(super) const LAST_CHUNK: u8 = 8;
+/// A version. The receiver compares it with its own and replies with [`REPORT`] or [`STORED`].
+pub(super) const PROBE: u8 = 9;
+/// A version in reply to [`PROBE`], and one that is on the sender's disk.
+pub(super) const REPORT: u8 = 10;
+pub(super) const STORED: u8 = 11;
+/// An update in the stream encoding. The low two bits are flags.
+pub(super) const STREAM: u8 = 12;
+pub(super) const LAST_STREAM: u8 = STREAM + 3;
+
+/// An empty presence list with white space after it, which version 0.1.0 accepts and does not pass on.
+pub(super) const OFFER: &[u8] = b"[] ";
+/// The same from a side that does not want the stream encoding.
+pub(super) const OFFER_WITHOUT_STREAM: &[u8] = b"[]\t";
+
+/// An update as it arrives.
+#[derive(Debug)]
+pub(super) enum Update {
+    /// A sync response, which can reveal a reused replica ID.
+    Answer(Answer),
+    Plain(News),
+}
+
+impl Update {
+    pub(super) fn decode(bytes: &[u8]) -> Result<Self, EncodingError> {
+        if Answer::is_answer(bytes) {
+            Answer::decode(bytes).map(Self::Answer)
+        } else {
+            News::decode(bytes).map(Self::Plain)
+        }
+    }
+
+    pub(super) fn news(&self) -> &News {
+        match self {
+            Self::Answer(Answer { news, .. }) | Self::Plain(news) => news,
+        }
+    }
+
+    pub(super) fn into_news(self) -> News {
+        match self {
+            Self::Answer(Answer { news, .. }) | Self::Plain(news) => news,
+        }
+    }
+
+    pub(super) fn live(&self) -> &[LiveEvent] {
+        match self.news() {
+            News::Delta(delta) => &delta.live,
+            News::Full(full) => &full.live,
+        }
+    }
+}
+
+pub(super) fn encode_update(update: &News) -> Vec<u8> {
+    match update {
+        News::Delta(delta) => delta.encode(),
+        News::Full(full) => full.encode(),
+    }
+}
+
+/// About how much memory a delta takes.
+pub(super) fn weight(delta: &Delta) -> usize {
+    let live = delta.live.iter().map(|event| event_weight(event.into()));
+    let records = delta.records.iter();
+    let records = records.map(|record| record.path.as_bytes().len() + 32 * record.kills.len());
+    live.chain(records).sum::<usize>() + 64 * delta.upto.len()
+}
+
+/// What a live event adds to the [size](crate::crdt::Store::size) of a store.
+pub(super) fn event_weight(live: Live<'_>) -> usize {
+    32 + live.path.as_bytes().len() + live.payload.len()
+}

@@ -1,0 +1,289 @@
+//! What an application needs around a [`Doc`]: the sync protocol, presence, undo history, pruning and storage.
+//!
+//! A [`SyncedDoc`] performs no I/O. You pass it the time and the bytes that arrive, and ask it for the bytes to send
+//! and to write. The npm package runs this code, so Rust and JavaScript programs can sync with each other.
+//!
+//! ```
+//! use quorate::Micros;
+//! use quorate::crdt::doc::{Held, Key, Place, Shape};
+//! use quorate::crdt::sync::{LinkOptions, Origin, Role, SyncedDoc};
+//!
+//! // Take the seeds from a source of randomness, and the time from the wall clock.
+//! let (mut phone, mut laptop, now) = (SyncedDoc::new(1), SyncedDoc::new(2), Micros(1));
+//! let settings = Place::new("settings", Shape::Map).expect("a name");
+//! phone.transact(now, Origin::NONE, |doc| {
+//!     doc.put(now, &settings, Key::Name("volume"), Held::Json("7"))
+//! })?;
+//!
+//! let to_laptop = phone.connect(LinkOptions::new(Role::Peer));
+//! let to_phone = laptop.connect(LinkOptions::new(Role::Peer));
+//! phone.start(to_laptop);
+//! while !phone.is_drained(to_laptop) || !laptop.is_drained(to_phone) {
+//!     while let Some(message) = phone.next_message(to_laptop) {
+//!         laptop.receive(now, to_phone, &message)?;
+//!     }
+//!     while let Some(message) = laptop.next_message(to_phone) {
+//!         phone.receive(now, to_laptop, &message)?;
+//!     }
+//! }
+//! assert_eq!(laptop.doc().to_json().text, r#"{"settings":{"volume":7}}"#);
+//! # Ok::<(), Box<dyn std::error::Error>>(())
+//! ```
+//!
+//! # The host loop
+//!
+//! After every call that takes `&mut self`:
+//!
+//! 1. Handle each [`next_event`](SyncedDoc::next_event).
+//! 2. For each store, perform [`next_write`](SyncedDoc::next_write) and report the outcome with
+//!    [`finish_write`](SyncedDoc::finish_write).
+//! 3. For each link, send [`next_message`](SyncedDoc::next_message) while the transport has room.
+//!
+//! Call [`tick`](SyncedDoc::tick) every [`TICK`] while there are links.
+
+mod error;
+mod event;
+mod history;
+mod identity;
+mod link;
+pub mod log;
+mod merge;
+mod message;
+mod outbox;
+mod pending;
+mod presence;
+mod protocol;
+pub mod records;
+mod storage;
+mod stream;
+
+pub use error::SyncError;
+pub use event::{Event, HistoryId, LinkId, Origin, StoreId};
+pub use history::HistoryOptions;
+pub use link::{LinkOptions, Role};
+pub use storage::{StoreLayout, StoreWrite};
+
+use alloc::collections::VecDeque;
+use alloc::sync::Arc;
+use alloc::vec::Vec;
+
+use event::Source;
+use history::History;
+use link::Link;
+use pending::Pending;
+use presence::Presence;
+use storage::Writer;
+
+use super::doc::Doc;
+use super::{LoadError, News, PruneOptions, PruneTrigger, ReplicaId, Replicated, VersionVector};
+use crate::{Micros, NodeId, Random};
+
+/// How often to call [`SyncedDoc::tick`]. Timeouts count ticks, so a clock that jumps does not affect them.
+pub const TICK: Micros = Micros::from_secs(5);
+
+/// How many tombstones are kept by default.
+const TOMBSTONES: usize = 5_000;
+
+/// A document with its connections, stores, undo histories and presence. See the [module](self).
+#[derive(Debug)]
+pub struct SyncedDoc {
+    doc: Doc,
+    random: Random,
+    /// How many events the replica ID had when this session took it. `None` if the program chose the ID.
+    unused: Option<u64>,
+    /// The version and the revision that links and listeners have been told.
+    published: (VersionVector, u64),
+    /// Whether a step is open.
+    is_in_step: bool,
+    has_edited: bool,
+    tombstones: usize,
+    reports_updates: bool,
+    reports_changes: bool,
+    events: VecDeque<Event>,
+    pending: Pending,
+    presence: Presence,
+    /// The last ID given to a link, a store or a history.
+    last_id: u32,
+    links: Vec<Link>,
+    writers: Vec<Writer>,
+    histories: Vec<History>,
+}
+
+impl SyncedDoc {
+    /// An empty document. `seed` must be random: the replica ID is derived from it.
+    pub fn new(seed: u64) -> Self {
+        let node = NodeId(Random::new(!seed).below(1 << 20));
+        Self::with_fresh_id(Doc::new(ReplicaId::first(node)), seed)
+    }
+
+    /// Opens what [`encode`](Replicated::encode) wrote, under a new replica ID. `seed` must be random.
+    pub fn load(bytes: &[u8], seed: u64) -> Result<Self, LoadError> {
+        Doc::decode(bytes).map(|doc| Self::with_fresh_id(doc, seed))
+    }
+
+    /// Continues a document under a new replica ID on the same node. `seed` must be random.
+    pub fn with_fresh_id(doc: Doc, seed: u64) -> Self {
+        let mut synced = Self::with_doc(doc, seed);
+        // Under a membership table an ID has to be admitted before it can take part.
+        if !synced.doc.store().table().is_managed() {
+            synced.renew_id(&VersionVector::new());
+        }
+        synced
+    }
+
+    /// Continues a document under its own replica ID, which no other program may write under.
+    pub fn with_doc(doc: Doc, seed: u64) -> Self {
+        let mut random = Random::new(seed);
+        Self {
+            published: (doc.context().clone(), doc.revision()),
+            presence: Presence::new(random.next_u64()),
+            doc,
+            random,
+            unused: None,
+            is_in_step: false,
+            has_edited: false,
+            tombstones: TOMBSTONES,
+            reports_updates: false,
+            reports_changes: false,
+            events: VecDeque::new(),
+            pending: Pending::default(),
+            last_id: 0,
+            links: Vec::new(),
+            writers: Vec::new(),
+            histories: Vec::new(),
+        }
+    }
+
+    /// The document, for reading.
+    pub fn doc(&self) -> &Doc {
+        &self.doc
+    }
+
+    /// Makes one step of the edits in `edits`: one update, one change event, one thing to undo. Edits made before
+    /// an error stay.
+    pub fn transact<R>(
+        &mut self,
+        now: Micros,
+        origin: Origin,
+        edits: impl FnOnce(&mut Doc) -> R,
+    ) -> R {
+        let result = edits(self.begin());
+        self.commit(now, origin);
+        result
+    }
+
+    /// Opens a step, or continues the open one, and returns the document for editing. Updates that are merged
+    /// before [`commit`](Self::commit) are reported with the step, but undo does not revert them.
+    pub fn begin(&mut self) -> &mut Doc {
+        self.is_in_step = true;
+        &mut self.doc
+    }
+
+    /// Ends the open step.
+    pub fn commit(&mut self, now: Micros, origin: Origin) {
+        self.is_in_step = false;
+        self.end_step(now, origin.into());
+    }
+
+    /// Selects whether [`Event::Update`] and [`Event::Changes`] are reported. By default neither is.
+    pub fn subscribe(&mut self, updates: bool, changes: bool) {
+        (self.reports_updates, self.reports_changes) = (updates, changes);
+        self.watch();
+    }
+
+    /// The next thing that happened, in order.
+    pub fn next_event(&mut self) -> Option<Event> {
+        self.events.pop_front()
+    }
+
+    /// Sets how many tombstones are kept: 5,000 by default, and up to half as many again between two prunings. A
+    /// replica that lacks a pruned one is sent the whole document.
+    pub fn keep_tombstones(&mut self, count: usize) {
+        self.tombstones = count;
+    }
+
+    fn watch(&mut self) {
+        self.doc
+            .watch(self.reports_changes || !self.histories.is_empty());
+    }
+
+    fn next_id(&mut self) -> u32 {
+        self.last_id += 1;
+        self.last_id
+    }
+
+    /// Reports what has happened since the last step, unless a step is open.
+    fn end_step(&mut self, now: Micros, source: Source) {
+        if self.is_in_step || self.published.1 == self.doc.revision() {
+            return;
+        }
+        self.publish(source);
+        // A document refuses edits only while its ID is in dispute, and reports that with the next edit.
+        let _ = self.doc.repair(now);
+        // A session that only reads should add no replica ID to the document.
+        if self.has_edited && self.has_too_many_tombstones() {
+            let _ = self.doc.sweep(now);
+        }
+        // These edits are this replica's own, so the link that caused them needs them too.
+        self.publish(Origin::NONE.into());
+        let (undo, origin) = (
+            (!self.histories.is_empty()).then(|| self.doc.undone()),
+            source.origin,
+        );
+        if self.reports_changes {
+            let patches = self.doc.patches();
+            if !patches.is_empty() {
+                self.events.push_back(Event::Changes { patches, origin });
+            }
+        }
+        self.doc.discard_changes();
+        if let Some(undo) = undo {
+            self.remember(now, origin, &undo);
+        }
+        self.prune();
+    }
+
+    fn has_too_many_tombstones(&self) -> bool {
+        self.doc.store().journal_len() > self.tombstones.saturating_add(self.tombstones / 2)
+    }
+
+    fn prune(&mut self) {
+        if self.has_too_many_tombstones() {
+            let options = PruneOptions {
+                stability_threshold: Micros::MAX,
+                max_tombstones: self.tombstones,
+                ..PruneOptions::default()
+            };
+            self.doc
+                .store_mut()
+                .prune(Micros::ZERO, &options, PruneTrigger::Explicit);
+        }
+    }
+
+    /// Passes what is new to listeners and to every link except its source.
+    fn publish(&mut self, source: Source) {
+        let (earlier, revision) = &mut self.published;
+        if *revision == self.doc.revision() {
+            return;
+        }
+        *revision = self.doc.revision();
+        let own = self.doc.store().replica();
+        self.has_edited |= self.doc.context().get(own) > earlier.get(own);
+        let is_target = |link: &Link| Some(link.id) != source.link;
+        if self.reports_updates || self.links.iter().any(is_target) {
+            let update = self.doc.update_since(earlier);
+            if self.reports_updates {
+                let (bytes, origin) = (message::encode_update(&update), source.origin);
+                self.events.push_back(Event::Update { bytes, origin });
+            }
+            let delta = match update {
+                News::Delta(delta) if !self.links.is_empty() => Some(Arc::new(delta)),
+                _ => None,
+            };
+            for link in self.links.iter_mut().filter(|link| is_target(link)) {
+                link.relay(delta.as_ref(), earlier, *revision);
+            }
+        }
+        earlier.clone_from(self.doc.context());
+    }
+}

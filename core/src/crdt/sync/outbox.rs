@@ -1,0 +1,141 @@
+//! The messages that wait to be sent on one link.
+//!
+//! Updates wait as deltas that all links share, and are encoded when they leave. When too many wait, the outbox
+//! notes only the version at which it stopped, and later sends everything since then as one update.
+
+use alloc::collections::VecDeque;
+use alloc::sync::Arc;
+use alloc::vec::Vec;
+
+use super::message::{CHUNK, LAST_CHUNK, PRESENCE, UPDATE, encode_update, weight};
+use super::stream::Stream;
+use crate::crdt::doc::Doc;
+use crate::crdt::{Delta, VersionVector};
+
+/// The most content of one message, where the other side takes chunks.
+pub(super) const CHUNK_BYTES: usize = 32 << 10;
+/// With this many messages waiting, updates are merged.
+const MOST_UPDATES: usize = 128;
+/// With this many, presence is dropped. Participants repeat their state.
+const MOST_MESSAGES: usize = 2_048;
+
+#[derive(Debug, Default)]
+pub(super) struct Outbox {
+    queue: VecDeque<Entry>,
+    /// How much of the first message was sent in chunks.
+    sent: usize,
+    /// The version after which updates were left out.
+    lag: Option<VersionVector>,
+    stream: Stream,
+    /// What the other side understands.
+    pub(super) uses_stream: bool,
+    pub(super) uses_chunks: bool,
+}
+
+#[derive(Debug)]
+struct Entry {
+    /// The revision of the document that it reveals.
+    revision: u64,
+    kind: u8,
+    content: Vec<u8>,
+    /// In place of `content`, until it is encoded.
+    delta: Option<Arc<Delta>>,
+}
+
+impl Outbox {
+    pub(super) fn is_empty(&self) -> bool {
+        self.queue.is_empty() && self.lag.is_none()
+    }
+
+    /// Whether the other side has stopped reading while it keeps asking.
+    pub(super) fn is_overrun(&self) -> bool {
+        self.queue.len() > 2 * MOST_MESSAGES
+    }
+
+    /// Adds a message that reveals the document as it is now.
+    pub(super) fn push(&mut self, doc: &Doc, kind: u8, content: Vec<u8>) {
+        self.catch_up(doc);
+        self.push_at(doc.revision(), kind, content, None);
+    }
+
+    pub(super) fn push_presence(&mut self, content: &[u8]) {
+        if self.queue.len() < MOST_MESSAGES {
+            self.push_at(0, PRESENCE, content.to_vec(), None);
+        }
+    }
+
+    /// Adds what happened since the version `earlier`. Without a delta, that is worked out when it is sent.
+    pub(super) fn push_update(
+        &mut self,
+        delta: Option<&Arc<Delta>>,
+        earlier: &VersionVector,
+        revision: u64,
+    ) {
+        if self.lag.is_some() {
+            return;
+        }
+        match delta.filter(|delta| self.queue.len() < MOST_UPDATES && weight(delta) <= CHUNK_BYTES)
+        {
+            Some(delta) => self.push_at(revision, UPDATE, Vec::new(), Some(Arc::clone(delta))),
+            None => self.lag = Some(earlier.clone()),
+        }
+    }
+
+    /// Drops the updates that have not started to leave, and restarts the stream. A sync response replaces them.
+    pub(super) fn drop_updates(&mut self) {
+        let mut has_started = self.sent > 0;
+        self.queue
+            .retain(|entry| core::mem::take(&mut has_started) || entry.kind != UPDATE);
+        self.lag = None;
+        self.stream = Stream::default();
+    }
+
+    /// The next message, if it reveals no more than the revision `limit`.
+    pub(super) fn next(&mut self, doc: &Doc, limit: u64) -> Option<Vec<u8>> {
+        if self.queue.is_empty() {
+            self.catch_up(doc);
+        }
+        let first = self
+            .queue
+            .front_mut()
+            .filter(|first| first.revision <= limit)?;
+        if let Some(delta) = first.delta.take() {
+            if self.uses_stream && Stream::fits(&delta) {
+                self.queue.pop_front();
+                return Some(self.stream.encode(&delta));
+            }
+            first.content = delta.encode();
+        }
+        let rest = &first.content[self.sent..];
+        let message = if self.sent == 0 && (rest.len() <= CHUNK_BYTES || !self.uses_chunks) {
+            [&[first.kind], rest].concat()
+        } else {
+            // The chunks add up to the message, whose kind comes first.
+            let kind = &[first.kind][..usize::from(self.sent == 0)];
+            if rest.len() > CHUNK_BYTES {
+                self.sent += CHUNK_BYTES;
+                return Some([&[CHUNK], kind, &rest[..CHUNK_BYTES]].concat());
+            }
+            [&[LAST_CHUNK], rest].concat()
+        };
+        self.sent = 0;
+        self.queue.pop_front();
+        Some(message)
+    }
+
+    fn catch_up(&mut self, doc: &Doc) {
+        if let Some(earlier) = self.lag.take() {
+            let update = encode_update(&doc.update_since(&earlier));
+            self.push_at(doc.revision(), UPDATE, update, None);
+        }
+    }
+
+    fn push_at(&mut self, revision: u64, kind: u8, content: Vec<u8>, delta: Option<Arc<Delta>>) {
+        self.queue.push_back(Entry {
+            revision,
+            kind,
+            content,
+            delta,
+        });
+    }
+}

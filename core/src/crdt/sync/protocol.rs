@@ -1,0 +1,328 @@
+//! The sync protocol.
+//!
+//! One side sends its version. The other replies with what is missing and with its own version, and gets the rest in
+//! return. From then on each side sends what is new. A side that notices a gap starts over.
+
+use alloc::vec::Vec;
+use core::mem;
+
+use xxhash_rust::xxh3::xxh3_64;
+
+use super::link::{Awaits, Link, Peer};
+use super::message::{
+    ALL, ASK_ALL, CHUNK, HELLO, LAST_CHUNK, LAST_STREAM, OFFER, OFFER_WITHOUT_STREAM, PRESENCE,
+    PROBE, REPORT, STORED, STREAM, UPDATE, Update, VERSION,
+};
+use super::{Event, LinkId, LinkOptions, Role, SyncError, SyncedDoc};
+use crate::Micros;
+use crate::codec::DecodeError;
+use crate::crdt::doc::DocRule;
+use crate::crdt::{Greeting, News, Replicated};
+
+impl SyncedDoc {
+    /// Adds a connection to another replica. Call [`start`](Self::start) when it is open.
+    pub fn connect(&mut self, options: LinkOptions) -> LinkId {
+        let id = LinkId(self.next_id());
+        self.links.push(Link::new(id, options));
+        id
+    }
+
+    /// Removes a connection, with the participants that were known through it.
+    pub fn disconnect(&mut self, link: LinkId) {
+        if let Some(index) = self.link_index(link) {
+            let role = self.links.remove(index).options.role;
+            self.forget_link(link, role);
+        }
+    }
+
+    /// Sends a sync request: when the connection opens, and after every interruption. A server waits for its
+    /// client's request instead.
+    pub fn start(&mut self, link: LinkId) {
+        let Some(index) = self.link_index(link) else {
+            return;
+        };
+        let link = &mut self.links[index];
+        if link.options.role == Role::Server {
+            return;
+        }
+        // The other side of an interrupted connection may be another program now.
+        if !link.options.role.is_reliable() {
+            link.meet(Peer::Unknown, false);
+        }
+        link.has_left = false;
+        link.request(&self.doc);
+        if link.options.role == Role::Broadcast {
+            // Nobody else may be on the channel.
+            link.awaits = Awaits::Nothing;
+        }
+        self.presence.advance();
+        self.send_participants(index);
+    }
+
+    /// Tells the other side that this participant has left. [`start`](Self::start) announces it again.
+    pub fn leave(&mut self, link: LinkId) {
+        if let Some(index) = self.link_index(link) {
+            let link = &mut self.links[index];
+            link.has_left = true;
+            self.presence
+                .farewell()
+                .inspect(|farewell| link.outbox.push_presence(farewell));
+        }
+    }
+
+    /// Asks the other side to confirm that it has every edit so far. Returns the current revision; an
+    /// [`Event::Confirmed`] with at least that revision follows.
+    pub fn confirm(&mut self, link: LinkId) -> u64 {
+        if let Some(index) = self.link_index(link) {
+            self.links[index].wanted = Some(self.doc.revision());
+            self.links[index].advance(&self.doc);
+        }
+        self.doc.revision()
+    }
+
+    /// The next message to send on a link. Ask only while the transport has room: updates that wait are merged.
+    pub fn next_message(&mut self, link: LinkId) -> Option<Vec<u8>> {
+        let index = self.link_index(link)?;
+        let link = &mut self.links[index];
+        let waits = link.options.role == Role::Server && self.doc.keeps(DocRule::StoreBeforeSend);
+        let stored = self.writers.iter().map(|writer| writer.stored);
+        let limit = stored.min().filter(|_| waits).unwrap_or(u64::MAX);
+        link.outbox.next(&self.doc, limit)
+    }
+
+    /// Whether no message is waiting on a link.
+    pub fn is_drained(&self, link: LinkId) -> bool {
+        self.link_index(link)
+            .is_none_or(|index| self.links[index].outbox.is_empty())
+    }
+
+    /// Handles a message from the other side of a link. After an error, close the connection.
+    pub fn receive(&mut self, now: Micros, link: LinkId, message: &[u8]) -> Result<(), SyncError> {
+        let Some(index) = self.link_index(link) else {
+            return Ok(());
+        };
+        let link = &mut self.links[index];
+        if link.options.role == Role::Server && self.writers.iter().any(|writer| writer.has_failed)
+        {
+            return Err(SyncError::StorageFailed);
+        }
+        if link.outbox.is_overrun() {
+            return Err(SyncError::Stuck);
+        }
+        if let [kind @ (CHUNK | LAST_CHUNK), chunk @ ..] = message {
+            // Tombstones come on top of the contents.
+            let is_too_long =
+                |limit: &usize| link.chunks.len() > limit.saturating_add(limit / 4 + (1 << 20));
+            if let Some(limit) = link.options.document_bytes.filter(is_too_long) {
+                return Err(SyncError::TooLarge(limit));
+            }
+            link.chunks.extend_from_slice(chunk);
+            if *kind == CHUNK {
+                return Ok(());
+            }
+            let message = mem::take(&mut link.chunks);
+            self.handle(now, index, &message)?;
+        } else {
+            self.handle(now, index, message)?;
+        }
+        self.links[index].advance(&self.doc);
+        Ok(())
+    }
+
+    /// Repeats presence and unanswered requests, and removes silent participants. Call it every
+    /// [`TICK`](super::TICK).
+    pub fn tick(&mut self) {
+        for link in &mut self.links {
+            link.tick(&self.doc);
+        }
+        self.tick_presence();
+    }
+
+    fn link_index(&self, id: LinkId) -> Option<usize> {
+        self.links.binary_search_by_key(&id, |link| link.id).ok()
+    }
+
+    fn handle(&mut self, now: Micros, index: usize, message: &[u8]) -> Result<(), SyncError> {
+        let (&kind, content) = message
+            .split_first()
+            .ok_or(DecodeError::Truncated { offset: 0 })?;
+        let (doc, link) = (&self.doc, &mut self.links[index]);
+        let (role, was_offered) = (link.options.role, mem::take(&mut link.is_offered));
+        match kind {
+            HELLO => self.on_request(index, content, was_offered)?,
+            VERSION => self.on_version(index, content)?,
+            UPDATE => self.on_update(now, index, Update::decode(content)?)?,
+            STREAM..=LAST_STREAM => {
+                if let Some(delta) = link.stream.decode(message)? {
+                    delta.validate_shape()?;
+                    return self.on_update(now, index, Update::Plain(News::Delta(delta)));
+                }
+                link.stream_failures = link.stream_failures.saturating_add(1);
+                link.request_missing(doc)?;
+            }
+            ASK_ALL => {
+                let theirs = content
+                    .first_chunk()
+                    .map_or(0, |number| u32::from_be_bytes(*number));
+                if !matches!(link.awaits, Awaits::Everything(own) if own >= theirs) {
+                    self.send_everything(index);
+                }
+            }
+            ALL => {
+                let is_wanted = match link.awaits {
+                    Awaits::Everything(_) => true,
+                    Awaits::VersionAfterReconcile => false,
+                    _ => matches!(role, Role::Client | Role::Peer),
+                };
+                if is_wanted {
+                    link.count_request()?;
+                    let origin = link.options.origin;
+                    self.reconcile(now, content, origin)?;
+                }
+            }
+            PRESENCE if content.starts_with(OFFER) || content.starts_with(OFFER_WITHOUT_STREAM) => {
+                if role != Role::Broadcast {
+                    link.meet(Peer::Current, content.starts_with(OFFER));
+                    link.is_offered = true;
+                }
+            }
+            PRESENCE => {
+                let source = link.source();
+                if let Some(departures) = self.merge_presence(content, source, role.leads())? {
+                    self.links[index].outbox.push_presence(&departures);
+                }
+            }
+            PROBE => {
+                link.compare(doc, &Greeting::decode(content)?)?;
+                let is_stored = role == Role::Server && !self.writers.is_empty();
+                link.outbox.push(
+                    doc,
+                    if is_stored { STORED } else { REPORT },
+                    doc.greeting().encode(),
+                );
+            }
+            REPORT | STORED => {
+                let confirmed =
+                    link.settle_probe(doc, &Greeting::decode(content)?, kind == STORED)?;
+                self.events.extend(confirmed);
+            }
+            _ => return Err(SyncError::UnknownMessage(kind)),
+        }
+        Ok(())
+    }
+
+    fn on_request(
+        &mut self,
+        index: usize,
+        version: &[u8],
+        was_offered: bool,
+    ) -> Result<(), SyncError> {
+        let theirs = Greeting::decode(version)?;
+        let (doc, link) = (&self.doc, &mut self.links[index]);
+        // On a shared channel, the updates that wait are for the other members too.
+        if link.options.role != Role::Broadcast {
+            link.outbox.drop_updates();
+        }
+        if was_offered {
+            link.offer(doc);
+        } else {
+            link.meet(Peer::Old, false);
+        }
+        link.answer(doc, &theirs);
+        link.answered = Some(xxh3_64(version));
+        link.outbox.push(doc, VERSION, doc.greeting().encode());
+        let is_ahead = !doc.context().covers(&theirs.context);
+        if is_ahead && link.options.role == Role::Server && link.awaits == Awaits::Nothing {
+            link.awaits = Awaits::Answer;
+        }
+        self.send_participants(index);
+        Ok(())
+    }
+
+    fn on_version(&mut self, index: usize, version: &[u8]) -> Result<(), SyncError> {
+        let theirs = Greeting::decode(version)?;
+        let (doc, link) = (&self.doc, &mut self.links[index]);
+        if link.peer == Peer::Unknown {
+            link.meet(Peer::Old, false);
+        }
+        // When both sides start at once, this version was just answered. A current peer notices if that was lost.
+        if link.answered.take() != Some(xxh3_64(version)) || link.peer != Peer::Current {
+            link.answer(doc, &theirs);
+        }
+        self.events.push_back(Event::Heard(link.id));
+        if matches!(link.awaits, Awaits::Everything(_)) {
+            return Ok(());
+        }
+        link.awaits = Awaits::Nothing;
+        match (link.options.role, link.peer) {
+            // It may reply to another member's request.
+            (Role::Broadcast, _) if link.wanted.is_none() => {}
+            (_, Peer::Current) => drop(link.compare(doc, &theirs)?),
+            _ => self.events.extend(link.settle_probe(doc, &theirs, false)?),
+        }
+        Ok(())
+    }
+
+    fn on_update(&mut self, now: Micros, index: usize, update: Update) -> Result<(), SyncError> {
+        let link = &mut self.links[index];
+        if link.awaits == Awaits::Answer && matches!(update, Update::Answer(_)) {
+            link.awaits = Awaits::Nothing;
+        }
+        let (options, source, revision) = (link.options, link.source(), self.doc.revision());
+        if let Some(limit) = options.document_bytes {
+            self.check_size(&update, limit)?;
+        }
+        if options.role.leads() && self.is_behind_own_id(update.news().context()) {
+            self.renew_id(update.news().context());
+        }
+        // A server keeps no early updates, which would escape its limits. Its sync request fetches them.
+        let merged = if options.role == Role::Server {
+            self.merge(now, &update, source).map(|()| true)
+        } else {
+            self.merge_or_park(now, update, source)
+        };
+        let (doc, link) = (&self.doc, &mut self.links[index]);
+        match merged {
+            Ok(true) if doc.revision() > revision => link.requests = 0,
+            Ok(true) => {}
+            Err(error) if error.is_reused_id() => return self.on_reused_id(index),
+            Err(error) if !error.is_gap() => return Err(error),
+            _ => link.request_missing(doc)?,
+        }
+        Ok(())
+    }
+
+    /// One of the two sides has to continue under another ID.
+    fn on_reused_id(&mut self, index: usize) -> Result<(), SyncError> {
+        let link = &mut self.links[index];
+        if link.options.role.leads() {
+            // A client that was sent the full state replies to the sync request behind it.
+            if link.awaits != Awaits::VersionAfterReconcile {
+                link.count_request()?;
+                self.send_everything(index);
+            }
+        } else if !matches!(link.awaits, Awaits::Everything(_)) {
+            let number = self.random.next_u64().to_le_bytes();
+            let number = [number[0], number[1], number[2], number[3]];
+            link.awaits = Awaits::Everything(u32::from_be_bytes(number));
+            link.outbox.push(&self.doc, ASK_ALL, number.to_vec());
+        }
+        Ok(())
+    }
+
+    fn send_everything(&mut self, index: usize) {
+        let everything = self.full_update();
+        let link = &mut self.links[index];
+        link.outbox.push(&self.doc, ALL, everything);
+        // Version 0.1.0 does not send what it made again until it is asked.
+        link.awaits = Awaits::VersionAfterReconcile;
+        link.request(&self.doc);
+    }
+
+    fn send_participants(&mut self, index: usize) {
+        let link = &mut self.links[index];
+        if let Some(participants) = self.presence.encode(!link.has_left) {
+            link.outbox.push_presence(&participants);
+        }
+    }
+}

@@ -1,0 +1,251 @@
+//! What to write to a store, and which edits are durable.
+//!
+//! Each write holds everything since the one before. After a failed write nothing is known about the store, so the
+//! next write replaces its contents, and nothing counts as stored until that succeeds.
+
+use alloc::collections::VecDeque;
+use alloc::vec::Vec;
+
+use super::message::{Update, encode_update};
+use super::{Origin, StoreId, SyncError, SyncedDoc, log};
+use crate::Micros;
+use crate::crdt::doc::DocRule;
+use crate::crdt::{AnswerError, News, Replicated, VersionVector};
+
+/// A log is rewritten when it is this many times as large as its snapshot, and at least this large.
+const GROWTH: usize = 4;
+const SMALL_LOG: usize = 256 << 10;
+
+/// How a store keeps a document.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum StoreLayout {
+    /// One file that one process appends to, with one write at a time. See [`log`].
+    Log,
+    /// Separate records, which several processes may add. See [`records`](super::records).
+    Records,
+}
+
+/// Something to write durably.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct StoreWrite {
+    /// What to append to the log, or to add as a record.
+    pub bytes: Vec<u8>,
+    /// Whether the bytes hold the whole document. Replace a log atomically, for example by renaming. Replace records
+    /// by the [`compact`](super::records::compact) form of these bytes followed by them, in one transaction.
+    pub replaces: bool,
+}
+
+#[derive(Debug)]
+pub(super) struct Writer {
+    id: StoreId,
+    layout: StoreLayout,
+    is_loaded: bool,
+    /// The version that the writes so far add up to; `None` if the next one has to replace them.
+    version: Option<VersionVector>,
+    /// The revision of the last write, and of the last that is durable.
+    written: u64,
+    pub(super) stored: u64,
+    /// The revision of each write in flight, and whether it replaces everything.
+    in_flight: VecDeque<(u64, bool)>,
+    pub(super) has_failed: bool,
+    /// The size of the log, and of its snapshot.
+    size: usize,
+    snapshot_size: usize,
+}
+
+impl Writer {
+    /// Makes the next write replace everything.
+    pub(super) fn rewrite(&mut self) {
+        (self.version, self.written) = (None, 0);
+    }
+}
+
+impl SyncedDoc {
+    /// Adds a store. Nothing is written to it before [`load_log`](Self::load_log) or
+    /// [`load_records`](Self::load_records) has succeeded.
+    pub fn attach_store(&mut self, layout: StoreLayout) -> StoreId {
+        let id = StoreId(self.next_id());
+        self.writers.push(Writer {
+            id,
+            layout,
+            is_loaded: false,
+            version: None,
+            written: 0,
+            stored: 0,
+            in_flight: VecDeque::new(),
+            has_failed: false,
+            size: 0,
+            snapshot_size: 0,
+        });
+        id
+    }
+
+    /// Removes a store. Close the server links first: they no longer wait for it.
+    pub fn detach_store(&mut self, store: StoreId) {
+        self.writers.retain(|writer| writer.id != store);
+    }
+
+    /// Merges a log into the document, and returns how many of its bytes are intact. The rest is a torn last write.
+    /// Cut it off and sync the file before you go on.
+    ///
+    /// After an error leave the file as it is. [`log::recover`] extracts what is readable.
+    pub fn load_log(
+        &mut self,
+        now: Micros,
+        store: StoreId,
+        bytes: &[u8],
+        origin: Origin,
+    ) -> Result<usize, SyncError> {
+        let contents = log::read(bytes, self.doc.keeps(DocRule::DamageIsReported))?;
+        let mut updates = contents.updates.into_iter();
+        self.load_store(now, store, origin, &mut |doc| {
+            updates.try_for_each(|(offset, update)| {
+                doc.give_way(update.context());
+                let joined = doc.doc.join(&update);
+                joined.map(drop).map_err(|cause| SyncError::Log {
+                    offset,
+                    cause: cause.into(),
+                })
+            })
+        })?;
+        if let Some(writer) = self.writer(store) {
+            (writer.size, writer.snapshot_size) = (contents.intact, contents.snapshot_size);
+            if !contents.can_append {
+                writer.version = None;
+            }
+        }
+        Ok(contents.intact)
+    }
+
+    /// Merges records, in any order, into the document. If one cannot be decoded, nothing is merged.
+    pub fn load_records(
+        &mut self,
+        now: Micros,
+        store: StoreId,
+        records: &[&[u8]],
+        origin: Origin,
+    ) -> Result<(), SyncError> {
+        let mut updates = Vec::new();
+        for record in records {
+            updates.push(Update::decode(record)?);
+        }
+        self.load_store(now, store, origin, &mut |doc| {
+            for update in updates.drain(..) {
+                match doc.merge_or_park(now, update, origin.into()) {
+                    // Two tabs used one ID. The next sync reconciles them.
+                    Ok(_) | Err(SyncError::Refused(AnswerError::Clash { .. })) => {}
+                    Err(error) => return Err(error),
+                }
+            }
+            Ok(())
+        })
+    }
+
+    /// Whether [`next_write`](Self::next_write) has something.
+    pub fn has_write(&self, store: StoreId) -> bool {
+        let mut writers = self.writers.iter();
+        writers.any(|writer| {
+            writer.id == store && writer.is_loaded && writer.written < self.doc.revision()
+        })
+    }
+
+    /// Everything that is new since the last write. Report each write with [`finish_write`](Self::finish_write), in
+    /// the same order.
+    pub fn next_write(&mut self, store: StoreId) -> Option<StoreWrite> {
+        self.has_write(store).then_some(())?;
+        let doc = &self.doc;
+        let writer = self.writers.iter_mut().find(|writer| writer.id == store)?;
+        let is_log = writer.layout == StoreLayout::Log;
+        let update = writer
+            .version
+            .as_ref()
+            .map(|version| doc.update_since(version));
+        let update = update.filter(|update| !is_log || matches!(update, News::Delta(_)));
+        let room = writer.snapshot_size.saturating_mul(GROWTH).max(SMALL_LOG);
+        let update = update.as_ref().map(encode_update);
+        let update = update.filter(|update| !is_log || writer.size + update.len() <= room);
+        let replaces = update.is_none();
+        let mut bytes = update.unwrap_or_else(|| doc.store().news_since(None).bytes);
+        if is_log {
+            bytes = log::frame(&bytes, replaces);
+            if replaces {
+                (writer.size, writer.snapshot_size) = (0, bytes.len());
+            }
+            writer.size += bytes.len();
+        }
+        (writer.version, writer.written) = (Some(doc.context().clone()), doc.revision());
+        writer.in_flight.push_back((doc.revision(), replaces));
+        Some(StoreWrite { bytes, replaces })
+    }
+
+    /// Reports whether the oldest write in flight is durable. Returns `false` from a failure until a write that
+    /// replaces everything has succeeded. Wait a while before you retry.
+    pub fn finish_write(&mut self, store: StoreId, is_durable: bool) -> bool {
+        let rewrites = self.doc.keeps(DocRule::RewriteAfterFailure);
+        let Some(writer) = self.writer(store) else {
+            return false;
+        };
+        let (revision, replaces) = writer.in_flight.pop_front().unwrap_or_default();
+        if !is_durable && rewrites {
+            writer.has_failed = true;
+            writer.rewrite();
+        } else if replaces || !writer.has_failed {
+            writer.has_failed = false;
+            writer.stored = writer.stored.max(revision);
+        }
+        !writer.has_failed
+    }
+
+    /// Reports that a store may have lost its contents. The next write replaces them.
+    pub fn invalidate_store(&mut self, store: StoreId) {
+        if let Some(writer) = self.writer(store) {
+            writer.rewrite();
+            (writer.stored, writer.has_failed) = (0, true);
+            writer
+                .in_flight
+                .iter_mut()
+                .for_each(|write| write.1 = false);
+        }
+    }
+
+    /// The [revision](crate::crdt::doc::Doc::revision) up to which the document is durable in a store.
+    pub fn stored_revision(&self, store: StoreId) -> u64 {
+        let writer = self.writers.iter().find(|writer| writer.id == store);
+        writer.map_or(0, |writer| writer.stored)
+    }
+
+    fn writer(&mut self, store: StoreId) -> Option<&mut Writer> {
+        self.writers.iter_mut().find(|writer| writer.id == store)
+    }
+
+    /// Merges the contents of a store as one step, and notes what the store lacks.
+    fn load_store(
+        &mut self,
+        now: Micros,
+        store: StoreId,
+        origin: Origin,
+        merge: &mut dyn FnMut(&mut Self) -> Result<(), SyncError>,
+    ) -> Result<(), SyncError> {
+        let was_empty = self.doc.context().is_empty();
+        let was_in_step = core::mem::replace(&mut self.is_in_step, true);
+        let merged = merge(self);
+        self.is_in_step = was_in_step;
+        let (version, revision) = (self.doc.context().clone(), self.doc.revision());
+        if let Some(writer) = self.writer(store).filter(|_| merged.is_ok()) {
+            writer.is_loaded = true;
+            // If the document had contents of its own, the next write holds all of it.
+            writer.version = Some(if was_empty {
+                version
+            } else {
+                VersionVector::new()
+            });
+            if was_empty {
+                (writer.written, writer.stored) = (revision, revision);
+            }
+        }
+        self.end_step(now, origin.into());
+        merged
+    }
+}

@@ -1,0 +1,333 @@
+//! The stream encoding: small updates that build on the ones sent before them on the same link.
+//!
+//! Both ends keep the replicas, times and paths of recent updates, and an update names only what differs. Each one
+//! ends with a checksum over the whole stream so far. After a lost, repeated or reordered message the checksum fails,
+//! and the receiver asks for a sync, which restarts the stream.
+//!
+//! ```text
+//! update  = kind, replicas, event…, checksum (4 bytes)
+//! replicas: with SINGLE one name, whose next event this is; else a count and for each a name, since, upto − since
+//! event   = tag, unless it is zero: path, time, [payload], [removed events]
+//! ```
+
+use alloc::vec::Vec;
+
+use xxhash_rust::xxh3::xxh3_64_with_seed;
+
+use super::message::STREAM;
+use crate::Micros;
+use crate::codec::{DecodeError, Reader, put_bytes, put_varint};
+use crate::crdt::encoding::{put_replica, read_replica, unzigzag, zigzag};
+use crate::crdt::path_order::common_prefix;
+use crate::crdt::{Delta, Dot, LiveEvent, Path, Record, ReplicaId};
+
+/// Flags of the kind: the stream starts here, and the update is the next event of one replica.
+const FIRST: u8 = 1;
+const SINGLE: u8 = 2;
+
+/// Flags of an event's tag. Its high four bits select the recent path that its own is written against.
+const LIVE: u8 = 1;
+const REMOVES: u8 = 2;
+const SAME_PATH: u8 = 4;
+/// The payload starts with two zeros, which are left out.
+const ZEROS: u8 = 8;
+
+const RECENT_PATHS: usize = 16;
+/// Larger updates are smaller in the ordinary encoding, which works by columns.
+const MOST_EVENTS: u64 = 16;
+/// With more replicas, the stream restarts.
+const MOST_NAMES: usize = 256;
+
+/// What both ends of one direction of a link remember.
+#[derive(Debug, Default)]
+pub(super) struct Stream {
+    /// Of all messages so far; `None` before the first.
+    hash: Option<u64>,
+    names: Vec<Name>,
+    /// The most recent first.
+    paths: Vec<Path>,
+    time: u64,
+}
+
+#[derive(Debug)]
+struct Name {
+    replica: ReplicaId,
+    counter: u64,
+    /// Of its last event.
+    time: Option<u64>,
+}
+
+impl Stream {
+    /// Whether a delta has a stream encoding.
+    pub(super) fn fits(delta: &Delta) -> bool {
+        // The record of a live event shares its path and its time. Only a faulty replica sends anything else.
+        let agrees = |record: &Record| {
+            let mut same = delta.live.iter().filter(|event| event.dot == record.dot);
+            same.all(|event| event.at == record.at && event.path == record.path)
+        };
+        delta.upto.excess_over(&delta.since) <= MOST_EVENTS
+            && delta.upto.len() <= 32
+            && delta.records.iter().all(agrees)
+    }
+
+    /// Encodes a delta that [`fits`](Self::fits) as a message.
+    pub(super) fn encode(&mut self, delta: &Delta) -> Vec<u8> {
+        if self.names.len() > MOST_NAMES {
+            *self = Self::default();
+        }
+        let mut out = Vec::from([STREAM | if self.hash.is_none() { FIRST } else { 0 }]);
+        let mut names = Vec::new();
+        for (replica, upto) in delta.upto.iter() {
+            let since = delta.since.get(replica);
+            let name = self.names.iter().position(|name| name.replica == replica);
+            let known = name.map_or(0, |name| self.names[name].counter);
+            let is_single = delta.upto.len() == 1 && since == known && upto - since == 1;
+            if is_single {
+                out[0] |= SINGLE;
+            } else if names.is_empty() {
+                put_varint(&mut out, delta.upto.len() as u64);
+            }
+            let index = name.unwrap_or(self.names.len());
+            put_varint(&mut out, index as u64);
+            if name.is_none() {
+                put_replica(&mut out, replica);
+                self.names.push(Name::new(replica));
+            }
+            if !is_single {
+                put_varint(&mut out, zigzag(since.wrapping_sub(known)));
+                put_varint(&mut out, upto - since);
+            }
+            self.names[index].counter = upto;
+            names.push(index);
+        }
+        for ((replica, upto), name) in delta.upto.iter().zip(names) {
+            for earlier in delta.since.get(replica)..upto {
+                self.put_event(&mut out, delta, Dot::new(replica, earlier + 1), name);
+            }
+        }
+        let hash = xxh3_64_with_seed(&out, self.hash.unwrap_or(0));
+        self.hash = Some(hash);
+        out.extend_from_slice(&hash.to_le_bytes()[..4]);
+        out
+    }
+
+    /// Decodes a message. Returns `None` and changes nothing if it does not follow the one before.
+    pub(super) fn decode(&mut self, message: &[u8]) -> Result<Option<Delta>, DecodeError> {
+        let Some((body @ [kind, ..], check)) = message.split_last_chunk::<4>() else {
+            return Err(DecodeError::Truncated {
+                offset: message.len(),
+            });
+        };
+        let seed = if kind & FIRST == 0 {
+            self.hash
+        } else {
+            Some(0)
+        };
+        let hash = seed.map(|seed| xxh3_64_with_seed(body, seed));
+        if hash.is_none_or(|hash| hash.to_le_bytes()[..4] != *check) {
+            return Ok(None);
+        }
+        if kind & FIRST != 0 {
+            *self = Self::default();
+        }
+        // After an error, only a new stream is accepted.
+        self.hash = None;
+        let delta = self.read_delta(Reader::new(&body[1..]), kind & SINGLE != 0)?;
+        self.hash = hash;
+        Ok(Some(delta))
+    }
+
+    fn put_event(&mut self, out: &mut Vec<u8>, delta: &Delta, dot: Dot, name: usize) {
+        let live = delta.live.iter().find(|event| event.dot == dot);
+        let record = delta.records.iter().find(|record| record.dot == dot);
+        let head = live.map(|event| (&event.path, event.at));
+        let Some((path, at)) = head.or(record.map(|record| (&record.path, record.at))) else {
+            return out.push(0);
+        };
+        let bytes = path.as_bytes();
+        let (mut slot, mut shared) = (0, (0, 0));
+        for (index, recent) in (0..).zip(&self.paths) {
+            let (start, end) = shared_ends(recent.as_bytes(), bytes);
+            if start + end > shared.0 + shared.1 {
+                (slot, shared) = (index, (start, end));
+            }
+        }
+        let is_same = self.paths.get(usize::from(slot)) == Some(path);
+        let rest = live.and_then(|event| event.payload.strip_prefix(&[0, 0]));
+        let flags = [
+            (live.is_some(), LIVE),
+            (record.is_some(), REMOVES),
+            (is_same, SAME_PATH),
+            (rest.is_some(), ZEROS),
+        ];
+        out.push(flags.iter().fold(slot << 4, |tag, &(is_set, flag)| {
+            tag | if is_set { flag } else { 0 }
+        }));
+        if !is_same {
+            put_varint(out, shared.0 as u64);
+            put_varint(out, shared.1 as u64);
+            put_bytes(out, &bytes[shared.0..bytes.len() - shared.1]);
+        }
+        // The clock of JavaScript advances in milliseconds.
+        let elapsed = at.0.wrapping_sub(self.last_time(name));
+        if elapsed.is_multiple_of(1_000) && elapsed < 1 << 62 {
+            put_varint(out, elapsed / 1_000 + 1);
+        } else {
+            put_varint(out, 0);
+            put_varint(out, zigzag(elapsed));
+        }
+        self.advance(name, path, is_same.then_some(slot), at);
+        if let Some(event) = live {
+            put_bytes(out, rest.unwrap_or(&event.payload));
+        }
+        if let Some(record) = record {
+            put_varint(out, record.kills.len() as u64);
+            for killed in record.kills.iter() {
+                let index = delta
+                    .upto
+                    .iter()
+                    .position(|(replica, _)| replica == killed.replica);
+                put_varint(out, index.unwrap_or(usize::MAX) as u64);
+                put_varint(
+                    out,
+                    delta.upto.get(killed.replica).wrapping_sub(killed.counter),
+                );
+            }
+        }
+    }
+
+    fn read_delta(
+        &mut self,
+        mut reader: Reader<'_>,
+        is_single: bool,
+    ) -> Result<Delta, DecodeError> {
+        let mut delta = Delta::default();
+        let mut intervals = Vec::new();
+        for _ in 0..if is_single { 1 } else { reader.count(3)? } {
+            let index = read_index(&mut reader, self.names.len().min(2 * MOST_NAMES) + 1)?;
+            if index == self.names.len() {
+                self.names.push(Name::new(read_replica(&mut reader)?));
+            }
+            let name = &mut self.names[index];
+            let (skipped, count) = if is_single {
+                (0, 1)
+            } else {
+                (unzigzag(reader.varint()?), reader.varint()?)
+            };
+            let since = name.counter.wrapping_add(skipped);
+            name.counter = since.checked_add(count).ok_or(bad(&reader))?;
+            delta.since.raise(name.replica, since);
+            delta.upto.raise(name.replica, name.counter);
+            intervals.push((index, since, Dot::new(name.replica, name.counter)));
+        }
+        for &(name, since, last) in &intervals {
+            for earlier in since..last.counter {
+                let (dot, tag) = (Dot::new(last.replica, earlier + 1), reader.byte()?);
+                if tag == 0 {
+                    continue;
+                }
+                let (path, at) = self.read_head(&mut reader, tag, name)?;
+                if tag & LIVE != 0 {
+                    let zeros: &[u8] = if tag & ZEROS == 0 { &[] } else { &[0, 0] };
+                    let (path, payload) = (path.clone(), [zeros, reader.bytes()?].concat().into());
+                    delta.live.push(LiveEvent {
+                        dot,
+                        at,
+                        path,
+                        payload,
+                    });
+                }
+                if tag & REMOVES != 0 {
+                    let mut kills = Vec::new();
+                    for _ in 0..reader.count(2)? {
+                        let (_, _, last) = intervals[read_index(&mut reader, intervals.len())?];
+                        kills.push(Dot::new(
+                            last.replica,
+                            last.counter.wrapping_sub(reader.varint()?),
+                        ));
+                    }
+                    let kills = kills.into();
+                    delta.records.push(Record {
+                        dot,
+                        path,
+                        kills,
+                        at,
+                    });
+                }
+            }
+        }
+        reader.finish()?;
+        Ok(delta)
+    }
+
+    fn read_head(
+        &mut self,
+        reader: &mut Reader<'_>,
+        tag: u8,
+        name: usize,
+    ) -> Result<(Path, Micros), DecodeError> {
+        let (slot, is_same) = (tag >> 4, tag & SAME_PATH != 0);
+        let recent = self.paths.get(usize::from(slot));
+        let path = if is_same {
+            recent.cloned()
+        } else {
+            let recent = recent.map_or(&[][..], Path::as_bytes);
+            let start = read_index(reader, recent.len() + 1)?;
+            let end = read_index(reader, recent.len() - start + 1)?;
+            let parts = [
+                &recent[..start],
+                reader.bytes()?,
+                &recent[recent.len() - end..],
+            ];
+            Path::from_bytes(&parts.concat()).ok()
+        };
+        let path = path.ok_or(bad(reader))?;
+        let elapsed = match reader.varint()?.checked_sub(1) {
+            Some(millis) => millis.wrapping_mul(1_000),
+            None => unzigzag(reader.varint()?),
+        };
+        let at = Micros(self.last_time(name).wrapping_add(elapsed));
+        self.advance(name, &path, is_same.then_some(slot), at);
+        Ok((path, at))
+    }
+
+    fn last_time(&self, name: usize) -> u64 {
+        self.names[name].time.unwrap_or(self.time)
+    }
+
+    /// Remembers the path and the time of an event. `slot` is where the path is remembered already.
+    fn advance(&mut self, name: usize, path: &Path, slot: Option<u8>, at: Micros) {
+        (self.names[name].time, self.time) = (Some(at.0), at.0);
+        if let Some(slot) = slot {
+            self.paths.remove(usize::from(slot));
+        }
+        self.paths.truncate(RECENT_PATHS - 1);
+        self.paths.insert(0, path.clone());
+    }
+}
+
+impl Name {
+    fn new(replica: ReplicaId) -> Self {
+        Self {
+            replica,
+            counter: 0,
+            time: None,
+        }
+    }
+}
+
+/// How many bytes two paths share at their start, and how many more at their end.
+fn shared_ends(a: &[u8], b: &[u8]) -> (usize, usize) {
+    let start = common_prefix(a, b);
+    let ends = a[start..].iter().rev().zip(b[start..].iter().rev());
+    (start, ends.take_while(|(a, b)| a == b).count())
+}
+
+fn read_index(reader: &mut Reader<'_>, len: usize) -> Result<usize, DecodeError> {
+    let index = usize::try_from(reader.varint()?).ok();
+    index.filter(|index| *index < len).ok_or(bad(reader))
+}
+
+fn bad(reader: &Reader<'_>) -> DecodeError {
+    Reader::bad_value(reader.offset(), "part of an update")
+}
