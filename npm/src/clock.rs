@@ -13,7 +13,8 @@ pub(crate) fn moment(value: &JsValue, offset: Micros) -> Result<Micros, QuorateE
     Ok(given.map_or_else(|| clock() + offset, Micros))
 }
 
-fn clock() -> Micros {
+/// The time of `Date.now()`.
+pub(crate) fn clock() -> Micros {
     #[allow(
         clippy::cast_possible_truncation,
         clippy::cast_sign_loss,

@@ -40,6 +40,16 @@ export type LaterErrorCode =
   | "directory-in-use"
   /** A server does not let this client in. */
   | "refused"
+  /** A message or a document exceeds a limit of the server. */
+  | "too-large"
+  /** A server cannot store the document at the moment. The client tries again. */
+  | "storage-failed"
+  /** Repeated sync requests did not make two documents equal. */
+  | "sync-stuck"
+  /** A server cannot serve this client at the moment. The client tries again. */
+  | "unavailable"
+  /** The other side is too old for this. */
+  | "unsupported"
   /** A policy does not make sense. */
   | "bad-policy"
   /** What should be the memory of an autoscaler is none. */

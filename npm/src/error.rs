@@ -51,6 +51,15 @@ pub enum Code {
     BadManifest,
     /// A number in the answer is beyond 2^53 − 1 and has no exact form in JavaScript.
     NumberTooLarge,
+    /// A document would grow beyond its limit.
+    #[cfg(feature = "crdt")]
+    TooLarge,
+    /// A server cannot store a document at the moment.
+    #[cfg(feature = "crdt")]
+    StorageFailed,
+    /// Repeated sync requests did not make two documents equal.
+    #[cfg(feature = "crdt")]
+    SyncStuck,
     /// No leader is known. Nothing was done; try again.
     #[cfg(feature = "raft")]
     NoLeader,
@@ -119,6 +128,12 @@ impl Code {
             Self::BadMemory => "bad-memory",
             Self::BadManifest => "bad-manifest",
             Self::NumberTooLarge => "number-too-large",
+            #[cfg(feature = "crdt")]
+            Self::TooLarge => "too-large",
+            #[cfg(feature = "crdt")]
+            Self::StorageFailed => "storage-failed",
+            #[cfg(feature = "crdt")]
+            Self::SyncStuck => "sync-stuck",
             #[cfg(feature = "raft")]
             Self::NoLeader => "no-leader",
             #[cfg(feature = "raft")]

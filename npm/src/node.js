@@ -5,7 +5,8 @@ import { readPackaged } from "./packaged.js";
 
 export { GCounter, OrSet } from "./crdt.js";
 export { Counter, Flag, SharedList, SharedMap, SharedSet } from "./doc/containers.js";
-export { Doc, History } from "./doc/doc.js";
+export { Doc } from "./doc/doc.js";
+export { History } from "./doc/history.js";
 export * from "./error.js";
 export * from "./types.js";
 

@@ -8,15 +8,15 @@
 //! Whatever does not depend on the type of the value is a function of its own, because the rest is in the
 //! module once for each type.
 
+use quorate::Micros;
 use quorate::codec::{Frame, Kind};
 use quorate::crdt::{
-    Dot, Event, FullState, Greeting, LoadError, MergeReport, PruneReport, ReplicaId, Replicated,
-    Store, VersionVector,
+    Event, FullState, Greeting, LoadError, MergeReport, PruneReport, ReplicaId, Replicated, Store,
+    VersionVector,
 };
-use quorate::{Micros, NodeId};
 use wasm_bindgen::JsValue;
 
-use super::replica::Draw;
+use super::replica::{Draw, chosen};
 use super::update::{Outgoing, Update};
 use super::{prune, version};
 use crate::argument::{self, Fields};
@@ -74,50 +74,8 @@ impl<T: Replicated> Document<T> {
         Ok(Self { value, session })
     }
 
-    /// A value that nothing was done to, on a random node.
-    pub(super) fn anywhere(value: fn(ReplicaId) -> T) -> Self {
-        let (replica, session) = Session::anywhere();
-        let value = value(replica);
-        Self { value, session }
-    }
-
-    /// A value made of the saved state of another type; `None` if there is no such value.
-    pub(super) fn adopt(
-        bytes: &JsValue,
-        read: impl FnOnce(&[u8], ReplicaId) -> Option<Result<T, LoadError>>,
-    ) -> Option<Result<Self, QuorateError>> {
-        let bytes = argument::bytes(bytes, "bytes").ok()?;
-        let (replica, session) = Session::anywhere();
-        let value = read(&bytes, replica)?;
-        Some(
-            value
-                .map(|value| Self { value, session })
-                .map_err(Into::into),
-        )
-    }
-
     pub(super) fn value(&self) -> &T {
         &self.value
-    }
-
-    pub(super) fn value_mut(&mut self) -> &mut T {
-        &mut self.value
-    }
-
-    /// Notes that the value is not any more what it was read from.
-    pub(super) fn touch(&mut self) {
-        self.session.saved = None;
-    }
-
-    /// Changes the value now.
-    pub(super) fn edit<R, E: Into<QuorateError>>(
-        &mut self,
-        change: impl FnOnce(&mut T, Micros) -> Result<R, E>,
-    ) -> Result<R, QuorateError> {
-        let now = moment(&JsValue::UNDEFINED, self.session.offset)?;
-        let done = change(&mut self.value, now).map_err(Into::into)?;
-        self.touch();
-        Ok(done)
     }
 
     /// Writes to the value at a time: that of the clock if it is left out. Returns the name of the event,
@@ -157,15 +115,6 @@ impl<T: Replicated> Document<T> {
         Outgoing::answer(self.value.store(), &greeting, answer).show()
     }
 
-    /// What the replica lacks that greets with this, as bytes; `None` if nothing.
-    pub(super) fn answer_bytes(
-        &mut self,
-        greeting: &JsValue,
-    ) -> Result<Option<Vec<u8>>, QuorateError> {
-        let greeting = Greeting::decode(&argument::bytes(greeting, "greeting")?)?;
-        Ok(self.value.answer_bytes(&greeting).map(|news| news.bytes))
-    }
-
     pub(super) fn apply(&mut self, bytes: &JsValue) -> Result<MergeReport, QuorateError> {
         let update = Update::decode(bytes)?;
         self.session
@@ -187,35 +136,6 @@ impl<T: Replicated> Document<T> {
         self.session.unused = Some(0);
         self.session.saved = None;
         Ok(())
-    }
-
-    /// Goes on under another id, and names the last event of the old one, which another session may go on from.
-    /// `None` if the id was never written under, or if it is the program's.
-    pub(super) fn hand_over(&mut self) -> Option<String> {
-        self.session.unused?;
-        let store = self.value.store_mut();
-        let last = Dot::new(store.replica(), store.context().get(store.replica()));
-        if last.counter == 0 {
-            return None;
-        }
-        self.session.take_new_id(store, &VersionVector::new());
-        Some(last.to_string())
-    }
-
-    /// Goes on under the id of a session that has ended, after its last event. Not if this session has written
-    /// already, has taken over another id, or has not seen all that the other one wrote.
-    pub(super) fn take_over(&mut self, last: &str) -> bool {
-        let store = self.value.store_mut();
-        // The id that it gave up for another one would be lost to all sessions.
-        let is_free = self.session.unused == Some(0) && self.session.has_unused_id(store);
-        let Some(last) = version::dot(last).filter(|_| is_free) else {
-            return false;
-        };
-        let can = store.take_over(last);
-        if can {
-            self.session.unused = Some(last.counter);
-        }
-        can
     }
 
     pub(super) fn prune(&mut self, options: &JsValue) -> Result<PruneReport, QuorateError> {
@@ -240,24 +160,9 @@ impl<T: Replicated> Document<T> {
 }
 
 impl Session {
-    /// The session of a value on a node that nothing else is on.
-    fn anywhere() -> (ReplicaId, Self) {
-        let draw = Draw::new();
-        let session = Self {
-            unused: Some(0),
-            saved: None,
-            offset: draw.offset(),
-        };
-        (draw.replica(NodeId(draw.node()), 0), session)
-    }
-
     /// The session of a new value, and the replica that writes to it.
     fn new(options: &JsValue) -> Result<(ReplicaId, Self), QuorateError> {
-        let options = Fields::of(options, "options", &["node", "incarnation"])?;
-        let node = argument::whole(&options.get("node")?, "options.node")?;
-        let node = NodeId(node);
-        let incarnation = options.get("incarnation")?;
-        let incarnation = argument::optional_whole(&incarnation, "options.incarnation")?;
+        let (node, incarnation) = chosen(options)?;
         let draw = Draw::new();
         let session = Self {
             unused: incarnation.is_none().then_some(0),

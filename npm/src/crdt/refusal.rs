@@ -1,5 +1,7 @@
 //! Refusals of the kernel, with their codes.
 
+use quorate::crdt::doc::DocError;
+use quorate::crdt::sync::SyncError;
 use quorate::crdt::{
     AnswerError, ApplyError, CounterError, EncodingError, LoadError, ReconcileError, StoreError,
 };
@@ -69,5 +71,32 @@ impl From<CounterError> for QuorateError {
             CounterError::Overflow { .. } => QuorateError::new(Code::Overflow, error.to_string()),
             CounterError::Store(error) => error.into(),
         }
+    }
+}
+
+impl From<DocError> for QuorateError {
+    fn from(error: DocError) -> Self {
+        let code = match error {
+            DocError::Deleted => Code::Deleted,
+            DocError::Occupied { .. } => Code::Occupied,
+            DocError::Overflow => Code::Overflow,
+            DocError::Store(_) => Code::ReplicaReused,
+            _ => Code::BadArgument,
+        };
+        Self::new(code, error.to_string())
+    }
+}
+
+impl From<SyncError> for QuorateError {
+    fn from(error: SyncError) -> Self {
+        let code = match error {
+            SyncError::Refused(error) => return error.into(),
+            SyncError::Reconcile(error) => return error.into(),
+            SyncError::TooLarge(_) => Code::TooLarge,
+            SyncError::StorageFailed => Code::StorageFailed,
+            SyncError::Stuck => Code::SyncStuck,
+            _ => Code::BadBytes,
+        };
+        Self::new(code, error.to_string())
     }
 }

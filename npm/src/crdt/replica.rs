@@ -3,7 +3,11 @@
 use js_sys::Uint8Array;
 use quorate::crdt::ReplicaId;
 use quorate::{Micros, NodeId};
+use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
+
+use crate::argument::{self, Fields};
+use crate::error::QuorateError;
 
 /// Something random, of which a document makes what is its own.
 pub(super) struct Draw(u64);
@@ -15,6 +19,10 @@ impl Draw {
         let mut random = [0; 8];
         bytes.copy_to(&mut random);
         Self(u64::from_le_bytes(random))
+    }
+
+    pub(super) fn seed(&self) -> u64 {
+        self.0
     }
 
     /// A node for who does not have one: of 2^20, which take three bytes.
@@ -31,6 +39,15 @@ impl Draw {
     pub(super) fn offset(&self) -> Micros {
         Micros((self.0 >> 32) % 1_000)
     }
+}
+
+/// The node and the incarnation that a program chose in its options.
+pub(super) fn chosen(options: &JsValue) -> Result<(NodeId, Option<u64>), QuorateError> {
+    let options = Fields::of(options, "options", &["node", "incarnation"])?;
+    let node = argument::whole(&options.get("node")?, "options.node")?;
+    let incarnation =
+        argument::optional_whole(&options.get("incarnation")?, "options.incarnation")?;
+    Ok((NodeId(node), incarnation))
 }
 
 #[wasm_bindgen]

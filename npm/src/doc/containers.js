@@ -8,13 +8,23 @@ import { QuorateError } from "../error.js";
 import { DocState } from "../quorate.js";
 import { checkText, pack, packFields, shownType, unpack } from "./values.js";
 
-/** @typedef {import("./doc.js").Session} Session */
+/** @typedef {import("./session.js").Session} Session */
 
 /** What the generated code calls the containers. */
 export const SHAPES = { map: 77, list: 76, set: 83, counter: 67, flag: 70 };
 
+/** The address of a container, which must be one. @type {(container: unknown) => Uint8Array} */
+export let addressOf;
+
 /** What all containers have. */
 class Container {
+  static {
+    addressOf = (container) => {
+      if (container instanceof Container) return container.#address;
+      throw new QuorateError("bad-argument", `expected a container of a document, not ${shownType(container)}`);
+    };
+  }
+
   /** @type {Session} */
   #session;
   #address;
@@ -61,7 +71,7 @@ class Container {
     const [session, address] = [this.#session, this.#address];
     /** @type {import("./names.js").Element | undefined} */
     const changed = element === undefined ? undefined : [address, element];
-    return session.transact(() => write(session.state, address), undefined, true, changed);
+    return session.transact(() => write(session.state, address), undefined, changed);
   }
 
   /**
@@ -168,12 +178,12 @@ export class SharedMap extends Container {
 
   /** @returns {IterableIterator<T[keyof T & string]>} */
   values() {
-    return Object.values(this.toJSON() ?? {}).values();
+    return Object.values(this.toJSON()).values();
   }
 
   /** @returns {IterableIterator<[string, T[keyof T & string]]>} */
   entries() {
-    return Object.entries(this.toJSON() ?? {}).values();
+    return Object.entries(this.toJSON()).values();
   }
 
   [Symbol.iterator]() {
@@ -384,7 +394,7 @@ export class SharedList extends Container {
 
   /** @returns {IterableIterator<T>} */
   [Symbol.iterator]() {
-    return (this.toJSON() ?? []).values();
+    return this.toJSON().values();
   }
 
   /** @param {number | string} item */
@@ -462,7 +472,7 @@ export class SharedSet extends Container {
 export class Counter extends Container {
   /** @returns {number} */
   get value() {
-    return this.toJSON() ?? 0;
+    return this.toJSON();
   }
 
   /** @param {number} by A whole number; less than zero counts down. */
@@ -478,7 +488,7 @@ export class Counter extends Container {
 export class Flag extends Container {
   /** @returns {boolean} */
   get value() {
-    return this.toJSON() ?? false;
+    return this.toJSON();
   }
 
   /** @param {boolean} up */

@@ -4,21 +4,25 @@ import { module } from "../crdt.js";
 import { QuorateError } from "../error.js";
 import { refuseFreed } from "../freed.js";
 import { DocState } from "../quorate.js";
-import { Presence } from "../sync/presence.js";
 import { Counter, Flag, SHAPES, SharedList, SharedMap, SharedSet } from "./containers.js";
-import { Names } from "./names.js";
+import { History } from "./history.js";
+import { Presence } from "./presence.js";
+import { Session, sessions } from "./session.js";
 import { checkFunction, checkText, unpack } from "./values.js";
 
 /** @typedef {import("../types.js").Bytes} Bytes */
 
 /**
- * Something that is different now.
+ * Something that a step changed. Applied in order, the changes of a step turn the previous `toJSON()` into the new one.
  *
  * @typedef {object} Change
- * @property {string[]} path The name of the container, and the keys within. An item of a list is named by its id.
- * @property {number} [index] Where the item is now that the path ends with.
- * @property {any} old What was there; `undefined` if nothing.
- * @property {any} new What is there; `undefined` if nothing. Of an item that was moved, the same as `old`.
+ * @property {string[]} path The name of the container, and the keys within. An item of a list is named by its ID.
+ * @property {(string | number)[]} [at] Where the path leads through a list: the same with indices in place of IDs,
+ *   as they are after the changes before this one.
+ * @property {number} [from] Of a moved item: the index at which to take it out, before you put it in at `at`.
+ * @property {number} [index] The index after the step of the item that the path ends with.
+ * @property {any} old The value before the step; `undefined` if there was none.
+ * @property {any} new The value after the step; `undefined` if there is none. Of a moved item, the same as `old`.
  */
 
 /**
@@ -27,91 +31,7 @@ import { checkFunction, checkText, unpack } from "./values.js";
  * @property {(changes: Change[], origin: unknown) => void} change What it was, with old and new values.
  */
 
-/** Updates that wait for others are kept up to this many bytes. */
-const WAITING_AT_MOST = 4_000_000;
-
 refuseFreed(DocState);
-
-/** What a document and its containers share. */
-export class Session {
-  /** @type {{ [E in keyof Events]: Set<Events[E]> }} */
-  listeners = { update: new Set(), change: new Set() };
-  keepsHistory = false;
-  #depth = 0;
-  #names = new Names();
-
-  /** @param {DocState} state */
-  constructor(state) {
-    this.state = state;
-  }
-
-  /**
-   * Runs a step. Steps within a step are a part of it.
-   *
-   * @template R
-   * @param {() => R} body
-   * @param {unknown} [origin]
-   * @param {boolean} [isOwn] Whether it can be undone.
-   * @param {import("./names.js").Element | null} [element] What is changed, if only that; `null` where `body` makes
-   *   steps of its own.
-   * @returns {R}
-   */
-  transact(body, origin, isOwn = true, element) {
-    this.#depth++;
-    try {
-      return body();
-    } finally {
-      this.#names.change(element);
-      this.#depth--;
-      if (this.#depth === 0) this.#commit(origin, isOwn);
-    }
-  }
-
-  /**
-   * The keys of a map, the elements of a set.
-   *
-   * @param {Uint8Array} address
-   */
-  names(address) {
-    return this.#names.of(this.state, address);
-  }
-
-  watch() {
-    const { update, change } = this.listeners;
-    this.state.watch(update.size > 0, change.size > 0, this.keepsHistory);
-  }
-
-  /**
-   * @param {unknown} origin
-   * @param {boolean} isOwn
-   */
-  #commit(origin, isOwn) {
-    const news = this.state.commit(isOwn);
-    if (news === undefined) return;
-    const [update, changes] = news;
-    if (update) this.#tell("update", update, origin);
-    if (changes && this.listeners.change.size > 0) this.#tell("change", unpack(changes), origin);
-  }
-
-  /**
-   * @template {keyof Events} E
-   * @param {E} event
-   * @param {any} news
-   * @param {unknown} origin
-   */
-  #tell(event, news, origin) {
-    for (const listener of [...this.listeners[event]]) {
-      try {
-        listener(news, origin);
-      } catch (error) {
-        // The step is done, and the other listeners must hear of it.
-        queueMicrotask(() => {
-          throw error;
-        });
-      }
-    }
-  }
-}
 
 /**
  * A document that several can change at the same time, offline too.
@@ -120,10 +40,6 @@ export class Session {
  */
 export class Doc {
   #session;
-  /** @type {{ bytes: Uint8Array, origin: unknown }[]} */
-  #waiting = [];
-  /** Who is here, as long as something connects this document with others. */
-  presence = new Presence();
 
   /** @param {{ node?: number }} [options] A number for this user or device, if there is one. */
   constructor(options) {
@@ -131,6 +47,9 @@ export class Doc {
     const state =
       options instanceof DocState ? options : new DocState(options?.node === undefined ? undefined : options);
     this.#session = new Session(state);
+    sessions.set(this, this.#session);
+    /** Who is here, as long as something connects this document with others. */
+    this.presence = new Presence(this.#session);
     /** The whole document as plain data. */
     this.toJSON = () => /** @type {Partial<T>} */ (unpack(this.#session.state.json(new Uint8Array())));
   }
@@ -193,7 +112,8 @@ export class Doc {
    */
   transact(body, origin) {
     checkFunction(body, "a step");
-    return this.#session.transact(body, origin, true, null);
+    this.#session.state.begin();
+    return this.#session.transact(body, origin, null);
   }
 
   /**
@@ -209,20 +129,19 @@ export class Doc {
       throw new QuorateError("bad-argument", 'there are the events "update" and "change"');
     }
     checkFunction(listener, "a listener");
-    const listeners = this.#session.listeners[event];
-    listeners.add(listener);
-    this.#session.watch();
-    return () => {
-      listeners.delete(listener);
-      this.#session.watch();
-    };
+    return this.#session.listen(event, listener);
   }
 
-  /** Remembers what is changed here from now on, so that it can be undone. */
-  keepHistory() {
-    this.#session.keepsHistory = true;
-    this.#session.watch();
-    return new History(this.#session);
+  /**
+   * Records this replica's steps from now on, so that they can be undone. Without options, every call returns the
+   * same history. With options, each call starts an independent one.
+   *
+   * @param {import("./history.js").HistoryOptions} [options]
+   * @returns {History}
+   */
+  keepHistory(options) {
+    if (options && typeof options === "object") return new History(this.#session, options);
+    return /** @type {History} */ (this.#session.history ??= new History(this.#session));
   }
 
   /**
@@ -231,7 +150,7 @@ export class Doc {
    * @returns {Bytes}
    */
   version() {
-    return /** @type {Bytes} */ (this.#session.state.greeting());
+    return /** @type {Bytes} */ (this.#session.state.version());
   }
 
   /**
@@ -245,26 +164,16 @@ export class Doc {
   }
 
   /**
-   * Joins an update of another replica: late, twice, in any order. One that builds on something that was not seen
-   * here waits for it, and `false` is returned: then ask with `version`.
+   * Merges an update of another replica. Updates may arrive late, twice and in any order.
+   *
+   * Returns `false` if something is missing: the update waits for an earlier one, or more than 64 MiB were waiting and
+   * some were dropped. Ask the sender with `version` then.
    *
    * @param {Uint8Array} update
    * @param {unknown} [origin] What listeners are told.
    */
   apply(update, origin) {
-    if (!this.#join(update, origin)) {
-      this.#waiting.push({ bytes: update.slice(), origin });
-      const size = () => this.#waiting.reduce((sum, { bytes }) => sum + bytes.length, 0);
-      // What is dropped comes with the answer to the next `version`.
-      while (size() > WAITING_AT_MOST) this.#waiting.shift();
-      return false;
-    }
-    for (let joined = true; joined;) {
-      const before = this.#waiting.length;
-      this.#waiting = this.#waiting.filter(({ bytes, origin }) => !this.#join(bytes, origin));
-      joined = this.#waiting.length < before;
-    }
-    return true;
+    return this.#session.run((state, tag) => state.apply(update, tag), true, origin);
   }
 
   /**
@@ -275,7 +184,7 @@ export class Doc {
    * @param {unknown} [origin]
    */
   reconcile(everything, origin) {
-    this.#session.transact(() => this.#session.state.reconcile(everything), origin, false);
+    this.#session.run((state, tag) => state.reconcile(everything, tag), true, origin);
   }
 
   /**
@@ -323,59 +232,12 @@ export class Doc {
 
   /** Gives its memory back at once; otherwise the garbage collector does, some time. */
   free() {
-    this.#session.state.free();
+    this.#session.free();
   }
 
   /** For `using doc = new Doc()`. */
   [Symbol.dispose]() {
     this.free();
-  }
-
-  /**
-   * @param {Uint8Array} bytes
-   * @param {unknown} origin
-   */
-  #join(bytes, origin) {
-    try {
-      this.#session.transact(() => this.#session.state.apply(bytes), origin, false);
-      return true;
-    } catch (error) {
-      if (error instanceof QuorateError && error.code === "gap") return false;
-      throw error;
-    }
-  }
-}
-
-/** What was changed here since `keepHistory`, step by step. What others change is not undone. */
-export class History {
-  #session;
-
-  /** @param {Session} session */
-  constructor(session) {
-    this.#session = session;
-  }
-
-  /** Takes the last step back, and says whether there was one. */
-  undo() {
-    return this.#revert(false);
-  }
-
-  /** Makes the last step again that was undone, and says whether there was one. */
-  redo() {
-    return this.#revert(true);
-  }
-
-  get canUndo() {
-    return this.#session.state.historyLength(false) > 0;
-  }
-
-  get canRedo() {
-    return this.#session.state.historyLength(true) > 0;
-  }
-
-  /** @param {boolean} again */
-  #revert(again) {
-    return this.#session.transact(() => this.#session.state.revert(again), this, false);
   }
 }
 

@@ -16,6 +16,8 @@ const DEPTH_MAX = 200;
  */
 export function pack(value) {
   if (ArrayBuffer.isView(value)) {
+    // Any other typed array would come back with other elements.
+    if (!/Uint8|DataView/.test(Object.prototype.toString.call(value))) throw refusal("the value", shownType(value));
     return new Uint8Array(value.buffer, value.byteOffset, value.byteLength);
   }
   checkPlain(value, "the value");

@@ -1,22 +1,30 @@
 // Documents in several tabs, workers and frames of one browser, or threads of one Node process.
 
-import { Exchange } from "./exchange.js";
+import { Link } from "./link.js";
 
 /**
  * Keeps a document equal in all tabs that use the same name.
  *
- * @param {import("../doc/doc.js").Doc} doc
+ * @param {import("../doc/doc.js").Doc<any>} doc
  * @param {string} name
  * @returns {{ close: () => void }}
  */
 export function connectTabs(doc, name) {
   const channel = new BroadcastChannel(`quorate:${name}`);
-  const exchange = new Exchange(doc, (message) => channel.postMessage(message));
-  channel.onmessage = ({ data }) => exchange.receive(data);
-  exchange.start();
+  const link = new Link(doc, { role: "broadcast", send: (message) => channel.postMessage(message) });
+  const leave = () => link.leave();
+  const resume = (/** @type {PageTransitionEvent} */ { persisted }) => persisted && link.start();
+  channel.onmessage = ({ data }) => link.receive(data);
+  globalThis.addEventListener?.("pagehide", leave);
+  globalThis.addEventListener?.("pageshow", resume);
+  link.start();
   return {
     close() {
-      exchange.close();
+      globalThis.removeEventListener?.("pagehide", leave);
+      globalThis.removeEventListener?.("pageshow", resume);
+      link.leave();
+      link.flush();
+      link.close();
       channel.close();
     },
   };

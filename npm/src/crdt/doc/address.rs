@@ -1,0 +1,77 @@
+//! How scripts name containers, keys and items.
+
+use quorate::crdt::doc::{Key, Place, Shape};
+
+use crate::error::QuorateError;
+
+pub(super) fn shape_of(letter: u8) -> Result<Shape, QuorateError> {
+    Ok(match letter {
+        b'M' => Shape::Map,
+        b'L' => Shape::List,
+        b'S' => Shape::Set,
+        b'C' => Shape::Counter,
+        b'F' => Shape::Flag,
+        _ => return Err(QuorateError::bad_argument("there is no such container")),
+    })
+}
+
+pub(super) fn address(place: &Place) -> Vec<u8> {
+    let letter = match place.shape() {
+        Shape::List => b'L',
+        Shape::Set => b'S',
+        Shape::Counter => b'C',
+        Shape::Flag => b'F',
+        _ => b'M',
+    };
+    [&[letter], place.as_bytes()].concat()
+}
+
+pub(super) fn read_place(address: &[u8]) -> Result<Place, QuorateError> {
+    let read = || {
+        let (&letter, path) = address.split_first()?;
+        Place::from_bytes(path, shape_of(letter).ok()?)
+    };
+    read().ok_or_else(|| QuorateError::bad_argument("this is no container of a document"))
+}
+
+/// What something is called in its container.
+pub(super) enum Name<'a> {
+    Key(&'a str),
+    Item(Vec<u8>),
+}
+
+impl<'a> Name<'a> {
+    /// The key of a map, or the id of an item, if the address is that of a list.
+    pub(super) fn parse(address: &[u8], key: &'a str) -> Result<Self, QuorateError> {
+        Ok(match address.first() {
+            Some(b'L') => Self::Item(read_id(key)?),
+            _ => Self::Key(key),
+        })
+    }
+
+    pub(super) fn key(&self) -> Key<'_> {
+        match self {
+            Self::Key(key) => Key::Name(key),
+            Self::Item(name) => Key::Item(name),
+        }
+    }
+}
+
+/// The name of an item, as text.
+pub(super) fn id(name: &[u8]) -> String {
+    let digits = name.iter().flat_map(|byte| [byte >> 4, byte & 15]);
+    digits
+        .filter_map(|digit| char::from_digit(digit.into(), 16))
+        .collect()
+}
+
+pub(super) fn read_id(id: &str) -> Result<Vec<u8>, QuorateError> {
+    let digit = |digit: u8| char::from(digit).to_digit(16);
+    let pairs = id.as_bytes().chunks(2);
+    let bytes = pairs.map(|pair| match *pair {
+        [high, low] => u8::try_from(digit(high)? << 4 | digit(low)?).ok(),
+        _ => None,
+    });
+    let bytes: Option<Vec<u8>> = bytes.collect();
+    bytes.ok_or_else(|| QuorateError::bad_argument(format!("`{id}` is no id of an item")))
+}

@@ -1,0 +1,187 @@
+//! Reading and editing containers.
+
+use js_sys::Uint8Array;
+use quorate::crdt::doc::{DocError, Held, Key, Place, Shape};
+use wasm_bindgen::JsValue;
+use wasm_bindgen::prelude::wasm_bindgen;
+
+use super::DocState;
+use super::address::{Name, address, id, read_id, read_place, shape_of};
+use super::json::show;
+use crate::argument;
+use crate::error::QuorateError;
+
+#[wasm_bindgen]
+impl DocState {
+    /// The address of a container with a name of its own.
+    pub fn place(name: &str, shape: u8) -> Result<Vec<u8>, QuorateError> {
+        let place = Place::new(name, shape_of(shape)?);
+        Ok(address(&place.ok_or(DocError::BadName)?))
+    }
+
+    /// The address of a container under a key of a map, or in the item of a list that has this id. So it is with
+    /// `key` wherever it occurs.
+    pub fn within(place: &[u8], key: &str, shape: u8) -> Result<Vec<u8>, QuorateError> {
+        let (place, key) = (read_place(place)?, Name::parse(place, key)?);
+        let inner = place.within(key.key(), shape_of(shape)?);
+        Ok(address(&inner.ok_or(DocError::TooDeep)?))
+    }
+
+    /// What is under a key.
+    pub fn get(&self, place: &[u8], key: &str) -> Result<JsValue, QuorateError> {
+        let (place, key) = (read_place(place)?, Name::parse(place, key)?);
+        Ok(match self.doc().get(&place, key.key()) {
+            None => JsValue::UNDEFINED,
+            Some(Held::Json(text)) => JsValue::from_str(text),
+            Some(Held::Bytes(bytes)) => Uint8Array::from(bytes).into(),
+            Some(Held::Container(shape)) => {
+                let place = place.within(key.key(), shape);
+                place.map_or(JsValue::UNDEFINED, |place| show(&self.doc().json(&place)))
+            }
+        })
+    }
+
+    /// What is in a container, with all within it; in the whole document, if the address is empty.
+    pub fn json(&self, place: &[u8]) -> Result<JsValue, QuorateError> {
+        if place.is_empty() {
+            return Ok(show(&self.doc().to_json()));
+        }
+        let place = read_place(place)?;
+        if self.doc().exists(&place) {
+            return Ok(show(&self.doc().json(&place)));
+        }
+        Ok(JsValue::from_str(match place.shape() {
+            Shape::Map => "{}",
+            Shape::Counter => "0",
+            Shape::Flag => "false",
+            _ => "[]",
+        }))
+    }
+
+    /// The keys of a map or the elements of a set: each behind a zero character, or as JSON.
+    pub fn names(&self, place: &[u8]) -> Result<String, QuorateError> {
+        Ok(self.doc().names(&read_place(place)?))
+    }
+
+    /// How many items a list has.
+    pub fn length(&self, list: &[u8]) -> Result<usize, QuorateError> {
+        Ok(self.doc().length(&read_place(list)?))
+    }
+
+    /// Whether a map has the key, or a set the element.
+    pub fn has(&self, place: &[u8], key: &str) -> Result<bool, QuorateError> {
+        let place = read_place(place)?;
+        Ok(match place.shape() {
+            Shape::Set => self.doc().contains(&place, key),
+            _ => self.doc().get(&place, Key::Name(key)).is_some(),
+        })
+    }
+
+    /// The id of the item at an index of a list.
+    #[wasm_bindgen(js_name = idAt)]
+    pub fn id_at(&self, list: &[u8], index: usize) -> Result<Option<String>, QuorateError> {
+        Ok(self.doc().item(&read_place(list)?, index).map(id))
+    }
+
+    /// The index of an item.
+    #[wasm_bindgen(js_name = indexOf)]
+    pub fn index_of(&self, list: &[u8], id: &str) -> Result<Option<usize>, QuorateError> {
+        Ok(self.doc().index_of(&read_place(list)?, &read_id(id)?))
+    }
+
+    /// Writes a value under a key.
+    pub fn put(&mut self, place: &[u8], key: &str, value: &JsValue) -> Result<(), QuorateError> {
+        let (place, key) = (read_place(place)?, Name::parse(place, key)?);
+        let value = Value::parse(value)?;
+        self.edit(|doc, now| doc.put(now, &place, key.key(), value.held()))
+    }
+
+    /// Inserts a value into a list and returns the id of the item.
+    pub fn insert(
+        &mut self,
+        list: &[u8],
+        index: usize,
+        value: &JsValue,
+    ) -> Result<String, QuorateError> {
+        let (list, value) = (read_place(list)?, Value::parse(value)?);
+        self.edit(|doc, now| doc.insert(now, &list, index, value.held()))
+            .map(|name| id(&name))
+    }
+
+    /// Moves an item of a list.
+    #[wasm_bindgen(js_name = move)]
+    pub fn shift(&mut self, list: &[u8], from: usize, to: usize) -> Result<(), QuorateError> {
+        let list = read_place(list)?;
+        self.edit(|doc, now| doc.shift(now, &list, from, to))
+    }
+
+    /// Deletes a key, or an element of a set. Says whether it was there.
+    pub fn delete(&mut self, place: &[u8], key: &str) -> Result<bool, QuorateError> {
+        let (place, name) = (read_place(place)?, Name::parse(place, key)?);
+        self.edit(|doc, now| match place.shape() {
+            Shape::Set => doc.discard(now, &place, key),
+            _ => doc.remove(now, &place, name.key()),
+        })
+    }
+
+    /// Takes everything out of a container.
+    pub fn clear(&mut self, place: &[u8]) -> Result<(), QuorateError> {
+        let place = read_place(place)?;
+        self.edit(|doc, now| doc.clear(now, &place))
+    }
+
+    /// Adds an element to a set.
+    pub fn add(&mut self, set: &[u8], element: &str) -> Result<(), QuorateError> {
+        let set = read_place(set)?;
+        self.edit(|doc, now| doc.add(now, &set, element))
+    }
+
+    /// Counts up or down.
+    pub fn increment(&mut self, counter: &[u8], by: f64) -> Result<(), QuorateError> {
+        let counter = read_place(counter)?;
+        #[allow(
+            clippy::cast_possible_truncation,
+            reason = "the script lets only safe integers in"
+        )]
+        let by = by as i64;
+        self.edit(|doc, now| doc.increment(now, &counter, by))
+    }
+
+    /// Puts a flag up or takes it down.
+    pub fn raise(&mut self, flag: &[u8], up: bool) -> Result<(), QuorateError> {
+        let flag = read_place(flag)?;
+        self.edit(|doc, now| doc.raise(now, &flag, up))
+    }
+}
+
+/// A value that comes in: JSON text, bytes, or the letter of a container to be made.
+enum Value {
+    Json(String),
+    Bytes(Vec<u8>),
+    Container(Shape),
+}
+
+impl Value {
+    fn parse(value: &JsValue) -> Result<Self, QuorateError> {
+        if let Some(text) = value.as_string() {
+            return Ok(Self::Json(text));
+        }
+        if let Some(letter) = value.as_f64() {
+            #[allow(
+                clippy::cast_possible_truncation,
+                clippy::cast_sign_loss,
+                reason = "a letter"
+            )]
+            return shape_of(letter as u8).map(Self::Container);
+        }
+        argument::bytes(value, "value").map(Self::Bytes)
+    }
+
+    fn held(&self) -> Held<'_> {
+        match self {
+            Self::Json(text) => Held::Json(text),
+            Self::Bytes(bytes) => Held::Bytes(bytes),
+            Self::Container(shape) => Held::Container(*shape),
+        }
+    }
+}

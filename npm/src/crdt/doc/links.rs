@@ -1,0 +1,98 @@
+//! Connections and presence.
+
+use quorate::crdt::sync::{LinkId, LinkOptions, Origin, Role};
+use wasm_bindgen::JsValue;
+use wasm_bindgen::prelude::wasm_bindgen;
+
+use super::{DocState, number, to_js};
+use crate::argument;
+use crate::error::QuorateError;
+
+/// In the order of `ROLES` in `sync/link.js`.
+const ROLES: [Role; 5] = [
+    Role::Client,
+    Role::Server,
+    Role::Peer,
+    Role::Leader,
+    Role::Broadcast,
+];
+
+#[wasm_bindgen]
+impl DocState {
+    /// Adds a link, and returns its ID.
+    pub fn connect(&mut self, role: usize, origin: u32, document_bytes: Option<usize>) -> u32 {
+        let mut options = LinkOptions::new(ROLES.get(role).copied().unwrap_or(Role::Peer));
+        options.origin = Origin(origin);
+        options.document_bytes = document_bytes;
+        self.synced.connect(options).0
+    }
+
+    /// Removes a link.
+    pub fn disconnect(&mut self, link: u32) {
+        self.synced.disconnect(LinkId(link));
+    }
+
+    /// Sends a sync request.
+    pub fn start(&mut self, link: u32) {
+        self.synced.start(LinkId(link));
+    }
+
+    /// Says that this participant has left.
+    pub fn leave(&mut self, link: u32) {
+        self.synced.leave(LinkId(link));
+    }
+
+    /// Asks for a confirmation, and returns the revision that it has to reach.
+    pub fn confirm(&mut self, link: u32) -> f64 {
+        number(self.synced.confirm(LinkId(link)))
+    }
+
+    /// Handles a message.
+    pub fn receive(&mut self, link: u32, message: &JsValue) -> Result<(), QuorateError> {
+        let message = argument::bytes(message, "the message")?;
+        Ok(self.synced.receive(self.now(), LinkId(link), &message)?)
+    }
+
+    /// The next message to send, or `undefined`.
+    #[wasm_bindgen(js_name = nextMessage)]
+    pub fn next_message(&mut self, link: u32) -> JsValue {
+        let message = self.synced.next_message(LinkId(link));
+        message.map_or(JsValue::UNDEFINED, |message| to_js(&message))
+    }
+
+    /// Whether no message is waiting.
+    #[wasm_bindgen(js_name = isDrained)]
+    pub fn is_drained(&self, link: u32) -> bool {
+        self.synced.is_drained(LinkId(link))
+    }
+
+    /// To be called every five seconds.
+    pub fn tick(&mut self) {
+        self.synced.tick();
+    }
+
+    /// Sets the ID and the state, as JSON, of this participant.
+    #[wasm_bindgen(js_name = setPresence)]
+    pub fn set_presence(&mut self, id: &str, state: &str) -> Result<(), QuorateError> {
+        self.synced.set_participant_id(id);
+        Ok(self.synced.set_presence(Some(state))?)
+    }
+
+    /// Everyone who is here, as a presence message, or `undefined`.
+    pub fn participants(&self) -> JsValue {
+        let participants = self.synced.encode_presence();
+        participants.map_or(JsValue::UNDEFINED, |bytes| to_js(&bytes))
+    }
+
+    /// Merges a presence message. Without one, forgets everyone who came with this origin.
+    #[wasm_bindgen(js_name = applyPresence)]
+    pub fn apply_presence(&mut self, bytes: &JsValue, origin: u32) -> Result<(), QuorateError> {
+        if bytes.is_undefined() {
+            self.synced.forget_presence(Origin(origin));
+            return Ok(());
+        }
+        Ok(self
+            .synced
+            .apply_presence(&argument::bytes(bytes, "bytes")?, Origin(origin))?)
+    }
+}

@@ -1,0 +1,220 @@
+// What a document shares with its containers, connections and stores: the WebAssembly object, and the loop that
+// delivers its events.
+
+import { QuorateError } from "../error.js";
+import { Names } from "./names.js";
+import { Origins } from "./origins.js";
+import { unpack } from "./values.js";
+
+/** @typedef {import("../quorate.js").DocState} DocState */
+
+/**
+ * @typedef {object} LinkHooks
+ * @property {() => void} flush
+ * @property {() => void} heard
+ * @property {(revision: number, isStored: boolean) => void} confirmed
+ */
+
+/** The kinds of `DocState.nextEvent`. */
+const [UPDATE, CHANGE, PRESENCE, HISTORY, HEARD] = [0, 1, 2, 3, 4];
+/** `TICK` in the crate. */
+const TICK_MS = 5_000;
+
+/** @type {WeakMap<object, Session>} */
+export const sessions = new WeakMap();
+
+/** @param {object} doc */
+export function sessionOf(doc) {
+  const session = sessions.get(doc);
+  if (session) return session;
+  throw new QuorateError("bad-argument", "the document must be a Doc of this package");
+}
+
+export class Session {
+  /** @type {Record<"update" | "change" | "presence" | "relay" | "history", Set<Function>>} */
+  listeners = { update: new Set(), change: new Set(), presence: new Set(), relay: new Set(), history: new Set() };
+  origins = new Origins();
+  isFreed = false;
+  /** What `keepHistory` returns without options. @type {object | undefined} */
+  history;
+  /** @type {Map<number, LinkHooks>} */
+  #links = new Map();
+  /** @type {Set<() => void>} */
+  #stores = new Set();
+  #names = new Names();
+  /** How many steps are open within each other. */
+  #depth = 0;
+  #isDelivering = false;
+  #hasMore = false;
+  /** @type {ReturnType<typeof setInterval> | undefined} */
+  #timer;
+
+  /** @param {DocState} state */
+  constructor(state) {
+    this.state = state;
+  }
+
+  /**
+   * Runs a step. Steps within a step are part of it.
+   *
+   * @template R
+   * @param {() => R} body
+   * @param {unknown} [origin]
+   * @param {import("./names.js").Element | null} [element] What is changed, if only that; `null` where `body` makes
+   *   steps of its own.
+   * @returns {R}
+   */
+  transact(body, origin, element) {
+    this.#depth++;
+    try {
+      return body();
+    } finally {
+      this.#names.change(element);
+      if (--this.#depth === 0 && !this.isFreed) {
+        this.state.commit(this.origins.tagOf(origin));
+        this.#deliver();
+      }
+    }
+  }
+
+  /**
+   * Calls something other than an edit, and delivers the events that it causes.
+   *
+   * @template R
+   * @param {(state: DocState, tag: number) => R} call
+   * @param {boolean} [mayChange] Whether the contents may be different afterwards.
+   * @param {unknown} [origin] `tag` stands for it.
+   * @returns {R}
+   */
+  run(call, mayChange = false, origin) {
+    try {
+      return call(this.state, this.origins.tagOf(origin));
+    } finally {
+      if (mayChange) this.#names.change();
+      if (this.#depth === 0) this.#deliver();
+    }
+  }
+
+  /**
+   * The keys of a map, the elements of a set.
+   *
+   * @param {Uint8Array} address
+   */
+  names(address) {
+    return this.#names.of(this.state, address);
+  }
+
+  /**
+   * Adds a listener, and returns a function that removes it.
+   *
+   * @param {keyof Session["listeners"]} event
+   * @param {Function} listener
+   */
+  listen(event, listener) {
+    const { update, change } = this.listeners;
+    const subscribe = () => this.isFreed || this.state.subscribe(update.size > 0, change.size > 0);
+    this.listeners[event].add(listener);
+    subscribe();
+    this.#schedule();
+    return () => {
+      this.listeners[event].delete(listener);
+      subscribe();
+      this.#schedule();
+    };
+  }
+
+  /**
+   * @param {number} id
+   * @param {LinkHooks} hooks
+   * @returns {() => void} Detaches it.
+   */
+  attachLink(id, hooks) {
+    this.#links.set(id, hooks);
+    this.#schedule();
+    return () => {
+      this.#links.delete(id);
+      this.#schedule();
+    };
+  }
+
+  /**
+   * @param {() => void} afterStep
+   * @returns {() => void} Detaches it.
+   */
+  attachStore(afterStep) {
+    this.#stores.add(afterStep);
+    return () => void this.#stores.delete(afterStep);
+  }
+
+  free() {
+    this.isFreed = true;
+    this.#schedule();
+    this.state.free();
+  }
+
+  /** Ticks while something connects the document with others. */
+  #schedule() {
+    if (this.isFreed || this.#links.size + this.listeners.relay.size === 0) {
+      clearInterval(this.#timer);
+      this.#timer = undefined;
+    } else if (this.#timer === undefined) {
+      this.#timer = setInterval(() => this.run((state) => state.tick()), TICK_MS);
+      // It must not keep Node running.
+      /** @type {any} */ (this.#timer).unref?.();
+    }
+  }
+
+  /** Events that listeners cause are delivered after the current one, so every listener hears the same order. */
+  #deliver() {
+    this.#hasMore = true;
+    if (this.#isDelivering) return;
+    this.#isDelivering = true;
+    try {
+      while (this.#hasMore && !this.isFreed) {
+        this.#hasMore = false;
+        for (let event; !this.isFreed && (event = this.state.nextEvent()); ) this.#dispatch(event);
+        if (this.#stores.size > 0) for (const afterStep of this.#stores) guarded(afterStep);
+        if (this.#links.size > 0) for (const { flush } of this.#links.values()) guarded(flush);
+      }
+      if (this.origins.hasLoose && !this.isFreed && !this.state.hasWaiting()) this.origins.sweep();
+    } finally {
+      this.#isDelivering = false;
+    }
+  }
+
+  /** @param {[kind: number, id: number, data: any, flag: boolean]} event */
+  #dispatch([kind, id, data, flag]) {
+    const { listeners, origins } = this;
+    if (kind === UPDATE) tell(listeners.update, data, origins.get(id));
+    else if (kind === CHANGE) tell(listeners.change, unpack(data), origins.get(id));
+    else if (kind === PRESENCE) {
+      if (data.length > 0) tell(listeners.relay, data, origins.get(id));
+      if (flag) tell(listeners.presence);
+    } else if (kind === HISTORY) tell(listeners.history, id);
+    else if (kind === HEARD) guarded(() => this.#links.get(id)?.heard());
+    else this.#links.get(id)?.confirmed(data, flag);
+  }
+}
+
+/**
+ * @param {Set<Function>} listeners
+ * @param {...unknown} parameters
+ */
+function tell(listeners, ...parameters) {
+  for (const listener of [...listeners]) guarded(() => listener(...parameters));
+}
+
+/**
+ * Reports an error as uncaught without interrupting the others: the step is done, and they must hear of it.
+ *
+ * @param {() => unknown} call
+ */
+function guarded(call) {
+  try {
+    call();
+  } catch (error) {
+    queueMicrotask(() => {
+      throw error;
+    });
+  }
+}
