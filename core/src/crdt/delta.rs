@@ -4,7 +4,7 @@ use alloc::vec::Vec;
 
 use super::version_vector::Bounds;
 use super::{
-    Dot, Epoch, ForeignEvent, Live, Path, Payload, Record, ReplicaId, Table, VersionVector,
+    Dot, Epoch, ForeignEvent, Kills, Live, Path, Payload, Record, ReplicaId, Table, VersionVector,
 };
 use crate::Micros;
 
@@ -175,6 +175,20 @@ pub enum ApplyError {
 }
 
 impl Delta {
+    /// The events that its records kill, sorted and each once.
+    pub(super) fn kills(&self) -> Kills {
+        if let [only] = &self.records[..] {
+            return only.kills.clone();
+        }
+        let mut kills = Vec::new();
+        for record in &self.records {
+            kills.extend_from_slice(&record.kills);
+        }
+        let mut kills = Kills::from_iter(kills).to_vec();
+        kills.dedup();
+        kills.into()
+    }
+
     /// Checks what can be checked without a table.
     pub(super) fn validate_shape(&self) -> Result<(), ApplyError> {
         if !self.upto.covers(&self.since) {

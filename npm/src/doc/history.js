@@ -81,6 +81,7 @@ export class History {
 
   /** Forgets all steps and stops recording. */
   close() {
+    if (this.#session.isFreed) return;
     this.clear();
     this.#session.state.dropHistory(this.#id);
     for (const origin of this.#held.splice(0)) origin.release();

@@ -3,6 +3,8 @@
 import { QuorateError } from "../error.js";
 import { Link } from "./link.js";
 
+/** @typedef {import("../doc/doc.js").Doc} Doc */
+
 /** One side of a connection of your own. Messages may be lost, repeated and reordered. */
 export class Exchange {
   #link;

@@ -48,12 +48,6 @@ impl Sums {
             self.removed.push(dot);
         }
     }
-
-    /// Whether another replica has cleared what this event added.
-    pub(super) fn is_cleared(&self, counter: &Path, dot: Dot) -> bool {
-        let last = self.cleared.get(counter).copied().flatten();
-        last.is_some_and(|last| last.replica == dot.replica && last.counter >= dot.counter)
-    }
 }
 
 impl Doc {
@@ -90,24 +84,37 @@ impl Doc {
         }
         let row = row_path(counter, self.store.replica());
         let before = self.own_sum(&row);
-        let amount = before.unwrap_or(0).checked_add(by);
-        let amount = amount.ok_or(DocError::Overflow)?;
-        let payload = amount.to_le_bytes();
+        let amount = before.map_or(0, |(_, sum)| sum).checked_add(by);
+        let payload = amount.ok_or(DocError::Overflow)?.to_le_bytes();
         self.record(now, &row, Some(&payload), &|live| !is_restored(live))?;
+        let after = self.own_sum(&row);
         let written = &mut self.sums.written;
         if before.is_none() {
             written.retain(|sum| sum.counter != *counter);
         }
-        if written.len() == 2 * REMEMBERED {
+        if written.len() >= 2 * REMEMBERED {
             written.drain(..REMEMBERED);
         }
-        let own = self.store.replica();
-        written.push(Sum {
-            dot: Dot::new(own, self.store.context().get(own)),
-            counter: counter.clone(),
-            amount,
-        });
+        // The sum before may be from an earlier session under this ID, or long ago.
+        let before = before.filter(|(dot, _)| !written.iter().rev().any(|sum| sum.dot == *dot));
+        for (dot, amount) in [before, after].into_iter().flatten() {
+            let counter = counter.clone();
+            written.push(Sum {
+                dot,
+                counter,
+                amount,
+            });
+        }
         Ok(())
+    }
+
+    /// Whether what an event of this replica added is still part of the counter.
+    pub(super) fn is_counted(&self, counter: &Path, dot: Dot) -> bool {
+        let cleared = self.sums.cleared.get(counter).copied().flatten();
+        let cleared =
+            cleared.filter(|last| last.replica == dot.replica && last.counter >= dot.counter);
+        let mut live = self.store.live_under(counter);
+        live.any(|live| cleared.is_none_or(|last| live.at == identity(last)))
     }
 
     /// Puts a deleted row back, unless some replica has done so.
@@ -116,15 +123,10 @@ impl Doc {
         counter: &Path,
         deleted: Live<'_>,
     ) -> Result<(), DocError> {
-        let Dot {
-            replica,
-            counter: n,
-        } = deleted.dot;
-        let name = [replica.node.0, replica.incarnation, n].map(u64::to_le_bytes);
         let identity = if is_restored(deleted) {
             deleted.at
         } else {
-            Micros(RESTORED | (xxh3_64(name.as_flattened()) % RESTORED))
+            identity(deleted.dot)
         };
         if self
             .store
@@ -158,15 +160,28 @@ impl Doc {
         Ok(())
     }
 
-    /// The sum in a row, without restored amounts.
-    fn own_sum(&self, row: &Path) -> Option<i64> {
-        let live = self
+    /// The sum in a row, without restored amounts, and the last event that holds it.
+    fn own_sum(&self, row: &Path) -> Option<(Dot, i64)> {
+        let mut sum = None;
+        for live in self
             .store
             .live_under(row)
-            .filter(|live| !is_restored(*live));
-        live.filter_map(|live| amount(live.payload))
-            .reduce(i64::wrapping_add)
+            .filter(|live| !is_restored(*live))
+        {
+            let amount = amount(live.payload).unwrap_or(0);
+            sum = Some((
+                live.dot,
+                sum.map_or(amount, |(_, sum)| amount.wrapping_add(sum)),
+            ));
+        }
+        sum
     }
+}
+
+/// What a restored amount has in place of a time.
+fn identity(Dot { replica, counter }: Dot) -> Micros {
+    let name = [replica.node.0, replica.incarnation, counter].map(u64::to_le_bytes);
+    Micros(RESTORED | (xxh3_64(name.as_flattened()) % RESTORED))
 }
 
 /// The value of a counter, given the live events under its path.

@@ -20,11 +20,7 @@ impl Replicated for Doc {
     fn apply(&mut self, delta: &Delta) -> Result<MergeReport, ApplyError> {
         Self::check_delta(delta)?;
         check_times(&delta.live)?;
-        let mut kills = delta
-            .records
-            .iter()
-            .flat_map(|record| record.kills.iter().copied());
-        let removed = self.copies(&mut kills);
+        let removed = self.copies(&delta.kills());
         let own = self.own_removed(&delta.records);
         let report = self.store.apply(delta)?;
         self.merged(&report, &removed, &own, &delta.records);
@@ -35,7 +31,7 @@ impl Replicated for Doc {
         Self::check_full(full)?;
         check_times(&full.live)?;
         let kills = self.store.not_listed(full, self.store.table());
-        let removed = self.copies(&mut kills.iter().copied());
+        let removed = self.copies(&kills);
         let mut own = self.own_removed(&full.records);
         own.extend(
             kills

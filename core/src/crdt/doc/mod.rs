@@ -98,6 +98,8 @@ use super::{ReplicaId, Store};
 pub struct Doc {
     store: Store,
     revision: u64,
+    /// Makes the positions of two programs differ even if they use one replica ID at the same time.
+    pub(super) salt: u64,
     /// Created when this replica first puts an item into a list.
     positions: Option<Positions>,
     /// The order of every list, by the path of its contents. Derived from the store.
@@ -120,6 +122,7 @@ impl Doc {
         let mut doc = Self {
             store,
             revision: 1,
+            salt: 0,
             positions: None,
             lists: ByPath::default(),
             notes: None,

@@ -99,9 +99,9 @@ impl Doc {
     }
 
     /// Copies of those events that are live.
-    pub(super) fn copies(&self, dots: &mut dyn Iterator<Item = Dot>) -> Vec<LiveEvent> {
-        dots.filter_map(|dot| self.store.get(dot).map(LiveEvent::from))
-            .collect()
+    pub(super) fn copies(&self, dots: &[Dot]) -> Vec<LiveEvent> {
+        let live = dots.iter().filter_map(|&dot| self.store.get(dot));
+        live.map(LiveEvent::from).collect()
     }
 }
 

@@ -7,25 +7,30 @@ use alloc::vec::Vec;
 
 use super::counter::{is_restored, is_row, total};
 use super::layout::{self, amount, moved_path, row_path};
-use super::notes::{ALL, NONE, Note, net};
+use super::notes::{ALL, Filter, NONE, Note, net};
 use super::register::is_container;
 use super::{Doc, DocError, DocRule, Place};
 use crate::Micros;
-use crate::crdt::{Live, Path};
+use crate::crdt::{Dot, Live, Path};
 
 /// What reverts the local edits of one step. See [`Doc::undo`].
 #[derive(Clone, Debug, Default)]
-pub struct Undo(Vec<Note>);
+pub struct Undo {
+    /// Sorted by path.
+    notes: Vec<Note>,
+    /// Concurrent values that the step left at the paths where it removed something.
+    bystanders: Vec<Dot>,
+}
 
 impl Undo {
     /// Whether there is nothing to revert.
     pub fn is_empty(&self) -> bool {
-        self.0.is_empty()
+        self.notes.is_empty()
     }
 
     /// Whether the step only wrote values that were there already.
     pub(in crate::crdt) fn changes_nothing(&self) -> bool {
-        let mut paths = self.0.chunk_by(|a, b| a.event.path == b.event.path);
+        let mut paths = self.notes.chunk_by(|a, b| a.event.path == b.event.path);
         paths.all(|notes| {
             let is_same = |note: &Note| note.event.payload == notes[0].event.payload;
             notes.iter().all(is_same) && notes.iter().any(|note| note.is_added != notes[0].is_added)
@@ -35,18 +40,22 @@ impl Undo {
     /// The part that concerns these containers and what they contain.
     #[must_use]
     pub fn within(&self, scope: &[Place]) -> Self {
-        let notes = self.0.iter().filter(|note| {
+        let concerns = |place: &Place, note: &Note| {
             let path = note.event.path.as_ref();
             // The step may have created the container, or those around it.
-            let creates = |place: &Place| {
-                is_container(Live::from(&note.event))
-                    && place.path.as_ref().is_under(layout::parent(path, 1))
-            };
-            scope
+            let is_around = || place.path.as_ref().is_under(layout::parent(path, 1));
+            place.holds(path) || is_container(Live::from(&note.event)) && is_around()
+        };
+        let is_touched = |place: &&Place| {
+            self.notes
                 .iter()
-                .any(|place| place.holds(path) || creates(place))
-        });
-        Self(notes.cloned().collect())
+                .any(|note| place.holds(note.event.path.as_ref()))
+        };
+        let touched: Vec<&Place> = scope.iter().filter(is_touched).collect();
+        let mut undo = self.clone();
+        undo.notes
+            .retain(|note| touched.iter().any(|place| concerns(place, note)));
+        undo
     }
 }
 
@@ -62,7 +71,7 @@ impl Doc {
     /// A value that was overwritten or deleted since stays as it is. A container that the step created is removed
     /// only if it is empty afterwards. What the step added to a counter is subtracted.
     pub fn undo(&mut self, now: Micros, undo: &Undo) -> Result<(), DocError> {
-        let paths = || undo.0.chunk_by(|a, b| a.event.path == b.event.path);
+        let paths = || undo.notes.chunk_by(|a, b| a.event.path == b.event.path);
         // Paths at which the removed events may come back.
         let mut free = Vec::new();
         // Containers last. Their paths sort after those of the containers within them.
@@ -78,7 +87,7 @@ impl Doc {
         loop {
             let mut blocked = Vec::new();
             for &notes in &free {
-                if !self.restore(notes)? {
+                if !self.restore(notes, &undo.bystanders)? {
                     blocked.push(notes);
                 }
             }
@@ -107,7 +116,15 @@ impl Doc {
 
     fn undone_from(&self, start: usize) -> Undo {
         let notes = self.notes.as_deref().unwrap_or_default();
-        Undo(net(&notes[start..], true).into_iter().cloned().collect())
+        let mut undo = Undo::default();
+        for note in net(&notes[start..], true) {
+            if !note.is_added {
+                undo.bystanders
+                    .extend(self.store.live_under(&note.event.path).map(|live| live.dot));
+            }
+            undo.notes.push(note.clone());
+        }
+        undo
     }
 
     /// Removes what a step added at one path. Returns whether what it removed there should come back.
@@ -124,7 +141,9 @@ impl Doc {
                 let moved = moved_path(&entry);
                 let is_content =
                     |live: Live<'_>| live.path != added.path && live.path != moved.as_ref();
-                if self.store.live_under(&entry).any(is_content) {
+                let replaces_its_like =
+                    events(notes, false).any(|old| old.payload == added.payload);
+                if !replaces_its_like && self.store.live_under(&entry).any(is_content) {
                     continue;
                 }
             } else if is_container(added) {
@@ -137,22 +156,29 @@ impl Doc {
 
     fn retract_row(&mut self, now: Micros, notes: &[Note]) -> Result<(), DocError> {
         let counter = layout::parent(notes[0].event.path.as_ref(), 2).to_path();
+        let before = events(notes, false).find(|row| !is_restored(*row));
         for added in events(notes, true) {
             if is_restored(added) {
                 self.remove_event(now, &counter, added)?;
-            } else if self.store.is_live_under(&counter)
-                && !self.sums.is_cleared(&counter, added.dot)
-            {
+            } else if self.is_counted(&counter, added.dot) {
                 let sum = |row: Live<'_>| amount(row.payload).unwrap_or(0);
-                let before = events(notes, false).find(|row| !is_restored(*row));
                 self.add_to_row(
                     now,
                     &counter,
                     before.map_or(0, sum).wrapping_sub(sum(added)),
                 )?;
-                let row = row_path(&counter, self.store.replica());
-                if before.is_none() && total(&counter, &mut self.store.live_under(&row)) == 0 {
-                    self.record(now, &row, None, ALL)?;
+            }
+            // A row that the step created goes away once it adds up to nothing.
+            let row = row_path(&counter, self.store.replica());
+            let is_own = |live: Live<'_>| live.path == row.as_ref() || live.path == added.path;
+            let is_own_sum = |live: Live<'_>| is_own(live) && !is_restored(live);
+            for part in [&is_own as Filter<'_>, &is_own_sum] {
+                let sum = total(
+                    &counter,
+                    &mut self.store.live_under(&counter).filter(|live| part(*live)),
+                );
+                if before.is_none() && sum == 0 {
+                    self.record(now, &counter, None, part)?;
                 }
             }
         }
@@ -175,7 +201,7 @@ impl Doc {
     }
 
     /// Makes the events again that a step removed at one path. Returns `false` if their container is missing.
-    fn restore(&mut self, notes: &[Note]) -> Result<bool, DocError> {
+    fn restore(&mut self, notes: &[Note], bystanders: &[Dot]) -> Result<bool, DocError> {
         let path = &notes[0].event.path;
         let Some(place) = Place::around(path.as_ref()).filter(|place| self.exists(place)) else {
             return Ok(false);
@@ -185,7 +211,11 @@ impl Doc {
             for row in events(notes, false).filter(|row| is_restored(*row) || !was_subtracted) {
                 self.restore_amount(&place.path, row)?;
             }
-        } else if !self.store.is_live_under(path) {
+        } else if self
+            .store
+            .live_under(path)
+            .all(|live| bystanders.contains(&live.dot))
+        {
             for event in events(notes, false) {
                 self.record(event.at, path, Some(event.payload), NONE)?;
             }

@@ -169,12 +169,12 @@ impl Doc {
             let item = items.zip(index).and_then(|(items, index)| items.get(index));
             item.map(|item| &*item.position)
         };
-        let store = &self.store;
+        let (store, salt) = (&self.store, self.salt);
         let positions = self.positions.get_or_insert_with(|| {
             // Neither a program that drew the same id nor a later life under it has all of these.
             let ReplicaId { node, incarnation } = store.replica();
             let made = store.context().get(store.replica());
-            let numbers = [node.0, incarnation, made, now.0].map(u64::to_le_bytes);
+            let numbers = [node.0, incarnation, made, now.0 ^ salt].map(u64::to_le_bytes);
             Positions::new(xxh3_64(numbers.as_flattened()))
         });
         let new = positions.between(position(left), position(right));

@@ -153,6 +153,10 @@ impl Link {
 
     /// Notes what the other side understands.
     pub(super) fn meet(&mut self, peer: Peer, wants_stream: bool) {
+        // Programs use one link for a whole channel, too. One old member keeps it old until the next start.
+        if self.peer == Peer::Old && peer == Peer::Current {
+            return;
+        }
         self.peer = peer;
         self.outbox.uses_stream = wants_stream;
         // Where messages get lost, a long series of chunks would hardly ever arrive whole.
@@ -179,7 +183,7 @@ impl Link {
     }
 
     pub(super) fn offer(&mut self, doc: &Doc) {
-        if self.options.role != Role::Broadcast {
+        if self.options.role != Role::Broadcast && self.peer != Peer::Old {
             let has_failed = self.stream_failures >= MOST_STREAM_FAILURES;
             let offer = if has_failed {
                 OFFER_WITHOUT_STREAM
@@ -283,7 +287,7 @@ impl Link {
             return;
         }
         if self.awaits == Awaits::Nothing && self.probe.is_none() {
-            if self.is_unverified && self.peer == Peer::Current {
+            if self.is_unverified && self.options.role != Role::Broadcast {
                 self.send_probe(doc);
             }
             return;

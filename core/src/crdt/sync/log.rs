@@ -19,6 +19,7 @@ use alloc::vec::Vec;
 use xxhash_rust::xxh3::xxh3_64;
 
 use super::error::SyncError;
+use super::message::Update;
 use crate::NodeId;
 use crate::codec::{DecodeError, Kind};
 use crate::crdt::doc::Doc;
@@ -151,7 +152,7 @@ fn record(bytes: &[u8], is_old: bool) -> Result<(Option<News>, usize), EncodingE
         offset: bytes.len(),
     })?;
     if is_old {
-        return Ok((Some(News::decode(&record[LENGTH..])?), len));
+        return Ok((Some(decode(&record[LENGTH..])?), len));
     }
     if record[LENGTH] != FORMAT {
         let (found, newest) = (record[LENGTH], FORMAT);
@@ -159,9 +160,14 @@ fn record(bytes: &[u8], is_old: bool) -> Result<(Option<News>, usize), EncodingE
     }
     match &record[HEADER..] {
         [END] => Ok((None, len)),
-        [update @ .., END] => Ok((Some(News::decode(update)?), len)),
+        [update @ .., END] => Ok((Some(decode(update)?), len)),
         _ => Err(DecodeError::Checksum.into()),
     }
+}
+
+/// Version 0.1.0 stored what a document had before it got its log as a sync response.
+fn decode(update: &[u8]) -> Result<News, EncodingError> {
+    Update::decode(update).map(Update::into_news)
 }
 
 /// Whether the rest of a log, which starts with an unreadable record, is what a crash leaves of one write.
@@ -181,7 +187,7 @@ fn is_torn(rest: &[u8], is_old: bool) -> bool {
     let mut ends = written.saturating_sub(HEADER + trailer)..=(written + 4).min(rest.len());
     let is_whole = ends.any(|end| {
         rest.get(start..end)
-            .is_some_and(|update| News::decode(update).is_ok())
+            .is_some_and(|update| decode(update).is_ok())
     });
     let is_record = |offset: usize| {
         let later = &rest[offset..];

@@ -156,18 +156,10 @@ impl SyncedDoc {
             return Ok(());
         }
         let kills = match update.news() {
-            News::Delta(delta) => {
-                let kills = delta
-                    .records
-                    .iter()
-                    .flat_map(|record| record.kills.iter().copied());
-                kills.collect()
-            }
+            News::Delta(delta) => delta.kills(),
             News::Full(full) => store.not_listed(full, store.table()),
         };
-        let removed = kills
-            .chunk_by(|a, b| a == b)
-            .filter_map(|same| store.get(same[0]));
+        let removed = kills.iter().filter_map(|&dot| store.get(dot));
         let removed: usize = removed.map(event_weight).sum();
         if added > removed && size - removed > limit {
             return Err(SyncError::TooLarge(limit));

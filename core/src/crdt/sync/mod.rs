@@ -132,8 +132,9 @@ impl SyncedDoc {
     }
 
     /// Continues a document under its own replica ID, which no other program may write under.
-    pub fn with_doc(doc: Doc, seed: u64) -> Self {
+    pub fn with_doc(mut doc: Doc, seed: u64) -> Self {
         let mut random = Random::new(seed);
+        doc.salt = random.next_u64();
         Self {
             published: (doc.context().clone(), doc.revision()),
             presence: Presence::new(random.next_u64()),
@@ -267,6 +268,9 @@ impl SyncedDoc {
             return;
         }
         *revision = self.doc.revision();
+        if earlier == self.doc.context() {
+            return;
+        }
         let own = self.doc.store().replica();
         self.has_edited |= self.doc.context().get(own) > earlier.get(own);
         let is_target = |link: &Link| Some(link.id) != source.link;

@@ -148,8 +148,11 @@ impl SyncedDoc {
             .ok_or(DecodeError::Truncated { offset: 0 })?;
         let (doc, link) = (&self.doc, &mut self.links[index]);
         let (role, was_offered) = (link.options.role, mem::take(&mut link.is_offered));
+        if matches!(kind, HELLO | VERSION) && !was_offered {
+            link.meet(Peer::Old, false);
+        }
         match kind {
-            HELLO => self.on_request(index, content, was_offered)?,
+            HELLO => self.on_request(index, content)?,
             VERSION => self.on_version(index, content)?,
             UPDATE => self.on_update(now, index, Update::decode(content)?)?,
             STREAM..=LAST_STREAM => {
@@ -164,7 +167,8 @@ impl SyncedDoc {
                 let theirs = content
                     .first_chunk()
                     .map_or(0, |number| u32::from_be_bytes(*number));
-                if !matches!(link.awaits, Awaits::Everything(own) if own >= theirs) {
+                let is_sent = role.leads() && link.awaits == Awaits::VersionAfterReconcile;
+                if !is_sent && !matches!(link.awaits, Awaits::Everything(own) if own >= theirs) {
                     self.send_everything(index);
                 }
             }
@@ -211,25 +215,16 @@ impl SyncedDoc {
         Ok(())
     }
 
-    fn on_request(
-        &mut self,
-        index: usize,
-        version: &[u8],
-        was_offered: bool,
-    ) -> Result<(), SyncError> {
+    fn on_request(&mut self, index: usize, version: &[u8]) -> Result<(), SyncError> {
         let theirs = Greeting::decode(version)?;
         let (doc, link) = (&self.doc, &mut self.links[index]);
         // On a shared channel, the updates that wait are for the other members too.
         if link.options.role != Role::Broadcast {
             link.outbox.drop_updates();
         }
-        if was_offered {
-            link.offer(doc);
-        } else {
-            link.meet(Peer::Old, false);
-        }
         link.answer(doc, &theirs);
         link.answered = Some(xxh3_64(version));
+        link.offer(doc);
         link.outbox.push(doc, VERSION, doc.greeting().encode());
         let is_ahead = !doc.context().covers(&theirs.context);
         if is_ahead && link.options.role == Role::Server && link.awaits == Awaits::Nothing {
@@ -242,9 +237,6 @@ impl SyncedDoc {
     fn on_version(&mut self, index: usize, version: &[u8]) -> Result<(), SyncError> {
         let theirs = Greeting::decode(version)?;
         let (doc, link) = (&self.doc, &mut self.links[index]);
-        if link.peer == Peer::Unknown {
-            link.meet(Peer::Old, false);
-        }
         // When both sides start at once, this version was just answered. A current peer notices if that was lost.
         if link.answered.take() != Some(xxh3_64(version)) || link.peer != Peer::Current {
             link.answer(doc, &theirs);

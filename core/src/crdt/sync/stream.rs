@@ -65,7 +65,7 @@ impl Stream {
             let mut same = delta.live.iter().filter(|event| event.dot == record.dot);
             same.all(|event| event.at == record.at && event.path == record.path)
         };
-        delta.upto.excess_over(&delta.since) <= MOST_EVENTS
+        (1..=MOST_EVENTS).contains(&delta.upto.excess_over(&delta.since))
             && delta.upto.len() <= 32
             && delta.records.iter().all(agrees)
     }

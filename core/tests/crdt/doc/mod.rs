@@ -2,6 +2,7 @@
 
 mod lists;
 mod merging;
+mod simulation;
 mod undo;
 
 use quorate::crdt::doc::{Doc, Held, Key, Place, Shape};

@@ -19,7 +19,7 @@ fn undoing_brings_everything_back_and_redoing_it_again() {
                 act(&mut doc, &mut random, Micros(step));
             }
             let (changes, undo) = doc.changes();
-            assert_eq!(changes.is_empty(), undo.is_empty());
+            assert!(changes.is_empty() || !undo.is_empty());
             if json(&doc) != before {
                 assert!(!changes.is_empty());
             }

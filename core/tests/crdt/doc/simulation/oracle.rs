@@ -1,0 +1,259 @@
+//! What users did and were told, and what may follow from that.
+//!
+//! The oracle knows nothing of events, tombstones or the protocol. Every value that a user writes is a unique token.
+//! It sees documents only as JSON, and uses versions only to tell which edits a user had received.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use quorate::Micros;
+use quorate::crdt::{Dot, VersionVector};
+use serde_json::Value;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Property {
+    /// Equal versions show equal contents and order, also after a reload.
+    Convergence,
+    /// An edit that was reported as saved is lost only to a documented conflict rule, and a deletion stays.
+    Durability,
+    /// Undo and redo remove nothing but the user's own edits.
+    OwnUndo,
+    /// A copy that follows the change events equals the document.
+    ChangeEvents,
+    /// Once the faults stop, all replicas become equal and every confirmation arrives.
+    Liveness,
+}
+
+#[derive(Debug)]
+pub(super) struct Violation {
+    pub(super) property: Property,
+    #[expect(dead_code, reason = "it is printed")]
+    pub(super) details: String,
+}
+
+pub(super) type Verdict = Result<(), Violation>;
+
+impl Property {
+    pub(super) fn require(self, holds: bool, details: impl FnOnce() -> String) -> Verdict {
+        holds.then_some(()).ok_or_else(|| Violation {
+            property: self,
+            details: details(),
+        })
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Action {
+    /// Puts a token, or an empty container, at the address.
+    Write(Option<u64>),
+    Delete,
+    /// Deletes everything inside the address.
+    Clear,
+}
+
+pub(super) struct Edit {
+    pub(super) action: Action,
+    /// Names, keys and item IDs.
+    pub(super) address: Vec<String>,
+    pub(super) session: usize,
+    pub(super) time: Micros,
+    /// Its last event, and what its replica had received before.
+    pub(super) dot: Dot,
+    pub(super) seen: VersionVector,
+    /// The revision of its document afterwards.
+    pub(super) revision: u64,
+    /// The stores that have reported it as saved.
+    pub(super) saved_in: BTreeSet<usize>,
+}
+
+#[derive(Default)]
+pub(super) struct Oracle {
+    pub(super) edits: Vec<Edit>,
+    /// Tokens that their own authors have undone.
+    undone: BTreeSet<u64>,
+    /// Sessions that have used undo or redo.
+    undoers: BTreeSet<usize>,
+    /// What was shown at each version.
+    shown: BTreeMap<String, String>,
+    /// The documented limits that apply to this run.
+    pub(super) reuses_ids: bool,
+    pub(super) prunes: bool,
+}
+
+/// Tokens below this are bits of the counter `total`.
+pub(super) const FIRST_VALUE: u64 = 60;
+
+/// The tokens that a document shows.
+pub(super) fn tokens(document: &Value) -> BTreeSet<u64> {
+    fn collect(value: &Value, found: &mut BTreeSet<u64>) {
+        match value {
+            Value::String(text) => found.extend(
+                text.trim_end()
+                    .strip_prefix('#')
+                    .and_then(|n| n.parse::<u64>().ok()),
+            ),
+            Value::Array(items) => items.iter().for_each(|item| collect(item, found)),
+            Value::Object(map) => map.values().for_each(|item| collect(item, found)),
+            _ => {}
+        }
+    }
+    let total = document["total"].as_u64().unwrap_or(0);
+    let mut found = (0..FIRST_VALUE)
+        .filter(|bit| total >> bit & 1 == 1)
+        .collect();
+    collect(document, &mut found);
+    found
+}
+
+impl std::fmt::Debug for Edit {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        let Self {
+            action,
+            address,
+            session,
+            dot,
+            ..
+        } = self;
+        write!(
+            f,
+            "{action:?} at {} by session {session} ({dot})",
+            address.join("/")
+        )
+    }
+}
+
+impl Edit {
+    fn token(&self) -> Option<u64> {
+        match self.action {
+            Action::Write(token) => token,
+            _ => None,
+        }
+    }
+
+    fn saw(&self, other: &Self) -> bool {
+        self.seen.contains(other.dot)
+    }
+
+    /// How many levels below this edit's target the other one lies.
+    fn reaches(&self, other: &Self) -> Option<usize> {
+        let below = other.address.strip_prefix(&self.address[..])?.len();
+        below.checked_sub(usize::from(self.action == Action::Clear))
+    }
+}
+
+impl Oracle {
+    pub(super) fn report_saved(&mut self, session: usize, revision: u64, store: usize) {
+        for edit in &mut self.edits {
+            if edit.session == session && edit.revision <= revision {
+                edit.saved_in.insert(store);
+            }
+        }
+    }
+
+    /// The user has erased a store.
+    pub(super) fn forget_store(&mut self, store: usize) {
+        for edit in &mut self.edits {
+            edit.saved_in.remove(&store);
+        }
+    }
+
+    pub(super) fn check_view(&mut self, version: &VersionVector, json: &str) -> Verdict {
+        let earlier = self
+            .shown
+            .entry(version.to_string())
+            .or_insert_with(|| json.into());
+        // Under a reused ID, equal versions differ until the replicas meet.
+        Property::Convergence.require(earlier == json || self.reuses_ids, || {
+            format!("{earlier} and {json}")
+        })
+    }
+
+    pub(super) fn check_undo(&mut self, session: usize, before: &Value, after: &Value) -> Verdict {
+        self.undoers.insert(session);
+        for &token in tokens(before).difference(&tokens(after)) {
+            let Some(write) = self.write_of(token).filter(|_| !self.reuses_ids) else {
+                self.undone.insert(token);
+                continue;
+            };
+            // Redo repeats the user's own deletion or overwrite.
+            let mut own = self.edits.iter().filter(|edit| edit.session == session);
+            let is_own = write.session == session
+                || own.any(|edit| edit.reaches(write).is_some() && self.displaces(edit, write));
+            Property::OwnUndo.require(is_own, || format!("session {session} undid {write:?}"))?;
+            self.undone.insert(token);
+        }
+        Ok(())
+    }
+
+    /// Checks a document that should have everything that was saved in a store, or in any.
+    pub(super) fn check_saved(&self, document: &Value, store: Option<usize>) -> Verdict {
+        let shown = tokens(document);
+        let is_saved = |edit: &Edit| {
+            store.map_or(!edit.saved_in.is_empty(), |store| {
+                edit.saved_in.contains(&store)
+            })
+        };
+        for write in &self.edits {
+            // After a reconciliation a counter may count twice, which garbles its bits.
+            let Some(token) = write
+                .token()
+                .filter(|token| *token >= FIRST_VALUE || !self.reuses_ids)
+            else {
+                continue;
+            };
+            if shown.contains(&token) {
+                let removes = |edit: &&Edit| {
+                    edit.saw(write) && edit.reaches(write).is_some() && is_saved(edit)
+                };
+                let removal = self.edits.iter().find(removes);
+                let may_return = || self.reuses_ids || self.may_be_restored(write);
+                Property::Durability.require(removal.is_none() || may_return(), || {
+                    format!("{write:?} is back after {removal:?}")
+                })?;
+            } else if is_saved(write) && !self.undone.contains(&token) {
+                let is_excused = self.edits.iter().any(|other| self.displaces(other, write));
+                Property::Durability.require(is_excused, || {
+                    format!("{write:?} is missing in {store:?}: {document}")
+                })?;
+            }
+        }
+        Ok(())
+    }
+
+    /// The conflict rules of the manual.
+    fn displaces(&self, other: &Edit, write: &Edit) -> bool {
+        if std::ptr::eq(other, write) {
+            return false;
+        }
+        let has_undone = self.undoers.contains(&other.session);
+        let Some(below) = other.reaches(write) else {
+            // Undo removed a container that this edit created. Once that tombstone is pruned, it counts as deleted.
+            let shares_container =
+                other.address.len() > 2 && write.address.starts_with(&other.address[..2]);
+            return self.prunes && has_undone && shares_container;
+        };
+        // Reconciliation renames events, so versions no longer tell who saw what.
+        if other.saw(write) || self.reuses_ids {
+            return true;
+        }
+        let is_concurrent = !write.saw(other);
+        match (other.action, below) {
+            (Action::Write(_), 0) => {
+                other.time >= write.time && (is_concurrent || self.may_be_restored(other))
+            }
+            (_, 0) => false,
+            (Action::Write(None), _) => self.prunes && has_undone,
+            // Redo may put the value in place of the container again.
+            (Action::Write(Some(_)), _) => is_concurrent || has_undone,
+            _ => is_concurrent || self.prunes && has_undone,
+        }
+    }
+
+    fn may_be_restored(&self, write: &Edit) -> bool {
+        let mut edits = self.edits.iter();
+        edits.any(|edit| self.undoers.contains(&edit.session) && edit.reaches(write).is_some())
+    }
+
+    fn write_of(&self, token: u64) -> Option<&Edit> {
+        self.edits.iter().find(|edit| edit.token() == Some(token))
+    }
+}
