@@ -1,7 +1,7 @@
-// What a node has on its disk: a journal, the snapshots, and the disks of its peers by name.
+// A locked directory whose files survive a crash: the journal of a document or a Raft node, and the files beside it.
 //
-// A file is replaced as a whole: written beside, synced, renamed, and the directory synced. Only the journal
-// grows; what a crash leaves of its last write, the kernel recognises.
+// A file is replaced atomically: written under a temporary name, synced, renamed, and the directory synced. Only the
+// journal is appended to. Its reader recognizes a torn last write.
 
 import { createHash, randomBytes } from "node:crypto";
 import { mkdir, open, readFile, readdir, rename, rm, truncate } from "node:fs/promises";
@@ -16,7 +16,7 @@ import { lock } from "./lock.js";
  * @typedef {{ record: Uint8Array, replaces?: boolean, done: () => unknown }} Write
  */
 
-const JOURNAL = "journal";
+export const JOURNAL = "journal";
 const SNAPSHOT = "snapshot-";
 /** Files that are not whole yet. */
 const BESIDE = "new-";
@@ -37,7 +37,7 @@ export class Directory {
   /** Bytes in the journal, with those that are being written. */
   size = 0;
 
-  /** @param {string} path @param {import("node:net").Server} held @param {(error: unknown) => void} fail */
+  /** @param {string} path @param {import("./lock.js").Lock} held @param {(error: unknown) => void} fail */
   constructor(path, held, fail) {
     this.#path = path;
     this.#lock = held;
@@ -48,16 +48,25 @@ export class Directory {
    * Takes a directory for this process, and creates it if there is none.
    *
    * @param {string} path
-   * @param {(error: unknown) => void} fail Told when a write fails. Nothing is written after it.
+   * @param {(error: unknown) => void} [fail] Called when a `write` fails. No later `write` is performed.
    */
-  static async open(path, fail) {
-    const created = await mkdir(path, { recursive: true });
-    // The names of new directories have to be durable, too.
-    for (let at = resolve(path); created && at.length >= created.length; at = dirname(at)) await sync(dirname(at));
-    const held = await lock(path);
-    const unfinished = (await readdir(path)).filter((name) => name.startsWith(BESIDE));
-    await Promise.all(unfinished.map((name) => rm(join(path, name))));
-    return new Directory(path, held, fail);
+  static async open(path, fail = () => {}) {
+    const absolute = resolve(path);
+    await create(absolute);
+    const held = await lock(absolute);
+    try {
+      const unfinished = (await readdir(absolute)).filter((name) => name.startsWith(BESIDE));
+      await Promise.all(unfinished.map((name) => rm(join(absolute, name), { force: true })));
+    } catch (error) {
+      await held.release();
+      throw error;
+    }
+    return new Directory(absolute, held, fail);
+  }
+
+  /** The absolute path. */
+  get path() {
+    return this.#path;
   }
 
   /** @returns {Promise<Buffer | undefined>} */
@@ -96,17 +105,32 @@ export class Directory {
       const writes = this.#writes.splice(0);
       const start = writes.findLastIndex((write) => write.replaces);
       const bytes = Buffer.concat(writes.slice(Math.max(start, 0)).map((write) => write.record));
-      if (start < 0) {
-        await this.#journal?.appendFile(bytes);
-        await this.#journal?.datasync();
-      } else {
-        await this.replace(JOURNAL, bytes);
-        await this.#journal?.close();
-        this.#journal = await open(join(this.#path, JOURNAL), "a");
-      }
+      await (start < 0 ? this.appendJournal(bytes) : this.replaceJournal(bytes));
       for (const write of writes) await write.done();
     }
     this.#writing = undefined;
+  }
+
+  /**
+   * Appends to the journal durably, for a caller that orders its own writes instead of using `write`. After a
+   * failure the end of the journal is unknown, so the next write must replace it.
+   *
+   * @param {Uint8Array} bytes
+   */
+  async appendJournal(bytes) {
+    await this.#journal?.appendFile(bytes);
+    await this.#journal?.datasync();
+  }
+
+  /**
+   * Replaces the journal atomically and durably, for a caller that orders its own writes.
+   *
+   * @param {Uint8Array} bytes
+   */
+  async replaceJournal(bytes) {
+    await this.replace(JOURNAL, bytes);
+    await this.#journal?.close();
+    this.#journal = await open(join(this.#path, JOURNAL), "a");
   }
 
   /**
@@ -125,13 +149,18 @@ export class Directory {
     const state = bytes.subarray(HASH_BYTES);
     if (createHash("sha256").update(state).digest().equals(bytes.subarray(0, HASH_BYTES))) return state;
     const file = join(this.#path, SNAPSHOT + index);
-    throw new QuorateError("bad-bytes", `${file} is damaged: remove this node from its group, and add a new one`);
+    throw new QuorateError(
+      "bad-bytes",
+      `${file} is damaged: remove this node from its group, and add a new one`,
+    );
   }
 
   /** Removes the snapshots before this one. @param {number} index */
   async forgetSnapshots(index) {
     const names = await readdir(this.#path);
-    const old = names.filter((name) => name.startsWith(SNAPSHOT) && Number(name.slice(SNAPSHOT.length)) < index);
+    const old = names.filter(
+      (name) => name.startsWith(SNAPSHOT) && Number(name.slice(SNAPSHOT.length)) < index,
+    );
     await Promise.all(old.map((name) => rm(join(this.#path, name), { force: true })));
   }
 
@@ -161,21 +190,43 @@ export class Directory {
     const beside = join(this.#path, BESIDE + randomBytes(6).toString("hex"));
     const file = await open(beside, "wx");
     try {
-      await file.writeFile(bytes);
-      await file.sync();
-    } finally {
-      await file.close();
+      try {
+        await file.writeFile(bytes);
+        await file.sync();
+      } finally {
+        await file.close();
+      }
+      await rename(beside, join(this.#path, name));
+    } catch (error) {
+      // On a full disk, the partial file holds the space that the next attempt needs.
+      await rm(beside, { force: true }).catch(() => {});
+      throw error;
     }
-    await rename(beside, join(this.#path, name));
     await sync(this.#path);
   }
 
-  /** Ends after the writes that are under way. */
+  /** Removes a file durably, if it exists. @param {string} name */
+  async remove(name) {
+    await rm(join(this.#path, name), { force: true });
+    await sync(this.#path);
+  }
+
+  /** Waits for the writes in flight and releases the lock. */
   async close() {
     await Promise.allSettled([this.#writing, ...this.#replacing]);
-    await this.#journal?.close();
-    this.#lock.close();
+    try {
+      await this.#journal?.close();
+    } finally {
+      await this.#lock.release();
+    }
   }
+}
+
+/** Creates a directory and its missing ancestors durably. @param {string} path An absolute path. */
+async function create(path) {
+  const first = await mkdir(path, { recursive: true });
+  if (first === undefined) return;
+  for (let at = path; at.length >= first.length; at = dirname(at)) await sync(dirname(at));
 }
 
 /** Makes the names in a directory durable. @param {string} path */
