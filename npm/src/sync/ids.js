@@ -1,68 +1,91 @@
-// The replica ids of sessions that have ended, for those that come.
+// The replica IDs of ended sessions, kept for new sessions to reuse.
 //
-// Each id that ever wrote stays in a document. So a session that ends names its last event, and another one goes on
-// from there: a document has as many ids as sessions wrote at one time. An id is off the disk before it is lent, and
-// one whose session breaks off is not used again, because that session may have written more than has arrived.
+// Every ID that ever wrote stays in a document. A session that ends therefore names its last event, and another
+// session continues from there. An ID is removed from the disk before it is lent. The ID of a session that breaks off
+// is never reused, because that session may have written more than has arrived.
+//
+// Losing an ID only costs a few bytes in the document, so disk errors are not reported here.
 
 import { stat } from "node:fs/promises";
 
-const FILE = "ids";
-/** More than these are not kept: so many sessions hardly write at one time. */
-const MOST = 1_000;
-/** The name of an event, such as `n5~12·17`. */
-const EVENT = /^n\d{1,20}(~\d{1,20})?·\d{1,16}$/;
+import { LAST_EVENT } from "./wire.js";
 
 /** @typedef {import("../disk/directory.js").Directory} Directory */
 
+export const IDS_FILE = "ids";
+const MOST_IDS = 1_000;
+
 export class Ids {
   #directory;
-  #place;
-  /** The last event of each, the longest unused first. @type {string[]} */
+  #inode;
+  /** The last event of each ID, the longest unused first. */
   #free;
-  /** Writes come one after the other: an older list must not replace a newer one. */
-  #written = Promise.resolve();
+  /** Whether the latest write succeeded. Writes run in order, so that an older list never replaces a newer one. */
+  #written = Promise.resolve(true);
+  #isWriteQueued = false;
+  #isClosed = false;
 
-  /** @param {Directory} directory @param {string} place @param {string[]} free */
-  constructor(directory, place, free) {
+  /**
+   * @param {Directory} directory
+   * @param {string} inode
+   * @param {string[]} free
+   */
+  constructor(directory, inode, free) {
     this.#directory = directory;
-    this.#place = place;
+    this.#inode = inode;
     this.#free = free;
   }
 
-  /** @param {Directory} directory @param {string} path */
-  static async open(directory, path) {
-    // In a copy of the directory they are worth nothing: the original lends them, too.
-    const place = `${(await stat(path, { bigint: true })).ino}`;
-    const [written, ...free] = `${(await directory.read(FILE)) ?? ""}`.split("\n");
-    return new Ids(directory, place, written === place ? free.filter((last) => EVENT.test(last)) : []);
+  /** @param {Directory} directory */
+  static async open(directory) {
+    // A copy of the directory has another inode. It must not lend the IDs that the original lends.
+    const inode = `${(await stat(directory.path, { bigint: true })).ino}`;
+    const text = await directory.read(IDS_FILE).catch(() => undefined);
+    const [written, ...free] = `${text ?? ""}`.split("\n");
+    return new Ids(directory, inode, written === inode ? free.filter((last) => LAST_EVENT.test(last)) : []);
   }
 
-  /** Resolves when what was taken and given so far is on the disk. */
+  /** Resolves when the writes for all calls of `take` and `give` so far have ended. */
   get saved() {
-    return this.#written;
+    return this.#written.then(() => {});
   }
 
-  /** Lends an id that no other session goes on from, if there is one. */
+  /** Lends an ID that no other session uses, if there is one. */
   async take() {
-    const last = this.#free.shift();
-    if (last) await this.#write();
-    return last;
+    const last = this.#isClosed ? undefined : this.#free.shift();
+    return last && (await this.#write()) ? last : undefined;
   }
 
   /**
-   * Takes the last event of a session that has ended.
+   * Keeps the ID of an ended session.
    *
-   * @param {string} last
+   * @param {string} last The last event of the session.
    */
   async give(last) {
-    if (!EVENT.test(last) || this.#free.length >= MOST || this.#free.includes(last)) return;
+    if (this.#isClosed || !LAST_EVENT.test(last)) return;
+    if (this.#free.length >= MOST_IDS || this.#free.includes(last)) return;
     this.#free.push(last);
     await this.#write();
   }
 
+  /** Waits for the writes in flight. Later calls of `take` and `give` have no effect. */
+  async close() {
+    this.#isClosed = true;
+    await this.#written;
+  }
+
   #write() {
-    const write = () => this.#directory.replace(FILE, [this.#place, ...this.#free].join("\n"));
-    this.#written = this.#written.then(write);
+    if (this.#isWriteQueued) return this.#written;
+    this.#isWriteQueued = true;
+    this.#written = this.#written.then(async () => {
+      this.#isWriteQueued = false;
+      try {
+        await this.#directory.replace(IDS_FILE, [this.#inode, ...this.#free].join("\n"));
+        return true;
+      } catch {
+        return false;
+      }
+    });
     return this.#written;
   }
 }

@@ -1,139 +1,239 @@
-// A document in the browser's own database.
+// `quorate/indexeddb`: stores a document in the browser's database.
 //
-// Every update is a record. When there are many, they are replaced by one that has everything; several tabs may do
-// all of this at the same time.
+// Each write adds a record, and several tabs may add records at the same time. A write starts at once, without
+// waiting for earlier ones, because a page that is closing can only finish what the browser already knows about.
 
-import { earlier } from "./earlier.js";
+import { QuorateError } from "../error.js";
+import { Backoff } from "./backoff.js";
+import { causedBy, handled, messageOf, notify, throwLater } from "./failures.js";
+import { addRecord, beginWrite, deleteRecords, mergeRecords, openDatabase, readRecords } from "./records.js";
+import { Writer } from "./writer.js";
 
 /** @typedef {import("../doc/doc.js").Doc} Doc */
+/** @typedef {BrowserStore} Store */
 
-const DATABASE = "quorate";
-const UPDATES = "updates";
-/** So many records are kept before they become one. */
-const RECORDS = 200;
+/** The records of a document are merged when there are more than this. */
+const MOST_RECORDS = 200;
 
 /**
- * Opens what is stored under a name into a document, and stores what is new from then on.
+ * Loads what is stored under a name into a document, and stores every later change there.
  *
  * @param {Doc} doc
  * @param {string} name
  * @param {object} [options]
- * @param {(error: unknown) => void} [options.onError] Something could not be stored: the disk is full, or the user
- *   forbids it. By default it is reported as an uncaught error.
+ * @param {(error: unknown) => void} [options.onError] Called with the browser's error after each failed write, for
+ *   example a `QuotaExceededError`. The write is retried until it succeeds. By default the error is uncaught.
+ * @returns {Promise<Store>}
  */
-export async function storeInBrowser(doc, name, { onError = report } = {}) {
-  const database = await open();
-  const store = new Store(doc, database, name, onError);
-  await store.load();
-  return store;
+export async function storeInBrowser(doc, name, { onError = throwLater } = {}) {
+  return BrowserStore.open(doc, name, onError);
 }
 
-class Store {
-  #doc;
-  #database;
+class BrowserStore {
   #name;
   #onError;
-  #end = () => {};
+  #writer;
+  #backoff = new Backoff(250, 30_000);
+  /** @type {IDBDatabase | undefined} */
+  #database;
+  /** A write that waits for the database to open again. @type {Promise<void> | undefined} */
+  #reopening;
+  /** Resolves when the writer knows the outcome of every write so far. */
+  #reported = Promise.resolve();
   #records = 0;
-  #writing = Promise.resolve();
+  #isScheduled = false;
+  /** @type {Promise<void> | undefined} */
+  #closed;
+  /** What `saved` returns after `close`. @type {Promise<void> | undefined} */
+  #lastSaved;
 
   /**
    * @param {Doc} doc
-   * @param {unknown} database An `IDBDatabase`, which only programs for browsers have a type for.
    * @param {string} name
    * @param {(error: unknown) => void} onError
    */
-  constructor(doc, database, name, onError) {
-    this.#doc = doc;
-    this.#database = /** @type {IDBDatabase} */ (database);
+  constructor(doc, name, onError) {
     this.#name = name;
     this.#onError = onError;
+    this.#writer = new Writer(doc, { layout: "records", onPending: () => this.#schedule(), origin: this });
   }
 
+  /**
+   * @param {Doc} doc
+   * @param {string} name
+   * @param {(error: unknown) => void} onError
+   */
+  static async open(doc, name, onError) {
+    const store = new BrowserStore(doc, name, onError);
+    try {
+      await store.load();
+    } catch (error) {
+      store.#writer.close();
+      store.#disconnect();
+      throw error;
+    }
+    globalThis.addEventListener?.("pagehide", store.#flush);
+    globalThis.document?.addEventListener?.("visibilitychange", store.#flush);
+    store.#flush();
+    return store;
+  }
+
+  /** Reads the stored records into the document. `storeInBrowser` has already done this once. */
   async load() {
-    const own = earlier(this.#doc);
-    if (own) this.#write(own);
-    // What changes while the database is read is stored too.
-    this.#end = this.#doc.on("update", (update, origin) => {
-      if (origin !== this) this.#write(update);
-    });
-    const updates = await done(this.#store("readonly").getAll(this.#range()));
-    this.#doc.transact(() => updates.forEach((update) => this.#doc.apply(update, this)), this);
-    this.#records = updates.length;
+    if (this.#closed) throw new QuorateError("closed", `the store "${this.#name}" is closed. Open it again.`);
+    const records = await readRecords(this.#database ?? (await this.#connect()), this.#name);
+    try {
+      this.#writer.loadRecords(records);
+    } catch (cause) {
+      if (!(cause instanceof QuorateError && cause.is("bad-bytes"))) throw cause;
+      const message =
+        `a record of "${this.#name}" in IndexedDB is damaged, or a newer version wrote it (${cause.message}). ` +
+        "Nothing was changed. Upgrade Quorate, or store the document under another name.";
+      throw causedBy("bad-bytes", message, cause);
+    }
+    this.#records = records.length;
   }
 
-  /** Resolves when all that was changed so far is stored. */
+  /**
+   * Resolves when every edit made so far is stored. Rejects with `storage-failed` if a write fails first; reading it
+   * again retries the write at once.
+   *
+   * @returns {Promise<void>}
+   */
   get saved() {
-    return this.#writing;
+    if (this.#lastSaved) return this.#lastSaved;
+    this.#schedule();
+    return this.#writer.saved;
   }
 
-  /** Ends it. What is stored stays. */
+  /** Writes the pending edits and stops storing. What is stored stays. A failure goes to `onError` and `saved`. */
   async close() {
-    this.#end();
-    await this.#writing;
-    this.#database.close();
+    await (this.#closed ??= this.#close());
   }
 
-  /** Ends it, and deletes what is stored. */
+  /** Stops storing, and deletes what is stored. */
   async delete() {
-    this.#end();
-    await this.#writing;
-    await done(this.#store("readwrite").delete(this.#range()));
-    this.#database.close();
+    await this.close();
+    const database = await openDatabase();
+    try {
+      await deleteRecords(beginWrite(database), this.#name);
+    } finally {
+      database.close();
+    }
   }
 
-  /** @param {Uint8Array} update */
-  #write(update) {
-    this.#writing = this.#writing
-      .then(async () => {
-        await done(this.#store("readwrite").add(update, [this.#name, Date.now(), Math.random()]));
-        if (++this.#records > RECORDS) await this.#merge();
-      })
-      .catch(this.#onError);
+  async #close() {
+    globalThis.removeEventListener?.("pagehide", this.#flush);
+    globalThis.document?.removeEventListener?.("visibilitychange", this.#flush);
+    // `close` may be called inside a step, whose edits are pending only when it ends.
+    await Promise.resolve();
+    this.#flush();
+    this.#lastSaved = this.#writer.saved;
+    this.#backoff.cancel();
+    await this.#reopening;
+    await this.#reported;
+    this.#writer.close();
+    this.#disconnect();
   }
 
-  /** Makes one record of all, with what other tabs have stored since. */
-  async #merge() {
-    const store = this.#store("readwrite");
-    const updates = await done(store.getAll(this.#range()));
-    for (const update of updates) this.#doc.apply(update, this);
-    store.delete(this.#range());
-    await done(store.add(this.#doc.deltaSince(), [this.#name, Date.now(), Math.random()]));
+  #schedule() {
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
+    queueMicrotask(() => {
+      this.#isScheduled = false;
+      this.#flush();
+    });
+  }
+
+  #flush = () => {
+    if (this.#lastSaved || this.#reopening || !this.#writer.isPending) return;
+    let transaction;
+    try {
+      transaction = this.#database && beginWrite(this.#database);
+    } catch {
+      // The browser has closed the connection without an event.
+      this.#connectionLost();
+    }
+    if (transaction) this.#write(transaction);
+    else this.#reopening = this.#reopenAndWrite();
+  };
+
+  async #reopenAndWrite() {
+    try {
+      this.#write(beginWrite(await this.#connect()));
+    } catch (error) {
+      if (this.#writer.next()) this.#report(Promise.reject(error));
+    } finally {
+      this.#reopening = undefined;
+    }
+  }
+
+  /** @param {IDBTransaction} transaction */
+  #write(transaction) {
+    const write = this.#writer.next();
+    if (!write) return;
+    this.#records = write.replaces ? 1 : this.#records + 1;
+    this.#report((write.replaces ? mergeRecords : addRecord)(transaction, this.#name, write.bytes));
+    if (this.#records <= MOST_RECORDS) return;
     this.#records = 1;
+    // The merge has its own transaction, so that neither its failure nor a closing page takes the write with it.
+    handled(this.#merge(transaction.db));
   }
 
-  #range() {
-    return IDBKeyRange.bound([this.#name], [this.#name, []]);
+  /** @param {IDBDatabase} database */
+  async #merge(database) {
+    await mergeRecords(beginWrite(database), this.#name);
   }
 
-  /** @param {IDBTransactionMode} mode */
-  #store(mode) {
-    return this.#database.transaction(UPDATES, mode).objectStore(UPDATES);
+  /**
+   * Passes the outcome of a write to the writer, after the outcomes of all earlier writes.
+   *
+   * @param {Promise<void>} outcome
+   */
+  #report(outcome) {
+    handled(outcome);
+    this.#reported = this.#reported
+      .then(() => outcome)
+      .then(
+        () => {
+          this.#writer.finish();
+          if (this.#writer.isPending) this.#schedule();
+          else this.#backoff.reset();
+        },
+        (error) => this.#failed(error),
+      );
   }
-}
 
-/** @returns {Promise<IDBDatabase>} */
-function open() {
-  const request = indexedDB.open(DATABASE, 1);
-  request.onupgradeneeded = () => request.result.createObjectStore(UPDATES);
-  return done(request);
-}
+  /** @param {unknown} cause */
+  #failed(cause) {
+    const isFull = /** @type {Error | undefined} */ (cause)?.name === "QuotaExceededError";
+    const advice = isFull ? "Free some of the site's storage." : "Check that the site may store data.";
+    const message = `cannot store "${this.#name}" in IndexedDB (${messageOf(cause)}). ${advice}`;
+    this.#writer.fail(causedBy("storage-failed", message, cause));
+    // After other errors, a connection may stay unusable without ever closing.
+    if (!isFull) this.#disconnect();
+    if (!this.#lastSaved) this.#backoff.schedule(this.#flush);
+    notify(this.#onError, cause);
+  }
 
-/**
- * @template R
- * @param {IDBRequest<R>} request
- * @returns {Promise<R>}
- */
-function done(request) {
-  return new Promise((resolve, reject) => {
-    request.onsuccess = () => resolve(request.result);
-    request.onerror = () => reject(request.error);
-  });
-}
+  async #connect() {
+    const database = await openDatabase();
+    this.#disconnect();
+    this.#database = database;
+    database.onclose = database.onversionchange = () => {
+      if (this.#database === database) this.#connectionLost();
+    };
+    return database;
+  }
 
-/** @param {unknown} error */
-function report(error) {
-  queueMicrotask(() => {
-    throw error;
-  });
+  /** The stored data may be gone too, so the whole document is written again. */
+  #connectionLost() {
+    this.#disconnect();
+    this.#writer.invalidate();
+  }
+
+  #disconnect() {
+    this.#database?.close();
+    this.#database = undefined;
+  }
 }

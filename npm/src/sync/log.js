@@ -1,138 +1,74 @@
-// The updates of a document in a directory, one after the other.
-//
-// A record is its length in four bytes, and an update, which has a checksum of its own. A crash may leave the last
-// one unfinished; anything else that cannot be read is damage, and the file stays as it is.
+// `quorate/directory`: stores a document in a directory.
 
-import { QuorateError } from "../error.js";
-import { Directory } from "../disk/directory.js";
-import { earlier } from "./earlier.js";
-import { Ids } from "./ids.js";
+import { access } from "node:fs/promises";
+import { join } from "node:path";
+
+import { Directory, JOURNAL } from "../disk/directory.js";
+import { init } from "../node.js";
+import { DirectoryLog } from "./directory-log.js";
+import { causedBy, messageOf, throwLater } from "./failures.js";
+import { IDS_FILE } from "./ids.js";
+import { recoverLog } from "./writer.js";
 
 /** @typedef {import("../doc/doc.js").Doc} Doc */
-
-/** A log becomes one record again when it is so many times as large, and at least so many bytes. */
-const GROWTH = 4;
-const SMALL = 1 << 18;
+/** @typedef {DirectoryLog} Log */
 
 /**
- * Opens what is stored in a directory into a document, and stores what is new from then on. One process may use a
- * directory at a time.
+ * @typedef {object} Recovery
+ * @property {number} records How many records were readable.
+ * @property {number} dependent How many of them build on a lost record.
+ * @property {number} unreadableBytes
+ * @property {string} backup The path of the unchanged copy of the damaged log.
+ */
+
+/**
+ * Loads what a directory holds into a document, and stores every later change there. Only one process can use a
+ * directory at a time. A damaged log rejects with `bad-bytes` and is left unchanged: see `recoverDirectory`.
  *
  * @param {Doc} doc
- * @param {string} dir It is created if there is none.
+ * @param {string} dir It is created if it does not exist.
  * @param {object} [options]
- * @param {(error: unknown) => void} [options.onError] Nothing is stored after an error of the disk. By default it
- *   ends the process, as an uncaught error does.
- * @param {boolean} [options.lendsIds] Leaves the replica ids of sessions that have ended to clients. Otherwise the
- *   document goes on under one of them, so that it gets no further id each time that the program starts.
+ * @param {(error: unknown) => void} [options.onError] Called with the system's error after each failed write. The
+ *   write is retried until it succeeds. By default the error is uncaught and ends the process.
+ * @param {boolean} [options.lendsIds] Leaves the replica IDs of ended sessions to clients. Otherwise the document
+ *   continues under one of them, so that it does not gain an ID each time the program starts.
+ * @returns {Promise<Log>}
  */
-export async function storeInDirectory(doc, dir, { onError = report, lendsIds = false } = {}) {
-  const directory = await Directory.open(dir, onError);
-  try {
-    const log = await Log.open(doc, dir, directory);
-    const last = lendsIds ? undefined : await log.ids.take();
-    if (last && !doc.takeOver(last)) await log.ids.give(last);
-    return log;
-  } catch (error) {
-    await directory.close();
-    throw error;
-  }
+export async function storeInDirectory(doc, dir, { onError = throwLater, lendsIds = false } = {}) {
+  return DirectoryLog.open(doc, await Directory.open(dir), { onError, lendsIds });
 }
 
-class Log {
-  #doc;
-  #directory;
-  #end;
-  #whole;
-  #saved = Promise.resolve();
-
-  /**
-   * @param {Doc} doc @param {Directory} directory @param {Ids} ids
-   * @param {number} whole Bytes of the last record with everything.
-   */
-  constructor(doc, directory, ids, whole) {
-    this.#doc = doc;
-    this.#directory = directory;
-    /** The replica ids of sessions that have ended. */
-    this.ids = ids;
-    this.#whole = whole;
-    this.#end = doc.on("update", (update, origin) => {
-      if (origin !== this) this.#write(update);
-    });
-  }
-
-  /** @param {Doc} doc @param {string} dir @param {Directory} directory */
-  static async open(doc, dir, directory) {
-    const bytes = (await directory.readJournal()) ?? Buffer.alloc(0);
-    const records = [...split(bytes)];
-    const own = earlier(doc);
-    let whole = 0;
-    doc.transact(() => {
-      records.forEach(({ update, end }, index) => {
-        try {
-          doc.apply(update);
-          whole = end;
-        } catch (cause) {
-          // A file system may have the length of a last write, and not what was written.
-          if (index === records.length - 1) return;
-          const message = `the log in ${dir} is damaged at byte ${whole}: ${cause}`;
-          throw new QuorateError("bad-bytes", message, undefined, undefined, { cause });
-        }
-      });
-    });
-    await directory.continueJournal(whole);
-    const ids = await Ids.open(directory, dir);
-    const log = new Log(doc, directory, ids, records[0]?.end ?? 0);
-    if (own) log.#write(own);
-    return log;
-  }
-
-  /** Resolves when all that was changed so far is on the disk. */
-  get saved() {
-    return this.#saved;
-  }
-
-  /** Ends it after the writes that are under way. */
-  async close() {
-    this.#end();
-    const last = this.#doc.handOver();
-    try {
-      if (last) await this.ids.give(last);
-      await this.ids.saved;
-    } finally {
-      await this.#directory.close();
-    }
-  }
-
-  /** @param {Uint8Array} update */
-  #write(update) {
-    const replaces = this.#directory.size + update.length > Math.max(GROWTH * this.#whole, SMALL);
-    const record = framed(replaces ? /** @type {Uint8Array} */ (this.#doc.deltaSince()) : update);
-    if (replaces) this.#whole = record.length;
-    this.#saved = new Promise((done) => this.#directory.write({ record, replaces, done: () => done() }));
-  }
-}
-
-/** @param {Uint8Array} update */
-function framed(update) {
-  const length = Buffer.alloc(4);
-  length.writeUInt32LE(update.length);
-  return Buffer.concat([length, update]);
-}
-
-/** The records that are as long as they say. @param {Buffer} bytes */
-function* split(bytes) {
-  for (let at = 0; at + 4 <= bytes.length;) {
-    const end = at + 4 + bytes.readUInt32LE(at);
-    if (end > bytes.length) return;
-    yield { update: bytes.subarray(at + 4, end), end };
-    at = end;
-  }
-}
-
-/** @param {unknown} error */
-function report(error) {
-  queueMicrotask(() => {
-    throw error;
+/**
+ * Replaces a damaged log with one that holds its readable records, and keeps a copy of the damaged file. The
+ * document must not be open.
+ *
+ * @param {string} dir
+ * @param {object} [options]
+ * @param {boolean} [options.reapply] Whether edits that build on a lost record are made again under a new replica
+ *   ID. `true` by default.
+ * @returns {Promise<Recovery>}
+ */
+export async function recoverDirectory(dir, { reapply = true } = {}) {
+  await init();
+  await access(join(dir, JOURNAL)).catch((cause) => {
+    const advice = "Pass the directory of one document.";
+    throw causedBy(
+      "bad-argument",
+      `there is no log to recover in ${dir} (${messageOf(cause)}). ${advice}`,
+      cause,
+    );
   });
+  const directory = await Directory.open(dir);
+  try {
+    const damaged = (await directory.readJournal()) ?? new Uint8Array();
+    const { log, ...counts } = recoverLog(damaged, reapply);
+    const backup = `${JOURNAL}.damaged-${new Date().toISOString().replace(/[-:.]/g, "")}`;
+    await directory.replace(backup, damaged);
+    // The lost records may hold events of these IDs.
+    await directory.remove(IDS_FILE);
+    await directory.replace(JOURNAL, log);
+    return { ...counts, backup: join(directory.path, backup) };
+  } finally {
+    await directory.close();
+  }
 }

@@ -1,31 +1,39 @@
-// A document and its server, over a WebSocket that may break at any time.
+// `quorate/websocket`: keeps a document in sync with a server, across interruptions.
 
+import { sessionOf } from "../doc/session.js";
 import { QuorateError } from "../error.js";
-import { Exchange } from "./exchange.js";
+import { Attempt } from "./attempt.js";
+import { Backoff } from "./backoff.js";
+import { handled, notify } from "./failures.js";
+import { IDS, LAST_EVENT } from "./wire.js";
+
+export { IDS, REFUSED } from "./wire.js";
 
 /** @typedef {"connecting" | "open" | "closed"} Status */
-
-/** The server closes with this code if it does not let a client in: trying again would not help. */
-export const REFUSED = 4401;
-
-/** A server says this if it hands on the replica ids of sessions that have ended, and a client if it wants one. */
-export const IDS = "ids";
-
-/** The first pause before another attempt, and the longest. */
-const PAUSES_MS = [250, 30_000];
-/** A server says something at least every 20 seconds. */
-const SILENT_MS = 45_000;
+/** @typedef {ServerConnection} Connection */
 
 /**
- * Keeps a document equal with that of a server, and with those of all others there. After an interruption it
- * connects again, and both sides get what they missed.
+ * @typedef {object} ConnectOptions
+ * @property {string | (() => string | Promise<string>)} [token] What the server asks for. A function is called
+ *   before each attempt to connect.
+ * @property {(status: Status, error?: QuorateError) => void} [onStatus] `closed` comes with an error if the reason
+ *   is known.
+ * @property {any} [WebSocket] Another implementation. Before Node 22, pass the class from the package `ws`.
+ */
+
+/** @typedef {{ resolve: (value: undefined) => void, reject: (error: unknown) => void }} Waiter */
+
+/** The pauses start short again only after a connection has stayed in sync for this long. */
+const STABLE_MS = 5_000;
+
+/**
+ * Keeps a document in sync with a server and its other clients. After an interruption it connects again, and both
+ * sides receive what they missed.
  *
  * @param {import("../doc/doc.js").Doc} doc
- * @param {string} url Such as `wss://example.org/packing-list`: the path names the document.
- * @param {object} [options]
- * @param {string} [options.token] What the server asks for.
- * @param {(status: Status, error?: QuorateError) => void} [options.onStatus] With an error if the server refused.
- * @param {any} [options.WebSocket] Another implementation: the class of the package `ws` for Node before 22.
+ * @param {string} url Such as `wss://example.org/packing-list`. The path names the document.
+ * @param {ConnectOptions} [options]
+ * @returns {Connection}
  */
 export function connect(
   doc,
@@ -33,132 +41,222 @@ export function connect(
   { token = "", onStatus = () => {}, WebSocket = globalThis.WebSocket } = {},
 ) {
   if (!WebSocket) {
-    throw new QuorateError(
-      "bad-argument",
-      "there is no WebSocket here: give `options.WebSocket`, from the package `ws`",
-    );
+    const message =
+      "this runtime has no WebSocket. Pass the class from the package `ws` as `options.WebSocket`.";
+    throw new QuorateError("bad-argument", message);
   }
-  return new Connection(doc, url, token, onStatus, WebSocket);
+  return new ServerConnection(doc, url, { token, onStatus, WebSocket });
 }
 
-class Connection {
+class ServerConnection {
   #doc;
   #url;
-  #token;
-  #onStatus;
-  #WebSocket;
-  /** @type {WebSocket | undefined} */
-  #socket;
+  #options;
+  #backoff = new Backoff(250, 30_000);
+  /** @type {Attempt | undefined} */
+  #attempt;
   /** @type {ReturnType<typeof setTimeout> | undefined} */
-  #timer;
-  #pause = PAUSES_MS[0] ?? 0;
-  #isClosed = false;
-  /** Whether the server hands on replica ids, and whether it was asked for one. */
-  #ids = { areHandedOn: false, areAsked: false };
-  /** @type {() => void} */
-  #isSynced = () => {};
-  /** Resolves when this side and the server have told each other everything for the first time. */
-  synced = new Promise((resolve) => (this.#isSynced = () => resolve(undefined)));
+  #stableTimer;
+  /** Why the connection has ended for good. @type {QuorateError | undefined} */
+  #ended;
+  /** @type {Waiter | undefined} */
+  #firstSync;
+  /** The promises of `saved` that have not settled. @type {Set<Waiter>} */
+  #unsaved = new Set();
+  /** Of the current attempt: whether the sides have been equal, and whether the server lends replica IDs. */
+  #server = { isSynced: false, lendsIds: false };
+  #hasAskedForId = false;
+  /** A replica ID that was lent before the document had everything written under it. @type {string | undefined} */
+  #lentId;
+
+  /**
+   * Resolves when this side and the server are equal for the first time, and the server has stored the result.
+   * Rejects if the server refuses the client for good, the document is `too-large`, or `close` is called first.
+   *
+   * @type {Promise<void>}
+   */
+  synced = handled(new Promise((resolve, reject) => (this.#firstSync = { resolve, reject })));
 
   /**
    * @param {import("../doc/doc.js").Doc} doc
    * @param {string} url
-   * @param {string} token
-   * @param {(status: Status, error?: QuorateError) => void} onStatus
-   * @param {any} WebSocket
+   * @param {Required<ConnectOptions>} options
    */
-  constructor(doc, url, token, onStatus, WebSocket) {
+  constructor(doc, url, options) {
     this.#doc = doc;
     this.#url = url;
-    this.#token = token;
-    this.#onStatus = onStatus;
-    this.#WebSocket = WebSocket;
-    globalThis.addEventListener?.("online", this.#atOnce);
-    globalThis.addEventListener?.("pagehide", this.#handOver);
+    this.#options = options;
+    for (const [type, listener] of this.#pageEvents) globalThis.addEventListener?.(type, listener);
     this.#open();
+    // An invalid URL is thrown to the caller if it is noticed at once.
+    if (this.#ended?.is("bad-argument")) throw this.#ended.cause;
   }
 
-  /** Ends it, and does not connect again. */
+  /**
+   * Resolves when every edit made so far is on the server's disk, however many reconnects that takes. Rejects like
+   * `synced`, and with `unsupported` if the server is too old to acknowledge edits.
+   *
+   * @returns {Promise<void>}
+   */
+  get saved() {
+    return handled(
+      new Promise((resolve, reject) => {
+        if (this.#ended) throw this.#ended;
+        const waiter = { resolve, reject };
+        this.#unsaved.add(waiter);
+        if (this.#server.isSynced) this.#confirm([waiter]);
+      }),
+    );
+  }
+
+  /** Sends the edits that are still waiting, closes the connection, and does not connect again. */
   close() {
-    this.#isClosed = true;
-    clearTimeout(this.#timer);
-    globalThis.removeEventListener?.("online", this.#atOnce);
-    globalThis.removeEventListener?.("pagehide", this.#handOver);
+    if (this.#ended) return;
+    const advice = "Await `synced` or `saved` before you call close().";
+    this.#end(new QuorateError("closed", `the connection to ${this.#url} was closed. ${advice}`));
     this.#handOver();
-    this.#socket?.close();
+    this.#attempt?.close();
   }
 
-  /** Gives the replica id back at the end of the session: the server has everything that was written under it. */
-  #handOver = () => {
-    if (!this.#ids.areHandedOn || this.#socket?.readyState !== 1) return;
-    const last = this.#doc.handOver();
-    if (last) this.#socket.send(last);
-    this.#ids.areAsked = false;
-  };
-
-  /** @param {WebSocket} socket @param {string} text */
-  async #hear(socket, text) {
-    if (text === IDS) {
-      this.#ids.areHandedOn = true;
-      if (!this.#ids.areAsked) socket.send(IDS);
-      this.#ids.areAsked = true;
-      return;
-    }
-    // Not before all is here that was written under it.
-    await this.synced;
-    if (!this.#doc.takeOver(text) && socket.readyState === 1) socket.send(text);
-  }
-
-  #atOnce = () => {
-    if (this.#socket) return;
-    clearTimeout(this.#timer);
-    this.#open();
-  };
+  /** @type {[string, (event: any) => void][]} */
+  #pageEvents = [
+    ["online", () => this.#retryNow()],
+    [
+      "pagehide",
+      () => {
+        this.#attempt?.link?.leave();
+        this.#handOver();
+      },
+    ],
+    [
+      "pageshow",
+      ({ persisted }) => {
+        if (!persisted) return;
+        this.#attempt?.link?.start();
+        this.#askForId();
+        this.#retryNow();
+      },
+    ],
+  ];
 
   #open() {
-    this.#onStatus("connecting");
-    const socket = new this.#WebSocket(this.#url);
-    socket.binaryType = "arraybuffer";
-    this.#socket = socket;
-    /** @type {Exchange | undefined} */
-    let exchange;
-    /** @type {ReturnType<typeof setTimeout> | undefined} */
-    let silence;
-    const listen = () => {
-      clearTimeout(silence);
-      silence = setTimeout(() => socket.close(), SILENT_MS);
-    };
-    socket.onopen = () => {
-      socket.send(this.#token);
-      exchange = new Exchange(this.#doc, (message) => socket.readyState === 1 && socket.send(message), {
-        heard: this.#isSynced,
-      });
-      exchange.start();
-      listen();
-      this.#pause = PAUSES_MS[0] ?? 0;
-      this.#onStatus("open");
-    };
-    socket.onmessage = (/** @type {{ data: ArrayBuffer | string }} */ { data }) => {
-      listen();
-      if (typeof data === "string") this.#hear(socket, data);
-      else if (data.byteLength > 0) exchange?.receive(new Uint8Array(data));
-    };
-    // What went wrong is told by the event that follows.
-    socket.onerror = () => {};
-    socket.onclose = (/** @type {{ code: number, reason: string }} */ { code, reason }) => {
-      clearTimeout(silence);
-      exchange?.close();
-      this.#socket = undefined;
-      if (code === REFUSED) {
-        this.#isClosed = true;
-        this.#onStatus("closed", new QuorateError("refused", `${this.#url}: ${reason}`));
-        return;
-      }
-      this.#onStatus("closed");
-      if (this.#isClosed) return;
-      // Not all clients at the same moment, after a restart of the server.
-      this.#timer = setTimeout(() => this.#open(), this.#pause * (0.5 + Math.random()));
-      this.#pause = Math.min(this.#pause * 2, PAUSES_MS[1] ?? 0);
-    };
+    const { token, onStatus, WebSocket } = this.#options;
+    const attempt = new Attempt(this.#doc, this.#url, this, {
+      opened: () => notify(onStatus, "open"),
+      synced: (isStored) => this.#synced(isStored),
+      text: (text) => this.#receiveText(text),
+      closed: (error, isFinal) => this.#closed(error, isFinal),
+    });
+    this.#attempt = attempt;
+    notify(onStatus, "connecting");
+    attempt.start(WebSocket, token);
+  }
+
+  #retryNow() {
+    if (this.#attempt) return;
+    this.#backoff.cancel();
+    this.#open();
+  }
+
+  /** @param {boolean} isStored */
+  #synced(isStored) {
+    this.#server.isSynced = true;
+    this.#stableTimer = setTimeout(() => this.#backoff.reset(), STABLE_MS);
+    this.#takeOver();
+    this.#firstSync?.resolve(undefined);
+    if (this.#unsaved.size === 0) return;
+    if (isStored) this.#confirm([...this.#unsaved]);
+    else this.#settle([...this.#unsaved], false);
+  }
+
+  /**
+   * If the attempt ends first, the waiters stay for the next one.
+   *
+   * @param {Waiter[]} waiters
+   */
+  #confirm(waiters) {
+    this.#attempt?.link?.confirm().then(
+      (isStored) => this.#settle(waiters, isStored),
+      () => {},
+    );
+  }
+
+  /**
+   * @param {Waiter[]} waiters
+   * @param {boolean} isStored
+   */
+  #settle(waiters, isStored) {
+    const message = `the server at ${this.#url} does not acknowledge edits. Upgrade it to use \`saved\`.`;
+    for (const waiter of waiters) {
+      this.#unsaved.delete(waiter);
+      if (isStored) waiter.resolve(undefined);
+      else waiter.reject(new QuorateError("unsupported", message));
+    }
+  }
+
+  /**
+   * @param {QuorateError | undefined} error
+   * @param {boolean} isFinal
+   */
+  #closed(error, isFinal) {
+    this.#attempt = undefined;
+    this.#server = { isSynced: false, lendsIds: false };
+    clearTimeout(this.#stableTimer);
+    if (error && isFinal) this.#end(error);
+    else if (error?.is("too-large")) this.#rejectAll(error);
+    if (!this.#ended) this.#backoff.schedule(() => this.#open());
+    if (error) notify(this.#options.onStatus, "closed", error);
+    else notify(this.#options.onStatus, "closed");
+  }
+
+  /** @param {QuorateError} error */
+  #end(error) {
+    this.#ended ??= error;
+    this.#backoff.cancel();
+    clearTimeout(this.#stableTimer);
+    for (const [type, listener] of this.#pageEvents) globalThis.removeEventListener?.(type, listener);
+    this.#rejectAll(error);
+  }
+
+  /** @param {QuorateError} error */
+  #rejectAll(error) {
+    this.#firstSync?.reject(error);
+    for (const { reject } of this.#unsaved) reject(error);
+    this.#unsaved.clear();
+  }
+
+  /** @param {string} text */
+  #receiveText(text) {
+    if (text === IDS) {
+      this.#server.lendsIds = true;
+      this.#askForId();
+    } else if (LAST_EVENT.test(text)) {
+      this.#lentId = text;
+      if (this.#server.isSynced) this.#takeOver();
+    }
+  }
+
+  #askForId() {
+    if (!this.#server.lendsIds || this.#hasAskedForId) return;
+    this.#hasAskedForId = true;
+    this.#attempt?.sendText(IDS);
+  }
+
+  /** Continues under the lent replica ID, or returns it. */
+  #takeOver() {
+    const last = this.#lentId;
+    this.#lentId = undefined;
+    if (last && (sessionOf(this.#doc).isFreed || !this.#doc.takeOver(last))) this.#attempt?.sendText(last);
+  }
+
+  /** Sends what is waiting, and then returns the replica ID, which is useful only with every event under it. */
+  #handOver() {
+    const attempt = this.#attempt;
+    if (!attempt?.link || !attempt.isOpen) return;
+    attempt.link.flush({ force: true });
+    if (!this.#server.lendsIds || !attempt.link.isDrained || sessionOf(this.#doc).isFreed) return;
+    for (const last of [this.#doc.handOver(), this.#lentId]) if (last) attempt.sendText(last);
+    this.#lentId = undefined;
+    this.#hasAskedForId = false;
   }
 }

@@ -1,0 +1,123 @@
+// What the tests of transports and storage share.
+
+import { EventEmitter, once } from "node:events";
+import { mkdtemp, open, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+
+import { Doc } from "quorate";
+import { serveDocuments } from "quorate/server";
+import { connect } from "quorate/websocket";
+import { WebSocket } from "ws";
+
+export const TOKEN = "sixteen letters!";
+
+const cleanups = new WeakMap();
+
+/** Runs `cleanup` when the test ends, before the cleanups that were registered earlier. */
+export function defer(t, cleanup) {
+  if (!cleanups.has(t)) {
+    cleanups.set(t, []);
+    t.after(async () => {
+      for (const each of cleanups.get(t).reverse()) await each();
+    });
+  }
+  cleanups.get(t).push(cleanup);
+}
+
+export async function scratch(t) {
+  const dir = await mkdtemp(join(tmpdir(), "quorate-"));
+  defer(t, () => rm(dir, { recursive: true }));
+  return dir;
+}
+
+/** A list that can be awaited. */
+export class Recorder {
+  all = [];
+  #events = new EventEmitter();
+  add = (value) => {
+    this.all.push(value);
+    this.#events.emit("added");
+  };
+
+  /** The first value, past or future, that satisfies the predicate. */
+  async find(predicate = () => true) {
+    while (!this.all.some(predicate)) await once(this.#events, "added");
+    return this.all.find(predicate);
+  }
+}
+
+/** Starts a server that closes with the test. Its warnings are in `warnings`. */
+export async function serve(t, options = {}) {
+  const dir = options.dir ?? (await scratch(t));
+  const warnings = new Recorder();
+  const server = await serveDocuments({ token: TOKEN, port: 0, warn: warnings.add, ...options, dir });
+  defer(t, () => server.close().catch(() => {}));
+  return Object.assign(server, { dir, warnings });
+}
+
+/** Connects a client that closes with the test. */
+export function visit(t, { port }, path, { doc = new Doc(), ...options } = {}) {
+  const [statuses, errors] = [new Recorder(), new Recorder()];
+  const onStatus = (status, error) => {
+    statuses.add(status);
+    if (error) errors.add(error);
+  };
+  const connection = connect(doc, `ws://127.0.0.1:${port}${path}`, {
+    token: TOKEN,
+    WebSocket,
+    onStatus,
+    ...options,
+  });
+  defer(t, () => connection.close());
+  return { doc, connection, statuses, errors };
+}
+
+/** Opens a plain WebSocket. `closed` resolves with the close code. */
+export async function dial(t, { port }, path, options) {
+  const socket = new WebSocket(`ws://127.0.0.1:${port}${path}`, options).on("error", () => {});
+  const messages = new Recorder();
+  socket.on("message", messages.add);
+  const closed = new Promise((resolve) => socket.on("close", resolve));
+  defer(t, () => socket.terminate());
+  await once(socket, "open");
+  return Object.assign(socket, { closed, messages });
+}
+
+/** Resolves when a document satisfies a condition. */
+export function until(doc, condition) {
+  return new Promise((resolve) => {
+    const check = () => condition() && resolve();
+    doc.on("update", check);
+    check();
+  });
+}
+
+export async function fileHandlePrototype() {
+  const handle = await open(tmpdir(), "r");
+  await handle.close();
+  return Object.getPrototypeOf(handle);
+}
+
+/** Makes every write of this process stop halfway with ENOSPC. Returns the function that frees the disk. */
+export async function fillDisk(t) {
+  const prototype = await fileHandlePrototype();
+  async function fail(data) {
+    await this.write(Buffer.from(data).subarray(0, data.length >> 1));
+    throw Object.assign(new Error("ENOSPC: no space left on device"), { code: "ENOSPC" });
+  }
+  const mocks = ["appendFile", "writeFile"].map((name) => t.mock.method(prototype, name, fail));
+  const free = () => mocks.forEach(({ mock }) => mock.restore());
+  defer(t, free);
+  return free;
+}
+
+/** Gives this process the `addEventListener` of a page. Returns the function that fires an event. */
+export function fakePage(t) {
+  const page = new EventTarget();
+  for (const name of ["addEventListener", "removeEventListener"]) {
+    globalThis[name] = page[name].bind(page);
+    defer(t, () => delete globalThis[name]);
+  }
+  return (type, properties) => page.dispatchEvent(Object.assign(new Event(type), properties));
+}

@@ -1,0 +1,119 @@
+// A document in IndexedDB: closing pages, a full quota, a closed database, and compaction.
+
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import { before, test } from "node:test";
+
+import { forceCloseDatabase } from "fake-indexeddb";
+import "fake-indexeddb/auto";
+import { Doc, init } from "quorate";
+import { storeInBrowser } from "quorate/indexeddb";
+
+import { Recorder, fakePage } from "../hosts.js";
+
+before(() => init());
+
+async function read(name) {
+  const doc = new Doc();
+  await (await storeInBrowser(doc, name)).close();
+  return doc.toJSON();
+}
+
+function resultOf(request) {
+  return new Promise((resolve) => (request.onsuccess = () => resolve(request.result)));
+}
+
+/** Makes one request on the object store, as another tab would. */
+async function inOtherTab(request) {
+  const database = await resultOf(indexedDB.open("quorate"));
+  const result = await resultOf(request(database.transaction("updates", "readwrite").objectStore("updates")));
+  database.close();
+  return result;
+}
+
+const recordsOf = (name) => inOtherTab((store) => store.getAll(IDBKeyRange.bound([name], [name, []])));
+
+async function writeRecords(doc, store, count) {
+  for (let key = 0; key < count; key++) {
+    doc.map("m").set(`${key}`, key);
+    await store.saved;
+  }
+}
+
+test("writes start at once, without waiting for earlier ones, and on pagehide", async (t) => {
+  const [fire, doc] = [fakePage(t), new Doc()];
+  const store = await storeInBrowser(doc, "burst");
+  const { mock } = t.mock.method(IDBDatabase.prototype, "transaction");
+  for (let key = 0; key < 50; key++) doc.map("m").set(`${key}`, key);
+  await undefined;
+  assert.equal(mock.callCount(), 1);
+  assert.deepEqual(mock.calls[0].arguments[2], { durability: "strict" });
+  doc.map("m").set("last", 1);
+  fire("pagehide");
+  assert.equal(mock.callCount(), 2);
+  await store.close();
+  await store.saved;
+  assert.deepEqual(await read("burst"), doc.toJSON());
+});
+
+test("a transaction that aborts after its request succeeded is an error, and is made up for", async (t) => {
+  const [doc, errors] = [new Doc(), new Recorder()];
+  const store = await storeInBrowser(doc, "quota", { onError: errors.add });
+  const { add } = IDBObjectStore.prototype;
+  const mocks = [
+    t.mock.method(IDBTransaction.prototype, "commit", () => {}),
+    t.mock.method(IDBObjectStore.prototype, "add", function (...values) {
+      add.apply(this, values).onsuccess = () => this.transaction.abort();
+    }),
+  ];
+  doc.map("m").set("lost", 1);
+  await assert.rejects(store.saved, { code: "storage-failed" });
+  assert.equal((await errors.find()).name, "AbortError");
+  for (const { mock } of mocks) mock.restore();
+  doc.map("m").set("later", 1);
+  await store.saved;
+  assert.deepEqual(await read("quota"), { m: { later: 1, lost: 1 } });
+  await store.close();
+});
+
+const LOSSES = {
+  "closed by the browser": async (database) => {
+    const closed = once(database, "close");
+    forceCloseDatabase(database);
+    await closed;
+  },
+  "closed without an event": (database) => database.close(),
+  "deleted by another tab": () => resultOf(indexedDB.deleteDatabase("quorate")),
+};
+
+for (const [name, lose] of Object.entries(LOSSES)) {
+  test(`a database that is ${name} is opened again and gets the whole document`, async (t) => {
+    const doc = new Doc();
+    const { mock } = t.mock.method(IDBDatabase.prototype, "transaction");
+    const store = await storeInBrowser(doc, name);
+    await writeRecords(doc, store, 1);
+    await inOtherTab((records) => records.clear());
+    await lose(mock.calls[0].this);
+    doc.map("m").set("after", 1);
+    await store.saved;
+    assert.deepEqual(await read(name), { m: { 0: 0, after: 1 } });
+    await store.close();
+  });
+}
+
+test("many records are merged, but never with one that is unreadable", async () => {
+  const doc = new Doc();
+  const store = await storeInBrowser(doc, "many");
+  await writeRecords(doc, store, 205);
+  assert.ok((await recordsOf("many")).length < 10);
+  assert.deepEqual(await read("many"), doc.toJSON());
+
+  const unreadable = Uint8Array.of(255, 255, 255);
+  await inOtherTab((records) => records.add(unreadable, ["many", 0, 0]));
+  await writeRecords(doc, store, 205);
+  await store.close();
+  assert.deepEqual((await recordsOf("many"))[0], unreadable);
+  await assert.rejects(read("many"), { code: "bad-bytes", message: /"many"/ });
+  await store.delete();
+  assert.deepEqual(await recordsOf("many"), []);
+});

@@ -1,0 +1,206 @@
+// The client of a document server: its promises, its retries, and its timeouts.
+
+import assert from "node:assert/strict";
+import { before, test } from "node:test";
+
+import { Doc, init } from "quorate";
+import { connect } from "quorate/websocket";
+import { WebSocket } from "ws";
+
+import { Recorder, TOKEN, fakePage, serve, until, visit } from "../hosts.js";
+
+before(() => init());
+
+const turn = () => new Promise(setImmediate);
+
+/** A client with mock timers, no jitter, and sockets that the test drives. */
+function scripted(t, options) {
+  t.mock.timers.enable({ apis: ["setTimeout"] });
+  t.mock.method(Math, "random", () => 0.5);
+  const sockets = [];
+  class Scripted {
+    readyState = 0;
+    bufferedAmount = 0;
+    sent = [];
+    constructor() {
+      options?.onCreate?.();
+      sockets.push(this);
+    }
+    send(message) {
+      this.sent.push(message);
+    }
+    close() {
+      this.readyState = 2;
+    }
+    open() {
+      this.readyState = 1;
+      this.onopen();
+    }
+    /** Opens, and answers as a server of version 0.1.0 with an empty document. */
+    async sync() {
+      this.open();
+      this.onmessage({ data: Uint8Array.of(2, ...new Doc().version()).buffer });
+      await turn();
+    }
+    drop(code, reason = "") {
+      this.readyState = 3;
+      this.onclose({ code, reason });
+    }
+  }
+  /** Advances the clock to the next attempt, and returns how far. */
+  const pause = () => {
+    let ms = 0;
+    for (const { length } = sockets; sockets.length === length && ms < 100_000; ms += 250)
+      t.mock.timers.tick(250);
+    return ms;
+  };
+  return { sockets, pause, ...visit(t, { port: 1 }, "/trip", { WebSocket: Scripted, ...options }) };
+}
+
+test("pauses grow while the server accepts and then refuses, and shrink after a sync that held", async (t) => {
+  const { sockets, pause, errors } = scripted(t);
+  const pauses = [];
+  for (const code of [1006, 1008, 1009, 1011, 1013, 4408, 4413, 4507, 4409]) {
+    await sockets.at(-1).sync();
+    sockets.at(-1).drop(code);
+    pauses.push(pause());
+  }
+  assert.deepEqual(pauses, [250, 500, 1_000, 2_000, 4_000, 8_000, 16_000, 30_000, 30_000]);
+  assert.equal(
+    errors.all.map(({ code }) => code).join(" "),
+    "bad-bytes too-large unavailable unavailable unavailable too-large storage-failed sync-stuck",
+  );
+  await sockets.at(-1).sync();
+  t.mock.timers.tick(5_000);
+  sockets.at(-1).drop(1006);
+  assert.equal(pause(), 250);
+});
+
+test("a socket that never opens or falls silent is given up without a close handshake", async (t) => {
+  const { sockets, pause, errors } = scripted(t);
+  assert.equal(Math.floor(pause() / 1_000), 30);
+  await sockets[1].sync();
+  t.mock.timers.tick(44_000);
+  sockets[1].onmessage({ data: new ArrayBuffer(0) });
+  assert.equal(Math.floor(pause() / 1_000), 45);
+  assert.deepEqual([errors.all.length, sockets[0].readyState, sockets[1].readyState], [2, 2, 2]);
+});
+
+test("a refusal is final, and rejects both promises", async (t) => {
+  const fire = fakePage(t);
+  const { sockets, pause, connection } = scripted(t);
+  const { saved } = connection;
+  sockets[0].open();
+  sockets[0].drop(4401, "the token is wrong");
+  for (const promise of [connection.synced, saved, connection.saved]) {
+    await assert.rejects(promise, { code: "refused", message: /token is wrong/ });
+  }
+  fire("online");
+  pause();
+  assert.equal(sockets.length, 1);
+});
+
+test("a message of a newer format ends the connection and says why", async (t) => {
+  const { sockets, pause, connection } = scripted(t);
+  sockets[0].open();
+  sockets[0].onmessage({ data: Uint8Array.of(250, 1, 2).buffer });
+  await assert.rejects(connection.synced, { code: "bad-bytes", message: /upgrade this client/ });
+  pause();
+  assert.deepEqual([sockets.length, sockets[0].readyState], [1, 2]);
+});
+
+test("with an old server, synced resolves and saved is unsupported", async (t) => {
+  const { sockets, connection } = scripted(t);
+  const { saved } = connection;
+  await sockets[0].sync();
+  await connection.synced;
+  for (const promise of [saved, connection.saved]) await assert.rejects(promise, { code: "unsupported" });
+});
+
+test("edits wait while the socket is congested, and close() still sends them", async (t) => {
+  const { sockets, connection, doc } = scripted(t);
+  const [socket] = sockets;
+  await socket.sync();
+  for (const unblock of [
+    () => ((socket.bufferedAmount = 0), t.mock.timers.tick(100)),
+    () => connection.close(),
+  ]) {
+    const { length } = socket.sent;
+    socket.bufferedAmount = 1 << 24;
+    doc.counter("c").add(1);
+    await turn();
+    t.mock.timers.tick(100);
+    assert.equal(socket.sent.length, length);
+    unblock();
+    assert.ok(socket.sent.length > length);
+  }
+  await assert.rejects(connection.saved, { code: "closed" });
+});
+
+test("a token function is called for each attempt, and may fail", async (t) => {
+  let calls = 0;
+  const token = async () => (++calls === 1 ? Promise.reject(new Error("offline")) : `token ${calls}`);
+  const { sockets, errors } = scripted(t, { token });
+  assert.match((await errors.find()).message, /options\.token failed: offline/);
+  t.mock.timers.tick(250);
+  await turn();
+  sockets[0].open();
+  assert.equal(sockets[0].sent[0], "token 2");
+});
+
+test("a WebSocket constructor or an onStatus that throws does not stop the retries", (t) => {
+  const reports = t.mock.method(globalThis, "queueMicrotask", () => {});
+  let calls = 0;
+  const { sockets, pause } = scripted(t, {
+    onCreate: () => assert.ok(++calls > 2),
+    onStatus: () => assert.fail("from onStatus"),
+  });
+  pause();
+  reports.mock.restore();
+  assert.equal(sockets.length, 1);
+  assert.throws(reports.mock.calls[0].arguments[0], /from onStatus/);
+  assert.throws(() => connect(new Doc(), "no URL", { WebSocket }), SyntaxError);
+});
+
+test("saved waits across a restart of the server", async (t) => {
+  const first = await serve(t);
+  const { dir, port } = first;
+  const { doc, connection } = visit(t, first, "/trip");
+  await connection.synced;
+  await first.close();
+  doc.map("m").set("offline", 1);
+  const { saved } = connection;
+  const second = await serve(t, { dir, port });
+  await saved;
+  assert.deepEqual((await second.open("trip")).doc.toJSON(), { m: { offline: 1 } });
+});
+
+test("close() right after a large edit delivers it", async (t) => {
+  const server = await serve(t, { limits: { messageBytes: 1_000 } });
+  const { doc: stored } = await server.open("trip");
+  const { doc, connection } = visit(t, server, "/trip", { token: () => TOKEN });
+  await connection.synced;
+  doc.map("m").set("photo", new Uint8Array(2_000_000).fill(7));
+  doc.map("m").set("title", "after it");
+  connection.close();
+  await until(stored, () => stored.map("m").size === 2);
+});
+
+test("a hidden page leaves and hands its replica ID over, and a restored page returns", async (t) => {
+  const server = await serve(t);
+  const watcher = visit(t, server, "/trip");
+  const present = new Recorder();
+  watcher.doc.presence.on(() => present.add(watcher.doc.presence.all.size));
+  const next = (size) => ((present.all.length = 0), present.find((each) => each === size));
+  const fire = fakePage(t);
+  const { doc, connection } = visit(t, server, "/trip");
+  doc.presence.set("Ada");
+  doc.map("m").set("a", 1);
+  await Promise.all([next(1), connection.saved]);
+  const { replica } = doc;
+  fire("pagehide");
+  assert.notEqual(doc.replica, replica);
+  await next(0);
+  fire("pageshow", { persisted: true });
+  await next(1);
+});

@@ -1,0 +1,91 @@
+// The names of documents, and how the path of a request leads to one.
+
+const LONGEST_NAME_BYTES = 1_024;
+
+/**
+ * The document that a request asks for, or why there is none. `prefix` is the part of the path before the name, in a
+ * canonical spelling; it is present only without a `basePath`.
+ *
+ * @typedef {{ name: string, prefix?: string } | { problem: string }} Route
+ */
+
+/**
+ * Says why a text cannot be the name of a document, if it cannot.
+ *
+ * @param {string} name
+ */
+export function problemOfName(name) {
+  if (Buffer.byteLength(name) > LONGEST_NAME_BYTES) return `a name has at most ${LONGEST_NAME_BYTES} bytes`;
+  if (/[\p{Cc}\p{Cs}]/u.test(name)) return "a name cannot contain control characters or lone surrogates";
+  const isInvalid = (/** @type {string} */ segment) => ["", ".", ".."].includes(segment);
+  return name.split("/").some(isInvalid) ? 'no part of a name can be empty, "." or ".."' : undefined;
+}
+
+export class Router {
+  /** The decoded segments of `basePath`. */
+  #base;
+
+  /** @param {string | undefined} basePath */
+  constructor(basePath) {
+    this.#base = basePath === undefined ? undefined : canonical(basePath.split("/"));
+  }
+
+  /** Whether any path may name a document, so that the path does not tell documents from other routes. */
+  get matchesEverything() {
+    return !this.#base?.length;
+  }
+
+  /**
+   * Whether a request is below `basePath`.
+   *
+   * @param {string} url
+   */
+  matches(url) {
+    const segments = segmentsOf(url);
+    return (this.#base ?? []).every((base, index) => base === canonical(segments.slice(index, index + 1))[0]);
+  }
+
+  /**
+   * @param {string} url
+   * @returns {Route}
+   */
+  route(url) {
+    if (!this.matches(url)) return { problem: "it is not below the server's basePath" };
+    const segments = segmentsOf(url);
+    const start = this.#base?.length ?? segments.length - 1;
+    const name = decode(segments.slice(start).join("/"));
+    if (name === undefined) return { problem: "encode the name with encodeURIComponent" };
+    const problem = problemOfName(name);
+    if (problem) return { problem };
+    if (this.#base) return { name };
+    return { name, prefix: `/${canonical(segments.slice(0, start)).map(encodeURIComponent).join("/")}` };
+  }
+}
+
+/**
+ * The path of a request, without the query, and without the origin that a proxy may send.
+ *
+ * @param {string} url
+ */
+export function pathOf(url) {
+  return url.replace(/\?.*/s, "").replace(/^\w+:\/\/[^/]*/, "");
+}
+
+/** @param {string} url */
+function segmentsOf(url) {
+  return pathOf(url).replace(/^\//, "").split("/");
+}
+
+/** @param {string[]} segments */
+function canonical(segments) {
+  return segments.filter((segment) => segment !== "").map((segment) => decode(segment) ?? segment);
+}
+
+/** @param {string} text */
+function decode(text) {
+  try {
+    return decodeURIComponent(text).normalize("NFC");
+  } catch {
+    return undefined;
+  }
+}

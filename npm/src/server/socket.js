@@ -1,0 +1,156 @@
+// The server's end of a WebSocket, with flow control in both directions and detection of dead connections.
+
+/**
+ * @typedef {object} SocketEvents
+ * @property {(message: Buffer, isBinary: boolean) => void} message
+ * @property {() => void} drained `isReady` returned `false`, and would now return `true`.
+ * @property {() => void} oversized A message was above the limit. The socket is closing.
+ * @property {() => void} closed
+ */
+
+/** How often `beat` must be called. */
+export const BEAT_MS = 15_000;
+/** A connection is dead when this many beats in a row find that nothing was received. */
+const SILENT_BEATS = 4;
+/** Messages wait while this much is buffered. */
+const BUFFER_BYTES = 256 << 10;
+/**
+ * A ping follows every so many bytes. A ping at the end of a long download would be answered too late, whereas these
+ * are answered as the download proceeds.
+ */
+const PING_BYTES = 64 << 10;
+/** How much a client may send while it is not admitted, which includes its token. */
+const UNADMITTED_BYTES = 256 << 10;
+/** The limit of the WebSocket protocol. */
+const REASON_BYTES = 123;
+
+export class Socket {
+  #socket;
+  #messagesPerSecond;
+  /** @type {SocketEvents | undefined} */
+  #events;
+  /** @type {"new" | "held" | "admitted"} */
+  #state = "new";
+  #unadmittedBytes = 0;
+  #silentBeats = 0;
+  #bytesSincePing = 0;
+  #isBlocked = false;
+  #messagesThisSecond = 0;
+  /** @type {ReturnType<typeof setTimeout> | undefined} */
+  #second;
+
+  /**
+   * @param {import("ws").WebSocket} socket
+   * @param {import("node:stream").Duplex} stream The connection below it.
+   * @param {number} messagesPerSecond
+   */
+  constructor(socket, stream, messagesPerSecond) {
+    this.#socket = socket;
+    this.#messagesPerSecond = messagesPerSecond;
+    stream.on("data", (/** @type {Buffer} */ bytes) => {
+      this.#silentBeats = 0;
+      if (this.#state !== "admitted" && (this.#unadmittedBytes += bytes.length) > UNADMITTED_BYTES) {
+        socket.terminate();
+      }
+    });
+    socket.on("message", (message, isBinary) => {
+      if (this.#state === "admitted") this.#limitRate();
+      this.#events?.message(/** @type {Buffer} */ (message), isBinary);
+    });
+    // The socket closes after every error.
+    socket.on("error", (/** @type {NodeJS.ErrnoException} */ { code }) => {
+      if (code === "WS_ERR_UNSUPPORTED_MESSAGE_LENGTH") this.#events?.oversized();
+    });
+    socket.on("close", () => {
+      clearTimeout(this.#second);
+      this.#events?.closed();
+    });
+  }
+
+  get isOpen() {
+    return this.#socket.readyState === this.#socket.OPEN;
+  }
+
+  /** @param {SocketEvents} events */
+  listen(events) {
+    this.#events = events;
+  }
+
+  /** Stops reading until `admit` or `close`. Messages that were already read are still delivered. */
+  hold() {
+    this.#state = "held";
+    this.#socket.pause();
+  }
+
+  admit() {
+    this.#state = "admitted";
+    this.#socket.resume();
+  }
+
+  /** Whether the socket takes another message now. */
+  isReady() {
+    this.#isBlocked = this.#socket.bufferedAmount >= BUFFER_BYTES;
+    return this.isOpen && !this.#isBlocked;
+  }
+
+  /** @param {Uint8Array} message */
+  send(message) {
+    // Old clients get a whole document as one message. Its fragments leave room for pings.
+    for (let start = 0; start < message.length && this.isOpen; start += PING_BYTES) {
+      const fragment = message.subarray(start, start + PING_BYTES);
+      this.#socket.send(fragment, { fin: start + PING_BYTES >= message.length }, this.#written);
+      this.#bytesSincePing += fragment.length;
+      if (this.#bytesSincePing >= PING_BYTES) this.#ping();
+    }
+  }
+
+  /**
+   * @param {string} text
+   * @returns {boolean} Whether the socket was open.
+   */
+  sendText(text) {
+    if (this.isOpen) this.#socket.send(text, this.#written);
+    return this.isOpen;
+  }
+
+  /** Sends a heartbeat, which browsers can observe, and a ping, which they answer. Drops a dead connection. */
+  beat() {
+    if (++this.#silentBeats >= SILENT_BEATS) return this.terminate();
+    if (!this.isOpen) return;
+    this.#socket.send(new Uint8Array(), this.#written);
+    this.#ping();
+  }
+
+  /**
+   * @param {number} code
+   * @param {string} reason It is cut between two characters if it is too long.
+   */
+  close(code, reason) {
+    const bytes = Buffer.alloc(REASON_BYTES);
+    this.#socket.close(code, bytes.subarray(0, bytes.write(reason)));
+    // The client's half of the close handshake has to be read.
+    this.#socket.resume();
+  }
+
+  terminate() {
+    this.#socket.terminate();
+  }
+
+  #ping() {
+    this.#bytesSincePing = 0;
+    this.#socket.ping(undefined, undefined, this.#written);
+  }
+
+  #written = () => {
+    if (this.#isBlocked && this.isReady()) this.#events?.drained();
+  };
+
+  #limitRate() {
+    this.#second ??= setTimeout(() => {
+      this.#second = undefined;
+      this.#messagesThisSecond = 0;
+      this.#socket.resume();
+    }, 1_000);
+    if (++this.#messagesThisSecond >= this.#messagesPerSecond) this.#socket.pause();
+  }
+}

@@ -1,0 +1,274 @@
+// One WebSocket of a client, from fetching the token until it closes.
+
+import { QuorateError } from "../error.js";
+import { causedBy, messageOf } from "./failures.js";
+import { Link } from "./link.js";
+import { CLOSE, REFUSED } from "./wire.js";
+
+/**
+ * @typedef {object} AttemptEvents
+ * @property {() => void} opened
+ * @property {(isStored: boolean) => void} synced Both sides were equal for the first time.
+ * @property {(text: string) => void} text
+ * @property {(error: QuorateError | undefined, isFinal: boolean) => void} closed The last event. With `isFinal`,
+ *   another attempt would end the same way.
+ */
+
+const CONNECT_MS = 30_000;
+/** A server sends a heartbeat every 15 seconds. */
+const SILENCE_MS = 45_000;
+/** Messages wait while the socket buffers this much. A WebSocket has no event for draining, so it is polled. */
+const BUFFER_BYTES = 512 << 10;
+const POLL_MS = 20;
+const OPEN = 1;
+
+/**
+ * The error for each close code, and its description if the server gives no reason.
+ *
+ * @type {Record<number, [ConstructorParameters<typeof QuorateError>[0], string]>}
+ */
+const CLOSE_ERRORS = {
+  [REFUSED]: ["refused", "the server refused this client"],
+  [CLOSE.unreadable]: ["bad-bytes", "the server could not read a message"],
+  [CLOSE.messageTooLarge]: ["too-large", "a message is too large. Raise limits.messageBytes on the server."],
+  [CLOSE.documentTooLarge]: [
+    "too-large",
+    "the document is too large. Raise limits.documentBytes on the server.",
+  ],
+  [CLOSE.storageFailed]: ["storage-failed", "the server cannot store the document"],
+  [CLOSE.syncStuck]: ["sync-stuck", "the sync makes no progress"],
+};
+/** A normal close, a server that shuts down, no code, and a network failure. */
+const ORDINARY_CLOSES = [1000, 1001, 1005, 1006];
+
+export class Attempt {
+  #doc;
+  #url;
+  #origin;
+  #events;
+  /** @type {WebSocket & { terminate?: () => void } | undefined} */
+  #socket;
+  /** @type {ReturnType<typeof setTimeout> | undefined} */
+  #deadline;
+  /** @type {ReturnType<typeof setTimeout> | undefined} */
+  #poll;
+  #isHeard = false;
+  #isClosing = false;
+  #isOver = false;
+  /** Exists while the socket is open. @type {Link | undefined} */
+  link;
+
+  /**
+   * @param {import("../doc/doc.js").Doc<any>} doc
+   * @param {string} url
+   * @param {unknown} origin What listeners are told about updates from the server.
+   * @param {AttemptEvents} events
+   */
+  constructor(doc, url, origin, events) {
+    this.#doc = doc;
+    this.#url = url;
+    this.#origin = origin;
+    this.#events = events;
+  }
+
+  get isOpen() {
+    return this.#socket?.readyState === OPEN;
+  }
+
+  /**
+   * @param {any} WebSocket
+   * @param {string | (() => string | Promise<string>)} token
+   */
+  start(WebSocket, token) {
+    if (this.#isOver) return;
+    this.#giveUpAfter(CONNECT_MS, "the connection did not open");
+    if (typeof token !== "function") return this.#dial(WebSocket, token);
+    fetchToken(token).then(
+      (text) => this.#dial(WebSocket, text),
+      (cause) =>
+        this.#abandon(this.#error("unavailable", `options.token failed: ${messageOf(cause)}`, cause)),
+    );
+  }
+
+  /** @param {string} text */
+  sendText(text) {
+    if (this.isOpen) this.#socket?.send(text);
+  }
+
+  /** Closes the socket after what was sent so far. */
+  close() {
+    this.#isClosing = true;
+    this.#closeLink();
+    if (this.isOpen) this.#socket?.close();
+    else this.#abandon();
+  }
+
+  /**
+   * @param {any} WebSocket
+   * @param {string} token
+   */
+  #dial(WebSocket, token) {
+    if (this.#isOver) return;
+    let socket;
+    try {
+      socket = new WebSocket(this.#url);
+    } catch (cause) {
+      const isInvalid = /** @type {Error | undefined} */ (cause)?.name === "SyntaxError";
+      const what = `cannot create the WebSocket: ${messageOf(cause)}`;
+      return this.#finish(this.#error(isInvalid ? "bad-argument" : "unavailable", what, cause), isInvalid);
+    }
+    this.#socket = socket;
+    socket.binaryType = "arraybuffer";
+    socket.onopen = () => this.#guard(() => this.#opened(token));
+    socket.onmessage = (/** @type {MessageEvent} */ { data }) => this.#guard(() => this.#receive(data));
+    socket.onclose = (/** @type {CloseEvent} */ { code, reason }) => {
+      const error = this.#isClosing ? undefined : this.#closeError(code, reason);
+      this.#finish(error, code === REFUSED);
+    };
+    // Some implementations fire no `close` after a failure to connect.
+    socket.onerror = () => {
+      if (!this.link && !this.#isClosing) this.#abandon();
+    };
+  }
+
+  /** @param {string} token */
+  #opened(token) {
+    this.#expectMessage();
+    this.#socket?.send(token);
+    this.link = new Link(this.#doc, {
+      role: "client",
+      origin: this.#origin,
+      send: (message) => this.isOpen && this.#socket?.send(message),
+      isReady: () => this.#isReady(),
+      onHeard: () => this.#heard(),
+    });
+    this.link.start();
+    this.#events.opened();
+  }
+
+  /** @param {ArrayBuffer | string} data */
+  #receive(data) {
+    this.#expectMessage();
+    if (!this.link) return;
+    if (typeof data === "string") this.#events.text(data);
+    else if (data.byteLength > 0) this.link.receive(new Uint8Array(data));
+  }
+
+  #heard() {
+    if (this.#isHeard) return;
+    this.#isHeard = true;
+    this.link?.confirm().then(
+      (isStored) => this.link && this.#guard(() => this.#events.synced(isStored)),
+      () => {},
+    );
+  }
+
+  #isReady() {
+    if (!this.isOpen) return false;
+    if ((this.#socket?.bufferedAmount ?? 0) < BUFFER_BYTES) return true;
+    this.#poll ??= setTimeout(() => {
+      this.#poll = undefined;
+      this.#guard(() => this.link?.flush());
+    }, POLL_MS);
+    return false;
+  }
+
+  /**
+   * Runs an event handler, and ends the attempt if it throws.
+   *
+   * @param {() => void} handler
+   */
+  #guard(handler) {
+    if (this.#isOver) return;
+    try {
+      handler();
+    } catch (cause) {
+      const code = cause instanceof QuorateError ? cause.code : "unavailable";
+      const what =
+        code === "bad-bytes"
+          ? `cannot read a message of the server (${messageOf(cause)}). If the server is newer, upgrade this client.`
+          : messageOf(cause);
+      this.#abandon(this.#error(code, what, cause), code === "bad-bytes" || code === "freed");
+    }
+  }
+
+  #expectMessage() {
+    this.#giveUpAfter(SILENCE_MS, "the server sent nothing");
+  }
+
+  /**
+   * @param {number} ms
+   * @param {string} what
+   */
+  #giveUpAfter(ms, what) {
+    clearTimeout(this.#deadline);
+    this.#deadline = setTimeout(() => {
+      this.#abandon(
+        this.#isClosing ? undefined : this.#error("unavailable", `${what} within ${ms / 1000} s`),
+      );
+    }, ms);
+  }
+
+  /**
+   * Ends the attempt without waiting for the close handshake, which a dead network never completes.
+   *
+   * @param {QuorateError} [error]
+   * @param {boolean} [isFinal]
+   */
+  #abandon(error, isFinal = false) {
+    if (this.#isOver) return;
+    const socket = this.#socket;
+    this.#finish(error, isFinal);
+    if (socket?.terminate) socket.terminate();
+    else socket?.close();
+  }
+
+  /**
+   * @param {QuorateError | undefined} error
+   * @param {boolean} isFinal
+   */
+  #finish(error, isFinal) {
+    if (this.#isOver) return;
+    this.#isOver = true;
+    clearTimeout(this.#deadline);
+    this.#closeLink();
+    this.#events.closed(error, isFinal);
+  }
+
+  #closeLink() {
+    const { link } = this;
+    this.link = undefined;
+    clearTimeout(this.#poll);
+    link?.close();
+  }
+
+  /**
+   * @param {number} closeCode
+   * @param {string} reason
+   */
+  #closeError(closeCode, reason) {
+    if (closeCode === undefined || ORDINARY_CLOSES.includes(closeCode)) return undefined;
+    const [code, usual] = CLOSE_ERRORS[closeCode] ?? [
+      "unavailable",
+      `the server closed with code ${closeCode}`,
+    ];
+    return this.#error(code, reason || usual);
+  }
+
+  /**
+   * @param {ConstructorParameters<typeof QuorateError>[0]} code
+   * @param {string} what
+   * @param {unknown} [cause]
+   */
+  #error(code, what, cause) {
+    const message = `${this.#url}: ${what}`;
+    return cause === undefined ? new QuorateError(code, message) : causedBy(code, message, cause);
+  }
+}
+
+/** @param {() => string | Promise<string>} token */
+async function fetchToken(token) {
+  const text = await token();
+  if (typeof text !== "string") throw new TypeError(`it returned ${typeof text} instead of a string`);
+  return text;
+}

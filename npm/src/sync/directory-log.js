@@ -1,0 +1,182 @@
+// Performs the writes of a document's log in a directory.
+//
+// One write is in flight at a time. The edits that arrive meanwhile share the next write and its fsync.
+
+import { join } from "node:path";
+
+import { JOURNAL } from "../disk/directory.js";
+import { sessionOf } from "../doc/session.js";
+import { QuorateError } from "../error.js";
+import { Backoff } from "./backoff.js";
+import { causedBy, handled, messageOf, notify } from "./failures.js";
+import { Ids } from "./ids.js";
+import { Writer } from "./writer.js";
+
+/** @typedef {import("../disk/directory.js").Directory} Directory */
+/** @typedef {import("../doc/doc.js").Doc<any>} Doc */
+
+/** Collects the torn writes that were cut off the log. */
+const TORN_FILE = `${JOURNAL}.torn`;
+
+export class DirectoryLog {
+  #doc;
+  #directory;
+  #onError;
+  #writer;
+  #backoff = new Backoff(100, 10_000);
+  /** @type {"loading" | "open" | "closing"} */
+  #state = "loading";
+  /** Whether the document has edits that no successful or running write holds. */
+  #isBehind = false;
+  /** @type {Promise<void> | undefined} */
+  #writing;
+  /** @type {Promise<void> | undefined} */
+  #closed;
+
+  /**
+   * @param {Doc} doc
+   * @param {Directory} directory
+   * @param {Ids} ids
+   * @param {(error: unknown) => void} onError
+   */
+  constructor(doc, directory, ids, onError) {
+    this.#doc = doc;
+    this.#directory = directory;
+    this.#onError = onError;
+    this.#writer = new Writer(doc, { layout: "log", onPending: () => this.#schedule() });
+    /** The replica IDs of ended sessions. */
+    this.ids = ids;
+  }
+
+  /**
+   * Loads the log of a directory into a document. The log owns the directory, and closes it if loading fails.
+   *
+   * @param {Doc} doc
+   * @param {Directory} directory
+   * @param {{ onError: (error: unknown) => void, lendsIds: boolean }} options
+   */
+  static async open(doc, directory, { onError, lendsIds }) {
+    let log;
+    try {
+      const bytes = (await directory.readJournal()) ?? new Uint8Array();
+      log = new DirectoryLog(doc, directory, await Ids.open(directory), onError);
+      await log.#load(bytes);
+      const last = lendsIds ? undefined : await log.ids.take();
+      if (last && !doc.takeOver(last)) await log.ids.give(last);
+    } catch (error) {
+      if (log) log.#writer.close();
+      await directory.close();
+      throw error;
+    }
+    log.#state = "open";
+    if (log.#writer.isPending) log.#schedule();
+    return log;
+  }
+
+  /**
+   * Resolves when every edit made so far is on disk. Rejects with `storage-failed` if a write fails first; read it
+   * again to wait for the next attempt. After `close`, it has the outcome of `close`.
+   *
+   * @returns {Promise<void>}
+   */
+  get saved() {
+    return this.#closed ? handled(this.#closed) : this.#writer.saved;
+  }
+
+  /**
+   * Writes the pending edits and releases the directory. Rejects with `storage-failed` if they could not be written;
+   * the directory is released in that case too.
+   *
+   * @returns {Promise<void>}
+   */
+  async close() {
+    await (this.#closed ??= this.#close());
+  }
+
+  /** @param {Uint8Array} bytes */
+  async #load(bytes) {
+    let intact;
+    try {
+      intact = this.#writer.loadLog(bytes);
+    } catch (error) {
+      throw error instanceof QuorateError && error.is("bad-bytes")
+        ? damaged(this.#directory.path, error)
+        : error;
+    }
+    const torn = bytes.subarray(intact);
+    if (torn.some((byte) => byte !== 0)) {
+      const earlier = (await this.#directory.read(TORN_FILE)) ?? new Uint8Array();
+      await this.#directory.replace(TORN_FILE, Buffer.concat([earlier, torn]));
+    }
+    await this.#directory.continueJournal(intact);
+  }
+
+  #schedule() {
+    this.#isBehind = true;
+    // The microtask lets the steps of one turn share a write.
+    if (this.#state === "open") this.#writing ??= Promise.resolve().then(() => this.#writeAll());
+  }
+
+  async #writeAll() {
+    let failure;
+    do failure = await this.#writeNext();
+    while (!failure && this.#state === "open" && this.#writer.isPending);
+    this.#writing = undefined;
+    if (!failure) return this.#backoff.reset();
+    if (this.#state === "open") this.#backoff.schedule(() => this.#schedule());
+    notify(this.#onError, failure.cause);
+  }
+
+  /** @returns {Promise<QuorateError | undefined>} Why the write failed. */
+  async #writeNext() {
+    const directory = this.#directory;
+    try {
+      const write = this.#writer.next();
+      if (!write) return undefined;
+      this.#isBehind = false;
+      await (write.replaces ? directory.replaceJournal(write.bytes) : directory.appendJournal(write.bytes));
+    } catch (cause) {
+      const what = `cannot write ${join(directory.path, JOURNAL)} (${messageOf(cause)})`;
+      const failure = causedBy("storage-failed", `${what}. Check the disk and its free space.`, cause);
+      this.#isBehind = true;
+      this.#writer.fail(failure);
+      return failure;
+    }
+    this.#writer.finish();
+    return undefined;
+  }
+
+  async #close() {
+    this.#state = "closing";
+    this.#backoff.cancel();
+    const session = sessionOf(this.#doc);
+    try {
+      const last = session.isFreed ? undefined : this.#doc.handOver();
+      await this.#writing;
+      if (session.isFreed && this.#isBehind) {
+        const what = `the document was freed before its edits were written to ${this.#directory.path}`;
+        throw new QuorateError("freed", `${what}. Await close() before you call free().`);
+      }
+      const failure = await this.#writeNext();
+      if (failure) throw failure;
+      if (last) await this.ids.give(last);
+    } finally {
+      this.#writer.close();
+      await this.ids.close();
+      await this.#directory.close();
+    }
+  }
+}
+
+/**
+ * @param {string} dir
+ * @param {QuorateError} cause
+ */
+function damaged(dir, cause) {
+  const byte = cause.byte ?? 0;
+  const message =
+    `${join(dir, JOURNAL)} is damaged at byte ${byte}, or a newer version wrote it (${cause.message}). ` +
+    "The file was not changed. If a newer version wrote it, upgrade Quorate. Otherwise restore a backup, or call " +
+    `recoverDirectory(${JSON.stringify(dir)}) from "quorate/directory" to keep the readable records.`;
+  return Object.assign(causedBy("bad-bytes", message, cause), { byte });
+}

@@ -1,0 +1,62 @@
+// How transports and storage adapters report errors.
+
+import { QuorateError } from "../error.js";
+
+/**
+ * Reports an error as uncaught without interrupting the caller.
+ *
+ * @param {unknown} error
+ */
+export function throwLater(error) {
+  queueMicrotask(() => {
+    throw error;
+  });
+}
+
+/**
+ * Calls one of the user's callbacks. What it throws is reported as uncaught and does not interrupt the caller.
+ *
+ * @template {unknown[]} A
+ * @param {(...values: A) => void} callback
+ * @param {A} values
+ */
+export function notify(callback, ...values) {
+  try {
+    callback(...values);
+  } catch (error) {
+    throwLater(error);
+  }
+}
+
+/**
+ * Marks a promise as handled, so that its rejection reaches only those who await it.
+ *
+ * @template T
+ * @param {Promise<T>} promise
+ */
+export function handled(promise) {
+  promise.catch(() => {});
+  return promise;
+}
+
+/**
+ * @param {ConstructorParameters<typeof QuorateError>[0]} code
+ * @param {string} message
+ * @param {unknown} cause
+ */
+export function causedBy(code, message, cause) {
+  return new QuorateError(code, message, undefined, undefined, { cause });
+}
+
+/**
+ * The message of anything that was thrown.
+ *
+ * @param {unknown} error
+ */
+export function messageOf(error) {
+  try {
+    return error instanceof Error ? error.message || error.name : String(error);
+  } catch {
+    return "an error without a message";
+  }
+}

@@ -1,0 +1,25 @@
+// What a WebSocket client and the document server agree on, besides the sync protocol.
+//
+// The first message of a client is its token. After that, binary messages belong to the sync protocol, an empty one
+// is a heartbeat of the server, and text messages lend replica IDs.
+
+/** The close code with which a server refuses a client for good. A client retries after every other code. */
+export const REFUSED = 4401;
+
+/** A server sends this text if it lends the replica IDs of ended sessions. A client sends it to ask for one. */
+export const IDS = "ids";
+
+/** The last event of an ended session, such as `n5~12·17`. Sending it passes the replica ID on. */
+export const LAST_EVENT = /^n\d{1,20}(~\d{1,20})?·\d{1,16}$/;
+
+/** The close codes after which a client tries again. */
+export const CLOSE = {
+  unreadable: 1008,
+  messageTooLarge: 1009,
+  serverError: 1011,
+  tooManyClients: 1013,
+  noToken: 4408,
+  syncStuck: 4409,
+  documentTooLarge: 4413,
+  storageFailed: 4507,
+};
