@@ -1,0 +1,230 @@
+//! The binding of [`SyncedDoc`], behind the scripts in `npm/src/doc/` and `npm/src/sync/`.
+//!
+//! One object stands for a whole document. Handles of containers live in JavaScript, where the garbage collector
+//! knows them, and a container is an address in bytes. Data crosses as JSON text, which is the fastest way for a
+//! browser to build or read an object. Origins cross as numbers.
+
+mod address;
+mod containers;
+mod history;
+mod json;
+mod links;
+mod stores;
+
+use js_sys::{Array, Uint8Array};
+use quorate::codec::{Frame, Kind};
+use quorate::crdt::doc::{Doc, DocError};
+use quorate::crdt::sync::{Event, Origin, SyncedDoc};
+use quorate::crdt::{ReplicaId, Replicated};
+use quorate::{Micros, NodeId};
+use wasm_bindgen::JsValue;
+use wasm_bindgen::prelude::wasm_bindgen;
+
+use super::replica::{Draw, chosen};
+use super::version;
+use crate::argument;
+use crate::clock::clock;
+use crate::error::QuorateError;
+
+/// A document with its links, stores and histories.
+#[wasm_bindgen]
+#[derive(Debug)]
+pub struct DocState {
+    synced: SyncedDoc,
+    /// Added to the time, so that the events of two documents differ even within one millisecond.
+    offset: Micros,
+    /// The time of the last edit.
+    edited_at: Micros,
+    /// The bytes that the document was read from, until it changes.
+    loaded: Option<Vec<u8>>,
+}
+
+#[wasm_bindgen]
+impl DocState {
+    /// An empty document. Without options it is on a node of its own.
+    #[wasm_bindgen(constructor)]
+    pub fn new(options: &JsValue) -> Result<DocState, QuorateError> {
+        let seed = Draw::new().seed();
+        if options.is_undefined() {
+            return Ok(Self::of(SyncedDoc::new(seed)));
+        }
+        Ok(Self::of(match chosen(options)? {
+            (node, Some(incarnation)) => {
+                SyncedDoc::with_doc(Doc::new(ReplicaId { node, incarnation }), seed)
+            }
+            (node, None) => SyncedDoc::with_fresh_id(Doc::new(ReplicaId::first(node)), seed),
+        }))
+    }
+
+    /// Reads what `encode` returned. A saved set or counter becomes the container `name`.
+    pub fn load(bytes: &JsValue, name: &str) -> Result<DocState, QuorateError> {
+        let (bytes, draw) = (argument::bytes(bytes, "bytes")?, Draw::new());
+        match SyncedDoc::load(&bytes, draw.seed()) {
+            Ok(synced) => {
+                // `encode` returns the plain format, also after a compact state was loaded.
+                let loaded = Frame::open(Kind::Image, &bytes).is_ok().then_some(bytes);
+                Ok(Self {
+                    loaded,
+                    ..Self::of(synced)
+                })
+            }
+            Err(refused) => {
+                let adopted = Doc::adopt(&bytes, draw.replica(NodeId(draw.node()), 0), name);
+                let doc = adopted.unwrap_or(Err(refused))?;
+                Ok(Self::of(SyncedDoc::with_fresh_id(doc, draw.seed())))
+            }
+        }
+    }
+
+    /// Selects the events that are reported.
+    pub fn subscribe(&mut self, updates: bool, changes: bool) {
+        self.synced.subscribe(updates, changes);
+    }
+
+    /// Opens a step. An edit does so too.
+    pub fn begin(&mut self) {
+        self.synced.begin();
+    }
+
+    /// Ends the open step.
+    pub fn commit(&mut self, origin: u32) {
+        self.synced.commit(self.edited_at, Origin(origin));
+    }
+
+    /// The next event as `[kind, number, data, flag]`, or `undefined`. `doc/session.js` names the kinds.
+    #[wasm_bindgen(js_name = nextEvent)]
+    pub fn next_event(&mut self) -> JsValue {
+        let Some(event) = self.synced.next_event() else {
+            return JsValue::UNDEFINED;
+        };
+        let (kind, id, data, flag) = match event {
+            Event::Update { bytes, origin } => (0, origin.0, to_js(&bytes), false),
+            Event::Changes { patches, origin } => {
+                (1, origin.0, json::show(&json::changes(&patches)), false)
+            }
+            Event::Presence {
+                bytes,
+                has_changed,
+                origin,
+            } => (2, origin.0, to_js(&bytes), has_changed),
+            Event::History(history) => (3, history.0, JsValue::UNDEFINED, false),
+            Event::Heard(link) => (4, link.0, JsValue::UNDEFINED, false),
+            Event::Confirmed {
+                link,
+                revision,
+                is_stored,
+            } => (5, link.0, number(revision).into(), is_stored),
+            _ => return self.next_event(),
+        };
+        Array::of4(&JsValue::from(kind), &id.into(), &data, &flag.into()).into()
+    }
+
+    /// Grows with every edit and merge.
+    #[wasm_bindgen(getter)]
+    pub fn revision(&self) -> f64 {
+        number(self.doc().revision())
+    }
+
+    /// The replica that writes here.
+    #[wasm_bindgen(getter)]
+    pub fn replica(&self) -> String {
+        self.doc().store().replica().to_string()
+    }
+
+    /// Stops writing under the current ID.
+    #[wasm_bindgen(js_name = handOver)]
+    pub fn hand_over(&mut self) -> Option<String> {
+        self.synced.hand_over().map(|last| last.to_string())
+    }
+
+    /// Continues under the ID of a session that has ended.
+    #[wasm_bindgen(js_name = takeOver)]
+    pub fn take_over(&mut self, last: &str) -> bool {
+        version::dot(last).is_some_and(|last| self.synced.take_over(last))
+    }
+
+    /// What this replica has seen.
+    pub fn version(&self) -> Vec<u8> {
+        self.synced.version()
+    }
+
+    /// What a replica with this version lacks; `undefined` if nothing. Everything, if it is left out.
+    pub fn answer(&self, version: &JsValue) -> Result<Option<Vec<u8>>, QuorateError> {
+        if version.is_undefined() {
+            return Ok(Some(self.synced.full_update()));
+        }
+        Ok(self
+            .synced
+            .update_for(&argument::bytes(version, "version")?)?)
+    }
+
+    /// Merges an update, or keeps it until it fits.
+    pub fn apply(&mut self, bytes: &JsValue, origin: u32) -> Result<bool, QuorateError> {
+        let bytes = argument::bytes(bytes, "bytes")?;
+        Ok(self.synced.apply(self.now(), &bytes, Origin(origin))?)
+    }
+
+    /// Whether updates wait for others.
+    #[wasm_bindgen(js_name = hasWaiting)]
+    pub fn has_waiting(&self) -> bool {
+        self.synced.has_waiting_updates()
+    }
+
+    /// Recovers after an ID was used twice.
+    pub fn reconcile(&mut self, bytes: &JsValue, origin: u32) -> Result<(), QuorateError> {
+        let bytes = argument::bytes(bytes, "bytes")?;
+        Ok(self.synced.reconcile(self.now(), &bytes, Origin(origin))?)
+    }
+
+    /// Everything, to be stored.
+    pub fn encode(&self) -> Vec<u8> {
+        let loaded = self.loaded.as_ref().filter(|_| self.doc().revision() == 1);
+        loaded.map_or_else(|| self.doc().encode(), Clone::clone)
+    }
+
+    /// The same in fewer bytes, which versions without this method cannot read.
+    #[wasm_bindgen(js_name = encodeCompact)]
+    pub fn encode_compact(&self) -> Vec<u8> {
+        self.doc().encode_compact()
+    }
+}
+
+impl DocState {
+    fn of(synced: SyncedDoc) -> Self {
+        let offset = Draw::new().offset();
+        Self {
+            synced,
+            offset,
+            edited_at: clock() + offset,
+            loaded: None,
+        }
+    }
+
+    fn doc(&self) -> &Doc {
+        self.synced.doc()
+    }
+
+    fn now(&self) -> Micros {
+        clock() + self.offset
+    }
+
+    /// Edits within the open step.
+    fn edit<R>(
+        &mut self,
+        edit: impl FnOnce(&mut Doc, Micros) -> Result<R, DocError>,
+    ) -> Result<R, QuorateError> {
+        self.edited_at = self.now();
+        let result = edit(self.synced.begin(), self.edited_at)?;
+        self.loaded = None;
+        Ok(result)
+    }
+}
+
+fn to_js(bytes: &[u8]) -> JsValue {
+    Uint8Array::from(bytes).into()
+}
+
+#[expect(clippy::cast_precision_loss, reason = "no document has 2^53 revisions")]
+fn number(revision: u64) -> f64 {
+    revision as f64
+}
