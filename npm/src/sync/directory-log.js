@@ -122,9 +122,8 @@ export class DirectoryLog {
     do failure = await this.#writeNext();
     while (!failure && this.#state === "open" && this.#writer.isPending);
     this.#writing = undefined;
-    if (!failure) return this.#backoff.reset();
-    if (this.#state === "open") this.#backoff.schedule(() => this.#schedule());
-    notify(this.#onError, failure.cause);
+    if (!failure) this.#backoff.reset();
+    else if (this.#state === "open") this.#backoff.schedule(() => this.#schedule());
   }
 
   /** @returns {Promise<QuorateError | undefined>} Why the write failed. */
@@ -140,6 +139,8 @@ export class DirectoryLog {
       const failure = causedBy("storage-failed", `${what}. Check the disk and its free space.`, cause);
       this.#isBehind = true;
       this.#writer.fail(failure);
+      // This runs before anyone sees `saved` reject. After `close`, its promise reports the failure.
+      if (this.#state === "open") notify(this.#onError, cause);
       return failure;
     }
     this.#writer.finish();

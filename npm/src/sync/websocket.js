@@ -63,8 +63,8 @@ class ServerConnection {
   #firstSync;
   /** The promises of `saved` that have not settled. @type {Set<Waiter>} */
   #unsaved = new Set();
-  /** Of the current attempt: whether the sides have been equal, and whether the server lends replica IDs. */
-  #server = { isSynced: false, lendsIds: false };
+  /** What the current attempt has shown. */
+  #server = { isSynced: false, acknowledges: false, lendsIds: false };
   #hasAskedForId = false;
   /** A replica ID that was lent before the document had everything written under it. @type {string | undefined} */
   #lentId;
@@ -161,12 +161,11 @@ class ServerConnection {
   /** @param {boolean} isStored */
   #synced(isStored) {
     this.#server.isSynced = true;
+    this.#server.acknowledges = isStored;
     this.#stableTimer = setTimeout(() => this.#backoff.reset(), STABLE_MS);
     this.#takeOver();
     this.#firstSync?.resolve(undefined);
-    if (this.#unsaved.size === 0) return;
-    if (isStored) this.#confirm([...this.#unsaved]);
-    else this.#settle([...this.#unsaved], false);
+    if (this.#unsaved.size > 0) this.#confirm([...this.#unsaved]);
   }
 
   /**
@@ -175,6 +174,7 @@ class ServerConnection {
    * @param {Waiter[]} waiters
    */
   #confirm(waiters) {
+    if (!this.#server.acknowledges) return this.#settle(waiters, false);
     this.#attempt?.link?.confirm().then(
       (isStored) => this.#settle(waiters, isStored),
       () => {},
@@ -200,7 +200,7 @@ class ServerConnection {
    */
   #closed(error, isFinal) {
     this.#attempt = undefined;
-    this.#server = { isSynced: false, lendsIds: false };
+    this.#server = { isSynced: false, acknowledges: false, lendsIds: false };
     clearTimeout(this.#stableTimer);
     if (error && isFinal) this.#end(error);
     else if (error?.is("too-large")) this.#rejectAll(error);

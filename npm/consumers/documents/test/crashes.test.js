@@ -38,7 +38,7 @@ test("a killed server loses no edit that it acknowledged or relayed", async (t) 
     const write = async ({ path, doc, connection }, index) => {
       doc.on("change", (changes, origin) => {
         if (origin !== connection) return;
-        for (const change of changes) if (change.path.length === 2) relayed[path].add(change.path[1]);
+        for (const change of changes) if (change.path[0] === "m") relayed[path].add(change.path[1]);
       });
       while (!server.killed) {
         const key = `${round}-${index}-${edits++}`;

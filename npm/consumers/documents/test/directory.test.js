@@ -159,7 +159,9 @@ test("the owner renews its lock", async (t) => {
   const dir = await scratch(t);
   const log = await storeInDirectory(new Doc(), dir);
   defer(t, () => log.close());
-  const [lock] = (await readdir(dir)).filter((name) => name.startsWith("lock-")).map((name) => join(dir, name));
+  const [lock] = (await readdir(dir))
+    .filter((name) => name.startsWith("lock-"))
+    .map((name) => join(dir, name));
   await utimes(lock, new Date(0), new Date(0));
   t.mock.timers.tick(10_000);
   while ((await stat(lock)).mtimeMs === 0);

@@ -39,8 +39,10 @@ function scripted(t, options) {
     /** Opens, and answers as a server of version 0.1.0 with an empty document. */
     async sync() {
       this.open();
-      this.onmessage({ data: Uint8Array.of(2, ...new Doc().version()).buffer });
-      await turn();
+      for (let request = 0; request < 2; request++) {
+        this.onmessage({ data: Uint8Array.of(2, ...new Doc().version()).buffer });
+        await turn();
+      }
     }
     drop(code, reason = "") {
       this.readyState = 3;
@@ -153,7 +155,7 @@ test("a WebSocket constructor or an onStatus that throws does not stop the retri
   let calls = 0;
   const { sockets, pause } = scripted(t, {
     onCreate: () => assert.ok(++calls > 2),
-    onStatus: () => assert.fail("from onStatus"),
+    onStatus: () => assert.ok(calls > 2, "from onStatus"),
   });
   pause();
   reports.mock.restore();
