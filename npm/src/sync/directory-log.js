@@ -176,7 +176,7 @@ export class DirectoryLog {
 function damaged(dir, cause) {
   const byte = cause.byte ?? 0;
   const message =
-    `${join(dir, JOURNAL)} is damaged at byte ${byte}, or a newer version wrote it (${cause.message}). ` +
+    `cannot open ${join(dir, JOURNAL)}: ${cause.message}. ` +
     "The file was not changed. If a newer version wrote it, upgrade Quorate. Otherwise restore a backup, or call " +
     `recoverDirectory(${JSON.stringify(dir)}) from "quorate/directory" to keep the readable records.`;
   return Object.assign(causedBy("bad-bytes", message, cause), { byte });

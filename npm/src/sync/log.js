@@ -45,7 +45,8 @@ export async function storeInDirectory(doc, dir, { onError = throwLater, lendsId
  * @param {string} dir
  * @param {object} [options]
  * @param {boolean} [options.reapply] Whether edits that build on a lost record are made again under a new replica
- *   ID. `true` by default.
+ *   ID. `true` by default. Pass `false` if other replicas have the document: they send the originals with their next
+ *   sync, and counters would count them twice.
  * @returns {Promise<Recovery>}
  */
 export async function recoverDirectory(dir, { reapply = true } = {}) {

@@ -66,7 +66,7 @@ test("damage names the file and the byte, and recoverDirectory keeps the rest", 
   const damaged = await readFile(file);
   damaged[second - 5] ^= 1;
   await writeFile(file, damaged);
-  const message = new RegExp(`${file} is damaged at byte ${first}.*recoverDirectory`);
+  const message = new RegExp(`${file}: .*damaged at byte ${first}.*recoverDirectory`);
   await assert.rejects(read(dir), { code: "bad-bytes", byte: first, message });
   assert.deepEqual(await readFile(file), damaged);
 

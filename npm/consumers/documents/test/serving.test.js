@@ -183,6 +183,24 @@ test("a connection that answers no ping is dropped, and a download is interleave
   assert.ok(live.messages.all.some(({ length }) => length === 0));
 });
 
+test("messages above limits.messagesPerSecond wait for the next second", async (t) => {
+  t.mock.timers.enable({ apis: ["setTimeout"] });
+  const server = await serve(t, { limits: { messagesPerSecond: 1 } });
+  const { doc: stored } = await server.open("trip");
+  const [socket, doc] = [await dial(t, server, "/trip"), new Doc()];
+  doc.on("update", (update) => socket.send(Uint8Array.of(3, ...update)));
+  socket.send(TOKEN);
+  await socket.messages.find();
+  const count = () => stored.counter("c").value;
+  doc.counter("c").add(1);
+  await until(stored, () => count() === 1);
+  doc.counter("c").add(1);
+  await dial(t, server, "/other");
+  assert.equal(count(), 1);
+  t.mock.timers.tick(1_000);
+  await until(stored, () => count() === 2);
+});
+
 test("a document cannot grow beyond limits.documentBytes", async (t) => {
   const server = await serve(t, { limits: { documentBytes: 50_000 } });
   const { doc, connection } = visit(t, server, "/trip");
