@@ -90,7 +90,7 @@ export class Directory {
   }
 
   /**
-   * Writes to the journal. What comes while a write is under way shares the next one, and its sync.
+   * Writes to the journal. Records that arrive while a write is in flight share the next write and its fsync.
    *
    * @param {Write} write `done` is called when it and all before it are durable.
    */
