@@ -42,7 +42,7 @@ impl Doc {
             }
             for path in &under {
                 for (_, place) in doc.leftovers(path) {
-                    doc.revive(now, &place, &undone)?;
+                    doc.revive(&place, &undone)?;
                 }
             }
             Ok(())
@@ -123,7 +123,7 @@ impl Doc {
     }
 
     /// Creates the containers around a place again, as far as undo removed them.
-    fn revive(&mut self, now: Micros, place: &Place, undone: &[Path]) -> Result<(), DocError> {
+    fn revive(&mut self, place: &Place, undone: &[Path]) -> Result<(), DocError> {
         for (entry, shape) in place.enclosing() {
             if !self.is_vacant(&entry) {
                 continue;
@@ -132,7 +132,8 @@ impl Doc {
                 break;
             }
             let register = register_path(entry.as_ref());
-            self.write(now, &register, &Held::Container(shape).to_value())?;
+            // With the earliest time, it loses to any concurrent write.
+            self.write(Micros::ZERO, &register, &Held::Container(shape).to_value())?;
         }
         Ok(())
     }

@@ -14,7 +14,7 @@ use super::position::{Positions, is_position};
 use super::read::held_at;
 use super::{Doc, DocError, Key, Place, Shape};
 use crate::Micros;
-use crate::crdt::{Path, ReplicaId};
+use crate::crdt::{Live, Path, ReplicaId};
 
 impl Doc {
     /// Gives a key of a map, or an item of a list, another value. What was there goes.
@@ -149,10 +149,18 @@ impl Doc {
     /// Makes an entry hold this, and nothing of what was there.
     fn hold(&mut self, now: Micros, entry: &Path, value: Held<'_>) -> Result<(), DocError> {
         let register = register_path(entry.as_ref());
-        // An item keeps its position.
-        self.record(now, entry, None, &|live| {
+        let is_content = |live: Live<'_>| {
+            // An item keeps its position.
             live.path != register.as_ref() && live.path != moved_path(entry).as_ref()
-        })?;
+        };
+        if self.store.live_under(entry).any(is_content) {
+            if self.store.is_live_under(&register) {
+                self.record(now, entry, None, &is_content)?;
+            } else {
+                // Leftovers of a deleted container, which undo must not bring back.
+                self.untracked(|doc| doc.record(now, entry, None, &is_content))?;
+            }
+        }
         self.write(now, &register, &value.to_value())
     }
 

@@ -4,7 +4,8 @@
 //! delete, undo, redo and reload. Messages are lost, repeated and reordered, connections stall and break, clocks are
 //! wrong, processes crash between any two steps, and disks fill up, tear writes and flip bits. Then the faults stop.
 //!
-//! `DOCUMENT_SEEDS=0..100000` selects other seeds; add `--release` for that many.
+//! `DOCUMENT_SEEDS=0..100000` selects other seeds; add `--release` for that many. With a single seed, a
+//! violation comes with the list of edits.
 
 mod mirror;
 mod network;
@@ -37,6 +38,9 @@ fn no_seed_violates_a_property() {
     for seed in seeds() {
         let mut world = World::new(seed, None);
         if let Err(violation) = world.run() {
+            if seeds().count() == 1 {
+                println!("{}", world.story());
+            }
             violations.push(format!("seed {seed}: {violation:?}"));
         }
         for situation in world.reached {

@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use quorate::Micros;
-use quorate::crdt::{Dot, VersionVector};
+use quorate::crdt::{Dot, ReplicaId, VersionVector};
 use serde_json::Value;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -77,6 +77,8 @@ pub(super) struct Oracle {
     /// The documented limits that apply to this run.
     pub(super) reuses_ids: bool,
     pub(super) prunes: bool,
+    /// The IDs that were given to a second session.
+    pub(super) reused: BTreeSet<ReplicaId>,
 }
 
 /// Tokens below this are bits of the counter `total`.
@@ -141,6 +143,23 @@ impl Edit {
 }
 
 impl Oracle {
+    pub(super) fn story(&self) -> String {
+        let edits = self.edits.iter();
+        let edits: Vec<String> = edits
+            .map(|edit| format!("{edit:?}, time {}, after {}", edit.time, edit.seen))
+            .collect();
+        let Self {
+            reuses_ids,
+            prunes,
+            undoers,
+            ..
+        } = self;
+        format!(
+            "{}\nIDs reused: {reuses_ids}, pruning: {prunes}, undo in sessions {undoers:?}",
+            edits.join("\n")
+        )
+    }
+
     pub(super) fn report_saved(&mut self, session: usize, revision: u64, store: usize) {
         for edit in &mut self.edits {
             if edit.session == session && edit.revision <= revision {
@@ -210,7 +229,8 @@ impl Oracle {
                     format!("{write:?} is back after {removal:?}")
                 })?;
             } else if is_saved(write) && !self.undone.contains(&token) {
-                let is_excused = self.edits.iter().any(|other| self.displaces(other, write));
+                let is_excused = self.is_hidden_by_reuse(write, &shown)
+                    || self.edits.iter().any(|other| self.displaces(other, write));
                 Property::Durability.require(is_excused, || {
                     format!("{write:?} is missing in {store:?}: {document}")
                 })?;
@@ -246,6 +266,14 @@ impl Oracle {
             (Action::Write(Some(_)), _) => is_concurrent || has_undone,
             _ => is_concurrent || self.prunes && has_undone,
         }
+    }
+
+    /// Two events with one name are noticed only as long as neither has been removed.
+    fn is_hidden_by_reuse(&self, write: &Edit, shown: &BTreeSet<u64>) -> bool {
+        let mut rivals = self.edits.iter().filter(|rival| rival.dot == write.dot);
+        let is_value = |token: u64| token >= FIRST_VALUE && shown.contains(&token);
+        self.reused.contains(&write.dot.replica)
+            && !rivals.any(|rival| rival.token().is_some_and(is_value))
     }
 
     fn may_be_restored(&self, write: &Edit) -> bool {

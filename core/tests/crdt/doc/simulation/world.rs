@@ -121,6 +121,11 @@ impl World {
         self.recover()
     }
 
+    /// What the users did, for a failing seed.
+    pub(super) fn story(&self) -> String {
+        self.oracle.story()
+    }
+
     fn step(&mut self, process: usize) -> Verdict {
         match self.random.below(100) {
             0..18 => self.edit(process),
@@ -428,8 +433,10 @@ impl World {
                 .context()
                 .iter()
                 .map(|(replica, last)| Dot::new(replica, last));
-            if let Some(last) = ids.max_by_key(|last| last.replica.node.0 ^ pick) {
-                doc.take_over(last);
+            if let Some(last) = ids.max_by_key(|last| last.replica.node.0 ^ pick)
+                && doc.take_over(last)
+            {
+                self.oracle.reused.insert(last.replica);
             }
         }
         if let Some(&last) = self.free_ids.last()
