@@ -64,6 +64,11 @@ pub use raft::{Raft, Sessions};
 #[cfg(feature = "simulation")]
 pub use simulation::Simulation;
 
+/// Smaller and faster than the default allocator. An edit makes a few dozen small allocations.
+#[cfg(all(feature = "crdt", target_family = "wasm"))]
+#[global_allocator]
+static ALLOCATOR: talc::wasm::WasmDynamicTalc = talc::wasm::new_wasm_dynamic_allocator();
+
 /// What runs when the module is loaded.
 #[wasm_bindgen(start)]
 fn start() {

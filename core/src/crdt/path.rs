@@ -175,10 +175,28 @@ impl<'a> PathRef<'a> {
     pub fn below(self, segments: usize) -> Option<Self> {
         let mut rest = self.0;
         for _ in 0..segments {
-            let (_, len) = split_segment(rest)?;
-            rest = &rest[len..];
+            rest = &rest[segment_len(rest)?..];
         }
         Some(Self(rest))
+    }
+
+    /// The path without its last segments; the root if it has no more.
+    pub(super) fn above(self, segments: usize) -> Self {
+        let (mut len, mut left) = (self.0.len(), segments);
+        while left > 0 && len > 0 {
+            len -= 1;
+            // The end of a segment occurs nowhere else.
+            if len == 0 || len > 1 && self.0[len - 1] == END[1] && self.0[len - 2] == END[0] {
+                left -= 1;
+            }
+        }
+        Self(&self.0[..len])
+    }
+
+    /// The first segment as it lies in the path, with its zero bytes escaped, and what follows it.
+    pub(super) fn split_escaped(self) -> Option<(&'a [u8], Self)> {
+        let (segment, rest) = self.0.split_at(segment_len(self.0)?);
+        Some((&segment[..segment.len() - END.len()], Self(rest)))
     }
 
     /// The segments, unescaped. One is copied only if it has a zero byte.
@@ -193,7 +211,8 @@ impl<'a> PathRef<'a> {
 
     /// The last segment, unescaped; `None` at the root.
     pub fn last(self) -> Option<Vec<u8>> {
-        self.segments().last().map(Cow::into_owned)
+        let last = Self(&self.0[self.above(1).0.len()..]);
+        last.segments().next().map(Cow::into_owned)
     }
 
     /// The only segment, unescaped; `None` if there is none, or more than one. Nothing is copied
@@ -270,6 +289,18 @@ pub(super) fn check_segments(bytes: &[u8]) -> Result<(), PathError> {
     } else {
         Err(PathError { offset })
     }
+}
+
+/// How many bytes the first segment takes with its end. Most segments of a nested path have a few.
+fn segment_len(bytes: &[u8]) -> Option<usize> {
+    let mut at = 1;
+    while at < bytes.len() {
+        if bytes[at] == END[1] && bytes[at - 1] == END[0] {
+            return Some(at + 1);
+        }
+        at += 1;
+    }
+    None
 }
 
 /// The first segment, and how many bytes it took. `None` if the bytes end within it.

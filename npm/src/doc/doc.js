@@ -8,7 +8,7 @@ import { Counter, Flag, SHAPES, SharedList, SharedMap, SharedSet } from "./conta
 import { History } from "./history.js";
 import { Presence } from "./presence.js";
 import { Session, sessions } from "./session.js";
-import { checkFunction, checkText, unpack } from "./values.js";
+import { bytesOf, checkFunction, checkText, unpack } from "./values.js";
 
 /** @typedef {import("../types.js").Bytes} Bytes */
 
@@ -173,7 +173,7 @@ export class Doc {
    * @param {unknown} [origin] What listeners are told.
    */
   apply(update, origin) {
-    return this.#session.run((state, tag) => state.apply(update, tag), true, origin);
+    return this.#session.run((state, tag) => state.apply(bytesOf(update, "the update"), tag), true, origin);
   }
 
   /**
@@ -184,7 +184,8 @@ export class Doc {
    * @param {unknown} [origin]
    */
   reconcile(everything, origin) {
-    this.#session.run((state, tag) => state.reconcile(everything, tag), true, origin);
+    const bytes = bytesOf(everything, "the update");
+    this.#session.run((state, tag) => state.reconcile(bytes, tag), true, origin);
   }
 
   /**

@@ -15,8 +15,8 @@ import { unpack } from "./values.js";
  * @property {(revision: number, isStored: boolean) => void} confirmed
  */
 
-/** The kinds of `DocState.nextEvent`. */
-const [UPDATE, CHANGE, PRESENCE, HISTORY, HEARD] = [0, 1, 2, 3, 4];
+/** The kinds of `DocState.event`. The one that is left is a confirmation without storage. */
+const [UPDATE, CHANGE, REPEAT, PRESENCE, HISTORY, HEARD, STORED] = [0, 1, 2, 3, 4, 5, 7];
 /** `TICK` in the crate. */
 const TICK_MS = 5_000;
 
@@ -172,7 +172,7 @@ export class Session {
     try {
       while (this.#hasMore && !this.isFreed) {
         this.#hasMore = false;
-        for (let event; !this.isFreed && (event = this.state.nextEvent()); ) this.#dispatch(event);
+        for (let data; !this.isFreed && (data = this.state.nextEvent()) !== undefined; ) this.#dispatch(data);
         if (this.#stores.size > 0) for (const afterStep of this.#stores) guarded(afterStep);
         if (this.#links.size > 0) for (const { flush } of this.#links.values()) guarded(flush);
       }
@@ -182,26 +182,29 @@ export class Session {
     }
   }
 
-  /** @param {[kind: number, id: number, data: any, flag: boolean]} event */
-  #dispatch([kind, id, data, flag]) {
+  /** @param {any} data */
+  #dispatch(data) {
     const { listeners, origins } = this;
+    const event = this.state.event();
+    const [kind, id] = [event % 8, Math.floor(event / 8)];
     if (kind === UPDATE) tell(listeners.update, data, origins.get(id));
     else if (kind === CHANGE) tell(listeners.change, unpack(data), origins.get(id));
-    else if (kind === PRESENCE) {
+    else if (kind === REPEAT || kind === PRESENCE) {
       if (data.length > 0) tell(listeners.relay, data, origins.get(id));
-      if (flag) tell(listeners.presence);
+      if (kind === PRESENCE) tell(listeners.presence);
     } else if (kind === HISTORY) tell(listeners.history, id);
     else if (kind === HEARD) guarded(() => this.#links.get(id)?.heard());
-    else this.#links.get(id)?.confirmed(data, flag);
+    else this.#links.get(id)?.confirmed(data, kind === STORED);
   }
 }
 
 /**
  * @param {Set<Function>} listeners
- * @param {...unknown} parameters
+ * @param {unknown} [data]
+ * @param {unknown} [origin]
  */
-function tell(listeners, ...parameters) {
-  for (const listener of [...listeners]) guarded(() => listener(...parameters));
+function tell(listeners, data, origin) {
+  for (const listener of [...listeners]) guarded(() => listener(data, origin));
 }
 
 /**

@@ -62,6 +62,21 @@ export function unpack(shown) {
 }
 
 /**
+ * The bytes of any view. A view of a buffer that was transferred has none.
+ *
+ * @param {unknown} view
+ * @param {string} what
+ * @returns {Uint8Array}
+ */
+export function bytesOf(view, what) {
+  if (view instanceof Uint8Array && view.length > 0) return view;
+  if (!ArrayBuffer.isView(view)) {
+    throw new QuorateError("bad-argument", `${what} must be a Uint8Array, not ${shownType(view)}`);
+  }
+  return view.buffer.byteLength > 0 ? new Uint8Array(view.buffer, view.byteOffset, view.byteLength) : new Uint8Array();
+}
+
+/**
  * A name or a key, which must have one form as bytes.
  *
  * @param {unknown} text

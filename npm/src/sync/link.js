@@ -1,6 +1,7 @@
 // One side of the sync protocol. The protocol runs in WebAssembly; this class moves its bytes.
 
 import { sessionOf } from "../doc/session.js";
+import { bytesOf } from "../doc/values.js";
 import { QuorateError } from "../error.js";
 
 /** @typedef {import("../types.js").Bytes} Bytes */
@@ -79,7 +80,7 @@ export class Link {
    * @param {Uint8Array} message
    */
   receive(message) {
-    if (this.#isOpen) this.#session.run((state) => state.receive(this.#id, message), true);
+    if (this.#isOpen) this.#session.run((state) => state.receive(this.#id, bytesOf(message, "the message")), true);
   }
 
   /**

@@ -115,55 +115,68 @@ impl Layout for Doc {
 
 /// What lies at a path; `None` if no document has such a path.
 pub(super) fn part_of(path: PathRef<'_>) -> Option<Part> {
-    let mut segments = path.segments();
-    let Some(name) = segments.next() else {
-        return Some(Part::Around);
-    };
     // A keyspace has keys of its own, which begin with a zero byte.
-    let mut key = Key::of(&name).filter(|key| *key == Key::Text && name.first() != Some(&0))?;
+    if path.as_bytes().starts_with(&[0, 0xff]) {
+        return None;
+    }
+    let (mut rest, mut outer) = (path, Key::Text);
     for depth in 0..DEPTH_MAX {
-        let Some(kind) = segments.next() else {
+        if rest.as_bytes().is_empty() {
             return Some(Part::Around);
+        }
+        let key = Key::take(&mut rest)?;
+        // Only an item is moved.
+        if depth == 0 && key != Key::Text || key == Key::Moved && outer != Key::Item {
+            return None;
+        }
+        let (kind, after) = match rest.as_bytes() {
+            [] => return Some(Part::Around),
+            [kind, 0, 1, after @ ..] => (Kind::of_segment(&[*kind])?, after),
+            _ => return None,
         };
-        let part = match (Kind::of_segment(&kind)?, key) {
+        (rest, outer) = (PathRef::trusted(after), key);
+        let part = match (kind, key) {
             (Kind::Register, Key::Text | Key::Item) if depth > 0 => Part::Held,
             (Kind::Register, Key::Moved) => Part::Moved,
             (Kind::Counter, Key::Row(owner)) => Part::Row(owner),
             (Kind::Flag, Key::Text | Key::Item) => Part::Flag,
-            (Kind::Set, Key::Text | Key::Item) => match segments.next() {
-                None => return Some(Part::Around),
-                Some(element) if is_text(&element) => Part::Element,
-                Some(_) => return None,
-            },
-            (Kind::Map, Key::Text | Key::Item) => {
-                let Some(next) = segments.next() else {
-                    return Some(Part::Around);
-                };
-                // Only an item is moved.
-                key = Key::of(&next).filter(|next| *next != Key::Moved || key == Key::Item)?;
-                continue;
-            }
+            (Kind::Set | Kind::Map, Key::Text | Key::Item) if after.is_empty() => Part::Around,
+            (Kind::Set, Key::Text | Key::Item) if Key::take(&mut rest)? == Key::Text => Part::Element,
+            (Kind::Map, Key::Text | Key::Item) => continue,
             _ => return None,
         };
-        return segments.next().is_none().then_some(part);
+        return rest.as_bytes().is_empty().then_some(part);
     }
     None
 }
 
 impl Key {
+    /// Reads the first segment of a path.
+    fn take(path: &mut PathRef<'_>) -> Option<Self> {
+        let (escaped, rest) = path.split_escaped()?;
+        let whole = core::mem::replace(path, rest);
+        // Most keys are ASCII, and most others have no zero byte. They need no copy.
+        let (mut bits, mut has_zero) = (0, false);
+        for &byte in escaped {
+            (bits, has_zero) = (bits | byte, has_zero || byte == 0);
+        }
+        if bits.is_ascii() {
+            Some(Self::Text)
+        } else if has_zero {
+            Self::of(&whole.segments().next()?)
+        } else {
+            Self::of(escaped)
+        }
+    }
+
     fn of(segment: &[u8]) -> Option<Self> {
         match segment.split_first() {
             Some((&ITEM, position)) => is_position(position).then_some(Self::Item),
             Some((&ROW, row)) => read_row(row).map(Self::Row),
             _ if *segment == MOVED => Some(Self::Moved),
-            _ => is_text(segment).then_some(Self::Text),
+            _ => str::from_utf8(segment).is_ok().then_some(Self::Text),
         }
     }
-}
-
-/// Whether a segment is a text. Most have one byte for each character, which is soon seen.
-fn is_text(segment: &[u8]) -> bool {
-    segment.is_ascii() || core::str::from_utf8(segment).is_ok()
 }
 
 impl<'a> Held<'a> {
@@ -254,7 +267,7 @@ pub(super) fn register_path(entry: PathRef<'_>) -> Path {
 
 /// The path without its last segments.
 pub(super) fn parent(path: PathRef<'_>, segments: usize) -> PathRef<'_> {
-    prefix(path, path.segments().count().saturating_sub(segments))
+    path.above(segments)
 }
 
 /// The first segments of a path.
@@ -273,6 +286,18 @@ pub(super) fn entries_around(event: PathRef<'_>) -> impl Iterator<Item = PathRef
         let is_inside = !below.is_empty() && below != REGISTER && below != ROW_END;
         is_inside.then(|| PathRef::trusted(&bytes[..bytes.len() - below.len()]))
     })
+}
+
+/// The entry of the item whose value or position lies at this path.
+pub(super) fn item_entry(event: PathRef<'_>) -> Option<PathRef<'_>> {
+    let bytes = event.as_bytes();
+    let entry = PathRef::trusted(bytes.strip_suffix(&REGISTER)?);
+    let list = entry.above(1).as_bytes();
+    match bytes[list.len()] {
+        ITEM => Some(entry),
+        first if first == MOVED[0] => Some(entry.above(2)),
+        _ => None,
+    }
 }
 
 /// Whether the path can have the name of an item in it. Quicker than to read it, and most have none.

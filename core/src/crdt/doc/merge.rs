@@ -3,7 +3,7 @@
 use alloc::vec::Vec;
 
 use super::counter::is_row;
-use super::layout::{self, REGISTER};
+use super::layout::{self};
 use super::register::{check_times, is_register};
 use super::{Doc, DocRule};
 use crate::Micros;
@@ -160,8 +160,7 @@ impl Doc {
             let Some(live) = self.store.get(dot) else {
                 continue;
             };
-            let is_item =
-                layout::may_name_item(live.path) && live.path.as_bytes().ends_with(&REGISTER);
+            let is_item = layout::item_entry(live.path).is_some();
             if is_item || self.notes.is_some() {
                 let payload = if self.keeps(DocRule::UndoIsLocal) {
                     &[]

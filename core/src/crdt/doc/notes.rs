@@ -2,6 +2,8 @@
 
 use alloc::vec::Vec;
 
+use super::layout::item_entry;
+use super::register::is_container;
 use super::{Doc, DocError, DocRule};
 use crate::Micros;
 use crate::crdt::path_order::order_of;
@@ -42,9 +44,12 @@ impl Doc {
         removes: Filter<'_>,
     ) -> Result<(), DocError> {
         let (mut kills, mut removed) = (Vec::new(), Vec::new());
-        for live in self.store.live_under(path).filter(|live| removes(*live)) {
+        for live in self.store.live_under(path) {
+            if !removes(live) {
+                continue;
+            }
             kills.push(live.dot);
-            if self.notes.is_some() || payload.is_none() {
+            if self.notes.is_some() || payload.is_none() && item_entry(live.path).is_some() {
                 removed.push(LiveEvent::from(live));
             }
         }
@@ -98,10 +103,16 @@ impl Doc {
         }
     }
 
-    /// Copies of those events that are live.
+    /// Copies of those live events whose removal has to be followed up.
     pub(super) fn copies(&self, dots: &[Dot]) -> Vec<LiveEvent> {
-        let live = dots.iter().filter_map(|&dot| self.store.get(dot));
-        live.map(LiveEvent::from).collect()
+        let mut copies = Vec::new();
+        for &dot in dots {
+            let is_wanted = |live: &Live<'_>| self.notes.is_some() || item_entry(live.path).is_some() || is_container(*live);
+            if let Some(live) = self.store.get(dot).filter(is_wanted) {
+                copies.push(live.into());
+            }
+        }
+        copies
     }
 }
 

@@ -4,7 +4,7 @@ use alloc::vec::Vec;
 
 use super::Doc;
 use super::by_path::ByPath;
-use super::layout::{self, Part, REGISTER, item_of, moved_path, part_of};
+use super::layout::{self, Part, item_of, moved_path, part_of};
 use super::read::held_at;
 use super::register::value_at;
 use crate::crdt::PathRef;
@@ -12,13 +12,8 @@ use crate::crdt::PathRef;
 impl Doc {
     /// Updates the position of an item after an event at this path was added or removed. Other paths are ignored.
     pub(super) fn settle(&mut self, path: PathRef<'_>) {
-        if !layout::may_name_item(path) || !path.as_bytes().ends_with(&REGISTER) {
+        let Some(entry) = layout::item_entry(path) else {
             return;
-        }
-        let entry = match part_of(path) {
-            Some(Part::Held) => layout::parent(path, 1),
-            Some(Part::Moved) => layout::parent(path, 3),
-            _ => return,
         };
         let Some(segment) = entry.last() else { return };
         let Some(name) = item_of(&segment) else {

@@ -1,7 +1,5 @@
 //! Containers and their addresses.
 
-use alloc::vec::Vec;
-
 use super::error::DocError;
 use super::layout::{DEPTH_MAX, ITEM, Part, item_segment, parent, part_of, prefix, shape_of_key};
 use super::shape::Shape;
@@ -134,28 +132,18 @@ impl Place {
     /// hold.
     pub(super) fn enclosing(&self) -> impl Iterator<Item = (Path, Shape)> + '_ {
         let bytes = self.path.as_bytes();
-        let ends = ends(bytes);
-        // A name and a kind, a key and a kind, and so on; the name is always there.
-        let count = ends.len() / 2;
-        (1..count).map(move |level| {
-            let entry = PathRef::trusted(&bytes[..ends[2 * level]]).to_path();
-            let next = bytes.get(ends[2 * level + 1]);
-            let shape = match next {
+        // A name and a kind, a key and a kind, and so on. The name is always there.
+        let mut rest = self.path.as_ref().below(2);
+        core::iter::from_fn(move || {
+            let kind = rest?.below(1)?;
+            rest = kind.below(1);
+            let shape = match rest?.as_bytes().first() {
                 None => self.shape,
-                Some(&first) if first == ITEM => Shape::List,
+                Some(&ITEM) => Shape::List,
                 Some(_) => Shape::Map,
             };
-            (entry, shape)
+            let entry = &bytes[..bytes.len() - kind.as_bytes().len()];
+            Some((PathRef::trusted(entry).to_path(), shape))
         })
     }
-}
-
-/// Where each segment of a path ends.
-fn ends(bytes: &[u8]) -> Vec<usize> {
-    let mut rest = PathRef::trusted(bytes);
-    core::iter::from_fn(|| {
-        rest = rest.below(1)?;
-        Some(bytes.len() - rest.as_bytes().len())
-    })
-    .collect()
 }

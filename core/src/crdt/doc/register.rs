@@ -9,8 +9,6 @@
 use alloc::vec::Vec;
 
 use super::layout::{Held, REGISTER};
-use super::notes::ALL;
-use super::{Doc, DocError, DocRule};
 use crate::Micros;
 use crate::codec::{Reader, put_varint};
 use crate::crdt::{ForeignEvent, Kind, Live, LiveEvent, Path, PathRef, ReplicaId, Stamp, Store};
@@ -86,21 +84,20 @@ pub(super) fn check_times(live: &[LiveEvent]) -> Result<(), ForeignEvent> {
     }
 }
 
-impl Doc {
-    /// Writes to the register at a path, in place of all values that were seen.
-    pub(super) fn write(&mut self, now: Micros, path: &Path, value: &[u8]) -> Result<(), DocError> {
-        let mut payload = Vec::with_capacity(2 + value.len());
-        let mut later = 0;
-        if !self.keeps(DocRule::LaterWriteWins) {
-            let stamps = self.store.iter().filter(|live| is_register(live.path));
-            let latest = stamps.filter_map(Written::of).max();
-            later = latest.map_or(0, |latest| latest.stamp.time.since(now).0);
-        }
-        put_varint(&mut payload, later);
-        put_varint(&mut payload, 0);
-        payload.extend_from_slice(value);
-        self.record(now, path, Some(&payload), ALL)
-    }
+/// The payload of a write.
+pub(super) fn payload(later: Micros, value: &[u8]) -> Vec<u8> {
+    let mut payload = Vec::with_capacity(2 + value.len());
+    put_varint(&mut payload, later.0);
+    payload.push(0);
+    payload.extend_from_slice(value);
+    payload
+}
+
+/// The latest time of any write in a store. O(n).
+pub(super) fn latest_time(store: &Store) -> Micros {
+    let writes = store.iter().filter(|live| is_register(live.path));
+    let latest = writes.filter_map(Written::of).max();
+    latest.map_or(Micros::ZERO, |latest| latest.stamp.time)
 }
 
 /// How much later than its event a stamp is, its number, and the value.

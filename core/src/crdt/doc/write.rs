@@ -12,7 +12,8 @@ use super::layout::{Held, item_of, moved_path, register_path};
 use super::notes::ALL;
 use super::position::{Positions, is_position};
 use super::read::held_at;
-use super::{Doc, DocError, Key, Place, Shape};
+use super::register::{latest_time, payload};
+use super::{Doc, DocError, DocRule, Key, Place, Shape};
 use crate::Micros;
 use crate::crdt::{Live, Path, ReplicaId};
 
@@ -162,6 +163,12 @@ impl Doc {
             }
         }
         self.write(now, &register, &value.to_value())
+    }
+
+    /// Writes to the register at a path, in place of all values that were seen.
+    pub(super) fn write(&mut self, now: Micros, path: &Path, value: &[u8]) -> Result<(), DocError> {
+        let later = if self.keeps(DocRule::LaterWriteWins) { Micros::ZERO } else { latest_time(&self.store).since(now) };
+        self.record(now, path, Some(&payload(later, value)), ALL)
     }
 
     /// A position between two items of a list.

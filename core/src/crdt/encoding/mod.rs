@@ -14,6 +14,7 @@ mod greeting;
 mod interval;
 mod live;
 mod names;
+mod one_event;
 mod outgoing;
 mod paths;
 mod records;
@@ -166,6 +167,11 @@ impl Delta {
     /// Reads what [`encode`](Self::encode) wrote, of this version or an older one.
     pub fn decode(bytes: &[u8]) -> Result<Self, EncodingError> {
         let (version, mut reader) = codec::unframe_any(Kind::Delta, bytes)?;
+        if version > 1
+            && let Some(delta) = one_event::read(reader.clone())
+        {
+            return Ok(delta);
+        }
         let delta = match version {
             1 => version_1::read_delta(&mut reader)?,
             _ => Self::read(&mut reader)?.0,
@@ -176,7 +182,9 @@ impl Delta {
     }
 
     fn put(&self, out: &mut Vec<u8>) {
-        put_interval(out, &Interval::of(self));
+        if one_event::put(out, self).is_none() {
+            put_interval(out, &Interval::of(self));
+        }
     }
 
     fn read(reader: &mut Reader<'_>) -> Result<(Self, Vec<ReplicaId>, Clock), DecodeError> {

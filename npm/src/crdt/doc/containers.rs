@@ -90,67 +90,59 @@ impl DocState {
     }
 
     /// Writes a value under a key.
-    pub fn put(&mut self, place: &[u8], key: &str, value: &JsValue) -> Result<(), QuorateError> {
-        let (place, key) = (read_place(place)?, Name::parse(place, key)?);
-        let value = Value::parse(value)?;
-        self.edit(|doc, now| doc.put(now, &place, key.key(), value.held()))
+    pub fn put(&mut self, address: &[u8], key: &str, value: &JsValue) -> Result<(), QuorateError> {
+        let (key, value) = (Name::parse(address, key)?, Value::parse(value)?);
+        let (doc, now, place) = self.edit(address)?;
+        Ok(doc.put(now, place, key.key(), value.held())?)
     }
 
-    /// Inserts a value into a list and returns the id of the item.
-    pub fn insert(
-        &mut self,
-        list: &[u8],
-        index: usize,
-        value: &JsValue,
-    ) -> Result<String, QuorateError> {
-        let (list, value) = (read_place(list)?, Value::parse(value)?);
-        self.edit(|doc, now| doc.insert(now, &list, index, value.held()))
-            .map(|name| id(&name))
+    /// Inserts a value into a list and returns the ID of the item.
+    pub fn insert(&mut self, list: &[u8], index: usize, value: &JsValue) -> Result<String, QuorateError> {
+        let value = Value::parse(value)?;
+        let (doc, now, list) = self.edit(list)?;
+        Ok(id(&doc.insert(now, list, index, value.held())?))
     }
 
     /// Moves an item of a list.
     #[wasm_bindgen(js_name = move)]
     pub fn shift(&mut self, list: &[u8], from: usize, to: usize) -> Result<(), QuorateError> {
-        let list = read_place(list)?;
-        self.edit(|doc, now| doc.shift(now, &list, from, to))
+        let (doc, now, list) = self.edit(list)?;
+        Ok(doc.shift(now, list, from, to)?)
     }
 
-    /// Deletes a key, or an element of a set. Says whether it was there.
-    pub fn delete(&mut self, place: &[u8], key: &str) -> Result<bool, QuorateError> {
-        let (place, name) = (read_place(place)?, Name::parse(place, key)?);
-        self.edit(|doc, now| match place.shape() {
-            Shape::Set => doc.discard(now, &place, key),
-            _ => doc.remove(now, &place, name.key()),
-        })
+    /// Deletes a key, an item, or an element of a set. Returns whether it was there.
+    pub fn delete(&mut self, address: &[u8], key: &str) -> Result<bool, QuorateError> {
+        let name = Name::parse(address, key)?;
+        let (doc, now, place) = self.edit(address)?;
+        Ok(match place.shape() {
+            Shape::Set => doc.discard(now, place, key),
+            _ => doc.remove(now, place, name.key()),
+        }?)
     }
 
     /// Takes everything out of a container.
-    pub fn clear(&mut self, place: &[u8]) -> Result<(), QuorateError> {
-        let place = read_place(place)?;
-        self.edit(|doc, now| doc.clear(now, &place))
+    pub fn clear(&mut self, address: &[u8]) -> Result<(), QuorateError> {
+        let (doc, now, place) = self.edit(address)?;
+        Ok(doc.clear(now, place)?)
     }
 
     /// Adds an element to a set.
     pub fn add(&mut self, set: &[u8], element: &str) -> Result<(), QuorateError> {
-        let set = read_place(set)?;
-        self.edit(|doc, now| doc.add(now, &set, element))
+        let (doc, now, set) = self.edit(set)?;
+        Ok(doc.add(now, set, element)?)
     }
 
-    /// Counts up or down.
+    /// Adds to a counter.
+    #[expect(clippy::cast_possible_truncation, reason = "the script lets only safe integers in")]
     pub fn increment(&mut self, counter: &[u8], by: f64) -> Result<(), QuorateError> {
-        let counter = read_place(counter)?;
-        #[allow(
-            clippy::cast_possible_truncation,
-            reason = "the script lets only safe integers in"
-        )]
-        let by = by as i64;
-        self.edit(|doc, now| doc.increment(now, &counter, by))
+        let (doc, now, counter) = self.edit(counter)?;
+        Ok(doc.increment(now, counter, by as i64)?)
     }
 
-    /// Puts a flag up or takes it down.
+    /// Raises or lowers a flag.
     pub fn raise(&mut self, flag: &[u8], up: bool) -> Result<(), QuorateError> {
-        let flag = read_place(flag)?;
-        self.edit(|doc, now| doc.raise(now, &flag, up))
+        let (doc, now, flag) = self.edit(flag)?;
+        Ok(doc.raise(now, flag, up)?)
     }
 }
 

@@ -48,9 +48,8 @@ impl DocState {
     }
 
     /// Handles a message.
-    pub fn receive(&mut self, link: u32, message: &JsValue) -> Result<(), QuorateError> {
-        let message = argument::bytes(message, "the message")?;
-        Ok(self.synced.receive(self.now(), LinkId(link), &message)?)
+    pub fn receive(&mut self, link: u32, message: &[u8]) -> Result<(), QuorateError> {
+        Ok(self.synced.receive(self.now(), LinkId(link), message)?)
     }
 
     /// The next message to send, or `undefined`.

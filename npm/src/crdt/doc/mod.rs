@@ -11,9 +11,9 @@ mod json;
 mod links;
 mod stores;
 
-use js_sys::{Array, Uint8Array};
+use js_sys::Uint8Array;
 use quorate::codec::{Frame, Kind};
-use quorate::crdt::doc::{Doc, DocError};
+use quorate::crdt::doc::{Doc, Place};
 use quorate::crdt::sync::{Event, Origin, SyncedDoc};
 use quorate::crdt::{ReplicaId, Replicated};
 use quorate::{Micros, NodeId};
@@ -37,6 +37,9 @@ pub struct DocState {
     edited_at: Micros,
     /// The bytes that the document was read from, until it changes.
     loaded: Option<Vec<u8>>,
+    event: f64,
+    /// The container of the last edit, with its address. The next edit is often in the same one.
+    last_place: Option<(Vec<u8>, Place)>,
 }
 
 #[wasm_bindgen]
@@ -91,32 +94,28 @@ impl DocState {
         self.synced.commit(self.edited_at, Origin(origin));
     }
 
-    /// The next event as `[kind, number, data, flag]`, or `undefined`. `doc/session.js` names the kinds.
+    /// The data of the next event, or `undefined` if there is none. `event` says what it is.
     #[wasm_bindgen(js_name = nextEvent)]
     pub fn next_event(&mut self) -> JsValue {
         let Some(event) = self.synced.next_event() else {
             return JsValue::UNDEFINED;
         };
-        let (kind, id, data, flag) = match event {
-            Event::Update { bytes, origin } => (0, origin.0, to_js(&bytes), false),
-            Event::Changes { patches, origin } => {
-                (1, origin.0, json::show(&json::changes(&patches)), false)
-            }
-            Event::Presence {
-                bytes,
-                has_changed,
-                origin,
-            } => (2, origin.0, to_js(&bytes), has_changed),
-            Event::History(history) => (3, history.0, JsValue::UNDEFINED, false),
-            Event::Heard(link) => (4, link.0, JsValue::UNDEFINED, false),
-            Event::Confirmed {
-                link,
-                revision,
-                is_stored,
-            } => (5, link.0, number(revision).into(), is_stored),
+        let (kind, id, data) = match event {
+            Event::Update { bytes, origin } => (0, origin.0, to_js(&bytes)),
+            Event::Changes { patches, origin } => (1, origin.0, json::show(&json::changes(&patches))),
+            Event::Presence { bytes, has_changed, origin } => (2 + u8::from(has_changed), origin.0, to_js(&bytes)),
+            Event::History(history) => (4, history.0, JsValue::NULL),
+            Event::Heard(link) => (5, link.0, JsValue::NULL),
+            Event::Confirmed { link, revision, is_stored } => (6 + u8::from(is_stored), link.0, number(revision).into()),
             _ => return self.next_event(),
         };
-        Array::of4(&JsValue::from(kind), &id.into(), &data, &flag.into()).into()
+        self.event = f64::from(id) * 8.0 + f64::from(kind);
+        data
+    }
+
+    /// The kind of the last event, plus eight times its origin or ID. `doc/session.js` names the kinds.
+    pub fn event(&self) -> f64 {
+        self.event
     }
 
     /// Grows with every edit and merge.
@@ -159,9 +158,8 @@ impl DocState {
     }
 
     /// Merges an update, or keeps it until it fits.
-    pub fn apply(&mut self, bytes: &JsValue, origin: u32) -> Result<bool, QuorateError> {
-        let bytes = argument::bytes(bytes, "bytes")?;
-        Ok(self.synced.apply(self.now(), &bytes, Origin(origin))?)
+    pub fn apply(&mut self, bytes: &[u8], origin: u32) -> Result<bool, QuorateError> {
+        Ok(self.synced.apply(self.now(), bytes, Origin(origin))?)
     }
 
     /// Whether updates wait for others.
@@ -171,9 +169,8 @@ impl DocState {
     }
 
     /// Recovers after an ID was used twice.
-    pub fn reconcile(&mut self, bytes: &JsValue, origin: u32) -> Result<(), QuorateError> {
-        let bytes = argument::bytes(bytes, "bytes")?;
-        Ok(self.synced.reconcile(self.now(), &bytes, Origin(origin))?)
+    pub fn reconcile(&mut self, bytes: &[u8], origin: u32) -> Result<(), QuorateError> {
+        Ok(self.synced.reconcile(self.now(), bytes, Origin(origin))?)
     }
 
     /// Everything, to be stored.
@@ -197,6 +194,8 @@ impl DocState {
             offset,
             edited_at: clock() + offset,
             loaded: None,
+            event: 0.0,
+            last_place: None,
         }
     }
 
@@ -208,15 +207,17 @@ impl DocState {
         clock() + self.offset
     }
 
-    /// Edits within the open step.
-    fn edit<R>(
-        &mut self,
-        edit: impl FnOnce(&mut Doc, Micros) -> Result<R, DocError>,
-    ) -> Result<R, QuorateError> {
+    /// Edits a container within the open step.
+    fn edit(&mut self, address: &[u8]) -> Result<(&mut Doc, Micros, &Place), QuorateError> {
         self.edited_at = self.now();
-        let result = edit(self.synced.begin(), self.edited_at)?;
         self.loaded = None;
-        Ok(result)
+        let last = self.last_place.take().filter(|last| last.0 == address);
+        let last = match last {
+            Some(last) => last,
+            None => (address.to_vec(), address::read_place(address)?),
+        };
+        let (_, place) = self.last_place.insert(last);
+        Ok((self.synced.begin(), self.edited_at, place))
     }
 }
 
