@@ -1,128 +1,183 @@
-// Documents beside those of other libraries: `npm ci && npm start [-- --json] [-- --summary] [-- --repetitions 5]`.
-// `--summary` prints the table as Markdown.
+// Compares `Doc` with Yjs, Loro and Automerge. Build the npm package and run `npm ci` here first.
 //
-// Milliseconds are those of the processor, medians of several runs in one process. What every library shows in the
-// end is compared before a figure counts.
+//   node main.js [WORKLOAD...] [--summary | --json] [--repetitions 5] [--scale 1]
+//
+// Without a workload, all of them run. `editing` stands for all but `set`. `--summary` prints Markdown. `--scale`
+// multiplies the sizes of the editing workloads, for a quick trial.
 
-import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 
-import { libraries } from "./libraries.js";
+import { editors } from "./editors.js";
+import { median } from "./measure.js";
+import { workloads } from "./workloads.js";
 
-const { values: options } = parseArgs({
+/** @typedef {import("./cell.js").Cell} Cell */
+/** @typedef {{ title: string, shares: Record<string, number>, cells: Record<string, Cell> }} Result */
+
+/**
+ * @typedef {object} Table
+ * @property {string} title
+ * @property {Record<string, Record<string, number>>} rows Figures by row and column.
+ * @property {(row: string, column: string) => string} [remark] What follows a figure.
+ */
+
+const LIBRARIES = Object.keys(editors);
+const EDITING = ["import", ...Object.keys(workloads)];
+const ALL = ["set", ...EDITING];
+const ON_A_CONNECTION = "quorate, on a connection";
+
+const NOTES = `\
+Times are CPU time, with the multiple of Quorate's time in parentheses: below 1, Quorate is slower. Each cell
+has its own process and is the median of the runs that start within 0.4 s, after a warm-up. Every edit is a
+transaction with an update. In the workloads of one user with one document, a second replica applies each
+update at once; the updates of many clients are applied as a batch. A percentage means that the library got
+that share of the operations: its time is extended linearly, and a partial document is not compared. "On a
+connection" is an \`Exchange\` after its handshake, with 200 ms between edits. Documents are
+\`encodeCompact()\`, the V2 encoding of Yjs, a Loro snapshot and Automerge's \`save\`; the last two include
+the whole history. Loro's list is a movable list.`;
+
+const { values: options, positionals } = parseArgs({
+  allowPositionals: true,
   options: {
     json: { type: "boolean" },
     summary: { type: "boolean" },
     repetitions: { type: "string", default: "5" },
+    scale: { type: "string", default: "1" },
   },
 });
-const ELEMENTS = 100_000;
-const keys = Array.from({ length: ELEMENTS }, (_, index) => `element-${index}`);
+const [repetitions, scale] = [Number(options.repetitions), Number(options.scale)];
+const chosen = positionals.length > 0 ? positionals.flatMap((name) => (name === "editing" ? EDITING : name)) : ALL;
+const unknown = chosen.find((name) => !ALL.includes(name));
+if (unknown) fail(`There is no workload "${unknown}". Choose from: editing, ${ALL.join(", ")}.`);
+if (!Number.isInteger(repetitions) || repetitions < 1) fail("--repetitions must be a whole number from 1.");
+if (!(scale > 0 && scale < Infinity)) fail("--scale must be a number above 0.");
 
-/** @type {Record<string, Record<string, number>>} */
-const rows = {};
+const sets = chosen.includes("set") ? await (await import("./sets.js")).measureSets(repetitions) : {};
+const results = EDITING.filter((name) => chosen.includes(name)).map(measure);
+const tables = [
+  { title: "", rows: sets },
+  tabulate("time, ms", "time"),
+  tabulate("bytes of an update", "update"),
+  tabulate("bytes of the document", "document"),
+  tabulate("load and read, ms", "load"),
+].filter(({ rows }) => Object.keys(rows).length > 0);
 
-for (const library of libraries) {
-  process.stderr.write(`${library.name} …\n`);
-  const note = (/** @type {string} */ row, /** @type {number} */ figure) => {
-    (rows[row] ??= {})[library.name] = Math.round(figure * 100) / 100;
-  };
-  const some = keys.slice(0, ELEMENTS * library.share);
-  const full = () => {
-    const doc = library.create();
-    for (const key of some) library.add(doc, key);
-    return doc;
-  };
-  note("ms: 100,000 adds, one by one", time(() => ({}), full) / library.share);
-  // What takes no operation has all elements in every library.
-  const doc = library.share === 1 ? full() : await whole(library);
-  const bytes = library.encode(doc);
-  note("ms: encode", time(() => ({}), () => library.encode(doc)));
-  const { save = library.encode, open = library.decode } = library;
-  const saved = save(doc);
-  assert.deepEqual(library.list(open(saved)).sort(), keys.toSorted());
-  note("ms: encode for a disk", time(() => ({}), () => save(doc)));
-  const read = () => assert.equal(library.list(library.decode(bytes)).length, ELEMENTS);
-  note("ms: decode and read all", time(() => ({}), read));
-  note("ms: list all", time(() => ({}), () => assert.equal(library.list(doc).length, ELEMENTS)));
-  const peer = library.decode(bytes);
-  let round = 0;
-  note("ms: sync one change", time(() => library.add(doc, `more-${round++}`), () => library.sync(doc, peer)));
-  assert.deepEqual(library.list(peer).sort(), library.list(doc).sort());
-  note("bytes: 100,000 elements", bytes.length);
-  note("bytes: the same for a disk", saved.length);
-  const churned = { bytes: 0 };
-  note("ms: 8 replicas, 100,000 operations", time(() => ({}), () => (churned.bytes = churn(library))) / library.share);
-  note("bytes: after the 8 replicas", churned.bytes);
+if (options.json) {
+  const rows = tables.flatMap(({ title, rows }) =>
+    Object.entries(rows).map(([row, figures]) => [title ? `${title}: ${row}` : row, figures]),
+  );
+  console.log(JSON.stringify(Object.fromEntries(rows), undefined, 2));
+} else {
+  for (const table of tables) {
+    if (options.summary) {
+      console.log(`${markdown(table)}\n`);
+    } else {
+      console.log(table.title);
+      console.table(texts(table));
+    }
+  }
+  if (results.length > 0) console.log(NOTES);
 }
 
-if (options.json) console.log(JSON.stringify(rows, undefined, 2));
-else if (options.summary) console.log(markdown(rows));
-else console.table(rows);
-
-/** The table as Markdown. */
-function markdown(/** @type {Record<string, Record<string, number>>} */ rows) {
-  const names = libraries.map(({ name }) => name);
-  const line = (/** @type {string[]} */ cells) => `| ${cells.join(" | ")} |`;
-  const figures = Object.entries(rows).map(([row, of]) =>
-    line([row, ...names.map((name) => (of[name] ?? NaN).toLocaleString("en"))]),
-  );
-  return [line(["", ...names]), `|---|${"---:|".repeat(names.length)}`, ...figures].join("\n");
+/** @param {string} message */
+function fail(message) {
+  console.error(message);
+  process.exit(2);
 }
 
 /**
- * The median of several runs, in milliseconds of the processor.
+ * Runs a workload in every library.
  *
- * @template T
- * @param {() => T} prepare
- * @param {(prepared: T) => unknown} run
+ * @param {string} name
+ * @returns {Result}
  */
-function time(prepare, run) {
-  const times = Array.from({ length: Number(options.repetitions) }, () => {
-    const prepared = prepare();
-    const start = process.cpuUsage();
-    run(prepared);
-    const { user, system } = process.cpuUsage(start);
-    return (user + system) / 1_000;
+function measure(name) {
+  if (name === "import") {
+    const time = (/** @type {string} */ library) =>
+      median(Array.from({ length: Math.min(repetitions, 3) }, () => runCell(library, name, 0).time ?? NaN));
+    const cells = Object.fromEntries(LIBRARIES.map((library) => [library, { time: time(library) }]));
+    return { title: "load the module", shares: {}, cells };
+  }
+  const { title, size: fullSize, shares = {}, countsDocuments } = workloads[name];
+  const size = Math.ceil(fullSize * scale);
+  const cells = LIBRARIES.map((library) => {
+    const part = Math.ceil(size * (shares[library] ?? 1));
+    const cell = runCell(library, name, part);
+    const time = cell.time && (cell.time * size) / part;
+    return [library, part === size || countsDocuments ? { ...cell, time } : { time, update: cell.update }];
   });
-  return times.sort((a, b) => a - b)[times.length >> 1] ?? NaN;
+  return { title: title(size.toLocaleString("en")), shares, cells: Object.fromEntries(cells) };
 }
 
-/** All elements in one change, for a library that takes minutes for single ones. */
-async function whole(/** @type {import("./libraries.js").Library} */ library) {
-  const { change, from } = await import("@automerge/automerge");
-  assert.equal(library.name, "Automerge");
-  const doc = from({ keys: /** @type {Record<string, boolean>} */ ({}) }, "00");
-  return { doc: change(doc, (doc) => keys.forEach((key) => (doc.keys[key] = true))) };
+/**
+ * @param {string} library
+ * @param {string} name
+ * @param {number} size
+ * @returns {Cell}
+ */
+function runCell(library, name, size) {
+  process.stderr.write(`${name}: ${library} …\n`);
+  const command = [fileURLToPath(new URL("cell.js", import.meta.url)), library, name, `${size}`, `${repetitions}`];
+  return JSON.parse(execFileSync(process.execPath, command, { encoding: "utf8" }));
 }
 
-/** Eight replicas add and remove at random, and exchange now and then. Returns the size of the last state. */
-function churn(/** @type {import("./libraries.js").Library} */ library) {
-  const random = generator(7);
-  const replicas = Array.from({ length: 8 }, () => library.decode(library.encode(library.create())));
-  for (let step = 0; step < ELEMENTS * library.share; step++) {
-    const at = random(8);
-    const key = keys[random(5_000)] ?? "";
-    if (random(2) === 0) library.add(replicas[at], key);
-    else library.remove(replicas[at], key);
-    if (step % 500 === 0) {
-      const other = (at + 1 + random(7)) % 8;
-      library.sync(replicas[at], replicas[other]);
-      library.sync(replicas[other], replicas[at]);
+/**
+ * One figure of every result that has it.
+ *
+ * @param {string} title
+ * @param {keyof Cell} figure
+ * @returns {Table}
+ */
+function tabulate(title, figure) {
+  /** @type {Table["rows"]} */
+  const rows = {};
+  for (const { title: row, cells } of results) {
+    for (const [library, cell] of Object.entries(cells)) {
+      const value = cell[figure];
+      if (value === undefined) continue;
+      (rows[row] ??= {})[library] = value;
+      if (figure === "update" && cell.connection) rows[row][ON_A_CONNECTION] = cell.connection;
     }
   }
-  // Twice around: then all have everything.
-  for (let at = 0; at < 16; at++) library.sync(replicas[at % 8], replicas[(at + 1) % 8]);
-  const [first, ...others] = replicas.map((replica) => library.list(replica).sort());
-  for (const other of others) assert.deepEqual(other, first);
-  return library.encode(replicas[0]).length;
+  const remark = (/** @type {string} */ row, /** @type {string} */ library) => {
+    if (library === "quorate") return "";
+    const ratio = Number((rows[row][library] / rows[row].quorate).toPrecision(2));
+    const share = figure === "time" && results.find((result) => result.title === row)?.shares[library];
+    return share ? ` (${ratio}×, ${share * 100}%)` : ` (${ratio}×)`;
+  };
+  return figure === "time" || figure === "load" ? { title, rows, remark } : { title, rows };
 }
 
-/** The same numbers for every library. */
-function generator(/** @type {number} */ seed) {
-  let state = seed;
-  return (/** @type {number} */ below) => {
-    state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0;
-    return Math.floor((state / 2 ** 32) * below);
+/**
+ * The text of every cell, by row and column.
+ *
+ * @param {Table} table
+ */
+function texts({ rows, remark = () => "" }) {
+  const columns = ["quorate", ON_A_CONNECTION, ...LIBRARIES.slice(1)].filter((column) =>
+    Object.values(rows).some((figures) => column in figures),
+  );
+  const text = (/** @type {string} */ row, /** @type {string} */ column) => {
+    const figure = rows[row][column];
+    if (figure === undefined) return "–";
+    const maximumFractionDigits = figure < 1 ? 2 : figure < 100 ? 1 : 0;
+    return figure.toLocaleString("en", { maximumFractionDigits }) + remark(row, column);
   };
+  const cells = (/** @type {string} */ row) =>
+    Object.fromEntries(columns.map((column) => [column, text(row, column)]));
+  return Object.fromEntries(Object.keys(rows).map((row) => [row, cells(row)]));
+}
+
+/** @param {Table} table */
+function markdown(table) {
+  const rows = Object.entries(texts(table));
+  const columns = Object.keys(rows[0][1]);
+  const line = (/** @type {string[]} */ cells) => `| ${cells.join(" | ")} |`;
+  return [
+    line([table.title, ...columns]),
+    `|---|${"---:|".repeat(columns.length)}`,
+    ...rows.map(([row, cells]) => line([row, ...Object.values(cells)])),
+  ].join("\n");
 }

@@ -1,0 +1,107 @@
+// Measures one workload in one library and prints a `Cell` as JSON:
+// `node cell.js LIBRARY WORKLOAD SIZE REPETITIONS`.
+// `main.js` starts a process for each cell, so that no library runs on another's heap.
+
+import assert from "node:assert/strict";
+
+import { connected, editors } from "./editors.js";
+import { cpuTime, cpuTimeSince, median } from "./measure.js";
+import { workloads } from "./workloads.js";
+
+/**
+ * @typedef {object} Cell
+ * @property {number} [time] CPU milliseconds.
+ * @property {number} [update] The mean size of an update, in bytes.
+ * @property {number} [connection] The same on a connection. Only Quorate has a separate encoding for it.
+ * @property {number} [document] The mean size of a saved document, in bytes.
+ * @property {number} [load] CPU milliseconds to load a saved document and read all of it.
+ */
+
+/** CPU milliseconds after which the warm-up, the workload and the loading are not repeated. */
+const [WARM_UP_MS, WORKLOAD_MS, LOAD_MS] = [200, 400, 100];
+
+const [library, name, ...numbers] = process.argv.slice(2);
+const [size, repetitions] = numbers.map(Number);
+const start = process.cpuUsage();
+const editor = await editors[library]();
+const cell = name === "import" ? { time: cpuTimeSince(start) } : await measure(workloads[name]);
+console.log(JSON.stringify(cell));
+
+/**
+ * @param {import("./workloads.js").Workload} workload
+ * @returns {Promise<Cell>}
+ */
+async function measure({ prepare, reports = ["time", "update", "document"] }) {
+  /** @type {Cell} */
+  const cell = {};
+  /** @type {import("./workloads.js").Outcome | undefined} */
+  let last;
+  const runOnce = (/** @type {number} */ size) => {
+    if (last) [...last.docs, ...(last.others ?? []), last.twin].forEach((doc) => doc && editor.free(doc));
+    const run = prepare(editor, size);
+    return cpuTime(() => (last = run()));
+  };
+  if (reports.includes("time")) {
+    repeat(() => runOnce(Math.ceil(size / 10)), WARM_UP_MS, Infinity);
+    cell.time = repeat(() => runOnce(size), WORKLOAD_MS);
+  } else {
+    runOnce(size);
+  }
+  assert(last);
+  const { updates, docs, twin, entries } = last;
+  const contents = read(docs[0]);
+  assert.equal(contents.list.length + Object.keys(contents.map).length, entries);
+  if (twin) assert.deepEqual(read(twin), contents);
+
+  if (reports.includes("document")) {
+    const saved = docs.map((doc) => editor.save(doc));
+    assert.deepEqual(read(editor.load(saved[0])), contents);
+    cell.document = mean(saved.map((bytes) => bytes.length));
+    const some = saved.slice(0, 100);
+    const loadAll = () => {
+      /** @type {any[]} */
+      const loaded = [];
+      const time = cpuTime(() => some.forEach((bytes, index) => editor.read((loaded[index] = editor.load(bytes)))));
+      loaded.forEach((doc) => editor.free(doc));
+      return time;
+    };
+    cell.load = repeat(loadAll, LOAD_MS) / some.length;
+  }
+  if (reports.includes("update")) {
+    cell.update = mean(updates.map((update) => update.length));
+    if (library === "quorate") {
+      /** @type {number[]} */
+      const sizes = [];
+      prepare(await connected(editor, sizes), size)();
+      cell.connection = mean(sizes.slice(-updates.length));
+    }
+  }
+  return cell;
+}
+
+/**
+ * The median of several times.
+ *
+ * @param {() => number} time
+ * @param {number} budget
+ */
+function repeat(time, budget, most = repetitions) {
+  const [start, times] = [process.cpuUsage(), [time()]];
+  while (times.length < most && cpuTimeSince(start) < budget) times.push(time());
+  return median(times);
+}
+
+/**
+ * The contents of a document as plain data.
+ *
+ * @param {any} doc
+ * @returns {{ list: unknown[], map: object }}
+ */
+function read(doc) {
+  return JSON.parse(JSON.stringify(editor.read(doc)));
+}
+
+/** @param {number[]} figures */
+function mean(figures) {
+  return figures.reduce((sum, figure) => sum + figure, 0) / figures.length;
+}
