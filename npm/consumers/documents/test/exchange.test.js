@@ -82,11 +82,17 @@ test("a peer of version 0.1.0 gets only messages that it knows, whoever starts",
   }
 });
 
-test("members of a shared bus get each other's edits", () => {
-  const [docs, network] = [replicas(3), new Network()];
-  for (const member of network.join(...docs.map((doc) => current(doc)))) member.start();
-  network.deliver();
-  appendInTurn(network, docs);
+test("members of a shared bus get each other's edits, also if one has version 0.1.0", () => {
+  for (const kinds of [
+    [current, current, current],
+    [current, current, legacy],
+    [legacy, current, current],
+  ]) {
+    const [docs, network] = [replicas(3), new Network()];
+    for (const member of network.join(...docs.map((doc, index) => kinds[index](doc)))) member.start();
+    network.deliver();
+    appendInTurn(network, docs);
+  }
 });
 
 test("peers converge after lost, repeated and reordered messages, and then fall silent", (t) => {

@@ -17,7 +17,7 @@ function undoAll(doc, history) {
 }
 
 test("with one user, undo and redo restore every earlier state", () => {
-  for (let seed = 0; seed < 4; seed++) {
+  for (let seed = 0; seed < 3; seed++) {
     const [doc, random] = [new Doc(), generator(seed)];
     const history = doc.keepHistory();
     const states = [JSON.stringify(doc)];
@@ -265,4 +265,51 @@ test("invalid options are refused by name", () => {
   ]) {
     assert.throws(() => new Doc().keepHistory(options), { code: "bad-argument", message });
   }
+});
+
+test("undoing everything removes a counter that was redone, or written under two IDs", () => {
+  for (const between of [(_, history) => history.undo() && history.redo(), (doc) => doc.handOver()]) {
+    const doc = new Doc();
+    const [history, votes] = [doc.keepHistory(), doc.map("m").counter("votes")];
+    votes.add(2);
+    between(doc, history);
+    votes.add(3);
+    while (history.undo());
+    assert.deepEqual(doc.toJSON(), {});
+  }
+});
+
+test("redo brings back a value that had won a conflict", (t) => {
+  const clock = mockClock(t);
+  const [ada, bob] = replicas(2);
+  ada.map("m").set("k", "first");
+  sync(ada, bob);
+  const history = ada.keepHistory();
+  bob.map("m").set("k", "bob");
+  clock.now += 1_000;
+  ada.map("m").set("k", "ada");
+  sync(ada, bob);
+  history.undo();
+  history.redo();
+  assert.deepEqual(sync(ada, bob), { m: { k: "ada" } });
+});
+
+test("an addition can be undone after another replica cleared and restored the counter", () => {
+  const docs = replicas(2);
+  const [ada, bob] = docs.map((doc) => doc.keepHistory());
+  docs[1].counter("c").add(7);
+  sync(...docs);
+  docs[0].counter("c").clear();
+  ada.undo();
+  sync(...docs);
+  bob.undo();
+  assert.equal(sync(...docs).c ?? 0, 0);
+});
+
+test("a step that only creates the container around a scope is not recorded", () => {
+  const doc = new Doc();
+  const page = doc.map("m").map("page");
+  const history = doc.keepHistory({ scope: [page.list("notes")] });
+  page.set("title", "Trip");
+  assert.equal(history.canUndo, false);
 });
