@@ -40,6 +40,8 @@ struct Module {
     feature: &'static str,
     /// How far the compiler optimises the crates of this project, as a TOML value.
     compiled: &'static str,
+    /// How large a function may be and still be inlined when the module is linked, in place of the level's default.
+    inlined: Option<u32>,
     /// What `wasm-opt` shall look at.
     optimised: &'static str,
 }
@@ -51,31 +53,36 @@ const MODULES: [Module; 5] = [
         name: "quorate_simulation",
         feature: "simulation",
         compiled: "2",
+        inlined: None,
         optimised: "-O3",
     },
-    // Fast where that costs little.
+    // Optimized for size, with the smallest functions inlined. At `s` it is a seventh larger and hardly faster.
     Module {
         name: "quorate",
         feature: "crdt",
-        compiled: "'s'",
-        optimised: "-O2",
+        compiled: "'z'",
+        inlined: Some(15),
+        optimised: "-O3",
     },
     Module {
         name: "quorate_autoscale",
         feature: "autoscale",
         compiled: "'z'",
+        inlined: None,
         optimised: "-Oz",
     },
     Module {
         name: "quorate_manifests",
         feature: "manifests",
         compiled: "'z'",
+        inlined: None,
         optimised: "-Oz",
     },
     Module {
         name: "quorate_raft",
         feature: "raft",
         compiled: "'z'",
+        inlined: None,
         optimised: "-Oz",
     },
 ];
@@ -241,16 +248,18 @@ fn compile(workspace: &Workspace, module: &Module, profile: Profile) -> Result<P
                 .arg(&directory)
         }
     };
-    process::run(
-        cargo
-            .args([
-                "--package",
-                "quorate-wasm",
-                "--lib",
-                "--no-default-features",
-            ])
-            .arg(format!("--features=quorate-wasm/{}", module.feature)),
-    )?;
+    cargo
+        .args([
+            "--package",
+            "quorate-wasm",
+            "--lib",
+            "--no-default-features",
+        ])
+        .arg(format!("--features=quorate-wasm/{}", module.feature));
+    if let (Profile::Release, Some(threshold)) = (profile, module.inlined) {
+        cargo.args(["--", &format!("-Cllvm-args=-inline-threshold={threshold}")]);
+    }
+    process::run(&mut cargo)?;
     let compiled = directory.join(cargo::WASM).join(profile.name());
     let kept = compiled.join(format!("{}.wasm", module.name));
     copy(&compiled.join("quorate_wasm.wasm"), &kept)?;

@@ -96,7 +96,7 @@ const MAGIC: [u8; 2] = *b"QR";
 const HEADER: usize = 4;
 pub(crate) const TRAILER: usize = 4;
 /// Room for one small change, so that its frame does not grow byte by byte.
-const SMALL_FRAME: usize = 64;
+const SMALL_FRAME: usize = 128;
 
 /// Puts a frame around a body.
 pub fn frame(kind: Kind, write_body: impl FnOnce(&mut Vec<u8>)) -> Vec<u8> {

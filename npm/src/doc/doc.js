@@ -13,7 +13,7 @@ import { bytesOf, checkFunction, checkText, unpack } from "./values.js";
 /** @typedef {import("../types.js").Bytes} Bytes */
 
 /**
- * Something that a step changed. Applied in order, the changes of a step turn the previous `toJSON()` into the new one.
+ * Something that a step changed. Apply the changes of a step in order to keep a plain copy up to date.
  *
  * @typedef {object} Change
  * @property {string[]} path The name of the container, and the keys within. An item of a list is named by its ID.

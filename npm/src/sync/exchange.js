@@ -15,9 +15,10 @@ export class Exchange {
    *   `start` makes up for it.
    * @param {object} [options]
    * @param {boolean} [options.leads] Set it on a server. If a replica ID was used twice, the other side takes another.
+   * @param {boolean} [options.shared] Set it if every message reaches several others, as on a message bus.
    * @param {() => void} [options.heard] Called when the other side's version has arrived and was answered.
    */
-  constructor(doc, send, { leads = false, heard } = {}) {
+  constructor(doc, send, { leads = false, shared = false, heard } = {}) {
     /** @param {import("../types.js").Bytes} message */
     const sendOrLose = (message) => {
       try {
@@ -27,7 +28,8 @@ export class Exchange {
         if (error instanceof QuorateError) throw error;
       }
     };
-    this.#link = new Link(doc, { role: leads ? "leader" : "peer", send: sendOrLose, onHeard: heard, origin: this });
+    const role = shared ? "broadcast" : leads ? "leader" : "peer";
+    this.#link = new Link(doc, { role, send: sendOrLose, onHeard: heard, origin: this });
   }
 
   /** Sends a sync request: when the connection opens, and after every interruption. */

@@ -42,6 +42,10 @@ struct Sum {
 }
 
 impl Sums {
+    pub(super) fn needs_correction(&self) -> bool {
+        !self.removed.is_empty()
+    }
+
     /// Notes that another replica removed an event of this one.
     pub(super) fn note_removed(&mut self, dot: Dot) {
         if self.written.iter().any(|sum| sum.dot == dot) {

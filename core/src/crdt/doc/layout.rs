@@ -25,7 +25,8 @@ use super::register::value_of;
 use super::shape::Shape;
 use crate::NodeId;
 use crate::codec::{Reader, put_varint};
-use crate::crdt::{Kind, Layout, Path, PathRef, ReplicaId};
+use crate::crdt::types::layout::check;
+use crate::crdt::{Delta, ForeignEvent, Kind, Layout, Path, PathRef, ReplicaId};
 
 /// How many containers may lie within each other.
 pub(super) const DEPTH_MAX: usize = 32;
@@ -101,9 +102,18 @@ impl Layout for Doc {
         part_of(path).is_some()
     }
 
+    fn check_delta(delta: &Delta) -> Result<(), ForeignEvent> {
+        let records = match (&delta.live[..], &delta.records[..]) {
+            // The record of an overwrite has the path of its event, which is checked anyway.
+            ([event], [record]) if event.dot == record.dot && event.path == record.path => &[],
+            (_, records) => records,
+        };
+        check::<Self>(&delta.live, records)
+    }
+
     fn owner(path: PathRef<'_>) -> Option<ReplicaId> {
         // Quicker than to read the whole path, and most others end here.
-        if !path.as_bytes().contains(&ROW) {
+        if !path.as_bytes().ends_with(&ROW_END) {
             return None;
         }
         match part_of(path) {
@@ -141,7 +151,9 @@ pub(super) fn part_of(path: PathRef<'_>) -> Option<Part> {
             (Kind::Counter, Key::Row(owner)) => Part::Row(owner),
             (Kind::Flag, Key::Text | Key::Item) => Part::Flag,
             (Kind::Set | Kind::Map, Key::Text | Key::Item) if after.is_empty() => Part::Around,
-            (Kind::Set, Key::Text | Key::Item) if Key::take(&mut rest)? == Key::Text => Part::Element,
+            (Kind::Set, Key::Text | Key::Item) if Key::take(&mut rest)? == Key::Text => {
+                Part::Element
+            }
             (Kind::Map, Key::Text | Key::Item) => continue,
             _ => return None,
         };

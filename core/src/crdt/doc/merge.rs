@@ -3,7 +3,7 @@
 use alloc::vec::Vec;
 
 use super::counter::is_row;
-use super::layout::{self};
+use super::layout;
 use super::register::{check_times, is_register};
 use super::{Doc, DocRule};
 use crate::Micros;
@@ -94,11 +94,8 @@ impl Doc {
         for (replica, known) in store.context().beyond(earlier) {
             delta.since.raise(replica, known);
             delta.upto.raise(replica, store.context().get(replica));
+            store.copy_events(replica, known, &mut delta);
         }
-        delta
-            .live
-            .extend(store.live_beyond(earlier).map(LiveEvent::from));
-        delta.records.extend(store.records_beyond(earlier).cloned());
         if delta.upto.len() == store.context().len() {
             return News::Delta(delta);
         }
@@ -127,15 +124,19 @@ impl Doc {
 
     /// Events of this replica that new tombstones remove, live or not.
     fn own_removed(&self, records: &[Record]) -> Vec<Dot> {
-        let new = records
-            .iter()
-            .filter(|record| !self.store.context().contains(record.dot));
-        // Only their owner writes to rows, so others remove them from above.
-        let new = new.filter(|record| !is_register(record.path.as_ref()));
-        let kills = new.flat_map(|record| record.kills.iter().copied());
-        kills
-            .filter(|dot| dot.replica == self.store.replica())
-            .collect()
+        let mut own = Vec::new();
+        for record in records {
+            // Rows are not registers.
+            for &dot in record.kills.iter() {
+                if dot.replica == self.store.replica()
+                    && !is_register(record.path.as_ref())
+                    && !self.store.context().contains(record.dot)
+                {
+                    own.push(dot);
+                }
+            }
+        }
+        own
     }
 
     /// Brings the notes and the order of lists up to date after a merge, and looks for what needs repair.

@@ -43,17 +43,15 @@ impl Doc {
         payload: Option<&[u8]>,
         removes: Filter<'_>,
     ) -> Result<(), DocError> {
-        let (mut kills, mut removed) = (Vec::new(), Vec::new());
-        for live in self.store.live_under(path) {
-            if !removes(live) {
-                continue;
-            }
-            kills.push(live.dot);
+        let mut removed = Vec::new();
+        let live = self.store.live_under(path).filter(|live| removes(*live));
+        let kills = live.map(|live| {
             if self.notes.is_some() || payload.is_none() && item_entry(live.path).is_some() {
                 removed.push(LiveEvent::from(live));
             }
-        }
-        let kills = kills.into_iter().collect();
+            live.dot
+        });
+        let kills = kills.collect();
         let Some(dot) = self.store.record_killing(at, path, payload, kills)? else {
             return Ok(());
         };
@@ -107,7 +105,9 @@ impl Doc {
     pub(super) fn copies(&self, dots: &[Dot]) -> Vec<LiveEvent> {
         let mut copies = Vec::new();
         for &dot in dots {
-            let is_wanted = |live: &Live<'_>| self.notes.is_some() || item_entry(live.path).is_some() || is_container(*live);
+            let is_wanted = |live: &Live<'_>| {
+                self.notes.is_some() || item_entry(live.path).is_some() || is_container(*live)
+            };
             if let Some(live) = self.store.get(dot).filter(is_wanted) {
                 copies.push(live.into());
             }

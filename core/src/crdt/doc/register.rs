@@ -55,7 +55,7 @@ pub(super) fn winner<'a>(live: &mut dyn Iterator<Item = Live<'a>>) -> Option<&'a
 }
 
 pub(super) fn is_register(path: PathRef<'_>) -> bool {
-    // The first test is quicker, and most other paths fail it.
+    // A key or an element may have the same name as the kind.
     path.as_bytes().ends_with(&REGISTER) && Kind::of_path(path) == Some(Kind::Register)
 }
 

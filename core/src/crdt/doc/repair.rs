@@ -34,6 +34,9 @@ impl Doc {
     /// - A container that undo removed comes back if another replica wrote into it at the same time.
     /// - If another replica cleared a counter while this one added to it, only the addition remains.
     pub fn repair(&mut self, now: Micros) -> Result<(), DocError> {
+        if self.orphans.under.is_empty() && !self.sums.needs_correction() {
+            return Ok(());
+        }
         self.untracked(|doc| {
             doc.correct_sums(now)?;
             let Orphans { under, undone } = mem::take(&mut doc.orphans);
@@ -69,7 +72,7 @@ impl Doc {
         removed: &[LiveEvent],
         records: &[Record],
     ) {
-        if self.store.journal_len() == 0 {
+        if self.store.journal_len() == 0 || added.is_empty() && removed.is_empty() {
             return;
         }
         for event in removed.iter().filter(|event| is_container((*event).into())) {

@@ -167,7 +167,11 @@ impl Doc {
 
     /// Writes to the register at a path, in place of all values that were seen.
     pub(super) fn write(&mut self, now: Micros, path: &Path, value: &[u8]) -> Result<(), DocError> {
-        let later = if self.keeps(DocRule::LaterWriteWins) { Micros::ZERO } else { latest_time(&self.store).since(now) };
+        let later = if self.keeps(DocRule::LaterWriteWins) {
+            Micros::ZERO
+        } else {
+            latest_time(&self.store).since(now)
+        };
         self.record(now, path, Some(&payload(later, value)), ALL)
     }
 

@@ -30,7 +30,11 @@ pub(super) fn put(out: &mut Vec<u8>, delta: &Delta) -> Option<()> {
         && delta.since.get(replica) == known;
     let killed = match &delta.records[..] {
         [] if is_next => None,
-        [record] if is_next && (record.dot, record.at) == (event.dot, event.at) && record.path == event.path => {
+        [record]
+            if is_next
+                && (record.dot, record.at) == (event.dot, event.at)
+                && record.path == event.path =>
+        {
             match record.kills[..] {
                 [killed] if killed.replica == replica => Some(killed.counter),
                 _ => return None,
@@ -104,7 +108,9 @@ mod tests {
             let before = store.context().clone();
             let path = Path::of([[b'a', random.below(20).to_le_bytes()[0]]]);
             let payload = vec![7; random.index(200)].into();
-            store.record(Micros(random.next_u64()), &path, Write::Put(payload)).expect("a new ID");
+            store
+                .record(Micros(random.next_u64()), &path, Write::Put(payload))
+                .expect("a new ID");
             let delta = store.delta_since(&before).expect("nothing is pruned");
             let (mut quick, mut general) = (Vec::new(), Vec::new());
             put(&mut quick, &delta).expect("one event");
@@ -116,7 +122,10 @@ mod tests {
             quick[byte] ^= 1 << random.below(8);
             if let Some(damaged) = read(Reader::new(&quick)) {
                 assert_eq!(damaged.validate_shape(), Ok(()));
-                assert_eq!(Delta::read(&mut Reader::new(&quick)).map(|read| read.0), Ok(damaged));
+                assert_eq!(
+                    Delta::read(&mut Reader::new(&quick)).map(|read| read.0),
+                    Ok(damaged)
+                );
             }
         }
     }

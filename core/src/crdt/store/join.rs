@@ -40,6 +40,22 @@ impl Store {
                 ..MergeReport::expecting(1)
             });
         }
+        if let Some((event, record)) = self.next_overwrite(delta) {
+            let mut report = MergeReport::expecting(1);
+            report.inserted.push(event.dot);
+            if self
+                .live
+                .put(event.into(), &record.kills, |dot| report.killed.push(dot))
+            {
+                report.added.push(event.path.clone());
+            }
+            if report.killed.is_empty() {
+                self.kill_all(&record.kills, &record.path, &mut report);
+            }
+            self.journal.push(record.clone());
+            self.context.raise(event.dot.replica, event.dot.counter);
+            return Ok(report);
+        }
         delta.validate(&self.table)?;
         self.check_own_events(&delta.upto)?;
         if !self.context.covers(&delta.since) && self.keeps(Rule::DeltaAttaches) {
@@ -58,7 +74,23 @@ impl Store {
     /// The add that is all that a delta brings, as in nearly every message of a session, if it is the next event of
     /// another replica. Such a delta passes every check.
     fn next_add<'a>(&self, delta: &'a Delta) -> Option<&'a LiveEvent> {
-        let ([event], []) = (&delta.live[..], &delta.records[..]) else {
+        delta.records.is_empty().then(|| self.next_event(delta))?
+    }
+
+    /// The same for an event that replaces one earlier event.
+    fn next_overwrite<'a>(&self, delta: &'a Delta) -> Option<(&'a LiveEvent, &'a Record)> {
+        let [record] = &delta.records[..] else {
+            return None;
+        };
+        let is_sound = matches!(record.kills[..], [killed] if killed.counter > 0 && delta.since.contains(killed));
+        let event = self
+            .next_event(delta)
+            .filter(|event| is_sound && event.dot == record.dot)?;
+        Some((event, record))
+    }
+
+    fn next_event<'a>(&self, delta: &'a Delta) -> Option<&'a LiveEvent> {
+        let [event] = &delta.live[..] else {
             return None;
         };
         let Dot { replica, counter } = event.dot;

@@ -33,7 +33,6 @@ mod run;
 mod size;
 
 use alloc::sync::Arc;
-use alloc::vec::Vec;
 
 pub use explain::{Explanation, Removal};
 pub use prune::{Compaction, PruneOptions, PruneReport, PruneTrigger};
@@ -261,25 +260,29 @@ impl Store {
         if !self.reaches(since) {
             return None;
         }
-        let mut live = Vec::new();
-        let mut records = Vec::new();
-        for (replica, upto) in self.context.iter() {
-            let from = since.get(replica);
-            if from < upto {
-                let known = records.len();
-                records.extend(self.journal.above(replica, from).cloned());
-                let events = self.live.above(replica, from);
-                live.extend(sharing_paths(events, &records[known..]));
-            }
-        }
-        Some(Delta {
+        let mut delta = Delta {
             sender: self.replica,
             epoch: self.epoch(),
             since: since.meet(&self.context),
             upto: self.context.clone(),
-            live,
-            records,
-        })
+            ..Delta::default()
+        };
+        for (replica, from) in self.context.beyond(since) {
+            self.copy_events(replica, from, &mut delta);
+        }
+        Some(delta)
+    }
+
+    /// Adds the live events and the records of a replica above a counter to a delta.
+    pub(super) fn copy_events(&self, replica: ReplicaId, from: u64, delta: &mut Delta) {
+        let known = delta.records.len();
+        delta
+            .records
+            .extend(self.journal.above(replica, from).cloned());
+        let events = self.live.above(replica, from);
+        delta
+            .live
+            .extend(sharing_paths(events, &delta.records[known..]));
     }
 
     /// Whether the journal has all that came after `since`.

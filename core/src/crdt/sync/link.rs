@@ -107,6 +107,8 @@ pub(super) struct Link {
     pub(super) stream_failures: u8,
     /// The hash of the last version that was answered in full.
     pub(super) answered: Option<u64>,
+    /// The revision at which the full state was sent since the last tick.
+    pub(super) sent_everything: Option<u64>,
     /// Sync requests since the last progress.
     pub(super) requests: u8,
     /// The revision to confirm, and the revision and version that the probe in flight asks about.
@@ -134,6 +136,7 @@ impl Link {
             stream: Stream::default(),
             stream_failures: 0,
             answered: None,
+            sent_everything: None,
             requests: 0,
             wanted: None,
             probe: None,
@@ -280,6 +283,7 @@ impl Link {
 
     /// Repeats an unanswered request, and checks that what was sent has arrived.
     pub(super) fn tick(&mut self, doc: &Doc) {
+        self.sent_everything = None;
         if self.options.role.is_reliable()
             || !doc.keeps(DocRule::LinksRetry)
             || !self.outbox.is_empty()

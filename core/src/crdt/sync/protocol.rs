@@ -303,8 +303,12 @@ impl SyncedDoc {
     }
 
     fn send_everything(&mut self, index: usize) {
-        let everything = self.full_update();
-        let link = &mut self.links[index];
+        let (revision, link) = (Some(self.doc.revision()), &mut self.links[index]);
+        // Version 0.1.0 reconciles with every copy, and counts its counters again each time.
+        if mem::replace(&mut link.sent_everything, revision) == revision && link.peer == Peer::Old {
+            return;
+        }
+        let everything = self.doc.store().news_since(None).bytes;
         link.outbox.push(&self.doc, ALL, everything);
         // Version 0.1.0 does not send what it made again until it is asked.
         link.awaits = Awaits::VersionAfterReconcile;

@@ -96,7 +96,10 @@ pub(super) fn is_root(path: PathRef<'_>) -> bool {
     path.as_bytes().is_empty()
 }
 
-fn check<T: Layout + ?Sized>(live: &[LiveEvent], records: &[Record]) -> Result<(), ForeignEvent> {
+pub(in crate::crdt) fn check<T: Layout + ?Sized>(
+    live: &[LiveEvent],
+    records: &[Record],
+) -> Result<(), ForeignEvent> {
     let misfit = live.iter().find_map(|event| {
         let expected = misfit::<T>(event.dot, event.path.as_ref(), &event.payload)?;
         Some(foreign(event.dot, event.path.clone(), expected))

@@ -97,7 +97,12 @@ impl DocState {
     }
 
     /// Inserts a value into a list and returns the ID of the item.
-    pub fn insert(&mut self, list: &[u8], index: usize, value: &JsValue) -> Result<String, QuorateError> {
+    pub fn insert(
+        &mut self,
+        list: &[u8],
+        index: usize,
+        value: &JsValue,
+    ) -> Result<String, QuorateError> {
         let value = Value::parse(value)?;
         let (doc, now, list) = self.edit(list)?;
         Ok(id(&doc.insert(now, list, index, value.held())?))
@@ -133,7 +138,10 @@ impl DocState {
     }
 
     /// Adds to a counter.
-    #[expect(clippy::cast_possible_truncation, reason = "the script lets only safe integers in")]
+    #[expect(
+        clippy::cast_possible_truncation,
+        reason = "the script lets only safe integers in"
+    )]
     pub fn increment(&mut self, counter: &[u8], by: f64) -> Result<(), QuorateError> {
         let (doc, now, counter) = self.edit(counter)?;
         Ok(doc.increment(now, counter, by as i64)?)

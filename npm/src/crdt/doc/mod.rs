@@ -102,11 +102,21 @@ impl DocState {
         };
         let (kind, id, data) = match event {
             Event::Update { bytes, origin } => (0, origin.0, to_js(&bytes)),
-            Event::Changes { patches, origin } => (1, origin.0, json::show(&json::changes(&patches))),
-            Event::Presence { bytes, has_changed, origin } => (2 + u8::from(has_changed), origin.0, to_js(&bytes)),
+            Event::Changes { patches, origin } => {
+                (1, origin.0, json::show(&json::changes(&patches)))
+            }
+            Event::Presence {
+                bytes,
+                has_changed,
+                origin,
+            } => (2 + u8::from(has_changed), origin.0, to_js(&bytes)),
             Event::History(history) => (4, history.0, JsValue::NULL),
             Event::Heard(link) => (5, link.0, JsValue::NULL),
-            Event::Confirmed { link, revision, is_stored } => (6 + u8::from(is_stored), link.0, number(revision).into()),
+            Event::Confirmed {
+                link,
+                revision,
+                is_stored,
+            } => (6 + u8::from(is_stored), link.0, number(revision).into()),
             _ => return self.next_event(),
         };
         self.event = f64::from(id) * 8.0 + f64::from(kind);
