@@ -63,9 +63,11 @@ struct Draft {
     change: Change,
     /// Patches are sorted by this. The insertions, moves and deletions of a list come before changes in its items.
     order: Path,
-    /// The list, and the positions that the item leaves and takes.
-    splice: Option<(Path, Option<Vec<u8>>, Option<Vec<u8>>)>,
+    splice: Option<Splice>,
 }
+
+/// A list, and the positions that an item leaves and takes in it.
+type Splice = (Path, Option<Vec<u8>>, Option<Vec<u8>>);
 
 /// A document and what a step did to it.
 struct Diff<'a> {

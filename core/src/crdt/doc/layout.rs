@@ -21,12 +21,12 @@ use alloc::vec::Vec;
 use super::Doc;
 use super::json::is_json;
 use super::position::is_position;
-use super::register::value_of;
+use super::register::{REGISTER, is_register, value_of};
 use super::shape::Shape;
 use crate::NodeId;
 use crate::codec::{Reader, put_varint};
 use crate::crdt::types::layout::check;
-use crate::crdt::{Delta, ForeignEvent, Kind, Layout, Path, PathRef, ReplicaId};
+use crate::crdt::{Delta, ForeignEvent, Kind, Layout, Live, Path, PathRef, ReplicaId};
 
 /// How many containers may lie within each other.
 pub(super) const DEPTH_MAX: usize = 32;
@@ -42,9 +42,6 @@ const MOVED: [u8; 1] = [0xfd];
 const BYTES: u8 = 0;
 /// The first byte of a register that names a container. JSON begins with neither.
 const CONTAINER: u8 = 1;
-
-/// How the path of a register ends.
-pub(super) const REGISTER: [u8; 3] = [Kind::Register as u8, 0, 1];
 
 /// How the path of a row ends.
 const ROW_END: [u8; 3] = [Kind::Counter as u8, 0, 1];
@@ -213,11 +210,6 @@ impl<'a> Held<'a> {
         }
     }
 
-    /// Whether the value of a register names a container.
-    pub(super) fn is_container(value: &[u8]) -> bool {
-        value.first() == Some(&CONTAINER)
-    }
-
     /// The value of a register.
     pub(super) fn to_value(self) -> Cow<'a, [u8]> {
         match self {
@@ -226,6 +218,12 @@ impl<'a> Held<'a> {
             Self::Container(shape) => Cow::Owned(Vec::from([CONTAINER, shape.letter()])),
         }
     }
+}
+
+/// Whether an event says that an entry holds a container.
+pub(super) fn is_container(live: Live<'_>) -> bool {
+    let value = value_of(live.payload).unwrap_or_default();
+    value.first() == Some(&CONTAINER) && is_register(live.path)
 }
 
 /// The segment of an item by its name.

@@ -2,8 +2,7 @@
 
 use alloc::vec::Vec;
 
-use super::layout::item_entry;
-use super::register::is_container;
+use super::layout::{is_container, item_entry};
 use super::{Doc, DocError, DocRule};
 use crate::Micros;
 use crate::crdt::path_order::order_of;
@@ -41,10 +40,10 @@ impl Doc {
         at: Micros,
         path: &Path,
         payload: Option<&[u8]>,
-        removes: Filter<'_>,
+        selects: Filter<'_>,
     ) -> Result<(), DocError> {
         let mut removed = Vec::new();
-        let live = self.store.live_under(path).filter(|live| removes(*live));
+        let live = self.store.live_under(path).filter(|live| selects(*live));
         let kills = live.map(|live| {
             if self.notes.is_some() || payload.is_none() && item_entry(live.path).is_some() {
                 removed.push(LiveEvent::from(live));

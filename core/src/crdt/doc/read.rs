@@ -7,8 +7,8 @@ use core::fmt::Write as _;
 
 use super::counter::total;
 use super::json::put_string;
-use super::layout::{Held, REGISTER, shape_of_key};
-use super::register::{Written, value_at};
+use super::layout::{Held, shape_of_key};
+use super::register::{REGISTER, Written, value_at};
 use super::sequence::{Item, Sequence};
 use super::{Doc, Key, Place, Shape};
 use crate::crdt::path::END;
@@ -249,7 +249,7 @@ impl Doc {
                 json.text.push(']');
             }
             Shape::Counter => {
-                json.put(&total(&place.path, &mut self.store.live_under(&place.path)))
+                json.put(&total(&place.path, &mut self.store.live_under(&place.path)));
             }
             Shape::Flag => json.put(&ew_flag::is_enabled(&self.store, &place.path)),
         }

@@ -8,10 +8,12 @@
 
 use alloc::vec::Vec;
 
-use super::layout::{Held, REGISTER};
 use crate::Micros;
 use crate::codec::{Reader, put_varint};
 use crate::crdt::{ForeignEvent, Kind, Live, LiveEvent, Path, PathRef, ReplicaId, Stamp, Store};
+
+/// How the path of a register ends.
+pub(super) const REGISTER: [u8; 3] = [Kind::Register as u8, 0, 1];
 
 /// A write to a register. Of concurrent ones the greatest shows.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -57,11 +59,6 @@ pub(super) fn winner<'a>(live: &mut dyn Iterator<Item = Live<'a>>) -> Option<&'a
 pub(super) fn is_register(path: PathRef<'_>) -> bool {
     // A key or an element may have the same name as the kind.
     path.as_bytes().ends_with(&REGISTER) && Kind::of_path(path) == Some(Kind::Register)
-}
-
-/// Whether an event says that an entry holds a container.
-pub(super) fn is_container(live: Live<'_>) -> bool {
-    value_of(live.payload).is_some_and(Held::is_container) && is_register(live.path)
 }
 
 /// The year 4253. Version 0.1.0 stamps each write above all that it has seen, and would run out of stamps.

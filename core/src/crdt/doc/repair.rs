@@ -8,9 +8,9 @@
 use alloc::vec::Vec;
 use core::mem;
 
-use super::layout::{self, REGISTER, register_path};
+use super::layout::{self, is_container, register_path};
 use super::notes::ALL;
-use super::register::is_container;
+use super::register::REGISTER;
 use super::{Doc, DocError, DocRule, Held, Place};
 use crate::Micros;
 use crate::crdt::{LiveEvent, Path, Record};
@@ -80,8 +80,8 @@ impl Doc {
             if !self.store.is_live_under(&event.path) && self.store.is_live_under(&entry) {
                 let at_register = |record: &&Record| record.path == event.path;
                 let undoes = records.iter().filter(at_register).any(|record| {
-                    let removes = |other: &Record| other.kills.contains(&record.dot);
-                    record.kills.contains(&event.dot) && !records.iter().any(removes)
+                    let replaces = |other: &Record| other.kills.contains(&record.dot);
+                    record.kills.contains(&event.dot) && !records.iter().any(replaces)
                 });
                 if undoes {
                     self.orphans.undone.push(entry.clone());

@@ -6,9 +6,8 @@
 use alloc::vec::Vec;
 
 use super::counter::{is_restored, is_row, total};
-use super::layout::{self, amount, moved_path, row_path};
+use super::layout::{self, amount, is_container, moved_path, row_path};
 use super::notes::{ALL, Filter, NONE, Note, net};
-use super::register::is_container;
 use super::{Doc, DocError, DocRule, Place};
 use crate::Micros;
 use crate::crdt::{Dot, Live, Path};

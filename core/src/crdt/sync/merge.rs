@@ -108,7 +108,7 @@ impl SyncedDoc {
                     self.pending.release(update.news().context(), &mut ready);
                 }
                 Err(error) if error.is_gap() => {
-                    self.pending.park(update, source, self.doc.context())
+                    self.pending.park(update, source, self.doc.context());
                 }
                 // The next sync with its sender reports what is wrong.
                 Err(_) => self.pending.dropped.join(update.news().context()),

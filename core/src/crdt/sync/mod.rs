@@ -97,8 +97,7 @@ pub struct SyncedDoc {
     is_in_step: bool,
     has_edited: bool,
     tombstones: usize,
-    reports_updates: bool,
-    reports_changes: bool,
+    reports: Subscriptions,
     events: VecDeque<Event>,
     pending: Pending,
     presence: Presence,
@@ -107,6 +106,12 @@ pub struct SyncedDoc {
     links: Vec<Link>,
     writers: Vec<Writer>,
     histories: Vec<History>,
+}
+
+#[derive(Debug, Default)]
+struct Subscriptions {
+    updates: bool,
+    changes: bool,
 }
 
 impl SyncedDoc {
@@ -144,8 +149,7 @@ impl SyncedDoc {
             is_in_step: false,
             has_edited: false,
             tombstones: TOMBSTONES,
-            reports_updates: false,
-            reports_changes: false,
+            reports: Subscriptions::default(),
             events: VecDeque::new(),
             pending: Pending::default(),
             last_id: 0,
@@ -188,7 +192,7 @@ impl SyncedDoc {
 
     /// Selects whether [`Event::Update`] and [`Event::Changes`] are reported. By default neither is.
     pub fn subscribe(&mut self, updates: bool, changes: bool) {
-        (self.reports_updates, self.reports_changes) = (updates, changes);
+        self.reports = Subscriptions { updates, changes };
         self.watch();
     }
 
@@ -205,7 +209,7 @@ impl SyncedDoc {
 
     fn watch(&mut self) {
         self.doc
-            .watch(self.reports_changes || !self.histories.is_empty());
+            .watch(self.reports.changes || !self.histories.is_empty());
     }
 
     fn next_id(&mut self) -> u32 {
@@ -231,7 +235,7 @@ impl SyncedDoc {
             (!self.histories.is_empty()).then(|| self.doc.undone()),
             source.origin,
         );
-        if self.reports_changes {
+        if self.reports.changes {
             let patches = self.doc.patches();
             if !patches.is_empty() {
                 self.events.push_back(Event::Changes { patches, origin });
@@ -274,9 +278,9 @@ impl SyncedDoc {
         let own = self.doc.store().replica();
         self.has_edited |= self.doc.context().get(own) > earlier.get(own);
         let is_target = |link: &Link| Some(link.id) != source.link;
-        if self.reports_updates || self.links.iter().any(is_target) {
+        if self.reports.updates || self.links.iter().any(is_target) {
             let update = self.doc.update_since(earlier);
-            if self.reports_updates {
+            if self.reports.updates {
                 let (bytes, origin) = (message::encode_update(&update), source.origin);
                 self.events.push_back(Event::Update { bytes, origin });
             }

@@ -32,7 +32,7 @@ pub(super) fn changes(patches: &[Patch]) -> Json {
         json.text
             .push_str(if json.text.is_empty() { "[{" } else { ",{" });
         put_path(&mut json, "\"path\":[", &change.path, &|json, name, _| {
-            json.push_text(&id(name))
+            json.push_text(&id(name));
         });
         if change
             .path
