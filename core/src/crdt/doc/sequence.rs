@@ -14,11 +14,14 @@ const RUN: usize = 256;
 /// Where an item stands in its list, and its name, which stays when it is moved.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Item {
-    /// The list is in the order of these.
+    /// The list is in the order of these. Only faulty replicas give two items one position; then the name decides.
     pub(super) position: Box<[u8]>,
     /// `None`: the position that it was inserted at, which is the same one.
     name: Option<Box<[u8]>>,
 }
+
+/// A position and a name.
+type Key<'a> = (&'a [u8], &'a [u8]);
 
 /// The items of a list.
 #[derive(Clone, Debug, Default)]
@@ -45,6 +48,10 @@ impl Item {
     /// What it is called in the store.
     pub(super) fn name(&self) -> &[u8] {
         self.name.as_ref().unwrap_or(&self.position)
+    }
+
+    fn key(&self) -> Key<'_> {
+        (&self.position, self.name())
     }
 }
 
@@ -80,9 +87,7 @@ impl Sequence {
     /// The index of an item. O(log n).
     pub(super) fn find(&self, name: &[u8]) -> Option<usize> {
         let moved = self.moved(name).ok().map(|at| &*self.moved[at].position);
-        let position = moved.unwrap_or(name);
-        let index = self.index_of(position).ok()?;
-        (self.get(index)?.name() == name).then_some(index)
+        self.index_of((moved.unwrap_or(name), name)).ok()
     }
 
     /// Notes where an item is now; `None` if it is gone.
@@ -92,11 +97,7 @@ impl Sequence {
         if position == Some(before) && moved.is_none() && self.find(name).is_some() {
             return;
         }
-        if let Ok(index) = self.index_of(before)
-            && self.get(index).is_some_and(|item| item.name() == name)
-        {
-            self.remove(before);
-        }
+        self.remove((before, name));
         if let Some(position) = position {
             if position != name {
                 let (Ok(at) | Err(at)) = self.moved(name);
@@ -108,7 +109,7 @@ impl Sequence {
 
     /// How many items lie before a position. O(log n).
     pub(super) fn rank(&self, position: &[u8]) -> usize {
-        let (Ok(index) | Err(index)) = self.index_of(position);
+        let (Ok(index) | Err(index)) = self.index_of((position, &[]));
         index
     }
 
@@ -118,26 +119,26 @@ impl Sequence {
     }
 
     /// The index of a position; `Err` has the one that it would get. O(log n).
-    fn index_of(&self, position: &[u8]) -> Result<usize, usize> {
-        let run = self.run_of(position);
+    fn index_of(&self, key: Key<'_>) -> Result<usize, usize> {
+        let run = self.run_of(key);
         let before = self.before(run);
         match self.runs.get(run) {
             None => Err(before),
-            Some(items) => search(items, position)
+            Some(items) => search(items, key)
                 .map(|at| before + at)
                 .map_err(|at| before + at),
         }
     }
 
-    /// Puts an item in. One that has its position already is replaced.
+    /// Puts an item in. One that is there already is replaced.
     fn insert(&mut self, item: Item) {
-        let run = self.run_of(&item.position);
+        let run = self.run_of(item.key());
         let Some(items) = self.runs.get_mut(run) else {
             self.runs.push(Vec::from([item]));
             self.len += 1;
             return self.sum_up();
         };
-        match search(items, &item.position) {
+        match search(items, item.key()) {
             Ok(at) => items[at] = item,
             Err(at) => {
                 items.insert(at, item);
@@ -157,10 +158,10 @@ impl Sequence {
     }
 
     /// Takes the item at a position out.
-    fn remove(&mut self, position: &[u8]) -> Option<Item> {
-        let run = self.run_of(position);
+    fn remove(&mut self, key: Key<'_>) -> Option<Item> {
+        let run = self.run_of(key);
         let items = self.runs.get_mut(run)?;
-        let item = items.remove(search(items, position).ok()?);
+        let item = items.remove(search(items, key).ok()?);
         self.len -= 1;
         if items.is_empty() {
             self.runs.remove(run);
@@ -176,10 +177,8 @@ impl Sequence {
     }
 
     /// The run that a position belongs to: the last that does not start after it.
-    fn run_of(&self, position: &[u8]) -> usize {
-        let after = self
-            .runs
-            .partition_point(|run| *run[0].position <= *position);
+    fn run_of(&self, key: Key<'_>) -> usize {
+        let after = self.runs.partition_point(|run| run[0].key() <= key);
         after.saturating_sub(1)
     }
 
@@ -213,8 +212,8 @@ impl Sequence {
     }
 }
 
-fn search(items: &[Item], position: &[u8]) -> Result<usize, usize> {
-    items.binary_search_by(|item| (*item.position).cmp(position))
+fn search(items: &[Item], key: Key<'_>) -> Result<usize, usize> {
+    items.binary_search_by(|item| item.key().cmp(&key))
 }
 
 #[cfg(test)]
@@ -247,6 +246,20 @@ mod tests {
     }
 
     #[test]
+    fn two_items_at_one_position_are_ordered_by_name() {
+        for names in [[b"a", b"b"], [b"b", b"a"]] {
+            let mut sequence = Sequence::default();
+            for name in names {
+                sequence.place(name, Some(b"x"));
+            }
+            assert_eq!(
+                (sequence.find(b"a"), sequence.find(b"b")),
+                (Some(0), Some(1))
+            );
+        }
+    }
+
+    #[test]
     fn it_does_what_a_sorted_vector_does() {
         let mut random = Random::new(1);
         let mut sequence = Sequence::default();
@@ -266,14 +279,14 @@ mod tests {
                 }
                 (Ok(at), false) => {
                     vector.remove(at);
-                    assert!(sequence.remove(&key).is_some());
+                    assert!(sequence.remove((&key, &key)).is_some());
                 }
                 _ => {}
             }
             let index = random.index(vector.len() + 1);
             let item = sequence.get(index).map(Item::name);
             assert_eq!(item, vector.get(index).map(|key| &key[..]));
-            assert_eq!(sequence.index_of(&key), vector.binary_search(&key));
+            assert_eq!(sequence.index_of((&key, &key)), vector.binary_search(&key));
             assert_eq!(sequence.len(), vector.len());
         }
         assert!(

@@ -72,6 +72,8 @@ pub(super) struct Oracle {
     undone: BTreeSet<u64>,
     /// Sessions that have used undo or redo.
     undoers: BTreeSet<usize>,
+    /// For each undo or redo: the number of edits before it, its session, and the tokens that went and came.
+    undos: Vec<(usize, usize, BTreeSet<u64>, BTreeSet<u64>)>,
     /// What was shown at each version.
     shown: BTreeMap<String, String>,
     /// The documented limits that apply to this run.
@@ -144,10 +146,14 @@ impl Edit {
 
 impl Oracle {
     pub(super) fn story(&self) -> String {
-        let edits = self.edits.iter();
-        let edits: Vec<String> = edits
-            .map(|edit| format!("{edit:?}, time {}, after {}", edit.time, edit.seen))
-            .collect();
+        let line = |edit: &Edit| format!("{edit:?}, time {}, after {}", edit.time, edit.seen);
+        let mut edits: Vec<String> = self.edits.iter().map(line).collect();
+        for (index, session, went, came) in self.undos.iter().rev() {
+            edits.insert(
+                *index,
+                format!("undo or redo by session {session}: {went:?} went, {came:?} came"),
+            );
+        }
         let Self {
             reuses_ids,
             prunes,
@@ -188,7 +194,14 @@ impl Oracle {
 
     pub(super) fn check_undo(&mut self, session: usize, before: &Value, after: &Value) -> Verdict {
         self.undoers.insert(session);
-        for &token in tokens(before).difference(&tokens(after)) {
+        let (before, after) = (tokens(before), tokens(after));
+        self.undos.push((
+            self.edits.len(),
+            session,
+            &before - &after,
+            &after - &before,
+        ));
+        for &token in before.difference(&after) {
             let Some(write) = self.write_of(token).filter(|_| !self.reuses_ids) else {
                 self.undone.insert(token);
                 continue;
