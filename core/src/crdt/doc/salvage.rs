@@ -1,50 +1,71 @@
 //! Taking edits from updates whose predecessors are lost.
 
-use super::counter::is_row;
-use super::layout::parent;
+use alloc::vec::Vec;
+
+use super::counter::{is_restored, is_row};
+use super::layout::{parent, register_path};
 use super::notes::NONE;
-use super::{Doc, DocError};
-use crate::crdt::{Delta, Layout as _, Live};
+use super::register::check_times;
+use super::{Doc, DocError, Held, Place};
+use crate::Micros;
+use crate::crdt::{Delta, Layout as _, Live, LiveEvent, Record};
 
 impl Doc {
     /// Makes the edits of updates again, as events of this replica, although they build on events that are missing.
     ///
     /// Merging them as they are would mark the missing events as seen, and other replicas would never send them.
     pub(in crate::crdt) fn salvage(&mut self, updates: &[Delta]) -> Result<(), DocError> {
-        for delta in updates
-            .iter()
-            .filter(|delta| Self::check_delta(delta).is_ok())
-        {
+        let is_valid =
+            |delta: &&Delta| Self::check_delta(delta).is_ok() && check_times(&delta.live).is_ok();
+        // A row holds a running sum, so only its last event counts.
+        let mut rows: Vec<&LiveEvent> = Vec::new();
+        for delta in updates.iter().filter(is_valid) {
             for record in &delta.records {
-                let is_row = is_row(record.path.as_ref());
-                let under = parent(record.path.as_ref(), if is_row { 2 } else { 0 });
-                // What it removed may be a copy made here, or its own predecessor may be lost. An overwrite or a
-                // deletion covers everything earlier at its path.
-                self.record(record.at, &under.to_path(), None, &|live| {
-                    record.kills.contains(&live.dot)
-                        || (live.path.is_under(record.path.as_ref()) && live.at <= record.at)
-                })?;
+                let levels = if is_row(record.path.as_ref()) { 2 } else { 0 };
+                let under = parent(record.path.as_ref(), levels).to_path();
+                self.record(record.at, &under, None, &|live| supersedes(record, live))?;
+                rows.retain(|row| !supersedes(record, Live::from(*row)));
             }
-            for event in delta
-                .live
-                .iter()
-                .filter(|event| !is_row(event.path.as_ref()))
-            {
-                self.record(event.at, &event.path, Some(&event.payload), NONE)?;
+            for event in &delta.live {
+                if is_row(event.path.as_ref()) {
+                    rows.push(event);
+                } else {
+                    self.record(event.at, &event.path, Some(&event.payload), NONE)?;
+                }
             }
         }
-        // A row holds a running sum, so only its last event counts.
-        let events = || {
-            updates
-                .iter()
-                .filter(|delta| Self::check_delta(delta).is_ok())
-        };
-        for row in events().flat_map(|delta| &delta.live) {
-            let mut records = events().flat_map(|delta| &delta.records);
-            if is_row(row.path.as_ref()) && !records.any(|record| record.kills.contains(&row.dot)) {
-                self.restore_amount(&parent(row.path.as_ref(), 2).to_path(), Live::from(row))?;
+        for row in rows {
+            self.restore_amount(&parent(row.path.as_ref(), 2).to_path(), Live::from(row))?;
+        }
+        self.create_lost_containers()
+    }
+
+    /// Creates the containers that have contents, are missing, and were not deleted.
+    fn create_lost_containers(&mut self) -> Result<(), DocError> {
+        let live = self.store.iter();
+        let mut places: Vec<Place> = live.filter_map(|live| Place::around(live.path)).collect();
+        places.dedup();
+        for (entry, shape) in places.iter().flat_map(Place::enclosing) {
+            let register = register_path(entry.as_ref());
+            let deletes = |record: &Record| register.is_under(&record.path);
+            if !self.store.is_live_under(&register) && !self.store.journal().any(deletes) {
+                // With the earliest time, it loses to any concurrent write.
+                self.write(Micros::ZERO, &register, &Held::Container(shape).to_value())?;
             }
         }
         Ok(())
     }
+}
+
+/// Whether a tombstone removes an event, directly or through events that are lost.
+///
+/// The event may also be a copy made here, which no tombstone names. So an overwrite or a deletion covers everything
+/// earlier at its path. A row has only one writer, so its sums follow each other whatever the clock says.
+fn supersedes(record: &Record, live: Live<'_>) -> bool {
+    let is_earlier = if is_row(record.path.as_ref()) {
+        !is_restored(live) && live.dot.counter < record.dot.counter
+    } else {
+        live.at <= record.at
+    };
+    record.kills.contains(&live.dot) || (is_earlier && live.path.is_under(record.path.as_ref()))
 }

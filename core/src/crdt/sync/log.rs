@@ -107,7 +107,8 @@ pub(super) fn frame(update: &[u8], is_snapshot: bool) -> Vec<u8> {
 /// Reads a log. Without `reports_damage`, which only a mutant leaves out, damage counts as a torn write.
 pub(super) fn read(bytes: &[u8], reports_damage: bool) -> Result<Contents, SyncError> {
     let is_old = checked_length(bytes).is_none()
-        && (without_zeros(bytes).len() < LENGTH + 2 || starts_old_record(bytes));
+        && (matches!(without_zeros(bytes).get(LENGTH..), None | Some(b"" | b"Q"))
+            || starts_old_record(bytes));
     let mut contents = Contents {
         updates: Vec::new(),
         intact: 0,

@@ -1,4 +1,4 @@
-//! A document as separate records, as in IndexedDB. Each record is an update, and their order does not matter.
+//! A document as separate records, as in `IndexedDB`. Each record is an update, and their order does not matter.
 
 use alloc::vec::Vec;
 
