@@ -18,11 +18,15 @@ use crate::crdt::doc::json::{elements, is_json, put_string};
 const REPEAT_TICKS: u8 = 2;
 /// A participant that is silent for longer is gone. A departure is remembered for as long.
 const SILENT_TICKS: u8 = 6;
+/// JavaScript counts exactly up to here.
+const CLOCK_LIMIT: u64 = 1 << 53;
 
 #[derive(Debug)]
 pub(super) struct Presence {
     /// The first is this replica.
     all: Vec<Participant>,
+    /// Whether another state under the own ID was answered since the last tick.
+    has_answered: bool,
 }
 
 #[derive(Debug)]
@@ -48,6 +52,7 @@ impl Presence {
         };
         Self {
             all: Vec::from([own]),
+            has_answered: false,
         }
     }
 
@@ -142,7 +147,16 @@ impl SyncedDoc {
             let known = &mut all[index];
             let is_newer = (new.clock, new.state.is_none()) > (known.clock, known.state.is_none());
             if index == 0 {
-                is_disputed |= is_newer;
+                // Counting on from there would reach the limit, and peers would refuse every announcement.
+                if new.clock > known.clock.max(CLOCK_LIMIT / 2) {
+                    continue;
+                }
+                // Two participants with one ID would answer each other forever, so a state gets one answer per tick.
+                is_disputed |= is_newer
+                    && match new.state {
+                        Some(_) => !core::mem::replace(&mut self.presence.has_answered, true),
+                        None => known.state.is_some(),
+                    };
                 known.clock = known.clock.max(new.clock);
             } else if is_newer {
                 has_changed |= new.state != known.state;
@@ -173,6 +187,7 @@ impl SyncedDoc {
     }
 
     pub(super) fn tick_presence(&mut self) {
+        self.presence.has_answered = false;
         for participant in &mut self.presence.all {
             participant.silence = participant.silence.saturating_add(1);
         }
@@ -277,8 +292,7 @@ fn parse(bytes: &[u8]) -> Option<Vec<Participant>> {
         };
         participants.push(Participant {
             id: id.starts_with('"').then(|| id.into())?,
-            // JavaScript counts exactly up to 2^53.
-            clock: clock.parse().ok().filter(|clock| *clock < 1 << 53)?,
+            clock: clock.parse().ok().filter(|clock| *clock < CLOCK_LIMIT)?,
             state: (state != "null").then(|| state.into()),
             silence: 0,
             source: Source::default(),
