@@ -7,6 +7,8 @@
     reason = "the helpers of tests may panic like the tests"
 )]
 
+pub use std::prelude::v1::test;
+
 pub mod codec;
 pub mod differential;
 pub mod doc;

@@ -18,6 +18,7 @@ pub mod autoscale_hpa;
 pub mod autoscale_kpa;
 pub mod codec;
 pub mod crdt;
+pub mod documents;
 pub mod epochs;
 pub mod keyspace;
 pub mod linearizability;

@@ -1,6 +1,6 @@
 //! Ordered lists.
 
-use super::*;
+use super::{test, *};
 
 fn texts(doc: &Doc, list: &Place) -> Vec<String> {
     let items = json_at(doc, list);

@@ -1,6 +1,6 @@
 //! Several replicas.
 
-use super::*;
+use super::{test, *};
 use quorate::crdt::{GCounter, OrSet, PruneTrigger};
 
 #[test]

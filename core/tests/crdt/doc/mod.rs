@@ -1,14 +1,26 @@
 //! Documents: what one replica does, against plain data; what several do, against each other.
+//!
+//! These tests also run in WebAssembly, where `test` is another attribute.
 
+mod counters;
+mod histories;
+mod links;
 mod lists;
+mod logs;
 mod merging;
+mod peers;
 mod simulation;
+#[cfg(feature = "serde")]
+mod typed;
 mod undo;
+mod updates;
 
 use quorate::crdt::doc::{Doc, Held, Key, Place, Shape};
 use quorate::crdt::{News, PruneOptions, ReplicaId, Replicated};
 use quorate::{Micros, NodeId, Random};
 use serde_json::Value;
+
+use super::test;
 
 fn doc(node: u64) -> Doc {
     Doc::new(ReplicaId::first(NodeId(node)))

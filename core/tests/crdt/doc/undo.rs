@@ -1,6 +1,6 @@
 //! What changed, and taking it back.
 
-use super::*;
+use super::{test, *};
 use quorate::crdt::doc::Step;
 
 #[test]

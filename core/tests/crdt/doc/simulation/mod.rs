@@ -16,6 +16,7 @@ mod world;
 
 use std::collections::BTreeMap;
 
+use super::test;
 use oracle::Property;
 use world::World;
 

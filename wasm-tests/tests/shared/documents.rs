@@ -1,0 +1,6 @@
+//! Documents: edits, merges, undo, logs, the sync protocol, and the first seeds of their simulation.
+
+pub use wasm_bindgen_test::wasm_bindgen_test as test;
+
+#[path = "../../../core/tests/crdt/doc/mod.rs"]
+pub mod doc;
