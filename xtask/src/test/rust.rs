@@ -29,12 +29,13 @@ pub(super) fn can_fuzz() -> bool {
     version.is_ok_and(|output| output.status.success())
 }
 
-/// A minute of fuzzing of everything that CRDTs decode, from the committed seeds, and one of what Raft
+/// A minute of fuzzing each for what CRDTs decode, what documents receive and load, and what Raft
 /// decodes. Inputs that reach new code are kept in `core/fuzz/corpus`, and one that fails in
 /// `core/fuzz/artifacts`.
 pub(super) fn fuzz(context: &Context) -> Result<(), Error> {
     for (target, corpora) in [
         ("decode", &["corpus/decode", "seeds"][..]),
+        ("document", &["corpus/document", "document-seeds"]),
         ("message", &["corpus/message"]),
     ] {
         let fuzz = context.workspace.path("core/fuzz");

@@ -9,6 +9,8 @@
 //! Seeds are fixed; a failure names its own.
 
 mod answers;
+mod document_input;
+mod documents;
 mod doors;
 mod extremes;
 mod images;
