@@ -11,8 +11,9 @@ use crate::error::Error;
 use crate::workspace::Workspace;
 use crate::{pack, process, tools};
 
-/// The consumer that is a suite of its own.
+/// The consumers that are suites of their own.
 pub(super) const BUNDLERS: &str = "npm/consumers/bundlers";
+pub(super) const RUST_PEER: &str = "npm/consumers/rust-peer";
 
 /// The other directories of `npm/consumers/` that are npm packages.
 pub(super) fn consumers(workspace: &Workspace) -> Vec<PathBuf> {
@@ -21,7 +22,8 @@ pub(super) fn consumers(workspace: &Workspace) -> Vec<PathBuf> {
     };
     let mut directories: Vec<PathBuf> = entries
         .filter_map(|entry| Some(entry.ok()?.path()))
-        .filter(|path| path.join("package.json").is_file() && !path.ends_with(BUNDLERS))
+        .filter(|path| path.join("package.json").is_file())
+        .filter(|path| !path.ends_with(BUNDLERS) && !path.ends_with(RUST_PEER))
         .collect();
     directories.sort();
     directories

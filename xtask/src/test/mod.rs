@@ -172,6 +172,9 @@ impl Context<'_> {
             Suite::Bundlers => {
                 javascript::run_consumers(self, &[self.workspace.path(javascript::BUNDLERS)])
             }
+            Suite::RustPeer => {
+                javascript::run_consumers(self, &[self.workspace.path(javascript::RUST_PEER)])
+            }
             Suite::Install => install::run(self),
             Suite::Compat => compat::run(self),
             Suite::E2e => javascript::end_to_end(self),

@@ -23,6 +23,8 @@ pub(crate) enum Suite {
     Consumers,
     /// The packed npm package in every supported bundler (release only)
     Bundlers,
+    /// The Rust example `doc_sync` against its Node client (release only)
+    RustPeer,
     /// The commands of docs/install.md, outside the checkout (release only)
     Install,
     /// Programs and stored data of released versions, where they lie beside the checkout
@@ -60,9 +62,10 @@ pub(super) enum Lane {
 
 impl Suite {
     /// What `cargo xtask release-check` runs, on release builds.
-    pub(super) const RELEASE_CHECK: [Self; 8] = [
+    pub(super) const RELEASE_CHECK: [Self; 9] = [
         Self::Consumers,
         Self::Bundlers,
+        Self::RustPeer,
         Self::Install,
         Self::E2e,
         Self::Instructions,
@@ -82,6 +85,7 @@ impl Suite {
             Self::Package => "package",
             Self::Consumers => "consumers",
             Self::Bundlers => "bundlers",
+            Self::RustPeer => "rust-peer",
             Self::Install => "install",
             Self::Compat => "compat",
             Self::Page => "page",
@@ -96,6 +100,7 @@ impl Suite {
         matches!(
             self,
             Self::Bundlers
+                | Self::RustPeer
                 | Self::Install
                 | Self::Instructions
                 | Self::WasmPack
@@ -109,9 +114,12 @@ impl Suite {
             Self::Native | Self::Doc | Self::Instructions | Self::WasmPack | Self::Fuzz => {
                 Lane::Native
             }
-            Self::Package | Self::Consumers | Self::Bundlers | Self::Install | Self::Compat => {
-                Lane::Package
-            }
+            Self::Package
+            | Self::Consumers
+            | Self::Bundlers
+            | Self::RustPeer
+            | Self::Install
+            | Self::Compat => Lane::Package,
             Self::Page | Self::E2e | Self::WasmNode | Self::WasmChrome => Lane::Page,
             Self::Size => Lane::Last,
         }
@@ -136,7 +144,7 @@ impl Suite {
             Self::Instructions => &[Tool::Valgrind],
             Self::Package => pack::tools(profile),
             Self::Page => page::tools(profile),
-            Self::Install => &[Tool::Node],
+            Self::Install | Self::RustPeer => &[Tool::Node],
             Self::Compat => &[Tool::Node, Tool::Python],
             Self::Consumers | Self::Bundlers | Self::E2e => &[Tool::Node, Tool::Browser],
         }
@@ -145,7 +153,9 @@ impl Suite {
     /// The builds it tests.
     pub(crate) fn after(self) -> &'static [Suite] {
         match self {
-            Self::Consumers | Self::Bundlers | Self::Install | Self::Compat => &[Self::Package],
+            Self::Consumers | Self::Bundlers | Self::RustPeer | Self::Install | Self::Compat => {
+                &[Self::Package]
+            }
             Self::E2e => &[Self::Page],
             Self::Size => &[Self::Package, Self::Page],
             _ => &[],
@@ -164,6 +174,7 @@ impl Suite {
                 has("npm/package.json") && !javascript::consumers(workspace).is_empty()
             }
             Self::Bundlers => has("npm/package.json") && has(javascript::BUNDLERS),
+            Self::RustPeer => has("npm/package.json") && has(javascript::RUST_PEER),
             Self::Install => has(install::MANUAL) && has(".git"),
             Self::Compat => has("npm/package.json") && has(compat::PROGRAM),
             Self::Page => has("index.html"),
