@@ -98,6 +98,11 @@ pub(crate) const TRAILER: usize = 4;
 /// Room for one small change, so that its frame does not grow byte by byte.
 const SMALL_FRAME: usize = 128;
 
+/// The XXH3 of some bytes, through the code that frames need anyway.
+pub(crate) fn hash(bytes: &[u8]) -> u64 {
+    xxh3_64_with_seed(bytes, 0)
+}
+
 /// Puts a frame around a body.
 pub fn frame(kind: Kind, write_body: impl FnOnce(&mut Vec<u8>)) -> Vec<u8> {
     frame_after(0, kind, write_body).0

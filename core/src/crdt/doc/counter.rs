@@ -6,14 +6,13 @@
 
 use alloc::vec::Vec;
 
-use xxhash_rust::xxh3::xxh3_64;
-
 use super::by_path::ByPath;
 use super::layout::{self, Part, amount, part_of, row_path};
 use super::notes::NONE;
 use super::{Doc, DocError, Place};
 use crate::Micros;
-use crate::crdt::{Dot, Live, Path, PathRef};
+use crate::codec::hash;
+use crate::crdt::{Dot, Live, Path, PathRef, ReplicaId};
 
 /// Marks the time of an event as the identity of a restored amount. Real times are far below it.
 const RESTORED: u64 = 1 << 62;
@@ -39,6 +38,8 @@ struct Sum {
     dot: Dot,
     counter: Path,
     amount: i64,
+    /// Whether an earlier session under this ID wrote it.
+    is_inherited: bool,
 }
 
 impl Sums {
@@ -101,13 +102,13 @@ impl Doc {
         }
         // The sum before may be from an earlier session under this ID, or long ago.
         let before = before.filter(|(dot, _)| !written.iter().rev().any(|sum| sum.dot == *dot));
-        for (dot, amount) in [before, after].into_iter().flatten() {
-            let counter = counter.clone();
-            written.push(Sum {
+        for (sum, is_inherited) in [(before, true), (after, false)] {
+            written.extend(sum.map(|(dot, amount)| Sum {
                 dot,
-                counter,
+                counter: counter.clone(),
                 amount,
-            });
+                is_inherited,
+            }));
         }
         Ok(())
     }
@@ -141,6 +142,33 @@ impl Doc {
         }
         let row = row_path(counter, self.store.replica());
         self.record(identity, &row, Some(deleted.payload), NONE)
+    }
+
+    /// After a reconciliation, which wrote this replica's sums again under its new ID: subtracts what the other side
+    /// has counted already under the old one.
+    pub(super) fn subtract_shared_sums(
+        &mut self,
+        now: Micros,
+        old: ReplicaId,
+    ) -> Result<(), DocError> {
+        let mut written = core::mem::take(&mut self.sums).written;
+        written.retain(|sum| sum.dot.replica == old);
+        while let Some(counter) = written.first().map(|sum| sum.counter.clone()) {
+            let theirs = self.own_sum(&row_path(&counter, old));
+            let is_shared = |sum: &&Sum| {
+                sum.counter == counter
+                    && (sum.is_inherited || theirs == Some((sum.dot, sum.amount)))
+            };
+            let shared = written.iter().rfind(is_shared).map_or(0, |sum| sum.amount);
+            if self
+                .own_sum(&row_path(&counter, self.store.replica()))
+                .is_some()
+            {
+                self.add_to_row(now, &counter, shared.wrapping_neg())?;
+            }
+            written.retain(|sum| sum.counter != counter);
+        }
+        Ok(())
     }
 
     /// Subtracts from this replica's rows what other replicas have cleared.
@@ -185,7 +213,7 @@ impl Doc {
 /// What a restored amount has in place of a time.
 fn identity(Dot { replica, counter }: Dot) -> Micros {
     let name = [replica.node.0, replica.incarnation, counter].map(u64::to_le_bytes);
-    Micros(RESTORED | (xxh3_64(name.as_flattened()) % RESTORED))
+    Micros(RESTORED | (hash(name.as_flattened()) % RESTORED))
 }
 
 /// The value of a counter, given the live events under its path.

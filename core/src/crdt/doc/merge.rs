@@ -23,7 +23,7 @@ impl Replicated for Doc {
         let removed = self.copies(&delta.kills());
         let own = self.own_removed(&delta.records);
         let report = self.store.apply(delta)?;
-        self.merged(&report, &removed, &own, &delta.records);
+        self.merged(&report, &removed, &own);
         Ok(report)
     }
 
@@ -39,14 +39,14 @@ impl Replicated for Doc {
                 .filter(|dot| dot.replica == self.store.replica()),
         );
         let report = self.store.apply_full(full)?;
-        self.merged(&report, &removed, &own, &full.records);
+        self.merged(&report, &removed, &own);
         Ok(report)
     }
 
     /// What was counted here under the old ID is counted under the new one.
     fn reconcile(
         &mut self,
-        _now: Micros,
+        now: Micros,
         replica: ReplicaId,
         theirs: &FullState,
     ) -> Result<(), ReconcileError> {
@@ -69,6 +69,8 @@ impl Replicated for Doc {
         self.revision += 1;
         self.positions = None;
         self.find_lists();
+        // The new ID refuses nothing, and a sum less a part of it fits.
+        let _ = self.untracked(|doc| doc.subtract_shared_sums(now, before.replica()));
         Ok(())
     }
 }
@@ -140,19 +142,19 @@ impl Doc {
     }
 
     /// Brings the notes and the order of lists up to date after a merge, and looks for what needs repair.
-    fn merged(
-        &mut self,
-        report: &MergeReport,
-        removed: &[LiveEvent],
-        own: &[Dot],
-        records: &[Record],
-    ) {
+    fn merged(&mut self, report: &MergeReport, removed: &[LiveEvent], own: &[Dot]) {
         if report.is_empty() {
             return;
         }
         self.revision += 1;
         for event in removed {
-            if self.keeps(DocRule::OrderFollowsMerges) || !self.store.is_live_under(&event.path) {
+            // Under a reused replica ID, its tombstone may have been skipped as a duplicate.
+            if self.store.get(event.dot).is_some() {
+                continue;
+            }
+            if self.keeps(DocRule::OrderFollowsMerges)
+                || layout::part_of(event.path.as_ref()) != Some(layout::Part::Moved)
+            {
                 self.settle(event.path.as_ref());
             }
             self.note(event.into(), false, false);
@@ -176,6 +178,6 @@ impl Doc {
         for &dot in own {
             self.sums.note_removed(dot);
         }
-        self.find_orphans(&report.added, removed, records);
+        self.find_orphans(&report.added, removed);
     }
 }

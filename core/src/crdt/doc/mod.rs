@@ -87,11 +87,10 @@ use by_path::ByPath;
 use counter::Sums;
 use notes::Note;
 use position::Positions;
-use repair::Orphans;
 use sequence::Sequence;
 
 use super::types::alone::stands_alone;
-use super::{ReplicaId, Store};
+use super::{Path, ReplicaId, Store};
 
 /// A replicated document of maps, lists, sets, counters and flags. See the [module](self).
 #[derive(Clone, Debug)]
@@ -107,7 +106,8 @@ pub struct Doc {
     /// What the current step did, while the document is watched.
     notes: Option<Vec<Note>>,
     sums: Sums,
-    orphans: Orphans,
+    /// Paths under which a merge may have left events without their container.
+    orphans: Vec<Path>,
     #[cfg(feature = "mutants")]
     broken: Option<DocRule>,
 }
@@ -127,7 +127,7 @@ impl Doc {
             lists: ByPath::default(),
             notes: None,
             sums: Sums::default(),
-            orphans: Orphans::default(),
+            orphans: Vec::new(),
             #[cfg(feature = "mutants")]
             broken: None,
         };

@@ -15,15 +15,6 @@ use super::{Doc, DocError, DocRule, Held, Place};
 use crate::Micros;
 use crate::crdt::{LiveEvent, Path, Record};
 
-/// Events whose container may be missing.
-#[derive(Clone, Debug, Default)]
-pub(super) struct Orphans {
-    /// They lie under these paths.
-    under: Vec<Path>,
-    /// Entries whose container this replica saw an undo remove.
-    undone: Vec<Path>,
-}
-
 /// The most paths that wait for a call of [`Doc::repair`]. With more, it searches the whole document.
 const MOST_WAITING: usize = 256;
 
@@ -34,18 +25,18 @@ impl Doc {
     /// - A container that undo removed comes back if another replica wrote into it at the same time.
     /// - If another replica cleared a counter while this one added to it, only the addition remains.
     pub fn repair(&mut self, now: Micros) -> Result<(), DocError> {
-        if self.orphans.under.is_empty() && !self.sums.needs_correction() {
+        if self.orphans.is_empty() && !self.sums.needs_correction() {
             return Ok(());
         }
         self.untracked(|doc| {
             doc.correct_sums(now)?;
-            let Orphans { under, undone } = mem::take(&mut doc.orphans);
+            let under = mem::take(&mut doc.orphans);
             if !doc.keeps(DocRule::UndoneContainerReturns) {
                 return Ok(());
             }
             for path in &under {
                 for (_, place) in doc.leftovers(path) {
-                    doc.revive(&place, &undone)?;
+                    doc.revive(&place)?;
                 }
             }
             Ok(())
@@ -66,40 +57,26 @@ impl Doc {
     }
 
     /// Notes where a merge may have left events without their container.
-    pub(super) fn find_orphans(
-        &mut self,
-        added: &[Path],
-        removed: &[LiveEvent],
-        records: &[Record],
-    ) {
-        if self.store.journal_len() == 0 || added.is_empty() && removed.is_empty() {
+    pub(super) fn find_orphans(&mut self, added: &[Path], removed: &[LiveEvent]) {
+        if self.store.journal_len() == 0 {
             return;
         }
         for event in removed.iter().filter(|event| is_container((*event).into())) {
             let entry = layout::parent(event.path.as_ref(), 1).to_path();
-            if !self.store.is_live_under(&event.path) && self.store.is_live_under(&entry) {
-                let at_register = |record: &&Record| record.path == event.path;
-                let undoes = records.iter().filter(at_register).any(|record| {
-                    let replaces = |other: &Record| other.kills.contains(&record.dot);
-                    record.kills.contains(&event.dot) && !records.iter().any(replaces)
-                });
-                if undoes {
-                    self.orphans.undone.push(entry.clone());
-                    self.orphans.under.push(entry);
-                }
+            if self.store.is_live_under(&entry) {
+                self.orphans.push(entry);
             }
         }
         let is_nested = |path: &&Path| layout::entries_around((*path).as_ref()).next().is_some();
-        let under = &mut self.orphans.under;
-        under.extend(
+        self.orphans.extend(
             added
                 .iter()
                 .filter(is_nested)
                 .take(MOST_WAITING + 1)
                 .cloned(),
         );
-        if under.len() > MOST_WAITING {
-            *under = Vec::from([Path::root()]);
+        if self.orphans.len() > MOST_WAITING {
+            self.orphans = Vec::from([Path::root()]);
         }
     }
 
@@ -126,12 +103,12 @@ impl Doc {
     }
 
     /// Creates the containers around a place again, as far as undo removed them.
-    fn revive(&mut self, place: &Place, undone: &[Path]) -> Result<(), DocError> {
+    fn revive(&mut self, place: &Place) -> Result<(), DocError> {
         for (entry, shape) in place.enclosing() {
             if !self.is_vacant(&entry) {
                 continue;
             }
-            if !undone.contains(&entry) && !self.was_undone(&entry) {
+            if !self.was_undone(&entry) {
                 break;
             }
             let register = register_path(entry.as_ref());
@@ -141,23 +118,22 @@ impl Doc {
         Ok(())
     }
 
-    /// Whether the latest tombstone that covers an empty entry is that of an undo. O(tombstones).
+    /// Whether an undo emptied an entry, and no deletion is known to have followed. O(tombstones).
+    ///
+    /// Clocks cannot be trusted to tell which came last. In doubt the container comes back, which loses nothing.
     fn was_undone(&self, entry: &Path) -> bool {
         let register = register_path(entry.as_ref());
-        let covering: Vec<&Record> = self
-            .store
-            .journal()
+        let journal = self.store.journal();
+        let covering: Vec<&Record> = journal
             .filter(|record| register.is_under(&record.path))
             .collect();
-        let latest = covering
-            .iter()
-            .max_by_key(|record| (record.at, record.dot.counter));
-        // A write that replaced another has a tombstone at the register too, but something removed it in turn.
-        latest.is_some_and(|latest| {
-            latest.path == register
-                && !covering
-                    .iter()
-                    .any(|other| other.kills.contains(&latest.dot))
+        let mut at_register = covering.iter().filter(|record| record.path == register);
+        at_register.any(|undo| {
+            !covering.iter().any(|other| {
+                // A write that replaced another has a tombstone at the register too, but was removed in turn.
+                let is_later = other.dot.replica == undo.dot.replica && other.dot > undo.dot;
+                other.kills.contains(&undo.dot) || is_later && other.path != register
+            })
         })
     }
 

@@ -6,7 +6,7 @@ use super::Doc;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum DocRule {
-    /// A merge that removes one of two concurrent moves updates the order of the list.
+    /// A merge that removes a move updates the order of the list.
     OrderFollowsMerges,
     /// A server sends nothing that is not yet stored.
     StoreBeforeSend,

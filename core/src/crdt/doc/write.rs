@@ -5,8 +5,6 @@
 
 use alloc::vec::Vec;
 
-use xxhash_rust::xxh3::xxh3_64;
-
 use super::json::is_json;
 use super::layout::{Held, item_of, moved_path, register_path};
 use super::notes::ALL;
@@ -15,6 +13,7 @@ use super::read::held_at;
 use super::register::{latest_time, payload};
 use super::{Doc, DocError, DocRule, Key, Place, Shape};
 use crate::Micros;
+use crate::codec::hash;
 use crate::crdt::{Live, Path, ReplicaId};
 
 impl Doc {
@@ -194,7 +193,7 @@ impl Doc {
             let ReplicaId { node, incarnation } = store.replica();
             let made = store.context().get(store.replica());
             let numbers = [node.0, incarnation, made, now.0 ^ salt].map(u64::to_le_bytes);
-            Positions::new(xxh3_64(numbers.as_flattened()))
+            Positions::new(hash(numbers.as_flattened()))
         });
         let new = positions.between(position(left), position(right));
         if is_position(&new) {

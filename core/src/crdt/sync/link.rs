@@ -15,6 +15,8 @@ use crate::crdt::{Delta, Greeting, Replicated, VersionVector};
 const MOST_REQUESTS: u8 = 32;
 /// After this many failures of the stream encoding, the transport is taken to be unsuitable for it.
 const MOST_STREAM_FAILURES: u8 = 3;
+/// How long a replica that has reconciled waits for the others to follow it.
+const FIRM_TICKS: u8 = 3;
 /// The longest wait before a request is repeated, in ticks.
 const LONGEST_WAIT: u8 = 12;
 
@@ -107,6 +109,8 @@ pub(super) struct Link {
     pub(super) stream_failures: u8,
     /// The hash of the last version that was answered in full.
     pub(super) answered: Option<u64>,
+    /// For how many more ticks this side keeps its state if the two used one replica ID.
+    pub(super) firm_ticks: u8,
     /// The revision at which the full state was sent since the last tick.
     pub(super) sent_everything: Option<u64>,
     /// Sync requests since the last progress.
@@ -136,6 +140,7 @@ impl Link {
             stream: Stream::default(),
             stream_failures: 0,
             answered: None,
+            firm_ticks: 0,
             sent_everything: None,
             requests: 0,
             wanted: None,
@@ -209,7 +214,7 @@ impl Link {
 
     /// Sends a sync request because something is missing, unless a reply is on its way.
     pub(super) fn request_missing(&mut self, doc: &Doc) -> Result<(), SyncError> {
-        if self.awaits == Awaits::Nothing {
+        if self.awaits == Awaits::Nothing && self.firm_ticks == 0 {
             self.count_request()?;
             self.request(doc);
         }
@@ -224,7 +229,14 @@ impl Link {
         Ok(())
     }
 
+    /// The other side may still have the events that this replica gave up. It has to reconcile in turn: if this
+    /// side did, it would go back and forth between two links.
     pub(super) fn restart_after_reconcile(&mut self, doc: &Doc) {
+        self.firm_ticks = if self.options.role.is_reliable() {
+            0
+        } else {
+            FIRM_TICKS
+        };
         self.outbox.drop_updates();
         self.awaits = Awaits::VersionAfterReconcile;
         self.wanted = self.wanted.map(|_| doc.revision());
@@ -284,6 +296,10 @@ impl Link {
     /// Repeats an unanswered request, and checks that what was sent has arrived.
     pub(super) fn tick(&mut self, doc: &Doc) {
         self.sent_everything = None;
+        if self.firm_ticks == 1 {
+            self.request(doc);
+        }
+        self.firm_ticks = self.firm_ticks.saturating_sub(1);
         if self.options.role.is_reliable()
             || !doc.keeps(DocRule::LinksRetry)
             || !self.outbox.is_empty()

@@ -16,11 +16,10 @@
 
 use alloc::vec::Vec;
 
-use xxhash_rust::xxh3::xxh3_64;
-
 use super::error::SyncError;
 use super::message::Update;
 use crate::NodeId;
+use crate::codec::hash;
 use crate::codec::{DecodeError, Kind};
 use crate::crdt::doc::Doc;
 use crate::crdt::{Delta, EncodingError, News, ReplicaId, Replicated};
@@ -214,7 +213,7 @@ fn checked_length(record: &[u8]) -> Option<usize> {
 }
 
 fn checksum(fields: &[u8]) -> [u8; 4] {
-    let [a, b, c, d, ..] = xxh3_64(fields).to_le_bytes();
+    let [a, b, c, d, ..] = hash(fields).to_le_bytes();
     [a, b, c, d]
 }
 

@@ -121,6 +121,7 @@ impl SyncedDoc {
         self.give_way(update.news().context());
         match update {
             Update::Answer(answer) => self.doc.accept(answer)?,
+            Update::Stored(news) => self.doc.join(news)?,
             Update::Plain(news) => {
                 // An event whose name was seen is skipped as a duplicate. If it is another event, say so.
                 let (store, mut live) = (self.doc.store(), update.live().iter());

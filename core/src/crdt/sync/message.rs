@@ -42,6 +42,8 @@ pub(super) enum Update {
     /// A sync response, which can reveal a reused replica ID.
     Answer(Answer),
     Plain(News),
+    /// A stored record. Nobody can be asked to reconcile it, so events whose names were seen are skipped.
+    Stored(News),
 }
 
 impl Update {
@@ -55,13 +57,13 @@ impl Update {
 
     pub(super) fn news(&self) -> &News {
         match self {
-            Self::Answer(Answer { news, .. }) | Self::Plain(news) => news,
+            Self::Answer(Answer { news, .. }) | Self::Plain(news) | Self::Stored(news) => news,
         }
     }
 
     pub(super) fn into_news(self) -> News {
         match self {
-            Self::Answer(Answer { news, .. }) | Self::Plain(news) => news,
+            Self::Answer(Answer { news, .. }) | Self::Plain(news) | Self::Stored(news) => news,
         }
     }
 

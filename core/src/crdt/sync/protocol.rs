@@ -6,8 +6,6 @@
 use alloc::vec::Vec;
 use core::mem;
 
-use xxhash_rust::xxh3::xxh3_64;
-
 use super::link::{Awaits, Link, Peer};
 use super::message::{
     ALL, ASK_ALL, CHUNK, HELLO, LAST_CHUNK, LAST_STREAM, OFFER, OFFER_WITHOUT_STREAM, PRESENCE,
@@ -16,6 +14,7 @@ use super::message::{
 use super::{Event, LinkId, LinkOptions, Role, SyncError, SyncedDoc};
 use crate::Micros;
 use crate::codec::DecodeError;
+use crate::codec::hash;
 use crate::crdt::doc::DocRule;
 use crate::crdt::{Greeting, News, Replicated};
 
@@ -182,6 +181,7 @@ impl SyncedDoc {
                     link.count_request()?;
                     let origin = link.options.origin;
                     self.reconcile(now, content, origin)?;
+                    self.links[index].firm_ticks = 0;
                 }
             }
             PRESENCE if content.starts_with(OFFER) || content.starts_with(OFFER_WITHOUT_STREAM) => {
@@ -223,7 +223,7 @@ impl SyncedDoc {
             link.outbox.drop_updates();
         }
         link.answer(doc, &theirs);
-        link.answered = Some(xxh3_64(version));
+        link.answered = Some(hash(version));
         link.offer(doc);
         link.outbox.push(doc, VERSION, doc.greeting().encode());
         let is_ahead = !doc.context().covers(&theirs.context);
@@ -238,7 +238,7 @@ impl SyncedDoc {
         let theirs = Greeting::decode(version)?;
         let (doc, link) = (&self.doc, &mut self.links[index]);
         // When both sides start at once, this version was just answered. A current peer notices if that was lost.
-        if link.answered.take() != Some(xxh3_64(version)) || link.peer != Peer::Current {
+        if link.answered.take() != Some(hash(version)) || link.peer != Peer::Current {
             link.answer(doc, &theirs);
         }
         self.events.push_back(Event::Heard(link.id));
@@ -293,7 +293,7 @@ impl SyncedDoc {
                 link.count_request()?;
                 self.send_everything(index);
             }
-        } else if !matches!(link.awaits, Awaits::Everything(_)) {
+        } else if link.firm_ticks == 0 && !matches!(link.awaits, Awaits::Everything(_)) {
             let number = self.random.next_u64().to_le_bytes();
             let number = [number[0], number[1], number[2], number[3]];
             link.awaits = Awaits::Everything(u32::from_be_bytes(number));

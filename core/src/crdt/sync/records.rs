@@ -2,20 +2,17 @@
 
 use alloc::vec::Vec;
 
-use xxhash_rust::xxh3::xxh3_64;
-
 use super::message::Update;
 use super::{Origin, StoreLayout, SyncError, SyncedDoc};
 use crate::Micros;
+use crate::codec::hash;
 use crate::crdt::Replicated;
 
 /// Merges records into one. Records that build on a missing one are returned beside it, unchanged.
 ///
 /// If a record cannot be read, the result is an error: keep them all.
 pub fn compact(records: &[&[u8]]) -> Result<Vec<Vec<u8>>, SyncError> {
-    let seed = records
-        .iter()
-        .fold(0, |seed, record| seed ^ xxh3_64(record));
+    let seed = records.iter().fold(0, |seed, record| seed ^ hash(record));
     let load = |records| {
         let mut doc = SyncedDoc::new(seed);
         let store = doc.attach_store(StoreLayout::Records);
@@ -25,19 +22,29 @@ pub fn compact(records: &[&[u8]]) -> Result<Vec<Vec<u8>>, SyncError> {
             .map(|()| doc)
     };
     let mut merged = load(records)?;
-    let mut rest = Vec::new();
+    let (mut rest, mut clashing) = (Vec::new(), Vec::new());
     for record in records {
         let update = Update::decode(record)?;
         let store = merged.doc.store();
         let mut live = update.live().iter();
-        if live.any(|event| store.get(event.dot).is_some_and(|own| own != event.into())) {
-            // The first record was written after a reused replica ID was reconciled, and the others before.
-            merged = load(&records[1..])?;
-            merged.reconcile(Micros::ZERO, records[0], Origin::NONE)?;
-            break;
-        }
-        if !merged.doc.context().covers(update.news().context()) {
+        if !store.context().covers(update.news().context()) {
             rest.push(record.to_vec());
+        } else if live.any(|event| store.get(event.dot).is_some_and(|own| own != event.into())) {
+            clashing.push(record.to_vec());
+        }
+    }
+    if !clashing.is_empty() {
+        // A replica ID was used twice. If the first record is the state after that was reconciled, the others follow
+        // it. Otherwise they wait for that record.
+        let mut others = load(&records[1..])?;
+        if !others.has_waiting_updates()
+            && others
+                .reconcile(Micros::ZERO, records[0], Origin::NONE)
+                .is_ok()
+        {
+            merged = others;
+        } else {
+            rest.append(&mut clashing);
         }
     }
     merged.prune();

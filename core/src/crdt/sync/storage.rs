@@ -10,7 +10,7 @@ use super::message::{Update, encode_update};
 use super::{Origin, StoreId, SyncError, SyncedDoc, log};
 use crate::Micros;
 use crate::crdt::doc::DocRule;
-use crate::crdt::{AnswerError, News, Replicated, VersionVector};
+use crate::crdt::{News, Replicated, VersionVector};
 
 /// A log is rewritten when it is this many times as large as its snapshot, and at least this large.
 const GROWTH: usize = 4;
@@ -129,15 +129,11 @@ impl SyncedDoc {
     ) -> Result<(), SyncError> {
         let mut updates = Vec::new();
         for record in records {
-            updates.push(Update::decode(record)?);
+            updates.push(Update::Stored(Update::decode(record)?.into_news()));
         }
         self.load_store(now, store, origin, &mut |doc| {
             for update in updates.drain(..) {
-                match doc.merge_or_park(now, update, origin.into()) {
-                    // Two tabs used one ID. The next sync reconciles them.
-                    Ok(_) | Err(SyncError::Refused(AnswerError::Clash { .. })) => {}
-                    Err(error) => return Err(error),
-                }
+                doc.merge_or_park(now, update, origin.into())?;
             }
             Ok(())
         })

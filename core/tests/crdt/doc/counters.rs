@@ -2,9 +2,11 @@
 
 use quorate::crdt::doc::DocError;
 use quorate::crdt::sync::{HistoryOptions, Origin, SyncedDoc};
+use quorate::crdt::{ReplicaId, Replicated};
+use quorate::{Micros, NodeId};
 
 use super::peers::{Steps, at, sync};
-use super::{Shape, doc, place, test};
+use super::{Shape, doc, exchange, place, reopen, test};
 
 fn votes(doc: &SyncedDoc) -> i128 {
     doc.doc().count(&place("votes", Shape::Counter))
@@ -69,4 +71,21 @@ fn a_sum_that_overflows_is_refused_and_changes_nothing() {
     doc.increment(at(1), &votes, i64::MAX).unwrap();
     assert_eq!(doc.increment(at(2), &votes, 1), Err(DocError::Overflow));
     assert_eq!(doc.count(&votes), i128::from(i64::MAX));
+}
+
+#[test]
+fn a_reconciliation_counts_once_what_both_sides_started_from() {
+    let (votes, mut first) = (place("votes", Shape::Counter), doc(1));
+    first.increment(Micros(1), &votes, 5).expect("small");
+    let [mut left, mut right] = [(2, 1), (3, 10)].map(|(time, by)| {
+        let mut twin = reopen(&first);
+        twin.increment(Micros(time), &votes, by).expect("small");
+        twin
+    });
+    let new_id = ReplicaId::first(NodeId(2));
+    right
+        .reconcile(Micros(4), new_id, &left.full_state())
+        .expect("an unused ID");
+    exchange(&mut left, &mut right);
+    assert_eq!([left.count(&votes), right.count(&votes)], [16, 16]);
 }

@@ -17,7 +17,6 @@ mod world;
 use std::collections::BTreeMap;
 
 use super::test;
-use oracle::Property;
 use world::World;
 
 fn seeds() -> std::ops::Range<u64> {
@@ -42,14 +41,17 @@ fn no_seed_violates_a_property() {
             if seeds().count() == 1 {
                 println!("{}", world.story());
             }
-            violations.push(format!("seed {seed}: {violation:?}"));
+            violations.push(format!(
+                "seed {seed}: {:?}: {}",
+                violation.property, violation.details
+            ));
         }
         for situation in world.reached {
             *reached.entry(situation).or_default() += 1;
         }
     }
     println!("seeds that reached each situation: {reached:#?}");
-    let first = violations[..violations.len().min(10)].join("\n");
+    let first = violations[..violations.len().min(30)].join("\n");
     assert!(
         violations.is_empty(),
         "{} violations:\n{first}",
@@ -68,6 +70,7 @@ fn no_seed_violates_a_property() {
 #[cfg(feature = "mutants")]
 #[test]
 fn every_mutant_violates_its_property() {
+    use oracle::Property;
     use quorate::crdt::doc::DocRule;
 
     let mut survivors = Vec::new();

@@ -26,7 +26,6 @@ pub(super) enum Property {
 #[derive(Debug)]
 pub(super) struct Violation {
     pub(super) property: Property,
-    #[expect(dead_code, reason = "it is printed")]
     pub(super) details: String,
 }
 
@@ -210,6 +209,12 @@ impl Oracle {
             let mut own = self.edits.iter().filter(|edit| edit.session == session);
             let is_own = write.session == session
                 || own.any(|edit| edit.reaches(write).is_some() && self.displaces(edit, write));
+            // A restored value competes with concurrent writes by its original time.
+            let mut came = after
+                .difference(&before)
+                .filter_map(|&token| self.write_of(token));
+            let is_own =
+                is_own || came.any(|came| came.address == write.address && came.time >= write.time);
             Property::OwnUndo.require(is_own, || format!("session {session} undid {write:?}"))?;
             self.undone.insert(token);
         }
@@ -242,7 +247,7 @@ impl Oracle {
                     format!("{write:?} is back after {removal:?}")
                 })?;
             } else if is_saved(write) && !self.undone.contains(&token) {
-                let is_excused = self.is_hidden_by_reuse(write, &shown)
+                let is_excused = self.is_hidden_by_reuse(write, &shown, store)
                     || self.edits.iter().any(|other| self.displaces(other, write));
                 Property::Durability.require(is_excused, || {
                     format!("{write:?} is missing in {store:?}: {document}")
@@ -276,17 +281,37 @@ impl Oracle {
             (_, 0) => false,
             (Action::Write(None), _) => self.prunes && has_undone,
             // Redo may put the value in place of the container again.
-            (Action::Write(Some(_)), _) => is_concurrent || has_undone,
-            _ => is_concurrent || self.prunes && has_undone,
+            (Action::Write(Some(_)), _) => {
+                is_concurrent || has_undone || self.is_in_discarded(other, write)
+            }
+            _ => is_concurrent || self.prunes && has_undone || self.is_in_discarded(other, write),
         }
     }
 
-    /// Two events with one name are noticed only as long as neither has been removed.
-    fn is_hidden_by_reuse(&self, write: &Edit, shown: &BTreeSet<u64>) -> bool {
+    /// Whether a write went into a container that a deletion had discarded, and that had reappeared.
+    fn is_in_discarded(&self, deletion: &Edit, write: &Edit) -> bool {
+        let container = &write.address[..write.address.len() - 1];
+        let container = container.get(..=deletion.address.len());
+        self.edits.iter().any(|edit| {
+            let is_concurrent = !edit.saw(deletion) && !deletion.saw(edit);
+            is_concurrent
+                && write.saw(edit)
+                && container.is_some_and(|container| edit.address.starts_with(container))
+        })
+    }
+
+    /// Two events with one name are noticed only by a connection, and only as long as neither has been removed.
+    fn is_hidden_by_reuse(
+        &self,
+        write: &Edit,
+        shown: &BTreeSet<u64>,
+        store: Option<usize>,
+    ) -> bool {
         let mut rivals = self.edits.iter().filter(|rival| rival.dot == write.dot);
         let is_value = |token: u64| token >= FIRST_VALUE && shown.contains(&token);
+        let is_database = store.is_some_and(|store| store > 0);
         self.reused.contains(&write.dot.replica)
-            && !rivals.any(|rival| rival.token().is_some_and(is_value))
+            && (is_database || !rivals.any(|rival| rival.token().is_some_and(is_value)))
     }
 
     fn may_be_restored(&self, write: &Edit) -> bool {

@@ -156,21 +156,17 @@ impl Users {
 
     fn edit_set(&mut self, doc: &mut Doc, now: Micros, set: &Container) -> Done {
         let first = doc.elements(&set.place).next().map(String::from);
-        match (self.random.below(4), first) {
-            (0, Some(element)) => {
-                doc.discard(now, &set.place, &element)?;
-                Ok(Some((Action::Delete, set.at(Key::Name(&element)))))
-            }
-            _ => {
-                let (token, _) = self.value();
-                let element = format!("#{token}");
-                doc.add(now, &set.place, &element)?;
-                Ok(Some((
-                    Action::Write(Some(token)),
-                    set.at(Key::Name(&element)),
-                )))
-            }
+        if let (0, Some(element)) = (self.random.below(4), first) {
+            doc.discard(now, &set.place, &element)?;
+            return Ok(Some((Action::Delete, set.at(Key::Name(&element)))));
         }
+        let (token, _) = self.value();
+        let element = format!("#{token}");
+        doc.add(now, &set.place, &element)?;
+        Ok(Some((
+            Action::Write(Some(token)),
+            set.at(Key::Name(&element)),
+        )))
     }
 
     fn edit_counter(&mut self, doc: &mut Doc, now: Micros, counter: &Container) -> Done {

@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 
 use super::mirror;
 use super::network::{Channel, Medium, Member};
-use super::oracle::{Edit, Oracle, Property, Verdict};
+use super::oracle::{Edit, Oracle, Property, Verdict, Violation};
 use super::storage::Store;
 use super::users::Users;
 
@@ -128,22 +128,22 @@ impl World {
 
     fn step(&mut self, process: usize) -> Verdict {
         match self.random.below(100) {
-            0..18 => self.edit(process),
-            18..24 => self.undo(process),
-            24..28 => Ok(self.connect(process)),
-            28..33 => Ok(self.confirm(process)),
-            33..36 => Ok(self.process(process).doc.tick()),
-            36..38 => Ok(self.take_over(process)),
-            38..56 => Ok(self.finish_write(device(process))),
+            0..18 => self.edit(process)?,
+            18..24 => self.undo(process)?,
+            24..28 => self.connect(process),
+            28..33 => self.confirm(process),
+            33..36 => self.process(process).doc.tick(),
+            36..38 => self.take_over(process),
+            38..56 => self.finish_write(device(process)),
             _ => {
                 let channel = self.random.index(self.channels.len());
                 for _ in 0..=self.random.below(8) {
                     self.deliver(channel)?;
                     self.observe()?;
                 }
-                Ok(())
             }
         }
+        Ok(())
     }
 
     fn fault(&mut self, process: usize) {
@@ -161,7 +161,7 @@ impl World {
             9 | 10 => self.stores[device].is_full ^= true,
             11 => {
                 self.skews[device] =
-                    Micros::from_secs([0, 1, 3_600, 400_000_000][self.random.index(4)])
+                    Micros::from_secs([0, 1, 3_600, 400_000_000][self.random.index(4)]);
             }
             12 if device != SERVER && self.random.chance(300) => self.erase(device),
             _ => {
@@ -282,11 +282,7 @@ impl World {
         Ok(())
     }
 
-    fn load(
-        &mut self,
-        process: usize,
-        doc: &mut SyncedDoc,
-    ) -> Result<StoreId, super::oracle::Violation> {
+    fn load(&mut self, process: usize, doc: &mut SyncedDoc) -> Result<StoreId, Violation> {
         let (now, stored) = (self.now(process), &mut self.stores[device(process)]);
         let id = doc.attach_store(if process == SERVER {
             StoreLayout::Log
@@ -510,7 +506,7 @@ impl World {
     }
 
     /// Delivers one message of a channel. Returns whether there was one.
-    fn deliver(&mut self, channel: usize) -> Result<bool, super::oracle::Violation> {
+    fn deliver(&mut self, channel: usize) -> Result<bool, Violation> {
         let Channel {
             members,
             is_stalled,
@@ -540,6 +536,12 @@ impl World {
             Err(SyncError::StorageFailed) if medium == Medium::Socket => {
                 self.reached.insert("edit refused while the disk is full");
                 self.hang_up(channel, index);
+            }
+            // Several replicas may have to reconcile one after the other. The client reconnects.
+            Err(SyncError::Stuck) if self.oracle.reuses_ids => {
+                if medium == Medium::Socket {
+                    self.hang_up(channel, index);
+                }
             }
             Err(error) => Property::Liveness
                 .require(false, || format!("{process} refuses a message: {error}"))?,
