@@ -51,7 +51,19 @@ impl Store {
         // What others have removed, and only this side knows of, was shown there all the same.
         let mut shown_there = &theirs.live[..0];
         if let Some(news) = amounts.and_then(|amounts| amounts.of_others.as_ref()) {
-            joined.apply(news)?;
+            // If a third replica's ID was the reused one, a tombstone may name another event than it removed.
+            let mut news = news.clone();
+            news.records.retain_mut(|record| {
+                let is_meant = |dot: &&Dot| {
+                    joined
+                        .get(**dot)
+                        .is_none_or(|live| live.path.is_under(record.path.as_ref()))
+                };
+                let kills: Vec<Dot> = record.kills.iter().filter(is_meant).copied().collect();
+                record.kills = Kills::from(kills);
+                !record.kills.is_empty()
+            });
+            joined.apply(&news)?;
             shown_there = &theirs.live;
         }
         for live in self.iter().chain(shown_there.iter().map(Live::from)) {
