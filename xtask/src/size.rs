@@ -52,9 +52,9 @@ const BUDGETS: [Budget; 7] = [
         what: "npm package, documents (wasm and scripts)",
         directory: "npm/dist",
         part: Part::Entry("index.js"),
-        // The aim is 160,000, and 7,500 more are for single adds without lists, dots in pages and the compact image.
-        // Paths of the machine that builds it are in it, and not always as short.
-        bytes: 168_500,
+        // A fifth of it is the sync protocol, undo, presence and the log format. Paths of the machine that builds it
+        // are in it, and not always as short.
+        bytes: 188_000,
     },
     Budget {
         what: "npm package, autoscaling (wasm and scripts)",
