@@ -320,7 +320,7 @@ impl Link {
     }
 
     fn send_probe(&mut self, doc: &Doc) {
-        if self.awaits != Awaits::Nothing || self.probe.is_some() {
+        if self.awaits != Awaits::Nothing || self.probe.is_some() || self.firm_ticks > 0 {
             return;
         }
         if self.peer == Peer::Current {

@@ -287,7 +287,7 @@ impl SyncedDoc {
     /// One of the two sides has to continue under another ID.
     fn on_reused_id(&mut self, index: usize) -> Result<(), SyncError> {
         let link = &mut self.links[index];
-        if link.options.role.leads() {
+        if link.options.role.leads() || link.options.role == Role::Peer && link.firm_ticks > 0 {
             // A client that was sent the full state replies to the sync request behind it.
             if link.awaits != Awaits::VersionAfterReconcile {
                 link.count_request()?;
@@ -304,8 +304,10 @@ impl SyncedDoc {
 
     fn send_everything(&mut self, index: usize) {
         let (revision, link) = (Some(self.doc.revision()), &mut self.links[index]);
-        // Version 0.1.0 reconciles with every copy, and counts its counters again each time.
-        if mem::replace(&mut link.sent_everything, revision) == revision && link.peer == Peer::Old {
+        // Version 0.1.0 reconciles with every copy, and counts its counters again each time. Two peers that both keep
+        // their state would never stop.
+        let is_repeated = mem::replace(&mut link.sent_everything, revision) == revision;
+        if is_repeated && (link.peer == Peer::Old || link.firm_ticks > 0) {
             return;
         }
         let everything = self.doc.store().news_since(None).bytes;

@@ -309,7 +309,7 @@ impl Oracle {
     ) -> bool {
         let mut rivals = self.edits.iter().filter(|rival| rival.dot == write.dot);
         let is_value = |token: u64| token >= FIRST_VALUE && shown.contains(&token);
-        let is_database = store.is_some_and(|store| store > 0);
+        let is_database = store.is_some_and(|store| store > 0) || !write.saved_in.contains(&0);
         self.reused.contains(&write.dot.replica)
             && (is_database || !rivals.any(|rival| rival.token().is_some_and(is_value)))
     }
