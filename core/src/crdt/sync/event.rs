@@ -1,4 +1,4 @@
-//! What a [`SyncedDoc`](super::SyncedDoc) reports, and the IDs by which it names things.
+//! The events of a [`SyncedDoc`](super::SyncedDoc), and the IDs of its links, stores and histories.
 
 use alloc::vec::Vec;
 

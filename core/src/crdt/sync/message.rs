@@ -42,7 +42,7 @@ pub(super) enum Update {
     /// A sync response, which can reveal a reused replica ID.
     Answer(Answer),
     Plain(News),
-    /// A stored record. Nobody can be asked to reconcile it, so events whose names were seen are skipped.
+    /// A stored record. It has no sender to reconcile with, so events whose IDs were seen are skipped.
     Stored(News),
 }
 

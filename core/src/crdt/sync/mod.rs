@@ -1,4 +1,4 @@
-//! What an application needs around a [`Doc`]: the sync protocol, presence, undo history, pruning and storage.
+//! The sync protocol, presence, undo history, pruning and storage of a [`Doc`].
 //!
 //! A [`SyncedDoc`] performs no I/O. You pass it the time and the bytes that arrive, and ask it for the bytes to send
 //! and to write. The npm package runs this code, so Rust and JavaScript programs can sync with each other.

@@ -56,7 +56,7 @@ impl Presence {
         }
     }
 
-    /// Everyone who is here, as a message; `None` if nobody is.
+    /// Everyone who is here, as a message; `None` if there are no participants.
     pub(super) fn encode(&self, with_own: bool) -> Option<Vec<u8>> {
         let mut list = String::new();
         for participant in &self.all[usize::from(!with_own)..] {

@@ -51,7 +51,7 @@ impl SyncedDoc {
         link.has_left = false;
         link.request(&self.doc);
         if link.options.role == Role::Broadcast {
-            // Nobody else may be on the channel.
+            // The channel may have no other members.
             link.awaits = Awaits::Nothing;
         }
         self.presence.advance();

@@ -1,4 +1,4 @@
-//! What to write to a store, and which edits are durable.
+//! Decides what to write to a store, and tracks which edits are durable.
 //!
 //! Each write holds everything since the one before. After a failed write nothing is known about the store, so the
 //! next write replaces its contents, and nothing counts as stored until that succeeds.

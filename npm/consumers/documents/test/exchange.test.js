@@ -70,7 +70,7 @@ test("heard is called when the other side's edits are there, with the exchange a
   assert.deepEqual(heard, [true, { l: ["offline"] }]);
 });
 
-test("a peer of version 0.1.0 gets only messages that it knows, whoever starts", (t) => {
+test("a peer of version 0.1.0 gets only messages that it knows, whichever side starts", (t) => {
   t.mock.timers.enable({ apis: ["setInterval"] });
   for (const starters of [[0], [1], [0, 1]]) {
     const [docs, network] = [replicas(2), new Network()];

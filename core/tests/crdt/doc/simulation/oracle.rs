@@ -1,4 +1,4 @@
-//! What users did and were told, and what may follow from that.
+//! The oracle: a record of the edits and acknowledgements, and the outcomes that they allow.
 //!
 //! The oracle knows nothing of events, tombstones or the protocol. Every value that a user writes is a unique token.
 //! It sees documents only as JSON, and uses versions only to tell which edits a user had received.

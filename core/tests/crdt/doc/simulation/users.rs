@@ -1,4 +1,4 @@
-//! What users do with a document.
+//! Random edits of a document.
 
 use quorate::crdt::doc::{Doc, DocError, Held, Key, Place, Shape};
 use quorate::{Micros, Random};
