@@ -178,6 +178,7 @@ function damaged(dir, cause) {
   const message =
     `cannot open ${join(dir, JOURNAL)}: ${cause.message}. ` +
     "The file was not changed. If a newer version wrote it, upgrade Quorate. Otherwise restore a backup, or call " +
-    `recoverDirectory(${JSON.stringify(dir)}) from "quorate/directory" to keep the readable records.`;
+    `recoverDirectory(${JSON.stringify(dir)}, { reapply: false }) from "quorate/directory"; other replicas then ` +
+    "send what is missing. If this is the only copy, pass reapply: true to keep every readable edit.";
   return Object.assign(causedBy("bad-bytes", message, cause), { byte });
 }
