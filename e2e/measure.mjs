@@ -127,7 +127,8 @@ for (const nodes of [5, 50]) {
   for (const speed of [1, 10, 100]) await frames(nodes, speed);
 }
 await frames(50, 10, "Sets");
-await frames(50, 10, "Sets", "Prune");
+await frames(50, 10, "Tombstones");
+await frames(50, 10, "Tombstones", "Saved changes");
 for (const panel of ["Scaling", "Invariants", "Events"]) await frames(50, 10, panel);
 
 if (shots) {

@@ -2,7 +2,7 @@
 import { defineConfig } from "@playwright/test";
 import { LAUNCH } from "./browser.mjs";
 
-const PORT = 4173;
+const PORT = Number(process.env.PORT ?? 4173);
 
 export default defineConfig({
   testDir: "tests",

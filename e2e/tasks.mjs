@@ -85,7 +85,7 @@ async function hoursOfFaults() {
   await click("slider", "Simulated time");
   await click("button", "Partition");
   for (const key of ["Control+z", "Control+Shift+z", "t"]) await press(key);
-  await click("button", "Other future");
+  await click("button", "Other branch");
   await page.close();
 }
 

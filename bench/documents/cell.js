@@ -14,6 +14,7 @@ import { workloads } from "./workloads.js";
  * @property {number} [update] The mean size of an update, in bytes.
  * @property {number} [connection] The same on a connection. Only Quorate has a separate encoding for it.
  * @property {number} [document] The mean size of a saved document, in bytes.
+ * @property {number} [shallow] The same for a shallow snapshot, which only Loro has.
  * @property {number} [load] CPU milliseconds to load a saved document and read all of it.
  */
 
@@ -66,6 +67,11 @@ async function measure({ prepare, reports = ["time", "update", "document"] }) {
       return time;
     };
     cell.load = repeat(loadAll, LOAD_MS) / some.length;
+    if (editor.shallow) {
+      const snapshots = docs.map(editor.shallow);
+      assert.deepEqual(read(editor.load(snapshots[0])), contents);
+      cell.shallow = mean(snapshots.map((bytes) => bytes.length));
+    }
   }
   if (reports.includes("update")) {
     cell.update = mean(updates.map((update) => update.length));

@@ -1,5 +1,7 @@
 // A document with one list and one map in every library. A process loads only the library that it measures.
 
+import { shallowSnapshot } from "./shallow.js";
+
 /**
  * Every edit is a transaction of its own, and returns its update.
  *
@@ -12,6 +14,7 @@
  * @property {(doc: any, updates: Uint8Array[]) => unknown} applyAll As one batch.
  * @property {(from: any, to: any) => unknown} merge Sends everything that is missing at once.
  * @property {(doc: any) => Uint8Array} save The smaller encoding, where there are two.
+ * @property {(doc: any) => Uint8Array} [shallow] A snapshot without history. Only Loro has one.
  * @property {(bytes: Uint8Array) => any} load
  * @property {(doc: any) => { list: unknown[], map: object }} read
  * @property {(doc: any) => void} free
@@ -113,6 +116,7 @@ async function loro() {
     applyAll: ({ doc }, updates) => doc.importBatch(updates),
     merge: (from, to) => to.doc.import(from.doc.export({ mode: "update", from: to.doc.oplogVersion() })),
     save: ({ doc }) => doc.export({ mode: "snapshot" }),
+    shallow: ({ doc }) => shallowSnapshot(doc),
     load: (bytes) => hold(LoroDoc.fromSnapshot(bytes)),
     read: ({ list, map }) => ({ list: list.toJSON(), map: map.toJSON() }),
     free: ({ doc, list, map }) => [list, map, doc].forEach((each) => each.free()),

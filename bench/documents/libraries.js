@@ -5,6 +5,8 @@ import { LoroDoc } from "loro-crdt";
 import { Doc, init } from "quorate";
 import * as Y from "yjs";
 
+import { shallowSnapshot } from "./shallow.js";
+
 await init();
 
 /**
@@ -17,6 +19,7 @@ await init();
  * @property {(doc: any) => string[]} list
  * @property {(doc: any) => Uint8Array} encode
  * @property {(doc: any) => Uint8Array} [save] A smaller form for a disk, where there is one.
+ * @property {(doc: any) => Uint8Array} [shallow] A snapshot without history. Only Loro has one.
  * @property {(bytes: Uint8Array) => any} decode
  * @property {(bytes: Uint8Array) => any} [open] Reads the smaller form, where `decode` does not.
  * @property {(from: any, to: any) => any} sync Sends what is missing, as bytes.
@@ -88,6 +91,7 @@ export const libraries = [
     },
     list: (doc) => doc.getMap("keys").keys(),
     encode: (doc) => doc.export({ mode: "snapshot" }),
+    shallow: shallowSnapshot,
     decode: (bytes) => LoroDoc.fromSnapshot(bytes),
     sync: (from, to) => to.import(from.export({ mode: "update", from: to.oplogVersion() })),
   },

@@ -6,11 +6,13 @@
 // multiplies the sizes of the editing workloads, for a quick trial.
 
 import { execFileSync } from "node:child_process";
+import { cpus } from "node:os";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 
 import { editors } from "./editors.js";
 import { median } from "./measure.js";
+import { SHALLOW } from "./shallow.js";
 import { workloads } from "./workloads.js";
 
 /** @typedef {import("./cell.js").Cell} Cell */
@@ -28,15 +30,17 @@ const EDITING = ["import", ...Object.keys(workloads)];
 const ALL = ["set", ...EDITING];
 const ON_A_CONNECTION = "quorate, on a connection";
 
-const NOTES = `\
-Times are CPU time, with the multiple of Quorate's time in parentheses: below 1, Quorate is slower. Each cell
-has its own process and is the median of the runs that start within 0.4 s, after a warm-up. Every edit is a
-transaction with an update. In the workloads of one user with one document, a second replica applies each
-update at once; the updates of many clients are applied as a batch. A percentage means that the library got
-that share of the operations: its time is extended linearly, and a partial document is not compared. "On a
-connection" is an \`Exchange\` after its handshake, with 200 ms between edits. Documents are
-\`encodeCompact()\`, the V2 encoding of Yjs, a Loro snapshot and Automerge's \`save\`; the last two include
-the whole history. Loro's list is a movable list.`;
+/**
+ * The JSON keys of rows whose labels were reworded. Keys must not change.
+ *
+ * @type {Record<string, string>}
+ */
+const JSON_KEYS = {
+  "ms: encode, compact": "ms: encode for a disk",
+  "ms: churn": "ms: 8 replicas, 100,000 operations",
+  "bytes: 100,000 elements, compact": "bytes: the same for a disk",
+  "bytes: after churn": "bytes: after the 8 replicas",
+};
 
 const { values: options, positionals } = parseArgs({
   allowPositionals: true,
@@ -57,7 +61,7 @@ if (!(scale > 0 && scale < Infinity)) fail("--scale must be a number above 0.");
 const sets = chosen.includes("set") ? await (await import("./sets.js")).measureSets(repetitions) : {};
 const results = EDITING.filter((name) => chosen.includes(name)).map(measure);
 const tables = [
-  { title: "", rows: sets },
+  { title: "", rows: sets, remark: partialSet },
   tabulate("time, ms", "time"),
   tabulate("bytes of an update", "update"),
   tabulate("bytes of the document", "document"),
@@ -66,10 +70,12 @@ const tables = [
 
 if (options.json) {
   const rows = tables.flatMap(({ title, rows }) =>
-    Object.entries(rows).map(([row, figures]) => [title ? `${title}: ${row}` : row, figures]),
+    Object.entries(rows).map(([row, figures]) => [title ? `${title}: ${row}` : (JSON_KEYS[row] ?? row), figures]),
   );
   console.log(JSON.stringify(Object.fromEntries(rows), undefined, 2));
 } else {
+  const command = ["node main.js", ...process.argv.slice(2)].join(" ");
+  console.log(`\`${command}\` on ${cpus()[0]?.model}, Node ${process.versions.node}\n`);
   for (const table of tables) {
     if (options.summary) {
       console.log(`${markdown(table)}\n`);
@@ -78,7 +84,17 @@ if (options.json) {
       console.table(texts(table));
     }
   }
-  if (results.length > 0) console.log(NOTES);
+  if (!options.summary) console.log("The method and the notation are in docs/benchmarks/documents.md.");
+}
+
+/**
+ * Marks the rows of the set workload in which Automerge ran only a share of the operations.
+ *
+ * @param {string} row
+ * @param {string} library
+ */
+function partialSet(row, library) {
+  return library === "Automerge" && /adds|churn/.test(row) ? " (2%)" : "";
 }
 
 /** @param {string} message */
@@ -139,6 +155,7 @@ function tabulate(title, figure) {
       if (value === undefined) continue;
       (rows[row] ??= {})[library] = value;
       if (figure === "update" && cell.connection) rows[row][ON_A_CONNECTION] = cell.connection;
+      if (figure === "document" && cell.shallow) rows[row][SHALLOW] = cell.shallow;
     }
   }
   const remark = (/** @type {string} */ row, /** @type {string} */ library) => {
@@ -156,7 +173,7 @@ function tabulate(title, figure) {
  * @param {Table} table
  */
 function texts({ rows, remark = () => "" }) {
-  const columns = ["quorate", ON_A_CONNECTION, ...LIBRARIES.slice(1)].filter((column) =>
+  const columns = ["quorate", ON_A_CONNECTION, ...LIBRARIES.slice(1), SHALLOW].filter((column) =>
     Object.values(rows).some((figures) => column in figures),
   );
   const text = (/** @type {string} */ row, /** @type {string} */ column) => {

@@ -6,6 +6,7 @@ import assert from "node:assert/strict";
 
 import { libraries } from "./libraries.js";
 import { cpuTime, generator, median } from "./measure.js";
+import { SHALLOW } from "./shallow.js";
 
 const ELEMENTS = 100_000;
 const keys = Array.from({ length: ELEMENTS }, (_, index) => `element-${index}`);
@@ -18,17 +19,20 @@ const keys = Array.from({ length: ELEMENTS }, (_, index) => `element-${index}`);
 export async function measureSets(repetitions) {
   /** @type {Record<string, Record<string, number>>} */
   const rows = {};
-  const time = (/** @type {() => unknown} */ prepare, /** @type {() => unknown} */ run) =>
-    median(
-      Array.from({ length: repetitions }, () => {
-        prepare();
-        return cpuTime(run);
-      }),
-    );
+  const time = (/** @type {() => unknown} */ run) => median(Array.from({ length: repetitions }, () => cpuTime(run)));
   for (const library of libraries) {
     process.stderr.write(`set: ${library.name} …\n`);
-    const note = (/** @type {string} */ row, /** @type {number} */ figure) => {
-      (rows[row] ??= {})[library.name] = Math.round(figure * 100) / 100;
+    const note = (/** @type {string} */ row, /** @type {number} */ figure, column = library.name) => {
+      (rows[row] ??= {})[column] = Math.round(figure * 100) / 100;
+    };
+    /** Records the size of a document in the default encoding and in the compact one. */
+    const noteSizes = (/** @type {any} */ doc, /** @type {string[]} */ ...[row, compactRow]) => {
+      note(row, library.encode(doc).length);
+      note(compactRow, (library.save ?? library.encode)(doc).length);
+      const shallow = library.shallow?.(doc);
+      if (!shallow) return;
+      assert.deepEqual(library.list(library.decode(shallow)).sort(), library.list(doc).sort());
+      for (const each of [row, compactRow]) note(each, shallow.length, SHALLOW);
     };
     const some = keys.slice(0, ELEMENTS * library.share);
     const full = () => {
@@ -36,28 +40,31 @@ export async function measureSets(repetitions) {
       for (const key of some) library.add(doc, key);
       return doc;
     };
-    note("ms: 100,000 adds, one by one", time(() => ({}), full) / library.share);
+    note("ms: 100,000 adds, one by one", time(full) / library.share);
     // What takes no operation has all elements in every library.
     const doc = library.share === 1 ? full() : await whole(library);
     const bytes = library.encode(doc);
-    note("ms: encode", time(() => ({}), () => library.encode(doc)));
+    note("ms: encode", time(() => library.encode(doc)));
     const { save = library.encode, open = library.decode } = library;
     const saved = save(doc);
     assert.deepEqual(library.list(open(saved)).sort(), keys.toSorted());
-    note("ms: encode for a disk", time(() => ({}), () => save(doc)));
+    note("ms: encode, compact", time(() => save(doc)));
     const read = () => assert.equal(library.list(library.decode(bytes)).length, ELEMENTS);
-    note("ms: decode and read all", time(() => ({}), read));
-    note("ms: list all", time(() => ({}), () => assert.equal(library.list(doc).length, ELEMENTS)));
+    note("ms: decode and read all", time(read));
+    note("ms: list all", time(() => assert.equal(library.list(doc).length, ELEMENTS)));
+    noteSizes(library.shallow ? library.decode(bytes) : doc, "bytes: 100,000 elements", "bytes: 100,000 elements, compact");
     const peer = library.decode(bytes);
-    let round = 0;
-    note("ms: sync one change", time(() => library.add(doc, `more-${round++}`), () => library.sync(doc, peer)));
+    // Many samples, because this takes microseconds and Loro's first syncs after loading are slow.
+    const syncs = Array.from({ length: 25 }, (_, round) => {
+      library.add(doc, `more-${round}`);
+      return cpuTime(() => library.sync(doc, peer));
+    });
+    note("ms: sync one change", median(syncs));
     assert.deepEqual(library.list(peer).sort(), library.list(doc).sort());
-    note("bytes: 100,000 elements", bytes.length);
-    note("bytes: the same for a disk", saved.length);
-    const churned = { bytes: 0 };
-    const churning = time(() => ({}), () => (churned.bytes = churn(library)));
-    note("ms: 8 replicas, 100,000 operations", churning / library.share);
-    note("bytes: after the 8 replicas", churned.bytes);
+    let churned;
+    const churning = time(() => (churned = churn(library)));
+    note("ms: churn", churning / library.share);
+    noteSizes(churned, "bytes: after churn", "bytes: after churn, compact");
   }
   return rows;
 }
@@ -70,7 +77,7 @@ async function whole(/** @type {import("./libraries.js").Library} */ library) {
   return { doc: change(doc, (doc) => keys.forEach((key) => (doc.keys[key] = true))) };
 }
 
-/** Eight replicas add and remove at random, and exchange now and then. Returns the size of the last state. */
+/** Eight replicas add and remove at random, and exchange now and then. Returns the first replica. */
 function churn(/** @type {import("./libraries.js").Library} */ library) {
   const random = generator(7);
   const replicas = Array.from({ length: 8 }, () => library.decode(library.encode(library.create())));
@@ -89,5 +96,5 @@ function churn(/** @type {import("./libraries.js").Library} */ library) {
   for (let at = 0; at < 16; at++) library.sync(replicas[at % 8], replicas[(at + 1) % 8]);
   const [first, ...others] = replicas.map((replica) => library.list(replica).sort());
   for (const other of others) assert.deepEqual(other, first);
-  return library.encode(replicas[0]).length;
+  return replicas[0];
 }

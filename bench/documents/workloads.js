@@ -181,7 +181,7 @@ export const workloads = {
   overwrite: {
     title: (size) => `overwrite one field ${size} times`,
     size: 100_000,
-    shares: { Loro: 0.1, Automerge: 0.01 },
+    shares: { Automerge: 0.01 },
     prepare: mirrored(toggle, 1),
   },
   documents: {

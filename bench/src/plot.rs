@@ -5,7 +5,7 @@
 
 use plotters::coord::Shift;
 use plotters::prelude::*;
-use quorate_bench_measure::table::count;
+use quorate_bench_measure::report::count;
 
 use crate::workload::growth::Point;
 
@@ -46,13 +46,13 @@ fn each(value: f64, point: &Point) -> f64 {
 fn bytes(points: &[Point]) -> Vec<Line> {
     let beyond = |bytes: u64, point: &Point| each(count(bytes) - count(point.element_bytes), point);
     vec![
-        line("the element itself", points, |point| {
+        line("element size", points, |point| {
             each(count(point.element_bytes), point)
         }),
         line("encoded, element included", points, |point| {
             each(count(point.state_bytes as u64), point)
         }),
-        line("memory beyond the element", points, move |point| {
+        line("memory overhead", points, move |point| {
             beyond(point.memory_bytes, point)
         }),
     ]

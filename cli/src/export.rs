@@ -15,21 +15,21 @@ use crate::policy::{self, Named};
 /// Which policy, for which cloud.
 #[derive(Debug, Args)]
 pub(crate) struct ExportArguments {
-    /// A strategy by name, a policy file (JSON) or a manifest of Kubernetes (YAML); `FILE#NAME` for one of
-    /// several autoscalers.
+    /// A strategy name, a policy file (JSON) or a Kubernetes manifest. `FILE#NAME` selects one of several
+    /// autoscalers.
     #[arg(long, value_name = "NAME|FILE")]
     policy: String,
-    /// For which system.
+    /// The target system.
     #[arg(long, value_enum)]
     to: System,
-    /// What it scales there: a Deployment, an Auto Scaling group, or the resource id of a scale set
-    /// [default: what the manifest scales, or web]
+    /// The Deployment, Auto Scaling group or scale set (resource ID) to scale
+    /// [default: the manifest's target with --to hpa, otherwise web]
     #[arg(long)]
     name: Option<String>,
-    /// The namespace of the Deployment [default: that of the manifest]
+    /// The Kubernetes namespace [default: the manifest's namespace]
     #[arg(long)]
     namespace: Option<String>,
-    /// The time between the order of a node and its first request.
+    /// The time from ordering a node until it serves requests.
     #[arg(long, value_name = "TIME", default_value = "120s")]
     start_up: Delay,
     #[command(flatten)]
@@ -39,21 +39,21 @@ pub(crate) struct ExportArguments {
 /// What a node has.
 #[derive(Debug, Args)]
 pub(crate) struct SizeArguments {
-    /// The cores of a node, as Kubernetes writes them.
+    /// CPU cores per node, as a Kubernetes quantity such as 2 or 500m.
     #[arg(long, value_name = "CORES", default_value = "1")]
     node_cpu: Quantity,
-    /// The bytes of a node, as Kubernetes writes them.
+    /// Memory per node, as a Kubernetes quantity such as 512Mi.
     #[arg(long, value_name = "BYTES", default_value = "1Gi")]
     node_memory: Quantity,
 }
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
 enum System {
-    /// A horizontal pod autoscaler of Kubernetes, `autoscaling/v2`.
+    /// A Kubernetes Horizontal Pod Autoscaler (`autoscaling/v2`).
     Hpa,
-    /// Step policies and alarms of EC2 Auto Scaling.
+    /// EC2 Auto Scaling step policies and alarms.
     Ec2,
-    /// An autoscale setting of Azure.
+    /// An Azure autoscale setting for a virtual machine scale set.
     Vmss,
 }
 
@@ -61,7 +61,7 @@ impl SizeArguments {
     fn size(&self) -> Result<NodeSize, Failure> {
         let (cpu, memory) = (self.node_cpu, self.node_memory);
         if cpu.milli <= 0 || memory.milli <= 0 {
-            let what = "a node has more than no cores and more than no memory";
+            let what = "--node-cpu and --node-memory must be greater than zero";
             return Err(Failure::Options(what.into()));
         }
         Ok(NodeSize { cpu, memory })
@@ -109,9 +109,9 @@ fn say(notes: &[impl Display]) {
 /// Which manifest.
 #[derive(Debug, Args)]
 pub(crate) struct ImportArguments {
-    /// A horizontal pod autoscaler of Kubernetes or a `ScaledObject` of KEDA, in YAML or JSON.
+    /// A Kubernetes Horizontal Pod Autoscaler or a KEDA `ScaledObject`, in YAML or JSON.
     manifest: PathBuf,
-    /// Which autoscaler, if there are several: its name, or its namespace and name as in shop/pay.
+    /// The autoscaler to import if the file has several: NAME or NAMESPACE/NAME.
     #[arg(long)]
     name: Option<String>,
     #[command(flatten)]

@@ -17,10 +17,7 @@ pub(crate) enum Failure {
     #[error("{path}: {1}", path = .0.display())]
     Unreadable(PathBuf, std::io::Error),
     /// A name that is neither a file nor a built-in scenario.
-    #[error(
-        "{0}: there is no such file and no built-in scenario of that name; `quorate scenarios` \
-         lists them"
-    )]
+    #[error("{0}: no such file or built-in scenario; run `quorate scenarios` for a list")]
     UnknownScenario(String),
     /// A scenario file that is none.
     #[error("{path}: {1}", path = .0.display())]
@@ -36,7 +33,7 @@ pub(crate) enum Failure {
     Unwritable(PathBuf, std::io::Error),
     /// A name that is neither a file nor a strategy.
     #[error(
-        "{0}: there is no such file and no strategy of that name; the strategies are {kinds}",
+        "{0}: no such file or strategy; the strategies are {kinds}",
         kinds = Strategy::KINDS.join(", ")
     )]
     UnknownPolicy(String),

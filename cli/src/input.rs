@@ -19,7 +19,7 @@ pub(crate) struct Span(pub(crate) Micros);
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Delay(pub(crate) Micros);
 
-const EXAMPLE: &str = "a time such as 90s, 5m, 24h or 1h30m";
+const EXAMPLE: &str = "a duration such as 90s, 5m, 24h or 1h30m";
 
 impl FromStr for Span {
     type Err = String;
@@ -28,7 +28,7 @@ impl FromStr for Span {
         let Delay(micros) = text.parse()?;
         if micros == Micros::ZERO {
             return Err(format!(
-                "this time must be longer than nothing; expected {EXAMPLE}"
+                "the duration must be greater than zero; expected {EXAMPLE}"
             ));
         }
         Ok(Self(micros))
@@ -41,7 +41,7 @@ impl FromStr for Delay {
     fn from_str(text: &str) -> Result<Self, String> {
         let span: SignedDuration = text.parse().map_err(|_| format!("expected {EXAMPLE}"))?;
         let micros = u64::try_from(span.as_micros())
-            .map_err(|_| format!("a time cannot be negative; expected {EXAMPLE}"))?;
+            .map_err(|_| format!("the duration cannot be negative; expected {EXAMPLE}"))?;
         Ok(Self(Micros(micros)))
     }
 }

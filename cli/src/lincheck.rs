@@ -11,20 +11,21 @@ use quorate_lincheck::{DEFAULT_STEPS, Numbering, Participant, Report, Verdict, W
 use serde_json::{Value, json};
 
 use crate::failure::Failure;
+use crate::output::count;
 
 /// Which history, in which format.
 #[derive(Debug, Args)]
 pub(crate) struct LincheckArguments {
-    /// A file with what clients did, or `-` for standard input.
+    /// The history file, or `-` for standard input.
     history: String,
-    /// The format: jsonl, jepsen (EDN, JSON or a log) or kv. By default it is guessed from the content.
+    /// The file format: jsonl, jepsen (EDN, JSON or log) or kv [default: detected from the content]
     #[arg(long, value_name = "NAME")]
     format: Option<Format>,
-    /// The most configurations that are tried for each key.
+    /// The maximum number of search steps per key.
     #[arg(long, value_name = "N", default_value_t = DEFAULT_STEPS,
           value_parser = clap::value_parser!(u64).range(1..))]
     steps: u64,
-    /// Print one JSON object in place of words.
+    /// Print the result as one JSON object.
     #[arg(long)]
     json: bool,
 }
@@ -68,12 +69,16 @@ fn print(report: &Report, steps: u64, numbering: Numbering) {
             println!("not linearizable\n{}", witness.display(numbering));
         }
         Verdict::Undecided { key } => {
-            println!("undecided: {steps} steps were not enough for {key}; --steps allows more");
+            let limit = count(steps, "step");
+            println!("undecided: reached the limit of {limit} on key {key}; increase --steps");
         }
     }
     println!(
-        "{} operations on {} keys, {} of them of unknown outcome; {} steps",
-        report.operations, report.keys, report.unknown, report.steps
+        "{} on {}, {} with unknown outcome; {}",
+        count(report.operations, "operation"),
+        count(report.keys, "key"),
+        report.unknown,
+        count(report.steps, "search step")
     );
 }
 

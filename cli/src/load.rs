@@ -23,34 +23,38 @@ pub(crate) struct Load {
 /// What is said about a file that does not say it itself.
 #[derive(Debug, Args)]
 pub(crate) struct LoadArguments {
-    /// The column with the load: its name, or its number from 1 on.
+    /// The column that holds the load, by name or by number (the first is 1).
     #[arg(long, value_name = "NAME")]
     column: Option<String>,
-    /// What the numbers are: of a step, of a second, of a counter that grows, or none as each row is a request.
+    /// What the values in the trace measure.
     #[arg(long, value_enum)]
     numbers: Option<Kind>,
-    /// A label that the series must have; repeatable.
+    /// Read only the series with this label value. Can be repeated.
     #[arg(long, value_name = "LABEL=VALUE")]
     series: Vec<String>,
-    /// Add up the series, or the columns.
+    /// Add up all matching series or columns.
     #[arg(long)]
     sum: bool,
-    /// How dates such as 05/06/2025 are written.
+    /// The field order of ambiguous dates such as 05/06/2025.
     #[arg(long, value_enum)]
     dates: Option<Dates>,
-    /// What stands before the decimals of 1.234 or 1,234.
+    /// The decimal separator of ambiguous numbers such as 1.234.
     #[arg(long, value_enum)]
     decimal: Option<Decimal>,
-    /// Skip bad rows, and report each.
+    /// Report invalid rows and skip them instead of stopping.
     #[arg(long)]
     keep_going: bool,
 }
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
 enum Kind {
+    /// Requests per time step.
     Counts,
+    /// Requests per second, or per the unit in the column name.
     Rates,
+    /// A cumulative counter; the load is its increase.
     Increases,
+    /// Each row is one request; values are ignored.
     Events,
 }
 

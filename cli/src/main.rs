@@ -1,8 +1,7 @@
-//! The command line: runs a simulated cluster natively, for continuous integration and for load
-//! traces that take too long in a browser; replays recorded load against
-//! autoscalers; decides on what a program sees; judges histories of client operations.
+//! The `quorate` command: simulates and fuzzes clusters, replays recorded load against autoscaling
+//! policies, makes scaling decisions, and checks histories for linearizability.
 //!
-//! Exit codes: 0 clean, 1 an invariant broke, 2 bad input.
+//! Exit codes: 0 success, 1 a check failed, 2 invalid input or no verdict.
 
 // First: its macros are those of all modules below.
 #[macro_use]
@@ -23,6 +22,7 @@ mod policy;
 mod progress;
 mod run;
 mod scale;
+mod seeds;
 mod shrink;
 mod summary;
 
@@ -32,9 +32,13 @@ use clap::{Parser, Subcommand};
 
 use failure::Failure;
 
-/// Simulated clusters of the Quorate kernel, and its autoscaler.
+/// Simulate and fuzz Raft and CRDT clusters, evaluate autoscaling policies, and check linearizability.
 #[derive(Debug, Parser)]
-#[command(name = "quorate", version, about)]
+#[command(name = "quorate", version)]
+#[command(
+    after_help = "Run `quorate help COMMAND` for options and examples.\n\n\
+    Exit codes: 0 success, 1 a check failed, 2 invalid input or no verdict."
+)]
 struct Arguments {
     #[command(subcommand)]
     command: Command,
@@ -42,25 +46,46 @@ struct Arguments {
 
 #[derive(Debug, Subcommand)]
 enum Command {
-    /// Run a scenario to its end and say what happened.
+    /// Simulate a scenario and check its invariants.
+    #[command(after_help = "Examples:\n  \
+        quorate run leader-cut-off --until 30s\n  \
+        quorate run bad-network --seeds 200\n  \
+        quorate run flash-crowd --load requests.csv --load-speed 60")]
     Run(run::RunArguments),
-    /// Run random scenarios on all cores, and make smaller what fails.
+    /// Run random scenarios in parallel and shrink the ones that fail.
+    #[command(after_help = "Example:\n  quorate fuzz --seeds 0..100 --out campaign")]
     Fuzz(fuzz::FuzzArguments),
-    /// Find the smallest scenario that still fails, and tell its story.
+    /// Minimize a failing scenario and list the events that lead to the failure.
+    #[command(after_help = "Example:\n  quorate shrink failure.json --out small.json")]
     Shrink(shrink::ShrinkArguments),
-    /// Build bugs in on purpose, and see which invariant notices each: the kill matrix.
+    /// Inject known bugs (mutants) and report which invariants detect each one.
+    #[command(after_help = "Requires a build with `--features mutants`.\n\n\
+        Example:\n  quorate mutants --mutant vote_outlives_role")]
     Mutants(mutants::MutantsArguments),
-    /// List the scenarios that are built in.
+    /// List the built-in scenarios.
+    #[command(after_help = "Example:\n  quorate scenarios")]
     Scenarios,
-    /// Replay a load trace against autoscaling policies, side by side.
+    /// Replay a load trace against autoscaling policies and compare them.
+    #[command(after_help = "Examples:\n  \
+        quorate scale requests.csv --policy hpa --policy quorate --html report.html\n  \
+        quorate scale requests.csv --policy quorate --sweep /strategy/cover=500..2000/250")]
     Scale(scale::ScaleArguments),
-    /// Read observations of a fleet, one JSON object a line, and decide on each.
+    /// Read fleet observations as JSON Lines from standard input and print scaling decisions.
+    #[command(after_help = "Example:\n  \
+        quorate decide --policy hpa --state state.json < observations.jsonl\n\n\
+        An observation of four nodes at 91% CPU:\n  \
+        {\"at_micros\": 0, \"nodes\": [{\"node\": 1, \"count\": 4, \"state\": \"ready\", \"cpu\": {\"fresh\": 910}}]}")]
     Decide(decide::DecideArguments),
-    /// Write a policy as a manifest of Kubernetes or as a policy of EC2 or Azure.
+    /// Convert a policy to a Kubernetes manifest, or to EC2 or Azure scaling settings.
+    #[command(
+        after_help = "Example:\n  quorate export --policy hpa --to hpa --name shop > hpa.yaml"
+    )]
     Export(export::ExportArguments),
-    /// Read a manifest of Kubernetes as a policy.
+    /// Convert a Kubernetes or KEDA manifest to a policy.
+    #[command(after_help = "Example:\n  quorate import hpa.yaml > policy.json")]
     Import(export::ImportArguments),
-    /// Judge a history of client operations: linearizable or not, and if not, where.
+    /// Check whether a history of client operations is linearizable.
+    #[command(after_help = "Example:\n  quorate lincheck history.edn")]
     Lincheck(lincheck::LincheckArguments),
 }
 

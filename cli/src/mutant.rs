@@ -5,7 +5,7 @@ use std::str::FromStr;
 use quorate_sim::Mutant;
 
 /// What a program without mutants says when it is asked for one.
-pub(crate) const NONE_BUILT: &str = "this program has no mutants; build it with --features mutants";
+pub(crate) const NONE_BUILT: &str = "this build has no mutants; rebuild with `--features mutants`";
 
 /// A mutant by its name.
 #[derive(Clone, Copy, Debug)]
@@ -22,7 +22,7 @@ impl FromStr for Named {
         Err(if names.is_empty() {
             NONE_BUILT.into()
         } else {
-            format!("the mutants are {}", names.join(", "))
+            format!("unknown mutant; the mutants are {}", names.join(", "))
         })
     }
 }

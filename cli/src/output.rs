@@ -5,7 +5,7 @@
 //! not read any more is left out, and the exit code is that of the work that was done. Anything else that
 //! keeps the output from being written, as a full disk does, ends the program with an error.
 
-use std::fmt::Arguments;
+use std::fmt::{Arguments, Display};
 use std::io::{self, ErrorKind, Write};
 use std::process::exit;
 
@@ -21,6 +21,13 @@ macro_rules! eprintln {
     ($($text:tt)*) => { $crate::output::write_error(format_args!("{}\n", format_args!($($text)*))) };
 }
 
+/// A number with its noun, which takes an `s` in the plural: `1 key`, `2 keys`.
+pub(crate) fn count(number: impl Display, noun: &str) -> String {
+    let number = number.to_string();
+    let ending = if number == "1" { "" } else { "s" };
+    format!("{number} {noun}{ending}")
+}
+
 /// Whether an error says that the other end of a pipe is closed.
 pub(crate) fn is_closed(error: &io::Error) -> bool {
     error.kind() == ErrorKind::BrokenPipe
@@ -33,7 +40,7 @@ pub(crate) fn write_out(text: Arguments<'_>) {
     if let Err(error) = written
         && !is_closed(&error)
     {
-        eprintln!("error: standard output: {error}");
+        eprintln!("error: cannot write to standard output: {error}");
         exit(2);
     }
 }

@@ -1,6 +1,7 @@
 //! `quorate run`: one run, watched to its end.
 
 use std::io::{IsTerminal, stderr};
+use std::num::NonZero;
 use std::path::PathBuf;
 use std::process::ExitCode;
 use std::sync::Arc;
@@ -12,34 +13,42 @@ use quorate_replay::load::{LoadSpec, TraceSpec};
 use quorate_sim::{Recording, Scenario, Verdict, World};
 
 use crate::failure::Failure;
+use crate::fuzz::cores;
 use crate::input::{self, Span};
 use crate::load::{self, Load, LoadArguments};
+use crate::seeds::Sweep;
 use crate::summary::Summary;
 
 /// What to run, and how.
 #[derive(Debug, Args)]
 pub(crate) struct RunArguments {
-    /// A scenario file, or the name of a built-in scenario.
+    /// A scenario file, or a name from `quorate scenarios`.
     scenario: String,
-    /// A recorded load in place of the scenario's: a table, the answer of a monitoring system, a log.
+    /// Replace the scenario's load with a trace: a CSV file, a monitoring export or an access log.
     #[arg(long, value_name = "FILE")]
     load: Option<PathBuf>,
     #[command(flatten)]
     reading: LoadArguments,
-    /// Where in the trace to begin: a date or a date and time, such as 1998-07-07 or 1998-07-07T18:00.
+    /// Start the trace at this date or time, such as 1998-07-07 or 1998-07-07T18:00.
     #[arg(long, value_name = "TIME", requires = "load")]
     load_from: Option<String>,
-    /// How many times faster than it was recorded the trace passes; once, if left out.
+    /// Play the trace N times faster than it was recorded [default: 1, or the scenario's speed]
     #[arg(long, value_name = "N", requires = "load",
           value_parser = clap::value_parser!(u32).range(1..))]
     load_speed: Option<u32>,
-    /// Another seed than the scenario's.
+    /// Override the scenario's random seed.
     #[arg(long)]
     seed: Option<u64>,
-    /// Another length than the scenario's, such as 90s, 5m or 24h.
+    /// Run N seeds, starting at --seed or at 1, and report violations and the worst cases.
+    #[arg(long, value_name = "N")]
+    seeds: Option<NonZero<u64>>,
+    /// The number of threads for --seeds [default: one per core]
+    #[arg(long, value_name = "N", requires = "seeds")]
+    jobs: Option<NonZero<usize>>,
+    /// Override the scenario's duration, for example 90s, 5m or 24h.
     #[arg(long, value_name = "TIME")]
     until: Option<Span>,
-    /// Print one JSON object in place of words.
+    /// Print the result as one JSON object.
     #[arg(long)]
     json: bool,
 }
@@ -50,12 +59,23 @@ const SLICE: u64 = 50_000;
 /// Runs the scenario, prints what happened and says whether anything broke.
 pub(crate) fn run(arguments: &RunArguments) -> Result<ExitCode, Failure> {
     let (scenario, load) = prepare(arguments)?;
-    let mut world = World::new(
-        scenario,
-        load.as_ref().map(|load| &load.trace),
-        Recording::Off,
-    )
-    .map_err(Failure::SetUp)?;
+    let trace = load.as_ref().map(|load| &load.trace);
+    if let Some(count) = arguments.seeds {
+        let first = arguments.seed.unwrap_or(1);
+        let last = first.checked_add(count.get() - 1).ok_or_else(|| {
+            Failure::Options("the last seed would exceed 2^64 - 1; use a smaller --seed".into())
+        })?;
+        let sweep = Sweep {
+            scenario,
+            trace,
+            seeds: first..=last,
+        };
+        return sweep.run(
+            arguments.jobs.map_or_else(cores, NonZero::get),
+            arguments.json,
+        );
+    }
+    let mut world = World::new(scenario, trace, Recording::Off).map_err(Failure::SetUp)?;
     let started = Instant::now();
     let highest_fleet = run_to_the_end(&mut world);
     let summary = Summary::of(&world, load.as_ref(), highest_fleet, started.elapsed());
@@ -82,7 +102,7 @@ fn prepare(arguments: &RunArguments) -> Result<(Scenario, Option<Load>), Failure
     let Some(path) = &arguments.load else {
         if let LoadSpec::Trace(wanted) = &scenario.load {
             let what = format!(
-                "the scenario's load is the trace {}: give it with --load",
+                "this scenario needs the load trace {}; pass the file with --load",
                 wanted.name
             );
             return Err(Failure::Options(what));

@@ -15,24 +15,25 @@ use serde_json::{Value, json};
 
 use crate::failure::Failure;
 use crate::mutant::{self, Named};
+use crate::output::count;
 use crate::{atomic, input, interrupt};
 
 /// What to shrink, and how long.
 #[derive(Debug, Args)]
 pub(crate) struct ShrinkArguments {
-    /// A scenario file that fails, or the name of a built-in scenario.
+    /// A failing scenario: a file, or a name from `quorate scenarios`.
     scenario: String,
-    /// Where the smallest scenario is written.
+    /// Write the minimized scenario to this file.
     #[arg(short = 'o', long, value_name = "FILE")]
     out: Option<PathBuf>,
-    /// The bug that the program has, if the scenario fails with one.
+    /// Inject this bug (requires a build with `--features mutants`).
     #[arg(long, value_name = "NAME")]
     mutant: Option<Named>,
-    /// The most runs.
+    /// The maximum number of simulation runs.
     #[arg(long, value_name = "N", default_value_t = DEFAULT_RUNS,
           value_parser = clap::value_parser!(u64).range(1..))]
     runs: u64,
-    /// Print one JSON object in place of words.
+    /// Print the result as one JSON object.
     #[arg(long)]
     json: bool,
 }
@@ -101,17 +102,21 @@ pub(crate) fn in_words(small: &Shrunk, story: &[Chapter]) -> String {
     let scenario = &small.scenario;
     let _ = writeln!(
         words,
-        "{} actions on {} voters in {} s, after {} runs: {}",
-        scenario.actions.len(),
-        scenario.voters,
+        "shrunk to {}, {} and {} s in {}: {}",
+        count(scenario.actions.len(), "action"),
+        count(scenario.voters, "voter"),
         scenario.until,
-        small.runs,
+        count(small.runs, "run"),
         small.violation
     );
     for (number, chapter) in (1..).zip(story) {
         let _ = writeln!(words, "{number:>4}. {chapter}");
     }
-    let _ = writeln!(words, "open in the lab: #{}", scenario.to_fragment());
+    let _ = writeln!(
+        words,
+        "to replay it, append this to the laboratory's URL: #{}",
+        scenario.to_fragment()
+    );
     words
 }
 
@@ -134,7 +139,7 @@ fn progress_bar(runs: u64) -> ProgressBar {
     if !stderr().is_terminal() {
         return ProgressBar::hidden();
     }
-    let template = "{bar:32} {pos}/{len} runs at most, {per_sec}  {msg}";
+    let template = "{bar:32} {pos} of at most {len} runs, {per_sec}  {msg}";
     let style = ProgressStyle::with_template(template).expect("the template is written here");
     let bar = ProgressBar::new(runs).with_style(style);
     bar.enable_steady_tick(Duration::from_millis(200));

@@ -4,7 +4,9 @@ use std::fmt;
 use std::time::Duration;
 
 use crate::load::Load;
+use crate::output::count;
 use quorate::Micros;
+use quorate_sim::observer::Invariant;
 use quorate_sim::{Breach, InvariantView, Orders, Outage, OutageCause, Verdict, World};
 use serde::Serialize;
 
@@ -267,7 +269,7 @@ impl InvariantFacts {
 }
 
 #[allow(clippy::cast_precision_loss)]
-fn seconds(time: Micros) -> f64 {
+pub(crate) fn seconds(time: Micros) -> f64 {
     time.0 as f64 / 1e6
 }
 
@@ -285,10 +287,8 @@ impl fmt::Display for Summary {
                 hash,
                 read_as,
             } = trace;
-            writeln!(
-                f,
-                "load       {name}: {rows} rows, {gaps} gaps, hash {hash}"
-            )?;
+            let gaps = count(gaps, "gap");
+            writeln!(f, "load       {name}: {rows} rows, {gaps}, hash {hash}")?;
             if let Some(read_as) = read_as {
                 writeln!(f, "           {read_as}")?;
             }
@@ -305,9 +305,9 @@ impl fmt::Display for Summary {
         writeln!(f, "log        {} entries committed", self.commit_index)?;
         writeln!(
             f,
-            "fleet      {} voters, at most {} nodes, {} in the end; {} started, {} drained, {} stopped",
-            self.voters,
-            self.highest_fleet,
+            "fleet      {}; {} at the peak, {} at the end; {} started, {} drained, {} stopped",
+            count(self.voters, "voter"),
+            count(self.highest_fleet, "node"),
             self.fleet,
             self.scaled_out,
             self.drained,
@@ -315,7 +315,7 @@ impl fmt::Display for Summary {
         )?;
         write!(f, "{}", self.orders)?;
         let compared = |distinct: usize| match distinct {
-            0 | 1 => "equal".to_owned(),
+            0 | 1 => "identical".to_owned(),
             _ => format!("{distinct} different"),
         };
         writeln!(
@@ -350,7 +350,7 @@ impl Summary {
             let (stopped, until) = (self.simulated_s, self.until_s);
             writeln!(
                 f,
-                "stopped    at {stopped:.3} s of {until:.3} s: nothing was checked after that"
+                "stopped    at {stopped:.3} s of {until:.3} s: the rest was not checked"
             )?;
         }
         for InvariantFacts {
@@ -359,10 +359,11 @@ impl Summary {
             witness,
         } in &self.invariants
         {
+            let (name, checked) = (Invariant::title_of(name), count(checks, "check"));
             match witness {
                 None if *checks == 0 => writeln!(f, "  untested {name}")?,
-                None if is_clean => writeln!(f, "  holds    {name} ({checks} checks)")?,
-                None => writeln!(f, "  so far   {name} ({checks} checks)")?,
+                None if is_clean => writeln!(f, "  holds    {name} ({checked})")?,
+                None => writeln!(f, "  so far   {name} ({checked})")?,
                 Some(witness) => writeln!(f, "  BROKEN   {name}: {witness}")?,
             }
         }

@@ -1,4 +1,4 @@
-//! Two devices change one shopping list without a connection. It is saved, sent, received, pruned and opened again.
+//! Two devices edit a shopping list offline. The example saves, loads, prunes and syncs an `OrSet`.
 //!
 //! ```sh
 //! cargo run -p quorate --example crdt_sync
@@ -21,7 +21,7 @@ fn now() -> Micros {
     Micros(u64::try_from(time.as_micros()).unwrap_or(u64::MAX))
 }
 
-/// An id that no other session has. The kernel has no source of random numbers; a service takes `getrandom`.
+/// Returns a new replica ID. You supply the randomness; use `getrandom` in a real program.
 fn fresh(node: u64) -> ReplicaId {
     ReplicaId::fresh(
         NodeId(node),
@@ -29,7 +29,7 @@ fn fresh(node: u64) -> ReplicaId {
     )
 }
 
-/// Brings `to` what it lacks of `from`. Only bytes pass between them.
+/// Sends `to` the edits that it lacks. The request and the response are encoded as they would be on a network.
 fn sync(from: &mut List, to: &mut List) -> Result<(), Box<dyn Error>> {
     let greeting = to.greeting().encode();
     if let Some(answer) = from.answer(&Greeting::decode(&greeting)?) {
@@ -46,17 +46,17 @@ fn main() -> Result<(), Box<dyn Error>> {
     }
     sync(&mut phone, &mut laptop)?;
 
-    // Saved, and opened again under a new id: the same file may be opened twice, and no two events get one name.
+    // Save the list and load it under a new replica ID, so that it is safe to open the same file twice.
     let file = env::temp_dir().join(format!("quorate-crdt-sync-{}", process::id()));
     fs::write(&file, phone.encode())?;
     let mut phone = List::load(&fs::read(&file)?, fresh(1))?;
     fs::remove_file(&file)?;
 
-    // Neither knows what the other does.
+    // Both devices edit concurrently.
     phone.add(now(), "tea")?;
     laptop.remove(now(), "milk")?;
 
-    // The laptop forgets that it ever removed something. The phone, which still has the milk, cannot bring it back.
+    // The laptop prunes its tombstone. The phone still has the milk, but cannot bring it back.
     let forget = PruneOptions {
         max_tombstones: 0,
         ..PruneOptions::default()

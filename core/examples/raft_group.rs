@@ -1,7 +1,7 @@
 //! Three nodes agree on a list of words. One of them crashes, and comes back from its disk.
 //!
-//! [`Raft`] only says what follows from what has happened. A host does the rest, and here is all of it: a timer, a
-//! network, a disk and a state machine for each node, which is a thread. A service has sockets instead of channels.
+//! [`Raft`] does no I/O. This example is a complete host: each node is a thread with a timer, a journal file and a
+//! state machine. A real service would use sockets instead of channels.
 //!
 //! ```sh
 //! cargo run -p quorate --example raft_group
@@ -102,6 +102,13 @@ impl Node {
             let to = usize::try_from(message.to.0)? - 1;
             let _ = self.network[to].send(Event::Message(message.encode()));
         }
+        // Write before the next step, which may ask for another write: they must stay in order.
+        if let Some(write) = &write {
+            for record in write.records() {
+                self.journal.write_all(&record.encode())?;
+            }
+            self.journal.sync_data()?;
+        }
         if !committed.is_empty() {
             let index = committed.end - 1;
             for (_, entry) in self.raft.log().range(committed) {
@@ -119,10 +126,6 @@ impl Node {
             self.step(Input::Applied { index })?;
         }
         if let Some(write) = write {
-            for record in write.records() {
-                self.journal.write_all(&record.encode())?;
-            }
-            self.journal.sync_data()?;
             self.step(Input::Persisted { io: write.io })?;
         }
         Ok(())

@@ -1,29 +1,51 @@
-//! A kernel for replicated systems: CRDTs with bounded metadata, a Raft step function and an
-//! autoscaling policy engine.
+//! CRDTs with bounded metadata, Raft consensus and autoscaling policies, as deterministic state machines.
 //!
-//! The kernel has no threads, no clock and no I/O. Time comes in as an argument ([`Micros`]),
-//! random numbers come from a seed in the configuration, and everything a state machine wants
-//! done comes out as a value. The same calls therefore give the same bytes on every platform,
-//! which is what lets the simulator replay a cluster bit for bit.
+//! The crate is `no_std` and has no threads, clock or I/O. You provide networking, storage and timers. You pass the
+//! time as an argument ([`Micros`]) and randomness as a seed, and you get back the messages to send and the data to
+//! store. The same calls produce the same bytes on every platform, so a simulator can replay a whole cluster
+//! exactly.
 //!
-//! # Start here
+//! # Choosing a type
 //!
-//! Sets and counters that merge without conflict. `examples/crdt_sync.rs` also saves, sends and prunes them:
+//! | To | Use |
+//! |---|---|
+//! | Share application data, with sync, undo and storage | [`SyncedDoc`](crdt::sync::SyncedDoc) (recommended) |
+//! | Keep the same data, and exchange updates yourself | [`Doc`](crdt::doc::Doc) |
+//! | Replicate a single set, counter, register or map | [`OrSet`](crdt::OrSet) or another low-level type in [`crdt`] |
+//! | Agree on one order of commands | [`Raft`](raft::Raft) |
+//! | Decide how many nodes to run | [`autoscale::decide`] |
+//! | Encode your own data in Quorate's binary format | [`codec`] |
+//!
+//! [`crdt`], [`raft`] and [`autoscale`] are independent of each other. [`crdt::seed`] is the legacy format; do not
+//! use it for new data.
+//!
+//! # Documents
+//!
+//! Two replicas edit a document independently, then merge. This example needs the feature `serde`.
+//! `examples/doc_sync.rs` adds a log file and TCP.
 //!
 //! ```
-//! use quorate::crdt::{OrSet, ReplicaId, Replicated};
+//! # #[cfg(feature = "serde")] {
+//! use quorate::crdt::doc::Doc;
+//! use quorate::crdt::{ReplicaId, Replicated};
 //! use quorate::{Micros, NodeId};
 //!
-//! let [mut phone, mut laptop] = [1, 2].map(|node| OrSet::<String>::new(ReplicaId::first(NodeId(node))));
-//! phone.add(Micros(1), "milk")?;
-//! laptop.add(Micros(1), "bread")?;
+//! let mut phone = Doc::new(ReplicaId::first(NodeId(1)));
+//! let mut laptop = Doc::new(ReplicaId::first(NodeId(2)));
+//! phone.edit(Micros(1)).list("shopping").push("milk")?;
+//! laptop.edit(Micros(1)).map("settings").set("volume", &7)?;
+//!
 //! phone.merge(&laptop)?;
-//! assert!(phone.iter().eq(["bread", "milk"]));
-//! # Ok::<(), Box<dyn core::error::Error>>(())
+//! assert_eq!(phone.list("shopping").len(), 1);
+//! assert_eq!(phone.map("settings").get::<u8>("volume")?, Some(7));
+//! # }
+//! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!
-//! Raft: say what has happened, and do what follows. `examples/raft_group.rs` is a group of three with timers, a
-//! network, disks and a state machine:
+//! # Raft
+//!
+//! Pass each input to [`Raft::step`](raft::Raft::step) and carry out the effects that it returns.
+//! `examples/raft_group.rs` runs three nodes with timers, a network, disks and a state machine.
 //!
 //! ```
 //! use quorate::raft::{Config, Input, Membership, Raft, Restored};
@@ -37,16 +59,19 @@
 //!     now = now + Micros(1);
 //!     let effects = node.step(now, input)?;
 //!     if let Some(write) = effects.persist.take() {
-//!         // The disk takes `write.records()`, and the node is told.
+//!         // Write `write.records()` to disk, then report that the write is durable.
 //!         inputs.push(Input::Persisted { io: write.io });
 //!     }
 //! }
-//! // An entry of the new leader, and ours.
+//! // The new leader's own entry and the proposal are committed.
 //! assert_eq!(node.commit_index(), 2);
 //! # Ok::<(), Box<dyn core::error::Error>>(())
 //! ```
 //!
-//! An autoscaler that gives its reasons. `examples/autoscaler.rs` follows a load up and down:
+//! # Autoscaling
+//!
+//! [`autoscale::decide`] turns metrics into a target size and explains its decision. `examples/autoscaler.rs`
+//! follows a rising and falling load.
 //!
 //! ```
 //! use quorate::autoscale::{Metric, NodeSample, NodeState, Observation, Policy, State, decide};
@@ -62,14 +87,16 @@
 //! # Ok::<(), Box<dyn core::error::Error>>(())
 //! ```
 //!
-//! # Layout
+//! # Features
 //!
-//! - [`crdt`]: events, dots, version vectors, sets and counters over one event store, pruning.
-//! - [`raft`]: the consensus state machine, with one door: [`raft::Raft::step`].
-//! - [`autoscale`]: policies that turn an observation of a fleet into an explained decision.
-//! - [`codec`]: the canonical binary format.
+//! No feature is enabled by default.
 //!
-//! The three parts do not know each other. What joins them is the host.
+//! | Feature | Adds |
+//! |---|---|
+//! | `serde` | The typed API of documents, `Serialize` and `Deserialize` implementations, and the legacy JSON format |
+//! | `hmac` | Message authentication with HMAC-SHA256 |
+//! | `schema` | JSON Schema for autoscaling policies; implies `serde` |
+//! | `mutants` | Injected bugs, for checking that a test suite detects them |
 #![no_std]
 #![forbid(unsafe_code)]
 
@@ -87,8 +114,3 @@ mod time;
 pub use node::NodeId;
 pub use random::Random;
 pub use time::Micros;
-
-// The example in the crate's README is a test too.
-#[cfg(doctest)]
-#[doc = include_str!("../README.md")]
-struct Readme;

@@ -2,9 +2,15 @@
 
 use core::fmt;
 
-/// A node of the cluster: a machine or a process that keeps its name across restarts.
+/// The ID of a machine or process. It stays the same across restarts.
 ///
-/// Shown as `n3`.
+/// You choose the numbers, and they must be unique in the cluster.
+///
+/// ```
+/// use quorate::NodeId;
+///
+/// assert_eq!(NodeId(3).to_string(), "n3");
+/// ```
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]

@@ -3,11 +3,23 @@
 use core::fmt;
 use core::ops::{Add, Sub};
 
-/// A point on the host's monotonic clock, or a span of it, in microseconds.
+/// A point in time or a duration, in microseconds.
 ///
-/// The kernel never reads a clock: every entry point that needs the time takes it as `now`.
-/// Arithmetic saturates, so a host whose clock jumps backwards sees an age of zero and not a
-/// panic.
+/// The crate never reads a clock. Functions that need the time take it as the argument `now`. Use a monotonic clock
+/// for Raft. For documents and last-writer-wins registers, use the time since the Unix epoch, because replicas
+/// compare their timestamps.
+///
+/// Arithmetic saturates, so a clock that jumps backwards gives a duration of zero instead of a panic.
+///
+/// ```
+/// use quorate::Micros;
+///
+/// let start = Micros::from_secs(2);
+/// let now = start + Micros::from_millis(500);
+/// assert_eq!(now.since(start).as_millis(), 500);
+/// assert_eq!(start.since(now), Micros::ZERO);
+/// assert_eq!(now.to_string(), "2.500");
+/// ```
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -15,22 +27,22 @@ use core::ops::{Add, Sub};
 pub struct Micros(pub u64);
 
 impl Micros {
-    /// The start of time.
+    /// Time zero, or an empty duration.
     pub const ZERO: Self = Self(0);
-    /// Further away than any deadline.
+    /// The largest value. As a deadline, it means never.
     pub const MAX: Self = Self(u64::MAX);
 
-    /// A span of whole milliseconds.
+    /// Converts from milliseconds.
     pub const fn from_millis(millis: u64) -> Self {
         Self(millis.saturating_mul(1_000))
     }
 
-    /// A span of whole seconds.
+    /// Converts from seconds.
     pub const fn from_secs(secs: u64) -> Self {
         Self(secs.saturating_mul(1_000_000))
     }
 
-    /// How long ago `earlier` was; zero if it lies in the future.
+    /// Returns the time elapsed since `earlier`, or zero if `earlier` is in the future.
     #[must_use]
     pub const fn since(self, earlier: Self) -> Self {
         Self(self.0.saturating_sub(earlier.0))

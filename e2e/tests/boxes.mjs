@@ -94,7 +94,7 @@ export const covered = (root, { whole = false } = {}) =>
     const faults = [];
     // The buttons of messages are for the keyboard: they let the pointer through, and lie wherever their message is.
     for (const control of root.querySelectorAll("button:not(.message-hit), input, select")) {
-      if (!control.checkVisibility()) continue;
+      if (!control.checkVisibility({ visibilityProperty: true })) continue;
       const box = whole ? control.getBoundingClientRect() : clip(control);
       if (box.right - box.left < 8 || box.bottom - box.top < 8) continue;
       const round = getComputedStyle(control).borderRadius.includes("%") ? 0.3 : 0;

@@ -7,7 +7,6 @@ import { RELEASE } from "./tags.mjs";
 test.beforeEach(async ({ lab, page }) => {
   await lab.give("scenario.json", scenario(7, 50));
   await expect(page).toHaveTitle(/^50 nodes/);
-  await lab.faster(3);
   await expect(lab.nodes).toHaveCount(50);
   await expect.poll(() => lab.events()).toBeGreaterThan(5_000);
 });
@@ -63,7 +62,7 @@ test("a partition of a fleet is told in one line, and in tables that have every 
   await lab.pause();
   const stage = page.getByRole("region", { name: "Stage", exact: true });
   await stage.getByRole("button", { name: "Partition" }).click();
-  await expect(stage).toContainText(/partition [^|]{0,20}…n50 \| n\d/);
+  await expect(stage).toContainText(/splits into [^|]{0,20}…n50 \| n\d/);
   await stage.getByRole("button", { name: "Table" }).click();
   const nodes = stage.getByRole("table", { name: "Nodes" }).locator("tbody tr");
   await expect(nodes).toHaveCount(25);

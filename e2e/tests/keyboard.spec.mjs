@@ -33,7 +33,7 @@ test("nodes and messages are explained, until Escape is pressed", async ({ lab, 
   await expect(tip).toHaveText(/^n2, .*Since 0:0/);
 
   await page.keyboard.press("Tab");
-  await expect(tip).toHaveText(/^n\d to n\d: .* under way\. [A-Z].*\.$/);
+  await expect(tip).toHaveText(/^n\d to n\d: .* in flight for .*\. [A-Z].*\.$/);
   const { violations } = await new AxeBuilder({ page }).analyze();
   expect(violations.map(({ id, nodes }) => `${id}: ${nodes[0].html}`)).toEqual([]);
   await page.keyboard.press("Escape");
@@ -71,7 +71,7 @@ test("the timeline tells the mark that the keys have led to", async ({ lab, page
   const leader = await pausedAtWork(lab);
   await tabTo(page, page.getByRole("slider", { name: "Simulated time" }));
   await page.keyboard.press("Home");
-  await expect(page.getByRole("tooltip")).toHaveText("Shift , and Shift . go from mark to mark.");
+  await expect(page.getByRole("tooltip")).toHaveText("Press < or > to go to the previous or next mark.");
   await page.keyboard.press("Shift+>");
   await expect(page.getByRole("tooltip")).toHaveText(new RegExp(`^0:0.*${leader} leads.*A majority voted for it`));
 });

@@ -107,10 +107,10 @@ export class Lab {
     return readFile(await (await saved).path());
   }
 
-  /** Has the leader commit what it alone has. */
-  async breakRule() {
-    await this.tab("Invariants");
-    await this.page.getByRole("combobox", { name: "Break a rule" }).selectOption("commit_needs_quorum");
+  /** Opens a card of the Bugs tab. */
+  async injectBug(title = "A write dies with its leader") {
+    await this.tab("Bugs");
+    await this.page.getByRole("button", { name: new RegExp(`^${title}`) }).click();
   }
 
   replica(node) {

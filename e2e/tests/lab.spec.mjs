@@ -59,7 +59,7 @@ test("an element added on each side of a partition survives it", BOTH, async ({ 
     await expect(lab.replica(node)).toContainText("vanilla");
   }
   await lab.tab("Invariants");
-  await expect(page.getByRole("button", { name: /[0-9]+ invariants hold/ })).toBeVisible();
+  await expect(page.getByRole("button", { name: "No invariant violations" })).toBeVisible();
 });
 
 /** A quarter of an hour of calm, then six times the load: 60 times faster, in 15 seconds. */
@@ -104,7 +104,7 @@ test("a file that can be read in more than one way is asked about", async ({ pag
   await lab.give("shops.csv", ["Time;north;south", ...rows].join("\n"));
   const notice = page.getByRole("alert");
   await expect(notice).toContainText(/several columns have numbers/i);
-  await notice.getByRole("button", { name: "All together" }).click();
+  await notice.getByRole("button", { name: "Sum of all columns" }).click();
   await expect(notice).toContainText("may be 5 June 2025 or 6 May 2025");
   await notice.getByRole("button", { name: "5 June 2025" }).click();
   await expect(notice).toContainText("column `north` + column `south`");
@@ -128,7 +128,7 @@ test("a link reproduces the run, and a damaged one says so", BOTH, async ({ page
   await expect(lab.node(crashed)).toHaveAccessibleName(/crashed/i);
   await page.goto("about:blank");
   await lab.open(link.slice(0, 40));
-  await expect(page.getByText(/cut off or was changed/)).toBeVisible();
+  await expect(page.getByText(/truncated or damaged/)).toBeVisible();
 });
 
 test("going back finds what was", BOTH, async ({ page }) => {

@@ -21,8 +21,8 @@ async function openWith(page, text) {
   await keepText(page);
   await lab.open();
   await lab.give("scenario.json", text);
-  await lab.ensureRunning();
-  await lab.faster(6);
+  await expect(page).not.toHaveTitle(/^Five nodes/);
+  await lab.faster(3);
   return lab;
 }
 
@@ -33,8 +33,10 @@ async function faultsOfStage(page) {
   const key = await boxesOf(stage.getByRole("note", { name: "Key of the stage" }));
   const canvas = stage.locator("canvas").first();
   const [edge] = await boxesOf(canvas);
-  const lines = (await linesOn(canvas)).filter((line) => line.text && !line.turned);
-  const labels = lines.filter((line) => !/^n?\d+$/.test(line.text));
+  // The last canvas has the messages, which pass over everything.
+  const layers = (await stage.locator("canvas").all()).slice(0, -1);
+  const lines = (await Promise.all(layers.map(linesOn))).flat().filter((line) => line.text && !line.turned);
+  const labels = lines.filter((line) => !/^(n?\d+|[A-Z]\d?)$/.test(line.text));
   const leaves = (box) =>
     box.left < edge.left || box.right > edge.right || box.top < edge.top || box.bottom > edge.bottom;
   return [
@@ -59,7 +61,7 @@ for (const [voters, count] of [[5, 5], [7, 7], [7, 20], [7, 50]]) {
     await page.keyboard.press("Space");
     for (const [width, height] of WINDOWS) {
       await page.setViewportSize({ width, height });
-      for (const tab of ["Raft", "Sets"]) {
+      for (const tab of ["Raft", "Sets", "Scaling"]) {
         await lab.tab(tab);
         await page.evaluate(() => scrollTo(0, 0));
         await expect(async () => {
@@ -92,9 +94,10 @@ test("of fifty replicas the ten furthest behind are compared, until all are aske
   await lab.tab("Sets");
   await expect(lab.replica("n50")).toBeAttached();
   await lab.pause();
+  await lab.tab("Tombstones");
   const all = page.getByRole("button", { name: "Show all 50 replicas" });
   const rows = page.getByRole("region", { name: "Durable version vectors" }).locator("tbody tr");
-  await page.getByRole("heading", { name: "Prune" }).scrollIntoViewIfNeeded();
+  await page.getByRole("heading", { name: "Saved changes" }).scrollIntoViewIfNeeded();
   await expect(rows).toHaveCount(10);
   await all.click();
   await expect(rows).toHaveCount(50);
@@ -141,7 +144,7 @@ test("the run bar has room for all it has, at every width and with a violation",
   const actions = crash.sort((a, b) => a.at - b.at);
   const lab = await openWith(page, scenario(3, 3, { disk: { lying_permille: 1000 }, actions }));
   // That is no mistake of the program, and the page says so.
-  await expect(page.getByRole("button", { name: /lost, as expected/ }).first()).toBeVisible();
+  await expect(page.getByRole("button", { name: /^Expected loss/ }).first()).toBeVisible();
   await page.keyboard.press("Space");
   const bar = page.getByRole("region", { name: "Run" });
   for (let width = 1100; width <= 1500; width += 10) {
@@ -164,7 +167,7 @@ test("the bar of a commit index in the last column of the log is not cut off", a
   await expect.poll(roomBeside, { timeout: 30_000 }).toBeGreaterThanOrEqual(5);
 });
 
-test("on a phone the lane of another future takes nothing from the track", async ({ page }) => {
+test("on a phone the lane of another branch takes nothing from the track", async ({ page }) => {
   const lab = new Lab(page);
   await page.setViewportSize({ width: 390, height: 844 });
   await lab.open();
@@ -173,7 +176,7 @@ test("on a phone the lane of another future takes nothing from the track", async
   await page.getByRole("button", { name: "One event back" }).click();
   const track = page.getByRole("slider", { name: "Simulated time" });
   await page.getByRole("button", { name: "Partition" }).click();
-  await expect(page.getByRole("button", { name: "Other future" })).toBeVisible();
+  await expect(page.getByRole("button", { name: "Other branch" })).toBeVisible();
   expect((await track.boundingBox()).height).toBeGreaterThanOrEqual(78);
 });
 
@@ -182,7 +185,7 @@ test("the facts of a selected node are whole beside every panel", async ({ page 
   await lab.open();
   await lab.leaderName();
   await lab.node("n2").click();
-  const facts = page.getByRole("region", { name: "Selection" }).getByText(/on disk/);
+  const facts = page.getByRole("region", { name: "Selection" }).getByText(/on disk|own queue/);
   for (const [width, height] of [[1440, 900], [1366, 650], [1280, 620]]) {
     await page.setViewportSize({ width, height });
     for (const tab of ["Raft", "Scaling"]) {

@@ -21,7 +21,7 @@ function noteShapes() {
   }
 }
 
-test("an hour with thousands of faults is drawn with a limited number of shapes, and so is its other future", async ({ lab, page }) => {
+test("an hour of faults and its other branch are drawn with few shapes", async ({ lab, page }) => {
   const faults = { crash_interval: 3e6, crash_time: 1e6, pause_interval: 3e6 };
   await lab.give("faults.json", scenario(5, 5, { name: "Faults", until: 3_600e6, faults }));
   await expect(page).toHaveTitle(/^Faults/);
@@ -33,14 +33,14 @@ test("an hour with thousands of faults is drawn with a limited number of shapes,
   const most = () => page.evaluate(() => Math.max(0, ...window.shapes));
   await expect.poll(most).toBeGreaterThan(700);
   expect(await most()).toBeLessThan(3_000);
-  expect((await lab.save("Timeline (SVG)", "timeline.svg")).toString()).toContain("messages this old are not kept");
+  expect((await lab.save("Timeline (SVG)", "timeline.svg")).toString()).toContain("older messages were discarded");
 
   await page.getByRole("button", { name: "To the start" }).click();
   await expect(lab.time).toContainText("0:00:00");
   await page.getByRole("button", { name: /^Partition/ }).first().click();
-  await expect(timeline.getByRole("button", { name: "Other future" })).toBeVisible();
+  await expect(timeline.getByRole("button", { name: "Other branch" })).toBeVisible();
   expect(await timeline.locator("*").count()).toBeLessThan(100);
   expect(await most()).toBeLessThan(3_000);
   const picture = (await lab.save("Timeline (SVG)", "timeline.svg")).toString();
-  expect(picture).toContain(">other future</text>");
+  expect(picture).toContain(">other branch</text>");
 });

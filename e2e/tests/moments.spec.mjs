@@ -46,7 +46,7 @@ test("a small recorded load travels in the link", async ({ browser, lab, page })
   await expect(elsewhere.page.getByTitle(digest)).toBeAttached();
   await elsewhere.page.goto("about:blank");
   await elsewhere.page.goto(page.url().slice(0, -100));
-  await expect(elsewhere.page.getByRole("alert")).toContainText("This run waits for shop.csv.");
+  await expect(elsewhere.page.getByRole("alert")).toContainText("This run needs shop.csv.");
   expect(elsewhere.complaints).toEqual([]);
   await elsewhere.page.close();
 });
@@ -91,7 +91,7 @@ test("what was done by hand can be undone and redone", async ({ lab, page }) => 
   await expect(page.getByRole("button", { name: "Undo" })).toBeDisabled();
 });
 
-test("an action in the past keeps the other future, to be opened and compared", BOTH, async ({ lab, page }) => {
+test("an action in the past keeps the other branch, to be opened and compared", BOTH, async ({ lab, page }) => {
   const leader = await lab.leaderName();
   await lab.faster(4);
   await expect.poll(() => lab.events()).toBeGreaterThan(500);
@@ -102,12 +102,12 @@ test("an action in the past keeps the other future, to be opened and compared", 
   await page.keyboard.press("c");
   await expect(lab.node(leader)).toHaveAccessibleName(/crashed/i);
   await page.getByRole("button", { name: "Compare" }).click();
-  await expect(page.getByRole("alert")).toContainText(/They part at event \d+/);
+  await expect(page.getByRole("alert")).toContainText(/The branches diverge at event \d+/);
   const differences = page.getByRole("region", { name: "Details" });
   await expect(differences.getByRole("row", { name: new RegExp(`^${leader} crashed.* running`) })).toBeVisible();
-  await page.getByRole("button", { name: "Other future" }).click();
+  await page.getByRole("button", { name: "Other branch" }).click();
   await expect(lab.node(leader)).not.toHaveAccessibleName(/crashed/i);
-  await page.getByRole("button", { name: "Other future" }).click();
+  await page.getByRole("button", { name: "Other branch" }).click();
   await expect(lab.node(leader)).toHaveAccessibleName(/crashed/i);
 });
 
@@ -136,7 +136,7 @@ test("every press of a key is one stop of speed, also before the engine has answ
   await expect(page.getByRole("slider", { name: "Speed" })).toHaveValue("4");
 });
 
-test("within another page there are stage, timeline and caption, and nothing else", async ({ lab, page }) => {
+test("an embed shows the stage, the timeline and the caption, and fills its frame", async ({ lab, page }) => {
   await lab.leaderName();
   await lab.pause();
   const link = new URL(page.url()).hash;
@@ -165,7 +165,7 @@ test("a page that was there opens without a network", BOTH, async ({ context, la
   await expect(lab.leader).toHaveCount(1);
   // Also with what was never asked for while there was one.
   await lab.tab("Lessons");
-  await expect(page.getByRole("heading", { name: "Ten lessons" })).toBeVisible();
-  await lab.breakRule();
-  await expect(page.getByRole("tabpanel")).toContainText("These nodes break a rule");
+  await expect(page.getByRole("heading", { name: "Lessons", exact: true })).toBeVisible();
+  await lab.injectBug();
+  await expect(page.getByRole("tabpanel")).toContainText("Without the bug");
 });

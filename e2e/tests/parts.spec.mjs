@@ -26,7 +26,7 @@ test("the first picture needs one part of the program, and the page answers whil
   letThrough();
   await expect(lab.replica("n1")).toBeVisible();
   await lab.tab("Lessons");
-  await expect(page.getByRole("heading", { name: "Ten lessons" })).toBeVisible();
+  await expect(page.getByRole("heading", { name: "Lessons", exact: true })).toBeVisible();
   await lab.choose("Flash crowd");
   await expect(page).toHaveTitle(/Flash crowd/);
   await lab.ensureRunning();
@@ -40,31 +40,32 @@ test("lessons and deliberate bugs are loaded when they are asked for", RELEASE, 
   await lab.open();
   await lab.leaderName();
   for (const tab of ["Sets", "Scaling", "Events", "Invariants"]) await lab.tab(tab);
-  await expect(page.getByRole("combobox", { name: "Break a rule" })).toBeVisible();
   expect(asked).toEqual([]);
-  await lab.breakRule();
-  await expect(page.getByRole("tabpanel")).toContainText("These nodes break a rule");
-  expect(asked).toEqual(["engine"]);
   await lab.tab("Lessons");
-  await expect(page.getByRole("heading", { name: "Ten lessons" })).toBeVisible();
-  expect(asked).toEqual(["engine", "web"]);
+  await expect(page.getByRole("heading", { name: "Lessons", exact: true })).toBeVisible();
+  expect(asked).toEqual(["web"]);
+  await lab.injectBug();
+  await expect(page.getByRole("tabpanel")).toContainText("Without the bug");
+  expect(asked).toEqual(["web", "engine"]);
 });
 
 test("a part that does not arrive is named, and can be asked for again", RELEASE, async ({ page }) => {
   const lab = new Lab(page);
-  const missing = "A part of the program did not arrive.";
+  const missing = "Part of the page could not be downloaded.";
   await page.route("**/*_extras.wasm*", (route) => route.abort());
   await lab.open();
-  await lab.breakRule();
-  await expect(page.getByText(missing).first()).toBeVisible();
   await lab.tab("Lessons");
   const panel = page.getByRole("tabpanel");
   await expect(panel).toContainText(missing);
   await page.unrouteAll();
+  await page.route("**/*engine*_extras.wasm*", (route) => route.abort());
   await panel.getByRole("button", { name: "Try again" }).click();
-  await expect(panel).toContainText("Ten lessons");
-  await lab.breakRule();
-  await expect(panel).toContainText("These nodes break a rule");
+  await expect(panel).toContainText("A split vote");
+  await lab.injectBug();
+  await expect(page.getByText(missing).first()).toBeVisible();
+  await page.unrouteAll();
+  await lab.injectBug();
+  await expect(panel).toContainText("Without the bug");
 });
 
 test("the keyboard has its tips also if the rest arrives at the second attempt", RELEASE, async ({ page }) => {

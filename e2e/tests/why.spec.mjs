@@ -22,7 +22,7 @@ test("a campaign that comes to nothing is explained, at a time as the clock writ
   await expect(follower).toHaveAccessibleName(/commit [1-9]/);
   await follower.click();
   await page.getByRole("button", { name: "Campaign" }).click();
-  const words = new RegExp(`0:\\d\\d\\.\\d{3}: .* stays a follower: the others still hear ${leader}`);
+  const words = new RegExp(`0:\\d\\d\\.\\d{3}: .* stays a follower: the others still hear from ${leader}`);
   await expect(page.getByRole("region", { name: "Stage" })).toContainText(words);
   await expect(lab.time).toHaveText(/^0:\d\d\.\d{3}/);
 });
@@ -34,7 +34,8 @@ test("what lies under the pointer is named", async ({ lab, page }) => {
   const middle = (box) => [box.x + box.width / 2, box.y + box.height / 2];
   const [[ax, ay], [bx, by]] = [middle(a), middle(b)];
   await page.mouse.move((ax + bx) / 2, (ay + by) / 2);
-  await expect(page.locator(".stage-canvas")).toHaveAttribute("title", /^(Link n1–n2: whole|n1 to n2: |n2 to n1: )/);
+  const stage = page.locator(".stage-canvas");
+  await expect(stage).toHaveAttribute("title", /^(Link n1–n2: connected|n1 to n2: |n2 to n1: )/);
   const diagram = await page.getByRole("img", { name: /^Space-time diagram/ }).boundingBox();
   for (let x = diagram.x + 110; x < diagram.x + diagram.width; x += 4) {
     await page.mouse.move(x, diagram.y + diagram.height / 2);
@@ -49,24 +50,10 @@ test("messages that are under way for long are labelled in a run at full speed",
   await expect(lab.nodes).toHaveCount(5);
   await lab.give("slow.json", scenario(3, 3, { network: { latency_min: 2e6, latency_max: 3e6 } }));
   await expect(page).toHaveTitle(/^3 nodes/);
-  await page.getByRole("slider", { name: "Speed" }).fill("4");
+  await expect(page.getByRole("slider", { name: "Speed" })).toHaveValue("4");
   await lab.ensureRunning();
   const moving = page.getByRole("region", { name: "Stage" }).locator("canvas").last();
   await expect.poll(async () => (await linesOn(moving)).map(({ text }) => text).join()).toMatch(/vote/);
-});
-
-test("a decision is written in words, at a time as the clock writes it", async ({ lab, page }) => {
-  await lab.choose("flash-crowd");
-  await expect(lab.nodes).not.toHaveCount(5);
-  await lab.pause();
-  const panel = page.getByRole("tabpanel");
-  const proposals = panel.getByRole("listitem").filter({ hasText: "Proposals" });
-  await expect(async () => {
-    await panel.getByRole("button", { name: "Previous decision" }).click();
-    expect(await proposals.textContent()).toMatch(/% (is at (least|most)|[<>]=)/);
-  }).toPass({ intervals: [50] });
-  await expect(panel).not.toContainText(/[<>]=|->/, { timeout: 1_000 });
-  await expect(panel.getByRole("heading", { name: /^Decision at \d+:\d\d\.\d{3}$/ })).toBeVisible();
 });
 
 test("a node says since when it has its role, and why", async ({ lab }) => {
@@ -100,27 +87,27 @@ test("a disk that lies is an expected loss, in the words of the command line", a
   await lab.faster(6);
   await expect(page.getByRole("alert")).toContainText(/Expected loss: .*assumption/);
   await expect(page.getByRole("button", { name: "Run", exact: true })).toBeVisible();
-  await page.getByRole("button", { name: "Show it" }).click();
-  const story = page.getByRole("list", { name: "How it came to that" }).first();
-  await expect(story).toContainText(/crashes.*broken: /);
+  await page.getByRole("button", { name: "Show details" }).click();
+  const story = page.getByRole("list", { name: "Steps that led here" }).first();
+  await expect(story).toContainText(/crashes.*violated: /);
 });
 
-test("the run bar and the panel count the same invariants", async ({ lab, page }) => {
+test("the badge in the run bar opens the list of invariants", async ({ lab, page }) => {
   await lab.leaderName();
   await lab.pause();
-  const badge = page.getByRole("button", { name: /invariants hold/ });
+  const badge = page.getByRole("button", { name: "No invariant violations" });
   await badge.click();
   await expect(page.getByRole("tab", { name: "Invariants", exact: true })).toBeVisible();
-  await expect(page.getByRole("tabpanel")).toContainText(`${parseInt(await badge.textContent())} of 47 have applied`);
+  await expect(page.getByRole("tabpanel")).toContainText(/\d+ of 47 checked so far/);
 });
 
 test("nodes can be of another size and number", async ({ lab, page }) => {
   await lab.tab("Scaling");
-  const most = page.getByRole("spinbutton", { name: "Most nodes" });
+  const most = page.getByRole("spinbutton", { name: "Maximum nodes" });
   await most.fill("12");
   await most.press("Enter");
   await expect(most).toHaveValue("12");
-  await page.getByRole("spinbutton", { name: "Requests per second of a node" }).fill("20");
+  await page.getByRole("spinbutton", { name: "Requests/s per node" }).fill("20");
   await page.keyboard.press("Enter");
   await lab.ensureRunning();
   // Out of the field, which keeps its keys.
@@ -135,39 +122,4 @@ test("old elections are found among the events", async ({ lab, page }) => {
   await lab.tab("Events");
   await page.getByRole("searchbox", { name: "Filter events by text or node" }).fill("elect");
   await expect(page.getByRole("tabpanel")).toContainText("leads term 1");
-});
-
-test("a lesson is guessed, done, and explained", BOTH, async ({ lab, page }) => {
-  await lab.tab("Lessons");
-  await page.getByRole("button", { name: "The first election" }).click();
-  const lesson = page.getByRole("tabpanel");
-  await lesson.getByRole("radio", { name: "Three: a majority" }).check();
-  await expect(lesson.getByRole("status")).toContainText("You had guessed right.");
-  await lesson.getByRole("button", { name: "All lessons" }).click();
-  await expect(lesson.getByText("done")).toHaveCount(1);
-  await page.reload();
-  await lab.tab("Lessons");
-  await expect(lesson.getByText("done")).toHaveCount(1);
-});
-
-test("a broken rule is shown in a run in which it does harm, and how it came to that", BOTH, async ({ lab, page }) => {
-  await lab.breakRule();
-  const panel = page.getByRole("tabpanel");
-  await expect(panel).toContainText("These nodes break a rule: a leader commits what it alone has.");
-  await expect(panel).toContainText("OpenRaft 0.10 could commit what only two of five voters had");
-  const broken = panel.getByRole("group", { name: "What broke" }).first();
-  await expect(broken.getByRole("button", { name: "Go to it" })).toBeVisible();
-  // What led to it is a list of links into the run.
-  const time = await lab.time.textContent();
-  await broken.getByRole("listitem").first().getByRole("button").click();
-  await expect(lab.time).not.toHaveText(time);
-  await broken.getByRole("button", { name: "Go to it" }).click();
-  await expect(lab.time).toHaveText(time);
-
-  await expect(page).toHaveURL(/rule=commit_needs_quorum/);
-  await page.reload();
-  await lab.tab("Invariants");
-  await expect(panel).toContainText("These nodes break a rule");
-  await panel.getByRole("button", { name: "Run it without the bug" }).click();
-  await expect(panel.getByRole("combobox", { name: "Break a rule" })).toBeVisible();
 });

@@ -16,7 +16,7 @@ const HANDLER: &str = "quorateFailed";
 pub fn install_hook(show: fn(&str, &str)) {
     panic::set_hook(Box::new(move |info| {
         console_error_panic_hook::hook(info);
-        show("The laboratory has stopped", &describe(info));
+        show("The laboratory crashed", &describe(info));
     }));
 }
 
@@ -37,7 +37,7 @@ fn describe(info: &PanicHookInfo<'_>) -> String {
         .downcast_ref::<&str>()
         .copied()
         .or_else(|| payload.downcast_ref::<String>().map(String::as_str))
-        .unwrap_or("no message");
+        .unwrap_or("unknown error");
     match info.location() {
         Some(place) => format!("{}:{}: {message}", place.file(), place.line()),
         None => message.to_owned(),

@@ -15,31 +15,44 @@ pub fn thousands(number: u64) -> String {
     grouped
 }
 
-/// A moment of a run that ends at `end`: seconds in short runs, minutes or hours in longer ones.
-pub fn clock(now: Micros, end: Micros) -> String {
-    let (seconds, millis) = (now.as_secs(), now.as_millis() % 1_000);
-    let (hours, minutes) = (seconds / 3_600, seconds / 60 % 60);
-    match end.as_secs() {
-        0..120 => now.to_string(),
-        120..3_600 => format!("{minutes}:{:02}.{millis:03}", seconds % 60),
-        _ => format!("{hours}:{minutes:02}:{:02}.{}", seconds % 60, millis / 100),
+/// A moment of a run that ends at `end`: `0:12.384`, or `0:00:12.384` in a run of an hour or more.
+///
+/// Every moment on the page is written in this way, so the last field is always seconds. Durations have units instead.
+pub fn moment(at: Micros, end: Micros) -> String {
+    tick(at, Micros::from_millis(1), end)
+}
+
+/// A moment on an axis whose ticks are `step` apart: as [`moment`], with only the decimals that the step needs.
+pub fn tick(at: Micros, step: Micros, end: Micros) -> String {
+    let decimals = match step.0 {
+        0..1_000 => 4,
+        1_000..10_000 => 3,
+        10_000..100_000 => 2,
+        100_000..1_000_000 => 1,
+        _ => 0,
+    };
+    let (minutes, seconds) = (at.as_secs() / 60, at.as_secs() % 60);
+    let mut text = if has_hours(end) {
+        format!("{}:{:02}:{seconds:02}", minutes / 60, minutes % 60)
+    } else {
+        format!("{minutes}:{seconds:02}")
+    };
+    if decimals > 0 {
+        text.push_str(&format!(".{:06}", at.0 % 1_000_000)[..=decimals]);
     }
+    text
 }
 
-/// The same with its unit, as it stands in a text.
-pub fn moment(now: Micros, end: Micros) -> String {
-    match clock_unit(end) {
-        "" => clock(now, end),
-        unit => format!("{} {unit}", clock(now, end)),
-    }
+/// The fields of a [`moment`], as the name of an axis.
+pub const fn axis_unit(end: Micros) -> &'static str {
+    if has_hours(end) { "h:min:s" } else { "min:s" }
 }
 
-/// The unit behind [`clock`]: only bare seconds need one.
-pub const fn clock_unit(end: Micros) -> &'static str {
-    if end.as_secs() < 120 { "s" } else { "" }
+const fn has_hours(end: Micros) -> bool {
+    end.as_secs() >= 3_600
 }
 
-/// How long something lasted or ago it was: `9 ms`, `0.6 s`, `42 s`, `14:56`, `3:20:05`.
+/// How long something lasted or ago it was: `9 ms`, `0.6 s`, `42 s`, `14 min 56 s`, `3 h 20 min`.
 pub fn span(span: Micros) -> String {
     let millis = span.as_millis();
     match millis {
@@ -55,13 +68,8 @@ pub fn age(span: Micros) -> String {
     match seconds {
         0 => String::from("<1 s"),
         1..60 => format!("{seconds} s"),
-        60..3_600 => format!("{}:{:02}", seconds / 60, seconds % 60),
-        _ => format!(
-            "{}:{:02}:{:02}",
-            seconds / 3_600,
-            seconds / 60 % 60,
-            seconds % 60
-        ),
+        60..3_600 => format!("{} min {} s", seconds / 60, seconds % 60),
+        _ => format!("{} h {} min", seconds / 3_600, seconds / 60 % 60),
     }
 }
 
@@ -91,9 +99,9 @@ pub fn digest(digest: u64) -> String {
     format!("{} {}", &digits[..4], &digits[4..8])
 }
 
-/// Thousandths as a percentage: `94 %`.
+/// Thousandths as a percentage: `94%`.
 pub fn percent(permille: u32) -> String {
-    format!("{} %", (permille + 5) / 10)
+    format!("{}%", (permille + 5) / 10)
 }
 
 /// Thousandths of requests per second: `0.4`, `73`, `6.1 k`.
@@ -129,9 +137,10 @@ pub fn number(text: &str) -> Option<f64> {
     text.parse().ok()
 }
 
-/// `1 entry`, `2 entries`: the number with the right word.
+/// `1 entry`, `2,000 entries`: the number with the right word.
 pub fn count(number: usize, one: &str, many: &str) -> String {
-    format!("{number} {}", if number == 1 { one } else { many })
+    let word = if number == 1 { one } else { many };
+    format!("{} {word}", thousands(number as u64))
 }
 
 #[cfg(test)]
@@ -151,13 +160,16 @@ mod tests {
     }
 
     #[test]
-    fn the_clock_fits_the_length_of_the_run() {
+    fn the_last_field_of_a_moment_is_always_seconds() {
+        let [short, long, day] = [13, 1_320, 86_400].map(Micros::from_secs);
         let now = Micros(1_206_250_000);
-        assert_eq!(clock(Micros(12_384_000), Micros::from_secs(13)), "12.384");
-        assert_eq!(clock(now, Micros::from_secs(1_320)), "20:06.250");
-        assert_eq!(clock(now, Micros::from_secs(86_400)), "0:20:06.2");
-        assert_eq!(clock_unit(Micros::from_secs(13)), "s");
-        assert_eq!(clock_unit(Micros::from_secs(1_320)), "");
+        assert_eq!(moment(Micros(12_384_000), short), "0:12.384");
+        assert_eq!(moment(now, long), "20:06.250");
+        assert_eq!(moment(now, day), "0:20:06.250");
+        assert_eq!(tick(Micros(11_600_000), Micros(100_000), short), "0:11.6");
+        let hour = Micros::from_secs(3_600);
+        assert_eq!(tick(hour, hour, day), "1:00:00");
+        assert_eq!([long, day].map(axis_unit), ["min:s", "h:min:s"]);
     }
 
     #[test]
@@ -166,8 +178,8 @@ mod tests {
             (9_000, "9 ms"),
             (640_000, "0.6 s"),
             (42_000_000, "42 s"),
-            (896_000_000, "14:56"),
-            (12_005_000_000, "3:20:05"),
+            (896_000_000, "14 min 56 s"),
+            (12_005_000_000, "3 h 20 min"),
         ] {
             assert_eq!(span(Micros(micros)), words);
         }
@@ -204,7 +216,7 @@ mod tests {
         assert_eq!(rate(73_400), "73");
         assert_eq!(bytes(155), "155 B");
         assert_eq!(bytes(12_345), "12.3 kB");
-        assert_eq!(percent(943), "94 %");
+        assert_eq!(percent(943), "94%");
         assert_eq!(digest(0x7c1e_93b0_0000_0001), "7c1e 93b0");
     }
 }

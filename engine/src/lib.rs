@@ -3,16 +3,22 @@
 //! This crate does not depend on Leptos, so an edit to the page does not recompile it.
 //!
 //! - [`run`]: the simulation and the worker around it.
-//! - [`protocol`], [`notice`], [`speed`], [`tab`]: the messages between the page and the worker.
-//! - [`format`](mod@format), [`story`]: text that both produce.
+//! - [`protocol`], [`notice`], [`speed`], [`subject`], [`tab`]: the messages between the page and the worker.
+//! - [`format`](mod@format), [`story`], [`tombstone`]: text that both produce.
+//! - [`builder`]: the settings form and the seed sweep.
 //! - [`part`], [`failure`]: deferred loading and panic reports, which both need.
+//! - [`partition`]: where both cut a cluster in two.
 
+pub mod builder;
 pub mod failure;
 pub mod format;
 pub mod notice;
 pub mod part;
+pub mod partition;
 pub mod protocol;
 pub mod run;
 pub mod speed;
 pub mod story;
+pub mod subject;
 pub mod tab;
+pub mod tombstone;

@@ -12,9 +12,9 @@ use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{Response, XmlHttpRequest};
 
 /// What is said of a part that did not arrive. The host may have a newer version by now.
-pub const MISSING: &str = "A part of the program did not arrive.";
+pub const MISSING: &str = "Part of the page could not be downloaded.";
 /// What to do about that.
-pub const REMEDY: &str = "Check the network and try again, or reload the page.";
+pub const REMEDY: &str = "Check your connection and try again, or reload the page.";
 
 /// A later part, with the number that `split` gives it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -4,14 +4,27 @@
 //! answered by one [`Reply`] that brings whatever is new. Both sides are built together, and exchange bytes by
 //! [`quorate_sim::wire`].
 
+pub mod bugs;
+pub mod builder;
+pub mod lessons;
+pub mod merges;
+pub mod scaling;
+
+pub mod suggestion;
+
+pub mod tombstones;
+
 use std::sync::Arc;
 
 use quorate::{Micros, NodeId};
-use quorate_sim::{Action, Focus, LeaderTerm, Snapshot, Update, wire_enum, wire_struct};
+use quorate_sim::{Action, Focus, LeaderTerm, MarkKind, Snapshot, Update, wire_enum, wire_struct};
 
 use crate::notice::Notice;
 use crate::speed::Speed;
+use crate::subject::Subject;
 use crate::tab::Tab;
+
+pub use scaling::{DecisionMark, DecisionWords};
 
 /// What the page asks for.
 #[derive(Clone, Debug, PartialEq)]
@@ -24,11 +37,13 @@ pub enum Request {
         wall_ms: f64,
     },
     /// Open a run.
-    Open(Door),
+    Open(RunSource),
     /// Read the file again that left a question open, with this one of its answers.
     Answer(usize),
     /// Do something to the cluster, now.
     Act(Action),
+    /// Follow the suggestion with this label.
+    Follow(String),
     /// Take the last action back.
     Undo,
     /// Do it again.
@@ -51,19 +66,29 @@ pub enum Request {
     ToggleRunning,
     /// Run at another speed.
     SetSpeed(Speed),
+    /// Concentrate on this subject.
+    SetSubject(Subject),
+    /// Pause right after each event that leaves a mark of one of these kinds.
+    PauseOn(Vec<MarkKind>),
+    /// Pause when the run reaches this time. Opening another run clears it.
+    PauseAt(Option<Micros>),
+    /// Pause at the previous or the next merge.
+    GoToMerge(Direction),
     /// Look at this part of the log.
     SetFocus(Focus),
-    /// Look at the decision of this moment, or at the latest.
+    /// Look at the decision of this moment, or at the last one that resized the fleet.
     SetDecision(Option<Micros>),
+    /// Apply the entries of the cluster builder's form.
+    Build(builder::Submission),
     /// Write the scenario as a file.
     Write,
-    /// Look for a run in which it shows that the nodes break this rule; without a name they break none.
-    Break(String),
+    /// Replay the current run without its injected bug.
+    RemoveBug,
 }
 
-/// How a run comes in.
+/// Where a run comes from.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Door {
+pub enum RunSource {
     /// The run that is shown where nothing else was asked for.
     Default,
     /// By a link: the run, and the moment in it, at which it stands still.
@@ -74,12 +99,16 @@ pub enum Door {
     Fleet(Fleet),
     /// That of a lesson, by its name.
     Lesson(String),
+    /// The run that shows the bug with this name.
+    Bug(String),
     /// As the present one, by another seed.
     Seed(u64),
     /// As the present one, under another load.
     Load(LoadKind),
     /// As the present one, under the trace at hand: from another place, at another speed.
     Trace(TracePlay),
+    /// An experiment of the Tombstones tab.
+    Tombstones(tombstones::Experiment),
 }
 
 /// The nodes that the autoscaler orders.
@@ -106,17 +135,6 @@ pub struct Link {
     pub rule: Option<String>,
     /// Its recorded load, as [`Run::linked_load`] writes it.
     pub load: Option<String>,
-}
-
-/// A rule that can be broken on purpose.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Rule {
-    /// Its name in links.
-    pub name: String,
-    /// What a program does that breaks it.
-    pub bug: &'static str,
-    /// A system that did so, and a sentence on that.
-    pub precedent: Option<(&'static str, &'static str)>,
 }
 
 /// Where in a trace a run begins, and how many times faster than recorded it is played.
@@ -190,6 +208,8 @@ pub struct Reply {
     pub notice: Option<Notice>,
     /// The scenario as a file, if it was asked for.
     pub text: Option<String>,
+    /// The cluster builder's form, if it was submitted.
+    pub form: Option<builder::Form>,
     /// The name of a recorded load that a run waits for.
     pub wanted: Option<String>,
 }
@@ -207,16 +227,20 @@ pub struct Run {
     pub about: &'static str,
     /// The names and titles of all scenarios of the list.
     pub presets: Vec<(&'static str, &'static str)>,
-    /// The rules that can be broken on purpose.
-    pub rules: Vec<Rule>,
-    /// The one that the nodes of this run break.
+    /// The bugs that can be injected.
+    pub bugs: Vec<bugs::Bug>,
+    /// The name of the bug that the nodes of this run have.
     pub broken: Option<String>,
+    /// The lessons, and the one that this run belongs to.
+    pub course: lessons::Course,
     /// Its seed.
     pub seed: u64,
     /// When it ends.
     pub end: Micros,
     /// How long a follower waits for its leader.
     pub patience: Micros,
+    /// How long a new node takes to boot.
+    pub startup: Micros,
     /// What drives it.
     pub load: LoadKind,
     /// The nodes that it may have.
@@ -253,64 +277,32 @@ pub struct OtherFuture {
 pub struct Picture {
     /// The cluster.
     pub snapshot: Arc<Snapshot>,
+    /// The details of merges, while they are the subject.
+    pub merges: Option<merges::Merges>,
     /// What the page's copy of the history lacks.
     pub history: Update,
-    /// The last decisions about the size of the fleet, oldest first.
+    /// The suggested next action.
+    pub suggestion: Option<suggestion::Suggestion>,
+    /// The last decisions to resize the fleet, oldest first.
     pub decisions: Vec<DecisionMark>,
     /// The one that the page looks at.
     pub decision: Option<DecisionWords>,
     /// Why what broke had to, if that is so: an assumption was broken.
     pub excuse: Option<String>,
-    /// In the lesson about removals that were forgotten: what a set that forgets them by age would have, by node.
+    /// In a run from the gallery of bugs: what a user sees with and without the bug.
+    pub comparison: Option<bugs::Comparison>,
+    /// The elements of the classic OR-Set on each running node, while tombstones are the subject.
     pub classic: Vec<(NodeId, Vec<String>)>,
-}
-
-/// A decision as a mark on a chart.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct DecisionMark {
-    /// When it was made.
-    pub at: Micros,
-    /// How many nodes there were.
-    pub current: u32,
-    /// How many there should be.
-    pub target: u32,
-}
-
-/// A decision in words.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct DecisionWords {
-    /// What it says.
-    pub mark: DecisionMark,
-    /// The leader that made it.
-    pub by: NodeId,
-    /// That leader's term.
-    pub term: u64,
-    /// The log index of the order, if there was one.
-    pub index: Option<u64>,
-    /// From the samples to the answer.
-    pub steps: Vec<StepWords>,
-    /// In a sentence.
-    pub what_would_change_it: String,
-}
-
-/// A step of a decision in words.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct StepWords {
-    /// Its name.
-    pub name: String,
-    /// What was found.
-    pub detail: String,
-    /// What came out.
-    pub value: String,
-    /// Whether it decided.
-    pub binding: bool,
+    /// The details of the tombstones, while tombstones are the subject.
+    pub tombstones: Option<Arc<tombstones::Report>>,
 }
 
 wire_enum!(Request {
     0 Turn { cadence, wall_ms },
-    1 Open(door),
+    1 Open(source),
     2 Answer(number),
     3 Act(action),
+    70 Follow(label),
     4 Undo,
     5 Redo,
     6 Seek(to),
@@ -323,11 +315,16 @@ wire_enum!(Request {
     13 SetFocus(focus),
     14 SetDecision(at),
     15 Write,
-    16 Break(rule),
+    65 Build(submission),
+    16 RemoveBug,
     17 SwapFutures,
     18 CompareFutures,
+    19 SetSubject(subject),
+    20 PauseOn(kinds),
+    21 PauseAt(time),
+    40 GoToMerge(direction),
 });
-wire_enum!(Door {
+wire_enum!(RunSource {
     0 Default,
     1 Link(link),
     2 Preset(slug),
@@ -336,6 +333,8 @@ wire_enum!(Door {
     5 Trace(play),
     6 Lesson(slug),
     7 Fleet(fleet),
+    60 Bug(name),
+    45 Tombstones(experiment),
 });
 wire_struct!(Fleet {
     capacity,
@@ -348,11 +347,6 @@ wire_struct!(Link {
     speed,
     rule,
     load,
-});
-wire_struct!(Rule {
-    name,
-    bug,
-    precedent
 });
 wire_struct!(TracePlay { from, speed });
 wire_enum!(Direction {
@@ -383,6 +377,7 @@ wire_struct!(Reply {
     tab,
     notice,
     text,
+    form,
     wanted,
 });
 wire_struct!(Run {
@@ -391,11 +386,13 @@ wire_struct!(Run {
     slug,
     about,
     presets,
-    rules,
+    bugs,
     broken,
+    course,
     seed,
     end,
     patience,
+    startup,
     load,
     fleet,
     trace,
@@ -408,29 +405,14 @@ wire_struct!(Run {
 });
 wire_struct!(OtherFuture { from, to, leaders });
 wire_struct!(Picture {
+    suggestion,
     snapshot,
+    merges,
     history,
     decisions,
     decision,
     excuse,
+    comparison,
     classic,
-});
-wire_struct!(DecisionMark {
-    at,
-    current,
-    target
-});
-wire_struct!(DecisionWords {
-    mark,
-    by,
-    term,
-    index,
-    steps,
-    what_would_change_it,
-});
-wire_struct!(StepWords {
-    name,
-    detail,
-    value,
-    binding
+    tombstones,
 });

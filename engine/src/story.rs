@@ -1,12 +1,15 @@
-//! How it came to a violation, in a few steps.
+//! The few steps that led to a violated invariant, or to the harm of a bug.
 //!
-//! The last events before it are mostly heartbeats and the work of other nodes. So the steps are chosen: the last
-//! faults and elections, and the last things of the invariant's own kind that the nodes of its witness did.
+//! Most events before a violation are heartbeats and the work of other nodes. So the steps are a selection: the last
+//! faults and elections, and the last events of the invariant's kind at the nodes that its witness names.
 
 use std::collections::BTreeMap;
 
 use quorate::{Micros, NodeId};
+use quorate_sim::observer::Invariant;
 use quorate_sim::{History, InvariantView, Mark, MarkKind};
+
+use crate::subject::Subject;
 
 /// So many steps lead to a violation.
 const MOST: usize = 5;
@@ -15,14 +18,23 @@ const CAUSES: usize = 3;
 /// The nodes of a witness are looked for among so many rows.
 const LOOKED_AT: usize = 200;
 
+/// At most this many steps lead to the harm of a bug.
+const MOST_TO_HARM: usize = 12;
+
 /// Something that happened, and when.
 pub type Step = (Micros, String);
 
 /// What led to a violation, oldest first, and then that itself.
 pub fn of(history: &History, violation: &Mark, invariants: &[InvariantView]) -> Vec<Step> {
-    let is_broken = |row: &&InvariantView| violation.text.starts_with(row.name);
-    let broken = invariants.iter().find(is_broken);
-    let (group, name) = broken.map_or(("", "an invariant"), |row| (row.group, row.name));
+    let title = violation
+        .text
+        .split(" is violated")
+        .next()
+        .unwrap_or_default();
+    let broken = invariants
+        .iter()
+        .find(|row| Invariant::title_of(row.name) == title);
+    let group = broken.map_or("", |row| row.group);
     let kinds = kinds_of(group);
     let marks = history.marks();
     let marks = &marks[..marks.partition_point(|mark| mark.event <= violation.event)];
@@ -61,8 +73,25 @@ pub fn of(history: &History, violation: &Mark, invariants: &[InvariantView]) -> 
         }
         steps.entry(event).or_insert(step);
     }
-    let end = (violation.at, format!("broken: {name}"));
+    let end = (violation.at, format!("violated: {title}"));
     steps.into_values().chain([end]).collect()
+}
+
+/// The last actions up to a time, and what came of them in one subject, oldest first.
+pub fn before(history: &History, until: Micros, subject: Subject) -> Vec<Step> {
+    let started = history.leaders().first().map_or(Micros::ZERO, |it| it.from);
+    let is_step = |mark: &&Mark| match mark.kind {
+        // What led to the first election matters only to Raft.
+        MarkKind::Action => subject == Subject::Elections || mark.at > started,
+        MarkKind::Election => subject == Subject::Elections,
+        MarkKind::ScaleOut | MarkKind::ScaleIn => subject == Subject::Scaling,
+        _ => false,
+    };
+    let marks = history.marks().iter().filter(|mark| mark.at <= until);
+    let last = marks.filter(is_step).rev().take(MOST_TO_HARM);
+    let mut steps: Vec<Step> = last.map(|mark| (mark.at, mark.text.clone())).collect();
+    steps.reverse();
+    steps
 }
 
 /// The kinds of rows that a group of invariants is about.

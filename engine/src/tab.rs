@@ -9,6 +9,8 @@ pub enum Tab {
     Raft,
     /// The replicated sets.
     Sets,
+    /// The tombstones of the sets, and pruning.
+    Tombstones,
     /// Load and decisions.
     Scaling,
     /// What must always hold.
@@ -17,6 +19,8 @@ pub enum Tab {
     Events,
     /// What can be learned from it.
     Lessons,
+    /// The gallery of famous bugs.
+    Bugs,
 }
 
 wire_enum!(Tab {
@@ -26,17 +30,21 @@ wire_enum!(Tab {
     3 Invariants,
     4 Events,
     5 Lessons,
+    6 Tombstones,
+    7 Bugs,
 });
 
 impl Tab {
     /// All of them, in order.
-    pub const ALL: [Self; 6] = [
+    pub const ALL: [Self; 8] = [
         Self::Raft,
         Self::Sets,
+        Self::Tombstones,
         Self::Scaling,
         Self::Invariants,
         Self::Events,
         Self::Lessons,
+        Self::Bugs,
     ];
 
     /// What the tab says.
@@ -44,10 +52,12 @@ impl Tab {
         match self {
             Self::Raft => "Raft",
             Self::Sets => "Sets",
+            Self::Tombstones => "Tombstones",
             Self::Scaling => "Scaling",
             Self::Invariants => "Invariants",
             Self::Events => "Events",
             Self::Lessons => "Lessons",
+            Self::Bugs => "Bugs",
         }
     }
 
@@ -61,10 +71,12 @@ impl Tab {
         match self {
             Self::Raft => "tab-raft",
             Self::Sets => "tab-sets",
+            Self::Tombstones => "tab-tombstones",
             Self::Scaling => "tab-scaling",
             Self::Invariants => "tab-invariants",
             Self::Events => "tab-events",
             Self::Lessons => "tab-lessons",
+            Self::Bugs => "tab-bugs",
         }
     }
 
@@ -91,10 +103,10 @@ mod tests {
 
     #[test]
     fn arrows_go_round_and_other_keys_go_nowhere() {
-        assert_eq!(Tab::Raft.after_key("ArrowLeft"), Some(Tab::Lessons));
-        assert_eq!(Tab::Lessons.after_key("ArrowRight"), Some(Tab::Raft));
-        assert_eq!(Tab::Sets.after_key("ArrowRight"), Some(Tab::Scaling));
-        assert_eq!(Tab::Sets.after_key("End"), Some(Tab::Lessons));
+        assert_eq!(Tab::Raft.after_key("ArrowLeft"), Some(Tab::Bugs));
+        assert_eq!(Tab::Bugs.after_key("ArrowRight"), Some(Tab::Raft));
+        assert_eq!(Tab::Sets.after_key("ArrowRight"), Some(Tab::Tombstones));
+        assert_eq!(Tab::Sets.after_key("End"), Some(Tab::Bugs));
         assert_eq!(Tab::Sets.after_key("Enter"), None);
     }
 }

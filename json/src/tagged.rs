@@ -34,10 +34,7 @@ pub fn read<T: Tagged>(value: Value) -> Result<T, FieldError> {
     };
     let variant = if T::WITHOUT_FIELDS.contains(&name.as_str()) {
         if let Some(field) = fields.keys().next() {
-            let what = format!(
-                "unknown field `{field}`, there are no fields beside `{}`",
-                T::TAG
-            );
+            let what = format!("unknown field `{field}`, expected only `{}`", T::TAG);
             return Err(FieldError::at(field, &what));
         }
         Value::String(name)

@@ -66,7 +66,7 @@ impl Numbering {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum HistoryError {
     /// A client asks again before it has heard of its last operation.
-    #[error("client {client} asks again, while its operation of line {open_since} is open")]
+    #[error("client {client} invokes again before its operation at line {open_since} completes")]
     CalledTwice {
         /// The client.
         client: u64,
@@ -74,13 +74,13 @@ pub enum HistoryError {
         open_since: u64,
     },
     /// An answer without a call: the history has a hole.
-    #[error("client {client} gets an answer and has nothing open: a call is missing")]
+    #[error("client {client} has no open operation; an invocation is missing")]
     AnswerWithoutCall {
         /// The client.
         client: u64,
     },
     /// An event at or before the position of the one before it.
-    #[error("this is not after {last}")]
+    #[error("the event must come after position {last}")]
     OutOfOrder {
         /// The position of the event before.
         last: u64,

@@ -113,15 +113,15 @@ impl Specification for Register {
     fn describe(&self, call: &Call, answer: Option<&Answer>) -> String {
         match (call, answer) {
             (Call::Read, Some(Answer::Found(found))) => format!("read {}", Shown(found.as_ref())),
-            (Call::Read, _) => "asked what is there".into(),
+            (Call::Read, _) => "started a read".into(),
             (Call::Write(value), _) => format!("wrote {}", Shown(value.as_ref())),
             (Call::CompareAndSet { expected, new }, Some(Answer::Different)) => format!(
-                "compared with {} to set {}, and found something else",
+                "failed to swap {} for {}",
                 Shown(expected.as_ref()),
                 Shown(new.as_ref())
             ),
             (Call::CompareAndSet { expected, new }, _) => format!(
-                "compared with {} and set {}",
+                "swapped {} for {}",
                 Shown(expected.as_ref()),
                 Shown(new.as_ref())
             ),

@@ -146,17 +146,14 @@ impl Specification for Versioned {
             (VersionedCall::Get, Some(Found { value, version })) => {
                 format!("read {} of version {version}", Shown(value.as_ref()))
             }
-            (VersionedCall::Get, _) => "asked what is there".into(),
+            (VersionedCall::Get, _) => "started a read".into(),
             (VersionedCall::Put(new), _) => format!("wrote {}{at}", Shown(new.as_ref())),
             (VersionedCall::CompareAndSet { version, new }, Some(Different { .. })) => format!(
-                "expected version {version} to set {}, and found another{at}",
+                "failed to swap version {version} for {}{at}",
                 Shown(new.as_ref())
             ),
             (VersionedCall::CompareAndSet { version, new }, _) => {
-                format!(
-                    "expected version {version} and set {}{at}",
-                    Shown(new.as_ref())
-                )
+                format!("swapped version {version} for {}{at}", Shown(new.as_ref()))
             }
         }
     }

@@ -157,7 +157,10 @@ impl Witness {
             write!(f, "\n    {}", Numbered(participant, numbering))?;
         }
         if more > 0 {
-            write!(f, "\n    and {more} earlier ones whose outcome is unknown")?;
+            write!(
+                f,
+                "\n    and {more} earlier operations with unknown outcome"
+            )?;
         }
         Ok(())
     }
@@ -191,25 +194,25 @@ impl fmt::Display for Numbered<'_, Witness> {
             if witness.is_complete {
                 "could only be"
             } else {
-                "was, in the orders that were tried,"
+                "was, in every order tried,"
             }
         )?;
         witness.write_possible(f)?;
         match witness.last_ordered.len() {
-            0 => f.write_str("\n  nothing was done before"),
+            0 => f.write_str("\n  no earlier operations"),
             shown if shown == witness.ordered => {
-                f.write_str("\n  an order of what was done before:")
+                f.write_str("\n  one valid order of the earlier operations:")
             }
             shown => write!(
                 f,
-                "\n  an order of the {} operations before, of which the last {shown}:",
+                "\n  one valid order of the {} earlier operations (last {shown} shown):",
                 witness.ordered
             ),
         }?;
         for Ordered { participant, state } in &witness.last_ordered {
             write!(f, "\n    {} → {state}", Numbered(participant, numbering))?;
         }
-        f.write_str("\n  what was open and cannot be put behind it:")?;
+        f.write_str("\n  pending operations, none of which can come next:")?;
         witness.write_window(f, numbering)
     }
 }

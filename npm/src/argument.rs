@@ -84,7 +84,7 @@ pub(crate) fn text(value: &JsValue, name: &str) -> Result<String, QuorateError> 
         )));
     };
     if !string.is_valid_utf16() {
-        let what = format!("{wanted} of whole characters, and this one has half a surrogate pair");
+        let what = format!("{wanted} without lone surrogates");
         return Err(QuorateError::bad_argument(what));
     }
     Ok(String::from(string))
@@ -133,7 +133,7 @@ impl<'a> Fields<'a> {
         for key in keys(object, name)? {
             if !known.contains(&key.as_str()) {
                 let known = known.join(", ");
-                let what = format!("{name} has no field `{key}`; there are {known}");
+                let what = format!("{name} has no field `{key}`; expected one of {known}");
                 return Err(QuorateError::bad_argument(what));
             }
         }

@@ -9,19 +9,19 @@ export const module = new Module(load);
 
 /** @inheritdoc */
 export class OrSet extends generated.OrSet {
-  /** @param {import("./types.js").ReplicaOptions} options Which replica it is. */
+  /** @param {import("./types.js").ReplicaOptions} options Identifies the replica. */
   constructor(options) {
     module.require("new OrSet");
     super(options);
-    /** Its elements, for `JSON.stringify`. A property that is a function keeps the set from being cloned, too. */
+    /** Returns the elements, for `JSON.stringify`. As an own property, it also makes `structuredClone` fail. */
     this.toJSON = () => this.values();
   }
 
   /**
-   * Reads what `encode` returned. The set goes on under a replica id of its own, so the same bytes
-   * may be read in as many places as you like; the id enters them with the first change.
+   * Loads a saved set. It continues under a new replica ID, so you can load the same bytes any number of times. The new
+   * ID is saved with the first change.
    *
-   * With `{ exclusive: true }` it keeps its id.
+   * With `{ exclusive: true }`, the set keeps its saved ID.
    *
    * @param {Uint8Array} bytes
    * @param {import("./types.js").DecodeOptions} [options]
@@ -37,18 +37,19 @@ export class OrSet extends generated.OrSet {
 
 /** @inheritdoc */
 export class GCounter extends generated.GCounter {
-  /** @param {import("./types.js").ReplicaOptions} options Which replica it is. */
+  /** @param {import("./types.js").ReplicaOptions} options Identifies the replica. */
   constructor(options) {
     module.require("new GCounter");
     super(options);
-    /** Its value, for `JSON.stringify`; an error if that is beyond 2^53 − 1. */
+    /** Returns the value, for `JSON.stringify`. Throws `number-too-large` above 2^53 − 1. */
     this.toJSON = () => exact(this.value);
   }
 
   /**
-   * Reads what `encode` returned. The counter goes on under a replica id of its own, as a set does.
+   * Loads a saved counter. It continues under a new replica ID, so you can load the same bytes any number of times. The
+   * new ID is saved with the first change.
    *
-   * With `{ exclusive: true }` it keeps its id.
+   * With `{ exclusive: true }`, the counter keeps its saved ID.
    *
    * @param {Uint8Array} bytes
    * @param {import("./types.js").DecodeOptions} [options]
@@ -66,7 +67,7 @@ export class GCounter extends generated.GCounter {
 function exact(value) {
   const number = Number(value);
   if (Number.isSafeInteger(number)) return number;
-  throw new QuorateError("number-too-large", `JSON has no exact number for ${value}`);
+  throw new QuorateError("number-too-large", `${value} is too large for JSON; read \`value\` instead`);
 }
 
 refuseFreed(generated.OrSet);

@@ -1,4 +1,4 @@
-/** What a program compares; the message is for people and may change. */
+/** The stable code of an error. Compare codes, not messages, which may change. */
 export type QuorateErrorCode =
   /** A class was used before `await init()`. */
   | "not-initialized"
@@ -8,37 +8,37 @@ export type QuorateErrorCode =
   | "freed"
   /** An argument has the wrong type or is out of range. */
   | "bad-argument"
-  /** Bytes are damaged, or are something else. */
+  /** The bytes are damaged, of another type, or from a newer version. */
   | "bad-bytes"
-  /** A delta builds on events that were not seen here: ask for one since `version()`. */
+  /** An update depends on events that this replica lacks. Request a new one with `version()`. */
   | "gap"
-  /** Others hold events of this replica that were not made here: take a new incarnation. */
+  /** Two programs used one replica ID. Call `reconcile`. */
   | "replica-reused"
-  /** A counter's row would not fit into 64 bits. */
+  /** One replica's total in a counter would exceed 64 bits. */
   | "overflow"
-  /** A scenario does not make sense. */
+  /** The scenario is invalid. */
   | "bad-scenario"
-  /** A CSV file is no load trace. */
+  /** The file cannot be read as a load trace. */
   | "bad-trace"
-  /** An action is none that there is. */
+  /** The action is unknown or malformed. */
   | "bad-action"
-  /** An action cannot be done now. */
+  /** The action is not possible in the current state. */
   | "action-refused"
-  /** A number in the answer is beyond 2^53 − 1. */
+  /** A number exceeds 2^53 − 1. */
   | "number-too-large";
 
 /**
- * Codes that came after the first release, for `QuorateError.is`. They are apart because a program may have a table
- * with a line for each `QuorateErrorCode`.
+ * Error codes added after the first release. Test for them with `QuorateError.is`. They have their own type so that
+ * exhaustive tables of `QuorateErrorCode` still compile.
  */
 export type LaterErrorCode =
-  /** What a container belongs to was deleted from its list. */
+  /** The container belongs to a list item that was deleted. */
   | "deleted"
-  /** Something else is where a container should be made: delete it first. */
+  /** The name or key already holds a value or another type of container. Delete it first. */
   | "occupied"
   /** Another process uses the directory. */
   | "directory-in-use"
-  /** A server does not let this client in. */
+  /** The server rejected the token or the path. */
   | "refused"
   /** A message or a document exceeds a limit of the server. */
   | "too-large"
@@ -48,34 +48,34 @@ export type LaterErrorCode =
   | "sync-stuck"
   /** A server cannot serve this client at the moment. The client tries again. */
   | "unavailable"
-  /** The other side is too old for this. */
+  /** The server is too old to acknowledge edits. */
   | "unsupported"
-  /** A policy does not make sense. */
+  /** The autoscaling policy is invalid. */
   | "bad-policy"
-  /** What should be the memory of an autoscaler is none. */
+  /** The saved autoscaler state is invalid. */
   | "bad-memory"
-  /** A file of another system holds no policy. */
+  /** The manifest cannot be read as a policy. */
   | "bad-manifest"
   /** No leader is known. Nothing was done: try again. */
   | "no-leader"
-  /** Only the leader does that; the message names it. */
+  /** Only the leader can do this. The message names the leader. */
   | "not-leader"
-  /** As much is under way as may be. Nothing was done: try again. */
+  /** Too much work is in flight. Nothing was done: try again. */
   | "busy"
-  /** A message says what no member that keeps the rules says to this one. */
+  /** A Raft message violates the protocol. */
   | "bad-message"
-  /** There was no answer in time. A command may have been executed, or may still be. */
+  /** The request timed out. A command may have been executed, or may be executed later. */
   | "timeout"
-  /** The state machine refused the command: the message is that of what its `apply` threw. */
+  /** The state machine's `apply` threw an error, whose message this one repeats. */
   | "command-refused"
-  /** The session had to make room for others. Whether its last command was executed, the state shows. */
+  /** The session was evicted. Read the state to learn whether its last command was executed. */
   | "session-expired"
-  /** The node was removed from its group, or has lost its disk: it takes no part any more. */
+  /** The node was removed from its group or has lost its disk, and has stopped. */
   | "excluded"
-  /** The node is closed, or was closed meanwhile. */
+  /** The node, connection, store or server is closed. */
   | "closed";
 
-/** What every refused call throws. Whatever was called is as it was before. */
+/** The error that this package throws. A synchronous call that is rejected changes nothing. */
 export class QuorateError extends Error {
   constructor(
     code: QuorateErrorCode | LaterErrorCode,
@@ -86,12 +86,12 @@ export class QuorateError extends Error {
   );
   readonly name: "QuorateError";
   readonly code: QuorateErrorCode;
-  /** Whether it has this code, of any release. */
+  /** Returns whether the error has this code. It accepts the codes of all releases. */
   is(code: QuorateErrorCode | LaterErrorCode): boolean;
-  /** Where in a JSON text that was refused, from 1. */
+  /** The line of the error in a JSON or YAML text, starting at 1. */
   readonly line?: number;
-  /** Where in that line, from 1. */
+  /** The column in that line, starting at 1. */
   readonly column?: number;
-  /** Where in a journal that was refused, from 0. */
+  /** The offset of the damage in a journal, starting at 0. */
   readonly byte?: number;
 }

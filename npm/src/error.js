@@ -1,12 +1,12 @@
-/** What every refused call throws. */
+/** The error that this package throws. A synchronous call that is rejected changes nothing. */
 export class QuorateError extends Error {
   static {
     this.prototype.name = "QuorateError";
   }
 
   /**
-   * @param {string} code What a program compares.
-   * @param {string} message What a person reads.
+   * @param {string} code The stable error code.
+   * @param {string} message The description for people.
    * @param {number} [line] Where in a refused text, from 1.
    * @param {number} [column] Where in that line, from 1.
    * @param {ErrorOptions} [options] What caused it.

@@ -1,4 +1,4 @@
-//! One error class for every door.
+//! One error class for every entry point.
 //!
 //! A caller must be able to tell a damaged message from a gap without reading prose, so every
 //! refusal has a code that stays, and a sentence that may change.

@@ -5,12 +5,11 @@ import { QuorateError } from "./error.js";
 /** @typedef {import("./types.js").ModuleSource} ModuleSource */
 
 /**
- * Loads the WebAssembly module behind an entry of the package. Nothing in the entry works before.
+ * Loads the WebAssembly module of this entry point. Await it before anything else.
  *
- * Call it as often as you like: the first call loads, the others wait for it. Without a source,
- * the file of the package is taken, in browsers and in Node alike.
+ * Calling it again has no effect. Without a source, it loads the package's own file, in browsers and in Node.
  *
- * Throws a `QuorateError` with the code `load-failed`; a later call tries again.
+ * Rejects with the code `load-failed`. A later call tries again.
  *
  * @callback Init
  * @param {ModuleSource | Promise<ModuleSource>} [source]
@@ -106,7 +105,7 @@ async function compiled(source) {
   };
   if (typeof source === "string" || isA("URL") || isA("Request")) source = await fetch(source);
   if (isA("Response")) {
-    if (!source.ok) throw new Error(`${source.url} answers with ${source.status}`);
+    if (!source.ok) throw new Error(`${source.url} returned HTTP ${source.status}`);
     // Browsers keep what they have compiled of such a response.
     if (source.headers.get("Content-Type") === "application/wasm") return WebAssembly.compileStreaming(source);
     source = await source.arrayBuffer();

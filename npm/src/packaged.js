@@ -16,7 +16,7 @@ export async function readPackaged(beside, script) {
     return await readFile(beside());
   } catch {
     const { read } = await script().catch((cause) => {
-      throw new Error("its file is not beside the program: give its bytes to `init`", { cause });
+      throw new Error("the .wasm file was not found: pass its bytes to `init`", { cause });
     });
     return read();
   }

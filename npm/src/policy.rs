@@ -15,7 +15,9 @@ pub(crate) fn policy(value: &JsValue, name: &str) -> Result<Policy, QuorateError
     if let Some(kind) = value.as_string() {
         let strategy = Strategy::of_kind(&kind).ok_or_else(|| {
             let (found, known) = (shown(value), Strategy::KINDS.join(", "));
-            refuse(format!("{name}: {found} is no strategy; there are {known}"))
+            refuse(format!(
+                "{name}: unknown strategy {found}; expected one of {known}"
+            ))
         })?;
         return Policy::new(strategy, Guards::default())
             .map_err(|error| refuse(format!("{name}: {error}")));

@@ -9,12 +9,12 @@ import type { Micros, Version } from "./types.js";
 export type { Action, DiskSettings, LinkSettings, Load, ThresholdStrategy } from "./scenario-types.js";
 export type { Micros, Version };
 
-/** A run, written down. The same object is a file of the page and of the command line. */
+/** The description of a run. The laboratory and the CLI use the same format. */
 export interface Scenario extends Omit<WrittenScenario, "autoscale"> {
   autoscale: Policy;
 }
 
-/** How the fleet is scaled: what is wanted, and what is allowed. `quorate/autoscale` has types for all fields. */
+/** An autoscaling policy. `quorate/autoscale` has types for all its fields. */
 export interface Policy {
   strategy: ThresholdStrategy | OtherStrategy;
   guards?: Guards;
@@ -31,15 +31,15 @@ export interface Guards {
   [guard: string]: unknown;
 }
 
-/** A recorded load, with what `quorate/autoscale` takes beside it, and how it is played. */
+/** A recorded load, as in `quorate/autoscale`, with playback options. */
 export interface TraceFile extends RecordedLoad {
-  /** Where to begin: `1998-07-07` or `1998-07-07 18:30:00`. Its first row if left out. */
+  /** Where to begin: `1998-07-07` or `1998-07-07 18:30:00`. Its first row by default. */
   from?: string;
-  /** How many seconds of it pass in one simulated second. One if left out. */
+  /** How many seconds of it pass in one simulated second. One by default. */
   speed?: number;
 }
 
-/** A scenario to start from. */
+/** A built-in scenario. */
 export interface Preset {
   /** Its name for `new Simulation` and on the command line. */
   slug: string;
@@ -48,7 +48,7 @@ export interface Preset {
   scenario: Scenario;
 }
 
-/** How far a run came. */
+/** The result of `run`. */
 export interface Progress {
   /**
    * `reached` the time that was asked for, `paused` because `maxEvents` are used up, `violated` an
@@ -59,30 +59,30 @@ export interface Progress {
   events: number;
 }
 
-/** What a snapshot should contain. */
+/** Options of `snapshot`. */
 export interface Focus {
   /** The log index to describe in `log.selected`. */
   selectedIndex?: number;
-  /** How many indices of the log to show. 19 if left out. */
+  /** How many indices of the log to show. 19 by default. */
   logColumns?: number;
 }
 
-/** The whole picture at one moment. */
+/** The state of the cluster at one moment. */
 export interface Snapshot {
   now: Micros;
   events: number;
   digest: string;
-  /** One sentence: what happened last that a person would care about. */
+  /** A sentence that describes the latest notable event. */
   status: string;
   /** The node that leads the highest term and has not crashed. */
   leader: number | null;
   /** Every node that exists now: the voters first, then the workers. */
   nodes: NodeView[];
-  /** Messages under way. */
+  /** The messages in flight. */
   flights: FlightView[];
-  /** Links that are not whole: cut (both ways, only from `a` to `b`, only back), lossy, or changed. */
+  /** The impaired links: cut (both ways, from `a` to `b`, or from `b` to `a`), lossy, or reconfigured. */
   links: LinkView[];
-  /** The sides of a partition of the running voters; fewer than two when whole. */
+  /** The groups into which the running voters are partitioned. There are fewer than two without a partition. */
   sides: number[][];
   log: LogView;
   sets: SetsView;
@@ -105,7 +105,7 @@ export interface NodeView {
   queue: number;
   /** Live elements in its set. */
   live: number;
-  /** Removals it still remembers. */
+  /** The number of tombstones in its set. */
   tombstones: number;
 }
 
@@ -134,7 +134,7 @@ export interface CellView {
   conflicting: boolean;
 }
 
-/** A message under way. */
+/** A message in flight. */
 export interface FlightView {
   id: number;
   from: number;
@@ -159,7 +159,7 @@ export interface FlightView {
   label: string;
 }
 
-/** A link that is not whole. */
+/** An impaired link. */
 export interface LinkView {
   a: number;
   b: number;
@@ -178,7 +178,7 @@ export interface LogView {
     match_index: number | null;
     cells: CellView[];
   }[];
-  /** How far the leader has brought its peers. */
+  /** The replication progress of each of the leader's peers. */
   progress: {
     peer: number;
     state: "probe" | "replicate" | "snapshot";
@@ -205,7 +205,7 @@ export interface SetsView {
   replicas: ReplicaView[];
   /** What every active replica is known to hold durably. */
   frontier: Version;
-  /** Who holds the frontier back most, and by how many events. */
+  /** The replica that is furthest behind, and by how many events. */
   held_back_by: [replica: string, events: number] | null;
   epoch: number;
   stability_threshold: Micros;
@@ -216,7 +216,7 @@ export interface ReplicaView {
   node: number;
   since_merge: Micros | null;
   elements: { name: string; dots: string[]; fresh: boolean }[];
-  /** The removals it remembers, newest first. */
+  /** Its tombstones, newest first. */
   tombstones: { name: string; dot: string; age: Micros; stable: boolean }[];
   counter: number;
   context: Version;
@@ -263,7 +263,7 @@ export interface Decision {
   current: number;
   target: number;
   action: "out" | "in" | "none";
-  /** The rule without which the answer would have been another one. */
+  /** The rule that determined the target. */
   binding: BindingRule;
   chain: {
     fleet: {
@@ -286,7 +286,7 @@ export interface Decision {
   counterfactual: { change: Change; target: number } | null;
 }
 
-/** What the threshold rule made of the fleet. */
+/** The calculation of the threshold strategy. */
 export interface ThresholdRecord {
   kind: "threshold";
   proposals: {
@@ -303,14 +303,14 @@ export interface ThresholdRecord {
   rule: ThresholdRule;
 }
 
-/** What another strategy made of it, with its own numbers. */
+/** The calculation of any other strategy. */
 export interface OtherRecord {
-  /** `size`: there are not as many nodes as were ordered, and so the answer became another one. */
+  /** `size` means that the target was adjusted because the fleet differs from its requested size. */
   kind: OtherStrategy["kind"] | "size";
   [number: string]: unknown;
 }
 
-/** What one guard said. */
+/** The effect of one guard on the target. */
 export interface GuardVerdict {
   reason: string;
   before: number;
@@ -354,8 +354,8 @@ export interface InvariantView {
   /** How often it was checked. */
   checks: number;
   last_checked: Micros;
-  /** At which event of the run it broke first. */
+  /** The number of the event that first violated it. */
   event: number | null;
-  /** What broke it, in words, if it broke. */
+  /** A description of the violation, if there is one. */
   witness: string | null;
 }

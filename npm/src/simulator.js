@@ -9,12 +9,11 @@ export const module = new Module(load);
 /** @inheritdoc */
 export class Simulation extends generated.Simulation {
   /**
-   * A run at its beginning.
+   * Creates a simulation from a scenario object, its JSON, or the name of a preset.
    *
-   * @param {import("./simulation-types.js").Scenario | string} scenario An object, its JSON, or the name
-   *   of a preset.
-   * @param {import("./simulation-types.js").TraceFile} [trace] Takes the place of the scenario's load; a
-   *   scenario that was recorded with a trace takes that one and no other.
+   * @param {import("./simulation-types.js").Scenario | string} scenario The scenario to run.
+   * @param {import("./simulation-types.js").TraceFile} [trace] Replaces the scenario's load. A scenario that was
+   *   recorded with a trace requires that same trace.
    */
   constructor(scenario, trace) {
     module.require("new Simulation");
@@ -22,7 +21,7 @@ export class Simulation extends generated.Simulation {
   }
 
   /**
-   * Scenarios to start from.
+   * Returns the built-in scenarios.
    *
    * @returns {import("./simulation-types.js").Preset[]}
    */

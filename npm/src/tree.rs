@@ -36,7 +36,7 @@ impl<'a> Text<'a> {
     fn value(&mut self, depth: usize) -> Result<Value, FieldError> {
         let deeper = || {
             let deeper = depth.checked_sub(1);
-            deeper.ok_or_else(|| FieldError::here("lists and objects lie too deep in each other"))
+            deeper.ok_or_else(|| FieldError::here("arrays and objects are nested too deeply"))
         };
         match self.next() {
             b'{' => {
@@ -98,7 +98,7 @@ impl<'a> Text<'a> {
         }
         let quoted = self.take(length);
         if has_escapes {
-            return argument::text(&engine(quoted)?, "a text")
+            return argument::text(&engine(quoted)?, "a JSON string")
                 .map_err(|error| FieldError::here(error.message()));
         }
         Ok(quoted[1..length - 1].to_owned())

@@ -9,7 +9,7 @@ type CompiledModule = typeof globalThis extends { WebAssembly: { Module: { proto
   ? T
   : never;
 
-/** Where a WebAssembly module comes from: an address, a response, its bytes, or compiled. */
+/** The source of a WebAssembly module: a URL, a request, a response, bytes or a compiled module. */
 export type ModuleSource =
   | string
   | Instance<"URL">
@@ -19,89 +19,85 @@ export type ModuleSource =
   | ArrayBufferView
   | CompiledModule;
 
-/** Bytes in a buffer of their own, as browsers' interfaces want them. */
+/** A `Uint8Array` with its own `ArrayBuffer`, as browser APIs require. */
 export type Bytes = ReturnType<typeof Uint8Array.of>;
 
-/** A span or a point of time, in microseconds. A whole number, like all numbers here. */
+/** A duration or a time, as a whole number of microseconds. */
 export type Micros = number;
 
-/** Everything a replica has seen: how many events of every replica, such as `{ "n1": 4 }`. */
+/** A version vector: the number of events seen from each replica, such as `{ "n1": 4 }`. */
 export type Version = Record<string, number>;
 
-/** Which replica a new set or counter is. No two that run at a time may be the same. */
+/** The identity of a new set or counter. Replicas that run at the same time need different identities. */
 export interface ReplicaOptions {
   /** The node: a whole number from 0 to 2^53 − 1. */
   node: number;
   /**
-   * Which life of the node. Random if it is left out, so that every session is a replica of its own:
-   * one that came back without the events it had sent would make others with the same names.
+   * Distinguishes the sessions of one node. It is random by default, so that a session that lost events cannot reuse
+   * their IDs.
    */
   incarnation?: number;
 }
 
-/** How a saved state goes on. */
+/** Options for loading a saved set or counter. */
 export interface DecodeOptions {
   /**
-   * A promise: nothing else goes on from these bytes, no other tab, process or copy, now or later, and
-   * they contain everything that was ever sent from there. Then the replica keeps its id.
+   * Keeps the saved replica ID. You must guarantee that no other tab, process or copy ever loads these bytes, and that
+   * they contain every event that this replica sent.
    *
-   * If it is left out, nothing needs to be promised: the state goes on under an id of its own, which
-   * takes some five bytes for every session that writes, and some twenty-five in a counter.
+   * By default the state gets a new ID. Each session that writes then adds about 5 bytes to a set and 25 to a counter.
    */
   exclusive?: boolean;
 }
 
-/** What one replica sends another. */
+/** An update for another replica. */
 export interface Update {
-  /** `full` if the receiver's version is older than what was pruned here. Both go to `apply`. */
+  /** `full` if the receiver is behind the pruning horizon. Pass both kinds to `apply`. */
   kind: "delta" | "full";
-  /**
-   * How many events the receiver lacks, or has others of under the same names. Zero: nothing needs to be
-   * sent.
-   */
+  /** The number of events that the receiver lacks or has conflicting versions of. If it is zero, send nothing. */
   events: number;
   bytes: Bytes;
 }
 
-/** What a merge did to a set. */
+/** The effect of a merge on a set. */
 export interface MergeReport {
   /** Elements that were not here before. */
   added: string[];
   /** Elements that are not here any more. */
   removed: string[];
-  /** Dots that keep an element alive and were not known before. */
+  /** The IDs of the additions that the merge brought in. */
   inserted: string[];
-  /** Dots that kept an element alive and do not any more. */
+  /** The IDs of the additions that the merge removed or superseded. */
   killed: string[];
   /** Events that were not known before. */
   newEvents: number;
-  /** Removals that the sender had pruned, and that were forgotten here too. */
+  /** Tombstones that were pruned here because the sender had pruned them. */
   recordsPruned: number;
 }
 
-/** What a merge did to a counter. */
+/** The effect of a merge on a counter. */
 export interface CounterMergeReport {
   /** Increments that were not known before. */
   newEvents: number;
-  /** Records that the sender had pruned, and that were forgotten here too. */
+  /** Records that were pruned here because the sender had pruned them. */
   recordsPruned: number;
 }
 
-/** Which removals may be forgotten. A replica that lacks one of them gets a full update. */
+/** Selects the tombstones to prune. A replica that has not seen a pruned tombstone receives a full state. */
 export interface PruneOptions {
-  /** Those at least as old as this. Five minutes if left out. */
+  /** Prunes tombstones of at least this age. Five minutes by default. */
   stabilityThreshold?: Micros;
-  /** The oldest beyond this number. 10,000 if left out. */
+  /** Prunes the oldest tombstones above this number. 10,000 by default. */
   maxTombstones?: number;
-  /** Those that everybody has: the smallest version that all replicas have reached. */
+  /** Prunes the tombstones covered by this version, which all replicas must have reached. */
   frontier?: Version;
   /** The time, by default that of `Date.now()`. */
   now?: Micros;
 }
 
-/** What a pruning did. */
+/** The result of `prune`. */
 export interface PruneReport {
-  /** Removals that were forgotten. */
+  /** The number of pruned tombstones. */
   tagsRemoved: number;
   /** Exact bytes held in memory before. */
   bytesBefore: number;

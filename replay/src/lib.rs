@@ -1,10 +1,8 @@
-//! A recorded load is played against a scaler, and what came of it is scored.
+//! Replays recorded load against autoscaling policies and scores the results.
 //!
-//! Two autoscalers cannot be compared by their settings, and hardly by one number: more nodes miss
-//! less, and to change the fleet every minute looks good at both.
-//! Here every scaler meets the same load on the same model of a fleet, and the [`Score`] always
-//! has three axes: the time in which the fleet was too small, the node-hours, and the flips. An
-//! oracle that knows the future says what the best possible score would have been.
+//! Every policy gets the same load and the same simulated fleet. Its [`Score`] has three main
+//! measures: time with too few nodes, node-hours, and flips (quick reversals of direction). An
+//! oracle that knows the load in advance gives the best possible score for comparison.
 //!
 //! ```
 //! use quorate::autoscale::{Guards, Policy, Strategy};

@@ -95,6 +95,6 @@ pub enum ModelError {
     #[error("the fleet must have 1 to {MAX_NODES} nodes, not {0}")]
     Bounds(Bounds),
     /// A tick has no length.
-    #[error("a tick must be longer than nothing")]
+    #[error("the tick length must not be 0")]
     NoInterval,
 }

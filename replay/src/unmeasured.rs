@@ -9,8 +9,8 @@ use quorate::autoscale::{MetricName, Policy, Signal, Strategy};
 use super::policy_scaler::FLEET_METRICS;
 
 /// What a replay measures, in words.
-pub const MEASURED: &str =
-    "cpu, memory and queue of nodes, and requests, concurrency, served and backlog of the fleet";
+pub const MEASURED: &str = "cpu, memory and queue per node, and requests, concurrency, served and backlog for the \
+     fleet";
 
 /// The metrics that `policy` asks for and a [`PolicyScaler`](super::PolicyScaler) does not report.
 ///

@@ -14,8 +14,8 @@ use std::fmt;
 use quorate::{Micros, NodeId};
 use serde::{Deserialize, Serialize};
 
-use crate::action::{Action, DiskChange};
 use crate::observer::{Invariant, InvariantGroup};
+use crate::scenario::action::{Action, DiskChange};
 use crate::scenario::{ClockSpec, Scenario};
 
 /// Something that the promises rest on.
@@ -37,8 +37,8 @@ impl Assumption {
     pub const fn remedy(self) -> Option<&'static str> {
         match self {
             Self::IdentityKeepsItsDisk => Some(
-                "a node that has lost its disk does not come back as it was: remove it from the group, then \
-                 add it again as a new member",
+                "do not restart a node that has lost its disk: remove it from the group, then add it \
+                 again as a new member",
             ),
             _ => None,
         }
@@ -246,10 +246,8 @@ impl Scenario {
 impl fmt::Display for Assumption {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
-            Self::SyncedIsDurable => "what a disk reports as synced survives a crash",
-            Self::IdentityKeepsItsDisk => {
-                "a node that comes back under its old id has what was on its disks"
-            }
+            Self::SyncedIsDurable => "synced writes survive a crash",
+            Self::IdentityKeepsItsDisk => "a node that restarts with its old ID keeps its data",
             Self::DriftIsBounded => "clocks drift within the stated bound and do not jump",
             Self::QuorumKeepsItsDisks => "a quorum of the voters keeps its disks",
         })
@@ -266,7 +264,7 @@ impl fmt::Display for Breach {
         } = self;
         write!(
             f,
-            "the assumption that {assumption} was broken at {node} after {at} s"
+            "at {at} s, {node} broke the assumption that {assumption}"
         )
     }
 }
@@ -276,15 +274,14 @@ impl fmt::Display for Verdict {
         match self {
             Self::Clean => f.write_str("every invariant held"),
             Self::Violated { invariant, witness } => {
-                write!(f, "violated: {}: {witness}", invariant.name())
+                write!(f, "violated: {invariant}: {witness}")
             }
             Self::ExpectedLoss {
                 breach,
                 invariant,
                 witness,
             } => {
-                let name = invariant.name();
-                write!(f, "expected loss: {name}: {witness}; because {breach}")
+                write!(f, "expected loss: {invariant}: {witness}; cause: {breach}")
             }
         }
     }
@@ -313,8 +310,8 @@ mod tests {
         log.violated(Invariant::ElectionSafety, "two leaders", 10);
         assert_eq!(
             log.verdict().to_string(),
-            "expected loss: Election Safety: two leaders; because the assumption that what a disk \
-             reports as synced survives a crash was broken at n3 after 2.000 s"
+            "expected loss: Election Safety: two leaders; cause: at 2.000 s, n3 broke the \
+             assumption that synced writes survive a crash"
         );
         let mut log = FaultLog::default();
         log.violated(Invariant::ElectionSafety, "two leaders", 9);

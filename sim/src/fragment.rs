@@ -21,7 +21,7 @@ pub enum FragmentError {
     #[error("the link does not start with `v1.`")]
     UnknownVersion,
     /// It is cut off or was changed.
-    #[error("the link is cut off or was changed")]
+    #[error("the link is truncated or damaged")]
     Damaged,
     /// It decodes to something that is no scenario.
     #[error("the scenario in the link: {0}")]

@@ -15,25 +15,34 @@
 //! - [`World`]: the event loop, the network, the disks and the nodes.
 //! - [`observer`]: the invariants.
 //! - [`fuzz`], [`shrink`]: random scenarios by the thousand, and the smallest that still fails.
+//! - [`seeds`]: one scenario with many seeds, and a summary of the results.
 //! - `gallery`, with the feature `mutants`: bugs on purpose, and the invariant that must notice each.
 //! - [`linearizability`]: an independent judge of what clients saw.
 //! - [`Lab`]: one run with its history, that can be sought, edited and looked at.
-//! - [`Snapshot`]: what a view sees; [`wire`]: how it gets there, if that is another thread.
+//! - [`sets`]: the latest edits, merges and prunes of the replicated set.
+//! - [`Snapshot`]: the state of a run at one moment, for display.
 
 pub mod fuzz;
 #[cfg(feature = "mutants")]
 pub mod gallery;
 pub mod observer;
 pub mod presets;
+pub mod seeds;
+pub mod sets;
 pub mod shrink;
+#[doc(hidden)]
+pub mod watch;
+#[doc(hidden)]
 pub mod wire;
 
-mod action;
+mod action_error;
 mod clients;
 mod clock;
+mod decisions;
 mod delay;
 mod digest;
 mod disk;
+mod environment;
 mod fault_model;
 mod fragment;
 mod history;
@@ -51,6 +60,7 @@ mod scenario;
 mod service;
 mod situation;
 mod snapshot;
+mod values;
 mod view;
 mod world;
 
@@ -59,8 +69,9 @@ pub use quorate_lincheck as linearizability;
 pub use quorate_replay as replay;
 pub use quorate_replay::{cloud, load};
 
-pub use action::{Action, DiskChange, LinkChange, TimedAction};
+pub use action_error::ActionError;
 pub use clients::{Operations, Performed};
+pub use decisions::{DecisionOutcome, ScalingDecision};
 pub use fault_model::{Assumption, Breach, Loss, Verdict};
 pub use fragment::FragmentError;
 #[expect(deprecated, reason = "programs that were written before may use it")]
@@ -69,11 +80,13 @@ pub use history::{
     EventRow, FaultBand, History, LaneRole, LeaderTerm, Mark, MarkKind, MessageTrace, RoleSpan,
     Told, Update, reason_in_words,
 };
+pub use history::{FailedDecision, Sample};
 pub use lab::{CHECKPOINT_BYTES, Comparison, Difference, Divergence, Happening, Lab, Progress};
 pub use machine::{Operation, Reply};
 pub use mutant::Mutant;
-pub use notice::{Notice, NoticeKind};
+pub use notice::{Notice, NoticeKind, Recording};
 pub use orders::{AbandonedOrder, Orders};
+pub use scenario::action::{Action, DiskChange, LinkChange, TimedAction};
 #[cfg(feature = "schema")]
 pub use scenario::schema::scenario_schema;
 pub use scenario::{
@@ -83,4 +96,4 @@ pub use scenario::{
 pub use situation::{Situation, Situations};
 pub use snapshot::*;
 pub use view::Focus;
-pub use world::{ActionError, Agreement, Outage, OutageCause, Recording, Scalings, World};
+pub use world::{Agreement, Outage, OutageCause, Scalings, World};

@@ -6,10 +6,19 @@
 use quorate::raft::{Role, RoleChangeReason};
 use quorate::{Micros, NodeId};
 
-use crate::action::Action;
 use crate::clients::Performed;
 use crate::machine::Operation;
+use crate::scenario::action::Action;
 use crate::snapshot::FlightKind;
+
+/// Whether notices are kept.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Recording {
+    /// Keep only violations.
+    Off,
+    /// Keep every notice.
+    On,
+}
 
 /// One thing that happened.
 #[derive(Clone, Debug, PartialEq, Eq)]

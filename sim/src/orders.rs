@@ -9,6 +9,8 @@ use std::fmt;
 use quorate::autoscale::controller::OrderId;
 use quorate::{Micros, NodeId};
 
+use crate::decisions::{DecisionOutcome, Decisions, ScalingDecision};
+
 /// How many abandoned orders are kept.
 const KEPT: usize = 16;
 
@@ -19,6 +21,7 @@ pub struct Orders {
     completed: u64,
     abandoned: u64,
     recently_abandoned: VecDeque<AbandonedOrder>,
+    pub(crate) decisions: Decisions,
 }
 
 /// A scaling order that was accepted and will not be completed.
@@ -75,6 +78,11 @@ impl Orders {
         self.recently_abandoned.iter()
     }
 
+    /// The last 64 decisions to resize the fleet, oldest first, including those for which no order was given.
+    pub fn decisions(&self) -> impl DoubleEndedIterator<Item = &ScalingDecision> {
+        self.decisions.iter()
+    }
+
     /// The orders in progress.
     pub(crate) fn open(&self) -> &[OpenOrder] {
         &self.open
@@ -82,6 +90,12 @@ impl Orders {
 
     /// The log has accepted an order, or has moved it to its next stage.
     pub(crate) fn advance(&mut self, now: Micros, id: OrderId, stage: Stage, nodes: Vec<NodeId>) {
+        let outcome = match stage {
+            Stage::Booting => DecisionOutcome::Booting,
+            Stage::Draining | Stage::Cancelling(_) => DecisionOutcome::Draining,
+            Stage::Leaving => DecisionOutcome::Leaving,
+        };
+        self.decisions.advance(now, id, outcome(nodes.clone()));
         self.open.retain(|order| order.id != id);
         self.open.push(OpenOrder {
             id,
@@ -92,15 +106,18 @@ impl Orders {
     }
 
     /// A node has finished booting or leaving.
-    pub(crate) fn node_done(&mut self, node: NodeId, stage: &Stage) {
-        let before = self.open.len();
+    pub(crate) fn node_done(&mut self, now: Micros, node: NodeId, stage: &Stage) {
         self.open.retain_mut(|order| {
             if order.stage == *stage {
                 order.nodes.retain(|other| *other != node);
             }
+            if order.nodes.is_empty() {
+                self.completed += 1;
+                self.decisions
+                    .advance(now, order.id, DecisionOutcome::Completed);
+            }
             !order.nodes.is_empty()
         });
-        self.completed += (before - self.open.len()) as u64;
     }
 
     /// A leader has given up on an order. Only a drain can be cancelled: the log carries out later stages
@@ -120,11 +137,19 @@ impl Orders {
             return None;
         };
         let order = self.open.remove(place).to_string();
-        Some(self.abandon(now, order, reason))
+        Some(self.abandon(now, id, order, reason))
     }
 
     /// Records an abandoned order.
-    pub(crate) fn abandon(&mut self, at: Micros, order: String, reason: String) -> &AbandonedOrder {
+    pub(crate) fn abandon(
+        &mut self,
+        at: Micros,
+        id: OrderId,
+        order: String,
+        reason: String,
+    ) -> &AbandonedOrder {
+        let outcome = DecisionOutcome::Abandoned(reason.clone());
+        self.decisions.advance(at, id, outcome);
         self.abandoned += 1;
         if self.recently_abandoned.len() == KEPT {
             self.recently_abandoned.pop_front();

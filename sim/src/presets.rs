@@ -3,7 +3,7 @@
 use quorate::{Micros, NodeId};
 use quorate_replay::load::LoadSpec;
 
-use crate::action::{Action, TimedAction};
+use crate::scenario::action::{Action, TimedAction};
 use crate::scenario::{Scenario, threshold_policy};
 
 /// A scenario with a name for a menu and for the command line.
@@ -40,6 +40,12 @@ pub fn all() -> Vec<Preset> {
             about::CARTS,
             three_carts(),
         ),
+        preset(
+            "tombstones",
+            "Two tombstones and a partition",
+            about::TOMBSTONES,
+            tombstones(),
+        ),
         preset("flash-crowd", "Flash crowd", about::FLASH, flash_crowd()),
         preset(
             "diurnal",
@@ -58,18 +64,22 @@ pub fn find(slug: &str) -> Option<Preset> {
 }
 
 mod about {
-    pub(super) const FIVE_NODES: &str = "Elections, a replicated log, sets that merge and are pruned, and a load that scales the fleet.";
+    pub(super) const FIVE_NODES: &str =
+        "Five nodes elect a leader, replicate a log, merge sets and scale with the load.";
     pub(super) const CUT: &str =
-        "The leader and one more voter are cut off; the other three elect a new leader.";
+        "A partition cuts off the leader and one follower. The other three elect a new leader.";
     pub(super) const CARTS: &str =
-        "Two sides of a partition change one set; after it heals, both show the same.";
+        "Both sides of a partition edit a shopping cart. The copies merge when it heals.";
+    pub(super) const TOMBSTONES: &str =
+        "One tombstone reaches every node and is pruned. Another waits for a node.";
     pub(super) const FLASH: &str =
-        "The load triples within a minute; workers are ordered through the log.";
-    pub(super) const DIURNAL: &str = "Two days of a daily load, five minutes each.";
+        "Traffic triples within a minute. The autoscaler adds nodes, and removes them later.";
+    pub(super) const DIURNAL: &str =
+        "Traffic rises and falls twice, and the number of nodes follows it.";
     pub(super) const LONG_DAY: &str =
-        "A fleet of 5 to 50 nodes and a day of load; made for a recorded trace.";
+        "A full day of traffic on 5 to 50 nodes. You can replace it with a recorded trace.";
     pub(super) const BAD: &str =
-        "A tenth of all messages is lost, some arrive twice, and nodes crash.";
+        "The network drops 10% of messages and duplicates 5%, while nodes crash in turn.";
 }
 
 fn preset(
@@ -152,6 +162,38 @@ fn three_carts() -> Scenario {
         at(9_000, add(3, "milk")),
         at(10_000, remove(2, "bread")),
         at(11_000, add(3, "tea")),
+        at(20_000, Action::Heal),
+    ];
+    scenario
+}
+
+fn tombstones() -> Scenario {
+    let mut scenario = Scenario {
+        until: Micros::from_secs(300),
+        ..Scenario::quiet("", 3)
+    };
+    scenario.autoscale = threshold_policy(3, 3);
+    scenario.workload.set_operations_per_second_milli = 0;
+    scenario.sets.sync_interval = Micros::from_secs(1);
+    scenario.sets.prune.stability_threshold = Micros::from_secs(10);
+    scenario.sets.prune.interval = Micros::from_secs(3);
+    let node = NodeId(1);
+    let add = |element: &str| Action::Add {
+        node,
+        element: element.into(),
+    };
+    let remove = |element: &str| Action::Remove {
+        node,
+        element: element.into(),
+    };
+    // The partition outlasts the age limit, so n1 and n2 prune the tombstone of milk before n3 has seen it.
+    scenario.actions = vec![
+        at(500, add("milk")),
+        at(600, add("bread")),
+        at(700, add("eggs")),
+        at(3_100, remove("bread")),
+        at(6_500, partition(&[&[1, 2], &[3]])),
+        at(7_000, remove("milk")),
         at(20_000, Action::Heal),
     ];
     scenario

@@ -180,7 +180,7 @@ pub struct FlightView {
     pub term: u64,
     /// It dies halfway.
     pub lost: bool,
-    /// A few words: `append 53`, `set delta, 62 B`.
+    /// A few words: `append 53`, `+milk −bread`.
     pub label: String,
 }
 

@@ -16,8 +16,8 @@ use crate::snapshot::{
     ProcessState, ProgressView, RaftView, ReplicaView, Safety, ScalingView, SetsView, Snapshot,
     TombstoneView,
 };
+use crate::values::{ORDERS, element_of, set_path};
 use crate::world::World;
-use crate::world::values::{ORDERS, set_path};
 
 /// What the viewer looks at: the rest of the picture need not be built.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -353,8 +353,6 @@ fn replica_view(
     frontier: &VersionVector,
 ) -> ReplicaView {
     let (store, root) = (replica.store(), set_path());
-    let name =
-        |path: PathRef<'_>| String::from_utf8_lossy(&path.last().unwrap_or_default()).into_owned();
     let is_fresh = |path: PathRef<'_>| {
         node.last
             .fresh
@@ -365,7 +363,7 @@ fn replica_view(
     let elements = live
         .chunk_by(|a, b| a.path == b.path)
         .map(|dots| ElementView {
-            name: name(dots[0].path),
+            name: element_of(dots[0].path),
             dots: dots.iter().map(|live| live.dot).collect(),
             fresh: is_fresh(dots[0].path),
         });
@@ -385,7 +383,7 @@ fn replica_view(
         elements: elements.collect(),
         tombstones: tombstones
             .map(|record| TombstoneView {
-                name: name(record.path.as_ref()),
+                name: element_of(record.path.as_ref()),
                 dot: record.dot,
                 age: now.since(record.at),
                 stable: frontier.contains(record.dot),

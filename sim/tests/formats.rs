@@ -1,4 +1,4 @@
-//! What is written out of the types of a scenario is up to date: the schema, and the tables of `docs/formats.md`.
+//! Checks that the JSON Schema and the tables of the format reference match the scenario types.
 //!
 //! `cargo xtask schema` runs this with `QUORATE_WRITE`, and the files are written in place of being compared.
 
@@ -35,9 +35,9 @@ fn the_schema_is_that_of_the_types() {
 #[test]
 fn the_tables_are_those_of_the_schema() {
     let schema = quorate_sim::scenario_schema();
-    let file = "docs/formats.md";
+    let file = "docs/reference/formats/scenario.md";
     let mut text = fs::read_to_string(path(file)).expect("the file is there");
-    let mut fields = "| field | if left out | what |\n|---|---|---|\n".to_owned();
+    let mut fields = "| Field | Default | Description |\n|---|---|---|\n".to_owned();
     list_fields(&schema, &schema, "", &mut fields);
     replace(&mut text, "fields", &fields);
     replace(
@@ -50,16 +50,25 @@ fn the_tables_are_those_of_the_schema() {
         "actions",
         &variants(&schema["$defs"]["TimedAction"], "do"),
     );
-    let strategies = Strategy::KINDS.map(|kind| {
+    compare_or_write(file, &text);
+}
+
+#[test]
+fn the_strategy_defaults_are_those_of_the_types() {
+    let file = "docs/reference/formats/policy.md";
+    let mut text = fs::read_to_string(path(file)).expect("the file is there");
+    let mut rows = "| `kind` | Defaults |\n|---|---|\n".to_owned();
+    for kind in Strategy::KINDS {
         let strategy =
             serde_json::to_value(Strategy::of_kind(kind)).expect("plain data has a JSON form");
-        lines(&strategy, 0)
-    });
-    replace(
-        &mut text,
-        "strategies",
-        &format!("```json\n{}\n```\n", strategies.join("\n")),
-    );
+        let settings = strategy.as_object().into_iter().flatten();
+        let settings: Vec<String> = settings
+            .filter(|(name, _)| *name != "kind")
+            .map(|(name, default)| format!("`{name}:{default}`"))
+            .collect();
+        writeln!(rows, "| `{kind}` | {} |", settings.join(", ")).expect("a text grows");
+    }
+    replace(&mut text, "strategies", &rows);
     compare_or_write(file, &text);
 }
 
@@ -70,7 +79,7 @@ fn replace(document: &mut String, name: &str, text: &str) {
         format!("<!-- /{name} -->"),
     );
     let found = document.find(&begin).zip(document.find(&end));
-    let (from, to) = found.unwrap_or_else(|| panic!("docs/formats.md has no place for {name}"));
+    let (from, to) = found.unwrap_or_else(|| panic!("the page has no markers for {name}"));
     document.replace_range(from + begin.len()..to, &format!("\n{text}\n"));
 }
 
@@ -99,7 +108,7 @@ fn list_fields(schema: &Value, part: &Value, within: &str, rows: &mut String) {
 
 /// A row for each variant.
 fn variants(part: &Value, tag: &str) -> String {
-    let mut rows = format!("| `{tag}` | fields | what |\n|---|---|---|\n");
+    let mut rows = format!("| `{tag}` | Fields | Description |\n|---|---|---|\n");
     for variant in part["oneOf"].as_array().into_iter().flatten() {
         let fields = variant["properties"].as_object().into_iter().flatten();
         let required = variant["required"].as_array();

@@ -29,7 +29,8 @@ impl Part {
         let paths = |sign| lines(list).filter_map(move |line| line.strip_prefix(sign));
         // Not what merely has a type of that path as a parameter: code that runs on every visit may call it.
         let is_defined_under = |path| function.trim_start_matches('<').starts_with(path);
-        if paths("!").any(|path| function.contains(path)) {
+        let is_exempt = |kept| paths("").any(|path| path.contains(kept) && function.contains(path));
+        if paths("!").any(|path| function.contains(path) && !is_exempt(path)) {
             Self::First
         } else if paths("?").any(is_defined_under) {
             Self::Extras
@@ -64,6 +65,13 @@ mod tests {
         let list = "# stage\n\npanel\n?panel::lessons\n!Drop\n?export\ntip";
         let functions = ["<panel::lessons as Drop>".to_owned()];
         assert_eq!(unmatched(list, &functions), ["?export", "tip"]);
+    }
+
+    #[test]
+    fn a_longer_path_is_an_exception_to_one_that_keeps_functions_first() {
+        let list = "!Clone\nWorld as Clone";
+        let parts = ["<World as Clone>", "<Node as Clone>"].map(|name| Part::of(name, list));
+        assert_eq!(parts, [Part::Rest, Part::First]);
     }
 
     #[test]

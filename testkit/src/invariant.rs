@@ -1,13 +1,13 @@
-//! The names of what must never break, and what they say.
+//! The invariants that the checkers verify, with their names and statements.
 
 use std::fmt;
 
-/// What an invariant is about.
+/// The subsystem that an invariant belongs to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum InvariantGroup {
     /// The replicated log.
     Consensus,
-    /// What clients see.
+    /// The results that clients receive.
     Clients,
     /// The replicated sets.
     Sets,
@@ -15,34 +15,34 @@ pub enum InvariantGroup {
     Scaling,
 }
 
-/// Every invariant once: its group, its variant, its name, and what it says in one sentence.
+/// Every invariant once: its group, its variant, its name, and its statement.
 macro_rules! invariants {
     ($($group:ident { $($invariant:ident $name:literal $statement:literal,)* })*) => {
-        /// An invariant. The order is that in which they are shown.
+        /// A property that must hold in every run. Reports list invariants in the order of the variants.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
         pub enum Invariant {
             $($(#[doc = $statement] $invariant,)*)*
         }
 
         impl Invariant {
-            /// All of them.
+            /// Every invariant.
             pub const ALL: [Self; 44] = [$($(Self::$invariant,)*)*];
 
-            /// What it is about.
+            /// The group that the invariant belongs to.
             pub const fn group(self) -> InvariantGroup {
                 match self {
                     $($(Self::$invariant)|* => InvariantGroup::$group,)*
                 }
             }
 
-            /// Its name.
+            /// The stable name, used in JSON output and saved files. Show [`title`](Self::title) to people.
             pub const fn name(self) -> &'static str {
                 match self {
                     $($(Self::$invariant => $name,)*)*
                 }
             }
 
-            /// What it says, in one sentence.
+            /// A short statement of the property.
             pub const fn statement(self) -> &'static str {
                 match self {
                     $($(Self::$invariant => $statement,)*)*
@@ -55,104 +55,132 @@ macro_rules! invariants {
 invariants! {
     Consensus {
         ElectionSafety "Election Safety"
-            "At most one leader is ever elected in a term.",
+            "At most one leader is elected in each term.",
         VoteUniqueness "Vote Uniqueness"
-            "No node ever votes for two candidates in one term.",
+            "A node votes for at most one candidate in each term.",
         LeaderAppendOnly "Leader Append-Only"
-            "A leader never cuts or overwrites its log; it adds entries of its own term.",
+            "A leader never truncates or overwrites its log. It only appends entries of its own term.",
         LogMatching "Log Matching"
-            "If two logs have an entry with the same index and term, they agree on everything up to it.",
+            "If two logs have an entry with the same index and term, they are identical up to that entry.",
         WellFormedLogs "Well-formed logs"
-            "A log has no gaps, its terms never fall, and none is beyond its node's term.",
+            "A log has no gaps, and its terms never decrease or exceed the node's term.",
         LeaderCompleteness "Leader Completeness"
             "A leader's log contains every entry that was committed in an earlier term.",
         UpToDateIsComplete "Up to date is complete"
-            "A log that ends in a term has everything that was committed before that term.",
+            "A log contains every entry that was committed before the term of its last entry.",
         StateMachineSafety "State Machine Safety"
-            "No two nodes ever apply different commands at the same index.",
+            "No two nodes apply different commands at the same index.",
         CommittedIsImmutable "Committed is immutable"
-            "What was once committed at an index is never replaced.",
+            "A committed entry is never replaced.",
         CommitLegality "Commit legality"
-            "A leader commits what is of its term and on the disks of a quorum; a follower, no more than that.",
+            "A leader commits an entry of its own term only once a quorum has stored it. Followers commit no further.",
         QuorumDurability "Quorum durability"
-            "Whatever quorum of disks survives, everything committed is on one of them.",
+            "Every quorum of disks holds at least one copy of each committed entry.",
         DurablePromises "Durable promises"
-            "A term, vote or entry that a node has told others of is on its disk, also after a restart.",
+            "A term, vote or entry that a node has reported to others is on its disk and survives a restart.",
         Monotonicity "Monotonicity"
-            "Term and applied index never fall, nor does the commit index while a node runs.",
+            "The term and the applied index never decrease. Nor does the commit index while a node runs.",
         StateOrdering "State ordering"
-            "Snapshot, applied, committed and last index come in this order, and a leader's view of others is possible.",
+            "Snapshot, applied, commit and last index are in that order, and a leader's follower indexes are valid.",
         MessageSanity "Message sanity"
-            "No message speaks of a term, a commit or entries that its sender does not have.",
+            "No message refers to a term, commit index or entry that its sender does not have.",
         MembershipSafety "Membership safety"
-            "The membership changes one step at a time, by quorums that overlap, and nobody counts who does not vote.",
+            "The membership changes one step at a time, successive quorums overlap, and only voters are counted.",
         LeaseSafety "Lease safety"
-            "No node answers a read by its lease after somebody has committed in a later term.",
+            "No node serves a lease read after an entry was committed in a later term.",
         BoundedChurn "Bounded churn"
-            "While nothing disturbs the cluster, its term does not grow.",
+            "The term does not increase while the cluster is free of faults.",
         Liveness "Liveness after healing"
-            "Once all faults are healed, one leader emerges, all members agree with it, and it serves.",
+            "After all faults end, one leader is elected, all members catch up with it, and it serves requests.",
         Determinism "Determinism"
-            "The same scenario gives the same run, event by event.",
+            "The same scenario always produces the same sequence of events.",
     }
     Clients {
         Linearizability "Linearizability"
-            "Every operation takes effect at its log index, between its call and its answer.",
+            "Every operation takes effect at its log index, between its request and its response.",
         ExactlyOnce "Exactly once"
-            "A command that a session repeats takes effect once.",
+            "A command that a client session retries takes effect only once.",
         NoLostWrite "No lost write"
-            "A write that was acknowledged is in the log of the healed cluster.",
+            "Every acknowledged write is in the log after the cluster recovers.",
     }
     Sets {
         Convergence "Convergence"
-            "Two replicas that have seen the same events show the same sets.",
+            "Two replicas that have seen the same events hold the same sets.",
         AddWins "Add wins"
-            "A mutation kills exactly the adds that its replica showed there: concurrent adds win.",
+            "An update removes exactly the adds that its replica could see, so concurrent adds survive.",
         LastWriterWins "Last writer wins"
-            "A write to a register is stamped above every write that its writer has seen there.",
+            "A register write has a later timestamp than every write to that register that its replica has seen.",
         NoLostAdd "No lost add"
-            "An add that a replica has seen is there, unless a removal it has seen saw that add.",
+            "A replica keeps every add it has seen, unless it has also seen a removal of that add.",
         NoLostRemoval "No lost removal"
-            "An add is gone from a replica as soon as that has seen its removal.",
+            "An add disappears from a replica as soon as the replica sees its removal.",
         NoResurrection "No resurrection"
-            "An add that a removal saw never comes back at a replica that has seen the removal.",
+            "A removed add never reappears on a replica that has seen the removal.",
         UniqueDots "Unique dots"
-            "No two events ever have the same dot.",
+            "No two events have the same event ID (dot).",
         PersistBeforeExpose "Persist before expose"
-            "No message leaves a replica with events of its own that are not on its disk.",
+            "A replica saves its own events to disk before it sends them.",
         KillClosure "Kill closure"
-            "Whoever has seen a removal has seen everything it removes.",
+            "A replica that has seen a removal has also seen every add that it removes.",
         NoGaps "No gaps"
-            "A context counts only events that were made, without gaps, and never falls.",
+            "A version vector covers only events that exist, has no gaps, and never decreases.",
         CompleteJournals "Complete journals"
-            "A journal has every removal that its replica has seen above the floor.",
+            "A replica keeps a tombstone for every removal it has seen above its pruning horizon.",
         FloorWithinContext "Floor within context"
-            "A floor never rises above the events seen, nor falls.",
+            "A pruning horizon never decreases and never passes the events that its replica has seen.",
         EpochAgreement "Epoch agreement"
-            "Who enters the table that closes a replica has exactly the agreed events of it.",
+            "When a replica is retired, each replica that enters the new epoch has exactly its agreed events.",
         BoundedMetadata "Bounded metadata"
-            "Metadata is bounded by live elements, open replicas, and removals not yet acknowledged or still young.",
+            "Metadata grows only with live elements, active replicas, and recent or unacknowledged removals.",
         PruneCertificates "Prune certificates"
-            "What a pruning certifies is on the disks of all it names.",
+            "The events that a pruning certificate covers are on the disk of every replica that it lists.",
     }
     Scaling {
         ScaleBounds "Fleet bounds"
-            "No decision leaves the bounds of the fleet.",
+            "No decision takes the fleet below its minimum or above its maximum size.",
         ScaleBudget "Change budget"
-            "No window sees more nodes added or removed than its budget.",
+            "The number of nodes added or removed in any time window stays within that window's budget.",
         ScaleCooldown "Cooldown"
-            "Two scalings are at least the cooldown apart.",
+            "Two scaling actions are at least one cooldown period apart.",
         SingleFlight "Single flight"
-            "Nothing is decided while an earlier order is open.",
+            "No scaling decision is made while an earlier order is in progress.",
         ScaleFencing "Fenced decisions"
-            "An order is carried out only in the term it was decided in, and once.",
+            "A scaling order runs at most once, and only in the term in which it was decided.",
         SafeDrain "Safe drain"
-            "When a node is switched off, the others durably hold all its events.",
+            "A node is shut down only after the other nodes have stored all its events.",
+    }
+}
+
+impl Invariant {
+    /// The name to show to people, which `Display` prints. For most invariants it equals [`name`](Self::name).
+    pub const fn title(self) -> &'static str {
+        match self {
+            Self::UpToDateIsComplete => "Log completeness",
+            Self::CommitLegality => "Valid commits",
+            Self::DurablePromises => "Durable votes and entries",
+            Self::StateOrdering => "Index ordering",
+            Self::MessageSanity => "Valid messages",
+            Self::BoundedChurn => "Stable leadership",
+            Self::UniqueDots => "Unique event IDs",
+            Self::PersistBeforeExpose => "Save before sending",
+            Self::KillClosure => "Causal removals",
+            Self::CompleteJournals => "Tombstone retention",
+            Self::FloorWithinContext => "Valid pruning horizon",
+            Self::PruneCertificates => "Safe pruning",
+            Self::SingleFlight => "One order at a time",
+            _ => self.name(),
+        }
+    }
+
+    /// The title of the invariant with this [`name`](Self::name). Any other text is returned unchanged.
+    pub fn title_of(name: &str) -> &str {
+        let found = Self::ALL.into_iter().find(|it| it.name() == name);
+        found.map_or(name, |it| it.title())
     }
 }
 
 impl InvariantGroup {
-    /// What it is called.
+    /// The name of the group.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Consensus => "Consensus",
@@ -165,6 +193,24 @@ impl InvariantGroup {
 
 impl fmt::Display for Invariant {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.name())
+        f.write_str(self.title())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+
+    use super::Invariant;
+
+    #[test]
+    fn titles_are_distinct_and_are_found_by_name() {
+        let titles = BTreeSet::from(Invariant::ALL.map(Invariant::title));
+        assert_eq!(titles.len(), Invariant::ALL.len());
+        assert_eq!(Invariant::KillClosure.name(), "Kill closure");
+        assert_eq!(Invariant::KillClosure.to_string(), "Causal removals");
+        assert_eq!(Invariant::title_of("Kill closure"), "Causal removals");
+        assert_eq!(Invariant::title_of("Log Matching"), "Log Matching");
+        assert_eq!(Invariant::title_of("No panic"), "No panic");
     }
 }

@@ -5,6 +5,7 @@ use leptos::html::Dialog;
 use leptos::prelude::*;
 
 use crate::deferred::{self, Step};
+use crate::embed::EmbedBar;
 use crate::files::FileDoor;
 use crate::help::HelpDialog;
 use crate::live::LiveRegion;
@@ -12,15 +13,15 @@ use crate::loaded::with_rest;
 use crate::masthead::Masthead;
 use crate::moment::{self, Moment};
 use crate::notice_bar::NoticeBar;
-use crate::panel::{Course, Inspector};
-use crate::protocol::Door;
+use crate::panel::{Completed, Inspector, Lesson};
+use crate::protocol::RunSource;
 use crate::runbar::RunBar;
 use crate::share::{Caption, Writing};
 use crate::stage::Stage;
 use crate::state::LabState;
 use crate::timeline::Timeline;
 use crate::tip::Tip;
-use crate::{animation, keys, theme, url};
+use crate::{animation, builder, keys, theme, url};
 
 /// The laboratory.
 #[component]
@@ -29,7 +30,7 @@ pub fn App() -> impl IntoView {
     deferred::start();
     theme::watch(state);
     animation::start(state);
-    provide_context(Course::follow(state));
+    provide_context(Completed::load());
     provide_context(Writing(RwSignal::new(false)));
     let (_, moment) = asked_for();
     state.expect(moment);
@@ -59,33 +60,41 @@ pub fn App() -> impl IntoView {
     };
     keys::listen(state, open_help);
 
+    let is_embedded = url::is_embedded();
+    let top = if is_embedded {
+        with_rest(EmbedBar)
+    } else {
+        Step::Masthead.makes(move || view! { <Masthead on_help=open_help /> })
+    };
     view! {
         <SkipLink />
-        <div class="app" class:embed=url::is_embedded()>
-            {Step::Masthead.makes(move || view! { <Masthead on_help=open_help /> })}
-            {Step::RunBar.makes(RunBar)}
+        <div class="app" class:embed=is_embedded>
+            {top}
+            {(!is_embedded).then(|| Step::RunBar.makes(RunBar))}
             <div class="notices">
                 {Step::Masthead.makes(|| view! { <Caption /><NoticeBar /> })}
             </div>
             <main class="lab" id=MAIN_ID tabindex="-1">
                 {Step::Stage.makes(Stage)}
+                {Step::Tabs.makes(Lesson)}
                 {Step::Tabs.makes(Inspector)}
                 {Step::Timeline.makes(Timeline)}
                 {Step::Timeline.makes(|| with_rest(|| view! { <Tip /> }))}
             </main>
         </div>
         {Step::Tabs.makes(move || view! { <LiveRegion /><FileDoor /><HelpDialog node_ref=help /> })}
+        {Step::Tabs.makes(|| with_rest(builder::dialog))}
     }
 }
 
 /// The run that the address bar asks for, and the moment.
-pub fn asked_for() -> (Door, Moment) {
+pub fn asked_for() -> (RunSource, Moment) {
     match url::fragment() {
         Some(fragment) => {
             let (link, moment) = moment::parse(&fragment);
-            (Door::Link(link), moment)
+            (RunSource::Link(link), moment)
         }
-        None => (Door::Default, Moment::default()),
+        None => (RunSource::Default, Moment::default()),
     }
 }
 

@@ -61,8 +61,8 @@ pub fn FileDoor() -> impl IntoView {
         />
         <div class="veil" hidden=move || !hovering.get()>
             <p>
-                <b>"Drop it here."</b>
-                " A recorded load is played 60 times faster than it was; a scenario is opened."
+                <b>"Drop the file here."</b>
+                " Open a scenario (JSON), or replay a traffic trace at 60 times its recorded speed."
             </p>
         </div>
     }

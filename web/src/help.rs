@@ -20,7 +20,7 @@ pub fn HelpDialog(
     view! {
         <dialog class="help" node_ref=node_ref aria-labelledby="help-title">
             <header>
-                <h2 id="help-title">"Keys"</h2>
+                <h2 id="help-title">"Keyboard shortcuts"</h2>
                 <button
                     class="btn ghost icon small"
                     type="button"
@@ -34,14 +34,14 @@ pub fn HelpDialog(
                 <thead>
                     <tr>
                         <th scope="col">"key"</th>
-                        <th scope="col">"what it does"</th>
+                        <th scope="col">"action"</th>
                     </tr>
                 </thead>
                 <tbody>{SHORTCUTS.iter().map(row).collect_view()}</tbody>
             </table>
             <p class="sub">
-                "The arrow keys move from node to node, from entry to entry, from element to element and,
-                in a paused run, from message to message. What has the focus is explained beside it."
+                "The arrow keys move between nodes, log entries and set elements. While the run is paused,
+                they also move between messages. A tooltip describes the focused item."
             </p>
         </dialog>
     }

@@ -79,7 +79,7 @@ pub const SHORTCUTS: &[Shortcut] = &[
     },
     Shortcut {
         shown: &[",", "."],
-        help: "One event back or forward",
+        help: "Step one event back or forward",
         keys: &[
             (",", Command::Step(Direction::Back)),
             (".", Command::Step(Direction::Forward)),
@@ -87,7 +87,7 @@ pub const SHORTCUTS: &[Shortcut] = &[
     },
     Shortcut {
         shown: &["Shift ,", "Shift ."],
-        help: "To the previous or next mark of the timeline",
+        help: "Go to the previous or next mark in the timeline",
         keys: &[
             ("<", Command::Mark(Direction::Back)),
             (">", Command::Mark(Direction::Forward)),
@@ -95,12 +95,12 @@ pub const SHORTCUTS: &[Shortcut] = &[
     },
     Shortcut {
         shown: &["Home", "End"],
-        help: "To the start or the end of the run",
+        help: "Go to the start or the end of the run",
         keys: &[("Home", Command::ToStart), ("End", Command::ToEnd)],
     },
     Shortcut {
         shown: &["[", "]"],
-        help: "Slower or faster",
+        help: "Slow down or speed up",
         keys: &[
             ("[", Command::Speed(Direction::Back)),
             ("]", Command::Speed(Direction::Forward)),
@@ -138,32 +138,32 @@ pub const SHORTCUTS: &[Shortcut] = &[
     },
     Shortcut {
         shown: &["P"],
-        help: "Partition: put the selected node, or the leader, on the smaller side; again to heal",
+        help: "Partition the selected node (or the leader) into a minority. Press again to heal",
         keys: &[("p", Command::Fault(Fault::Partition))],
     },
     Shortcut {
         shown: &["E"],
-        help: "Have the selected node call an election",
+        help: "Make the selected node start an election",
         keys: &[("e", Command::Fault(Fault::Campaign))],
     },
     Shortcut {
         shown: &["Ctrl Z", "Ctrl Shift Z"],
-        help: "Take your last action back, or do it again",
+        help: "Undo or redo your last action",
         keys: &[],
     },
     Shortcut {
         shown: &["T"],
-        help: "Light or dark",
+        help: "Switch between the light and dark themes",
         keys: &[("t", Command::Theme)],
     },
     Shortcut {
         shown: &["?"],
-        help: "Show these keys",
+        help: "Show these shortcuts",
         keys: &[("?", Command::Help)],
     },
     Shortcut {
         shown: &["Esc"],
-        help: "Dismiss a notice, or select nothing",
+        help: "Dismiss the notice, or clear the selection",
         keys: &[("Escape", Command::Clear)],
     },
 ];

@@ -8,13 +8,14 @@
 //! - [`connection`], [`state`], [`selection`]: what is asked, and what all parts of the page share.
 //! - [`animation`], [`work`]: one turn of the engine per animation frame, and how long the page works for it.
 //! - [`moment`], [`url`], [`files`], [`keep`]: links and files, by which runs come in; [`share`], [`save`],
-//!   [`export`], [`download`]: how they go out.
+//!   [`embed`], [`export`], [`download`]: how they go out.
 //! - [`app`], [`masthead`], [`runbar`], [`help`], [`live`]: the shell; [`deferred`], [`loaded`], [`turns`],
 //!   [`seen`], [`paged`]: when its views are made, and how much of them.
 //! - [`panel`]: the tables and charts beside the stage.
+//! - [`builder`]: the settings form and the seed sweep.
 //! - [`stage`], [`timeline`], [`canvas`]: what is drawn; [`why`]: what it means.
 //! - [`keys`], [`arrows`], [`tip`]: the keyboard.
-//! - [`theme`], [`icon`], [`partition`], [`width`]: the rest.
+//! - [`theme`], [`icon`], [`width`]: the rest.
 
 #![allow(
     unreachable_pub,
@@ -24,12 +25,15 @@
 pub mod animation;
 pub mod app;
 pub mod arrows;
+pub mod builder;
 pub mod canvas;
 pub mod connection;
 pub mod deferred;
 pub mod download;
+pub mod embed;
 pub mod export;
 pub mod files;
+pub mod first_pause;
 pub mod help;
 pub mod icon;
 pub mod keep;
@@ -41,7 +45,6 @@ pub mod moment;
 pub mod notice_bar;
 pub mod paged;
 pub mod panel;
-pub mod partition;
 pub mod runbar;
 pub mod save;
 pub mod seen;
@@ -64,15 +67,12 @@ use std::rc::Rc;
 use connection::Connection;
 use gloo_timers::callback::Timeout;
 use protocol::{Message, Picture, Request};
-use quorate_engine::{failure, format, notice, part, protocol, speed, story, tab};
+pub use quorate_engine::tombstone;
+use quorate_engine::{
+    failure, format, notice, part, partition, protocol, speed, story, subject, tab,
+};
 use state::LabState;
 use work::FrameWork;
-
-// The example in the project's README is a test too. It is tested here because this crate is never
-// packaged, so it may read a file outside of its directory.
-#[cfg(doctest)]
-#[doc = include_str!("../../README.md")]
-struct Readme;
 
 /// Takes over the page, as soon as the engine has a picture for it.
 pub fn start() {
@@ -109,8 +109,8 @@ pub fn start() {
             };
             Timeout::new(0, give).forget();
         });
-        let (door, _) = app::asked_for();
-        engine.send(&Request::Open(door));
+        let (source, _) = app::asked_for();
+        engine.send(&Request::Open(source));
     });
 }
 

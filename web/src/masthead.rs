@@ -1,10 +1,12 @@
-//! The top of the page: its name, what the scenario is about, the theme, the keys.
+//! The top of the page: what it is, its four subjects, and what the scenario shows.
 
 use leptos::prelude::*;
 
 use crate::icon::{Icon, IconName};
+use crate::protocol::RunSource;
 use crate::save::SaveMenu;
 use crate::state::LabState;
+use crate::subject::Subject;
 use crate::theme::{self, Theme};
 
 /// The top of the page.
@@ -22,12 +24,28 @@ pub fn Masthead(
             Theme::Dark => IconName::Sun,
         }
     });
+    let subject_button = move |subject: Subject| {
+        view! {
+            <button
+                class="btn"
+                type="button"
+                aria-pressed=move || (state.subject.get() == subject).to_string()
+                on:click=move |_| state.open(RunSource::Preset(subject.preset().into()))
+            >
+                {subject.title()}
+            </button>
+        }
+    };
     view! {
         <header class="masthead">
             <h1 class="brand">
                 <Emblem />
                 "Quorate"
             </h1>
+            <p class="tagline">"Break a simulated cluster to see how CRDTs, Raft and autoscaling work."</p>
+            <nav class="group" aria-label="Subjects">
+                {Subject::ALL.map(subject_button).collect_view()}
+            </nav>
             <p class="about">{about}</p>
             <div class="end">
                 <SaveMenu />
@@ -35,7 +53,7 @@ pub fn Masthead(
                     class="btn ghost icon"
                     type="button"
                     aria-label="Switch between light and dark"
-                    title="Light or dark (T)"
+                    title="Switch between light and dark (T)"
                     on:click=move |_| theme::toggle(state)
                 >
                     <Icon name=theme_icon />
@@ -43,8 +61,8 @@ pub fn Masthead(
                 <button
                     class="btn ghost icon"
                     type="button"
-                    aria-label="Keys"
-                    title="Keys (?)"
+                    aria-label="Keyboard shortcuts"
+                    title="Keyboard shortcuts (?)"
                     on:click=move |_| on_help()
                 >
                     <Icon name=IconName::Help />

@@ -10,6 +10,7 @@ use quorate::{Micros, NodeId};
 use crate::protocol::Link;
 use crate::selection::Selection;
 use crate::speed::Speed;
+use crate::subject::Subject;
 use crate::tab::Tab;
 
 /// A line about a moment has no more letters than this.
@@ -24,10 +25,14 @@ pub struct Moment {
     pub speed: Option<Speed>,
     /// The open panel.
     pub tab: Option<Tab>,
+    /// The subject. A link leaves it out if the tab implies it.
+    pub subject: Option<Subject>,
     /// What is selected.
     pub selection: Selection,
     /// A line about it.
     pub caption: String,
+    /// The reader's answer, if the run is a lesson.
+    pub guess: Option<usize>,
     /// The rule that the nodes of the run break.
     pub rule: Option<String>,
     /// The rows of its recorded load.
@@ -44,8 +49,10 @@ pub fn parse(fragment: &str) -> (Link, Moment) {
             "t" => moment.at = seconds(value),
             "speed" => moment.speed = value.parse().ok().map(Speed::at),
             "panel" => moment.tab = Tab::ALL.into_iter().find(|tab| tab.slug() == value),
+            "subject" => moment.subject = Subject::ALL.into_iter().find(|it| it.slug() == value),
             "rule" => moment.rule = Some(value.to_owned()),
             "load" => moment.load = Some(value.to_owned()),
+            "guess" => moment.guess = value.parse().ok(),
             "select" => moment.selection = selection(value),
             "say" => {
                 let text = js_sys::decode_uri_component(value).map(String::from);
@@ -84,8 +91,14 @@ impl Moment {
         if let Some(tab) = self.tab {
             add("panel", &tab.slug());
         }
+        if let (Some(subject), None) = (self.subject, self.tab.and_then(Subject::of)) {
+            add("subject", &subject.slug());
+        }
         if let Some(rule) = &self.rule {
             add("rule", rule);
+        }
+        if let Some(guess) = self.guess {
+            add("guess", &guess);
         }
         match self.selection {
             Selection::None => {}
@@ -142,9 +155,11 @@ mod tests {
             let moment = Moment {
                 at: Some(Micros(12_384_050)),
                 speed: Some(Speed::REAL_TIME),
-                tab: Some(Tab::Sets),
+                tab: Some(Tab::Events),
+                subject: Some(Subject::Tombstones),
                 selection,
                 caption: String::new(),
+                guess: Some(2),
                 rule: Some("vote_is_durable".into()),
                 load: Some("eJ-_".into()),
             };

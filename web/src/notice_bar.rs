@@ -45,12 +45,12 @@ fn NoticeCard(notice: Notice, state: LabState) -> impl IntoView {
     let offers = notice.offers.into_iter().map(|offer| {
         let words = match &offer {
             Offer::ChooseFile => "Choose the file…".to_owned(),
-            Offer::ShowInvariants => "Show it".to_owned(),
+            Offer::ShowInvariants => "Show details".to_owned(),
             Offer::Answer((_, words)) => words.clone(),
         };
         let take = move |_| match &offer {
             Offer::ChooseFile => files::choose(),
-            Offer::ShowInvariants => state.tab.set(Tab::Invariants),
+            Offer::ShowInvariants => state.choose_tab(Tab::Invariants),
             Offer::Answer((number, _)) => state.ask(&Request::Answer(*number)),
         };
         view! {

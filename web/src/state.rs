@@ -3,6 +3,7 @@
 //! The run itself is in the engine, a thread of its own. The page asks it for things, and is told what is new: at
 //! most once per animation frame an immutable picture, from which everything on the page is derived.
 
+use std::ops::Deref;
 use std::sync::Arc;
 
 use leptos::prelude::*;
@@ -13,13 +14,20 @@ use web_sys::File;
 
 use crate::connection::Connection;
 use crate::download;
+use crate::first_pause::{DECISIONS, FirstPause};
 use crate::keep;
 use crate::moment::{self, Moment};
 use crate::notice::Notice;
+use crate::protocol::bugs::Comparison;
+use crate::protocol::builder::Form;
+use crate::protocol::merges::Merges;
+use crate::protocol::suggestion::Suggestion;
 use crate::protocol::{
-    Cadence, DecisionMark, DecisionWords, Direction, Door, Message, Picture, Reply, Request, Run,
+    Cadence, DecisionMark, DecisionWords, Direction, Message, Picture, Reply, Request, Run,
+    RunSource,
 };
 use crate::speed::Speed;
+use crate::subject::Subject;
 use crate::tab::Tab;
 use crate::url::{self, Entry};
 
@@ -32,9 +40,23 @@ fn reading_interval_ms(nodes: usize) -> f64 {
     EACH * f64::from(u32::try_from(nodes.max(10)).unwrap_or(u32::MAX))
 }
 
-/// Handles to everything shared. Copy it into closures freely; it is provided as a context.
+/// A handle to everything shared. Copy it into closures freely; it is provided as a context.
+///
+/// It is one pointer wide, because hundreds of closures hold a copy, and the code that copies it is downloaded.
 #[derive(Clone, Copy, Debug)]
-pub struct LabState {
+pub struct LabState(&'static Shared);
+
+impl Deref for LabState {
+    type Target = Shared;
+
+    fn deref(&self) -> &Shared {
+        self.0
+    }
+}
+
+/// The signals that all parts of the page share. They live as long as the page.
+#[derive(Debug)]
+pub struct Shared {
     /// The picture, published at most once per animation frame: what canvases draw.
     pub frame: RwSignal<Arc<Snapshot>>,
     /// The same picture, at most ten times a second while the run moves: what text shows.
@@ -43,6 +65,8 @@ pub struct LabState {
     pub run: RwSignal<Run>,
     /// What belongs to the picture in words.
     pub notes: RwSignal<Notes>,
+    /// The suggested next action.
+    pub suggestion: RwSignal<Option<Suggestion>>,
     /// What is selected.
     pub selection: RwSignal<Selection>,
     /// Whether the run moves by itself.
@@ -59,8 +83,18 @@ pub struct LabState {
     pub notice: RwSignal<Option<Notice>>,
     /// The open panel.
     pub tab: RwSignal<Tab>,
+    /// The subject of the last tab that had one.
+    pub subject: RwSignal<Subject>,
+    /// The kinds of marks at which the run pauses.
+    pub pause_on: RwSignal<Vec<MarkKind>>,
     /// A line about what is shown, which travels with the link.
     pub caption: RwSignal<String>,
+    /// The reader's answer to the open lesson, which travels with the link.
+    pub guess: RwSignal<Option<usize>>,
+    /// Whether the cluster builder is open.
+    pub is_building: RwSignal<bool>,
+    /// The cluster builder's form, as the engine last sent it.
+    pub form: RwSignal<Form>,
     /// Changes when another run was opened.
     pub run_epoch: RwSignal<u32>,
     /// The page's copy of what happened in the run.
@@ -71,14 +105,20 @@ pub struct LabState {
 /// What the engine tells beside the picture.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Notes {
+    /// The details of merges, while they are the subject.
+    pub merges: Option<Merges>,
     /// The last decisions about the size of the fleet.
     pub decisions: Vec<DecisionMark>,
     /// The one that is looked at.
     pub decision: Option<DecisionWords>,
     /// Why what broke had to, if that is so.
     pub excuse: Option<String>,
+    /// In a run from the gallery of bugs: what a user sees with and without the bug.
+    pub comparison: Option<Comparison>,
     /// In the lesson that has one: what another kind of set would hold.
     pub classic: Vec<(NodeId, Vec<String>)>,
+    /// The details of the tombstones, while they are the subject.
+    pub tombstones: Option<Arc<crate::protocol::tombstones::Report>>,
 }
 
 /// Where the page and the engine are in what they say to each other.
@@ -91,16 +131,18 @@ struct Dialogue {
     arriving: Option<Moment>,
     /// When text followed the run last.
     last_reading_ms: f64,
+    first_pause: FirstPause,
 }
 
 impl LabState {
     /// The state of a page that shows nothing yet: the first reply brings the picture.
     pub fn new(connection: Connection, first: &Picture) -> Self {
-        Self {
+        Self(Box::leak(Box::new(Shared {
             frame: RwSignal::new(first.snapshot.clone()),
             reading: RwSignal::new(first.snapshot.clone()),
             run: RwSignal::new(Run::default()),
             notes: RwSignal::new(Notes::default()),
+            suggestion: RwSignal::new(None),
             selection: RwSignal::new(Selection::None),
             running: RwSignal::new(false),
             speed: RwSignal::new(Speed::INITIAL),
@@ -109,7 +151,12 @@ impl LabState {
             theme_epoch: RwSignal::new(0),
             notice: RwSignal::new(None),
             tab: RwSignal::new(Tab::Raft),
+            subject: RwSignal::new(Subject::default()),
+            pause_on: RwSignal::new(Vec::new()),
             caption: RwSignal::new(String::new()),
+            guess: RwSignal::new(None),
+            is_building: RwSignal::new(false),
+            form: RwSignal::default(),
             run_epoch: RwSignal::new(0),
             history: StoredValue::new(History::default()),
             dialogue: StoredValue::new_local(Dialogue {
@@ -118,17 +165,18 @@ impl LabState {
                 asked: 1,
                 arriving: None,
                 last_reading_ms: f64::NEG_INFINITY,
+                first_pause: FirstPause::default(),
             }),
-        }
+        })))
     }
 
     /// Reads what happened. Nothing read here is tracked: pair it with the picture, which changes with it.
-    pub fn with_history<T>(&self, f: impl FnOnce(&History) -> T) -> T {
+    pub fn with_history<T>(self, f: impl FnOnce(&History) -> T) -> T {
         self.history.with_value(f)
     }
 
     /// Something derived from the picture at reading pace; it changes only when its value does.
-    pub fn view<T>(&self, derive: impl Fn(&Snapshot) -> T + Send + Sync + 'static) -> Memo<T>
+    pub fn view<T>(self, derive: impl Fn(&Snapshot) -> T + Send + Sync + 'static) -> Memo<T>
     where
         T: PartialEq + Send + Sync + 'static,
     {
@@ -137,7 +185,7 @@ impl LabState {
     }
 
     /// Something derived from what stays the same while the run goes on.
-    pub fn of_run<T>(&self, derive: impl Fn(&Run) -> T + Send + Sync + 'static) -> Memo<T>
+    pub fn of_run<T>(self, derive: impl Fn(&Run) -> T + Send + Sync + 'static) -> Memo<T>
     where
         T: PartialEq + Send + Sync + 'static,
     {
@@ -145,8 +193,13 @@ impl LabState {
         Memo::new(move |_| derive(&run.read()))
     }
 
+    /// Whether a lesson is open. Tracks the run.
+    pub fn is_in_lesson(self) -> bool {
+        self.run.read().course.open.is_some()
+    }
+
     /// Asks the engine for something.
-    pub fn ask(&self, request: &Request) {
+    pub fn ask(self, request: &Request) {
         self.dialogue.update_value(|dialogue| {
             dialogue.asked += 1;
             dialogue.connection.send(request);
@@ -154,7 +207,7 @@ impl LabState {
     }
 
     /// Has the engine read a file.
-    pub fn open_file(&self, file: &File) {
+    pub fn open_file(self, file: &File) {
         self.dialogue.update_value(|dialogue| {
             dialogue.asked += 1;
             dialogue.connection.send_file(file);
@@ -162,52 +215,59 @@ impl LabState {
     }
 
     /// Opens a run.
-    pub fn open(&self, door: Door) {
+    pub fn open(self, source: RunSource) {
         // What a link said that could not be opened is not about this run.
         self.dialogue
             .update_value(|dialogue| dialogue.arriving = None);
-        self.ask(&Request::Open(door));
+        let pause = |dialogue: &mut Dialogue| dialogue.first_pause.open(&source);
+        if let Some(is_on) = self.dialogue.try_update_value(pause).flatten() {
+            self.set_pause_on(&DECISIONS, is_on);
+        }
+        self.ask(&Request::Open(source));
     }
 
     /// Opens what a link describes.
-    pub fn open_link(&self, fragment: &str) {
+    pub fn open_link(self, fragment: &str) {
         let (link, moment) = moment::parse(fragment);
         self.expect(moment);
-        self.ask(&Request::Open(Door::Link(link)));
+        self.ask(&Request::Open(RunSource::Link(link)));
     }
 
     /// Notes what is to be shown of the run that comes next.
-    pub fn expect(&self, moment: Moment) {
+    pub fn expect(self, moment: Moment) {
         self.dialogue
             .update_value(|dialogue| dialogue.arriving = Some(moment));
     }
 
     /// Acts on the cluster by hand, now. What is refused is shown as a notice.
-    pub fn act(&self, action: Action) {
+    pub fn act(self, action: Action) {
         self.ask(&Request::Act(action));
     }
 
     /// Goes to a moment; it may take several frames.
-    pub fn seek(&self, to: Micros) {
+    pub fn seek(self, to: Micros) {
         self.ask(&Request::Seek(to));
     }
 
     /// Pauses and goes to a moment, to look at it.
-    pub fn visit(&self, at: Micros) {
+    pub fn visit(self, at: Micros) {
         self.ask(&Request::Visit(at));
     }
 
     /// Runs or pauses.
-    pub fn toggle_running(&self) {
+    pub fn toggle_running(self) {
         self.ask(&Request::ToggleRunning);
     }
 
-    /// Pauses and goes to the nearest mark on one side of now, commits left out.
-    pub fn seek_mark(&self, direction: Direction) {
-        let now = self.frame.read_untracked().now;
+    /// Pauses and goes to the nearest mark of the subject on one side of now.
+    pub fn seek_mark(self, direction: Direction) {
+        let (now, subject) = (
+            self.frame.read_untracked().now,
+            self.subject.get_untracked(),
+        );
         let to = self.with_history(|history| {
             let marks = history.marks().iter();
-            let mut marks = marks.filter(|mark| mark.kind != MarkKind::Commit);
+            let mut marks = marks.filter(|mark| subject.stops_at(mark.kind));
             match direction {
                 Direction::Back => marks.rfind(|mark| mark.at < now).map(|mark| mark.at),
                 Direction::Forward => marks.find(|mark| mark.at > now).map(|mark| mark.at),
@@ -219,18 +279,49 @@ impl LabState {
     }
 
     /// Changes the speed.
-    pub fn set_speed(&self, speed: Speed) {
+    pub fn set_speed(self, speed: Speed) {
         self.speed.set(speed);
         self.ask(&Request::SetSpeed(speed));
     }
 
+    /// Opens a tab, and turns to its subject if it has one.
+    pub fn show_tab(self, tab: Tab) {
+        self.tab.set(tab);
+        if let Some(subject) = Subject::of(tab) {
+            self.set_subject(subject);
+        }
+    }
+
+    /// Shows the tab that the user chose, and puts it in the address so that a reload keeps it.
+    pub fn choose_tab(self, tab: Tab) {
+        self.show_tab(tab);
+        self.write_url(Entry::Same);
+    }
+
+    /// Turns to a subject without changing the tab.
+    pub fn set_subject(self, subject: Subject) {
+        if subject != self.subject.get_untracked() {
+            self.subject.set(subject);
+            self.ask(&Request::SetSubject(subject));
+        }
+    }
+
+    /// Turns pausing at marks of these kinds on or off.
+    pub fn set_pause_on(self, kinds: &[MarkKind], is_on: bool) {
+        self.pause_on.update(|all| {
+            all.retain(|kind| !kinds.contains(kind));
+            all.extend(kinds.iter().filter(|_| is_on));
+        });
+        self.ask(&Request::PauseOn(self.pause_on.get_untracked()));
+    }
+
     /// Changes which part of the log is shown.
-    pub fn set_focus(&self, focus: Focus) {
+    pub fn set_focus(self, focus: Focus) {
         self.ask(&Request::SetFocus(focus));
     }
 
     /// Has the run go on for a moment, unless it stands still or the engine has not answered yet.
-    pub fn turn(&self, cadence: Cadence, wall_ms: f64) {
+    pub fn turn(self, cadence: Cadence, wall_ms: f64) {
         let moves = self.running.get_untracked() || self.seeking.get_untracked().is_some();
         if moves && self.dialogue.with_value(|dialogue| dialogue.asked == 0) {
             self.ask(&Request::Turn { cadence, wall_ms });
@@ -238,21 +329,20 @@ impl LabState {
     }
 
     /// Takes what the engine says. `wall_ms` is the time of the wall clock.
-    pub fn take(&self, message: Message, wall_ms: f64) {
+    pub fn take(self, message: Message, wall_ms: f64) {
         match message {
             Message::Reply(reply) => {
                 self.dialogue.update_value(|dialogue| dialogue.asked -= 1);
                 self.take_reply(*reply, wall_ms);
             }
             Message::Reading((name, percent)) => {
-                let notice =
-                    Notice::busy(format!("Reading {name}."), format!("{percent} % so far."));
+                let notice = Notice::busy(format!("Reading {name}."), format!("{percent}% done."));
                 self.notice.set(Some(notice));
             }
         }
     }
 
-    fn take_reply(&self, reply: Reply, wall_ms: f64) {
+    fn take_reply(self, reply: Reply, wall_ms: f64) {
         if let Some(picture) = reply.picture {
             self.publish(picture);
         }
@@ -268,10 +358,13 @@ impl LabState {
         }
         renew(self.reached, reply.reached);
         if let Some(tab) = reply.tab {
-            self.tab.set(tab);
+            self.show_tab(tab);
         }
         if let Some(name) = reply.wanted {
             self.look_for(name);
+        }
+        if let Some(form) = reply.form {
+            self.form.set(form);
         }
         if let Some(text) = reply.text {
             download::text("scenario.json", &text);
@@ -290,8 +383,8 @@ impl LabState {
     }
 
     /// Gives the engine a file that the browser has kept.
-    fn look_for(&self, name: String) {
-        let state = *self;
+    fn look_for(self, name: String) {
+        let state = self;
         spawn_local(async move {
             if let Ok(file) = keep::find(&name).await {
                 state.open_file(&file);
@@ -299,14 +392,14 @@ impl LabState {
         });
     }
 
-    fn is_busy(&self) -> bool {
+    fn is_busy(self) -> bool {
         let notice = self.notice.read_untracked();
         notice.as_ref().is_some_and(Notice::is_busy)
     }
 
     /// Another run, or the same after an action by hand, which its link has to have. It may stand in for that
     /// of a link that waits for its file.
-    fn take_run(&self, run: Run, stands_in: bool) {
+    fn take_run(self, run: Run, stands_in: bool) {
         let (number, before) = (run.number, self.run_epoch.get_untracked());
         self.run.set(run);
         if number == before {
@@ -328,26 +421,34 @@ impl LabState {
         }
         self.selection.set(moment.selection);
         self.caption.set(moment.caption);
+        if let Some(subject) = moment.subject {
+            self.set_subject(subject);
+        }
+        self.guess.set(moment.guess);
         if let Some(tab) = moment.tab {
-            self.tab.set(tab);
+            self.show_tab(tab);
         }
         self.write_url(entry);
     }
 
-    fn publish(&self, picture: Picture) {
+    fn publish(self, picture: Picture) {
         self.history
             .update_value(|history| history.take(picture.history));
         let notes = Notes {
+            merges: picture.merges,
             decisions: picture.decisions,
             decision: picture.decision,
             excuse: picture.excuse,
+            comparison: picture.comparison,
             classic: picture.classic,
+            tombstones: picture.tombstones,
         };
         renew(self.notes, notes);
+        renew(self.suggestion, picture.suggestion);
         self.frame.set(picture.snapshot);
     }
 
-    fn publish_reading(&self, wall_ms: f64) {
+    fn publish_reading(self, wall_ms: f64) {
         let picture = self.frame.get_untracked();
         if Arc::ptr_eq(&picture, &self.reading.read_untracked()) {
             return;
@@ -364,21 +465,28 @@ impl LabState {
     }
 
     /// Puts the run and the moment into the address bar.
-    pub fn write_url(&self, entry: Entry) {
+    pub fn write_url(self, entry: Entry) {
+        if let Some(fragment) = self.fragment() {
+            url::write(&fragment, entry);
+        }
+    }
+
+    /// The part of a link after `#` that leads to this moment. There is none until the engine has encoded the run.
+    pub fn fragment(self) -> Option<String> {
         let at = self.frame.read_untracked().now;
         let moment = Moment {
             at: (at > Micros::ZERO).then_some(at),
             speed: Some(self.speed.get_untracked()),
             tab: Some(self.tab.get_untracked()),
+            subject: Some(self.subject.get_untracked()),
             selection: self.selection.get_untracked(),
             caption: self.caption.get_untracked(),
+            guess: self.guess.get_untracked(),
             rule: self.run.read_untracked().broken.clone(),
             load: self.run.read_untracked().linked_load.clone(),
         };
         let run = self.run.read_untracked();
-        if !run.address.is_empty() {
-            url::write(&format!("{}{}", run.address, moment.write()), entry);
-        }
+        (!run.address.is_empty()).then(|| format!("{}{}", run.address, moment.write()))
     }
 }
 

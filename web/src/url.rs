@@ -12,7 +12,7 @@ pub fn fragment() -> Option<String> {
     (!fragment.is_empty()).then(|| fragment.to_owned())
 }
 
-/// Whether the page is shown within another one, by `?embed`: stage and timeline, and nothing else.
+/// Whether the page is shown within another one, by `?embed`: a play button, the stage and the timeline.
 pub fn is_embedded() -> bool {
     let query = window().location().search().unwrap_or_default();
     query
@@ -44,6 +44,15 @@ pub fn write(fragment: &str, entry: Entry) {
         // Browsers refuse when a page changes its address too often; the next change repairs it.
         let _ = write;
     }
+}
+
+/// The address of the full page, without a query or a fragment.
+pub fn page() -> String {
+    link()
+        .split(['?', '#'])
+        .next()
+        .unwrap_or_default()
+        .to_owned()
 }
 
 /// The whole link.

@@ -54,7 +54,7 @@ enum Command {
     Build(page::BuildOptions),
     /// Build the npm package into npm/dist/ and pack it into a tarball
     Pack(pack::PackOptions),
-    /// Write the schema of scenarios, and the tables in docs/formats.md, out of the Rust types
+    /// Generate the scenario schema and the tables of its reference page from the Rust types
     Schema,
     /// Measure what a browser downloads and compare it with the budgets
     Size,
@@ -104,7 +104,24 @@ fn run_all(workspace: &Workspace) -> Result<(), Error> {
 #[cfg(test)]
 mod tests {
     use super::Arguments;
-    use clap::CommandFactory;
+    use crate::process;
+    use crate::workspace::Workspace;
+    use clap::error::ErrorKind;
+    use clap::{CommandFactory, Parser};
+
+    #[test]
+    fn the_commands_in_the_markdown_files_are_valid() {
+        let workspace = Workspace::locate().unwrap();
+        let mut git = process::command("git");
+        git.args(["grep", "-hoE", "cargo xtask [^`#)]+", "--", "*.md"]);
+        let commands = process::capture(git.current_dir(workspace.root())).unwrap();
+        assert!(commands.contains("cargo xtask serve"));
+        for command in commands.lines() {
+            if let Err(error) = Arguments::try_parse_from(command.split_whitespace().skip(1)) {
+                assert_eq!(error.kind(), ErrorKind::DisplayHelp, "{command}: {error}");
+            }
+        }
+    }
 
     #[test]
     fn the_command_line_is_consistent() {

@@ -16,7 +16,7 @@ use crate::cargo::{self, Profile};
 use crate::error::Error;
 use crate::process;
 use crate::tools::{Tool, Toolbox};
-use crate::workspace::Workspace;
+use crate::workspace::{Workspace, copy_directory};
 
 /// What building the package needs.
 pub(crate) const fn tools(profile: Profile) -> &'static [Tool] {
@@ -178,7 +178,12 @@ fn build(
     tools.install_locked(&workspace.path("npm"))?;
     write_types(workspace, tools)?;
     declare(workspace, tools)?;
-    shorten_all(&dist)?;
+    process::run(
+        tools
+            .command("node")
+            .arg("minify.js")
+            .current_dir(workspace.path("npm")),
+    )?;
     for licence in ["LICENSE-MIT", "LICENSE-APACHE"] {
         copy(&workspace.path(licence), &dist.join(licence))?;
     }
@@ -303,41 +308,6 @@ fn complete_types(file: &Path) -> Result<(), Error> {
     fs::write(file, [DISPOSABLE, classes, LOAD].concat()).map_err(Error::file(file))
 }
 
-/// Takes comments and indentation out of the scripts: the types have the documentation, and every page would
-/// download them.
-fn shorten_all(directory: &Path) -> Result<(), Error> {
-    for entry in fs::read_dir(directory).map_err(Error::file(directory))? {
-        let path = entry.map_err(Error::file(directory))?.path();
-        if path.is_dir() {
-            shorten_all(&path)?;
-        } else if path.extension() == Some(OsStr::new("js")) {
-            let text = fs::read_to_string(&path).map_err(Error::file(&path))?;
-            fs::write(&path, shortened(&text)).map_err(Error::file(&path))?;
-        }
-    }
-    Ok(())
-}
-
-/// A script without indentation, and without the comments that take whole lines.
-fn shortened(script: &str) -> String {
-    let (mut is_comment, mut is_text) = (false, false);
-    let mut short = String::with_capacity(script.len());
-    for line in script.lines() {
-        let code = line.trim();
-        let ends = code.find("*/").map(|end| end + 2 == code.len());
-        // A comment before code on one line is a cast.
-        is_comment |= code.starts_with("/**") && ends != Some(false);
-        if !is_comment && !code.starts_with("//") {
-            // A text in backticks may go on over lines.
-            short.push_str(if is_text { line } else { code });
-            short.push('\n');
-            is_text ^= line.matches('`').count() % 2 == 1;
-        }
-        is_comment &= ends.is_none();
-    }
-    short
-}
-
 /// Writes the types of scenarios and policies, which the types of the package pass on.
 fn write_types(workspace: &Workspace, tools: &Toolbox) -> Result<(), Error> {
     let schema = workspace.path("docs/scenario.schema.json");
@@ -389,14 +359,31 @@ fn copy_entries(source: &Path, dist: &Path) -> Result<(), Error> {
     Ok(())
 }
 
+/// Lays out the package's files in a new directory. The manual is part of the package, beside the README that links
+/// to it.
+fn stage(workspace: &Workspace, directory: &Path) -> Result<(), Error> {
+    empty(directory)?;
+    copy_directory(&workspace.path("npm/dist"), &directory.join("dist"))?;
+    copy_directory(&workspace.path("docs"), &directory.join("docs"))?;
+    copy(
+        &workspace.path("npm/package.json"),
+        &directory.join("package.json"),
+    )?;
+    let (source, staged) = (workspace.path("npm/README.md"), directory.join("README.md"));
+    let readme = fs::read_to_string(&source).map_err(Error::file(&source))?;
+    fs::write(&staged, readme.replace("](../docs/", "](docs/")).map_err(Error::file(&staged))
+}
+
 fn archive(workspace: &Workspace, tools: &Toolbox, destination: &Path) -> Result<PathBuf, Error> {
     empty(destination)?;
+    let staged = destination.with_extension("staged");
+    stage(workspace, &staged)?;
     let output = process::capture(
         tools
             .command("npm")
             .args(["pack", "--silent", "--pack-destination"])
             .arg(destination)
-            .current_dir(workspace.path("npm")),
+            .current_dir(staged),
     )?;
     match output
         .lines()
@@ -419,18 +406,4 @@ fn empty(directory: &Path) -> Result<(), Error> {
 
 fn copy(from: &Path, to: &Path) -> Result<(), Error> {
     fs::copy(from, to).map(drop).map_err(Error::file(from))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::shortened;
-
-    #[test]
-    fn comments_and_indentation_are_taken_out_of_a_script() {
-        let script = "// Head.\n/** One line. */\n/**\n * Many.\n * @param {a} b\n */\nf(); /** @type {c} */ (d);\n  \
-                      /** @type {e} */ (g).h();\n  /* kept */\n  `a\n  b`;\n  c();\n";
-        let short =
-            "f(); /** @type {c} */ (d);\n/** @type {e} */ (g).h();\n/* kept */\n`a\n  b`;\nc();\n";
-        assert_eq!(shortened(script), short);
-    }
 }

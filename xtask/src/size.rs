@@ -96,9 +96,9 @@ const BUDGETS: [Budget; 7] = [
         what: "page, the rest of its programs",
         directory: "dist",
         part: Part::Named(is_later),
-        // The kernel at work, seven autoscaling strategies, every bug on purpose, the readers of recorded loads, and
-        // what the page shows or saves only when it is asked to.
-        bytes: 648_000,
+        // The running kernel, seven autoscaling strategies, the mutants, the readers of load traces, the views of sets
+        // and scaling, lessons, and the settings form.
+        bytes: 840_000,
     },
 ];
 

@@ -80,6 +80,24 @@ fn text<'a>(value: &'a toml::Value, key: &str) -> Option<&'a str> {
     value.get(key)?.as_str()
 }
 
+/// Copies a directory with everything in it, except for `node_modules`.
+pub(crate) fn copy_directory(from: &Path, to: &Path) -> Result<(), Error> {
+    fs::create_dir_all(to).map_err(Error::file(to))?;
+    for entry in fs::read_dir(from).map_err(Error::file(from))? {
+        let path = entry.map_err(Error::file(from))?.path();
+        let name = path.file_name().unwrap_or_default();
+        if name == "node_modules" {
+            continue;
+        }
+        if path.is_dir() {
+            copy_directory(&path, &to.join(name))?;
+        } else {
+            fs::copy(&path, to.join(name)).map_err(Error::file(&path))?;
+        }
+    }
+    Ok(())
+}
+
 #[cfg(test)]
 mod tests {
     use super::locked_version;

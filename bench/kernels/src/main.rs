@@ -16,8 +16,11 @@ use quorate_bench_raft::subject::{Group, elected};
 use quorate_replay::{Model, PolicyScaler, replay};
 use quorate_sim::{Recording, Scenario, World, presets};
 
+/// A workload, which takes its size.
+type Kernel = fn(usize);
+
 /// The work by name, with the size it has if none is given.
-const KERNELS: [(&str, fn(usize), usize); 6] = [
+const KERNELS: [(&str, Kernel, usize); 6] = [
     ("raft", raft, 0),
     ("set-add", set_add, 10_000),
     ("set-merge", set_merge, 20_000),
@@ -56,7 +59,7 @@ fn raft(length: usize) {
     counted(|| {
         numbers
             .clone()
-            .for_each(|number| group.replicate(number..number + 1))
+            .for_each(|number| group.replicate(number..number + 1));
     });
     assert!(
         group

@@ -1,7 +1,6 @@
 //! What the figures were measured on: without it a time means nothing.
 
-use std::fs;
-use std::thread;
+use std::{fmt, fs, thread};
 
 use serde::Serialize;
 
@@ -34,6 +33,14 @@ impl Machine {
                 .collect::<Vec<_>>()
                 .join(" "),
         }
+    }
+}
+
+impl fmt::Display for Machine {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let (cores, memory) = (self.cores, self.memory_bytes >> 30);
+        write!(f, "`{}` on {}, ", self.command, self.processor)?;
+        write!(f, "{cores} cores, {memory} GiB, {}", self.platform)
     }
 }
 

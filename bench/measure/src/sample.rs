@@ -5,7 +5,7 @@
 
 use std::time::{Duration, Instant};
 
-use cpu_time::ThreadTime;
+use cpu_time::ProcessTime;
 
 /// How hard to try.
 #[derive(Clone, Copy, Debug)]
@@ -52,11 +52,11 @@ pub fn timed<T>(samples: &mut Samples, work: impl FnOnce() -> T) -> T {
     result
 }
 
-/// The same for work of one thread, in nanoseconds of the processor: what else runs on the machine
-/// does not count, except that it takes the caches.
+/// Like [`timed`], but measures the CPU time of the process. Other processes affect it only through
+/// the caches.
 #[inline(never)]
 pub fn timed_on_processor<T>(samples: &mut Samples, work: impl FnOnce() -> T) -> T {
-    let start = ThreadTime::now();
+    let start = ProcessTime::now();
     let result = std::hint::black_box(work());
     let took = start.elapsed();
     samples.push(nanoseconds(took));

@@ -1,14 +1,11 @@
-//! The Raft kernel beside the `raft` crate: the same commands through the same network, in one run.
+//! Benchmarks of Raft in Quorate, raft-rs and openraft.
 //!
-//! What a Raft library costs is hidden as soon as a disk or a socket takes part: either waits a
-//! thousand times longer. So here a whole group runs in one thread and in memory, messages arrive at
-//! once and in order, writes are durable at once, and what is left is the library.
+//! A disk or a socket would hide the cost of the library. So a whole group runs in one thread and in
+//! memory: messages arrive immediately and in order, and writes are durable immediately.
 //!
-//! - [`command`]: what is replicated and applied; [`subject`]: by whom; [`workload`]: what is measured.
-//! - [`arguments`]: the command line; [`counted`]: the program that counts allocations.
+//! [`command`] is the state machine, [`subject`] adapts each library, [`workload`] measures, and
+//! [`counted`] counts allocations.
 
-#[cfg(feature = "peers")]
-pub mod arguments;
 pub mod command;
 #[cfg(feature = "peers")]
 pub mod counted;

@@ -1,48 +1,54 @@
-//! `quorate-bench-raft`: measures and prints. The allocator is the system's, for everybody.
+//! `quorate-bench-raft`: runs the Raft workloads under the system allocator and prints the results.
 
 use std::process::ExitCode;
 
-use clap::Parser;
-use quorate_bench_measure::figure::Figures;
-use quorate_bench_measure::table::Report;
-use quorate_bench_raft::arguments::{Arguments, Workload};
+use clap::Subcommand;
+use quorate_bench_measure::cli;
+use quorate_bench_measure::report::Report;
+use quorate_bench_raft::subject::Name;
 use quorate_bench_raft::workload::{Plan, allocations, length, replicate};
 
+#[derive(Debug, Subcommand)]
+enum Workload {
+    /// Throughput from proposal to the state machine of every node
+    Replicate {
+        /// Group sizes
+        #[arg(long, value_delimiter = ',', default_values_t = [3, 5])]
+        nodes: Vec<u64>,
+        /// Batch sizes, in commands
+        #[arg(long, value_delimiter = ',', default_values_t = [1, 16, 128, 1_024])]
+        batch: Vec<u64>,
+        /// Commands per sample
+        #[arg(long, default_value_t = 131_072)]
+        entries: u64,
+    },
+    /// Time per entry as the log grows, with 3 nodes and batches of 128
+    Length {
+        /// Log lengths before the measurement
+        #[arg(long, value_delimiter = ',', default_values_t = [1_000, 10_000, 100_000, 1_000_000, 10_000_000])]
+        entries: Vec<u64>,
+    },
+    /// Memory overhead per log entry on one node
+    Memory {
+        /// Log lengths
+        #[arg(long, value_delimiter = ',', default_values_t = [100_000, 1_000_000])]
+        entries: Vec<u64>,
+    },
+    /// Allocator calls per heartbeat round and per entry
+    Allocations {
+        /// Group size
+        #[arg(long, default_value_t = 5)]
+        nodes: u64,
+    },
+}
+
 fn main() -> ExitCode {
-    let arguments = Arguments::parse();
-    match run(&arguments) {
-        Ok(report) if arguments.json => println!("{}", report.json()),
-        Ok(report) if arguments.summary => print!("{}", report.summary()),
-        Ok(report) => print!("{}", report.text()),
-        Err(reason) => {
-            eprintln!("error: {reason}");
-            return ExitCode::FAILURE;
-        }
-    }
-    ExitCode::SUCCESS
+    let all = ["replicate", "length", "memory", "allocations"];
+    cli::main(&all, &Name::ALL, measure)
 }
 
-fn run(arguments: &Arguments) -> Result<Report, String> {
-    let plan = arguments.plan();
-    let mut figures = Figures::default();
-    if matches!(arguments.workload, Workload::All) {
-        for workload in everything() {
-            measure(&workload, &plan, &mut figures)?;
-        }
-    } else {
-        measure(&arguments.workload, &plan, &mut figures)?;
-    }
-    Ok(Report::new(figures))
-}
-
-/// The workloads with their default sizes, as the command line states them.
-fn everything() -> Vec<Workload> {
-    ["replicate", "length", "memory", "allocations"]
-        .map(|name| Arguments::parse_from(["quorate-bench-raft", name]).workload)
-        .to_vec()
-}
-
-fn measure(workload: &Workload, plan: &Plan, figures: &mut Figures) -> Result<(), String> {
+fn measure(workload: &Workload, plan: &Plan, report: &mut Report) -> Result<(), String> {
+    let figures = &mut report.figures;
     match workload {
         Workload::Replicate {
             nodes,
@@ -52,7 +58,6 @@ fn measure(workload: &Workload, plan: &Plan, figures: &mut Figures) -> Result<()
         Workload::Length { entries } => length::run(plan, entries, figures),
         Workload::Memory { entries } => allocations::memory(plan, entries, figures)?,
         Workload::Allocations { nodes } => allocations::requests(plan, *nodes, figures)?,
-        Workload::All => {}
     }
     Ok(())
 }

@@ -86,6 +86,18 @@ impl Subject for Loro {
         self.receive(message);
     }
 
+    /// Loro keeps all history since the common ancestor of concurrent heads. An edit outside the set
+    /// joins the heads first, so that it can drop everything.
+    fn shallow_snapshot(&mut self) -> Option<Vec<u8>> {
+        if self.document.oplog_frontiers().len() > 1 {
+            let marker = self.document.get_map("m");
+            marker.insert("m", true).expect("the map is attached");
+            self.document.commit();
+        }
+        let latest = self.document.oplog_frontiers();
+        Some(self.export(ExportMode::shallow_snapshot(&latest)))
+    }
+
     fn state_sizes(&mut self) -> Vec<(&'static str, usize)> {
         let snapshot = self.export(ExportMode::Snapshot).len();
         let updates = self.export(ExportMode::all_updates()).len();

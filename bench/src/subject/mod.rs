@@ -29,6 +29,9 @@ use clap::ValueEnum;
 
 use crate::elements::Operation;
 
+/// The column for the figures of [`Subject::shallow_snapshot`].
+pub const SHALLOW: &str = "loro, shallow";
+
 /// A replica of a set of strings, made with one library.
 pub trait Subject: Sized {
     /// What a sender must know of a receiver to send only what it lacks.
@@ -84,6 +87,11 @@ pub trait Subject: Sized {
         None
     }
 
+    /// A snapshot without history, which [`begun`](Self::begun) reads. Only Loro has one.
+    fn shallow_snapshot(&mut self) -> Option<Vec<u8>> {
+        None
+    }
+
     /// A replica that begins with such bytes.
     #[must_use]
     fn begun(replica: u64, message: &[u8]) -> Self {
@@ -115,16 +123,15 @@ pub trait Subject: Sized {
 /// The libraries by name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum Name {
-    /// This project.
+    /// Quorate's `OrSet`.
     Quorate,
-    /// This project between two replicas that keep a session. For `add` alone: the other workloads
-    /// are no conversation of two.
+    /// Quorate's `OrSet` with a `Session` between two replicas. Only `add` measures it.
     QuorateInSession,
     /// crdts `Orswot`, joining states.
     Crdts,
     /// crdts `Orswot`, sending operations.
     CrdtsOperations,
-    /// crdt-kit `ORSet` as it is: tombstones stay. Minutes for one churn.
+    /// crdt-kit `ORSet` without compaction. One `churn` takes minutes.
     CrdtKit,
     /// crdt-kit `ORSet`, its tombstones compacted after every sync.
     CrdtKitCompacted,

@@ -35,6 +35,9 @@ impl Visitor for Conformance {
         assert_eq!(one.elements(), expected, "{}", S::NAME);
         assert_eq!(copy.elements(), expected, "{}", S::NAME);
         assert!(one.state_sizes().iter().all(|&(_, bytes)| bytes > 0));
+        if let Some(shallow) = one.shallow_snapshot() {
+            assert_eq!(S::begun(4, &shallow).elements(), expected, "{}", S::NAME);
+        }
     }
 }
 

@@ -5,7 +5,7 @@
 use crate::elements::additions;
 use crate::figure::{Figures, Sheet, Unit};
 use crate::sample::{Samples, timed_on_processor};
-use crate::subject::{Subject, Visitor};
+use crate::subject::{SHALLOW, Subject, Visitor};
 
 use super::{Plan, progress};
 
@@ -30,21 +30,25 @@ struct Begin<'a> {
     figures: &'a mut Figures,
 }
 
-impl Visitor for Begin<'_> {
-    fn visit<S: Subject>(&mut self) {
-        let mut sender = S::new(1);
-        additions(0..self.elements, |batch| sender.operate(batch));
+impl Begin<'_> {
+    /// Measures one encoding of the sender's state, and returns the sheet of its figures.
+    fn transfer<S: Subject>(
+        &mut self,
+        subject: &'static str,
+        sender: &mut S,
+        encoding: fn(&mut S) -> Vec<u8>,
+    ) -> Sheet<'_> {
         let expected = sender.elements();
         let (mut encode, mut read) = (Samples::default(), Samples::default());
         let mut bytes = 0;
         self.plan.effort.repeat(|| {
-            let message = timed_on_processor(&mut encode, || sender.first_message());
+            let message = timed_on_processor(&mut encode, || encoding(sender));
             let (begun, elements) = timed_on_processor(&mut read, || {
                 let begun = S::begun(2, &message);
                 let elements = begun.elements();
                 (begun, elements)
             });
-            assert!(elements == expected, "{} lost elements", S::NAME);
+            assert!(elements == expected, "{subject} lost elements");
             drop(begun);
             bytes = message.len();
         });
@@ -52,27 +56,35 @@ impl Visitor for Begin<'_> {
             figures: self.figures,
             workload: "begin",
             case: format!("with {} elements", self.elements),
-            subject: S::NAME,
+            subject,
         };
         sheet.put("time to encode", Unit::Nanoseconds, &encode);
         sheet.put("time to decode and read all", Unit::Nanoseconds, &read);
         sheet.put("message", Unit::Bytes, &Samples::exactly(bytes));
+        sheet
+    }
+}
+
+impl Visitor for Begin<'_> {
+    fn visit<S: Subject>(&mut self) {
+        let mut sender = S::new(1);
+        additions(0..self.elements, |batch| sender.operate(batch));
+        let effort = self.plan.effort;
+        let mut sheet = self.transfer(S::NAME, &mut sender, S::first_message);
         if let Some(compact) = sender.compact_message() {
-            assert!(
-                S::begun(2, &compact).elements() == expected,
-                "{} lost elements",
-                S::NAME
-            );
+            let loaded = S::begun(2, &compact).elements();
+            assert!(loaded == sender.elements(), "{} lost elements", S::NAME);
             let mut encode = Samples::default();
-            self.plan.effort.repeat(|| {
+            effort.repeat(|| {
                 timed_on_processor(&mut encode, || sender.compact_message());
             });
             sheet.put("time to encode for a disk", Unit::Nanoseconds, &encode);
-            sheet.put(
-                "state for a disk",
-                Unit::Bytes,
-                &Samples::exactly(compact.len()),
-            );
+            let size = Samples::exactly(compact.len());
+            sheet.put("state for a disk", Unit::Bytes, &size);
+        }
+        if sender.shallow_snapshot().is_some() {
+            let encoding = |sender: &mut S| sender.shallow_snapshot().unwrap_or_default();
+            self.transfer(SHALLOW, &mut sender, encoding);
         }
     }
 }

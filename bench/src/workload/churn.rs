@@ -6,7 +6,7 @@
 use crate::elements::Schedule;
 use crate::figure::{Figures, Sheet, Unit};
 use crate::sample::{Effort, Samples, timed_on_processor};
-use crate::subject::{Subject, Visitor};
+use crate::subject::{SHALLOW, Subject, Visitor};
 
 use super::{Plan, progress};
 
@@ -65,6 +65,14 @@ impl Visitor for Churn<'_> {
         sheet.put("live elements", Unit::Elements, &live);
         for (form, bytes) in replicas[0].state_sizes() {
             sheet.put(form, Unit::Bytes, &Samples::exactly(bytes));
+        }
+        if let Some(shallow) = replicas[0].shallow_snapshot() {
+            let loaded = S::begun(REPLICAS as u64 + 1, &shallow).elements();
+            assert!(loaded == replicas[0].elements(), "{SHALLOW} lost elements");
+            sheet.subject = SHALLOW;
+            for form in ["state", "state, smallest form"] {
+                sheet.put(form, Unit::Bytes, &Samples::exactly(shallow.len()));
+            }
         }
     }
 }

@@ -5,6 +5,8 @@
 
 use std::time::Duration;
 
+use quorate_bench_measure::report::{count, time};
+use quorate_bench_measure::table::Table;
 use serde::Serialize;
 
 use crate::elements::additions;
@@ -54,6 +56,30 @@ pub fn run(effort: Effort, up_to: u32) -> Result<Vec<Point>, String> {
     }
     bar.finish_and_clear();
     Ok(points)
+}
+
+/// Tabulates the points, with sizes and times per element.
+pub fn table(points: &[Point]) -> Table {
+    let columns = "encoded, B|heap overhead, B|resident overhead, B|build|encode|decode\
+                   |send one add|apply one add|message overhead, B";
+    let mut table = Table::new("elements", columns.split('|'));
+    for point in points {
+        let each = |value: f64| value / count(point.elements as u64);
+        let overhead = |bytes: u64| each(count(bytes) - count(point.element_bytes));
+        let cells = [
+            format!("{:.2}", each(count(point.state_bytes as u64))),
+            format!("{:.1}", overhead(point.memory_bytes)),
+            format!("{:.1}", overhead(point.resident_bytes)),
+            time(each(point.build_nanoseconds)),
+            time(each(point.encode_nanoseconds)),
+            time(each(point.decode_nanoseconds)),
+            time(point.send_nanoseconds),
+            time(point.receive_nanoseconds),
+            format!("{:.0}", point.message_bytes),
+        ];
+        table.row(&point.elements.to_string(), cells);
+    }
+    table
 }
 
 fn point(effort: Effort, elements: usize) -> Result<Point, String> {

@@ -9,28 +9,12 @@ pub mod merge;
 pub mod prune;
 
 use indicatif::{ProgressBar, ProgressStyle};
+use quorate_bench_measure::cli;
 
-use crate::sample::Effort;
 use crate::subject::Name;
 
-/// What all workloads are given.
-#[derive(Clone, Debug)]
-pub struct Plan {
-    /// How hard to try.
-    pub effort: Effort,
-    /// Whom to measure, in order.
-    pub subjects: Vec<Name>,
-}
-
-impl Plan {
-    /// The same plan for work that is no conversation of two replicas.
-    #[must_use]
-    pub fn without_sessions(mut self) -> Self {
-        self.subjects
-            .retain(|&subject| subject != Name::QuorateInSession);
-        self
-    }
-}
+/// The input of every workload.
+pub type Plan = cli::Plan<Name>;
 
 /// A bar that says what is being measured; silent where standard error is no terminal.
 fn progress(workload: &'static str, steps: usize) -> ProgressBar {

@@ -75,10 +75,8 @@ impl Line {
                 ..
             } => {
                 let missing = match (at_micros, nodes, executed) {
-                    (Some(_), None, None) => {
-                        "; `nodes` is missing, which is `[]` for an empty fleet"
-                    }
-                    (None, Some(_), None) => "; `at_micros` is missing, the time in microseconds",
+                    (Some(_), None, None) => "; `nodes` is missing (use `[]` for an empty fleet)",
+                    (None, Some(_), None) => "; `at_micros` is missing (the time in microseconds)",
                     _ => "",
                 };
                 Err(format!(
@@ -103,9 +101,9 @@ fn observation(
 fn unreadable(error: &serde_json::Error) -> String {
     let what = without_position(error);
     let advice = match error.classify() {
-        Category::Eof => "; an object must end on its line, as `jq -c` writes it",
+        Category::Eof => "; write the whole object on one line, for example with `jq -c`",
         Category::Syntax if what == "trailing characters" => {
-            "; each object needs a line of its own, as `jq -c` writes it"
+            "; write one object per line, for example with `jq -c`"
         }
         _ => "",
     };

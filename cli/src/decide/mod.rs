@@ -25,17 +25,16 @@ use line::Line;
 /// Which policy decides, and what becomes of bad lines.
 #[derive(Debug, Args)]
 pub(crate) struct DecideArguments {
-    /// A strategy by name, a policy file (JSON) or a manifest of Kubernetes (YAML).
+    /// A strategy name, a policy file (JSON) or a Kubernetes manifest.
     #[arg(long, value_name = "NAME|FILE")]
     policy: String,
-    /// Say each decision in words, step by step, in place of JSON.
+    /// Explain each decision step by step instead of printing JSON.
     #[arg(long)]
     explain: bool,
-    /// A file with what the autoscaler remembers: read at the start if it is there, written at the
-    /// end.
+    /// Load the autoscaler state from this file if it exists, and save it there on exit.
     #[arg(long, value_name = "FILE")]
     state: Option<PathBuf>,
-    /// Report a bad line and go on.
+    /// Report invalid lines and skip them instead of stopping.
     #[arg(long)]
     keep_going: bool,
 }
@@ -81,7 +80,7 @@ fn answer_all(
             break;
         }
         if read as u64 == MAX_LINE {
-            let what = format!("the line has more than {MAX_LINE} bytes");
+            let what = format!("the line exceeds the limit of {MAX_LINE} bytes");
             return Err(Failure::Line(number, what));
         }
         if bytes.trim_ascii().is_empty() {
@@ -137,7 +136,7 @@ impl Clock {
             let latest = self.latest;
             eprintln!(
                 "note: line {line}: the time goes back from {latest} s to {at} s; cooldowns and windows \
-                 wait until it is later again"
+                 are paused until it catches up"
             );
         }
         self.latest = self.latest.max(at);
@@ -153,7 +152,7 @@ fn load(path: &Path) -> Result<Saved<State>, Failure> {
         Saved::read(&json).map_err(|error| Failure::State(path.into(), error.to_string()))?;
     for field in saved.unknown() {
         let file = path.display();
-        eprintln!("note: {file}: `{field}` is not known to this version; it is kept, and not used");
+        eprintln!("note: {file}: unknown field `{field}` is preserved but ignored");
     }
     Ok(saved)
 }

@@ -36,7 +36,7 @@ impl Folder {
         // Where files cannot be locked, as on some network drives, the user has to see to it.
         if let Err(TryLockError::WouldBlock) = lock.try_lock() {
             let what =
-                "another `quorate fuzz` is at work in this folder; wait for it, or use another";
+                "another `quorate fuzz` is using this folder; wait for it or use another folder";
             return Err(Failure::State(path.into(), what.into()));
         }
         Ok(Self {
@@ -58,19 +58,19 @@ impl Folder {
         let refuse = |what: String| Failure::State(path.clone(), what);
         let campaign = Campaign::parse(&json).map_err(|what| {
             refuse(format!(
-                "{what}; without this file the campaign begins anew, and the scenarios beside it stay"
+                "{what}; delete this file to restart the campaign (saved scenarios are kept)"
             ))
         })?;
         if campaign.mutant != name {
             let what = format!(
-                "this campaign is about the mutant {}, not {name}; use another folder",
+                "this campaign was started with mutant `{}`, not `{name}`; use another folder",
                 campaign.mutant
             );
             return Err(refuse(what));
         }
         if campaign.model != model {
             let what =
-                "this campaign has faults of the other side of the fault model; use another folder";
+                "this campaign was started with a different --outside setting; use another folder";
             return Err(refuse(what.into()));
         }
         Ok(campaign)

@@ -17,39 +17,42 @@ use std::time::{Duration, Instant};
 use clap::Args;
 use quorate_sim::Mutant;
 use quorate_sim::fuzz::{Campaign, Coverage, Failure as Known, LossTally, Model, Signature};
+use quorate_sim::observer::Invariant;
 use quorate_sim::shrink::{DEFAULT_RUNS, NotFailing, story};
 use serde_json::{Value, json};
 
 use crate::failure::Failure;
 use crate::mutant::{self, Named};
+use crate::output::count;
 use crate::{interrupt, shrink};
 use folder::Folder;
 use retrial::Retrial;
 use seeds::Seeds;
+pub(crate) use workers::cores;
 
 /// Which seeds, and what becomes of failures.
 #[derive(Debug, Args)]
 pub(crate) struct FuzzArguments {
-    /// The seeds: from the first up to, and without, the second.
+    /// The seeds to run, from A up to but not including B.
     #[arg(long, value_name = "A..B", default_value = "0..1000")]
     seeds: Seeds,
-    /// How many threads; as many as there are cores, if left out.
+    /// The number of threads [default: one per core]
     #[arg(long, value_name = "N")]
     jobs: Option<std::num::NonZero<usize>>,
-    /// A bug that the program is to have.
+    /// Inject this bug (requires a build with `--features mutants`).
     #[arg(long, value_name = "NAME")]
     mutant: Option<Named>,
-    /// Draw faults outside of the fault model, too: disks that lie or are lost, clocks that jump. What
-    /// breaks because of them is counted as an expected loss, and is no failure.
+    /// Also inject faults outside the fault model: skipped fsyncs, lost disks and clock jumps.
+    /// The violations they cause count as expected losses, not as failures.
     #[arg(long)]
     outside: bool,
-    /// A folder for failures, one scenario each, and for what is done; taken up again if it is there.
+    /// Save progress and failing scenarios in this folder. An existing campaign is resumed.
     #[arg(long, value_name = "DIR")]
     out: Option<PathBuf>,
-    /// The most runs for making a failure smaller; zero: leave it as it is.
+    /// The maximum number of runs spent on shrinking each failure; 0 disables shrinking.
     #[arg(long, value_name = "N", default_value_t = DEFAULT_RUNS)]
     shrink_runs: u64,
-    /// Print one JSON object in place of words.
+    /// Print the result as one JSON object.
     #[arg(long)]
     json: bool,
 }
@@ -83,9 +86,7 @@ pub(crate) fn run(arguments: &FuzzArguments) -> Result<ExitCode, Failure> {
     };
     let started = Instant::now();
     let before = campaign.done.len();
-    let jobs = arguments
-        .jobs
-        .map_or_else(workers::cores, std::num::NonZero::get);
+    let jobs = arguments.jobs.map_or_else(cores, std::num::NonZero::get);
     shrink::quiet_panics(|| {
         workers::run_all(
             arguments.seeds,
@@ -138,7 +139,7 @@ fn shrink_all(
                 Ok(small) => small,
                 Err(NotFailing::Scenario(error)) => return Err(Failure::SetUp(error)),
                 Err(NotFailing::Clean) => {
-                    words += "run once more it does not fail: the run does not repeat itself\n";
+                    words += "the failure did not occur on a second run, so the simulation is not deterministic\n";
                     all.push(Found { object, words });
                     continue;
                 }
@@ -168,9 +169,9 @@ fn failure_json((signature, failure): &(Signature, Known)) -> Value {
 
 fn in_words(failure: &Known) -> String {
     format!(
-        "seed {}, and {} more runs like it: {}",
+        "{}, first with seed {}: {}",
+        count(failure.runs, "failing run"),
         failure.seed,
-        failure.runs.saturating_sub(1),
         failure.violation
     )
 }
@@ -184,18 +185,19 @@ fn print(
 ) {
     let seconds = took.as_secs_f64().max(1e-9);
     println!(
-        "seeds      {}, of which {} are done",
+        "seeds      {} requested, {} done",
         arguments.seeds, campaign.done
     );
     #[expect(clippy::cast_precision_loss, reason = "for people")]
     let rate = ran as f64 / seconds;
-    println!("now        {ran} runs in {seconds:.1} s, {rate:.1} seeds per second");
+    let ran = count(ran, "run");
+    println!("speed      {ran} in {seconds:.1} s, {rate:.1} per second");
     println!(
-        "in all     {} events in {} s of simulated time, {} runs failed in {} ways",
+        "total      {} events in {} s of simulated time; {}, {}",
         campaign.events,
         campaign.simulated,
-        campaign.failed,
-        campaign.failures.len()
+        count(campaign.failed, "failing run"),
+        count(campaign.failures.len(), "distinct failure")
     );
     for LossTally {
         assumption,
@@ -204,13 +206,14 @@ fn print(
         runs,
     } in &campaign.losses
     {
+        let (runs, invariant) = (count(runs, "run"), Invariant::title_of(invariant));
         println!(
-            "expected   {runs} runs lost {invariant}, since the assumption that {assumption} was \
-             broken; the first is seed {seed}"
+            "expected   {invariant} was violated in {runs}, first with seed {seed}; broken \
+             assumption: {assumption}"
         );
     }
     for (_, failure) in &retrial.mended {
-        println!("mended     {}", in_words(failure));
+        println!("fixed      {}", in_words(failure));
     }
 }
 

@@ -19,7 +19,9 @@ impl FromStr for Seeds {
         let first = first.parse().map_err(|_| expected())?;
         let end = end.parse().map_err(|_| expected())?;
         if first >= end {
-            return Err(format!("there is no seed in {first}..{end}"));
+            return Err(format!(
+                "the range {first}..{end} is empty; the end must be greater than the start"
+            ));
         }
         Ok(Self { first, end })
     }

@@ -18,7 +18,7 @@ use crate::failure::Failure;
 use crate::interrupt;
 
 /// How many threads can run at once.
-pub(super) fn cores() -> usize {
+pub(crate) fn cores() -> usize {
     thread::available_parallelism().map_or(1, std::num::NonZero::get)
 }
 
@@ -63,7 +63,7 @@ pub(super) fn run_all(
             }
             progress.inc(1);
             progress.set_message(format!(
-                "{} failed in {} ways",
+                "{} failed ({} distinct)",
                 campaign.failed,
                 campaign.failures.len()
             ));

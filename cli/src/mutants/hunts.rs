@@ -56,7 +56,7 @@ pub(super) fn hunt_all(only: &[Named], seeds: u64) -> Result<Found, Failure> {
             rows.push((specimen, hunted));
             progress.inc(1);
         }
-        progress.set_message("no bug at all");
+        progress.set_message("control runs without a mutant");
         let alarms = if only.is_empty() {
             false_alarms(seeds)?
         } else {

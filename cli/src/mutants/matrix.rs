@@ -21,7 +21,7 @@ pub(super) fn in_words(found: &Found) -> String {
     columns.sort_unstable();
     columns.dedup();
     let mut text = String::from(
-        "K: killed by the invariant it belongs to; +: noticed by another; -: survived.\n\n",
+        "K: killed by the expected invariant; +: also detected; -: missed by the expected invariant.\n\n",
     );
     for (number, invariant) in (1..).zip(&columns) {
         let _ = writeln!(text, "{number:>4}  {invariant}");
@@ -30,7 +30,7 @@ pub(super) fn in_words(found: &Found) -> String {
     for number in 1..=columns.len() {
         let _ = write!(text, "{number:>3}");
     }
-    text += "  seeds  simulated  scene\n";
+    text += "  seeds  simulated  generator\n";
     for (specimen, hunt) in rows {
         let _ = write!(text, "{:<33}", specimen.mutant.name());
         for invariant in &columns {
@@ -46,13 +46,16 @@ pub(super) fn in_words(found: &Found) -> String {
     }
     let killed = rows.iter().filter(|(_, hunt)| hunt.kill.is_some()).count();
     let _ = writeln!(text, "\n{killed} of {} mutants killed", rows.len());
-    for (specimen, hunt) in rows {
+    for (row, hunt) in rows {
         if hunt.kill.is_none() {
-            let _ = writeln!(text, "alive: {}, {}", specimen.mutant, specimen.bug);
+            let _ = writeln!(text, "survived: {}: {}", row.mutant, row.bug);
         }
     }
     for FalseAlarm { scene, seed, words } in &found.alarms {
-        let _ = writeln!(text, "without any bug, {scene} {seed}: {words}");
+        let _ = writeln!(
+            text,
+            "false alarm without a mutant, generator {scene}, seed {seed}: {words}"
+        );
     }
     text
 }

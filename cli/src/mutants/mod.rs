@@ -19,15 +19,15 @@ use crate::mutant::Named;
 /// Which mutants, and for how long.
 #[derive(Debug, Args)]
 pub(crate) struct MutantsArguments {
-    /// Only this mutant. Can be given more than once.
+    /// Test only this mutant. Can be repeated [default: all]
     #[arg(long = "mutant", value_name = "NAME")]
     only: Vec<Named>,
-    /// How many scenarios a mutant may survive before it counts as alive, and how many of each scene
-    /// the program without a bug goes through.
+    /// The maximum number of scenarios per mutant, and the number of control runs per scenario
+    /// generator.
     #[arg(long, value_name = "N", default_value_t = 60,
           value_parser = clap::value_parser!(u64).range(1..))]
     seeds: u64,
-    /// Print one JSON object in place of words.
+    /// Print the result as one JSON object.
     #[arg(long)]
     json: bool,
 }

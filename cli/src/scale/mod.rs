@@ -75,8 +75,8 @@ fn contenders(arguments: &ScaleArguments) -> Result<Vec<Contender>, Failure> {
         }
         for metric in unmeasured(&policy) {
             eprintln!(
-                "note: {name}: a recording does not have the metric {metric}, so the policy decides as if its \
-                 source were down; there is {MEASURED}"
+                "note: {name}: a replay does not provide the metric {metric}, so the policy treats it \
+                 as unavailable; a replay provides {MEASURED}"
             );
         }
         contenders.push(Contender { name, policy });
@@ -99,7 +99,7 @@ fn compare_all(
     })
     .map_err(Failure::Comparison)?;
     if arguments.html.is_some() {
-        let progress = Progress::new(TICKS, "policies asked for reasons");
+        let progress = Progress::new(TICKS, "policies explained");
         comparison
             .give_words(recording, |now| progress.show(now.done, now.total))
             .map_err(Failure::Comparison)?;
@@ -119,7 +119,7 @@ fn search(
     if settings.is_empty() {
         return Ok(None);
     }
-    let progress = Progress::new(TICKS, "ticks of the sweep");
+    let progress = Progress::new(TICKS, "sweep ticks");
     sweep(
         recording,
         &base.policy,

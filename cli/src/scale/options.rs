@@ -16,87 +16,97 @@ use crate::load::LoadArguments;
 /// Which load, against which policies, on which fleet.
 #[derive(Debug, Args)]
 pub(crate) struct ScaleArguments {
-    /// A recorded load: a table, the answer of a monitoring system, a log.
+    /// The load trace: a CSV file, a monitoring export or an access log.
     pub(crate) trace: PathBuf,
-    /// A strategy by name, a policy file (JSON) or a manifest of Kubernetes (YAML); repeatable.
+    /// A strategy name, a policy file (JSON) or a Kubernetes manifest. Can be repeated
+    /// [default: every strategy]
     #[arg(long, value_name = "NAME|FILE")]
     policy: Vec<String>,
-    /// The time between the order of a node and its first request.
+    /// The time from ordering a node until it serves requests.
     #[arg(long, value_name = "TIME", default_value = "120s")]
     start_up: Delay,
-    /// How many fully used nodes the largest tick takes.
+    /// Scale the trace so that its busiest tick fully uses N nodes.
     #[arg(long, value_name = "N", default_value_t = 40)]
     peak_nodes: u32,
-    /// The highest utilization of a node that meets the service level, in percent.
+    /// The highest node utilization that meets the service level objective (SLO).
     #[arg(long, value_name = "PERCENT", default_value_t = 80,
           value_parser = clap::value_parser!(u32).range(1..=100))]
     slo: u32,
-    /// The smallest fleet.
+    /// The minimum fleet size.
     #[arg(long, value_name = "N", default_value_t = 1)]
     min_nodes: u32,
-    /// The largest fleet.
+    /// The maximum fleet size.
     #[arg(long, value_name = "N", default_value_t = 100)]
     max_nodes: u32,
-    /// When a decision takes effect: at the beginning of the tick that it saw, or at its end.
+    /// When a decision takes effect.
     #[arg(long, value_enum, default_value_t = When::Prompt)]
     timing: When,
-    /// The length of a tick; the trace's own step, if left out.
+    /// The time between decisions (one tick) [default: the trace's time step]
     #[arg(long, value_name = "TIME")]
     interval: Option<Span>,
-    /// How a row is spread over shorter ticks.
+    /// How to distribute a row's requests when ticks are shorter than the time step.
     #[arg(long, value_enum, default_value_t = Spread::None)]
     interpolate: Spread,
-    /// The seed of whatever chance decides.
+    /// The random seed for `--interpolate poisson` and `--sweep-points`.
     #[arg(long, default_value_t = 42)]
     seed: u64,
-    /// What is played where rows are missing: nothing, the row before, or a line.
+    /// How to treat missing rows.
     #[arg(long, value_enum, default_value_t = Gaps::Skip)]
     gaps: Gaps,
     #[command(flatten)]
     pub(crate) reading: LoadArguments,
-    /// Try other values of a setting of the first policy: /strategy/cover=500,1000 or
-    /// /strategy/cover=500..2000/250; repeatable.
+    /// Try several values for a setting of the first policy, as a list (/strategy/cover=500,1000) or
+    /// a range with a step (/strategy/cover=500..2000/250). Can be repeated.
     #[arg(long, value_name = "PATH=VALUES")]
     pub(crate) sweep: Vec<Setting>,
-    /// Try so many points of the sweep, by chance, in place of all.
+    /// Try N random combinations of the sweep values instead of all.
     #[arg(long, value_name = "N", requires = "sweep")]
     sweep_points: Option<u64>,
-    /// Choose points on this share of the trace, and play those that were chosen on the rest.
+    /// Select the best combinations on the first PERCENT of the trace and test them on the rest.
     #[arg(long, value_name = "PERCENT", requires = "sweep",
           value_parser = clap::value_parser!(u32).range(1..=99))]
     sweep_train: Option<u32>,
-    /// Print one JSON object in place of tables.
+    /// Print the result as one JSON object.
     #[arg(long)]
     pub(crate) json: bool,
-    /// Write a report, one file without scripts.
-    #[arg(long, value_name = "OUT")]
+    /// Write a self-contained HTML report to this file.
+    #[arg(long, value_name = "FILE")]
     pub(crate) html: Option<PathBuf>,
-    /// Write the charts.
-    #[arg(long, value_name = "OUT")]
+    /// Write the charts to this SVG file.
+    #[arg(long, value_name = "FILE")]
     pub(crate) svg: Option<PathBuf>,
-    /// Write the points of the sweep.
-    #[arg(long, value_name = "OUT", requires = "sweep")]
+    /// Write the sweep results to this CSV file.
+    #[arg(long, value_name = "FILE", requires = "sweep")]
     pub(crate) csv: Option<PathBuf>,
 }
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
 enum When {
+    /// At the start of the tick that it is based on.
     Prompt,
+    /// At the end of that tick.
     Strict,
 }
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
 enum Spread {
+    /// Refuse ticks that are shorter than the time step.
     None,
+    /// Evenly.
     Hold,
+    /// Along a line through the neighboring rows.
     Linear,
+    /// At random.
     Poisson,
 }
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
 enum Gaps {
+    /// Continue with the next row.
     Skip,
+    /// Repeat the previous row.
     Hold,
+    /// Interpolate between the rows around the gap.
     Linear,
 }
 

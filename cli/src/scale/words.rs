@@ -8,6 +8,7 @@ use quorate_replay::sweep::{Axes, Point, Sweep};
 
 use super::Outcome;
 use super::json::{gap_rule, seconds, spread};
+use crate::output::count;
 
 /// The headings of the scores, with the width of each column.
 const COLUMNS: [(&str, usize); 12] = [
@@ -25,6 +26,14 @@ const COLUMNS: [(&str, usize); 12] = [
     ("σ %", 8),
 ];
 
+/// Explains the columns below the table.
+const LEGEND: &str = "
+oracle: an ideal scaler that knows the load in advance. minutes: time with too few nodes.
+node-h: ready node-hours; billed-h includes start-up. flips: reversals within 15 min.
+regret: cost above the oracle's. θ, τ: amount and duration of under- (U) and over-provisioning (O).
+υ: instability. σ: θ, τ and υ combined; 0 is perfect.
+";
+
 /// The most points of a front that are printed.
 const MAX_POINTS: usize = 30;
 
@@ -33,6 +42,7 @@ impl fmt::Display for Outcome<'_> {
         self.load(f)?;
         self.fleet(f)?;
         scores(f, &self.comparison)?;
+        f.write_str(LEGEND)?;
         match &self.sweep {
             Some(sweep) => front(f, sweep),
             None => Ok(()),
@@ -54,8 +64,13 @@ impl Outcome<'_> {
         )?;
         writeln!(
             f,
-            "        {} gaps ({} rows missing), {} early rows, {} repeats, {} absent, {} bad rows skipped",
-            gaps.count, gaps.missing_rows, gaps.early_rows, read.repeats, read.absent, read.skipped
+            "        {}; rows: {} missing, {} early, {} duplicate, {} without a value, {} invalid",
+            count(gaps.count, "gap"),
+            gaps.missing_rows,
+            gaps.early_rows,
+            read.repeats,
+            read.absent,
+            read.skipped
         )?;
         writeln!(f, "        {}", self.opened.form)?;
         match &read.series[..] {
@@ -63,9 +78,9 @@ impl Outcome<'_> {
             [one] => writeln!(f, "        series {one}"),
             several => writeln!(
                 f,
-                "        the sum of {} series, {} times not in all of them",
+                "        sum of {} series; {} missing from some of them",
                 several.len(),
-                read.partial
+                count(read.partial, "timestamp")
             ),
         }
     }
@@ -74,7 +89,7 @@ impl Outcome<'_> {
         let (comparison, model) = (&self.comparison, &self.comparison.model);
         writeln!(
             f,
-            "played  {} ticks of {} s, spread {}, gaps {}",
+            "replay  {} ticks of {} s, interpolation: {}, gaps: {}",
             comparison.ticks,
             seconds(comparison.interval),
             spread(self.refinement.within),
@@ -82,7 +97,7 @@ impl Outcome<'_> {
         )?;
         writeln!(
             f,
-            "fleet   {} nodes at the peak, service level at {} % use, {} s to start a node, {}\n",
+            "fleet   peak load fills {} nodes, SLO {} % utilization, start-up {} s, {}\n",
             model.peak_nodes,
             model.slo_utilization / 10,
             seconds(model.start_up),
@@ -156,7 +171,7 @@ fn front(f: &mut fmt::Formatter<'_>, sweep: &Sweep) -> fmt::Result {
     let points = &sweep.front_with_flips;
     writeln!(
         f,
-        "\nsweep   {} of {} points, {} on the front of minutes, node-hours and flips",
+        "\nsweep   tried {} of {} combinations; {} on the Pareto front of minutes, node-hours and flips",
         sweep.points.len(),
         sweep.grid_points,
         points.len()

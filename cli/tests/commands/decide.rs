@@ -46,7 +46,7 @@ fn a_decision_is_explained_in_words() {
     assert_eq!(ran.code, Some(0));
     let lines: Vec<_> = ran.stdout.lines().collect();
     assert!(
-        lines[0].starts_with("1.000 s: 1 -> 2 nodes: cpu 91.0 % >= 80.0 %"),
+        lines[0].starts_with("1.000 s: CPU is at 91%, above the 80% limit: adding 1 node"),
         "{lines:?}"
     );
     assert_eq!(
@@ -54,7 +54,7 @@ fn a_decision_is_explained_in_words() {
         1,
         "{lines:?}"
     );
-    assert!(lines.last().unwrap().contains("80.0 %"), "{lines:?}");
+    assert!(lines.last().unwrap().contains("80%"), "{lines:?}");
 }
 
 #[test]
@@ -138,12 +138,12 @@ fn a_line_that_is_no_object_is_told_how_to_become_one() {
     let whole: Value = serde_json::from_str(&busy(1)).unwrap();
     let tall = format!("{whole:#}");
     for (input, line, what) in [
-        (two.as_str(), 1, "each object needs a line of its own"),
-        (&tall, 1, "an object must end on its line"),
+        (two.as_str(), 1, "write one object per line"),
+        (&tall, 1, "write the whole object on one line"),
         (
             "{\"at_micros\": 1}",
             1,
-            "`nodes` is missing, which is `[]` for an empty fleet",
+            "`nodes` is missing (use `[]` for an empty fleet)",
         ),
         ("{\"nodes\": []}", 1, "`at_micros` is missing"),
         (
@@ -259,7 +259,7 @@ fn what_was_measured_is_said_per_resource() {
     assert!(
         samples
             .unwrap()
-            .ends_with("fresh on all of these: cpu; fresh on none: memory, queue"),
+            .ends_with("fresh data on all: cpu; no fresh data: memory, queue"),
         "{}",
         ran.stdout
     );
@@ -283,7 +283,7 @@ fn the_memory_of_a_newer_version_is_used_and_kept() {
     assert!(
         notes
             .iter()
-            .all(|note| note.starts_with("note: ") && note.contains("is not known"))
+            .all(|note| note.starts_with("note: ") && note.contains("is preserved but ignored"))
     );
     let kept: Value = serde_json::from_str(&std::fs::read_to_string(&path).unwrap()).unwrap();
     assert_eq!(
@@ -338,5 +338,5 @@ fn answers_do_not_wait_for_the_end_of_the_input() {
 #[test]
 fn a_policy_must_be_named() {
     refusal(&["decide"]);
-    assert!(refusal(&["decide", "--policy", "none"]).contains("no strategy of that name"));
+    assert!(refusal(&["decide", "--policy", "none"]).contains("no such file or strategy"));
 }

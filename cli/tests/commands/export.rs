@@ -136,7 +136,7 @@ fn one_of_several_autoscalers_is_chosen() {
     );
 
     let scaled = quorate(&["scale", FLASH_DAY, "--policy", &pay, "--json"]);
-    let note = "note: pay: a recording does not have the metric parcels_waiting, ";
+    let note = "note: pay: a replay does not provide the metric parcels_waiting, ";
     assert!(scaled.stderr.contains(note), "{}", scaled.stderr);
 }
 
@@ -155,7 +155,9 @@ fn bad_input_is_refused_with_its_place() {
     let path = file("service.yaml", "kind: Service\n");
     let said = refusal(&["import", &path]);
     assert!(
-        said.contains("service.yaml: line 1, column 1: there is no HorizontalPodAutoscaler"),
+        said.contains(
+            "service.yaml: line 1, column 1: the file contains no HorizontalPodAutoscaler"
+        ),
         "{said}"
     );
     refusal(&["import", "no-such-file.yaml"]);

@@ -28,7 +28,7 @@ fn a_campaign_is_summed_up_the_same_with_any_number_of_threads() {
     assert_eq!(ran.code, Some(0), "{}", ran.stderr);
     assert!(
         ran.stdout
-            .starts_with("seeds      0..2, of which 0..2 are done\n"),
+            .starts_with("seeds      0..2 requested, 0..2 done\n"),
         "{}",
         ran.stdout
     );
@@ -134,7 +134,7 @@ fn a_folder_has_room_for_one_campaign_at_a_time() {
     let lock = fs::File::create(PathBuf::from(&out).join("campaign.lock")).unwrap();
     lock.lock().unwrap();
     let fuzz = ["fuzz", "--seeds", "0..1", "--out", &out];
-    assert!(refusal(&fuzz).contains("another `quorate fuzz` is at work"));
+    assert!(refusal(&fuzz).contains("another `quorate fuzz` is using this folder"));
     drop(lock);
     assert_eq!(quorate(&fuzz).code, Some(0));
 }
@@ -200,7 +200,7 @@ fn what_is_lost_outside_of_the_model_is_no_failure() {
 
 #[test]
 fn bad_options_are_refused() {
-    assert!(refusal(&["fuzz", "--seeds", "5..5"]).contains("there is no seed in 5..5"));
+    assert!(refusal(&["fuzz", "--seeds", "5..5"]).contains("the range 5..5 is empty"));
     assert!(refusal(&["fuzz", "--seeds", "many"]).contains("0..1000"));
     assert!(refusal(&["fuzz", "--mutant", "no such rule"]).contains("mutants"));
     assert!(refusal(&["shrink", "no such scenario"]).contains("no such scenario"));
@@ -210,7 +210,7 @@ fn bad_options_are_refused() {
 fn what_does_not_fail_is_not_shrunk() {
     let ran = quorate(&["shrink", "leader-cut-off"]);
     assert_eq!(ran.code, Some(0), "{}", ran.stderr);
-    assert!(ran.stdout.starts_with("nothing breaks"), "{}", ran.stdout);
+    assert!(ran.stdout.contains("nothing to shrink"), "{}", ran.stdout);
 }
 
 #[cfg(feature = "mutants")]
@@ -251,7 +251,7 @@ fn what_fails_is_written_down_shrunk_and_told() {
     assert_eq!(ran.code, Some(1), "{}", ran.stderr);
     assert!(ran.stdout.contains("   1. "), "{}", ran.stdout);
     assert!(
-        ran.stdout.contains("open in the lab: #v1."),
+        ran.stdout.contains("laboratory's URL: #v1."),
         "{}",
         ran.stdout
     );

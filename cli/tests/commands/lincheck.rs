@@ -21,7 +21,7 @@ fn a_linearizable_history_is_said_to_be_one() {
     assert_eq!(ran.code, Some(0), "{}", ran.stderr);
     assert_eq!(
         ran.stdout,
-        "linearizable\n2 operations on 1 keys, 0 of them of unknown outcome; 1 steps\n"
+        "linearizable\n2 operations on 1 key, 0 with unknown outcome; 1 search step\n"
     );
     let report = json(&["lincheck", &path, "--json"]);
     assert_eq!(report["verdict"], "linearizable");
@@ -69,14 +69,12 @@ fn a_history_with_a_hole_is_refused_with_its_line() {
     let hole = file("hole.jsonl", "{\"client\":7,\"type\":\"ok\"}\n");
     assert_eq!(
         refusal(&["lincheck", &hole]),
-        format!(
-            "error: {hole}: line 1: client 7 gets an answer and has nothing open: a call is missing"
-        )
+        format!("error: {hole}: line 1: client 7 has no open operation; an invocation is missing")
     );
     let cut = file("cut.jsonl", &GOOD[..GOOD.len() - 5]);
     assert!(refusal(&["lincheck", &cut]).ends_with("line 4: the line is cut off"));
     let empty = file("empty.jsonl", "\n\n");
-    assert!(refusal(&["lincheck", &empty]).ends_with("there is no event in this history"));
+    assert!(refusal(&["lincheck", &empty]).ends_with("the history has no events"));
 }
 
 #[test]
@@ -96,7 +94,8 @@ fn too_small_a_budget_decides_nothing() {
     let ran = quorate_with(&["lincheck", "-", "--steps", "1"], BAD);
     assert_eq!(ran.code, Some(2));
     assert!(
-        ran.stdout.starts_with("undecided: 1 steps"),
+        ran.stdout
+            .starts_with("undecided: reached the limit of 1 step on"),
         "{}",
         ran.stdout
     );

@@ -99,7 +99,7 @@ fn an_expected_loss_is_named_with_its_reason() {
     let verdict = verdict.unwrap();
     assert!(verdict.contains("expected loss: "), "{verdict}");
     assert!(
-        verdict.contains("; because the assumption that what a disk reports as synced"),
+        verdict.ends_with("broke the assumption that synced writes survive a crash"),
         "{verdict}"
     );
     let summary = json(&["run", &path, "--json"]);
@@ -117,7 +117,7 @@ fn a_run_without_a_leader_says_so_and_why() {
     let ran = quorate(&["run", &path]);
     assert_eq!(ran.code, Some(0), "{}", ran.stderr);
     let second = ran.stdout.lines().nth(1).unwrap();
-    let words = "warning    there was no leader and nothing was committed for 120.0 s, though clients asked: \
+    let words = "warning    there was no leader and nothing was committed for 120.0 s, while clients waited: \
                  a round trip takes 400 to 600 ms, and `election_timeout` is 300 ms";
     assert_eq!(second, words);
     let outage = &json(&["run", &path, "--json"])["outage"];
@@ -149,7 +149,7 @@ fn a_voter_with_an_empty_disk_is_an_expected_loss_with_a_remedy() {
     assert_eq!(ran.code, Some(0), "{}", ran.stderr);
     assert!(
         ran.stdout
-            .contains("\nremedy     a node that has lost its disk")
+            .contains("\nremedy     do not restart a node that has lost its disk")
     );
     let verdict = &json(&["run", &path, "--json"])["verdict"];
     assert_eq!(verdict["kind"], "expected_loss");
@@ -180,7 +180,7 @@ fn bad_traces_are_refused_with_line_and_column() {
 fn options_that_make_no_sense_are_refused() {
     let unknown = refusal(&["run", "no-such-thing"]);
     assert!(
-        unknown.contains("`quorate scenarios` lists them"),
+        unknown.contains("run `quorate scenarios` for a list"),
         "{unknown}"
     );
     for arguments in [
@@ -212,7 +212,7 @@ fn a_recorded_scenario_asks_for_its_trace() {
     let spec = quorate_replay::load::TraceSpec::of(&trace.unwrap());
     scenario.load = quorate_replay::load::LoadSpec::Trace(spec);
     let path = file("recorded.json", &scenario.to_json());
-    assert!(refusal(&["run", &path]).contains("give it with --load"));
+    assert!(refusal(&["run", &path]).contains("pass the file with --load"));
     assert!(json(&["run", &path, "--load", FLASH_DAY, "--json"])["trace"].is_object());
     let other = file(
         "other.csv",

@@ -33,16 +33,18 @@ spec:
 fn policies_stand_side_by_side() {
     let ran = quorate(&["scale", FLASH_DAY]);
     assert_eq!((ran.code, ran.stderr.as_str()), (Some(0), ""));
-    let lines: Vec<_> = ran.stdout.lines().collect();
+    let (table, legend) = ran.stdout.rsplit_once("\n\n").unwrap();
+    assert!(legend.starts_with("oracle: "), "{legend}");
+    let lines: Vec<_> = table.lines().collect();
     assert_eq!(
         lines[..6],
         [
             "load    flash_day.csv: 288 rows every 300 s from 2025-01-15T00:00:00, hash ecf2020311f276e4",
-            "        0 gaps (0 rows missing), 0 early rows, 0 repeats, 0 absent, 0 bad rows skipped",
-            "        load from column `count` (counts for each 5 min), times from column `period` (time zone: none): \
-             288 rows, one each 5 min, from 2025-01-15T00:00:00",
-            "played  288 ticks of 300 s, spread none, gaps skip",
-            "fleet   40 nodes at the peak, service level at 80 % use, 120 s to start a node, 1 to 100 nodes",
+            "        0 gaps; rows: 0 missing, 0 early, 0 duplicate, 0 without a value, 0 invalid",
+            "        load from column `count` (count per 5 min), times from column `period` (time zone: none): \
+             288 rows, one every 5 min, from 2025-01-15T00:00:00",
+            "replay  288 ticks of 300 s, interpolation: none, gaps: skip",
+            "fleet   peak load fills 40 nodes, SLO 80 % utilization, start-up 120 s, 1 to 100 nodes",
             "",
         ]
     );
@@ -126,14 +128,14 @@ fn bad_rows_end_the_run_or_are_reported() {
     let dirty = file("dirty.csv", DIRTY);
     let said = refusal(&["scale", &dirty]);
     assert!(
-        said.ends_with("dirty.csv: line 5: 1 fields, the first line has 2"),
+        said.ends_with("dirty.csv: line 5: expected 2 fields as on the first line, found 1"),
         "{said}"
     );
     let ran = quorate(&["scale", &dirty, "--keep-going", "--json", "--policy", "hpa"]);
     assert_eq!(ran.code, Some(0));
     assert_eq!(
         ran.stderr,
-        "skipped: line 5: 1 fields, the first line has 2\n\
+        "skipped: line 5: expected 2 fields as on the first line, found 1\n\
          skipped: line 6, column 2 (requests): `many` is not a number\n"
     );
     let value: serde_json::Value = serde_json::from_str(&ran.stdout).unwrap();
@@ -167,7 +169,7 @@ fn prometheus_is_read() {
         {"metric": {"code": "200"}, "values": [[0, "10"], [15, "20"], [30, "30"]]},
         {"metric": {"code": "500"}, "values": [[0, "1"], [15, "NaN"], [30, "3"]]}]}}"#;
     let path = file("answer.json", answer);
-    assert!(refusal(&["scale", &path]).contains("2 series fit"));
+    assert!(refusal(&["scale", &path]).contains("2 series match"));
     assert!(refusal(&["scale", &path, "--series", "code"]).contains("expected LABEL=VALUE"));
     let one = json(&["scale", &path, "--series", "code=200", "--json"]);
     assert_eq!(one["trace"]["series"][0], "{code=\"200\"}");
@@ -191,7 +193,7 @@ fn a_manifest_or_a_file_is_a_policy() {
     assert_eq!(ran.code, Some(0), "{}", ran.stderr);
     assert_eq!(
         ran.stderr,
-        "note: web: metadata.labels: line 3: means nothing to a policy, not kept\n"
+        "note: web: metadata.labels: line 3: ignored: a policy does not use it\n"
     );
     let value: serde_json::Value = serde_json::from_str(&ran.stdout).unwrap();
     let [web, safe] = &value["policies"].as_array().unwrap()[..] else {
@@ -308,7 +310,7 @@ fn what_makes_no_sense_is_refused() {
         "{said}"
     );
     let said = refusal(&["scale", FLASH_DAY, "--interval", "60s"]);
-    assert!(said.contains("say how the counts are spread"), "{said}");
+    assert!(said.contains("choose an interpolation"), "{said}");
     for options in [
         &["--interval", "7m", "--interpolate", "hold"][..],
         &["--interpolate", "spline"],

@@ -11,25 +11,50 @@ use super::policy::{StrategyRecord, StrategyRule};
 use super::{Action, Counterfactual, Fleet, GuardReason, GuardRecord};
 use crate::Micros;
 
-/// What to do with the fleet, and why.
+/// The target size of the fleet, with the reasons for it.
+///
+/// `Display` gives a one-line explanation, and [`Decision::steps`] gives the details. The wording
+/// may change between releases, so programs should read the fields.
+///
+/// ```
+/// use quorate::Micros;
+/// use quorate::autoscale::{Policy, State, decide};
+/// # use quorate::NodeId;
+/// # use quorate::autoscale::{Metric, NodeSample, NodeState, Observation};
+/// # let busy = NodeSample {
+/// #     count: 4,
+/// #     cpu: Metric::Fresh(910),
+/// #     ..NodeSample::unmeasured(NodeId(1), NodeState::Ready)
+/// # };
+/// # let observation = Observation::new(vec![busy])?;
+///
+/// let decision = decide(&Policy::default(), &mut State::new(), &observation, Micros::ZERO);
+/// assert!(decision.target > decision.current);
+/// println!("{decision}");
+/// for step in decision.steps() {
+///     println!("{}: {}", step.name, step.detail);
+/// }
+/// println!("{}", decision.what_would_change_it());
+/// # Ok::<(), Box<dyn core::error::Error>>(())
+/// ```
 #[derive(Clone, Debug, PartialEq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Decision {
     /// When it was made.
     #[cfg_attr(feature = "serde", serde(rename = "at_micros"))]
     pub at: Micros,
-    /// How many nodes were ordered at that time. Without an update or a loss these are the ready, the
-    /// unready and the starting ones.
+    /// The requested size of the fleet at that time. Unless nodes are being replaced or were lost,
+    /// this is the number of ready, unready and starting nodes.
     pub current: u32,
-    /// How many there should be.
+    /// The size that the fleet should have.
     pub target: u32,
     /// The direction from `current` to `target`.
     pub action: Action,
-    /// The rule without which the answer would have been another one.
+    /// The strategy rule or guard that determined the target.
     pub binding: BindingRule,
     /// How the answer came about.
     pub chain: Chain,
-    /// What would have led to another answer; `None` if no single change would.
+    /// A change that would have led to another target; `None` if no single change would.
     pub counterfactual: Option<Counterfactual>,
 }
 

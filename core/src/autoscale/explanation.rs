@@ -12,11 +12,11 @@ use super::fixed::Decimal;
 use super::policy::StrategyRecord;
 use super::policy::threshold::ThresholdRecord;
 use super::words::{Nodes, Span, Step, StepName, join};
-use super::{Action, Change, Counterfactual, Decision, Level, Resource, SampleCount};
+use super::{Action, BindingRule, Change, Counterfactual, Decision, Level, Resource, SampleCount};
 use crate::Micros;
 
 impl Decision {
-    /// The chain from the samples to the answer, one step after the other.
+    /// The steps from the samples to the target, each with a description.
     pub fn steps(&self) -> Vec<Step> {
         let is_guarded = self.chain.guards.binding().is_some();
         let plain = |name, (detail, value)| Step {
@@ -37,43 +37,46 @@ impl Decision {
         steps
     }
 
-    /// A sentence that says what would have led to another answer.
+    /// The counterfactual as a sentence: a change that would have led to another target.
     pub fn what_would_change_it(&self) -> String {
         let Some(Counterfactual { change, target }) = self.counterfactual else {
-            return String::from("No single change of the load or the guards would.");
+            return String::from(
+                "No single change to the load or the guards would alter this decision.",
+            );
         };
+        let nodes = Nodes(u64::from(target));
         let outcome = match Action::between(self.current, target) {
-            Action::None => format!("it stays at {target}"),
-            Action::Out | Action::In => format!("it is {target}"),
+            Action::None => format!("the fleet would stay at {nodes}"),
+            Action::Out | Action::In => format!("the fleet would scale to {nodes}"),
         };
         match change {
             Change::CooldownOver { remaining } => {
-                format!("In {} at the same load {outcome}.", Span(remaining))
+                format!("In {} at the same load, {outcome}.", Span(remaining))
             }
             Change::Later { after } => {
-                format!("In {} at the same load {outcome}.", Span(after))
+                format!("In {} at the same load, {outcome}.", Span(after))
             }
-            Change::Load { permille } => format!("With {} {outcome}.", other_load(permille)),
+            Change::Load { permille } => format!("With {}, {outcome}.", other_load(permille)),
             Change::HighOnesFall => {
                 format!(
-                    "With {} {outcome}.",
+                    "With {}, {outcome}.",
                     self.of_threshold(ThresholdRecord::fallen)
                 )
             }
             Change::Rises { resource, level } => {
                 format!(
-                    "With {} at {} {outcome}.",
+                    "With {} at {}, {outcome}.",
                     resource.quantity(),
                     resource.amount(level)
                 )
             }
             Change::AllLow => {
                 let lowered = self.of_threshold(ThresholdRecord::lowered);
-                format!("With {lowered} on every ready node {outcome}.")
+                format!("With {lowered} on every ready node, {outcome}.")
             }
-            Change::MaxNodes(nodes) => format!("With max_nodes {nodes} {outcome}."),
-            Change::MinNodes(nodes) => format!("With min_nodes {nodes} {outcome}."),
-            Change::Without(guard) => format!("Without {guard} {outcome}."),
+            Change::MaxNodes(nodes) => format!("With max_nodes set to {nodes}, {outcome}."),
+            Change::MinNodes(nodes) => format!("With min_nodes set to {nodes}, {outcome}."),
+            Change::Without(guard) => format!("Without {guard}, {outcome}."),
         }
     }
 
@@ -118,7 +121,7 @@ impl Decision {
             }
         }
         if self.current != fleet.size() {
-            detail.extend(["; ", &self.current.to_string(), " were ordered"]);
+            detail.extend(["; ", &self.current.to_string(), " requested"]);
             return (detail, self.current.to_string());
         }
         let coming = fleet.size().saturating_sub(fleet.ready);
@@ -130,7 +133,7 @@ impl Decision {
         let detail = match self.action {
             Action::Out => format!("add {change}"),
             Action::In => format!("remove {change}"),
-            Action::None => String::from("no action"),
+            Action::None => String::from("no change"),
         };
         (detail, self.target.to_string())
     }
@@ -145,18 +148,38 @@ impl Decision {
 }
 
 impl fmt::Display for Decision {
-    /// One line: `4 -> 6 nodes: cpu 91.0 % >= 80.0 %; bound by the upper threshold of cpu`.
+    /// One line with the measurements, the action and, if it is not obvious, the rule that decided:
+    /// `CPU is at 91%, above the 80% limit: adding 2 nodes (4 to 6).`
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self.action {
-            Action::None => write!(f, "{}", Nodes(u64::from(self.current)))?,
-            Action::Out | Action::In => {
-                write!(f, "{} -> {}", self.current, Nodes(u64::from(self.target)))?;
-            }
+        let mut evidence = self.chain.strategy.evidence();
+        if let Some(first) = evidence.get_mut(..1) {
+            first.make_ascii_uppercase();
         }
-        let evidence = self.chain.strategy.evidence();
-        write!(f, ": {evidence}; bound by {}", self.binding)?;
+        let (current, target) = (self.current, self.target);
+        let change = Nodes(u64::from(current.abs_diff(target)));
+        match self.action {
+            Action::None => write!(f, "{evidence}: keeping {}", Nodes(u64::from(current)))?,
+            Action::Out => write!(f, "{evidence}: adding {change} ({current} to {target})")?,
+            Action::In => write!(f, "{evidence}: removing {change} ({current} to {target})")?,
+        }
+        match self.binding {
+            BindingRule::Guard(guard) => {
+                let proposed = Nodes(u64::from(self.chain.proposed()));
+                let clause = guard.clause();
+                write!(f, ". The strategy proposed {proposed}, but {clause}")?;
+            }
+            BindingRule::Strategy(rule) => match rule.clause() {
+                Some(clause) => write!(f, ", because {clause}")?,
+                None => return f.write_str("."),
+            },
+        }
+        // A countdown belongs only to a rule that holds the fleet back.
+        let is_held = current == target || matches!(self.binding, BindingRule::Guard(_));
         let waits = self.counterfactual.and_then(|other| other.change.waits());
-        waits.map_or(Ok(()), |left| write!(f, " ({} left)", Span(left)))
+        if let Some(left) = waits.filter(|_| is_held) {
+            write!(f, " ({} left)", Span(left))?;
+        }
+        f.write_str(".")
     }
 }
 
@@ -181,9 +204,9 @@ enum Known {
 
 impl Known {
     const WORDS: [(Self, &'static str); 3] = [
-        (Self::Everywhere, "fresh on all of these"),
-        (Self::Partly, "fresh on some"),
-        (Self::Nowhere, "fresh on none"),
+        (Self::Everywhere, "fresh data on all"),
+        (Self::Partly, "fresh data on some"),
+        (Self::Nowhere, "no fresh data"),
     ];
 
     const fn of(level: Level) -> Self {
@@ -199,5 +222,5 @@ impl Known {
 fn other_load(permille: u32) -> String {
     let direction = if permille > 1_000 { "more" } else { "less" };
     let difference = Decimal::new(permille.abs_diff(1_000), 1, 1);
-    format!("{difference} % {direction} load")
+    format!("{difference}% {direction} load")
 }

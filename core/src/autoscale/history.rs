@@ -1,4 +1,4 @@
-//! The latest decisions, so many and no more.
+//! A fixed-size history of recent decisions.
 //!
 //! "Why did it do that last night?" is asked in the morning. A log that grows without end is turned
 //! off in the end, and one last status has been overwritten by then. A ring keeps the latest
@@ -82,7 +82,7 @@ impl History {
 pub enum HistoryError {
     /// It would keep nothing, or more than [`History::MAX_CAPACITY`].
     #[error(
-        "a history of {given} decisions is not between 1 and {}",
+        "the history size is {given}; it must be from 1 to {}",
         History::MAX_CAPACITY
     )]
     Capacity {
@@ -90,7 +90,7 @@ pub enum HistoryError {
         given: usize,
     },
     /// It keeps more decisions than it may, or than there have been.
-    #[error("a history keeps {kept} decisions, more than it can have")]
+    #[error("the history holds {kept} decisions, more than its capacity or total allows")]
     Overfull {
         /// How many it keeps.
         kept: usize,

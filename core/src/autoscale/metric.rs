@@ -13,8 +13,7 @@ use core::fmt;
 
 use crate::Micros;
 use crate::autoscale::checked::checked;
-use crate::autoscale::fixed::Decimal;
-use crate::autoscale::words::words;
+use crate::autoscale::words::{Percent, words};
 
 /// One quantity of one node, as known at the time of the observation.
 ///
@@ -104,13 +103,13 @@ impl Resource {
     /// What a level of this resource measures.
     pub(super) const fn quantity(self) -> &'static str {
         match self {
-            Self::Cpu => "cpu",
+            Self::Cpu => "CPU",
             Self::Memory => "memory",
-            Self::Queue => "queue per node",
+            Self::Queue => "the queue per node",
         }
     }
 
-    /// `value` with the unit of this resource: `91.0 %`, `148`.
+    /// `value` with the unit of this resource: `91%`, `148`.
     pub(super) const fn amount(self, value: i64) -> Amount {
         Amount {
             resource: self,
@@ -135,7 +134,7 @@ pub(super) struct Amount {
 impl fmt::Display for Amount {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.resource {
-            Resource::Cpu | Resource::Memory => write!(f, "{} %", Decimal::new(self.value, 1, 1)),
+            Resource::Cpu | Resource::Memory => Percent(self.value).fmt(f),
             Resource::Queue => write!(f, "{}", self.value),
         }
     }
@@ -199,11 +198,11 @@ checked!(String => MetricName.0, MetricNameError);
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum MetricNameError {
     /// It has no characters.
-    #[error("the name of a metric must not be empty")]
+    #[error("a metric name must not be empty")]
     Empty,
     /// It is longer than [`MetricName::MAX_LENGTH`].
     #[error(
-        "the name of a metric has {length} bytes, at most {} are allowed",
+        "a metric name has {length} bytes; the limit is {}",
         MetricName::MAX_LENGTH
     )]
     TooLong {
@@ -211,10 +210,7 @@ pub enum MetricNameError {
         length: usize,
     },
     /// It has a character that names do not have.
-    #[error(
-        "the name `{name}` of a metric has a character at byte {at} that names must not have: `%` or \
-         a control character"
-    )]
+    #[error("the metric name `{name}` has `%` or a control character at byte {at}")]
     Forbidden {
         /// The text.
         name: String,

@@ -1,30 +1,59 @@
-//! Autoscaling: an observation of a fleet goes in, an explained decision comes out.
+//! Autoscaling: decide how many nodes a fleet needs, and explain why.
 //!
-//! [`decide`] is a pure function of the policy, the state, the observation and the time. The
-//! naive way is a loop that reads a clock and its own process's load, compares, acts and writes
-//! one joined string to a log: such a decision can be neither replayed nor questioned. Here the
-//! time is an argument, the fleet is data, nothing is executed, and the [`Decision`] keeps every
-//! number between the samples and the answer, names the rule that was binding and says what would
-//! have led to another answer.
+//! You describe the fleet in an [`Observation`] and call [`decide`] with a [`Policy`], the
+//! autoscaler's [`State`] and the current time. The resulting [`Decision`] holds the target size,
+//! every intermediate number, the rule that decided, and a change that would have led to another
+//! target. This module reads no clock and calls no cloud API, so you can replay any decision.
+//!
+//! ```
+//! use quorate::autoscale::{
+//!     Executed, Guards, Metric, NodeSample, NodeState, Observation, Policy, State, Strategy,
+//!     Threshold, decide,
+//! };
+//! use quorate::{Micros, NodeId};
+//!
+//! let policy = Policy::new(Strategy::Threshold(Threshold::default()), Guards::default())?;
+//! let mut state = State::new();
+//!
+//! // Four nodes at 91% CPU.
+//! let busy = NodeSample {
+//!     count: 4,
+//!     cpu: Metric::Fresh(910),
+//!     ..NodeSample::unmeasured(NodeId(1), NodeState::Ready)
+//! };
+//! let observation = Observation::new(vec![busy])?;
+//!
+//! let now = Micros::from_secs(60);
+//! let decision = decide(&policy, &mut state, &observation, now);
+//! assert_eq!(
+//!     decision.to_string(),
+//!     "CPU is at 91%, above the 80% limit: adding 2 nodes (4 to 6)."
+//! );
+//!
+//! // Resize the fleet, then report it. This starts the cooldown.
+//! let (from, to) = (decision.current, decision.target);
+//! state.executed(&policy, Executed { at: now, from, to });
+//! # Ok::<(), Box<dyn core::error::Error>>(())
+//! ```
+//!
+//! # Choosing types
+//!
+//! | To | Use |
+//! |---|---|
+//! | choose a scaling algorithm | [`Strategy`]; the default is [`Quorate`](self::quorate::Quorate) |
+//! | limit size, cost or rate of change | [`Guards`], which apply to every strategy |
+//! | make one decision | [`decide`] |
+//! | run a loop with draining, retries and leader changes | [`controller`] |
+//! | keep recent decisions | [`history`] |
 //!
 //! # Units
 //!
-//! Quantities are thousandths in an `i64`: CPU and memory per mille of one node (1,000 = the node
-//! is full), queues in thousandths of a waiting request; times are [`Micros`]. A metric that is
-//! [absent](Metric::Absent), one that is [stale](Metric::Stale) and one that is zero are three
-//! different things. Where a strategy copies a system that computes in IEEE doubles, it does so
-//! too, and only with operations whose result is the same everywhere.
+//! Metrics are integers in thousandths. For CPU and memory, 1,000 is one fully used node. For a
+//! queue, 1,000 is one waiting request. Times are [`Micros`]. An [absent](Metric::Absent) or
+//! [stale](Metric::Stale) metric is not treated as zero.
 //!
-//! # Stages
-//!
-//! | stage | file | what it does |
-//! |---|---|---|
-//! | samples | `observation` | one [`NodeSample`] per node, checked, in order of node |
-//! | classified | `fleet` | counts nodes by state, averages the ready ones |
-//! | sized | `ordered` | tells the nodes that were ordered from those that are there |
-//! | proposed | `policy` | what a [`Strategy`] makes of it |
-//! | guarded | `guard` | what may not happen does not, whatever the strategy says |
-//! | decision | `decision` | the record, in `explanation` its words, in `counterfactual` its "if" |
+//! Strategies that reproduce another autoscaler use floating point where the original does. They
+//! use only operations that give the same result on every platform.
 
 pub mod controller;
 pub mod guard;
@@ -44,6 +73,7 @@ mod metric;
 mod observation;
 mod ordered;
 mod policy;
+mod reasons;
 mod rules;
 #[cfg(feature = "serde")]
 mod saved;
@@ -67,6 +97,7 @@ pub use policy::{
     StrategyRule,
 };
 pub use policy::{hpa, kpa, nomad, quorate, step_scaling, threshold, wpa};
+#[doc(hidden)]
 pub use rules::Rule;
 #[cfg(feature = "serde")]
 pub use saved::{Saved, SavedError};
@@ -76,17 +107,36 @@ pub use words::{Step, StepName};
 use self::counterfactual::Made;
 use crate::Micros;
 
-/// Decides what to do with the fleet seen in `observation` at `now`.
+/// Decides how many nodes the fleet in `observation` should have at time `now`.
 ///
-/// Nothing is executed here. The host that carries a decision out reports it with
-/// [`State::executed`]; only then do cooldowns begin and budgets shrink, so a decision that was
-/// refused, lost or never proposed blocks nothing. `state` remembers when it was last evaluated,
-/// see [`Policy::next_evaluation`].
+/// This function does not resize anything. After you apply a decision, report it with
+/// [`State::executed`]. Cooldowns and budgets count only reported changes, so a decision that you
+/// discard blocks nothing. [`Policy::next_evaluation`] tells you when to call again.
 ///
-/// A clock that goes backwards makes the last action look as if it were now: a cooldown lasts
-/// longer, never shorter. A reading that was taken after `now` is stale.
+/// If the clock goes backwards, a cooldown lasts longer, never shorter. A sample taken after `now`
+/// counts as stale.
 ///
-/// O(n) for n samples, some dozens of times for the counterfactual; [`evaluate`] goes without it.
+/// One evaluation takes O(n) time for n samples. Finding the counterfactual repeats it dozens of
+/// times; use [`evaluate`] if you do not need one.
+///
+/// ```
+/// use quorate::Micros;
+/// use quorate::autoscale::{Action, Policy, State, decide};
+/// # use quorate::NodeId;
+/// # use quorate::autoscale::{Metric, NodeSample, NodeState, Observation};
+/// # let busy = NodeSample {
+/// #     count: 4,
+/// #     cpu: Metric::Fresh(910),
+/// #     ..NodeSample::unmeasured(NodeId(1), NodeState::Ready)
+/// # };
+/// # let observation = Observation::new(vec![busy])?;
+///
+/// // `observation` has four nodes at 91% CPU.
+/// let mut state = State::new();
+/// let decision = decide(&Policy::default(), &mut state, &observation, Micros::ZERO);
+/// assert_eq!(decision.action, Action::Out);
+/// # Ok::<(), Box<dyn core::error::Error>>(())
+/// ```
 pub fn decide(
     policy: &Policy,
     state: &mut State,

@@ -142,12 +142,25 @@ impl NodeSample {
     }
 }
 
-/// All nodes of the fleet at one moment, in order, each once, and what is known of the fleet as a
-/// whole.
+/// A snapshot of the fleet: its nodes, their metrics, and fleet-wide metrics.
 ///
-/// How many nodes were ordered is not always how many there are: a rolling update starts new ones
-/// before the old ones go. [`Observation::with_ordered`] says it, and decisions go by it. Without it
-/// they go by what was reported as carried out.
+/// The requested size can differ from the number of nodes, for example during a rolling update. If
+/// you know it, pass it to [`Observation::with_ordered`]. Otherwise decisions start from the last
+/// size that you reported to [`State::executed`](super::State::executed).
+///
+/// ```
+/// use quorate::NodeId;
+/// use quorate::autoscale::{Metric, NodeSample, NodeState, Observation};
+///
+/// let ready = NodeSample {
+///     cpu: Metric::Fresh(910), // 91%
+///     ..NodeSample::unmeasured(NodeId(1), NodeState::Ready)
+/// };
+/// let starting = NodeSample::unmeasured(NodeId(2), NodeState::Starting);
+/// let observation = Observation::new(vec![ready, starting])?.with_ordered(2)?;
+/// assert_eq!(observation.nodes().len(), 2);
+/// # Ok::<(), Box<dyn core::error::Error>>(())
+/// ```
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(
@@ -345,11 +358,11 @@ pub enum ObservationError {
     #[error("the sample of node {0} has a count of 0; leave it out, or count at least 1")]
     NoNodes(NodeId),
     /// A sample stands for nodes whose ids are larger than there are.
-    #[error("the count of the sample of node {0} leads beyond the largest id")]
+    #[error("the count of the sample of node {0} runs past the largest node ID")]
     BeyondIds(NodeId),
     /// More nodes than [`Observation::MAX_NODES`].
     #[error(
-        "{0} nodes are more than the {most} that an observation may have",
+        "the observation has {0} nodes; the limit is {most}",
         most = Observation::MAX_NODES
     )]
     TooMany(u64),

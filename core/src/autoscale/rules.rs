@@ -5,7 +5,7 @@
 //! `mutants` a policy can be told to break one. Without the feature no rule can be broken,
 //! [`Rules`] is empty, and the questions cost nothing.
 
-/// A rule, named by what holds.
+/// A rule of the autoscaler that a mutant can break, for mutation testing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -13,33 +13,33 @@
 pub enum Rule {
     /// The target lies within the bounds, or no farther from them than the fleet.
     BoundsHold,
-    /// A budget's window slides: nothing is forgiven at the turn of a period.
+    /// A budget's window slides; usage does not reset at fixed times.
     BudgetWindowSlides,
-    /// A budget's share is one of the fleet at the start of its window.
+    /// A percentage budget refers to the fleet size at the start of its window.
     BudgetShareIsOfTheStart,
     /// Only what was carried out is charged to a budget.
     OnlyExecutedIsCharged,
-    /// A fleet that an hour can pay must also be payable when the next begins.
+    /// The fleet must be affordable in the next period as well as the current one.
     CostCoversTheNextPeriod,
-    /// Nodes that drain still cost.
+    /// Draining nodes count toward the cost.
     DrainingNodesCost,
     /// No ceiling asks for fewer than `min_nodes`.
     CostLeavesMinNodes,
     /// A freeze of everything forbids additions too.
     FreezeHoldsBothDirections,
-    /// The nodes that go are taken to be ready ones.
+    /// The ready-share guard assumes that the removed nodes are ready ones.
     ReadyShareAssumesTheWorst,
-    /// A node without values has no fresh ones.
+    /// A node without metrics does not count as fresh.
     AbsentIsNotFresh,
-    /// An idle fleet may read the same for hours.
+    /// Unchanging metrics of an idle fleet do not count as frozen.
     IdleIsNotFrozen,
-    /// A removal pays for the scale-out that may follow it.
+    /// A scale-in reserves flap budget for the scale-out that may follow.
     RemovalPaysForTwoFlaps,
     /// For the guards, time does not go back.
     GuardClockNeverGoesBack,
     /// There is at most one open order.
     OneOrderAtATime,
-    /// Nothing is ordered until the last order shows.
+    /// No new order is issued until the last one is visible in an observation.
     OrdersSettle,
     /// A report on an order of another term, or on another order, changes nothing.
     ReportsAreFenced,
@@ -49,13 +49,13 @@ pub enum Rule {
     LateDrainIsCalledOff,
     /// A scale-out does not wait for a drain.
     ScaleOutOvertakesDrain,
-    /// After a failure the executor is left alone for a while.
+    /// After a failure, the next order is delayed.
     FailuresBackOff,
-    /// A success ends the waiting.
+    /// A success resets the backoff.
     SuccessResetsBackoff,
     /// An order that is open across a restart keeps its id.
     OrdersKeepTheirId,
-    /// An order whose fate is not known is charged.
+    /// An order with an unknown outcome counts against the budgets.
     UnknownFateIsCharged,
     /// A reading that was taken after the decision is not believed.
     ReadingsFromTheFutureAreStale,
@@ -65,15 +65,15 @@ pub enum Rule {
     AllMustBeLowToRemove,
     /// Missing data removes no node.
     MissingDataRemovesNothing,
-    /// Half as many nodes again is rounded up.
+    /// A 50% scale-out is rounded up.
     HalfIsRoundedUp,
     /// A cooldown holds a scale-in after a scale-out.
     CooldownHoldsBothDirections,
-    /// A pod without a sample is not one without load.
+    /// A pod without a sample does not count as idle.
     HpaMissingIsNotZero,
     /// While a metric fails, the others do not shrink the fleet.
     HpaFailedMetricHolds,
-    /// A high recommendation of the last minutes holds the fleet up.
+    /// A recent higher recommendation prevents a scale-in.
     HpaStabilizes,
     /// A restarted autoscaler removes nothing before it has new averages.
     KpaStartsInPanic,
@@ -91,13 +91,13 @@ pub enum Rule {
     StepWarmUpCounts,
     /// No policy is invoked during the cooldown.
     StepCooldownHolds,
-    /// While nodes are silent, none is removed.
+    /// No node is removed while some nodes do not report.
     QuorateSilenceRemovesNothing,
     /// Work that waits is demand, though CPU stops at 100 %.
     QuorateQueueIsDemand,
-    /// Only what was carried out can be regretted.
+    /// Only an executed scale-in can extend the scale-in delay.
     QuorateRegretsWhatWasDone,
-    /// Yesterday is followed only while it was right.
+    /// The seasonal forecast is used only while it has been accurate.
     QuorateSeasonEarnsTrust,
 }
 

@@ -9,7 +9,20 @@ use super::policy::StrategyState;
 use super::{Executed, GuardState, Policy};
 use crate::Micros;
 
-/// The memory of an autoscaler.
+/// The data that an autoscaler keeps between decisions, such as cooldowns and load history.
+///
+/// Keep one `State` per fleet. With the `serde` feature you can save it, so that cooldowns and
+/// budgets survive a restart. Its maximum size depends only on the policy.
+///
+/// ```
+/// use quorate::Micros;
+/// use quorate::autoscale::{Executed, Policy, State};
+///
+/// let mut state = State::new();
+/// let change = Executed { at: Micros::from_secs(60), from: 4, to: 6 };
+/// state.executed(&Policy::default(), change);
+/// assert_eq!(state.last_action(), Some(change));
+/// ```
 #[derive(Clone, Debug, Default, PartialEq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
@@ -29,13 +42,13 @@ pub struct State {
 }
 
 impl State {
-    /// Nothing decided, nothing done.
+    /// The state before the first decision.
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// Notes that a decision of `policy` was carried out, or another order. Cooldowns begin, budgets are
-    /// charged, and so many nodes are ordered.
+    /// Records that the fleet was resized, whether or not `policy` asked for it. This starts
+    /// cooldowns, charges budgets and makes `change.to` the requested size.
     pub fn executed(&mut self, policy: &Policy, change: Executed) {
         self.last_action = Some(change);
         self.ordered = Some(Ordered::exactly(change.to));

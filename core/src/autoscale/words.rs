@@ -2,8 +2,10 @@
 
 use alloc::string::String;
 use alloc::vec::Vec;
+use core::cmp::Ordering;
 use core::fmt;
 
+use super::fixed::Decimal;
 use crate::Micros;
 
 /// `Display` for an enum of which every variant has words of its own.
@@ -121,6 +123,28 @@ impl fmt::Display for Nodes {
             self.0,
             if self.0 == 1 { "node" } else { "nodes" }
         )
+    }
+}
+
+/// Thousandths as a percentage, without a fraction where there is none: `80%`, `39.9%`.
+pub(super) struct Percent(pub(super) i64);
+
+impl fmt::Display for Percent {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if self.0 % 10 == 0 {
+            write!(f, "{}%", self.0 / 10)
+        } else {
+            write!(f, "{}%", Decimal::new(self.0, 1, 1))
+        }
+    }
+}
+
+/// Where `value` lies relative to `limit`.
+pub(super) fn side(value: i64, limit: i64) -> &'static str {
+    match value.cmp(&limit) {
+        Ordering::Less => "below",
+        Ordering::Equal => "exactly at",
+        Ordering::Greater => "above",
     }
 }
 

@@ -1,6 +1,6 @@
 //! Why bytes are refused: what was wrong, and at which byte.
 
-/// Why bytes were refused.
+/// The reason why bytes could not be decoded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum DecodeError {
     /// The input ends too early.
@@ -13,7 +13,7 @@ pub enum DecodeError {
     #[error("the input does not start with the bytes `QR`")]
     NotAFrame,
     /// A frame, but of another kind.
-    #[error("a frame of kind {found}, expected kind {expected}")]
+    #[error("expected a frame of kind {expected}, found kind {found}")]
     WrongKind {
         /// The kind byte found.
         found: u8,
@@ -21,7 +21,7 @@ pub enum DecodeError {
         expected: u8,
     },
     /// A version that this code does not know.
-    #[error("format version {found}; this program reads up to version {newest}")]
+    #[error("unsupported format version {found}; this program reads up to version {newest}")]
     UnknownVersion {
         /// The version found.
         found: u8,
@@ -29,7 +29,7 @@ pub enum DecodeError {
         newest: u8,
     },
     /// The checksum does not fit the bytes.
-    #[error("the checksum does not fit: the input is damaged")]
+    #[error("checksum mismatch: the input is damaged")]
     Checksum,
     /// An integer that is too large or not minimal.
     #[error("the integer at byte {offset} is too large or not in its shortest form")]

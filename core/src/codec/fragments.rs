@@ -44,7 +44,9 @@ pub struct Assembler {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum FragmentError {
     /// Fragments of so few bytes would be mostly heads.
-    #[error("fragments of {fragment_bytes} bytes are too small: {SMALLEST_FRAGMENT} at least")]
+    #[error(
+        "fragments of {fragment_bytes} bytes are too small; the minimum is {SMALLEST_FRAGMENT}"
+    )]
     TooSmall {
         /// The bytes asked for.
         fragment_bytes: usize,
@@ -61,13 +63,13 @@ pub enum FragmentError {
         fragments: u64,
     },
     /// The message is complete already, or was driven out by a newer one.
-    #[error("message {number} is complete, or was given up for another")]
+    #[error("message {number} is already complete, or was dropped for a newer one")]
     Stale {
         /// The number of the fragment's message.
         number: u64,
     },
     /// Fragments of one number do not belong together. All of them were dropped.
-    #[error("the fragments of message {number} do not fit together")]
+    #[error("the fragments of message {number} are inconsistent")]
     Mismatch {
         /// The number.
         number: u64,
@@ -248,7 +250,7 @@ fn read_fragment(bytes: &[u8]) -> Result<(Outline, u64, &[u8]), DecodeError> {
     let offset = reader.offset();
     let piece = reader.varint()?;
     if piece == 0 {
-        return Err(super::Reader::bad_value(offset, "the length of a piece"));
+        return Err(super::Reader::bad_value(offset, "a valid fragment length"));
     }
     let outline = Outline {
         number,
@@ -259,7 +261,10 @@ fn read_fragment(bytes: &[u8]) -> Result<(Outline, u64, &[u8]), DecodeError> {
     let index = reader.varint()?;
     let bytes = reader.bytes()?;
     if outline.piece_len(index) != Some(bytes.len() as u64) {
-        return Err(super::Reader::bad_value(offset, "a piece of the message"));
+        return Err(super::Reader::bad_value(
+            offset,
+            "a fragment of the message",
+        ));
     }
     reader.finish()?;
     Ok((outline, index, bytes))

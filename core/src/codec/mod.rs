@@ -1,18 +1,42 @@
-//! The canonical binary format: little pieces that every encoding is made of.
+//! The binary format of stored data and messages.
 //!
-//! Equal values have equal bytes: integers are minimal LEB128 varints, collections are sorted,
-//! nothing is optional without a tag. Everything that leaves a process is put into a *frame*:
+//! To save or send a built-in type, call its own `encode` method, such as
+//! [`Replicated::encode`](crate::crdt::Replicated::encode). Use this module to encode your own data in the same
+//! format, or to split and authenticate messages.
+//!
+//! The format is canonical: equal values have equal bytes. Integers are minimal LEB128 varints, collections are
+//! sorted, and optional values have a tag. Each encoded value is wrapped in a *frame*:
 //!
 //! ```text
-//! 'Q' 'R'  kind  version  body …  low 32 bits of the XXH3 of all before, little endian
+//! 'Q' 'R'  kind  version  body …  checksum (low 32 bits of the XXH3 of all preceding bytes, little-endian)
 //! ```
 //!
-//! Input from outside is hostile until decoded. A [`Reader`] never allocates more than the bytes
-//! that are there can justify, refuses integers that are not minimal, and says at which byte it
-//! stopped. What is larger than a link takes at once travels as [`Fragments`].
+//! Write a frame with [`frame`] and read it with [`unframe`]:
 //!
-//! Programs that send frames in pieces or sealed use [`Fragments`] and, with the feature `hmac`, the seals; a
-//! [`Sink`] is for types that are encoded within others.
+//! ```
+//! use quorate::codec::{self, DecodeError, Kind};
+//!
+//! let mut bytes = codec::frame(Kind::Command, |body| {
+//!     codec::put_bytes(body, b"volume");
+//!     codec::put_varint(body, 7);
+//! });
+//!
+//! let mut reader = codec::unframe(Kind::Command, &bytes)?;
+//! assert_eq!(reader.bytes()?, b"volume");
+//! assert_eq!(reader.varint()?, 7);
+//! reader.finish()?;
+//!
+//! // The checksum detects damage.
+//! bytes[5] ^= 1;
+//! assert_eq!(codec::unframe(Kind::Command, &bytes).err(), Some(DecodeError::Checksum));
+//! # Ok::<(), Box<dyn std::error::Error>>(())
+//! ```
+//!
+//! A [`Reader`] is safe to use on untrusted input. It checks counts against the remaining input before you allocate,
+//! rejects integers that are not minimal, and reports the offset of each error.
+//!
+//! [`Fragments`] splits a message that is too large for its transport, and an [`Assembler`] joins the pieces. With
+//! the feature `hmac`, the module `seal` authenticates messages.
 
 mod compact;
 mod error;
@@ -32,7 +56,7 @@ pub use fragments::{Assembler, FragmentError, Fragments, Limits};
 pub use reader::Reader;
 pub use sink::{Count, Sink, put_bytes, put_varint};
 
-/// What a frame contains.
+/// The type of a frame's contents.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(u8)]
 pub enum Kind {
@@ -71,7 +95,7 @@ pub enum Kind {
 }
 
 impl Kind {
-    /// The version that is written. Older ones are read where they were ever released.
+    /// Returns the format version that is written. Decoders also read every older version that was released.
     pub const fn version(self) -> u8 {
         match self {
             Self::Image => 3,
@@ -103,21 +127,21 @@ pub(crate) fn hash(bytes: &[u8]) -> u64 {
     xxh3_64_with_seed(bytes, 0)
 }
 
-/// Puts a frame around a body.
+/// Returns a frame whose body is written by `write_body`. See the [module](self) for an example.
 pub fn frame(kind: Kind, write_body: impl FnOnce(&mut Vec<u8>)) -> Vec<u8> {
     frame_after(0, kind, write_body).0
 }
 
 /// Puts a frame around a body that can be read only by a receiver that has what came before it, of
 /// which `seed` is the hash. Also returns the hash of the whole frame, for the next one.
+#[doc(hidden)]
 pub fn frame_after(seed: u64, kind: Kind, write_body: impl FnOnce(&mut Vec<u8>)) -> (Vec<u8>, u64) {
     let mut bytes = Vec::with_capacity(SMALL_FRAME);
     let hash = add_frame(&mut bytes, seed, kind, write_body);
     (bytes, hash)
 }
 
-/// Adds a frame to bytes that may hold others already. A buffer that is used again and again costs
-/// no allocation.
+/// Appends a frame to `bytes`. Reuse the buffer to avoid allocations.
 pub fn frame_into(bytes: &mut Vec<u8>, kind: Kind, write_body: impl FnOnce(&mut Vec<u8>)) {
     add_frame(bytes, 0, kind, write_body);
 }
@@ -137,7 +161,9 @@ fn add_frame(
     hash
 }
 
-/// Checks a frame of the current version and returns a reader of its body.
+/// Checks the kind, version and checksum of a frame, and returns a reader for its body.
+///
+/// Accepts only the current [version](Kind::version).
 pub fn unframe(kind: Kind, bytes: &[u8]) -> Result<Reader<'_>, DecodeError> {
     let frame = Frame::open(kind, bytes)?;
     if frame.version != kind.version() {
@@ -148,6 +174,7 @@ pub fn unframe(kind: Kind, bytes: &[u8]) -> Result<Reader<'_>, DecodeError> {
 
 /// Checks a frame of this version or an older one, and returns its version and a reader of its
 /// body.
+#[doc(hidden)]
 pub fn unframe_any(kind: Kind, bytes: &[u8]) -> Result<(u8, Reader<'_>), DecodeError> {
     let frame = Frame::open(kind, bytes)?;
     Ok((frame.version, frame.verify(0)?.0))
@@ -155,6 +182,7 @@ pub fn unframe_any(kind: Kind, bytes: &[u8]) -> Result<(u8, Reader<'_>), DecodeE
 
 /// Bytes with the head of a frame. Its checksum still has to be verified.
 #[derive(Clone, Debug)]
+#[doc(hidden)]
 pub struct Frame<'a> {
     version: u8,
     content: &'a [u8],

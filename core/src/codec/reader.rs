@@ -2,7 +2,20 @@
 
 use super::DecodeError;
 
-/// Reads the body of a frame from front to back.
+/// Reads values from a byte slice, usually the body of a frame.
+///
+/// ```
+/// use quorate::codec::{Reader, put_varint};
+///
+/// let mut bytes = Vec::new();
+/// put_varint(&mut bytes, 300);
+/// assert_eq!(bytes, [0xac, 0x02]);
+///
+/// let mut reader = Reader::new(&bytes);
+/// assert_eq!(reader.varint()?, 300);
+/// reader.finish()?;
+/// # Ok::<(), Box<dyn std::error::Error>>(())
+/// ```
 #[derive(Clone, Debug)]
 pub struct Reader<'a> {
     /// What the frame covers, its head included: offsets count from the first byte of the frame.
@@ -11,22 +24,22 @@ pub struct Reader<'a> {
 }
 
 impl<'a> Reader<'a> {
-    /// Reads bytes that have no frame of their own, as a payload within one has not.
+    /// Creates a reader for bytes without a frame. For a frame, use [`unframe`](super::unframe).
     pub fn new(bytes: &'a [u8]) -> Self {
         Self { bytes, offset: 0 }
     }
 
-    /// Where the next byte is.
+    /// Returns the offset of the next byte.
     pub fn offset(&self) -> usize {
         self.offset
     }
 
-    /// The next byte.
+    /// Reads one byte.
     pub fn byte(&mut self) -> Result<u8, DecodeError> {
         Ok(self.take(1)?[0])
     }
 
-    /// The next integer.
+    /// Reads an unsigned LEB128 integer.
     pub fn varint(&mut self) -> Result<u64, DecodeError> {
         match self.bytes.get(self.offset) {
             Some(&byte) if byte < 0x80 => {
@@ -58,7 +71,7 @@ impl<'a> Reader<'a> {
         Err(DecodeError::BadInteger { offset: start })
     }
 
-    /// The next length-prefixed bytes.
+    /// Reads a length-prefixed byte string.
     pub fn bytes(&mut self) -> Result<&'a [u8], DecodeError> {
         let start = self.offset;
         let len = usize::try_from(self.varint()?)
@@ -85,7 +98,7 @@ impl<'a> Reader<'a> {
         Ok(count)
     }
 
-    /// The next `len` bytes.
+    /// Reads `len` bytes.
     pub fn take(&mut self, len: usize) -> Result<&'a [u8], DecodeError> {
         let rest = &self.bytes[self.offset..];
         if len > rest.len() {
@@ -97,12 +110,12 @@ impl<'a> Reader<'a> {
         Ok(&rest[..len])
     }
 
-    /// The bytes that are left. None of them is taken.
+    /// Returns the remaining bytes without consuming them.
     pub fn ahead(&self) -> &'a [u8] {
         &self.bytes[self.offset..]
     }
 
-    /// How many bytes are left.
+    /// Returns the number of remaining bytes.
     pub fn rest(&self) -> usize {
         self.bytes.len() - self.offset
     }

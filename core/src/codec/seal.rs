@@ -1,9 +1,8 @@
-//! Messages that only those who know a secret can make.
+//! Message authentication with a shared secret.
 //!
-//! A checksum finds accidents; a program that changes bytes on purpose computes a new one. A sealed message
-//! ends in an HMAC-SHA256 over all before it, which is checked, in constant time, before anything is
-//! parsed. It proves who made a message and not when: an old one is as good as a new one, which does no
-//! harm to state that only ever joins.
+//! A frame's checksum detects accidental damage, but not forgery. A sealed message ends with an HMAC-SHA256 of all
+//! preceding bytes, which is checked in constant time before anything is parsed. A seal does not prevent replay.
+//! Replaying a CRDT update is harmless, because merging it again has no effect.
 
 use alloc::vec::Vec;
 
@@ -17,16 +16,16 @@ pub const MAC_BYTES: usize = 32;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum SealError {
     /// The secret has no bytes.
-    #[error("the secret has no bytes")]
+    #[error("the secret is empty")]
     EmptySecret,
     /// The message is shorter than a code.
-    #[error("{bytes} bytes are too few to end in an authentication code")]
+    #[error("a message of {bytes} bytes is too short to hold an authentication code")]
     Missing {
         /// Its bytes.
         bytes: usize,
     },
     /// The code does not fit the message: another secret, or changed on its way.
-    #[error("the authentication code does not fit the message")]
+    #[error("the authentication code does not match; check that both sides use the same secret")]
     Wrong,
 }
 

@@ -2,7 +2,7 @@
 
 use alloc::vec::Vec;
 
-/// Where encoded bytes go: into memory, or nowhere but into a count.
+/// A destination for encoded bytes: a `Vec<u8>`, or a [`Count`] that only measures them.
 pub trait Sink {
     /// Takes bytes.
     fn put(&mut self, bytes: &[u8]);
@@ -25,7 +25,7 @@ impl Sink for Count {
     }
 }
 
-/// Writes an unsigned integer in as few bytes as it needs: seven bits each, low ones first.
+/// Writes an unsigned integer as a minimal LEB128 varint.
 #[inline]
 pub fn put_varint(sink: &mut impl Sink, mut value: u64) {
     loop {
@@ -38,7 +38,7 @@ pub fn put_varint(sink: &mut impl Sink, mut value: u64) {
     }
 }
 
-/// Writes a length and the bytes.
+/// Writes a length-prefixed byte string.
 pub fn put_bytes(sink: &mut impl Sink, bytes: &[u8]) {
     put_varint(sink, bytes.len() as u64);
     sink.put(bytes);

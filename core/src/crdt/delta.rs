@@ -87,7 +87,7 @@ pub struct FullState {
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ApplyError {
     /// It builds on events that were not seen here. Ask again from `have`.
-    #[error("the delta builds on {since}, but only {have} was seen here")]
+    #[error("the delta depends on {since}, but this replica has only {have}; sync again")]
     Gap {
         /// What it builds on.
         since: VersionVector,
@@ -95,7 +95,7 @@ pub enum ApplyError {
         have: VersionVector,
     },
     /// It was made under another membership table.
-    #[error("the message is of epoch {theirs}, this replica is in epoch {ours}")]
+    #[error("the message is from epoch {theirs}, but this replica is in epoch {ours}")]
     WrongEpoch {
         /// The table it was made under.
         theirs: Epoch,
@@ -103,13 +103,13 @@ pub enum ApplyError {
         ours: Epoch,
     },
     /// The sender is not active in the membership table.
-    #[error("{sender} does not take part in this epoch")]
+    #[error("{sender} is not an active member in this epoch")]
     NotActive {
         /// The sender.
         sender: ReplicaId,
     },
     /// This replica was retired and waits to be readmitted. Until then it joins nothing.
-    #[error("retired in epoch {since}: only a readmission can be joined")]
+    #[error("this replica was retired in epoch {since}; readmit it first")]
     Joining {
         /// The table that it found itself retired in.
         since: Epoch,
@@ -117,8 +117,8 @@ pub enum ApplyError {
     /// It claims events of this very replica that it never made: another program uses its id, or
     /// its state was rolled back. Local events are refused from now on.
     #[error(
-        "the message claims {claimed} events of {replica}, which made {made}: its id is used \
-         twice or its state was rolled back"
+        "the message has {claimed} events from {replica}, which made only {made}: its ID was \
+         reused or its state was rolled back"
     )]
     OwnEventsAhead {
         /// The replica.
@@ -129,13 +129,13 @@ pub enum ApplyError {
         made: u64,
     },
     /// A listed event lies outside of what the message says it covers.
-    #[error("{dot} lies outside of the context of the message")]
+    #[error("{dot} is outside the message's version vector")]
     OutsideContext {
         /// The event.
         dot: Dot,
     },
     /// Counters start at one.
-    #[error("event zero of {replica} does not exist")]
+    #[error("{replica} has an event with counter 0")]
     ZeroCounter {
         /// The replica it was claimed of.
         replica: ReplicaId,
@@ -147,7 +147,7 @@ pub enum ApplyError {
         dot: Dot,
     },
     /// A record that kills nothing.
-    #[error("the record {dot} kills nothing")]
+    #[error("the tombstone {dot} removes nothing")]
     EmptyRecord {
         /// The record.
         dot: Dot,
@@ -157,13 +157,13 @@ pub enum ApplyError {
     CrossedBounds,
     /// It counts events of a replica that its table has no entry for: one that was closed, or that
     /// was never admitted.
-    #[error("the membership table has no entry for {replica} to count in")]
+    #[error("{replica} is unknown or closed in the membership table")]
     NotOpen {
         /// The replica.
         replica: ReplicaId,
     },
     /// It lists an event as live that a record in it kills.
-    #[error("{dot} is listed both as live and as killed")]
+    #[error("{dot} is listed as both live and removed")]
     KilledLive {
         /// The event.
         dot: Dot,

@@ -7,21 +7,32 @@ use crate::NodeId;
 /// Random incarnations lie below: so many fit into four bytes of a varint.
 const FRESH: u64 = 1 << 28;
 
-/// One life of a replica: a node and an incarnation.
+/// The ID under which a replica writes: a node and an incarnation.
 ///
-/// Unique for ever. A node that lost events it had already shown to others must not go on under
-/// the same id, or two different events would carry one dot; it takes the next incarnation.
+/// Two replicas must never write under the same ID, or different events get the same [`Dot`]. A node that may have
+/// lost events that it already sent, for example in a crash, must also take a new ID. The simplest safe choice is to
+/// call [`fresh`](Self::fresh) each time your program starts.
+///
+/// ```
+/// use quorate::NodeId;
+/// use quorate::crdt::ReplicaId;
+///
+/// let first = ReplicaId::first(NodeId(3));
+/// let restarted = ReplicaId { incarnation: 1, ..first };
+/// assert_eq!(first.to_string(), "n3");
+/// assert_eq!(restarted.to_string(), "n3~1");
+/// ```
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct ReplicaId {
-    /// The node it runs on.
+    /// The node that the replica runs on.
     pub node: NodeId,
-    /// Which life of it; zero is the first.
+    /// Distinguishes the replicas of one node. The first is zero.
     pub incarnation: u64,
 }
 
 impl ReplicaId {
-    /// The first incarnation on a node.
+    /// Returns the ID with incarnation zero.
     pub const fn first(node: NodeId) -> Self {
         Self {
             node,
@@ -29,27 +40,26 @@ impl ReplicaId {
         }
     }
 
-    /// A life of a node that needs no count of the lives before: its incarnation is one of 2^28 - 1.
+    /// Returns an ID with a random incarnation, one of 2^28 - 1 values.
     ///
-    /// `random` is what the host's random source gives, a new draw for every id. Short ids make short
-    /// version vectors: every session that ever wrote stays in them. A session that loaded a state draws
-    /// again where [`load`](super::OrSet::load) says that the id is used, so only sessions of one node
-    /// that wrote before they heard of each other can clash:
+    /// Pass new random bytes for every ID. The range is small because every ID that ever wrote stays in the version
+    /// vector. If [`load`](super::OrSet::load) reports that the ID is in use, generate another. A collision is then
+    /// possible only between sessions of one node that write before they have synced with each other:
     ///
-    /// | such sessions | a clash among them |
+    /// | Such sessions | Probability of a collision |
     /// |---|---|
     /// | 10 | 1 in 6,000,000 |
     /// | 100 | 1 in 54,000 |
     /// | 1,000 | 1 in 540 |
     /// | 10,000 | 1 in 6 |
     ///
-    /// A [`Greeting`](super::Greeting) notices one.
+    /// Syncing with a [`Greeting`](super::Greeting) detects a collision.
     ///
     /// ```
     /// use quorate::NodeId;
     /// use quorate::crdt::ReplicaId;
     ///
-    /// let random = 0x1234_5678_9abc_def0_u64.to_le_bytes(); // of getrandom, say
+    /// let random = 0x1234_5678_9abc_def0_u64.to_le_bytes(); // Use `getrandom` in a real program.
     /// let session = ReplicaId::fresh(NodeId(7), random);
     /// assert_eq!(session.to_string(), "n7~180150000");
     /// ```
@@ -74,15 +84,15 @@ impl fmt::Display for ReplicaId {
     }
 }
 
-/// The name of one event: who made it, and the how-manieth of that replica it is.
+/// The ID of an event: its replica and a sequence number.
 ///
-/// Ordered by replica, then counter, so that the events of one replica are a contiguous range.
+/// Dots are ordered by replica, then by counter, so the events of one replica form a contiguous range.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Dot {
-    /// Who made it.
+    /// The replica that made the event.
     pub replica: ReplicaId,
-    /// From 1, without gaps.
+    /// The sequence number. It starts at 1 and has no gaps.
     pub counter: u64,
 }
 

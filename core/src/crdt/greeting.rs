@@ -50,7 +50,7 @@ pub struct Answer {
     pub follows: Vec<Option<Micros>>,
 }
 
-/// What a replica lacks: the difference, or everything if the journal no longer has that.
+/// An update: either a delta or a full state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum News {
     /// What is new.
@@ -66,7 +66,7 @@ pub enum AnswerError {
     /// Two different events have one name: two programs used one replica id.
     /// [`Replicated::reconcile`](super::Replicated::reconcile) goes on from there.
     #[error(
-        "{}: two programs used one replica id; reconcile with everything the other has",
+        "{}: two programs used the same replica ID; reconcile with the other side's full state",
         clash(*.dot)
     )]
     Clash {
@@ -90,7 +90,7 @@ pub enum ReconcileError {
     Id(#[from] StoreError),
     /// A counter has two rows of one name, and it is not known any more what both of them started from.
     #[error(
-        "{replica} counted {} here and {} there, and what both started from is not known any more",
+        "cannot reconcile: {replica} counted {} here and {} there, from an unknown common value",
         sum(*.here), sum(*.there)
     )]
     Rows {
@@ -157,7 +157,7 @@ pub(super) fn joints<'a>(
 /// What is different where two events have one name.
 fn clash(dot: Option<Dot>) -> String {
     match dot {
-        Some(dot) => format!("{dot} is another event there than here"),
+        Some(dot) => format!("{dot} identifies two different events"),
         None => "equal versions with different contents".into(),
     }
 }

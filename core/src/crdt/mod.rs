@@ -1,47 +1,80 @@
-//! Conflict-free replicated data types over one store of events.
+//! Conflict-free replicated data types (CRDTs): documents, sets, counters, registers and maps.
 //!
-//! # The idea
+//! Each copy of a value is a *replica*. You can edit any replica without coordination. Replicas that have received
+//! the same edits hold the same value, whatever the order of delivery.
 //!
-//! Every mutation that changes something is an [`Event`] with a [`Dot`] of its own: the replica
-//! that made it and a counter that has no gaps. An event names exactly the dots it *kills*: what
-//! was live under its path when it was made. The state is then a function of the set of events a
-//! replica has seen,
+//! ```
+//! use quorate::crdt::{OrSet, PruneOptions, ReplicaId, Replicated};
+//! use quorate::{Micros, NodeId};
 //!
-//! ```text
-//! live(C) = { x in C : x has a payload, and no k in C has x among its kills }        (F)
+//! let mut phone = OrSet::<String>::new(ReplicaId::first(NodeId(1)));
+//! let mut laptop = OrSet::<String>::new(ReplicaId::first(NodeId(2)));
+//! phone.add(Micros(1), "milk")?;
+//! laptop.merge(&phone)?;
+//! laptop.remove(Micros(2), "milk")?;
+//!
+//! // Prune the tombstone. The phone still has the element, but cannot bring it back.
+//! laptop.prune(Micros(3), &PruneOptions { max_tombstones: 0, ..PruneOptions::default() });
+//! laptop.merge(&phone)?;
+//! phone.merge(&laptop)?;
+//! assert!(laptop.is_empty() && phone.is_empty());
+//! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!
-//! and the set of events seen is a prefix per replica, so a plain [`VersionVector`] says which
-//! set it is. Equal contexts mean equal states; a join is a union of contexts.
+//! # Choosing a type
 //!
-//! # Why the naive way fails
+//! Use a document unless you have a reason not to.
 //!
-//! The classic observed-remove set keeps removed tags for ever, or prunes them by age and brings
-//! removed elements back to life as soon as a replica returns that was away for longer. Here a
-//! removal's record in the journal exists only to make deltas small. Correctness rests on the
-//! version vector, which is never pruned, so pruning the journal can change nothing but who has
-//! to be sent a full state: see [`Store::prune`].
+//! | Type | Level | Purpose |
+//! |---|---|---|
+//! | [`SyncedDoc`](sync::SyncedDoc) | Recommended | A document with sync, presence, undo, pruning and storage |
+//! | [`Doc`](doc::Doc) | Recommended | Nested maps, lists, sets, counters and flags that hold JSON values |
+//! | [`OrSet`] | Low-level | One add-wins set |
+//! | [`GCounter`], [`PnCounter`] | Low-level | One counter |
+//! | [`LwwRegister`], [`MvRegister`], [`EwFlag`] | Low-level | One value or flag |
+//! | [`OrMap`] | Low-level | Nested maps with typed keys, without lists |
+//! | [`Keyspace`](keyspace::Keyspace) | Low-level | Many named values, with tags and queries |
+//! | [`Replica`] | Low-level | Replicates a keyspace in a cluster whose membership can change |
+//! | [`seed`] | Legacy | The classic OR-Set and its JSON format, for importing old data |
 //!
-//! # The rooms
+//! `Doc`, the set, the counters, the registers, the flag and `OrMap` implement [`Replicated`], which merges, encodes
+//! and prunes them.
 //!
-//! - [`Dot`], [`ReplicaId`], [`VersionVector`], [`Path`], [`Event`]: the vocabulary.
-//! - [`Store`]: the state, with local events, deltas, full states and pruning.
-//! - [`OrSet`], [`OrMap`], [`GCounter`], [`PnCounter`], [`LwwRegister`], [`MvRegister`], [`EwFlag`]:
-//!   types that a program uses; thin views over a store. What they share is [`Replicated`] and
-//!   [`Layout`]; a [`HybridClock`] stamps what the last writer wins.
-//! - [`Greeting`], [`Answer`]: an exchange that notices where two programs used one replica id.
-//! - [`doc`]: documents of maps, lists, sets and counters within each other, with JSON in them.
-//! - [`sync`]: what an application needs around a document: the sync protocol, presence, undo and storage.
-//! - [`keyspace`]: named values of all types, and tags on them, over one store.
-//! - [`Replica`]: a store that takes part in a cluster: one door, numbered persists, messages
-//!   that leave only when what they cover is durable. [`ChangeLog`] keeps its disk in one file,
-//!   [`Alarm`] is what it cannot mend.
-//! - [`Rule`]: what all of them rest on, and what a test may break.
-//! - [`Table`], [`Entry`], [`Acks`], [`PruneCertificate`]: who takes part, as a function of a log;
-//!   what every replica is known to hold, and what may be forgotten therefore.
+//! # Events and version vectors
 //!
-//! Theory: Almeida, Shoker, Baquero, *Delta state replicated data types* (2018); Bieniusa et
-//! al., *An optimized conflict-free replicated set* (2012).
+//! Every edit that changes something is an [`Event`]. Its ID is a [`Dot`]: the [`ReplicaId`] of its author and a
+//! counter without gaps. An event lists the dots that it supersedes (its [`Kills`]), which are those that were live
+//! under its [`Path`] when it was made. The state is therefore a function of the set `C` of events that a replica
+//! has seen:
+//!
+//! ```text
+//! live(C) = { x in C : x has a payload, and no event in C supersedes x }        (F)
+//! ```
+//!
+//! A replica always has a prefix of each author's events, so a [`VersionVector`] describes `C` exactly. Equal
+//! version vectors mean equal states, and a merge is a union of events. Every type above, except the legacy set,
+//! keeps its events in a [`Store`].
+//!
+//! # Tombstones
+//!
+//! The classic OR-Set keeps tombstones forever, or prunes them by age and lets a replica that was offline for longer
+//! bring removed elements back. Here tombstones only keep deltas small. Correctness depends on the version vector,
+//! which is never pruned. A replica that needs a pruned tombstone receives the full state instead of a delta. See
+//! [`Store::prune`].
+//!
+//! # Supporting types
+//!
+//! - [`Greeting`] and [`Answer`] are a sync request and its response. They detect a replica ID that was used twice.
+//! - [`HybridClock`] supplies the timestamps for last-writer-wins values.
+//! - [`ChangeLog`] stores a [`Replica`] in one file, and an [`Alarm`] reports a problem that needs an operator.
+//! - [`Table`] and [`Entry`] describe cluster membership. [`Acks`] and [`PruneCertificate`] record which events
+//!   every member has.
+//! - [`Rule`] lists the correctness rules that tests can disable.
+//!
+//! # References
+//!
+//! Almeida, Shoker and Baquero, *Delta state replicated data types* (2018). Bieniusa et al., *An optimized
+//! conflict-free replicated set* (2012).
 
 pub mod doc;
 pub mod keyspace;

@@ -32,7 +32,7 @@ pub struct PathRef<'a>(&'a [u8]);
 
 /// Bytes that are not a path.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("the path segment at byte {offset} is not terminated or wrongly escaped")]
+#[error("the path segment at byte {offset} is unterminated or badly escaped")]
 pub struct PathError {
     /// Where the last segment that does not end starts.
     pub offset: usize,

@@ -9,40 +9,61 @@ use super::{
 };
 use crate::Micros;
 
-/// A type whose state is a [`Store`]: how it is sent, joined, pruned and written down.
+/// Merging, syncing, pruning and encoding, for every CRDT that is built on a [`Store`].
 ///
-/// Its own methods say what may be done to it; none of them needs to know how events travel, and
-/// nothing here needs to know what they mean. All that is asked of what comes in is whether it can
-/// be of the type, which its [`Layout`] says: a counter's message that went to a set would otherwise
-/// be joined as it is, by a set that never shows it and cannot be read again once it was saved.
+/// Incoming events are checked against the type's [`Layout`]. For example, a set rejects a counter's delta.
 ///
-/// # After a restart
+/// ```
+/// use quorate::crdt::{Answer, Greeting, OrSet, ReplicaId, Replicated};
+/// use quorate::{Micros, NodeId};
 ///
-/// Two events must never get one name. So a saved state is read under an id that was never used: every
-/// type has `load(bytes, replica)` for that, and [`ReplicaId::fresh`] makes such an id. `decode(bytes)`
-/// goes on under the old id. That is right only if nothing else goes on from that state, and if every
-/// event was durable before a delta or a state that covers it was handed out;
-/// [`Replica`](super::Replica) keeps that order for you.
+/// let mut server = OrSet::<String>::new(ReplicaId::first(NodeId(1)));
+/// let mut client = OrSet::<String>::new(ReplicaId::first(NodeId(2)));
+/// server.add(Micros(1), "milk")?;
 ///
-/// # Exchange
+/// // Sync: the client sends a request, and the server responds with what the client lacks.
+/// let request = client.greeting().encode();
+/// if let Some(answer) = server.answer(&Greeting::decode(&request)?) {
+///     let response = answer.encode();
+///     client.accept(&Answer::decode(&response)?)?;
+/// }
 ///
-/// [`greeting`](Self::greeting), [`answer`](Self::answer) and [`accept`](Self::accept) notice where two
-/// programs used one id; [`context`](Self::context), [`delta_since`](Self::delta_since) and
-/// [`apply`](Self::apply) do not: equal vectors say that equally many events were seen, not the same ones.
+/// // Save, then load under a new replica ID.
+/// let saved = client.encode();
+/// let random = [7; 8]; // Use `getrandom` in a real program.
+/// let client = OrSet::<String>::load(&saved, ReplicaId::fresh(NodeId(2), random))?;
+/// assert!(client.contains("milk"));
+/// # Ok::<(), Box<dyn std::error::Error>>(())
+/// ```
+///
+/// # Loading a saved state
+///
+/// Two events must never get the same ID. Open a saved state with the type's `load(bytes, replica)` and an unused ID
+/// from [`ReplicaId::fresh`].
+///
+/// `decode(bytes)` keeps the saved ID. That is safe only if no other program continues from the same state, and if
+/// every event was durable before you sent it to another replica. [`Replica`](super::Replica) enforces that order
+/// for you.
+///
+/// # Syncing
+///
+/// Prefer [`greeting`](Self::greeting), [`answer`](Self::answer) and [`accept`](Self::accept), which detect a
+/// replica ID that was used twice. [`context`](Self::context), [`delta_since`](Self::delta_since) and
+/// [`apply`](Self::apply) cannot detect it, because a version vector only counts events.
 pub trait Replicated: Layout {
-    /// The events underneath.
+    /// Returns the underlying event store.
     fn store(&self) -> &Store;
 
-    /// The events underneath. Making events through it is up to the type: what its [`Layout`] does
-    /// not have is refused wherever it arrives.
+    /// Returns the underlying event store for writing. Other replicas reject events that do not match the type's
+    /// [`Layout`].
     fn store_mut(&mut self) -> &mut Store;
 
-    /// What to greet another replica with.
+    /// Creates a sync request, which describes what this replica has seen.
     fn greeting(&self) -> Greeting {
         self.store().greeting()
     }
 
-    /// What the replica lacks that greets with this; `None` if there is nothing to tell it.
+    /// Creates the response to a sync request, or `None` if there is nothing to send.
     fn answer(&mut self, greeting: &Greeting) -> Option<Answer> {
         if self.store().is_told_by(greeting) {
             self.confirmed();
@@ -50,7 +71,7 @@ pub trait Replicated: Layout {
         self.store().answer(greeting)
     }
 
-    /// The bytes of such an answer, which take half as long to make as the answer and then its bytes.
+    /// Creates an encoded sync response, in about half the time of [`answer`](Self::answer) followed by encoding.
     fn answer_bytes(&mut self, greeting: &Greeting) -> Option<NewsBytes> {
         if self.store().is_told_by(greeting) {
             self.confirmed();
@@ -58,8 +79,7 @@ pub trait Replicated: Layout {
         self.store().answer_bytes(greeting)
     }
 
-    /// Joins the answer to a greeting of this replica, unless it shows that two different events have
-    /// one name.
+    /// Merges a sync response. Fails if it shows that two different events have the same ID.
     fn accept(&mut self, answer: &Answer) -> Result<MergeReport, AnswerError> {
         self.store().check_names(answer)?;
         let report = self.join(&answer.news)?;
@@ -69,12 +89,13 @@ pub trait Replicated: Layout {
         Ok(report)
     }
 
-    /// Goes on under another id after a [clash](AnswerError::Clash), or after others had
-    /// [events of this replica](ApplyError::OwnEventsAhead) that were not made here.
+    /// Recovers from a reused replica ID and continues under the new ID `replica`.
     ///
-    /// `theirs` is the whole state of the other side. Afterwards everything is there that either side
-    /// showed, also what one of them had removed; the other side gets it with the next exchange. Of two
-    /// replicas one does this: the one whose writes are refused, else in a star the one at the edge.
+    /// Call it after [`AnswerError::Clash`] or [`ApplyError::OwnEventsAhead`], with the other side's full state as
+    /// `theirs`. The result holds everything that either side held, including what only one side had removed. The
+    /// other side receives it with the next sync.
+    ///
+    /// Reconcile on one side only: the one whose writes are rejected or, if neither's are, the client.
     fn reconcile(
         &mut self,
         _now: Micros,
@@ -89,22 +110,20 @@ pub trait Replicated: Layout {
 
     /// Takes note that another replica has seen the same and shows the same. Only a type that may have to
     /// tell its own events from others' of the same name has anything to note.
+    #[doc(hidden)]
     fn confirmed(&mut self) {}
 
-    /// What was seen: the version vector to ask others with. It cannot show that a name was given twice;
-    /// [`greeting`](Self::greeting) can.
+    /// Returns the version vector of the events that this replica has seen.
     fn context(&self) -> &VersionVector {
         self.store().context()
     }
 
-    /// What a replica that has seen `since` lacks; `None` if it needs the
-    /// [full state](Self::full_state). Nothing in it tells whether `since` counts the same events as the
-    /// vector here; [`answer`](Self::answer) does.
+    /// Returns what a replica at version `since` lacks, or `None` if it needs the [full state](Self::full_state).
     fn delta_since(&self, since: &VersionVector) -> Option<Delta> {
         self.store().delta_since(since)
     }
 
-    /// Joins a delta, unless something in it is [foreign](ApplyError::Foreign) to the type.
+    /// Merges a delta. Fails if it holds events of [another type](ApplyError::Foreign).
     fn apply(&mut self, delta: &Delta) -> Result<MergeReport, ApplyError> {
         Self::check_delta(delta)?;
         let report = self.store_mut().apply(delta)?;
@@ -112,12 +131,12 @@ pub trait Replicated: Layout {
         Ok(report)
     }
 
-    /// The whole state, to send.
+    /// Returns the whole state, for sending to another replica.
     fn full_state(&self) -> FullState {
         self.store().full_state()
     }
 
-    /// Joins a full state, unless something in it is [foreign](ApplyError::Foreign) to the type.
+    /// Merges a full state. Fails if it holds events of [another type](ApplyError::Foreign).
     fn apply_full(&mut self, full: &FullState) -> Result<MergeReport, ApplyError> {
         Self::check_full(full)?;
         let report = self.store_mut().apply_full(full)?;
@@ -127,9 +146,10 @@ pub trait Replicated: Layout {
 
     /// Takes note of the live events of a message that was joined. Only a type that keeps a clock
     /// has anything to note.
+    #[doc(hidden)]
     fn observe(&mut self, _live: &[LiveEvent]) {}
 
-    /// Joins a delta or a full state.
+    /// Merges a delta or a full state.
     fn join(&mut self, news: &News) -> Result<MergeReport, ApplyError> {
         match news {
             News::Delta(delta) => self.apply(delta),
@@ -137,7 +157,7 @@ pub trait Replicated: Layout {
         }
     }
 
-    /// Joins another replica in the same process, by a delta where its journal allows it.
+    /// Merges another replica in the same process.
     fn merge(&mut self, other: &Self) -> Result<MergeReport, ApplyError> {
         match other.delta_since(self.context()) {
             Some(delta) => self.apply(&delta),
@@ -145,17 +165,17 @@ pub trait Replicated: Layout {
         }
     }
 
-    /// Forgets removals and superseded events. The value does not change, here or anywhere.
+    /// Prunes tombstones. This never changes the value on any replica.
     fn prune(&mut self, now: Micros, options: &PruneOptions) -> PruneReport {
         self.store_mut().prune(now, options, PruneTrigger::Explicit)
     }
 
-    /// The state as bytes, for a disk.
+    /// Encodes the state for storage. Read it with the type's `load` function.
     fn encode(&self) -> Vec<u8> {
         self.store().encode()
     }
 
-    /// The same in fewer bytes: see [`Store::encode_compact`].
+    /// Encodes the state in fewer bytes. See [`Store::encode_compact`].
     fn encode_compact(&self) -> Vec<u8> {
         self.store().encode_compact()
     }

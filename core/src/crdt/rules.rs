@@ -5,45 +5,46 @@
 //! the feature `mutants` a store or a replica can be told to break one. Without the feature no rule
 //! can be broken, `Rules` is empty, and the questions cost nothing.
 
-/// A rule of the replicated types, named by what holds.
+/// A correctness rule of the CRDTs. With the feature `mutants`, a test can disable one to inject a bug.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 #[non_exhaustive]
 pub enum Rule {
-    /// An add that takes the place of an earlier one is journalled like a removal: who lacks its
-    /// record shows the earlier one for ever.
+    /// An add that supersedes an earlier add leaves a tombstone. Otherwise other replicas keep the earlier add
+    /// forever.
     SupersedingAddIsJournalled,
-    /// A delta attaches only where all that it builds on was seen: otherwise the killer of a dead
-    /// event is taken for seen and never asked for.
+    /// A delta is merged only if the replica has every event that it depends on. Otherwise a missing removal counts
+    /// as seen and is never requested.
     DeltaAttaches,
-    /// Who is below the floor is sent a full state: a delta would lack the forgotten removals.
+    /// A replica behind the pruning horizon receives a full state, because a delta would lack the pruned tombstones.
     DeltaStaysAboveFloor,
-    /// Who joins a full state takes over its floor: otherwise it claims a journal that it never had.
+    /// Merging a full state adopts the sender's pruning horizon. Otherwise the replica claims tombstones that it
+    /// never had.
     FloorComesWithFullState,
-    /// A full state is joined: put in place, it loses what was not sent yet.
+    /// A full state is merged. Replacing the local state with it would lose unsent edits.
     FullStateIsJoined,
-    /// A removal that is forgotten raises the floor. The classic set forgets by age and has no floor:
-    /// a replica that was away brings the element back.
+    /// Pruning a tombstone advances the pruning horizon. Otherwise a replica that was offline brings the element
+    /// back.
     ForgettingRaisesFloor,
-    /// A part of a delta that calls an event dead brings its killer.
+    /// When a delta is split, a removed event is sent in the same part as its removal.
     CutKeepsKillers,
-    /// An event is durable before it is shown to others: a crash would spend its dot twice.
+    /// An event is durable before it is sent. Otherwise its dot could be reused after a crash.
     DurableBeforeShown,
-    /// A restart counts on from all events ever made, not from those that are still live.
+    /// After a restart, the event counter continues from the last event made, not from the last live event.
     CounterOutlivesEvents,
-    /// A replica is closed only where all hold equally many of its events.
+    /// A replica is closed only when all members hold the same number of its events.
     CloseNeedsEquality,
-    /// A report counts only in the epoch in which it was made.
+    /// A report is valid only in the epoch in which it was made.
     ReportsEndWithEpoch,
-    /// That a table was entered, and so that its fenced replicas are frozen out, is durable.
+    /// A membership change is durable, so a fenced replica stays fenced after a restart.
     FreezeIsDurable,
-    /// Nothing of a fenced replica is taken in.
+    /// Messages from a fenced replica are rejected.
     FencedIsNotHeard,
-    /// What a returning replica alone holds of others keeps its dots: made anew, it comes back to
-    /// life with every further replica that returns.
+    /// Events that only a returning replica holds keep their dots. With new dots, a removed element would reappear
+    /// with each replica that returns.
     ReadmittedKeepsDots,
-    /// A write is stamped above all that its writer has seen, wherever the wall clock is.
+    /// A write's timestamp is later than all that its replica has seen, whatever the wall clock says.
     StampsAreHybrid,
 }
 

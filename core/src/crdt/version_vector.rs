@@ -5,13 +5,27 @@ use core::fmt;
 
 use super::{Dot, ReplicaId};
 
-/// A prefix of the events of every replica.
+/// The set of events that a replica has seen, as one counter per replica.
 ///
-/// Contains `(r, n)` for every `n <= get(r)`. It is enough to know which events a replica has
-/// seen because no replica ever holds an event without all earlier ones of its maker; a set with gaps
-/// would need a cloud of single dots beside it.
+/// The vector contains the dot `(r, n)` for every `n <= get(r)`. One counter is enough, because a replica never
+/// holds an event without all earlier events of the same author.
 ///
-/// Comparison is by inclusion, so it is partial: use [`covers`](Self::covers).
+/// Vectors are only partially ordered. Compare them with [`covers`](Self::covers).
+///
+/// ```
+/// use quorate::NodeId;
+/// use quorate::crdt::{ReplicaId, VersionVector};
+///
+/// let [a, b] = [1, 2].map(|node| ReplicaId::first(NodeId(node)));
+/// let (mut left, mut right) = (VersionVector::new(), VersionVector::new());
+/// left.raise(a, 3);
+/// right.raise(b, 1);
+/// assert!(!left.covers(&right) && !right.covers(&left));
+///
+/// left.join(&right);
+/// assert!(left.covers(&right));
+/// assert_eq!(left.to_string(), "{n1: 3, n2: 1}");
+/// ```
 #[derive(Debug, Default, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct VersionVector {
@@ -20,24 +34,24 @@ pub struct VersionVector {
 }
 
 impl VersionVector {
-    /// The empty vector: nothing seen.
+    /// Creates an empty vector.
     pub const fn new() -> Self {
         Self {
             entries: Vec::new(),
         }
     }
 
-    /// How many events of `replica` it contains.
+    /// Returns the number of events from `replica`.
     pub fn get(&self, replica: ReplicaId) -> u64 {
         self.position(replica).map_or(0, |at| self.entries[at].1)
     }
 
-    /// Whether it contains the event.
+    /// Returns whether the vector contains an event.
     pub fn contains(&self, dot: Dot) -> bool {
         dot.counter <= self.get(dot.replica)
     }
 
-    /// Whether it contains everything that `other` does.
+    /// Returns whether the vector contains every event of `other`.
     pub fn covers(&self, other: &Self) -> bool {
         // Two vectors mostly name the same replicas, side by side.
         let pairs = self.entries.iter().zip(&other.entries);
@@ -72,10 +86,9 @@ impl VersionVector {
         self.entries.insert(at, (replica, counter));
     }
 
-    /// The union: everything that either contains.
+    /// Adds every event of `other`, by taking the maximum of each counter.
     ///
-    /// New names are put in at once, from the back: one by one, a long vector of a stranger would take its
-    /// square.
+    /// New replicas are inserted in one pass, so a long untrusted vector cannot cause quadratic work.
     pub fn join(&mut self, other: &Self) {
         let mut joined = 0;
         for (own, other) in self.entries.iter_mut().zip(&other.entries) {
@@ -115,7 +128,7 @@ impl VersionVector {
         }
     }
 
-    /// The intersection: everything that both contain.
+    /// Returns the events that both vectors contain: the minimum of each counter.
     #[must_use]
     pub fn meet(&self, other: &Self) -> Self {
         let mut others = other.ascending();

@@ -11,46 +11,60 @@ use super::progress::InflightLimit;
 use super::rules::Rule;
 use crate::{Micros, NodeId};
 
-/// The settings of one node. [`Config::new`] gives those that suit a group in one place.
+/// The settings of one node. The defaults of [`Config::new`] suit a group in one data center.
+///
+/// The membership is not a setting. It is stored with the log: see [`Restored`](super::Restored).
+///
+/// ```
+/// use quorate::raft::Config;
+/// use quorate::{Micros, NodeId};
+///
+/// // Longer timeouts for nodes in different regions.
+/// let mut config = Config::new(NodeId(1));
+/// config.election_timeout = Micros::from_millis(1_000);
+/// config.heartbeat_interval = Micros::from_millis(200);
+/// assert!(config.pre_vote);
+/// ```
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Config {
-    /// This node.
+    /// The ID of this node.
     pub id: NodeId,
-    /// How long a follower waits for its leader. Each election draws its own timeout from
-    /// `election_timeout..2 * election_timeout`, so that split votes do not repeat. It is also
-    /// how long a leader goes on without hearing from a quorum, how long a transfer of leadership
-    /// may take, and what a lease is made of.
+    /// The minimum time that a follower waits for the leader before it starts an election.
+    ///
+    /// Each wait is drawn from `election_timeout..2 * election_timeout`, so that split votes do not
+    /// repeat. This value also limits leases, leadership transfers, and how long a leader continues
+    /// without hearing from a quorum.
     pub election_timeout: Micros,
-    /// How often a leader speaks when it has nothing to say. Below the election timeout.
+    /// The time between the leader's heartbeats. It must be below the election timeout.
     pub heartbeat_interval: Micros,
-    /// The most entries in one append, from one to [`MAX_BATCH`].
+    /// The maximum number of entries in one append message, from 1 to [`MAX_BATCH`].
     pub max_append_entries: usize,
-    /// The most payload bytes in one append, except that a single entry always fits.
+    /// The maximum payload bytes in one append message. A single entry may exceed it.
     pub max_append_bytes: u64,
-    /// The most appends on their way to one follower before the leader waits, at least one.
+    /// The maximum number of unacknowledged appends per follower, at least 1.
     pub max_inflight_appends: usize,
-    /// The most payload bytes on their way to one follower; one append may go beyond it.
+    /// The maximum unacknowledged payload bytes per follower. One append may exceed it.
     pub max_inflight_bytes: u64,
-    /// The most payload bytes that a leader holds uncommitted; one proposal may go beyond it. It
-    /// also bounds what is kept back while leadership is being transferred.
+    /// The maximum uncommitted payload bytes on a leader, including proposals that it holds during
+    /// a leadership transfer. One proposal may exceed it.
     pub max_uncommitted_bytes: u64,
-    /// Ask whether an election would succeed before calling it (dissertation, section 9.6).
+    /// Whether a node checks that it could win before it starts an election (dissertation, 9.6).
     pub pre_vote: bool,
-    /// A leader that hears no quorum for an election timeout steps down, and no node votes while
-    /// it hears a leader (dissertation, section 6.2).
+    /// Whether a leader steps down after an election timeout without contact with a quorum, and
+    /// nodes refuse to vote while they hear from a leader (dissertation, 6.2).
     pub check_quorum: bool,
     /// How reads are confirmed.
     pub reads: ReadPolicy,
-    /// What a follower does with proposals.
+    /// Whether a follower forwards proposals to the leader.
     pub forwarding: Forwarding,
-    /// What a leader does when it is no longer a voter.
+    /// How a leader behaves after it stops being a voter.
     pub removal: RemovalPolicy,
-    /// Whether changes of membership are checked when they are proposed.
+    /// Whether membership changes are validated when they are proposed.
     pub validation: Validation,
     /// The seed of the election timeouts. The same seed and inputs give the same run; the nodes
     /// of a group should have different ones.
     pub seed: u64,
-    /// The one rule this node breaks, if any.
+    /// The rule that this node deliberately violates, for mutation tests.
     #[cfg(feature = "mutants")]
     pub broken_rule: Option<Rule>,
 }

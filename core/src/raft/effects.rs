@@ -15,81 +15,80 @@ use super::message::Message;
 use super::snapshot::{Snapshot, SnapshotOutcome};
 use crate::NodeId;
 
-/// Something that happens to a node.
+/// An event that you pass to [`Raft::step`](super::Raft::step).
+///
+/// Every host needs `Tick`, `Receive`, `Propose`, `Persisted` and `Applied`. The other variants are
+/// for reads, membership changes, snapshots and leadership control.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Input {
-    /// Time has passed. Due at [`Raft::next_deadline`](super::Raft::next_deadline); earlier ticks
-    /// do nothing.
+    /// The timer fired. Send it at [`Raft::next_deadline`](super::Raft::next_deadline). An earlier
+    /// tick is harmless.
     Tick,
-    /// A message has arrived. One that brings a snapshot is given once its data is there, too.
+    /// A message arrived. If it announces a snapshot, wait until you have the snapshot's data too.
     Receive(Message),
-    /// A client wants `payload` in the log. A leader appends it, a follower forwards it.
+    /// Proposes a command. A leader appends it, and a follower forwards it. It may still be lost.
     Propose {
         /// The command.
         payload: Arc<[u8]>,
     },
-    /// Clients want all of these in the log, one after the other: cheaper than one by one.
+    /// Proposes several commands in order. This is faster than proposing them one by one.
     ProposeBatch {
         /// The commands, at least one and at most [`MAX_BATCH`](super::MAX_BATCH).
         payloads: Vec<Arc<[u8]>>,
     },
-    /// The membership is to change. A follower forwards it.
+    /// Proposes a membership change. A follower forwards it.
     ProposeMembership {
-        /// How.
+        /// The change.
         change: MembershipChange,
     },
-    /// A client wants to read what is committed by now. A follower asks its leader.
+    /// Requests a linearizable read. A follower asks the leader to confirm it.
     Read {
-        /// The host's name for the read, which comes back in [`Effects::reads`]. To be used once in
-        /// all lives of this node: a leader's answer that was under way when the node crashed would
-        /// confirm another read of the same name, with an index from before it was asked.
+        /// Your ID for the read, returned in [`Effects::reads`]. It must be unique across restarts of
+        /// this node. Otherwise a delayed reply could confirm a later read with a stale index.
         id: u64,
     },
-    /// Another node shall lead. A follower passes the request on; a leader brings the target up to
-    /// date and asks it to stand for election, keeps proposals back meanwhile, and goes on as
-    /// before if that has not happened after an election timeout.
+    /// Transfers leadership to another node. A follower forwards the request.
+    ///
+    /// The leader brings the target up to date, asks it to campaign, and holds proposals meanwhile.
+    /// If the transfer takes longer than an election timeout, the leader resumes.
     TransferLeadership {
         /// A full voter.
         to: NodeId,
     },
-    /// The host wants this node to stand for election now. It still has to win the pre-vote, if
-    /// there is one; a leader ignores it.
+    /// Starts an election now, beginning with the pre-vote if that is enabled. A leader ignores it.
     Campaign,
-    /// The host knows that the leader is gone: the node no longer waits for it, and may vote.
-    /// Does nothing unless following.
+    /// Tells a follower that the leader is gone, so that it may vote at once. Other roles ignore it.
     ForgetLeader,
-    /// Nothing is going on: the leader tells all members, and no timer runs on any node until the
-    /// next input that is not a tick.
+    /// Tells an idle leader to suspend the timers of the whole group until there is new work.
     Quiesce,
-    /// The write `io` and all before it are durable.
+    /// Reports that the write `io` and all earlier writes are durable.
     Persisted {
         /// [`Persist::io`].
         io: u64,
     },
-    /// The state machine has applied everything up to `index`.
+    /// Reports that the state machine has applied every entry up to `index`.
     Applied {
         /// The last applied index.
         index: u64,
     },
-    /// The state machine as of `index` is a durable snapshot that can be sent to followers.
+    /// Reports a durable snapshot of the state machine at `index`, which you can send to followers.
     SnapshotTaken {
         /// An applied index.
         index: u64,
     },
-    /// Entries up to `index` are not needed any more. Drops them from the log in memory; the host
-    /// may drop what it stored.
+    /// Drops the entries up to `index` from memory. You may then drop them from storage too.
     Compact {
         /// An index that the last snapshot covers.
         index: u64,
     },
-    /// The sending of a snapshot has ended.
+    /// Reports that a snapshot transfer has ended.
     SnapshotSent {
         /// The follower.
         to: NodeId,
-        /// How.
+        /// Whether the snapshot arrived.
         outcome: SnapshotOutcome,
     },
-    /// Messages to `peer` get lost.
+    /// Reports that messages to `peer` cannot be delivered.
     Unreachable {
         /// The follower.
         peer: NodeId,
@@ -112,25 +111,26 @@ impl Input {
     }
 }
 
-/// What the host has to do after a step. The buffers are reused by the next step.
+/// The work that you must do after a step: send, persist, apply, and serve reads.
+///
+/// The next step clears these fields and reuses their buffers. The [module documentation](super)
+/// has an example.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Effects {
-    /// Messages that may leave now. What they promise is durable already.
+    /// Messages to send now. The state that they depend on is already durable.
     pub send: Vec<Message>,
-    /// A write to start. Writes become durable in the order of their numbers.
+    /// A write to perform and then report with [`Input::Persisted`]. Keep writes in order.
     pub persist: Option<Persist>,
-    /// Indices (end exclusive) that are committed, durable here, and to be applied next; empty if
-    /// there are none. Consecutive ranges join without gap or overlap.
+    /// The indexes of the entries to apply next. Report them with [`Input::Applied`].
     ///
-    /// A leader can commit by the disks of others what its own has not written yet. Such entries
-    /// wait, so that a state machine with a disk of its own never runs ahead of the log it would
-    /// be restored beside.
+    /// The ranges of successive steps have no gaps or overlaps. An entry appears only once it is both
+    /// committed and durable on this node, so a persistent state machine never gets ahead of the log.
     pub committed: Range<u64>,
-    /// Reads that may be served now, by the state machine as it is.
+    /// Reads that you can now serve from the state machine.
     pub reads: Vec<Read>,
-    /// Names of reads that will never be confirmed, because leadership changed. Ask again.
+    /// The IDs of reads that were dropped because the leader changed. Retry them.
     pub abandoned_reads: Vec<u64>,
-    /// The change of role in this step, if any. Several are told as one.
+    /// The role change in this step, if any. Several changes are merged into one.
     pub role: Option<RoleChange>,
 }
 
@@ -166,9 +166,10 @@ impl Effects {
     }
 }
 
-/// A write. The parts become durable in this order: snapshot, truncation, entries, hard state; a
-/// crash in between leaves a prefix of them. A hard state before its entries could commit what the
-/// log does not have.
+/// One write to stable storage. [`Persist::records`] turns it into journal records.
+///
+/// The parts must become durable in this order: snapshot, truncation, entries, hard state.
+/// Otherwise a crash could leave a commit index that points past the end of the log.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Persist {
     /// The number of the write, counted from one since [`Raft::new`](super::Raft::new).
@@ -214,7 +215,7 @@ impl Persist {
     }
 }
 
-/// What a node must remember across restarts beside its log.
+/// The term, vote and commit index, which a node stores with its log.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct HardState {
@@ -227,26 +228,42 @@ pub struct HardState {
     pub commit_index: u64,
 }
 
-/// What a node finds on its disk.
+/// The stored state from which a node starts.
+///
+/// Use [`Restored::fresh`] for a founding member, [`Restored::default`] for a node that will join
+/// an existing group, and [`Restored::replay`] after a restart.
+///
+/// ```
+/// use quorate::NodeId;
+/// use quorate::raft::{Membership, Record, Restored};
+///
+/// // First start: save the initial membership as the first record of the journal.
+/// let fresh = Restored::fresh(Membership::of_voters([1, 2, 3].map(NodeId))?);
+/// let journal = Record::Snapshot(fresh.snapshot.clone()).encode();
+///
+/// // Every later start: replay the journal.
+/// let (restored, valid_bytes) = Restored::replay(&journal)?;
+/// assert_eq!((restored, valid_bytes), (fresh, journal.len()));
+/// # Ok::<(), Box<dyn std::error::Error>>(())
+/// ```
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Restored {
     /// The last durable hard state.
     pub hard_state: HardState,
-    /// The last durable snapshot. Before the first, its position is all zero and its membership
-    /// that of the group at the start; the default has no member, as a node has that waits to be
-    /// added.
+    /// The last durable snapshot. Before the first one, it has position zero and the initial
+    /// membership. That membership is empty for a node that is waiting to join.
     pub snapshot: Snapshot,
-    /// What the log starts after: the position of the snapshot, or one before that.
+    /// The position just before the first entry. It is at or before the snapshot's position.
     pub boundary: Boundary,
     /// The durable entries after the boundary.
     pub entries: Vec<Entry>,
-    /// Up to where the state machine has applied, as far as *it* is durable; the position of the
-    /// snapshot, or zero, to have everything after it handed out again.
+    /// The last index that the state machine has durably applied. Use zero to apply every entry
+    /// after the snapshot again.
     pub applied_index: u64,
 }
 
 impl Restored {
-    /// The disk of a node whose group starts with this membership.
+    /// The state of a founding member of a new group with this membership.
     pub fn fresh(membership: Membership) -> Self {
         Self::at(Snapshot {
             position: Boundary::default(),
@@ -254,7 +271,7 @@ impl Restored {
         })
     }
 
-    /// The disk of a node that has a snapshot, in whose term it is, and nothing else.
+    /// The state of a node that has only this snapshot and is in the snapshot's term.
     pub fn at(snapshot: Snapshot) -> Self {
         Self {
             hard_state: HardState {
@@ -270,7 +287,7 @@ impl Restored {
     }
 }
 
-/// What a node is at the moment.
+/// The role of a node in the current term.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]

@@ -8,13 +8,13 @@ use super::limits::MAX_BATCH;
 use super::membership::MembershipError;
 use crate::{Micros, NodeId};
 
-/// Why [`Raft::new`](super::Raft::new) refuses to build a node.
+/// An error from [`Raft::new`](super::Raft::new): invalid settings or inconsistent stored state.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ConfigError {
     /// The heartbeat interval is zero or not below the election timeout.
     #[error(
-        "heartbeat interval of {heartbeat_interval} s is not between zero and the election \
-         timeout of {election_timeout} s"
+        "the heartbeat interval ({heartbeat_interval} s) must be above zero and below the \
+         election timeout ({election_timeout} s)"
     )]
     HeartbeatInterval {
         /// The interval that was given.
@@ -23,30 +23,30 @@ pub enum ConfigError {
         election_timeout: Micros,
     },
     /// An append could never carry an entry, or more than [`MAX_BATCH`].
-    #[error("max_append_entries is {max_append_entries}, not within 1 and {MAX_BATCH}")]
+    #[error("max_append_entries must be 1 to {MAX_BATCH}, not {max_append_entries}")]
     AppendEntries {
         /// The limit that was given.
         max_append_entries: usize,
     },
     /// An append could never be on its way.
-    #[error("max_inflight_appends or max_inflight_bytes is zero")]
+    #[error("max_inflight_appends and max_inflight_bytes must not be 0")]
     NothingInFlight,
     /// Leases need check-quorum, and clocks that drift by less than a half.
-    #[error("leases need check_quorum and a drift below 500000 ppm, which is {max_drift_ppm}")]
+    #[error("leases need check_quorum and max_drift_ppm below 500000 (got {max_drift_ppm})")]
     Lease {
         /// The bound that was given.
         max_drift_ppm: u32,
     },
     /// An entry that changes the membership does not say how.
-    #[error("entry {index} is a change of membership that cannot be read")]
+    #[error("entry {index} holds an invalid membership change")]
     BrokenChange {
         /// Its index.
         index: u64,
     },
     /// The log starts after the snapshot, or the state machine stands before it.
     #[error(
-        "the snapshot at {snapshot_index} does not lie within a log after {boundary_index} that \
-         ends at {last_index}"
+        "the snapshot at index {snapshot_index} does not match the log (after {boundary_index}, \
+         up to {last_index})"
     )]
     SnapshotOutOfPlace {
         /// The position of the snapshot.
@@ -58,13 +58,13 @@ pub enum ConfigError {
     },
     /// The restored log is not a log: a gap, a term that is zero or runs backwards, or a prefix
     /// hash that does not follow from the entries.
-    #[error("the restored log breaks at index {index}")]
+    #[error("the restored log is corrupt at index {index}")]
     BrokenLog {
         /// The first index that does not fit.
         index: u64,
     },
     /// The restored commit index or applied index lies beyond the restored log.
-    #[error("restored index {index} lies beyond the log, which ends at {last_index}")]
+    #[error("restored index {index} is past the last log index {last_index}")]
     IndexBeyondLog {
         /// The index.
         index: u64,
@@ -79,18 +79,18 @@ pub enum ConfigError {
     },
 }
 
-/// Why [`Raft::step`](super::Raft::step) refuses an input. The node is as it was before.
+/// The reason why [`Raft::step`](super::Raft::step) rejected an input. The node is unchanged.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum StepError {
     /// The message is addressed to another node.
-    #[error("message addressed to {to}")]
+    #[error("the message is for another node, {to}")]
     WrongRecipient {
         /// The node it is addressed to.
         to: NodeId,
     },
     /// A node answers this leader, or asks it for something, that it does not count among the
     /// members; or the node is this one.
-    #[error("sender {from} is not another member")]
+    #[error("sender {from} is not a known peer")]
     UnknownSender {
         /// The sender.
         from: NodeId,
@@ -105,7 +105,7 @@ pub enum StepError {
         term: u64,
     },
     /// The message answers or addresses this node in a term that it has never reached.
-    #[error("{from} addresses this node in term {term}, but it has only reached {current_term}")]
+    #[error("{from} refers to term {term}, but this node is only in term {current_term}")]
     FromTheFuture {
         /// The sender.
         from: NodeId,
@@ -116,7 +116,7 @@ pub enum StepError {
     },
     /// A position in a log that no log can have: index and term must be zero together, and the
     /// term cannot lie beyond what the message allows.
-    #[error("{from} names a log position of index {index} and term {term}")]
+    #[error("{from} sent an invalid log position: index {index}, term {term}")]
     ImpossiblePosition {
         /// The sender.
         from: NodeId,
@@ -126,7 +126,7 @@ pub enum StepError {
         term: u64,
     },
     /// A heartbeat is answered that was never sent.
-    #[error("{from} answers heartbeat {round}, which was never sent")]
+    #[error("{from} acknowledged heartbeat {round}, which was never sent")]
     UnknownRound {
         /// The sender.
         from: NodeId,
@@ -134,7 +134,7 @@ pub enum StepError {
         round: u64,
     },
     /// The terms inside an append run backwards, or beyond the term of the leader.
-    #[error("entry {index} of an append has term {term}, out of order")]
+    #[error("appended entry {index} has out-of-order term {term}")]
     EntryTerm {
         /// The entry.
         index: u64,
@@ -143,13 +143,13 @@ pub enum StepError {
     },
     /// An entry does not hash to its prefix hash from the log before it: it was changed on its
     /// way, or the two logs differ where they claim to agree.
-    #[error("prefix hash of entry {index} does not follow from the log before it")]
+    #[error("the prefix hash of entry {index} does not match the log")]
     PrefixHashMismatch {
         /// The entry.
         index: u64,
     },
     /// The append contradicts an entry that is committed here.
-    #[error("append contradicts entry {index}, and everything to {commit_index} is committed")]
+    #[error("append would overwrite committed entry {index} (commit index {commit_index})")]
     OverwritesCommitted {
         /// The entry.
         index: u64,
@@ -175,7 +175,7 @@ pub enum StepError {
         last_index: u64,
     },
     /// A follower answers about an index that the leader does not have.
-    #[error("{from} answers about index {index}, but the log ends at {last_index}")]
+    #[error("{from} replied about index {index}, but the log ends at {last_index}")]
     AnswerBeyondLog {
         /// The sender.
         from: NodeId,
@@ -188,7 +188,7 @@ pub enum StepError {
     #[error("no leader is known")]
     NoLeader,
     /// A proposal cannot be taken, because this node does not lead and does not forward.
-    #[error("not the leader, which is {leader}")]
+    #[error("not the leader; the leader is {leader}")]
     NotLeader {
         /// Who leads.
         leader: NodeId,
@@ -197,13 +197,15 @@ pub enum StepError {
     #[error("this leader is no longer a voter of the group")]
     Removed,
     /// A batch of proposals is empty or larger than [`MAX_BATCH`].
-    #[error("a batch of {proposals} proposals, where 1 to {MAX_BATCH} are possible")]
+    #[error("a batch must have 1 to {MAX_BATCH} proposals, not {proposals}")]
     BatchSize {
         /// How many proposals it has.
         proposals: usize,
     },
     /// As much is uncommitted, or kept back, as may be. Wait for something to be committed.
-    #[error("{uncommitted_bytes} bytes are uncommitted, of {max_uncommitted_bytes} that may be")]
+    #[error(
+        "{uncommitted_bytes} bytes are uncommitted (limit {max_uncommitted_bytes}); retry later"
+    )]
     TooMuchUncommitted {
         /// The payload bytes that are uncommitted or kept back.
         uncommitted_bytes: u64,
@@ -214,8 +216,8 @@ pub enum StepError {
     /// and the first entry of its term. Propose the change again once
     /// [`Raft::applied_index`](super::Raft::applied_index) has reached `pending_index`.
     #[error(
-        "a change of membership has to wait until entry {pending_index} is applied, and \
-         {applied_index} is: propose it again then"
+        "retry the membership change after entry {pending_index} is applied (applied index: \
+         {applied_index})"
     )]
     MembershipPending {
         /// What has to be applied first.
@@ -227,41 +229,42 @@ pub enum StepError {
     #[error(transparent)]
     Membership(MembershipError),
     /// An entry or a forwarded proposal claims to change the membership and does not say how.
-    #[error("{from} sends a change of membership that cannot be read")]
+    #[error("{from} sent an invalid membership change")]
     BrokenChange {
         /// The sender.
         from: NodeId,
     },
     /// A follower forwards something that is neither a command nor a change of membership.
-    #[error("{from} forwards what is not a proposal")]
+    #[error("{from} forwarded an invalid proposal")]
     NotAProposal {
         /// The sender.
         from: NodeId,
     },
     /// Leadership can only be transferred to a full voter.
-    #[error("leadership cannot go to {to}, which is no full voter")]
+    #[error("cannot transfer leadership to {to}: not a full voter")]
     NotTransferable {
         /// The node it was to be transferred to.
         to: NodeId,
     },
     /// The node is no voter that may lead: a learner, a witness, removed, or busy installing a
     /// snapshot.
-    #[error("this node is no voter that may lead")]
+    #[error("this node is not eligible to lead")]
     NotElectable,
-    /// No node refuses this any more: a candidate counts by its log, whatever of it is applied.
-    #[error("the change of membership at {index} is committed and not applied")]
+    /// Never returned. It remains so that existing `match` expressions compile.
+    #[error("membership change {index} is committed but not applied")]
+    #[deprecated(since = "0.1.0", note = "never returned; see `MembershipPending`")]
     ChangeUnapplied {
         /// Where the change stands.
         index: u64,
     },
     /// With leases, a node that hears a leader has promised not to end its term.
-    #[error("the leader was promised not to be challenged before {until} s")]
+    #[error("cannot campaign until the leader's lease ends at {until} s")]
     LeaseHeld {
         /// Until when, by the clock of this node.
         until: Micros,
     },
     /// A leader cannot quiesce while a member lags, or something is pending.
-    #[error("a member lags, or something is pending")]
+    #[error("cannot quiesce: a member lags or work is pending")]
     NotIdle,
     /// A follower is told to quiesce by a leader whose log it does not have.
     #[error("told to quiesce at index {commit_index}, but the log ends at {last_index}")]
@@ -272,7 +275,7 @@ pub enum StepError {
         last_index: u64,
     },
     /// A snapshot is reported that lies before an older one or beyond what is applied.
-    #[error("snapshot at {index} is not within {oldest}..={applied_index}")]
+    #[error("snapshot index {index} is outside {oldest}..={applied_index}")]
     SnapshotOutOfRange {
         /// The index reported.
         index: u64,
@@ -282,7 +285,7 @@ pub enum StepError {
         applied_index: u64,
     },
     /// Entries are to be dropped that no snapshot covers.
-    #[error("entries up to {index} cannot go, the snapshot covers {snapshot_index}")]
+    #[error("cannot compact to index {index}: the snapshot ends at {snapshot_index}")]
     CompactsBeyondSnapshot {
         /// The index up to which.
         index: u64,
@@ -290,13 +293,13 @@ pub enum StepError {
         snapshot_index: u64,
     },
     /// A report about a member that this node does not lead.
-    #[error("this node leads no other member {peer}")]
+    #[error("{peer} is not a follower of this node")]
     UnknownPeer {
         /// The member.
         peer: NodeId,
     },
     /// The host reports a write that was never asked for.
-    #[error("write {io} was never asked for, the last was {last_io}")]
+    #[error("write {io} was never requested; the latest is {last_io}")]
     UnknownIo {
         /// The number reported.
         io: u64,
@@ -304,7 +307,7 @@ pub enum StepError {
         last_io: u64,
     },
     /// The host reports as applied what was never handed to it, or less than before.
-    #[error("applied index {index} is not within {applied_index}..={handed_index}")]
+    #[error("applied index {index} is outside {applied_index}..={handed_index}")]
     AppliedOutOfRange {
         /// The index reported.
         index: u64,

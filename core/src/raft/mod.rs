@@ -1,86 +1,132 @@
-//! Raft, as a function of what happened.
+//! Raft consensus, without I/O.
 //!
-//! A group of voters agrees on a log: one of them is elected to lead a *term*, appends entries,
-//! and an entry is *committed* once a majority has it on disk. Any two majorities share a voter,
-//! so a later leader always knows what an earlier one committed. Ongaro and Ousterhout, "In
-//! Search of an Understandable Consensus Algorithm" (2014), and Ongaro's dissertation (2014).
+//! Raft keeps the same log of commands on a group of nodes. The nodes elect a leader for a *term*, and
+//! the leader appends entries. An entry is *committed* once a majority of the voters has it on disk.
+//! Every node applies the committed entries to its own state machine, in order. The algorithm is
+//! described in Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm" (2014),
+//! and in Ongaro's dissertation (2014).
 //!
-//! The usual implementation is a thread with a clock, a disk and sockets, whose behaviour depends
-//! on how they interleave; it can hardly be tested and never replayed. [`Raft`] has none of them.
-//! It has one door, [`Raft::step`]: an [`Input`] and the time go in, [`Effects`] come out. The
-//! host writes, sends, applies, and reports back with further inputs:
+//! [`Raft`] is one node. You provide its networking, storage and timer; that code is called the
+//! *host*. Because the node itself does no I/O, the same inputs always produce the same run.
 //!
-//! ```text
-//!            Tick, Receive, Propose, Read, …
-//!   host ───────────────────────────────────────▶ step ──▶ send       ──▶ network
-//!    ▲                                                 ──▶ persist io ──▶ disk ──▶ Persisted { io }
-//!    │                                                 ──▶ committed  ──▶ state machine
-//!    └──── one timer ◀──────────── next_deadline ◀─────┘                       ──▶ Applied { index }
+//! # The host loop
+//!
+//! Pass each event to [`Raft::step`] as an [`Input`], with the current time. Then carry out the
+//! [`Effects`] that it returns. This example runs a group of one node, with its journal in memory:
+//!
+//! ```
+//! use std::collections::VecDeque;
+//!
+//! use quorate::raft::{Config, EntryKind, Input, Membership, Raft, Record, Restored, Role};
+//! use quorate::{Micros, NodeId};
+//!
+//! let id = NodeId(1);
+//! let fresh = Restored::fresh(Membership::of_voters([id])?);
+//! // The first record of a journal holds the initial membership.
+//! let mut journal = Record::Snapshot(fresh.snapshot.clone()).encode();
+//! let mut now = Micros::ZERO;
+//! let mut raft = Raft::new(Config::new(id), fresh, now)?;
+//! let mut commands = Vec::new();
+//!
+//! let mut inputs = VecDeque::from([Input::Tick]);
+//! while let Some(input) = inputs.pop_front() {
+//!     let effects = std::mem::take(raft.step(now, input)?);
+//!
+//!     // 1. Send each message to `message.to`. A group of one node has none.
+//!     assert!(effects.send.is_empty());
+//!
+//!     // 2. Write the records, sync them to disk, and report the write.
+//!     if let Some(write) = effects.persist {
+//!         for record in write.records() {
+//!             record.encode_into(&mut journal);
+//!         }
+//!         inputs.push_back(Input::Persisted { io: write.io });
+//!     }
+//!
+//!     // 3. Apply the committed commands, and report the last index.
+//!     if let Some(index) = effects.committed.clone().last() {
+//!         for (_, entry) in raft.log().range(effects.committed) {
+//!             if entry.kind() == EntryKind::Command {
+//!                 commands.push(entry.payload().to_vec());
+//!             }
+//!         }
+//!         inputs.push_back(Input::Applied { index });
+//!     }
+//!
+//!     // 4. Wait for the next event. Here the timer fires first, and then a client sends a command.
+//!     if inputs.is_empty() && commands.is_empty() {
+//!         if raft.role() == Role::Leader {
+//!             inputs.push_back(Input::Propose { payload: b"hello".as_slice().into() });
+//!         } else {
+//!             now = raft.next_deadline().expect("a voter has an election timer");
+//!             inputs.push_back(Input::Tick);
+//!         }
+//!     }
+//! }
+//! assert_eq!(commands, [b"hello"]);
+//!
+//! // After a restart, the journal holds the leader's initial no-op entry and the command.
+//! let (restored, _) = Restored::replay(&journal)?;
+//! assert_eq!(restored.entries.len(), 2);
+//! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!
-//! # The disk of a member
+//! `examples/raft_group.rs` runs three nodes with threads and files. To apply a retried command only
+//! once, use [`sessions`].
 //!
-//! A host writes the [records](Persist::records) of each [`Persist`] to a journal, syncs it, and reports
-//! [`Input::Persisted`]. When it starts, [`Restored::replay`] reads the whole journal and says where the last write
-//! was torn by a crash; the host cuts the journal there and gives what was read to [`Raft::new`]. An error means
-//! that the journal has lost something that the node has promised to others: the file stays as it is, and the node
-//! must not start from what is left.
+//! # Storage
 //!
-//! # A voter that has lost its disk
+//! Append the [records](Persist::records) of each [`Persist`] to a journal, sync it, and report
+//! [`Input::Persisted`]. On startup, read the journal with [`Restored::replay`], truncate it to the
+//! length returned, and pass the result to [`Raft::new`]. If `replay` fails, the node may have lost a
+//! vote or an entry that it acknowledged. Leave the file unchanged and do not start the node.
 //!
-//! It must not start again as if nothing had happened. It has forgotten its votes, and could vote twice in a term;
-//! and its leader takes it for what it was, so it gets no log and refuses the heartbeats with
-//! [`StepError::CommitBeyondLog`]. It leaves the group and joins it again:
+//! # Membership changes
 //!
-//! 1. Keep the node down. A majority of the other voters has to be there.
-//! 2. Give the leader [`Input::ProposeMembership`] with [`MemberChange::Remove`], and wait until
-//!    [`Raft::membership`] does not have the node any more.
-//! 3. Start the node with [`Restored::default`], under a new [`NodeId`]. Under the old one only if nothing that it
-//!    has sent before can still arrive: an old answer would count for what the new disk does not have.
-//! 4. Propose [`MemberChange::AddLearner`]. The leader sends it a snapshot and the log.
+//! The leader accepts one change at a time and otherwise returns [`StepError::MembershipPending`]. A
+//! change is complete when [`Raft::membership`] shows it on the leader. Until then, keep a majority of
+//! both the old and the new voters running. Add a node as a learner before you make it a voter, and do
+//! not remove a working voter while another is down. You can stop a removed node once it is not the
+//! leader and its [standing](Raft::standing) is [`Standing::Outsider`].
+//!
+//! # Replacing a node or a lost disk
+//!
+//! Never restart a voter with an empty disk. It has forgotten its votes and could vote twice in a
+//! term. The leader also assumes that it still has its log, so the node receives no entries and
+//! rejects heartbeats with [`StepError::CommitBeyondLog`]. Replace it as follows:
+//!
+//! 1. Keep the node stopped. The other voters must still form a majority.
+//! 2. Propose [`MemberChange::Remove`] with [`Input::ProposeMembership`], and wait until the node is
+//!    gone from [`Raft::membership`].
+//! 3. Start the node with [`Restored::default`] and a new [`NodeId`]. Reuse the old ID only if none of
+//!    its old messages can still arrive, because an old acknowledgement would count for the new disk.
+//! 4. Propose [`MemberChange::AddLearner`]. The leader sends the node a snapshot and the log.
 //! 5. When its [`Progress::match_index`] is close to the leader's [`Raft::commit_index`], propose
 //!    [`MemberChange::AddVoter`].
 //!
-//! The same five steps replace a machine that is broken.
+//! # Upgrading from a build before `c41ac2e`
 //!
-//! # Changing the membership
+//! Upgrade one node at a time while the group runs. Start after every node has applied the last
+//! membership change, and propose no other until all are upgraded. During a change, old and new nodes
+//! count votes differently and could elect two leaders in one term.
 //!
-//! The leader takes one change at a time; [`StepError::MembershipPending`] says for what the next one has to wait.
-//! A change is over when the leader has applied it, which [`Raft::membership`] shows. From then on a majority of
-//! the new voters is enough, and necessary. Until then it is safer if a majority of both the old and the new voters
-//! is alive: so let a node learn the log before it becomes a voter, and do not remove a voter that works while
-//! another one is down. A node that was removed may be switched off once it neither leads nor has a
-//! [standing](Raft::standing) in the group.
+//! # Guarantees
 //!
-//! # Upgrading a group from 0.1.0
-//!
-//! Node by node, while the group serves. Its members then count votes by different memberships if one is under way,
-//! and could elect two leaders in one term. So begin when all nodes have applied the last change, and propose the next
-//! one when all are upgraded.
-//!
-//! # Invariants
-//!
-//! - A refused input changes nothing. All checks are in `door`, before the first change.
-//! - A promise leaves the node only when it is durable. The node keeps it back itself, until the
-//!   host reports the write it rests on (`storage`).
-//! - An own vote and an own entry count like those of any other node: once durable.
-//! - A leader commits by counting only what is of its own term (`leader::commit`).
-//! - A vote is forgotten only by moving to a higher term (`election`).
-//! - A candidate counts votes by the newest membership in its log, a leader counts copies by the one that it
-//!   was elected by or has applied since (`applied`).
-//!
-//! # Layout
-//!
-//! Pure mathematics apart: `quorum`, `membership`, `progress`, `entry`, `log`. One file per concern
-//! of the state machine: `door`, `receive`, `role`, `election`, `follower`, `applied`, `storage`,
-//! `compaction`, `reads`, `quiesce`, and a folder for the leader (`leader`). What crosses the door:
-//! `config` with its `limits`, `effects`, `message`, `snapshot`, `error`, and as bytes `encoding`.
-//! Beside it: `sessions`, for state machines.
-//!
-//! Every entry takes a dozen steps in a group of three, and most of them do little more than a call
-//! costs. So each of the frequent inputs has a function into which all that it usually does is
-//! compiled; whatever is rare is kept out of it.
+//! - A rejected input changes nothing.
+//! - The node holds back a vote or acknowledgement until you report the write that it depends on.
+//! - A node counts its own vote and its own entries only once they are durable.
+//! - A leader commits by counting replicas only for entries of its own term.
+//! - A node forgets its vote only when it moves to a higher term.
+//! - A candidate counts votes by the newest membership in its log. A leader counts replicas by the
+//!   membership that elected it, or by a later one that it has applied.
 
+// Layout. Data structures: `quorum`, `membership`, `progress`, `entry`, `log`. The state machine: `door`
+// (all input validation, before the first change), `receive`, `role`, `election`, `follower`, `applied`,
+// `storage`, `compaction`, `reads`, `quiesce` and `leader`. Inputs and outputs: `config`, `limits`,
+// `effects`, `message`, `snapshot`, `error` and `encoding`.
+//
+// Each entry takes about a dozen very short steps in a group of three. So the common path of each
+// frequent input is inlined into one function, and rare paths are kept out of line.
 #![expect(
     clippy::inline_always,
     reason = "a fourth of the instructions per entry went into calls within a step"
@@ -103,6 +149,7 @@ mod membership;
 mod message;
 mod progress;
 mod quiesce;
+#[doc(hidden)]
 pub mod quorum;
 mod reads;
 mod receive;
@@ -141,9 +188,29 @@ use self::role::RoleState;
 use self::storage::Storage;
 use crate::{Micros, NodeId, Random};
 
-/// One member of a group.
+/// One node of a Raft group.
 ///
-/// Cloning it clones the log's entries but shares their payloads.
+/// Create it with [`Raft::new`] and drive it with [`Raft::step`]. The [module documentation](self)
+/// shows the whole host loop. Cloning a node copies its log entries but shares their payloads.
+///
+/// ```
+/// use quorate::raft::{Config, Input, Membership, Raft, Restored, Role, StepError};
+/// use quorate::{Micros, NodeId};
+///
+/// let group = Membership::of_voters([1, 2, 3].map(NodeId))?;
+/// let mut raft = Raft::new(Config::new(NodeId(1)), Restored::fresh(group), Micros::ZERO)?;
+/// raft.step(Micros::ZERO, Input::Tick)?;
+///
+/// // Proposals are rejected until a leader is known.
+/// let propose = Input::Propose { payload: b"hello".as_slice().into() };
+/// assert_eq!(raft.step(Micros::ZERO, propose).err(), Some(StepError::NoLeader));
+///
+/// // When the election timer fires, the node asks the other two for a pre-vote.
+/// let deadline = raft.next_deadline().expect("a voter has an election timer");
+/// assert_eq!(raft.step(deadline, Input::Tick)?.send.len(), 2);
+/// assert_eq!(raft.role(), Role::PreCandidate);
+/// # Ok::<(), Box<dyn std::error::Error>>(())
+/// ```
 #[derive(Clone, Debug)]
 pub struct Raft {
     config: Config,
@@ -193,15 +260,14 @@ pub struct Raft {
 }
 
 impl Raft {
-    /// A node with what it finds on its disk. It starts as a follower.
+    /// Creates a node from its stored state. It starts as a follower.
     ///
-    /// Call [`Raft::step`] with [`Input::Tick`] at once: the effects say what is to be applied
-    /// again and when the first deadline is. The log is hashed once, O(its bytes).
+    /// Call [`Raft::step`] with [`Input::Tick`] immediately to get the entries that must be applied
+    /// again. This function hashes the whole log once.
     ///
     /// # Errors
     ///
-    /// If a setting makes no sense, or what was found is not what a node that kept the rules of
-    /// [`Persist`] can have left.
+    /// If a setting is invalid, or the stored state is inconsistent.
     pub fn new(config: Config, restored: Restored, now: Micros) -> Result<Self, ConfigError> {
         let config = config.checked()?;
         let Restored {
@@ -269,14 +335,14 @@ impl Raft {
         Ok(raft)
     }
 
-    /// The door: something happened at `now`, and this is what the host has to do.
+    /// Processes one input at time `now` and returns the effects to carry out.
     ///
-    /// `now` should not run backwards; if it does, it stands still. The effects are the host's to
-    /// take from, until the next step.
+    /// Take the effects before the next step, which clears them. Use a monotonic clock: if `now` is
+    /// earlier than in a previous step, the node keeps the later time.
     ///
     /// # Errors
     ///
-    /// If the input is refused. Nothing has changed then.
+    /// If the input is rejected. The node is then unchanged.
     // A caller that makes the input on the spot goes straight to its step, and none is ever put together.
     #[inline(always)]
     pub fn step(&mut self, now: Micros, input: Input) -> Result<&mut Effects, StepError> {
@@ -290,12 +356,12 @@ impl Raft {
         Ok(&mut self.effects)
     }
 
-    /// What the last step asked for, but for what the host has taken since.
+    /// The effects of the last step, except those that you have taken.
     pub fn effects(&self) -> &Effects {
         &self.effects
     }
 
-    /// The same, for the host to take from.
+    /// Mutable access to the effects of the last step.
     pub fn effects_mut(&mut self) -> &mut Effects {
         &mut self.effects
     }
@@ -373,12 +439,12 @@ impl Raft {
         &self.config
     }
 
-    /// The name of this node.
+    /// The ID of this node.
     pub fn id(&self) -> NodeId {
         self.config.id
     }
 
-    /// What the node is at the moment.
+    /// The current role.
     pub fn role(&self) -> Role {
         match self.role_state {
             RoleState::Follower => Role::Follower,
@@ -393,17 +459,17 @@ impl Raft {
         self.term
     }
 
-    /// Whom the node voted for in its term. It may not be durable yet.
+    /// The candidate that this node voted for in the current term. The vote may not be durable yet.
     pub fn vote(&self) -> Option<NodeId> {
         self.vote
     }
 
-    /// Whom the node follows, itself if it leads.
+    /// The current leader, if one is known. It may be this node.
     pub fn leader(&self) -> Option<NodeId> {
         self.leader
     }
 
-    /// How many voters, of either half, have granted what the node campaigns for; `None` if it does not campaign.
+    /// The number of votes or pre-votes received, or `None` if this node is not campaigning.
     pub fn votes_granted(&self) -> Option<usize> {
         match &self.role_state {
             RoleState::PreCandidate(votes) | RoleState::Candidate(votes) => {
@@ -413,32 +479,32 @@ impl Raft {
         }
     }
 
-    /// Everything up to here is committed, as far as this node knows.
+    /// The highest index that this node knows to be committed.
     pub fn commit_index(&self) -> u64 {
         self.commit_index
     }
 
-    /// Everything up to here was reported as applied.
+    /// The highest index reported with [`Input::Applied`].
     pub fn applied_index(&self) -> u64 {
         self.applied_index
     }
 
-    /// Where the log ends.
+    /// The index of the last log entry.
     pub fn last_index(&self) -> u64 {
         self.log.last_index()
     }
 
-    /// The log equals the disk up to here.
+    /// The highest index up to which the log is durable.
     pub fn stable_index(&self) -> u64 {
         self.storage.stable_index()
     }
 
-    /// The log, durable or not.
+    /// The log, including entries that are not durable yet.
     pub fn log(&self) -> &Log {
         &self.log
     }
 
-    /// What this node, as a leader, knows about another voter. `None` if it does not lead.
+    /// The replication progress of a member, or `None` if this node is not the leader.
     pub fn progress(&self, peer: NodeId) -> Option<&Progress> {
         self.peer_progress(peer)
     }
@@ -455,21 +521,23 @@ impl Raft {
 
     /// Sets the length of the current wait for a leader, for tests and lessons that need a
     /// certain node to be first. The next election draws its own again.
+    #[doc(hidden)]
     pub fn set_randomized_election_timeout(&mut self, timeout: Micros) {
         self.election_timer.timeout = timeout;
     }
 
-    /// Who belongs to the group, as of the applied index. It is committed, and belongs into a snapshot of the
-    /// state machine as it is.
+    /// The membership as of the applied index. It is committed, so you can store it in a snapshot.
     ///
-    /// A change counts in elections as soon as it is in the log, so a node may speak to others that are not
-    /// in here: hosts send every message to [`Message::to`], whatever the membership is.
+    /// A change affects elections as soon as it is in the log, so the node may send messages to nodes
+    /// that are not listed here. Always deliver a message to [`Message::to`].
     pub fn membership(&self) -> &Membership {
         self.memberships.applied()
     }
 
-    /// What this node is to the group, as of the applied index. A leader that removed itself is no member any
-    /// more, and still leads until a voter has everything: only then may it be switched off.
+    /// Whether this node is a voter, witness, learner or outsider, as of the applied index.
+    ///
+    /// A leader that removes itself keeps leading until a voter has its whole log. Do not stop it
+    /// before then.
     pub fn standing(&self) -> Standing {
         self.standing
     }
@@ -479,14 +547,14 @@ impl Raft {
         &self.snapshot
     }
 
-    /// Whether no timer runs until something happens.
+    /// Whether the timers are suspended by [`Input::Quiesce`].
     pub fn is_quiesced(&self) -> bool {
         self.is_quiesced
     }
 
-    /// When the node wants its next [`Input::Tick`], to be asked after every step: one timer is
-    /// all a host needs. `None` if time means nothing to the node: it is quiesced, or can neither
-    /// lead nor campaign.
+    /// The time at which the node needs its next [`Input::Tick`]. Check it after every step.
+    ///
+    /// Returns `None` if the node is quiesced, or can neither lead nor campaign.
     pub fn next_deadline(&self) -> Option<Micros> {
         if self.is_quiesced {
             return None;

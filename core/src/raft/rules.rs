@@ -6,48 +6,46 @@
 
 use super::Raft;
 
-/// A rule of Raft or of its practice, named by what holds. The order is that of the gallery of
-/// bugs in the documentation.
+/// A rule that Raft depends on. With the feature `mutants`, a node can violate one, to test the checkers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum Rule {
-    /// Only an entry of the current term commits by being counted (Figure 8 of the paper).
+    /// A leader commits by counting replicas only for entries of its own term (Figure 8 of the paper).
     CommitsOwnTermOnly,
-    /// Who steps down within a term remembers whom it voted for.
+    /// A node that steps down within a term keeps its vote.
     VoteOutlivesRole,
-    /// A vote is durable before it is told or counted.
+    /// A vote is durable before it is sent or counted.
     VoteIsDurable,
     /// An entry is durable before it is acknowledged or counted.
     AckIsDurable,
-    /// A commit needs a quorum, of both halves if there are two.
+    /// A commit needs a quorum, and in a joint configuration a quorum of both voter sets.
     CommitNeedsQuorum,
     /// A leader changes the membership only once an entry of its term is committed, and one
     /// change at a time (the single-server bug of 2015).
     ChangeAfterOwnCommit,
-    /// A candidate counts votes by the newest membership in its log. A node that breaks this counts by the
-    /// one that it has applied, and does not stand while it knows of a committed change that it has not
-    /// applied: as all nodes did in commit 403bb96.
+    /// A candidate counts votes by the newest membership in its log. The mutant uses the applied
+    /// membership, and does not campaign while a committed change is unapplied, as early builds did.
     CampaignAfterChange,
-    /// A write that was overtaken proves nothing (the ABA race of asynchronous storage).
+    /// A superseded write does not mark entries as durable (the ABA race of asynchronous storage).
     StaleWriteProvesNothing,
-    /// An append cuts the log only where it contradicts it.
+    /// An append truncates the log only at a conflicting entry.
     CutOnlyConflicts,
-    /// A follower commits no further than it is known to match.
+    /// A follower commits only entries that are known to match the leader's log.
     CommitWithinMatch,
     /// Entries become durable before the hard state that commits them.
     EntriesBeforeHardState,
     /// A pre-vote is granted only to a log that is up to date.
     PreVoteChecksLog,
-    /// A leader that hears no quorum steps down, since no node votes while it hears a leader.
+    /// A leader that loses its quorum steps down, because nodes refuse to vote while they hear from it.
     LeaderChecksQuorum,
-    /// A node accepts a snapshot that does not know it yet.
+    /// A node accepts a snapshot that was taken before it joined.
     SnapshotFromBeforeJoining,
-    /// A transfer of leadership does not ask by pre-vote.
+    /// A leadership transfer skips the pre-vote.
     TransferSkipsPreVote,
-    /// A lease is shortened by the drift of clocks, and counts from the sending.
+    /// A lease starts when the heartbeat is sent and is shortened to allow for clock drift.
     LeaseAllowsForDrift,
-    /// A command that was repeated is applied once.
+    /// A retried command is applied only once.
     SessionsApplyOnce,
 }
 

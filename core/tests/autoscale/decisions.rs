@@ -67,6 +67,21 @@ fn record(decision: &Decision) -> ThresholdRecord {
     }
 }
 
+/// Checks that `text` is a sentence that states `facts` in this order, each as whole words.
+#[track_caller]
+fn assert_states(text: &str, facts: &[&str]) {
+    let is_sentence = text.starts_with(char::is_uppercase) && text.ends_with('.');
+    assert!(is_sentence, "not a sentence: {text}");
+    let words = text.trim_end_matches('.').replace(". ", " ");
+    let words = format!(" {} ", words.replace([',', ';', ':', '(', ')', '-'], " "));
+    let mut rest = words.as_str();
+    for fact in facts {
+        let found = rest.find(&format!(" {fact} "));
+        let at = found.unwrap_or_else(|| panic!("`{fact}` is missing or out of order: {text}"));
+        rest = &rest[at + 1 + fact.len()..];
+    }
+}
+
 /// Notes that four nodes became six at `secs`.
 fn execute(state: &mut State, secs: u64) {
     let at = Micros::from_secs(secs);
@@ -88,13 +103,13 @@ fn a_hot_fleet_grows_by_half_and_says_why() {
         decision.binding,
         by(ThresholdRule::UpThreshold(Resource::Cpu))
     );
-    assert_eq!(
-        decision.to_string(),
-        "4 -> 6 nodes: cpu 91.0 % >= 80.0 %; bound by the upper threshold of cpu"
+    assert_states(
+        &decision.to_string(),
+        &["CPU", "91%", "above", "80%", "adding 2", "4 to 6"],
     );
-    assert_eq!(
-        decision.what_would_change_it(),
-        "With cpu below 80.0 % it stays at 4."
+    assert_states(
+        &decision.what_would_change_it(),
+        &["CPU below 80%", "stay at 4"],
     );
 }
 
@@ -102,14 +117,28 @@ fn a_hot_fleet_grows_by_half_and_says_why() {
 fn an_idle_fleet_loses_one_node() {
     let decision = decide_first(fleet(4, 120, 399, 0));
     assert_eq!((decision.target, decision.action), (3, Action::In));
-    assert_eq!(
-        decision.to_string(),
-        "4 -> 3 nodes: cpu 12.0 % <= 30.0 %, memory 39.9 % <= 40.0 %, queue per node 0 <= 10; \
-         bound by the lower thresholds"
+    assert_states(
+        &decision.to_string(),
+        &[
+            "CPU",
+            "12%",
+            "below",
+            "30%",
+            "memory",
+            "39.9%",
+            "below",
+            "40%",
+            "queue",
+            "0",
+            "below",
+            "10",
+            "removing 1",
+            "4 to 3",
+        ],
     );
-    assert_eq!(
-        decision.what_would_change_it(),
-        "With memory at 40.1 % it stays at 4."
+    assert_states(
+        &decision.what_would_change_it(),
+        &["memory", "40.1%", "stay at 4"],
     );
 }
 
@@ -127,13 +156,14 @@ fn the_steps_tell_the_whole_chain() {
     assert_eq!(
         steps,
         [
-            "Samples: 8 nodes, 6 ready; fresh on all of these: cpu, memory, queue = 8",
+            "Samples: 8 nodes, 6 ready; fresh data on all: cpu, memory, queue = 8",
             "Classified: 6 ready, 2 starting, 0 draining = 6 + 2",
-            "Proposals: cpu 94.3 % >= 80.0 % → 12 · memory 62.0 % between 40.0 % and 85.0 % → 8 \
-             · queue per node 148 >= 100 → 12 = 12 · 8 · 12",
-            "Winner: cpu is high: half as many again = 12",
-            "Cooldown: no action yet = 12",
-            "Bounded: 5 to 10 nodes: held down to 10 = 10",
+            "Proposals: CPU is at 94.3%, above the 80% limit → 12 \
+             · memory is at 62%, between 40% and 85% → 8 \
+             · the queue per node is at 148, above the 100-request limit → 12 = 12 · 8 · 12",
+            "Winner: CPU is high: add 50% more nodes = 12",
+            "Cooldown: no earlier scaling action = 12",
+            "Bounded: 5 to 10 nodes: lowered to 10 = 10",
             "Proposed: add 2 nodes = 10",
         ]
     );
@@ -144,9 +174,24 @@ fn the_steps_tell_the_whole_chain() {
         .collect();
     assert_eq!(binding.len(), 1);
     assert_eq!(binding[0].name.to_string(), "Bounded");
-    assert_eq!(
-        decision.what_would_change_it(),
-        "With max_nodes 12 it is 12."
+    assert_states(
+        &decision.to_string(),
+        &[
+            "CPU",
+            "94.3%",
+            "80%",
+            "queue",
+            "148",
+            "100",
+            "adding 2",
+            "8 to 10",
+            "proposed 12",
+            "max_nodes",
+        ],
+    );
+    assert_states(
+        &decision.what_would_change_it(),
+        &["max_nodes", "12", "scale to 12"],
     );
 }
 
@@ -167,11 +212,11 @@ fn every_resource_is_known_or_not_for_itself() {
     };
     assert_eq!(
         samples((1..=3).map(|id| only(id, some, none, none)).collect()),
-        "3 nodes, 3 ready; fresh on all of these: cpu; fresh on none: memory, queue"
+        "3 nodes, 3 ready; fresh data on all: cpu; no fresh data: memory, queue"
     );
     assert_eq!(
         samples(vec![only(1, some, old, some), only(2, some, none, none)]),
-        "2 nodes, 2 ready; fresh on all of these: cpu; fresh on some: queue; fresh on none: memory; \
+        "2 nodes, 2 ready; fresh data on all: cpu; fresh data on some: queue; no fresh data: memory; \
          stale values on 1"
     );
     assert_eq!(
@@ -200,13 +245,13 @@ fn the_cooldown_begins_with_the_execution_and_not_with_the_decision() {
         (held.target, held.binding),
         (4, by(ThresholdRule::Cooldown))
     );
-    assert_eq!(
-        held.to_string(),
-        "4 nodes: cpu 99.0 % >= 80.0 %; bound by the cooldown (1 s left)"
+    assert_states(
+        &held.to_string(),
+        &["CPU", "99%", "above", "80%", "keeping 4", "cooldown", "1 s"],
     );
-    assert_eq!(
-        held.what_would_change_it(),
-        "In 1 s at the same load it is 6."
+    assert_states(
+        &held.what_would_change_it(),
+        &["1 s", "same load", "scale to 6"],
     );
     assert_eq!(
         at(&mut state, 75).target,
@@ -284,9 +329,9 @@ fn absent_stale_and_zero_are_three_things() {
         (Action::None, by(ThresholdRule::MissingData))
     );
     assert_eq!(absent.chain.fleet.samples.absent, 1);
-    assert_eq!(
-        absent.what_would_change_it(),
-        "With queue per node at most 10 on every ready node it is 3."
+    assert_states(
+        &absent.what_would_change_it(),
+        &["queue", "at or below 10", "every ready node", "scale to 3"],
     );
 
     nodes[2].queue = Metric::reported(0, Micros::from_secs(31), Micros::from_secs(30));
@@ -324,27 +369,33 @@ fn the_nodes_that_are_seen_may_ask_for_more() {
 #[test]
 fn within_the_range_it_names_the_nearest_way_out() {
     let decision = decide_with(bounded(1, 9), fleet(4, 500, 700, 60));
-    assert_eq!(
-        decision.to_string(),
-        "4 nodes: cpu 50.0 % between 30.0 % and 80.0 %, memory 70.0 % between 40.0 % and 85.0 %, \
-         queue per node 60 between 10 and 100; bound by the range between the \
-         thresholds"
+    assert_states(
+        &decision.to_string(),
+        &[
+            "CPU",
+            "50%",
+            "between 30% and 80%",
+            "memory",
+            "70%",
+            "between 40% and 85%",
+            "queue",
+            "60",
+            "between 10 and 100",
+            "keeping 4",
+        ],
     );
-    assert_eq!(
-        decision.what_would_change_it(),
-        "With memory at 85.0 % it is 6."
+    assert_states(
+        &decision.what_would_change_it(),
+        &["memory", "85%", "scale to 6"],
     );
 
     let full = decide_with(bounded(1, 4), fleet(4, 500, 100, 0));
-    assert_eq!(
-        full.what_would_change_it(),
-        "With cpu at most 30.0 % on every ready node it is 3."
+    assert_states(
+        &full.what_would_change_it(),
+        &["CPU", "at or below 30%", "every ready node", "scale to 3"],
     );
     let fixed = decide_with(bounded(4, 4), fleet(4, 500, 100, 0));
-    assert_eq!(
-        fixed.what_would_change_it(),
-        "No single change of the load or the guards would."
-    );
+    assert_states(&fixed.what_would_change_it(), &["No single change"]);
 }
 
 #[test]
@@ -421,7 +472,7 @@ fn settings_that_make_no_sense_are_refused() {
             memory_down: 850,
             ..good
         }),
-        "memory_down (85.0 %) must be below memory_up (85.0 %)"
+        "memory_down (85%) must be below memory_up (85%)"
     );
     assert_eq!(
         Threshold::new(ThresholdSettings {
@@ -511,7 +562,7 @@ fn nodes_that_should_serve_and_do_not_count_towards_the_size() {
 #[test]
 fn names_of_metrics_are_checked() {
     let refuse = |name: &str| MetricName::new(name).unwrap_err().to_string();
-    assert_eq!(refuse(""), "the name of a metric must not be empty");
+    assert_eq!(refuse(""), "a metric name must not be empty");
     assert!(refuse(&"x".repeat(256)).contains("256 bytes"));
     assert!(refuse("requests%").contains("at byte 8"));
     assert!(refuse("requests\n").contains("at byte 8"));

@@ -34,7 +34,7 @@ fn what_makes_no_sense_is_refused_at_the_door() {
     let refusals = [
         (
             r#"{ "strategy": { "kind": "threshold", "cpu_up": 300 } }"#,
-            "cpu_down (30.0 %) must be below cpu_up",
+            "cpu_down (30%) must be below cpu_up",
         ),
         (
             r#"{ "strategy": { "kind": "threshold", "cooldown": 60 } }"#,

@@ -1,89 +1,201 @@
-//! The set that most systems have, beside ours: it remembers removals, and forgets them when they are old.
+//! The classic OR-Set, fed with the adds, removals and faults of the run.
+//!
+//! It prunes whenever our set does, with the same age limit (`sets.prune.stability_threshold`), but by age alone.
+//! Connected nodes share one [`TombstoneOrSet`], as if they synced instantly. A fault copies it and a repair joins
+//! the copies, so a write costs the same with 50 nodes as with 3.
 
-use std::collections::BTreeMap;
+use std::sync::Arc;
 
-use quorate::crdt::seed::{Timestamp, TombstoneOptions, TombstoneOrSet};
+use quorate::crdt::seed::{Timestamp, TombstoneOrSet, TombstonePruneOptions};
+use quorate::crdt::{Compaction, Dot, ReplicaId, Store};
 use quorate::{Micros, NodeId};
-use quorate_sim::{Action, Scenario};
+use quorate_sim::watch::{Change, Cluster};
 
-/// A removal is forgotten at this age. Real systems take days.
-const RETENTION: Micros = Micros::from_secs(4);
+use crate::protocol::tombstones::Cost;
 
-/// What each replica would show at `now` if the same was done to it at the same times. It knows of adds, removals and
-/// partitions, which is what the lesson on it needs.
-pub(super) fn replicas(scenario: &Scenario, now: Micros) -> Vec<(NodeId, Vec<String>)> {
-    let options = TombstoneOptions {
-        auto_gc_threshold: 0,
-        gc_retention: RETENTION,
-    };
-    let nodes = (1..=u64::from(scenario.voters)).map(NodeId);
-    let mut sets: BTreeMap<NodeId, TombstoneOrSet> = nodes
-        .map(|node| (node, TombstoneOrSet::with_options(options)))
-        .collect();
-    let mut sides: Vec<Vec<NodeId>> = Vec::new();
-    let mut actions = scenario.actions.iter().zip(0..).peekable();
-    let mut at = Micros::ZERO;
-    while at <= now {
-        let time = Timestamp::UNIX_EPOCH.plus(at);
-        while let Some((action, number)) = actions.next_if(|(action, _)| action.at <= at) {
-            match &action.action {
-                Action::Add { node, element } => {
-                    if let Some(set) = sets.get_mut(node) {
-                        set.add(element, &node.to_string(), number);
-                    }
-                }
-                Action::Remove { node, element } => {
-                    if let Some(set) = sets.get_mut(node) {
-                        set.remove(element, time);
-                    }
-                }
-                Action::Partition { groups } => sides.clone_from(groups),
-                Action::Heal => sides.clear(),
-                _ => {}
-            }
-        }
-        merge(&mut sets, &sides, time);
-        at = at + scenario.sets.sync_interval;
-    }
-    let elements = |set: TombstoneOrSet| set.iter().map(str::to_owned).collect();
-    sets.into_iter()
-        .map(|(node, set)| (node, elements(set)))
-        .collect()
+/// Element names for each node.
+pub(super) type Elements = Vec<(NodeId, Vec<String>)>;
+
+/// The classic set never prunes an element that is removed again and again. Beyond this size it is dropped.
+const MOST_BYTES: u64 = 4 << 20;
+
+/// The classic replicas of all nodes.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Classic {
+    sides: Vec<Side>,
+    is_dropped: bool,
 }
 
-/// Every replica takes what the others of its side have.
-fn merge(sets: &mut BTreeMap<NodeId, TombstoneOrSet>, sides: &[Vec<NodeId>], now: Timestamp) {
-    let before = sets.clone();
-    for (node, set) in sets {
-        for (other, theirs) in &before {
-            let is_apart = !sides.is_empty()
-                && !sides
-                    .iter()
-                    .any(|side| side.contains(node) && side.contains(other));
-            if !is_apart {
-                set.merge(theirs, now);
+/// Nodes that are connected, or one node that is down, and their set.
+#[derive(Clone, Debug, Default)]
+struct Side {
+    nodes: Vec<NodeId>,
+    set: Arc<TombstoneOrSet>,
+    last_pruned: Micros,
+}
+
+impl Classic {
+    /// Repeats a write or a pruning of one of our replicas.
+    pub(super) fn mirror(&mut self, change: &Change<'_>) {
+        if self.is_dropped {
+            return;
+        }
+        let now = Timestamp::UNIX_EPOCH.plus(change.now);
+        let side = self.side_of(change.node);
+        if let (Some(event), Some(element)) = (&change.effects.event, change.element()) {
+            let set = Arc::make_mut(&mut side.set);
+            if event.payload.is_some() {
+                add(set, &element, event.dot);
+            } else {
+                // The shared set may already hold a concurrent add, which this node cannot remove.
+                let seen = change.replica.store().context();
+                let mut removal = TombstoneOrSet::new();
+                for dot in live_dots(set, &element).filter(|dot| seen.contains(*dot)) {
+                    add(&mut removal, &element, dot);
+                }
+                removal.remove(&element, now);
+                set.join(&removal);
             }
         }
+        if change.effects.pruned.is_some() && side.last_pruned < change.now {
+            side.last_pruned = change.now;
+            let options = TombstonePruneOptions {
+                age: change.settings.stability_threshold,
+                compaction: Compaction::ToSurvivor,
+            };
+            Arc::make_mut(&mut side.set).prune(now, &options, None);
+        }
+    }
+
+    /// Splits and joins the sets as the network has split and joined.
+    pub(super) fn regroup(&mut self, cluster: Cluster<'_>) {
+        if self.is_dropped {
+            return;
+        }
+        let mut nodes: Vec<NodeId> = cluster.replicas().map(|(node, _)| node).collect();
+        let known = self.sides.iter().flat_map(|side| &side.nodes);
+        let down: Vec<NodeId> = known.filter(|it| !nodes.contains(it)).copied().collect();
+        nodes.extend(down);
+        // A node that has lost its disk brings nothing along.
+        let blank = cluster.replicas();
+        let blank = blank.filter(|(_, replica)| replica.store().context().is_empty());
+        let blank: Vec<NodeId> = blank.map(|(node, _)| node).collect();
+
+        let before = std::mem::take(&mut self.sides);
+        for nodes in components(cluster, nodes) {
+            let brings = |node: &NodeId| nodes.contains(node) && !blank.contains(node);
+            let mut parts = before.iter().filter(|side| side.nodes.iter().any(brings));
+            let mut side = parts.next().cloned().unwrap_or_default();
+            for part in parts {
+                Arc::make_mut(&mut side.set).join(&part.set);
+            }
+            self.sides.push(Side { nodes, ..side });
+        }
+    }
+
+    /// The cost on the running node where it is highest, or `None` once the set has been dropped.
+    pub(super) fn cost(&self, cluster: Cluster<'_>) -> Option<Cost> {
+        let is_up = |side: &&Side| cluster.replicas().any(|(it, _)| side.nodes.contains(&it));
+        let costs = self.sides.iter().filter(is_up).map(|side| Cost {
+            tombstones: side.set.tombstones() as u64,
+            bytes: side.set.size().total() as u64,
+        });
+        (!self.is_dropped).then(|| costs.fold(Cost::default(), Cost::max))
+    }
+
+    /// Stops following the run if the set has reached a size that would slow it down.
+    pub(super) fn drop_if_too_large(&mut self, cost: Option<Cost>) {
+        if cost.is_some_and(|cost| cost.bytes > MOST_BYTES) {
+            self.sides.clear();
+            self.is_dropped = true;
+        }
+    }
+
+    /// Estimates the bytes of a copy.
+    pub(super) fn footprint(&self) -> usize {
+        let sizes = self.sides.iter().map(|side| side.set.size().total());
+        3 * sizes.sum::<usize>()
+    }
+
+    /// The elements of each running node, and those among them that were resurrected.
+    pub(super) fn elements(&self, cluster: Cluster<'_>) -> (Elements, Elements) {
+        let contents: Vec<_> = self.sides.iter().map(Side::contents).collect();
+        let (mut all, mut resurrected) = (Vec::new(), Vec::new());
+        for (node, replica) in cluster.replicas() {
+            let mut sides = self.sides.iter().zip(&contents);
+            let Some((_, elements)) = sides.find(|(side, _)| side.nodes.contains(&node)) else {
+                continue;
+            };
+            let name = |(name, _): &(&str, Vec<Dot>)| (*name).to_owned();
+            all.push((node, elements.iter().map(name).collect()));
+            let back = elements.iter();
+            let back = back.filter(|(_, adds)| has_removed(replica.store(), adds));
+            let back: Vec<String> = back.map(name).collect();
+            if !back.is_empty() {
+                resurrected.push((node, back));
+            }
+        }
+        (all, resurrected)
+    }
+
+    fn side_of(&mut self, node: NodeId) -> &mut Side {
+        let known = self.sides.iter().position(|it| it.nodes.contains(&node));
+        let index = known.unwrap_or_else(|| {
+            self.sides.push(Side {
+                nodes: vec![node],
+                ..Side::default()
+            });
+            self.sides.len() - 1
+        });
+        &mut self.sides[index]
     }
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::run::lessons;
+impl Side {
+    /// Each element, with the adds that keep it in the set.
+    fn contents(&self) -> Vec<(&str, Vec<Dot>)> {
+        let with_adds = |element| (element, live_dots(&self.set, element).collect());
+        self.set.iter().map(with_adds).collect()
+    }
+}
 
-    #[test]
-    fn an_element_comes_back_when_its_removal_is_forgotten() {
-        let (scenario, _) = lessons::find("resurrection").unwrap();
-        let has = |secs| {
-            let replicas = replicas(&scenario, Micros::from_secs(secs));
-            replicas
-                .into_iter()
-                .map(|(_, elements)| elements.len())
-                .collect::<Vec<_>>()
+/// Whether our replica has seen all of these adds and has removed them.
+fn has_removed(store: &Store, adds: &[Dot]) -> bool {
+    let is_removed = |dot: &Dot| store.context().contains(*dot) && store.get(*dot).is_none();
+    adds.iter().all(is_removed)
+}
+
+/// Divides the nodes into groups that reach each other, directly or through others.
+fn components(cluster: Cluster<'_>, mut rest: Vec<NodeId>) -> Vec<Vec<NodeId>> {
+    let mut groups = Vec::new();
+    while let Some(first) = rest.pop() {
+        let (mut group, mut visited) = (vec![first], 0);
+        while let Some(&node) = group.get(visited) {
+            group.extend(rest.extract_if(.., |other| cluster.are_connected(node, *other)));
+            visited += 1;
+        }
+        groups.push(group);
+    }
+    groups
+}
+
+/// Adds an element under a tag that encodes the dot of the same add in our set.
+fn add(set: &mut TombstoneOrSet, element: &str, dot: Dot) {
+    let ReplicaId { node, incarnation } = dot.replica;
+    let unique = u128::from(incarnation) << 64 | u128::from(dot.counter);
+    set.add(element, &node.0.to_string(), unique);
+}
+
+/// Decodes the tags that [`add`] has made and that are not removed.
+fn live_dots(set: &TombstoneOrSet, element: &str) -> impl Iterator<Item = Dot> {
+    set.live_tags(element).filter_map(|tag| {
+        let (node, unique) = tag.split_once(':')?;
+        let (incarnation, counter) = unique.split_at_checked(16)?;
+        let replica = ReplicaId {
+            node: NodeId(node.parse().ok()?),
+            incarnation: u64::from_str_radix(incarnation, 16).ok()?,
         };
-        assert_eq!(has(3), [1, 1, 1], "added");
-        assert_eq!(has(13), [0, 0, 1], "removed where the network reaches");
-        assert_eq!(has(15), [1, 1, 1], "and back when it is whole");
-    }
+        let counter = u64::from_str_radix(counter, 16).ok()?;
+        Some(Dot { replica, counter })
+    })
 }

@@ -1,17 +1,47 @@
-//! Decisions about the size of the fleet, in words.
+//! The autoscaler's decisions and their outcomes, as text.
 
-use quorate::Micros;
-use quorate_sim::{DecisionView, reason_in_words};
+use quorate::{Micros, NodeId};
+use quorate_sim::{DecisionOutcome, DecisionView, Lab, ScalingDecision, reason_in_words};
 
-use crate::protocol::{DecisionMark, DecisionWords, StepWords};
+use crate::format;
+use crate::protocol::scaling::{DecisionMark, DecisionWords, Status, StepWords};
 
-/// The decision made at `at`, or the latest if there is none from then.
-pub(super) fn chosen(decisions: &[DecisionView], at: Option<Micros>) -> Option<&DecisionView> {
-    let then = decisions.iter().find(|view| Some(view.at) == at);
-    then.or(decisions.last())
+/// The recent decisions to resize the fleet, and the text of one decision: the one made at `chosen`, or else the last
+/// that resized the fleet, or else the latest of the `evaluations`.
+#[inline(never)]
+pub(super) fn describe(
+    lab: &Lab,
+    evaluations: &[DecisionView],
+    chosen: Option<Micros>,
+) -> (Vec<DecisionMark>, Option<DecisionWords>) {
+    let changes = || lab.world().orders().decisions();
+    let views = || changes().map(|change| &*change.view);
+    let shown = views()
+        .chain(evaluations)
+        .find(|view| Some(view.at) == chosen)
+        .or_else(|| views().next_back())
+        .or(evaluations.last());
+    let words = shown.map(|view| {
+        let (status, outcome) = match changes().find(|change| *change.view == *view) {
+            Some(change) => outcome(change, lab.end()),
+            None => (Status::NoChange, format!("Evaluated by {}.", author(view))),
+        };
+        let is_later =
+            |it: &&DecisionView| it.at > view.at && it.decision.current == it.decision.target;
+        DecisionWords {
+            mark: mark(view),
+            reason: view.decision.to_string(),
+            status,
+            outcome,
+            steps: steps(view),
+            what_would_change_it: view.decision.what_would_change_it(),
+            later_evaluation: evaluations.last().filter(is_later).map(|it| it.at),
+        }
+    });
+    (views().map(mark).collect(), words)
 }
 
-pub(super) fn mark(view: &DecisionView) -> DecisionMark {
+fn mark(view: &DecisionView) -> DecisionMark {
     DecisionMark {
         at: view.at,
         current: view.decision.current,
@@ -19,39 +49,138 @@ pub(super) fn mark(view: &DecisionView) -> DecisionMark {
     }
 }
 
-pub(super) fn in_words(view: &DecisionView) -> DecisionWords {
+fn steps(view: &DecisionView) -> Vec<StepWords> {
     let steps = view.decision.steps().into_iter();
-    DecisionWords {
-        mark: mark(view),
-        by: view.by,
-        term: view.term,
-        index: view.index,
-        steps: steps
-            .map(|step| StepWords {
-                name: step.name.to_string(),
-                detail: reason_in_words(&step.detail),
-                value: step.value,
-                binding: step.binding,
-            })
-            .collect(),
-        what_would_change_it: view.decision.what_would_change_it(),
+    steps
+        .map(|step| StepWords {
+            name: step.name.to_string(),
+            detail: reason_in_words(&step.detail),
+            value: step.value,
+            binding: step.binding,
+        })
+        .collect()
+}
+
+fn author(view: &DecisionView) -> String {
+    format!("{}, the leader of term {}", view.by, view.term)
+}
+
+/// What has become of a decision in a run that ends at `end`.
+fn outcome(change: &ScalingDecision, end: Micros) -> (Status, String) {
+    let (view, since) = (&change.view, format::moment(change.since, end));
+    let entry = view.index.unwrap_or_default();
+    let committed = format!(
+        "Log entry {entry} was committed at {}.",
+        format::moment(change.committed_at.unwrap_or_default(), end)
+    );
+    let in_progress = |nodes: &[NodeId], activity: &str| {
+        let names: Vec<_> = nodes.iter().map(ToString::to_string).collect();
+        let text = format!("{committed} {activity}: {}.", names.join(", "));
+        (Status::InProgress, text)
+    };
+    match &change.outcome {
+        DecisionOutcome::Booting(nodes) => in_progress(nodes, "Booting"),
+        DecisionOutcome::Draining(nodes) => in_progress(nodes, "Draining"),
+        DecisionOutcome::Leaving(nodes) => in_progress(nodes, "Leaving the cluster"),
+        DecisionOutcome::Completed => (
+            Status::Completed,
+            format!("{committed} The order was completed at {since}."),
+        ),
+        DecisionOutcome::Dropped(reason) => (Status::NotCarriedOut, format::sentence(reason) + "."),
+        DecisionOutcome::Abandoned(reason) => (
+            Status::NotCarriedOut,
+            format!("The order was abandoned at {since}: {reason}."),
+        ),
+        _ => (
+            Status::Proposed,
+            format!(
+                "{}, has proposed log entry {entry}. Nothing changes until it is committed.",
+                author(view)
+            ),
+        ),
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use quorate_sim::{Focus, Lab, presets};
+    use quorate_sim::{Action, Focus, History, Told, presets};
 
     use super::*;
 
+    fn lab(preset: &str, seconds: u64) -> Lab {
+        let mut lab = Lab::new(presets::find(preset).unwrap().scenario, None).unwrap();
+        lab.advance(Micros::from_secs(seconds), u64::MAX);
+        lab
+    }
+
+    fn shown(lab: &Lab, chosen: Option<u64>) -> DecisionWords {
+        let evaluations = lab.snapshot(&Focus::default()).scaling.decisions;
+        let (_, words) = describe(lab, &evaluations, chosen.map(Micros::from_secs));
+        words.unwrap()
+    }
+
     #[test]
-    fn no_step_of_a_decision_is_written_as_in_a_program() {
-        let mut lab = Lab::new(presets::find("flash-crowd").unwrap().scenario, None).unwrap();
-        lab.advance(Micros::from_secs(100), u64::MAX);
-        let decisions = lab.snapshot(&Focus::default()).scaling.decisions;
-        let steps = decisions.iter().flat_map(|view| in_words(view).steps);
-        let words: String = steps.map(|step| step.detail + &step.value).collect();
-        assert!(words.contains("% is at least 80.0 %"), "{words}");
-        assert!(!words.contains(['<', '>']), "{words}");
+    fn a_scale_out_stays_shown_from_its_proposal_until_after_its_completion() {
+        let mut lab = lab("flash-crowd", 89);
+        assert_eq!(shown(&lab, None).status, Status::NoChange);
+        for (seconds, status) in [
+            (90, Status::Proposed),
+            (91, Status::InProgress),
+            (140, Status::Completed),
+        ] {
+            lab.advance(Micros::from_secs(seconds), u64::MAX);
+            let words = shown(&lab, None);
+            assert_eq!((words.mark.at.as_secs(), words.status), (90, status));
+        }
+        let words = shown(&lab, None);
+        assert_eq!(words.later_evaluation, Some(Micros::from_secs(135)));
+        assert!(words.reason.contains("above the 80% limit: adding 3 nodes"));
+        assert!(words.steps.iter().all(|it| !it.detail.contains(['<', '>'])));
+        assert_eq!(shown(&lab, Some(135)).status, Status::NoChange);
+        let sizes = lab.history().fleet_sizes().iter().map(|it| it.value);
+        assert_eq!(sizes.collect::<Vec<_>>(), [5, 8]);
+    }
+
+    #[test]
+    fn a_decision_during_an_open_order_is_not_carried_out() {
+        let lab = lab("diurnal", 400);
+        let failed = lab.history().failed_decisions().iter();
+        assert!(failed.map(|it| it.decided_at.as_secs()).eq([270]));
+        for seconds in [255, 345] {
+            assert_eq!(shown(&lab, Some(seconds)).status, Status::Completed);
+        }
+        let words = shown(&lab, Some(270));
+        assert_eq!(words.status, Status::NotCarriedOut);
+        assert!(words.outcome.contains("still in progress"), "{words:?}");
+        let mut marks = lab.history().marks().iter();
+        assert!(marks.any(|mark| mark.text.starts_with("Not carried out")));
+    }
+
+    #[test]
+    fn the_proposal_of_a_deposed_leader_is_dropped_until_that_is_undone() {
+        let mut lab = lab("flash-crowd", 89);
+        let (mut told, mut copy) = (Told::default(), History::default());
+        let node = lab.world().leader().unwrap();
+        lab.advance(Micros::from_millis(89_990), u64::MAX);
+        let others = (1..=5).map(NodeId).filter(|other| *other != node);
+        let groups = vec![vec![node], others.collect()];
+        lab.act(Action::Partition { groups }).unwrap();
+        lab.advance(Micros::from_secs(110), u64::MAX);
+        let words = shown(&lab, Some(90));
+        assert!(words.outcome.contains("lost its leadership"), "{words:?}");
+        copy.take(lab.history().update(&mut told));
+        assert_eq!(copy.failed_decisions().len(), 1);
+
+        assert!(lab.undo());
+        while lab.seeking().is_some() {
+            lab.continue_seek(u64::MAX);
+        }
+        for seconds in [100, 110] {
+            lab.advance(Micros::from_secs(seconds), u64::MAX);
+            copy.take(lab.history().update(&mut told));
+        }
+        assert_eq!(copy.failed_decisions(), []);
+        assert_eq!(copy.fleet_sizes(), lab.history().fleet_sizes());
+        assert_eq!(copy.distinct_sets(), lab.history().distinct_sets());
     }
 }

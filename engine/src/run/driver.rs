@@ -12,6 +12,8 @@
 use quorate::Micros;
 use quorate_sim::{Action, ActionError, Focus, Lab, Progress, Snapshot};
 
+use super::breakpoints::Breakpoints;
+use super::tombstones::Tracker;
 use crate::protocol::{Cadence, Direction};
 use crate::speed::Speed;
 
@@ -28,6 +30,7 @@ pub(super) struct Driver {
     mode: Mode,
     speed: Speed,
     focus: Focus,
+    pub(super) breakpoints: Breakpoints,
     /// When the last turn began; `None` before the first.
     last_turn_ms: Option<f64>,
     /// Something happened that no published snapshot shows yet.
@@ -109,6 +112,8 @@ pub(super) enum Stop {
     Violated,
     /// It reached the end of the scenario.
     Finished,
+    /// It reached a breakpoint.
+    Breakpoint,
 }
 
 impl Driver {
@@ -116,11 +121,13 @@ impl Driver {
     pub(super) fn new(mut lab: Lab, speed: Speed, focus: Focus) -> Self {
         // The page shows none of them.
         lab.keep_operations(0);
+        lab.watch_sets(|| Box::<Tracker>::default());
         Self {
             lab,
             mode: Mode::Paused,
             speed,
             focus,
+            breakpoints: Breakpoints::default(),
             last_turn_ms: None,
             unseen: true,
             pace: Pace::default(),
@@ -272,6 +279,7 @@ impl Driver {
         };
         if stop.is_some() {
             self.mode = Mode::Paused;
+            self.breakpoints.merge = None;
             self.unseen = true;
         }
         Turn {
@@ -283,12 +291,16 @@ impl Driver {
 
     fn advance(&mut self, until: Micros, in_time: &dyn Fn() -> bool) -> Option<Stop> {
         let before = (self.lab.now(), self.lab.events());
-        let mut progress = self.lab.advance(until, EVENTS_PER_CHUNK);
-        while progress == Progress::Paused && in_time() {
-            progress = self.lab.advance(until, EVENTS_PER_CHUNK);
+        let mut chunk = || {
+            self.breakpoints
+                .advance(&mut self.lab, until, EVENTS_PER_CHUNK)
+        };
+        let mut progress = chunk();
+        while progress == Some(Progress::Paused) && in_time() {
+            progress = chunk();
         }
         self.unseen |= before != (self.lab.now(), self.lab.events());
-        stop_of(progress)
+        progress.map_or(Some(Stop::Breakpoint), stop_of)
     }
 
     fn continue_seek(&mut self, in_time: &dyn Fn() -> bool) -> Option<Stop> {

@@ -55,7 +55,7 @@ impl GivenFile {
 }
 
 fn unreadable() -> io::Error {
-    io::Error::other("the browser cannot read it; it may have changed since it was chosen")
+    io::Error::other("the browser cannot read the file, which may have changed since you chose it")
 }
 
 impl Read for GivenFile {

@@ -21,7 +21,8 @@ impl Opening {
     pub(super) fn of(slug: &str) -> Self {
         let (stop, tab, at_ms) = match slug {
             "leader-cut-off" => (1, Tab::Raft, 5_800),
-            "three-carts" => (4, Tab::Sets, 1_500),
+            "three-carts" => (5, Tab::Sets, 5_500),
+            "tombstones" => (4, Tab::Tombstones, 2_000),
             "flash-crowd" => (7, Tab::Scaling, 50_000),
             "diurnal" => (8, Tab::Scaling, 0),
             "bad-network" => (2, Tab::Raft, 7_600),

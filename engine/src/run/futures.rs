@@ -37,8 +37,8 @@ impl Engine {
             lab,
         });
         self.notify(Notice::info(
-            "Another future begins here.",
-            "The old one is kept: it has a lane in the timeline, which opens it.",
+            "You started a new branch.",
+            "To return to the other branch, click its lane in the timeline.",
         ));
     }
 
@@ -71,17 +71,20 @@ impl Engine {
         here.step_forward();
         there.step_forward();
         let Some(Divergence { event, sides }) = here.compare(&there).divergence else {
-            return self.notify(Notice::info("Both futures are the same so far.", ""));
+            return self.notify(Notice::info("The two branches are identical so far.", ""));
         };
         let [here, there] = sides.map(|side| happening(side.as_ref(), end));
         let state = if differences.is_empty() {
-            "the nodes are the same."
+            "all nodes are in the same state."
         } else {
             "these nodes differ:"
         };
         let at = format::moment(at, end);
-        let title = format!("They part at event {}.", format::thousands(event));
-        let detail = format!("Here {here}, there {there}. At {at} {state}");
+        let title = format!(
+            "The branches diverge at event {}.",
+            format::thousands(event)
+        );
+        let detail = format!("This branch: {here}. Other branch: {there}. At {at} {state}");
         self.notify(Notice {
             table: table(&differences),
             ..Notice::told(title, detail)
@@ -101,8 +104,8 @@ fn copy_at(lab: &Lab, at: Micros) -> Lab {
 
 fn happening(side: Option<&Happening>, end: Micros) -> String {
     side.map_or_else(
-        || "the run is over".into(),
-        |it| format!("at {} {}", format::moment(it.at, end), it.text),
+        || "the run has ended".into(),
+        |it| format!("{} at {}", it.text, format::moment(it.at, end)),
     )
 }
 
@@ -122,7 +125,7 @@ fn table(differences: &[Difference]) -> Vec<Vec<String>> {
         };
         vec![of_node[0].node.to_string(), side(0), side(1)]
     };
-    let head = ["node", "in this future", "in the other"].map(String::from);
+    let head = ["node", "this branch", "other branch"].map(String::from);
     let rows = differences.chunk_by(|a, b| a.node == b.node).map(row);
     [head.to_vec()].into_iter().chain(rows).collect()
 }

@@ -7,8 +7,8 @@
 
 use quorate::Micros;
 use quorate::autoscale::{Bounds, Policy};
-use quorate_sim::Scenario;
 use quorate_sim::load::{LoadSpec, Trace, TraceSpec};
+use quorate_sim::{Scenario, ScenarioError};
 
 use crate::protocol::{Fleet, LoadKind};
 
@@ -98,15 +98,36 @@ pub(super) fn fleet(scenario: &Scenario) -> Fleet {
     }
 }
 
-/// The same scenario with other nodes; what makes no sense stays as it is.
-pub(super) fn sized(scenario: &Scenario, fleet: Fleet) -> Scenario {
-    let mut scenario = scenario.clone();
-    scenario.service.capacity_per_node = fleet.capacity.max(1);
-    let bounds = Bounds::new(fleet.least, fleet.most).ok();
-    if let Some(policy) = bounds.and_then(|bounds| with_bounds(&scenario.autoscale, bounds)) {
-        scenario.autoscale = policy;
+/// The same scenario with another fleet, or the reason why that fleet is not possible.
+pub(super) fn sized(scenario: &Scenario, fleet: Fleet) -> Result<Scenario, String> {
+    let (Fleet { least, most, .. }, voters) = (fleet, scenario.voters);
+    if fleet.capacity == 0 {
+        return Err("A node must serve at least 1 request per second.".into());
     }
-    scenario
+    if least < voters {
+        return Err(format!(
+            "The minimum must be at least {voters} nodes, because the {voters} voters are never removed."
+        ));
+    }
+    if least > most {
+        return Err(format!(
+            "The minimum ({least}) must not be greater than the maximum ({most})."
+        ));
+    }
+    let mut scenario = scenario.clone();
+    scenario.service.capacity_per_node = fleet.capacity;
+    let bounds = Bounds::new(least, most).ok();
+    let policy = bounds.and_then(|bounds| with_bounds(&scenario.autoscale, bounds));
+    scenario.autoscale = policy.ok_or("The scaling policy does not allow these limits.")?;
+    match scenario.check() {
+        Err(ScenarioError::Setting { path, what }) if path.ends_with("max_nodes") => {
+            Err(format!("The maximum number of nodes {what}."))
+        }
+        Err(ScenarioError::Setting { what, .. }) => Err(format!(
+            "The scenario needs a node that this fleet lacks ({what})."
+        )),
+        _ => Ok(scenario),
+    }
 }
 
 /// The file a scenario cannot run without.
@@ -231,15 +252,25 @@ mod tests {
             least: 5,
             most: 30,
         };
-        let run = sized(&quiet(), other);
+        let run = sized(&quiet(), other).unwrap();
         assert_eq!(fleet(&run), other);
         assert!(Lab::new(run, None).is_ok());
-        let nonsense = Fleet {
-            least: 9,
-            most: 2,
-            ..other
-        };
-        assert_eq!(fleet(&sized(&quiet(), nonsense)).most, fleet(&quiet()).most);
+        for (least, most, start) in [
+            (9, 6, "The minimum (9) must not be greater"),
+            (2, 6, "The minimum must be at least 5 nodes"),
+            (5, 101, "The maximum number of nodes must be at most 100."),
+        ] {
+            let reason = sized(
+                &quiet(),
+                Fleet {
+                    least,
+                    most,
+                    ..other
+                },
+            )
+            .unwrap_err();
+            assert!(reason.starts_with(start), "{reason}");
+        }
     }
 
     #[test]

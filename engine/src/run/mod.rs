@@ -3,6 +3,9 @@
 //! It answers requests of the page, one by one. It knows no browser but in `worker`, so that all of it is tested
 //! natively.
 
+mod agreement;
+mod breakpoints;
+mod building;
 mod classic;
 mod decisions;
 mod driver;
@@ -11,12 +14,14 @@ pub mod first_look;
 mod futures;
 #[cfg(feature = "mutants")]
 mod gallery;
-pub mod lessons;
+mod lessons;
 mod linked_load;
 mod load;
+mod merges;
 mod opening;
-mod removal;
 mod status;
+mod suggestion;
+mod tombstones;
 pub mod worker;
 
 use std::sync::Arc;
@@ -27,8 +32,10 @@ use quorate_sim::{Action, Focus, Lab, Mutant, Scenario, Told, Verdict, presets};
 
 use crate::notice::{Notice, Offer};
 use crate::part::Part;
+use crate::protocol::builder::Form;
 use crate::protocol::{Direction, Link, Picture, Reply, Request, Run};
 use crate::speed::Speed;
+use crate::subject::Subject;
 use crate::tab::Tab;
 
 use driver::{COPIES, Driver, Mode, Stop};
@@ -39,6 +46,8 @@ use opening::Asked;
 #[derive(Debug)]
 pub struct Engine {
     driver: Driver,
+    /// What the page concentrates on. A picture has the details of this subject only.
+    subject: Subject,
     /// What the page's copy of the history has.
     told: Told,
     /// The decision that the page looks at; nothing means the latest.
@@ -56,11 +65,11 @@ pub struct Engine {
     asked: Option<Asked>,
     /// The rule that the nodes of the run break.
     mutant: Mutant,
-    /// The search for a run in which a broken rule shows.
+    /// The same run with or without its bug, if it is from the gallery of bugs.
     #[cfg(feature = "mutants")]
-    search: Option<gallery::Search>,
-    /// How far that has come, in thousandths.
-    searched: Option<u32>,
+    trial: Option<gallery::Trial>,
+    /// The bug whose run opens as soon as the scripts are loaded.
+    wanted_bug: Option<String>,
     /// The future that an action in the past has replaced.
     other: Option<Other>,
     /// What the next reply brings beside the picture.
@@ -74,6 +83,7 @@ struct News {
     tab: Option<Tab>,
     notice: Option<Notice>,
     text: Option<String>,
+    form: Option<Form>,
     wanted: Option<String>,
 }
 
@@ -85,6 +95,7 @@ impl Default for Engine {
         let lab = Lab::within(first.scenario.clone(), None, COPIES).expect("presets need no file");
         let mut engine = Self {
             driver: Driver::new(lab, Speed::INITIAL, Focus::default()),
+            subject: Subject::default(),
             told: Told::default(),
             decision: None,
             run: Run {
@@ -101,8 +112,8 @@ impl Default for Engine {
             asked: None,
             mutant: Mutant::NONE,
             #[cfg(feature = "mutants")]
-            search: None,
-            searched: None,
+            trial: None,
+            wanted_bug: None,
             other: None,
             news: News::default(),
         };
@@ -116,16 +127,17 @@ impl Engine {
     pub fn answer(&mut self, request: Request, clock: &dyn Fn() -> f64) -> Reply {
         match request {
             #[cfg(feature = "mutants")]
-            Request::Turn { .. } if self.search.is_some() => self.go_on_searching(),
+            Request::Turn { .. } if self.wanted_bug.is_some() => self.open_wanted_bug(),
             // What moves a run is in the rest of the program.
             Request::Turn { .. } if Part::Rest.is_coming() => {}
             Request::Turn { cadence, wall_ms } => {
                 let turn = self.driver.turn(cadence, wall_ms, clock);
                 self.report(turn.stop);
             }
-            Request::Open(door) => self.enter(door),
+            Request::Open(source) => self.enter(source),
             Request::Answer(number) => self.settle(number),
             Request::Act(action) => self.act(&action),
+            Request::Follow(label) => self.follow_suggestion(&label),
             Request::Undo => self.edit(Direction::Back),
             Request::Redo => self.edit(Direction::Forward),
             Request::SwapFutures => self.swap_futures(),
@@ -144,15 +156,26 @@ impl Engine {
             Request::Run => self.driver.set_mode(Mode::Running),
             Request::ToggleRunning => self.driver.toggle(),
             Request::SetSpeed(speed) => self.driver.set_speed(speed),
+            Request::SetSubject(subject) => {
+                self.subject = subject;
+                if subject != Subject::Merges {
+                    self.driver.breakpoints.merge = None;
+                }
+                self.driver.look_again();
+            }
+            Request::PauseOn(kinds) => self.driver.breakpoints.marks = kinds,
+            Request::PauseAt(time) => self.driver.breakpoints.time = time,
+            Request::GoToMerge(direction) => self.go_to_merge(direction),
             Request::SetFocus(focus) => self.driver.set_focus(focus),
             Request::SetDecision(at) => {
                 self.decision = at;
                 self.driver.look_again();
             }
             #[cfg(feature = "mutants")]
-            Request::Break(rule) => self.break_rule(&rule),
+            Request::RemoveBug => self.remove_bug(),
             #[cfg(not(feature = "mutants"))]
-            Request::Break(_) => {}
+            Request::RemoveBug => {}
+            Request::Build(submission) => self.submit_form(&submission),
             Request::Write => {
                 self.news.text = Some(self.driver.lab().scenario().to_json());
             }
@@ -171,44 +194,61 @@ impl Engine {
             run: news.of_run.then(|| self.run.clone()),
             picture: self.driver.has_news().then(|| self.picture()),
             running: self.driver.mode() != Mode::Paused,
-            seeking: self.searched.or(self.driver.lab().seeking()),
+            seeking: (self.driver.lab().seeking()).or(self.wanted_bug.as_ref().map(|_| 0)),
             speed: self.driver.speed(),
             reached: self.driver.reached(),
             tab: news.tab,
             notice: news.notice,
             text: news.text,
+            form: news.form,
             wanted: news.wanted,
         }
     }
 
     fn picture(&mut self) -> Picture {
         let mut snapshot = self.driver.snapshot();
-        let decisions = std::mem::take(&mut snapshot.scaling.decisions);
+        let evaluations = std::mem::take(&mut snapshot.scaling.decisions);
         let lab = self.driver.lab();
-        snapshot.status = status::line(lab, &snapshot.sets);
+        snapshot.status = status::caption(&self.driver, &snapshot, self.subject);
+        let (decisions, decision) = match self.subject {
+            Subject::Scaling => decisions::describe(lab, &evaluations, self.decision),
+            _ => (Vec::new(), None),
+        };
+        #[cfg(feature = "mutants")]
+        let comparison = self
+            .trial
+            .as_mut()
+            .map(|it| it.compare(lab, &mut snapshot.status));
+        #[cfg(not(feature = "mutants"))]
+        let comparison = None;
         let excuse = match lab.world().verdict() {
             Verdict::ExpectedLoss { breach, .. } => Some(breach.to_string()),
             Verdict::Clean | Verdict::Violated { .. } => None,
         };
+        let report = (self.subject == Subject::Tombstones).then(|| tombstones::report(lab));
+        let (tombstones, classic) = report.flatten().unzip();
         Picture {
+            suggestion: Part::Rest
+                .is_here()
+                .then(|| self.suggestion(&snapshot))
+                .flatten(),
+            merges: (self.subject == Subject::Merges).then(|| merges::details(lab, &snapshot)),
             snapshot: Arc::new(snapshot),
             history: lab.history().update(&mut self.told),
-            decision: decisions::chosen(&decisions, self.decision).map(decisions::in_words),
-            decisions: decisions.iter().map(decisions::mark).collect(),
+            decision,
+            decisions,
             excuse,
-            classic: if lessons::compares_sets(lab.scenario()) {
-                classic::replicas(lab.scenario(), lab.now())
-            } else {
-                Vec::new()
-            },
+            comparison,
+            classic: classic.unwrap_or_default(),
+            tombstones,
         }
     }
 
     /// Acts on the cluster by hand, now. What is refused is said, and changes nothing.
     fn act(&mut self, action: &Action) {
         if self.driver.lab().seeking().is_some() {
-            let detail = "Wait until the run has arrived where it is going.";
-            self.news.notice = Some(Notice::info("Still on the way.", detail));
+            let detail = "Try again when the clock reaches the time you chose.";
+            self.news.notice = Some(Notice::info("The run is still seeking.", detail));
             return;
         }
         let lab = self.driver.lab();
@@ -221,7 +261,7 @@ impl Engine {
                 }
             }
             Err(error) => {
-                let title = format!("Not possible: {action}.");
+                let title = format!("Action refused: {action}.");
                 self.news.notice = Some(Notice::error(title, error.to_string()));
             }
         }
@@ -236,9 +276,9 @@ impl Engine {
         let (title, detail) = match direction {
             Direction::Back => (
                 "There is nothing to undo.",
-                "Only what you did yourself can be.",
+                "You can undo only your own actions.",
             ),
-            Direction::Forward => ("There is nothing to redo.", "Nothing was undone since."),
+            Direction::Forward => ("There is nothing to redo.", "Undo an action first."),
         };
         self.news.notice = Some(Notice::info(title, detail));
     }
@@ -247,22 +287,28 @@ impl Engine {
     fn report(&mut self, stop: Option<Stop>) {
         let notice = match stop {
             None => return,
+            Some(Stop::Breakpoint) => {
+                // If it paused at a decision, that one is to be shown.
+                self.decision = None;
+                return;
+            }
             Some(Stop::Finished) => {
-                let detail = "Go back in time and change something, or choose another scenario.";
-                Notice::info("The run is over.", detail)
+                let detail = "Rewind and change something, or choose another scenario.";
+                Notice::info("The run has ended.", detail)
             }
             Some(Stop::Violated) => match self.driver.lab().world().verdict() {
                 Verdict::Clean => return,
-                Verdict::Violated { invariant, witness } => {
-                    Notice::error(format!("Violated: {}.", invariant.name()), witness)
-                        .offering(Offer::ShowInvariants)
-                }
+                Verdict::Violated { invariant, witness } => Notice::error(
+                    format!("Invariant violated: {}.", invariant.title()),
+                    witness,
+                )
+                .offering(Offer::ShowInvariants),
                 // Nothing is wrong with the program then, as the command line says, too.
                 Verdict::ExpectedLoss {
                     breach, invariant, ..
                 } => Notice::wanted(
-                    format!("Expected loss: {}.", invariant.name()),
-                    format!("This is no mistake of the program: {breach}."),
+                    format!("Expected loss: {}.", invariant.title()),
+                    format!("This is not a bug: {breach}."),
                     Offer::ShowInvariants,
                 ),
             },
@@ -278,10 +324,17 @@ impl Engine {
             self.run.address = lab.scenario().to_fragment();
             let trace = self.trace.as_deref().filter(|_| self.run.trace.is_some());
             self.run.linked_load = trace.and_then(linked_load::write);
-            self.run.rules = opening::rules();
         }
         self.run.other = self.other.as_ref().map(Other::outline);
         self.run.undo = lab.undoable().map(ToString::to_string);
         self.run.redo = lab.redoable().map(ToString::to_string);
+        if self.has_link {
+            self.run.course = lessons::follow(self);
+        }
+        #[cfg(feature = "mutants")]
+        if self.has_link {
+            self.run.bugs = gallery::bugs();
+            self.refresh_trial();
+        }
     }
 }

@@ -15,12 +15,13 @@ use quorate_sim::load::{
 use quorate_sim::presets::{self, Preset};
 use quorate_sim::{Lab, Mutant, Scenario, ScenarioError, Told};
 
+use super::breakpoints::MergeBreakpoint;
 use super::driver::{COPIES, Driver, Mode};
 use super::first_look::Opening;
 use super::{Engine, lessons, linked_load, load};
 use crate::format;
 use crate::notice::{Notice, Offer};
-use crate::protocol::{Door, Link, LoadKind, Rule, Run, TracePlay};
+use crate::protocol::{Link, LoadKind, Run, RunSource, TracePlay};
 use crate::speed::Speed;
 use crate::tab::Tab;
 
@@ -48,29 +49,38 @@ impl<T: Read + Seek + std::fmt::Debug> File for T {}
 
 impl Engine {
     /// Opens what is asked for, or says why not.
-    pub(super) fn enter(&mut self, door: Door) {
-        match door {
-            Door::Default => self.enter_preset(presets::all().remove(0)),
-            Door::Preset(slug) => {
+    pub(super) fn enter(&mut self, source: RunSource) {
+        match source {
+            RunSource::Default => self.enter_preset(presets::all().remove(0)),
+            RunSource::Preset(slug) => {
                 if let Some(preset) = presets::find(&slug) {
                     self.enter_preset(preset);
                 }
             }
-            Door::Lesson(slug) => {
+            RunSource::Lesson(slug) => {
                 if let Some((scenario, opening)) = lessons::find(&slug) {
                     self.enter_at(scenario, &opening);
+                    self.driver.set_mode(Mode::Paused);
                 }
             }
-            Door::Link(link) => self.enter_link(&link),
-            Door::Seed(seed) => self.reopen(|scenario| Scenario {
+            #[cfg(feature = "mutants")]
+            RunSource::Bug(name) => self.inject_bug(name),
+            #[cfg(not(feature = "mutants"))]
+            RunSource::Bug(_) => {}
+            RunSource::Tombstones(experiment) => self.enter_experiment(experiment),
+            RunSource::Link(link) => self.enter_link(&link),
+            RunSource::Seed(seed) => self.reopen(|scenario| Scenario {
                 seed,
                 ..scenario.clone()
             }),
-            Door::Fleet(fleet) => self.reopen(|scenario| load::sized(scenario, fleet)),
-            Door::Load(LoadKind::Diurnal) => self.reopen(load::diurnal),
-            Door::Load(LoadKind::FlashCrowd) => self.reopen(load::flash_crowd),
-            Door::Load(LoadKind::Constant | LoadKind::Trace) => {}
-            Door::Trace(TracePlay { from, speed }) => {
+            RunSource::Fleet(fleet) => match load::sized(self.driver.lab().scenario(), fleet) {
+                Ok(scenario) => self.reopen(|_| scenario),
+                Err(reason) => self.notify(Notice::error("The fleet was not changed.", reason)),
+            },
+            RunSource::Load(LoadKind::Diurnal) => self.reopen(load::diurnal),
+            RunSource::Load(LoadKind::FlashCrowd) => self.reopen(load::flash_crowd),
+            RunSource::Load(LoadKind::Constant | LoadKind::Trace) => {}
+            RunSource::Trace(TracePlay { from, speed }) => {
                 if let Some(trace) = self.trace.clone() {
                     self.reopen(|scenario| load::traced(scenario, &trace, from, speed));
                 }
@@ -79,10 +89,15 @@ impl Engine {
     }
 
     fn enter_preset(&mut self, preset: Preset) {
-        self.enter_at(preset.scenario, &Opening::of(preset.slug));
+        let opening = Opening::of(preset.slug);
+        self.enter_at(preset.scenario, &opening);
+        // A preset about merges pauses at its first conflict, even if the user heals the network early.
+        if opening.tab == Tab::Sets {
+            self.driver.breakpoints.merge = Some(MergeBreakpoint::Conflict);
+        }
     }
 
-    fn enter_at(&mut self, scenario: Scenario, opening: &Opening) {
+    pub(super) fn enter_at(&mut self, scenario: Scenario, opening: &Opening) {
         if self.open(scenario, Mutant::NONE) {
             self.driver.set_speed(opening.speed);
             if opening.at > Micros::ZERO {
@@ -98,7 +113,7 @@ impl Engine {
         let scenario = match Scenario::from_fragment(&link.scenario) {
             Ok(scenario) => scenario,
             Err(error) => {
-                let detail = format!("{error}. The run below is not the one it described.");
+                let detail = format!("{error}. The page shows a different run instead.");
                 self.notify(Notice::error("This link cannot be opened.", detail));
                 return;
             }
@@ -150,6 +165,7 @@ impl Engine {
         match text.as_deref().map(Scenario::parse) {
             Some(Ok(scenario)) => {
                 if self.open(scenario, Mutant::NONE) {
+                    self.driver.set_speed(Speed::REAL_TIME);
                     self.driver.set_mode(Mode::Running);
                 }
             }
@@ -254,15 +270,19 @@ impl Engine {
             self.news.tab = Some(Tab::Scaling);
         }
         let detail = format!(
-            "{words} One node serves {} requests per second. The run starts anew.",
+            "{words} The run has restarted. Each node serves {} {} per second.",
             format::thousands(u64::from(capacity)),
+            if capacity == 1 { "request" } else { "requests" },
         );
-        self.notify(Notice::info(format!("{name} drives the load."), detail));
+        self.notify(Notice::info(
+            format!("Replaying the traffic in {name}."),
+            detail,
+        ));
         Ok(())
     }
 
     /// Opens a scenario, paused, with nodes that break a rule or none, or says why not. True if it opened.
-    fn open(&mut self, scenario: Scenario, mutant: Mutant) -> bool {
+    pub(super) fn open(&mut self, scenario: Scenario, mutant: Mutant) -> bool {
         let wanted = load::wanted_trace(&scenario);
         let trace = self.trace.as_ref().filter(|_| wanted.is_some());
         match Lab::with_mutant(scenario.clone(), trace, COPIES, mutant) {
@@ -284,10 +304,10 @@ impl Engine {
     fn ask_for_trace(&mut self, wanted: &TraceSpec, scenario: Scenario) {
         self.waiting = Some(scenario);
         self.news.wanted = Some(wanted.name.clone());
-        let title = format!("This run waits for {}.", wanted.name);
+        let title = format!("This run needs {}.", wanted.name);
         let detail = format!(
-            "Its load is that file: {} rows, hash {}. Drop it on the page or choose it; until \
-             then the page shows another run.",
+            "It replays the traffic in that file (rows: {}, hash: {}). Drop the file on the page or choose it. \
+             Until then, the page shows a different run.",
             format::thousands(wanted.rows),
             wanted.hash,
         );
@@ -298,15 +318,17 @@ impl Engine {
         // What was being waited or looked for would replace this run.
         self.waiting = None;
         self.arrival = None;
-        self.searched = None;
+        self.wanted_bug = None;
         #[cfg(feature = "mutants")]
         {
-            self.search = None;
+            self.trial = None;
         }
         self.told = Told::default();
         self.decision = None;
         self.other = None;
+        let marks = std::mem::take(&mut self.driver.breakpoints.marks);
         self.driver = Driver::new(lab, self.driver.speed(), self.driver.focus().clone());
+        self.driver.breakpoints.marks = marks;
         self.describe();
     }
 
@@ -326,11 +348,12 @@ impl Engine {
             slug: preset.as_ref().map_or("", |preset| preset.slug),
             about: preset.as_ref().map_or("", |preset| preset.about),
             presets: std::mem::take(&mut self.run.presets),
-            rules: std::mem::take(&mut self.run.rules),
+            bugs: std::mem::take(&mut self.run.bugs),
             broken: (self.mutant != Mutant::NONE).then(|| self.mutant.name()),
             seed: scenario.seed,
             end: scenario.until,
             patience: scenario.raft.election_timeout,
+            startup: scenario.service.startup,
             load: load::kind(scenario),
             fleet: load::fleet(scenario),
             trace: spec.map(|spec| TracePlay {
@@ -366,19 +389,11 @@ fn broken_by(link: &Link) -> Mutant {
     rule.unwrap_or_default()
 }
 
-/// The rules that can be broken on purpose.
-pub(super) fn rules() -> Vec<Rule> {
-    #[cfg(feature = "mutants")]
-    return super::gallery::rules();
-    #[cfg(not(feature = "mutants"))]
-    Vec::new()
-}
-
 /// An answer as short as a button wants it.
 fn on_a_button(answer: &Answer) -> String {
     match &answer.choice {
         Choice::Column(name) => name.clone(),
-        Choice::Sum => "All together".to_owned(),
+        Choice::Sum => "Sum of all columns".to_owned(),
         _ => answer.means.clone(),
     }
 }
@@ -404,8 +419,8 @@ mod tests {
     use super::*;
     use crate::protocol::{Reply, Request};
 
-    fn ask(engine: &mut Engine, door: Door) -> Reply {
-        engine.answer(Request::Open(door), &|| 0.0)
+    fn ask(engine: &mut Engine, source: RunSource) -> Reply {
+        engine.answer(Request::Open(source), &|| 0.0)
     }
 
     fn give(engine: &mut Engine) {
@@ -417,8 +432,8 @@ mod tests {
         engine.open_file("shop.csv", Box::new(file), &mut |_| {});
     }
 
-    fn link(scenario: String, at: Option<Micros>) -> Door {
-        Door::Link(Link {
+    fn link(scenario: String, at: Option<Micros>) -> RunSource {
+        RunSource::Link(Link {
             scenario,
             at,
             speed: None,
@@ -430,13 +445,13 @@ mod tests {
     #[test]
     fn a_bad_link_changes_nothing() {
         let mut engine = Engine::default();
-        let before = ask(&mut engine, Door::Preset("three-carts".into()))
+        let before = ask(&mut engine, RunSource::Preset("three-carts".into()))
             .run
             .unwrap();
         let reply = ask(&mut engine, link("v1.nonsense".into(), None));
         assert!(reply.run.is_none() && reply.notice.is_some());
         assert_eq!(engine.mutant, Mutant::NONE);
-        let seeded = ask(&mut engine, Door::Seed(before.seed)).run.unwrap();
+        let seeded = ask(&mut engine, RunSource::Seed(before.seed)).run.unwrap();
         assert_eq!((seeded.address, seeded.broken), (before.address, None));
     }
 
@@ -458,7 +473,7 @@ mod tests {
 
         let mut elsewhere = Engine::default();
         ask(&mut elsewhere, link(address, at));
-        ask(&mut elsewhere, Door::Preset("three-carts".into()));
+        ask(&mut elsewhere, RunSource::Preset("three-carts".into()));
         give(&mut elsewhere);
         assert!(elsewhere.reply().running, "the file is a new one");
     }

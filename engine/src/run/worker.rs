@@ -1,16 +1,18 @@
 //! The engine as a worker of the browser: messages in, messages out.
 
 use js_sys::{Array, Uint8Array};
-use quorate_sim::wire::{self, from_bytes};
+use quorate_sim::wire::{self, Wire, from_bytes};
 use wasm_bindgen::closure::Closure;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{DedicatedWorkerGlobalScope, File, MessageEvent};
 
 use super::Engine;
 use super::file::GivenFile;
+use crate::builder::sweep;
 use crate::failure;
 use crate::notice::Notice;
 use crate::part::Part;
+use crate::protocol::builder::SWEEP_WORKER;
 use crate::protocol::{Message, Reply};
 
 /// What the page waits for before it asks for anything.
@@ -26,6 +28,9 @@ pub fn start() {
         // Nothing is left to do if even this fails: the console has the message.
         let _ = scope().post_message(&words);
     });
+    if scope().name() == SWEEP_WORKER {
+        return serve_seeds();
+    }
     let mut engine = Engine::default();
     let mut has_asked_for_rest = false;
     let answer = Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
@@ -44,6 +49,22 @@ pub fn start() {
             Part::Rest.fetch();
         }
     });
+    listen(answer);
+}
+
+/// Runs one seed for each message. The simulator is in the rest of the program, so this waits for that first.
+fn serve_seeds() {
+    Part::Rest.then(Box::new(|_| {
+        listen(Closure::new(|event: MessageEvent| {
+            let job = from_bytes(&Uint8Array::new(&event.data()).to_vec());
+            let (plan, seed) = job.expect("the page and its engine have the same version");
+            send(&sweep::run(&plan, seed));
+        }));
+    }));
+}
+
+/// Handles all messages from now on, and tells the page that the worker is ready.
+fn listen(answer: Closure<dyn FnMut(MessageEvent)>) {
     scope().set_onmessage(Some(answer.as_ref().unchecked_ref()));
     answer.forget();
     // It fails only where there is no page to hear it.
@@ -59,7 +80,7 @@ fn now_ms() -> f64 {
 }
 
 /// Sends a message, whose bytes the page owns then.
-fn send(message: &Message) {
+fn send(message: &impl Wire) {
     let bytes = Uint8Array::from(wire::to_bytes(message).as_slice());
     let owned = Array::of1(&bytes.buffer());
     // It fails only where there is no page to hear it.

@@ -83,7 +83,8 @@ pub(super) fn read(text: &str) -> Result<Recorded, ReadError> {
             serde_json::from_str(words).map_err(|error| bad(line, json_error(&error)))?;
         if let Some(time) = event.time {
             if time < last {
-                let what = format!("time runs backwards, from {last} to {time}");
+                let what =
+                    format!("`time` decreases from {last} to {time}; sort the events by time");
                 return Err(bad(line, what));
             }
             last = time;
@@ -205,7 +206,7 @@ fn same<L: Language>(open: &Operation<L::Call, L::Answer>, event: &Event) -> Res
         return Ok(());
     }
     Err(format!(
-        "client {} gets the answer to another call than that of line {}",
+        "client {} completes a different operation than it invoked at line {}",
         event.client, open.called_at
     ))
 }
@@ -216,11 +217,13 @@ impl Language for Plain {
 
     fn call(event: &Event) -> Result<Call, String> {
         if event.op != Some(Op::Cas) && event.expected.is_some() {
-            return Err("`expected` is for `cas` alone".into());
+            return Err("`expected` is only valid for `cas`".into());
         }
         match event.op {
             None => Err("`op` is missing".into()),
-            Some(Op::Read) if event.value.is_some() => Err("a read has no `value`".into()),
+            Some(Op::Read) if event.value.is_some() => {
+                Err("a read invocation must not have `value`".into())
+            }
             Some(Op::Read) => Ok(Call::Read),
             Some(Op::Write) => Ok(Call::Write(needed("value", event.value.as_ref())?)),
             Some(Op::Cas) => Ok(Call::CompareAndSet {
@@ -229,7 +232,7 @@ impl Language for Plain {
             }),
             Some(Op::Append) => match needed("value", event.value.as_ref())? {
                 Some(Value::Text(tail)) => Ok(Call::Append(tail)),
-                _ => Err("`value`: only a text can be appended".into()),
+                _ => Err("the `value` of `append` must be a string".into()),
             },
         }
     }
@@ -261,23 +264,23 @@ impl Language for WithVersions {
 
     fn call(event: &Event) -> Result<VersionedCall, String> {
         if event.expected.is_some() {
-            return Err(
-                "`expected`: in a history with versions, `cas` compares a `version`".into(),
-            );
+            return Err("`cas` takes `version`, not `expected`, in a versioned history".into());
         }
         if event.op != Some(Op::Cas) && event.version.is_some() {
-            return Err("`version`: only `cas` asks for one".into());
+            return Err("only a `cas` invocation may have `version`".into());
         }
         match event.op {
             None => Err("`op` is missing".into()),
-            Some(Op::Read) if event.value.is_some() => Err("a read has no `value`".into()),
+            Some(Op::Read) if event.value.is_some() => {
+                Err("a read invocation must not have `value`".into())
+            }
             Some(Op::Read) => Ok(VersionedCall::Get),
             Some(Op::Write) => Ok(VersionedCall::Put(needed("value", event.value.as_ref())?)),
             Some(Op::Cas) => Ok(VersionedCall::CompareAndSet {
                 version: event.version.ok_or("`version` is missing")?,
                 new: needed("value", event.value.as_ref())?,
             }),
-            Some(Op::Append) => Err("`op`: nothing is appended in a history with versions".into()),
+            Some(Op::Append) => Err("`append` is not supported in a versioned history".into()),
         }
     }
 
@@ -357,8 +360,8 @@ fn needed(name: &str, field: Option<&Json>) -> Result<Option<Value>, String> {
         Some(Json::Number(number)) => number
             .as_i128()
             .map(|number| Some(Value::Integer(number)))
-            .ok_or_else(|| format!("`{name}`: {number} is no integer of 64 bits")),
-        Some(_) => Err(format!("`{name}`: expected null, an integer or a text")),
+            .ok_or_else(|| format!("`{name}`: {number} is not a 64-bit integer")),
+        Some(_) => Err(format!("`{name}`: expected null, an integer or a string")),
     }
 }
 

@@ -56,18 +56,18 @@ pub enum ReadError {
         error: HistoryError,
     },
     /// Not UTF-8 from this line on.
-    #[error("line {line}: this is not UTF-8")]
+    #[error("line {line}: invalid UTF-8")]
     NotText {
         /// Its number, from 1.
         line: u64,
     },
     /// Nothing in it looks like an event.
-    #[error("there is no event in this history")]
+    #[error("the history has no events")]
     Empty,
     /// Its first line is in none of the formats.
     #[error(
         "line {line}: this is not a history in JSON or EDN, or a Jepsen log; \
-         check the file, or name its format"
+         check the file, or name its format (--format on the command line)"
     )]
     UnknownFormat {
         /// The number of the line, from 1.
@@ -163,6 +163,6 @@ impl FromStr for Format {
 
     fn from_str(name: &str) -> Result<Self, String> {
         let format = Self::ALL.into_iter().find(|format| format.name() == name);
-        format.ok_or_else(|| format!("the formats are {}", Self::ALL.map(Self::name).join(", ")))
+        format.ok_or_else(|| format!("expected one of: {}", Self::ALL.map(Self::name).join(", ")))
     }
 }

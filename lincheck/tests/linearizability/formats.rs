@@ -41,23 +41,26 @@ fn the_format_is_guessed_from_the_content() {
 fn a_hole_is_an_error_with_its_line() {
     assert_eq!(
         in_jsonl(&[OK]),
-        "line 1: client 1 gets an answer and has nothing open: a call is missing"
+        "line 1: client 1 has no open operation; an invocation is missing"
     );
     assert_eq!(
         in_jsonl(&[WRITE, "", WRITE]),
-        "line 3: client 1 asks again, while its operation of line 1 is open"
+        "line 3: client 1 invokes again before its operation at line 1 completes"
     );
     let twice = refusal(
         "INFO jepsen.util - 3 :invoke :read nil\nINFO jepsen.util - 3 :invoke :read nil",
         Format::Jepsen,
     );
-    assert!(twice.starts_with("line 2: client 3 asks again"), "{twice}");
+    assert!(
+        twice.starts_with("line 2: client 3 invokes again"),
+        "{twice}"
+    );
     let hole = refusal(
         r#"{:process 4, :type :ok, :f :get, :key "a", :value "x"}"#,
         Format::KeyValue,
     );
     assert!(
-        hole.starts_with("line 1: client 4 gets an answer"),
+        hole.starts_with("line 1: client 4 has no open operation"),
         "{hole}"
     );
 }
@@ -96,11 +99,11 @@ fn every_bad_field_is_named() {
         ),
         (
             r#"{"client":1,"type":"invoke","op":"write","key":"x","value":1.5}"#,
-            "`value`: 1.5 is no integer of 64 bits",
+            "`value`: 1.5 is not a 64-bit integer",
         ),
         (
             r#"{"client":1,"type":"invoke","op":"append","key":"x","value":3}"#,
-            "`value`: only a text can be appended",
+            "the `value` of `append` must be a string",
         ),
         (
             r#"{"client":1,"type":"invoke","op":"cas","key":"x","value":3}"#,
@@ -113,7 +116,7 @@ fn every_bad_field_is_named() {
         (r#"{"client":1,"tpye":"invoke"}"#, "unknown field `tpye`"),
         (
             r#"{"client":1,"type":"invoke","op":"append","key":"x","value":"a","version":2}"#,
-            "`version`: only `cas` asks for one",
+            "only a `cas` invocation may have `version`",
         ),
     ];
     for (line, what) in bad {
@@ -124,12 +127,14 @@ fn every_bad_field_is_named() {
         );
     }
     let elsewhere = r#"{"client":1,"type":"ok","key":"y"}"#;
-    assert!(in_jsonl(&[WRITE, elsewhere]).contains("another call than that of line 1"));
+    assert!(
+        in_jsonl(&[WRITE, elsewhere]).contains("a different operation than it invoked at line 1")
+    );
     let early = WRITE.replace('}', r#","time":9}"#);
     let back = OK.replace('}', r#","time":8}"#);
     assert_eq!(
         in_jsonl(&[&early, &back]),
-        "line 2: time runs backwards, from 9 to 8"
+        "line 2: `time` decreases from 9 to 8; sort the events by time"
     );
 }
 
@@ -138,7 +143,7 @@ fn an_answer_to_another_call_is_a_hole_too() {
     let jepsen = "INFO jepsen.util - 3 :invoke :write 1\nINFO jepsen.util - 3 :ok :write 2";
     assert_eq!(
         refusal(jepsen, Format::Jepsen),
-        "line 2: process 3 gets the answer to another call than that of line 1"
+        "line 2: process 3 completes a different operation than it invoked at line 1"
     );
 }
 

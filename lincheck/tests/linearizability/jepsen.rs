@@ -167,7 +167,7 @@ fn an_error_names_its_line() {
         ("{:process 0 :type}", "key without a value"),
         ("{:type :ok}", "`process` is missing"),
         ("{:process 0 :type :done :f :write}", "`done`"),
-        ("{:process 0 :type :fail :f :read}", "another call"),
+        ("{:process 0 :type :fail :f :read}", "a different operation"),
         ("{:process :a :type :invoke :f :read}", "integer"),
         ("{:process 1 :type :invoke :f :txn :value []}", "Elle"),
         ("{:process 1 :type :invoke :f :add :value 1}", "`add`"),

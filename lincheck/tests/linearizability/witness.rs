@@ -20,11 +20,11 @@ fn a_read_of_what_was_before_is_told_with_its_line() {
     assert_eq!(
         witness.to_string(),
         "line 7: client 2 read 1, but x could only be 2
-  an order of what was done before:
+  one valid order of the earlier operations:
     lines 1–2         client 1 wrote 1 → 1
     lines 3–8         client 1 wrote 2 → 2
     lines 4–5         client 2 read 2 → 2
-  what was open and cannot be put behind it:
+  pending operations, none of which can come next:
     lines 6–7         client 2 read 1"
     );
 }
@@ -43,7 +43,7 @@ fn every_machine_has_its_words() {
     assert_eq!(update.possible, ["2 of version 8"]);
     assert_eq!(
         update.to_string().lines().next().unwrap(),
-        "line 6: client 2 expected version 7 and set 3 (version 9), \
+        "line 6: client 2 swapped version 7 for 3 (version 9), \
          but x could only be 2 of version 8"
     );
     let append = witness(LOST_APPEND);

@@ -1,4 +1,4 @@
-// A counter that three processes share, each with an HTTP door: GET reads it, POST counts.
+// A counter that three processes share, each with an HTTP API: GET reads it, and POST increments it.
 //
 // `node server.js` starts all three, `node server.js 2` the second.
 

@@ -1,9 +1,9 @@
-// Scales a Deployment of Kubernetes by what Prometheus measures, and says why.
+// Scales a Kubernetes Deployment from Prometheus metrics, and explains each decision.
 //
-//   node operator.js --deployment web            says what it would do
-//   node operator.js --deployment web --apply    does it
+//   node operator.js --deployment web            prints the decisions only
+//   node operator.js --deployment web --apply    also scales the Deployment
 //
-// Outside of a cluster `kubectl proxy` is the way to the API. Inside of one, set KUBERNETES_URL to
+// Outside a cluster, reach the API through `kubectl proxy`. Inside one, set KUBERNETES_URL to
 // https://kubernetes.default.svc, TOKEN_FILE and NODE_EXTRA_CA_CERTS to the files of the service account.
 
 import { readFile, rename, writeFile } from "node:fs/promises";
@@ -70,7 +70,7 @@ async function saveMemory() {
 async function request(url, { headers, ...rest } = {}) {
   const response = await fetch(url, { ...rest, headers, signal: AbortSignal.timeout(timeout) });
   if (response.ok) return response.json();
-  const error = new Error(`${url.host} answers ${response.status}: ${(await response.text()).slice(0, 200)}`);
+  const error = new Error(`${url.host} returned HTTP ${response.status}: ${(await response.text()).slice(0, 200)}`);
   throw Object.assign(error, { status: response.status });
 }
 
@@ -79,7 +79,7 @@ async function kubernetes(method, scale) {
   // Read every time: Kubernetes replaces it.
   if (env.TOKEN_FILE) headers.authorization = `Bearer ${(await readFile(env.TOKEN_FILE, "utf8")).trim()}`;
   const answer = await request(scaleUrl, { method, headers, body: scale && JSON.stringify(scale) });
-  if (answer.kind !== "Scale") throw new Error(`${scaleUrl} answers with no Scale`);
+  if (answer.kind !== "Scale") throw new Error(`${scaleUrl} did not return a Scale object`);
   return answer;
 }
 
@@ -88,7 +88,7 @@ async function readPods(count) {
   const url = new URL("/api/v1/query", options.prometheus);
   url.searchParams.set("query", query);
   const { data } = await request(url);
-  if (data?.resultType !== "vector") throw new Error(`${url.host} answers with no vector`);
+  if (data?.resultType !== "vector") throw new Error(`${url.host} did not return an instant vector`);
   const nodes = data.result.map(({ value: [seconds, text] }) => {
     const value = Math.round(parseFloat(text));
     if (!Number.isSafeInteger(value)) return {};
@@ -106,7 +106,7 @@ async function round() {
   const scale = await kubernetes("GET");
   // Kubernetes leaves out a zero.
   const replicas = scale.spec.replicas ?? 0;
-  if (replicas === 0) return console.log("0 replicas: the deployment is switched off");
+  if (replicas === 0) return console.log("0 replicas: the deployment is scaled to zero, so it is left alone");
   const nodes = await readPods(scale.status?.replicas ?? 0);
   const now = Date.now() * 1000;
   if (known !== undefined && known !== replicas) {
@@ -123,7 +123,7 @@ async function round() {
     } catch (error) {
       if (error.status) throw error;
       // Only the answer may be lost. Then the next round finds the new size, and the cooldown begins.
-      return console.error(`ordered ${target}, outcome unknown: ${error.cause?.message ?? error.message}`);
+      return console.error(`requested ${target} replicas, outcome unknown: ${error.cause?.message ?? error.message}`);
     }
     autoscaler.executed({ from: replicas, to: target, at_micros: now });
     known = target;
@@ -140,7 +140,7 @@ for (;;) {
   try {
     await round();
   } catch (error) {
-    console.error(`nothing done: ${error.cause?.message ?? error.message}`);
+    console.error(`round failed: ${error.cause?.message ?? error.message}`);
   }
   await wait(interval);
 }

@@ -6,18 +6,18 @@ import type { Guards, Strategy, StrategyName } from "./policy-types.js";
 export type { Decision, Micros };
 export type * from "./policy-types.js";
 
-/** How a fleet is scaled: what is wanted, and what is allowed. */
+/** An autoscaling policy: a strategy that proposes a size, and guards that limit it. */
 export interface Policy {
   strategy: Strategy;
-  /** From 1 to 100 nodes if nothing is said. */
+  /** By default, the only limit is a size of 1 to 100 nodes. */
   guards?: Guards;
-  /** How often `decide` will be called. The usual interval of the strategy if it is left out. */
+  /** How often you call `decide`. Each strategy has its own default. */
   evaluation_interval_micros?: Micros;
 }
 
 /**
- * A value, in thousandths: CPU and memory of one node, so that 850 is 85 %; others of their unit. `null`, `NaN`
- * and a field that is left out mean that there is no reading, which is not zero.
+ * A reading in thousandths. For CPU and memory, 850 is 85% of one node. `null`, `NaN` and an omitted field mean that
+ * there is no reading, which differs from zero.
  */
 export type Metric =
   | number
@@ -28,34 +28,34 @@ export type Metric =
 
 /** One node, or several that are alike. `{ cpu: 850 }` is a ready node at 85 %. */
 export interface NodeSample {
-  /** Its number; the one after the node before it if it is left out. */
+  /** The node's ID. By default, the one after the previous node's. */
   node?: number;
-  /** How many nodes, with numbers that follow each other, are like this. One if it is left out. */
+  /** The number of identical nodes, which get consecutive IDs. 1 by default. */
   count?: number;
-  /** `ready` if it is left out. */
+  /** `ready` by default. */
   state?: "starting" | "ready" | "unready" | "draining" | "gone";
   started_at_micros?: Micros;
   state_since_micros?: Micros;
-  /** When its metrics were read; the time of the decision if it is left out. */
+  /** When its metrics were read; the time of the decision by default. */
   sampled_at_micros?: Micros;
   /** The span over which the processor time is an average. */
   window_micros?: Micros;
   cpu?: Metric;
   memory?: Metric;
-  /** Requests that wait on it. */
+  /** The requests waiting at this node. */
   queue?: Metric;
-  /** Whatever else it reports. */
+  /** Custom metrics, by name. */
   custom?: Record<string, Metric>;
 }
 
-/** What is seen of a fleet. */
+/** An observation of a fleet. */
 export interface Seen {
   nodes: NodeSample[];
-  /** Of the fleet as a whole, such as `served` and `backlog`. */
+  /** Metrics of the whole fleet, such as `served` and `backlog`. */
   metrics?: Record<string, Metric>;
-  /** How many nodes were ordered: `spec.replicas` of Kubernetes. Say it wherever it is known. */
+  /** The requested size, such as `spec.replicas` in Kubernetes. Pass it whenever you know it. */
   ordered?: number | null;
-  /** `false` if no request can come to the fleet. */
+  /** `false` if requests cannot reach the fleet. */
   reachable?: boolean;
 }
 
@@ -67,17 +67,19 @@ export interface Executed {
 }
 
 /**
- * A recorded load: a table with a column of times and one of numbers.
+ * A recorded load: a table with a time column and a numeric column.
  *
- * What the file does not say itself can be said here. A file that can be read in more than one way is refused, and
- * the message has the fields that settle it.
+ * An ambiguous file is rejected, and the message lists the fields that resolve the ambiguity.
  */
 export interface TraceFile {
   name: string;
   bytes: Uint8Array;
   /** The column with the load: its name, or its number from 1 on. */
   column?: string;
-  /** What the numbers are: requests per row, requests per second, a counter, or nothing, as each row is a request. */
+  /**
+   * The meaning of the numbers: requests per row, requests per second, or a cumulative counter. With `events`, each row
+   * is one request.
+   */
   numbers?: "counts" | "rates" | "increases" | "events";
   /** Labels that a series must have: `{ instance: "web-1" }`. */
   series?: Record<string, string>;
@@ -85,27 +87,27 @@ export interface TraceFile {
   sum?: boolean;
   /** How dates such as `05/06/2025` are written. */
   dates?: "day-first" | "month-first" | "year-first";
-  /** What stands before the decimals of `1.234` or `1,234`. */
+  /** The decimal separator. */
   decimal?: "point" | "comma";
 }
 
 /** The fleet of a replay. */
 export interface Fleet {
-  /** How many fully used nodes the largest row takes. 40 if it is left out. */
+  /** The number of fully used nodes that the peak load needs. 40 by default. */
   peak_nodes?: number;
-  /** The highest use of a node that meets the service level, in thousandths. 800 if it is left out. */
+  /** The highest use of a node that meets the service level, in thousandths. 800 by default. */
   slo_utilization?: number;
-  /** The time from the order of a node to its first request. Two minutes if it is left out. */
+  /** The time from the order of a node to its first request. Two minutes by default. */
   start_up_micros?: Micros;
-  /** From 1 to 100 nodes if it is left out. */
+  /** From 1 to 100 nodes by default. */
   bounds?: { min_nodes?: number; max_nodes?: number };
-  /** Whether a decision takes effect at the beginning of the row that it saw (as usual), or at its end. */
+  /** Whether a decision takes effect at the start of the row that it observed (`prompt`, the default) or at its end. */
   timing?: "prompt" | "strict";
-  /** Two changes against each other within this time are a flip. A quarter of an hour if it is left out. */
+  /** Two opposite changes within this time count as a flip. 15 minutes by default. */
   flip_window_micros?: Micros;
 }
 
-/** What a policy came to in a replay. */
+/** The result of replaying one policy. */
 export interface Report {
   /** The strategy; with a number if it is not the first policy with that strategy. */
   name: string;
@@ -113,7 +115,7 @@ export interface Report {
   /** Minutes in which fewer nodes were ready than needed. */
   under_provisioned_min: number;
   node_hours: number;
-  /** The same with the starting nodes. */
+  /** Node-hours including nodes that are starting. */
   billed_node_hours: number;
   flips: number;
   actions: number;
@@ -124,6 +126,6 @@ export interface Report {
   tau_over_percent: number;
   instability_percent: number;
   deviation_percent: number;
-  /** What was billed beyond the bill of an oracle that knows the future. */
+  /** The cost above that of an oracle that knows the future load. */
   regret_percent: number;
 }

@@ -15,7 +15,7 @@ use crate::json::stringify;
 use crate::plain::plain;
 use crate::tree::tree;
 
-/// Decides how many nodes a fleet should have, and says why. It measures nothing and scales nothing.
+/// Decides how many nodes a fleet needs, and explains why. You collect the metrics and resize the fleet.
 #[wasm_bindgen]
 #[derive(Debug)]
 pub struct Autoscaler {
@@ -28,7 +28,7 @@ pub struct Autoscaler {
 
 #[wasm_bindgen]
 impl Autoscaler {
-    /// An autoscaler with an empty memory, or with the one that `save` returned.
+    /// Creates an autoscaler, optionally with the state that `save` returned.
     #[wasm_bindgen(constructor)]
     pub fn new(
         #[wasm_bindgen(unchecked_param_type = "Policy | StrategyName")] policy: &JsValue,
@@ -41,9 +41,9 @@ impl Autoscaler {
         })
     }
 
-    /// Decides. `now` is the time in microseconds, by default that of `Date.now()`.
+    /// Returns a scaling decision. `now` is in microseconds and defaults to the system clock.
     ///
-    /// Nothing is carried out: say so with `executed` when it was. Only then do cooldowns begin.
+    /// Call `executed` after you have resized the fleet. Cooldowns start only then.
     #[wasm_bindgen(unchecked_return_type = "Decision")]
     pub fn decide(
         &mut self,
@@ -65,7 +65,7 @@ impl Autoscaler {
         Ok(answer)
     }
 
-    /// Notes that the size of the fleet was changed: by a decision that was carried out, or by others.
+    /// Records that the fleet was resized, whether by your program or by something else.
     pub fn executed(
         &mut self,
         #[wasm_bindgen(unchecked_param_type = "Executed")] change: &JsValue,
@@ -91,8 +91,8 @@ impl Autoscaler {
         Ok(())
     }
 
-    /// A decision in words: the answer with the rule that was binding, the steps that led to it, and what
-    /// would have led to another one. It must be the object that `decide` returned, not a copy.
+    /// Explains a decision in lines of text: the result with its deciding rule, each step, and what would
+    /// change the result. Pass the object that `decide` returned, not a copy.
     pub fn explain(
         &self,
         #[wasm_bindgen(unchecked_param_type = "Decision")] decision: &JsValue,
@@ -101,14 +101,14 @@ impl Autoscaler {
         match words.as_ref().and_then(JsCast::dyn_ref::<Array>) {
             Some(words) => Ok(words.iter().filter_map(|line| line.as_string()).collect()),
             None => Err(QuorateError::bad_argument(format!(
-                "decision must be an object that `decide` of this autoscaler returned, not {}",
+                "decision must be an object returned by this autoscaler's `decide`, not {}",
                 argument::shown(decision)
             ))),
         }
     }
 
-    /// Its memory as text, for a file or a database. Every version of this package opens it, and so does
-    /// `quorate decide --state`; fields that this version does not know are kept.
+    /// Returns the autoscaler's state as JSON text. Every version of this package can load it, and so can
+    /// `quorate decide --state`. Unknown fields are preserved.
     pub fn save(&self) -> String {
         self.saved.write()
     }

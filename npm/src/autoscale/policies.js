@@ -11,10 +11,10 @@ export const module = new Module(load);
 /** @inheritdoc */
 export class Autoscaler extends generated.Autoscaler {
   /**
-   * An autoscaler with an empty memory, or with one that `save` returned.
+   * Creates an autoscaler, optionally with the state that `save` returned.
    *
-   * @param {PolicyOrName} policy A policy, or the name of a strategy, which then has its usual settings.
-   * @param {string | object} [saved] What `save` returned, or the object that it is the JSON of.
+   * @param {PolicyOrName} policy A policy, or the name of a strategy, which selects its default settings.
+   * @param {string | object} [saved] The result of `save`, as text or parsed.
    */
   constructor(policy, saved) {
     module.require("new Autoscaler");
@@ -23,8 +23,8 @@ export class Autoscaler extends generated.Autoscaler {
 }
 
 /**
- * Plays a recorded load against policies, each with a simulated fleet of its own: what each would have cost,
- * and how long there were too few nodes. The figures are those of `quorate scale --json`.
+ * Replays a recorded load against each policy on a simulated fleet. Reports the cost and the time spent
+ * under-provisioned, as `quorate scale --json` does.
  *
  * @param {import("./autoscale-types.js").TraceFile} trace
  * @param {PolicyOrName[]} policies

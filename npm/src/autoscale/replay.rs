@@ -27,8 +27,8 @@ const FLEET: [&str; 6] = [
     "flip_window_micros",
 ];
 
-/// Plays a recorded load against policies, each with a simulated fleet of its own, and says what it would
-/// have cost and how often there were too few nodes: the figures of `quorate scale --json`.
+/// Replays a recorded load against each policy on a simulated fleet. Reports the cost and the time spent
+/// under-provisioned, as `quorate scale --json` does.
 #[wasm_bindgen(unchecked_return_type = "Report[]")]
 pub fn replay(
     #[wasm_bindgen(unchecked_param_type = "TraceFile", js_name = trace)] file: &JsValue,

@@ -209,7 +209,7 @@ fn saved(bytes: &JsValue, options: &JsValue) -> Result<(Vec<u8>, bool), QuorateE
 fn everything(bytes: &JsValue, store: &Store) -> Result<(FullState, ReplicaId), QuorateError> {
     let Some(theirs) = Update::decode(bytes)?.into_news().into_full() else {
         let what =
-            "this is not all that the other one has: call its `deltaSince()` without a version";
+            "expected a full state: call `deltaSince()` on the other replica without a version";
         return Err(QuorateError::new(Code::Gap, what));
     };
     let replica = unused_id(store, &theirs.context);

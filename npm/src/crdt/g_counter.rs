@@ -10,7 +10,7 @@ use super::record::{number, record};
 use crate::argument;
 use crate::error::QuorateError;
 
-/// A counter that only grows, and counts every increment once.
+/// A grow-only counter. This is a low-level type; most programs should use `Doc`.
 #[wasm_bindgen]
 #[derive(Debug)]
 pub struct GCounter {
@@ -19,7 +19,7 @@ pub struct GCounter {
 
 #[wasm_bindgen]
 impl GCounter {
-    /// A counter at zero that the given replica increments.
+    /// Creates a counter with the value zero.
     #[wasm_bindgen(constructor)]
     pub fn new(
         #[wasm_bindgen(unchecked_param_type = "ReplicaOptions")] options: &JsValue,
@@ -28,8 +28,8 @@ impl GCounter {
         Ok(Self { document })
     }
 
-    /// Adds `by`, which is one if it is left out, and returns the dot of the event; `undefined` if
-    /// `by` is zero. `now` is the time in microseconds, by default that of `Date.now()`.
+    /// Adds `by`, which defaults to 1. Returns the event ID, or `undefined` if `by` is zero. `now` is in
+    /// microseconds and defaults to the system clock.
     #[wasm_bindgen(unchecked_return_type = "string | undefined")]
     pub fn increment(
         &mut self,
@@ -41,31 +41,30 @@ impl GCounter {
             .write(now, |counter, now| counter.increment(now, by))
     }
 
-    /// The sum of all increments seen. A `bigint`: together, replicas can count beyond 2^53.
+    /// The sum of all known increments. It is a `bigint`, because it can exceed 2^53.
     #[wasm_bindgen(getter)]
     pub fn value(&self) -> u128 {
         self.document.value().value()
     }
 
-    /// The replica that increments here, such as `n1` or `n1~2`.
+    /// The ID under which this replica writes, such as `n1` or `n1~2`.
     #[wasm_bindgen(getter)]
     pub fn replica(&self) -> String {
         self.document.replica()
     }
 
-    /// Everything seen so far, as plain JSON: what to ask others with.
+    /// Returns the version vector, for `deltaSince` on another replica.
     ///
-    /// It says how many events were seen, not which: two events of one name it cannot show.
-    /// `greeting` can.
+    /// A version only counts events, so it cannot reveal a reused replica ID. `greeting` can.
     #[wasm_bindgen(unchecked_return_type = "Version")]
     pub fn version(&self) -> Result<JsValue, QuorateError> {
         self.document.version()
     }
 
-    /// What a replica whose version is `since` lacks; everything if `since` is left out.
+    /// Returns the update that a replica at version `since` is missing. Without a version, returns the full
+    /// state.
     ///
-    /// If a replica id was used by two programs, this may miss what only one of them made, without an
-    /// error; `answer` does not.
+    /// If two programs used one replica ID, the update may silently omit events. `answer` detects that case.
     #[wasm_bindgen(js_name = deltaSince, unchecked_return_type = "Update")]
     pub fn delta_since(
         &self,
@@ -74,13 +73,14 @@ impl GCounter {
         self.document.delta_since(since)
     }
 
-    /// What to greet another replica with: everything seen so far, and a hash of what that left.
+    /// Returns a sync request: this replica's version and a hash of its state. Pass it to `answer` on another
+    /// replica.
     #[wasm_bindgen(unchecked_return_type = "Bytes")]
     pub fn greeting(&self) -> Vec<u8> {
         self.document.greeting()
     }
 
-    /// What the replica lacks that greets with this.
+    /// Returns the sync response to a `greeting`: the update that its sender is missing.
     #[wasm_bindgen(unchecked_return_type = "Update")]
     pub fn answer(
         &mut self,
@@ -89,11 +89,10 @@ impl GCounter {
         self.document.answer(greeting)
     }
 
-    /// Joins what `answer` or `deltaSince` of another replica returned.
+    /// Merges an update from `answer` or `deltaSince`.
     ///
-    /// An update that builds on events that were not seen here is refused with the code `gap`: greet
-    /// again. Where a replica id was used by two programs, the code is `replica-reused`: see
-    /// `reconcile`.
+    /// Throws `gap` if the update depends on events that this replica lacks: send a new `greeting`. Throws
+    /// `replica-reused` if two programs used one replica ID: see `reconcile`.
     #[wasm_bindgen(unchecked_return_type = "CounterMergeReport")]
     pub fn apply(
         &mut self,
@@ -106,12 +105,12 @@ impl GCounter {
         ]))
     }
 
-    /// Goes on after `replica-reused`, under another replica id. `bytes` are everything that the other
-    /// side has: its `deltaSince()` without a version.
+    /// Recovers from `replica-reused` under a new replica ID. Pass the other replica's full state, from
+    /// `deltaSince()`.
     ///
-    /// What was counted here since the counter was read, or since a greeting showed that another replica
-    /// had the same, is counted beside what the other side has. Where that cannot be told apart, the error
-    /// names both values.
+    /// The increments made since this counter was loaded, or since a sync request last showed an equal
+    /// replica, are added to the other side's. If they cannot be identified, the call throws, and the message
+    /// gives both values.
     pub fn reconcile(
         &mut self,
         #[wasm_bindgen(unchecked_param_type = "Uint8Array")] bytes: &JsValue,
@@ -119,7 +118,7 @@ impl GCounter {
         self.document.reconcile(bytes)
     }
 
-    /// Forgets the records of rows that were superseded. The value does not change.
+    /// Prunes the records of superseded increments. The value does not change.
     #[wasm_bindgen(unchecked_return_type = "PruneReport")]
     pub fn prune(
         &mut self,
@@ -128,16 +127,16 @@ impl GCounter {
         prune::show(&self.document.prune(options)?)
     }
 
-    /// The whole counter with its replica id, to be stored and read again with `decode`.
+    /// Serializes the counter and its replica ID for `decode`.
     #[wasm_bindgen(unchecked_return_type = "Bytes")]
     pub fn encode(&self) -> Vec<u8> {
         self.document.encode()
     }
 
-    /// Reads what `encode` returned. The counter goes on under a replica id of its own, so the same bytes
-    /// may be read in as many places as you like; the id enters them with the first change.
+    /// Loads a saved counter. It continues under a new replica ID, so you can load the same bytes any number
+    /// of times. The new ID is saved with the first change.
     ///
-    /// With `{ exclusive: true }` it keeps its id.
+    /// With `{ exclusive: true }`, the counter keeps its saved ID.
     pub fn decode(
         #[wasm_bindgen(unchecked_param_type = "Uint8Array")] bytes: &JsValue,
         #[wasm_bindgen(unchecked_optional_param_type = "DecodeOptions")] options: &JsValue,

@@ -10,11 +10,11 @@ use super::record::{number, record, texts};
 use crate::argument;
 use crate::error::QuorateError;
 
-/// A set of strings in which an add wins over a concurrent removal.
+/// An observed-remove set of strings: an addition wins over a concurrent removal. This is a low-level type;
+/// most programs should use `Doc`.
 ///
-/// Replicas exchange updates in any order, late, twice or not at all; those that have seen the
-/// same events have the same elements. A removed element leaves no trace but a record that makes
-/// updates small, and `prune` may forget it at any time.
+/// Updates may arrive late, twice or in any order. Replicas that have seen the same events have the same
+/// elements. A removal leaves a tombstone that keeps updates small, and `prune` may discard it at any time.
 #[wasm_bindgen]
 #[derive(Debug)]
 pub struct OrSet {
@@ -23,7 +23,7 @@ pub struct OrSet {
 
 #[wasm_bindgen]
 impl OrSet {
-    /// An empty set at which the given replica adds and removes.
+    /// Creates an empty set.
     #[wasm_bindgen(constructor)]
     pub fn new(
         #[wasm_bindgen(unchecked_param_type = "ReplicaOptions")] options: &JsValue,
@@ -32,10 +32,10 @@ impl OrSet {
         Ok(Self { document })
     }
 
-    /// Adds an element and returns the dot of the event, such as `n1·5`.
+    /// Adds an element and returns the event ID (dot), such as `n1·5`.
     ///
-    /// Adding what is there renews it: a removal elsewhere that has not seen this add will not
-    /// take it away. `now` is the time in microseconds, by default that of `Date.now()`.
+    /// Adding an element again protects it from concurrent removals. `now` is in microseconds and defaults to
+    /// the system clock.
     pub fn add(
         &mut self,
         #[wasm_bindgen(unchecked_param_type = "string")] element: &JsValue,
@@ -47,7 +47,7 @@ impl OrSet {
         Ok(dot.expect("an add is an event"))
     }
 
-    /// Removes an element and returns the dot of the event; `undefined` if it was not there.
+    /// Removes an element. Returns the event ID, or `undefined` if the element was absent.
     #[wasm_bindgen(unchecked_return_type = "string | undefined")]
     pub fn remove(
         &mut self,
@@ -59,8 +59,7 @@ impl OrSet {
             .write(now, |set, now| set.remove(now, &element))
     }
 
-    /// Removes every element that is here, in one event, and returns its dot; `undefined` if there
-    /// was none.
+    /// Removes all elements in one event. Returns the event ID, or `undefined` if the set was empty.
     #[wasm_bindgen(unchecked_return_type = "string | undefined")]
     pub fn clear(
         &mut self,
@@ -69,7 +68,7 @@ impl OrSet {
         self.document.write(now, crdt::OrSet::clear)
     }
 
-    /// Whether the element is here.
+    /// Returns whether the set contains the element.
     pub fn has(
         &self,
         #[wasm_bindgen(unchecked_param_type = "string")] element: &JsValue,
@@ -85,19 +84,19 @@ impl OrSet {
         self.document.value().iter().collect()
     }
 
-    /// How many elements there are.
+    /// The number of elements.
     #[wasm_bindgen(getter)]
     pub fn size(&self) -> usize {
         self.document.value().len()
     }
 
-    /// The replica that adds and removes here, such as `n1` or `n1~2`.
+    /// The ID under which this replica writes, such as `n1` or `n1~2`.
     #[wasm_bindgen(getter)]
     pub fn replica(&self) -> String {
         self.document.replica()
     }
 
-    /// The dots that keep the element alive: one, unless it was added concurrently.
+    /// Returns the IDs of the events that added the element. There are several after concurrent additions.
     pub fn dots(
         &self,
         #[wasm_bindgen(unchecked_param_type = "string")] element: &JsValue,
@@ -111,19 +110,18 @@ impl OrSet {
             .collect())
     }
 
-    /// Everything seen so far, as plain JSON: what to ask others with.
+    /// Returns the version vector, for `deltaSince` on another replica.
     ///
-    /// It says how many events were seen, not which: two events of one name it cannot show.
-    /// `greeting` can.
+    /// A version only counts events, so it cannot reveal a reused replica ID. `greeting` can.
     #[wasm_bindgen(unchecked_return_type = "Version")]
     pub fn version(&self) -> Result<JsValue, QuorateError> {
         self.document.version()
     }
 
-    /// What a replica whose version is `since` lacks; everything if `since` is left out.
+    /// Returns the update that a replica at version `since` is missing. Without a version, returns the full
+    /// state.
     ///
-    /// If a replica id was used by two programs, this may miss what only one of them made, without an
-    /// error; `answer` does not.
+    /// If two programs used one replica ID, the update may silently omit events. `answer` detects that case.
     #[wasm_bindgen(js_name = deltaSince, unchecked_return_type = "Update")]
     pub fn delta_since(
         &self,
@@ -132,13 +130,14 @@ impl OrSet {
         self.document.delta_since(since)
     }
 
-    /// What to greet another replica with: everything seen so far, and a hash of what that left.
+    /// Returns a sync request: this replica's version and a hash of its state. Pass it to `answer` on another
+    /// replica.
     #[wasm_bindgen(unchecked_return_type = "Bytes")]
     pub fn greeting(&self) -> Vec<u8> {
         self.document.greeting()
     }
 
-    /// What the replica lacks that greets with this.
+    /// Returns the sync response to a `greeting`: the update that its sender is missing.
     #[wasm_bindgen(unchecked_return_type = "Update")]
     pub fn answer(
         &mut self,
@@ -147,11 +146,10 @@ impl OrSet {
         self.document.answer(greeting)
     }
 
-    /// Joins what `answer` or `deltaSince` of another replica returned.
+    /// Merges an update from `answer` or `deltaSince`.
     ///
-    /// An update that builds on events that were not seen here is refused with the code `gap`: greet
-    /// again. Where a replica id was used by two programs, the code is `replica-reused`: see
-    /// `reconcile`.
+    /// Throws `gap` if the update depends on events that this replica lacks: send a new `greeting`. Throws
+    /// `replica-reused` if two programs used one replica ID: see `reconcile`.
     #[wasm_bindgen(unchecked_return_type = "MergeReport")]
     pub fn apply(
         &mut self,
@@ -160,11 +158,11 @@ impl OrSet {
         show(&self.document.apply(bytes)?)
     }
 
-    /// Goes on after `replica-reused`, under another replica id. `bytes` are everything that the other
-    /// side has: its `deltaSince()` without a version.
+    /// Recovers from `replica-reused` under a new replica ID. Pass the other replica's full state, from
+    /// `deltaSince()`.
     ///
-    /// Afterwards every element is here that either side had, also one that was removed on one side only.
-    /// The other side gets them with the next update.
+    /// The result has every element of either side, including those that only one side removed. The other
+    /// replica receives them with the next update.
     pub fn reconcile(
         &mut self,
         #[wasm_bindgen(unchecked_param_type = "Uint8Array")] bytes: &JsValue,
@@ -172,7 +170,7 @@ impl OrSet {
         self.document.reconcile(bytes)
     }
 
-    /// Forgets removals. The elements do not change, here or anywhere.
+    /// Prunes tombstones. This never changes the elements of any replica.
     #[wasm_bindgen(unchecked_return_type = "PruneReport")]
     pub fn prune(
         &mut self,
@@ -181,22 +179,22 @@ impl OrSet {
         prune::show(&self.document.prune(options)?)
     }
 
-    /// The whole set with its replica id, to be stored and read again with `decode`.
+    /// Serializes the set and its replica ID for `decode`.
     #[wasm_bindgen(unchecked_return_type = "Bytes")]
     pub fn encode(&self) -> Vec<u8> {
         self.document.encode()
     }
 
-    /// The same in fewer bytes, which versions without this method cannot read.
+    /// Like `encode`, but smaller. Releases without this method cannot read the result.
     #[wasm_bindgen(js_name = encodeCompact, unchecked_return_type = "Bytes")]
     pub fn encode_compact(&self) -> Vec<u8> {
         self.document.encode_compact()
     }
 
-    /// Reads what `encode` returned. The set goes on under a replica id of its own, so the same bytes
-    /// may be read in as many places as you like; the id enters them with the first change.
+    /// Loads a saved set. It continues under a new replica ID, so you can load the same bytes any number of
+    /// times. The new ID is saved with the first change.
     ///
-    /// With `{ exclusive: true }` it keeps its id.
+    /// With `{ exclusive: true }`, the set keeps its saved ID.
     pub fn decode(
         #[wasm_bindgen(unchecked_param_type = "Uint8Array")] bytes: &JsValue,
         #[wasm_bindgen(unchecked_optional_param_type = "DecodeOptions")] options: &JsValue,

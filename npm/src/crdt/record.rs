@@ -27,7 +27,7 @@ pub(super) fn set(object: &Object, name: &str, value: &JsValue) {
 pub(super) fn number(number: u64) -> Result<JsValue, QuorateError> {
     if number > MAX_SAFE_INTEGER {
         let what =
-            format!("{number} is beyond {MAX_SAFE_INTEGER} and has no exact form in JavaScript");
+            format!("{number} exceeds JavaScript's largest safe integer, {MAX_SAFE_INTEGER}");
         return Err(QuorateError::new(Code::NumberTooLarge, what));
     }
     #[allow(clippy::cast_precision_loss, reason = "checked above")]

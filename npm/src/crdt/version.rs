@@ -26,8 +26,7 @@ pub(super) fn parse(value: &JsValue, name: &'static str) -> Result<VersionVector
     let mut version = VersionVector::new();
     for key in argument::keys(value, name)? {
         let replica = replica(&key).ok_or_else(|| {
-            let what =
-                format!("{name} has a key `{key}`, which is no replica id such as n3 or n3~2");
+            let what = format!("the key `{key}` of {name} is not a replica ID such as n3 or n3~2");
             QuorateError::bad_argument(what)
         })?;
         let counter = argument::property(value, name, &key)?;
@@ -52,7 +51,7 @@ pub(super) fn check_counters(version: &VersionVector) -> Result<(), QuorateError
     let mut entries = version.iter();
     match entries.find(|&(_, counter)| counter > MAX_SAFE_INTEGER) {
         Some((replica, counter)) => {
-            let what = format!("{replica}·{counter} has a number beyond {MAX_SAFE_INTEGER}");
+            let what = format!("the counter of {replica}·{counter} exceeds {MAX_SAFE_INTEGER}");
             Err(QuorateError::new(Code::BadBytes, what))
         }
         None => Ok(()),

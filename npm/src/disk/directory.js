@@ -151,7 +151,7 @@ export class Directory {
     const file = join(this.#path, SNAPSHOT + index);
     throw new QuorateError(
       "bad-bytes",
-      `${file} is damaged: remove this node from its group, and add a new one`,
+      `${file} is damaged: remove this node from its group, and add one with a new ID`,
     );
   }
 

@@ -16,7 +16,7 @@ export const SHAPES = { map: 77, list: 76, set: 83, counter: 67, flag: 70 };
 /** The address of a container, which must be one. @type {(container: unknown) => Uint8Array} */
 export let addressOf;
 
-/** What all containers have. */
+/** The base class of all containers. */
 class Container {
   static {
     addressOf = (container) => {
@@ -86,14 +86,14 @@ class Container {
     return new kind(this.#session, address, id);
   }
 
-  /** Takes everything out. */
+  /** Removes all contents. */
   clear() {
     this.write((state, address) => state.clear(address));
   }
 }
 
 /**
- * Values by key. Of two values for one key the later one counts.
+ * A map with string keys. Of concurrent writes to one key, the later one wins.
  *
  * @template {object} [T=Record<string, any>]
  */
@@ -105,12 +105,12 @@ export class SharedMap extends Container {
    */
   constructor(session, address, id) {
     super(session, address);
-    /** Where the map is an item of a list: what it is called there, wherever it is moved. */
+    /** The item's ID, if this map is an item of a list. Moving the item does not change it. */
     this.id = id;
   }
 
   /**
-   * What is under a key, as plain data; `undefined` if nothing.
+   * Returns the value of a key as plain data, or `undefined` if the key is absent.
    *
    * @template {keyof T & string} K
    * @param {K} key
@@ -152,7 +152,7 @@ export class SharedMap extends Container {
   }
 
   /**
-   * Deletes a key with all that is in it, and says whether it was there.
+   * Deletes a key and its contents. Returns whether the key existed.
    *
    * @param {keyof T & string} key
    */
@@ -166,7 +166,7 @@ export class SharedMap extends Container {
     return this.read((state, address) => state.has(address, checkText(key, "the key")));
   }
 
-  /** How many keys there are. */
+  /** The number of keys. */
   get size() {
     return this.names().length;
   }
@@ -191,7 +191,7 @@ export class SharedMap extends Container {
   }
 
   /**
-   * The map under a key. It is made by the first write to it.
+   * Returns the nested map at a key. The first write creates it.
    *
    * @template {keyof T & string} K
    * @param {K} key
@@ -202,7 +202,7 @@ export class SharedMap extends Container {
   }
 
   /**
-   * The list under a key, made like a map.
+   * Returns the nested list at a key. The first write creates it.
    *
    * @template {keyof T & string} K
    * @param {K} key
@@ -213,7 +213,7 @@ export class SharedMap extends Container {
   }
 
   /**
-   * The set under a key, made like a map.
+   * Returns the nested set at a key. The first write creates it.
    *
    * @param {keyof T & string} key
    */
@@ -222,7 +222,7 @@ export class SharedMap extends Container {
   }
 
   /**
-   * The counter under a key, made like a map.
+   * Returns the nested counter at a key. The first write creates it.
    *
    * @param {keyof T & string} key
    */
@@ -231,7 +231,7 @@ export class SharedMap extends Container {
   }
 
   /**
-   * The flag under a key, made like a map.
+   * Returns the nested flag at a key. The first write creates it.
    *
    * @param {keyof T & string} key
    */
@@ -249,18 +249,18 @@ export class SharedMap extends Container {
 }
 
 /**
- * Values in an order. An item is named by its index, or by its id, which it keeps when it is moved.
+ * An ordered list. You address an item by its index or by its ID, which stays the same when the item moves.
  *
  * @template [T=any]
  */
 export class SharedList extends Container {
-  /** How many items there are. */
+  /** The number of items. */
   get length() {
     return this.read((state, address) => state.length(address));
   }
 
   /**
-   * An item as plain data; `undefined` if there is none. A negative index counts from the end.
+   * Returns an item as plain data, or `undefined` if it does not exist. A negative index counts from the end.
    *
    * @param {number | string} item
    * @returns {T | undefined}
@@ -294,7 +294,11 @@ export class SharedList extends Container {
     this.write((state, address) => packed.forEach((value, more) => state.insert(address, at + more, value)));
   }
 
-  /** @param {...T} values */
+  /**
+   * Appends values, and returns the new length.
+   *
+   * @param {...T} values
+   */
   push(...values) {
     this.insert(this.length, ...values);
     return this.length;
@@ -318,7 +322,7 @@ export class SharedList extends Container {
   }
 
   /**
-   * Adds a map at the end.
+   * Appends a map, and returns it.
    *
    * @param {Partial<Extract<T, object>>} [fields]
    */
@@ -327,7 +331,7 @@ export class SharedList extends Container {
   }
 
   /**
-   * The map that is an item, to change its fields. (For a function over all items there is `[...list].map`.)
+   * Returns the map at an index or ID, so that you can edit its fields. To transform all items, use `[...list].map`.
    *
    * @param {number | string} item
    * @returns {SharedMap<Extract<T, object>>}
@@ -339,7 +343,7 @@ export class SharedList extends Container {
   }
 
   /**
-   * Deletes an item with all that is in it, and says whether it was there.
+   * Deletes an item and its contents. Returns whether the item existed.
    *
    * @param {number | string} item
    */
@@ -361,7 +365,7 @@ export class SharedList extends Container {
   }
 
   /**
-   * The id of an item; `undefined` if there is none.
+   * Returns the ID of the item at an index, or `undefined` if there is none.
    *
    * @param {number | string} item
    * @returns {string | undefined}
@@ -371,7 +375,7 @@ export class SharedList extends Container {
     if (!Number.isInteger(item)) {
       throw new QuorateError(
         "bad-argument",
-        `an item is named by its index or its id, not by ${shownType(item)}`,
+        `a list item must be an index or an ID, not ${shownType(item)}`,
       );
     }
     const index = item < 0 ? this.length + item : item;
@@ -379,7 +383,7 @@ export class SharedList extends Container {
   }
 
   /**
-   * The index of an item by its id; -1 if it was deleted.
+   * Returns the index of the item with this ID, or -1 if it was deleted.
    *
    * @param {string} id
    */
@@ -387,7 +391,7 @@ export class SharedList extends Container {
     return this.read((state, address) => state.indexOf(address, checkText(id, "the id"))) ?? -1;
   }
 
-  /** The ids of all items. */
+  /** Returns the IDs of all items, in order. */
   ids() {
     return Array.from({ length: this.length }, (_, index) => /** @type {string} */ (this.idOf(index)));
   }
@@ -407,7 +411,7 @@ export class SharedList extends Container {
   /** @param {number} index */
   #place(index) {
     if (Number.isInteger(index) && index >= 0) return index;
-    throw new QuorateError("bad-argument", `an index must be a whole number from 0, not ${shownType(index)}`);
+    throw new QuorateError("bad-argument", `an index must be a non-negative integer, not ${shownType(index)}`);
   }
 }
 
@@ -419,7 +423,7 @@ function putAll(state, address, fields) {
   }
 }
 
-/** Strings, each once. An addition wins over a removal that has not seen it. */
+/** A set of strings. An addition wins over a concurrent removal. */
 export class SharedSet extends Container {
   /**
    * @param {Session} session
@@ -440,7 +444,7 @@ export class SharedSet extends Container {
   }
 
   /**
-   * Removes an element and says whether it was there.
+   * Removes an element. Returns whether it was present.
    *
    * @param {string} element
    */
@@ -468,23 +472,23 @@ export class SharedSet extends Container {
   }
 }
 
-/** A number to which every replica adds, or takes from. */
+/** An integer that every replica can increment and decrement. */
 export class Counter extends Container {
   /** @returns {number} */
   get value() {
     return this.toJSON();
   }
 
-  /** @param {number} by A whole number; less than zero counts down. */
+  /** @param {number} by A safe integer. A negative one decrements. */
   add(by = 1) {
     if (!Number.isSafeInteger(by)) {
-      throw new QuorateError("bad-argument", `a counter counts whole numbers, not ${shownType(by)}`);
+      throw new QuorateError("bad-argument", `the amount must be a safe integer, not ${shownType(by)}`);
     }
     this.write((state, address) => state.increment(address, by));
   }
 }
 
-/** Up or down. Putting it up wins over taking it down at the same time. */
+/** An enable-wins boolean: `true` wins over a concurrent `false`. */
 export class Flag extends Container {
   /** @returns {boolean} */
   get value() {
@@ -494,7 +498,7 @@ export class Flag extends Container {
   /** @param {boolean} up */
   set(up) {
     if (typeof up !== "boolean") {
-      throw new QuorateError("bad-argument", `a flag is true or false, not ${shownType(up)}`);
+      throw new QuorateError("bad-argument", `a flag must be true or false, not ${shownType(up)}`);
     }
     this.write((state, address) => state.raise(address, up));
   }

@@ -27,36 +27,37 @@ import { bytesOf, checkFunction, checkText, unpack } from "./values.js";
 
 /**
  * @typedef {object} Events
- * @property {(update: Bytes, origin: unknown) => void} update Something is new, here or by `apply`: bytes for others.
- * @property {(changes: Change[], origin: unknown) => void} change What it was, with old and new values.
+ * @property {(update: Bytes, origin: unknown) => void} update Fires after each local or merged change, with
+ *   the bytes to send to other replicas.
+ * @property {(changes: Change[], origin: unknown) => void} change Fires after each change, with the old and new values.
  */
 
 refuseFreed(DocState);
 
 /**
- * A document that several can change at the same time, offline too.
+ * A replicated document. Any number of replicas can edit it concurrently, even offline, and they converge.
  *
- * @template {object} [T=Record<string, any>] What `toJSON` returns: `Doc<{ todos: { title: string }[] }>`.
+ * @template {object} [T=Record<string, any>] The type of the contents: `Doc<{ todos: { title: string }[] }>`.
  */
 export class Doc {
   #session;
 
-  /** @param {{ node?: number }} [options] A number for this user or device, if there is one. */
+  /** @param {{ node?: number }} [options] `node` identifies this user or device. It is random by default. */
   constructor(options) {
     module.require("new Doc");
     const state =
       options instanceof DocState ? options : new DocState(options?.node === undefined ? undefined : options);
     this.#session = new Session(state);
     sessions.set(this, this.#session);
-    /** Who is here, as long as something connects this document with others. */
+    /** The presence state of this participant and of the connected ones. */
     this.presence = new Presence(this.#session);
     /** The whole document as plain data. */
     this.toJSON = () => /** @type {Partial<T>} */ (unpack(this.#session.state.json(new Uint8Array())));
   }
 
   /**
-   * Opens what `encode` returned, in as many tabs and processes as you like. What an `OrSet` or a `GCounter` saved
-   * opens, too: as the set or the counter of the given name.
+   * Loads a saved document. You can load the same bytes in any number of tabs and processes. A saved `OrSet` or
+   * `GCounter` becomes a set or counter called `options.name`.
    *
    * @template {object} [T=Record<string, any>]
    * @param {Uint8Array} bytes
@@ -69,6 +70,8 @@ export class Doc {
   }
 
   /**
+   * Returns the map with this name. The first write creates it.
+   *
    * @template {keyof T & string} K
    * @param {K} name
    * @returns {SharedMap<Extract<T[K], object>>}
@@ -78,6 +81,8 @@ export class Doc {
   }
 
   /**
+   * Returns the list with this name. The first write creates it.
+   *
    * @template {keyof T & string} K
    * @param {K} name
    * @returns {SharedList<T[K] extends (infer I)[] ? I : any>}
@@ -86,38 +91,50 @@ export class Doc {
     return new SharedList(this.#session, place(name, SHAPES.list));
   }
 
-  /** @param {keyof T & string} name */
+  /**
+   * Returns the set with this name. The first write creates it.
+   *
+   * @param {keyof T & string} name
+   */
   set(name) {
     return new SharedSet(this.#session, place(name, SHAPES.set));
   }
 
-  /** @param {keyof T & string} name */
+  /**
+   * Returns the counter with this name. The first write creates it.
+   *
+   * @param {keyof T & string} name
+   */
   counter(name) {
     return new Counter(this.#session, place(name, SHAPES.counter));
   }
 
-  /** @param {keyof T & string} name */
+  /**
+   * Returns the flag with this name. The first write creates it.
+   *
+   * @param {keyof T & string} name
+   */
   flag(name) {
     return new Flag(this.#session, place(name, SHAPES.flag));
   }
 
   /**
-   * Makes one step of all changes in `body`: one update, one event, one thing to undo. What was done before `body`
-   * throws stays.
+   * Runs `body` as one transaction: its edits form one update, one event and one undo step. If `body` throws, its
+   * earlier edits stay.
    *
    * @template R
    * @param {() => R} body
-   * @param {unknown} [origin] What listeners are told.
+   * @param {unknown} [origin] Passed to listeners.
    * @returns {R}
    */
   transact(body, origin) {
-    checkFunction(body, "a step");
+    checkFunction(body, "the transaction");
     this.#session.state.begin();
     return this.#session.transact(body, origin, null);
   }
 
   /**
-   * Listens, and returns what ends it.
+   * Adds an event listener, and returns a function that removes it.
    *
    * @template {keyof Events} E
    * @param {E} event
@@ -126,7 +143,7 @@ export class Doc {
    */
   on(event, listener) {
     if (event !== "update" && event !== "change") {
-      throw new QuorateError("bad-argument", 'there are the events "update" and "change"');
+      throw new QuorateError("bad-argument", 'the event must be "update" or "change"');
     }
     checkFunction(listener, "a listener");
     return this.#session.listen(event, listener);
@@ -145,7 +162,7 @@ export class Doc {
   }
 
   /**
-   * What was seen here, to ask others with.
+   * Returns this replica's version. Pass it to `deltaSince` on another replica.
    *
    * @returns {Bytes}
    */
@@ -154,7 +171,8 @@ export class Doc {
   }
 
   /**
-   * What a replica lacks whose `version` this is; `undefined` if nothing. Everything, if it is left out.
+   * Returns the update that a replica at `version` is missing, or `undefined` if it is up to date. Without a version,
+   * returns the full state.
    *
    * @param {Uint8Array} [version]
    * @returns {Bytes | undefined}
@@ -170,15 +188,15 @@ export class Doc {
    * some were dropped. Ask the sender with `version` then.
    *
    * @param {Uint8Array} update
-   * @param {unknown} [origin] What listeners are told.
+   * @param {unknown} [origin] Passed to listeners.
    */
   apply(update, origin) {
     return this.#session.run((state, tag) => state.apply(bytesOf(update, "the update"), tag), true, origin);
   }
 
   /**
-   * Goes on after the code `replica-reused`, with everything that the other side has: its `deltaSince()`. Whatever
-   * either side had is there afterwards.
+   * Recovers from a `replica-reused` error. Pass the other replica's full state, from `deltaSince()`. The result keeps
+   * the contents of both sides.
    *
    * @param {Uint8Array} everything
    * @param {unknown} [origin]
@@ -189,7 +207,7 @@ export class Doc {
   }
 
   /**
-   * Everything, to be stored and opened with `Doc.load`.
+   * Serializes the document for `Doc.load`.
    *
    * @returns {Bytes}
    */
@@ -198,7 +216,7 @@ export class Doc {
   }
 
   /**
-   * The same in fewer bytes, which versions without this method cannot read.
+   * Like `encode`, but smaller. Releases without this method cannot read the result.
    *
    * @returns {Bytes}
    */
@@ -206,14 +224,14 @@ export class Doc {
     return /** @type {Bytes} */ (this.#session.state.encodeCompact());
   }
 
-  /** The replica that writes here: another one each time that a document is opened. */
+  /** The ID under which this replica writes. Each new or loaded document gets its own. */
   get replica() {
     return this.#session.state.replica;
   }
 
   /**
-   * Ends writing under the present replica id, and names its last event, from which one other session may go on. What
-   * is written here after that has another id. `undefined` if nothing was written under it.
+   * Retires the current replica ID so that one other session can reuse it with `takeOver`. Returns the ID of its last
+   * event, or `undefined` if it has none. Later edits use a new replica ID.
    *
    * @returns {string | undefined}
    */
@@ -222,16 +240,16 @@ export class Doc {
   }
 
   /**
-   * Goes on from the last event of a session that has ended, so that the document gets no further replica id. `false`
-   * if this session has written already, has taken over another id, or has not seen all that the other one wrote.
+   * Reuses the replica ID of an ended session, so that the document does not gain another ID. Returns `false` if this
+   * session has already written or taken over an ID, or lacks some of the other session's events.
    *
-   * @param {string} last What `handOver` returned, given to this session alone.
+   * @param {string} last The result of `handOver`. Give it to one session only.
    */
   takeOver(last) {
-    return this.#session.state.takeOver(checkText(last, "the event"));
+    return this.#session.state.takeOver(checkText(last, "the event ID"));
   }
 
-  /** Gives its memory back at once; otherwise the garbage collector does, some time. */
+  /** Releases the document's WebAssembly memory now, instead of waiting for the garbage collector. */
   free() {
     this.#session.free();
   }

@@ -17,7 +17,7 @@ import { checkFunction } from "./values.js";
 
 const OPTIONS = ["groupWithin", "depth", "scope", "origins", "ignoreOrigins"];
 
-/** The steps that this replica made, to undo and redo them. Edits that were loaded or received are never undone. */
+/** An undo stack for this replica's edits. Edits that were loaded or received are never undone. */
 export class History {
   #session;
   #id;
@@ -50,10 +50,12 @@ export class History {
     return this.#session.run((state, tag) => state.revert(this.#id, true, tag), true, this);
   }
 
+  /** Whether `undo` has a step to revert. */
   get canUndo() {
     return this.#session.state.canRevert(this.#id, false);
   }
 
+  /** Whether `redo` has a step to restore. */
   get canRedo() {
     return this.#session.state.canRevert(this.#id, true);
   }
@@ -95,7 +97,8 @@ function checked(options) {
     const kind = OPTIONS.indexOf(name);
     const isValid = kind < 2 ? typeof value === "number" && value >>> 0 === value : Array.isArray(value);
     if (kind >= 0 && (isValid || value === undefined)) continue;
-    const expected = kind < 0 ? `is none of ${OPTIONS.join(", ")}` : `must be ${kind < 2 ? "a whole number" : "an array"}`;
+    const expected =
+      kind < 0 ? `is not one of ${OPTIONS.join(", ")}` : `must be ${kind < 2 ? "a whole number" : "an array"}`;
     throw new QuorateError("bad-argument", `options.${name} ${expected}`);
   }
   return options;

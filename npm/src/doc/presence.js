@@ -2,7 +2,7 @@
 
 import { checkFunction, checkPlain } from "./values.js";
 
-/** What each participant says about itself, as plain data. */
+/** Temporary state of each connected participant, such as a name or a cursor. It is never stored. */
 export class Presence {
   /** The ID of this participant. */
   id = Math.random().toString(36).slice(2, 12);
@@ -26,7 +26,7 @@ export class Presence {
   }
 
   /**
-   * The state of everyone who is here, including this participant, by ID.
+   * The state of every connected participant, including this one, by ID.
    *
    * @returns {Map<string, any>}
    */

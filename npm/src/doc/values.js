@@ -88,7 +88,7 @@ export function checkText(text, what) {
     throw new QuorateError("bad-argument", `${what} must be a string, not ${shownType(text)}`);
   }
   if (/\p{Surrogate}/u.test(text)) {
-    throw new QuorateError("bad-argument", `${what} has half a surrogate pair in it`);
+    throw new QuorateError("bad-argument", `${what} contains a lone surrogate`);
   }
   return text;
 }
@@ -104,17 +104,17 @@ export function checkPlain(value, where, depth = 0) {
   if (value === null || typeof value === "string" || typeof value === "boolean") return;
   if (typeof value === "number") {
     if (Number.isFinite(value)) return;
-    throw refusal(where, `${value}, which JSON does not have`);
+    throw refusal(where, `${value}`);
   }
   if (typeof value !== "object") throw refusal(where, shownType(value));
-  if (depth === DEPTH_MAX) throw refusal(where, "nested too deeply, or within itself");
+  if (depth === DEPTH_MAX) throw refusal(where, "circular or nested too deeply");
   if (Array.isArray(value)) {
     for (let index = 0; index < value.length; index++)
       checkPlain(value[index], `${where}[${index}]`, depth + 1);
     return;
   }
   if (ArrayBuffer.isView(value))
-    throw refusal(where, "bytes within other data: store them under a key of their own");
+    throw refusal(where, "bytes inside other data: store them under their own key");
   checkRecord(value, where);
   for (const [key, part] of Object.entries(value)) {
     // As `JSON.stringify` has it, and as optional fields are written.
@@ -149,12 +149,12 @@ export function checkFunction(value, what) {
  * @param {string} what
  */
 function refusal(where, what) {
-  return new QuorateError("bad-argument", `${where} must be plain data (JSON) or bytes, and is ${what}`);
+  return new QuorateError("bad-argument", `${where} must be plain data (JSON) or bytes, but is ${what}`);
 }
 
 /** @param {any} value */
 export function shownType(value) {
   if (value === null || value === undefined || typeof value === "number") return String(value);
   if (typeof value !== "object") return `a ${typeof value}`;
-  return `a ${value.constructor?.name ?? "strange object"}`;
+  return `a ${value.constructor?.name ?? "non-plain object"}`;
 }

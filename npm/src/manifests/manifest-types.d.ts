@@ -4,28 +4,28 @@ import type { Micros, Policy } from "../autoscale/autoscale-types.js";
 
 export type { Micros, Policy };
 
-/** How large a node is, as Kubernetes writes it. */
+/** The size of a node, in Kubernetes quantities. */
 export interface NodeSize {
-  /** Cores: `"500m"`. `"1"` if it is left out. */
+  /** Cores: `"500m"`. `"1"` by default. */
   node_cpu?: string;
-  /** Bytes: `"512Mi"`. `"1Gi"` if it is left out. */
+  /** Bytes: `"512Mi"`. `"1Gi"` by default. */
   node_memory?: string;
 }
 
-/** How a manifest is read. */
+/** Options of `readManifest`. */
 export interface ReadOptions extends NodeSize {
   /** Which autoscaler, if the file has several: `"pay"` or, with its namespace, `"shop/pay"`. */
   name?: string;
 }
 
-/** Something that has no equivalent, or only a similar one, on the other side. */
+/** A setting that could not be converted exactly. */
 export interface Note {
   /** The path of the setting. */
   path: string;
   message: string;
 }
 
-/** What an autoscaler of Kubernetes scales. */
+/** A reference to a Kubernetes object, such as the scale target. */
 export interface ScaleTarget {
   apiVersion?: string | null;
   kind: string;
@@ -45,28 +45,28 @@ export interface Manifest {
   name: string;
   namespace: string | null;
   target: ScaleTarget;
-  /** One entry a metric; `null` where the policy says it all. */
+  /** One entry per metric. It is `null` if the policy describes the metric completely. */
   sources: (MetricSource | null)[];
   notes: Note[];
 }
 
-/** For which system a policy is written. */
+/** Options of `writeManifest`. */
 export interface ManifestOptions extends NodeSize {
   /** Kubernetes, EC2 Auto Scaling, or scale sets of Azure. */
   to: "hpa" | "ec2" | "vmss";
-  /** Of the autoscaler in Kubernetes, of the group in EC2; the resource id of the scale set in Azure. */
+  /** The name of the Kubernetes autoscaler or the EC2 group, or the resource ID of the Azure scale set. */
   name: string;
   /** Kubernetes: as `readManifest` returns it. */
   namespace?: string | null;
-  /** Kubernetes: the Deployment called `name` if it is left out. */
+  /** Kubernetes: the Deployment called `name` by default. */
   target?: ScaleTarget;
   /** Kubernetes: as `readManifest` returns it. */
   sources?: (MetricSource | null)[];
-  /** EC2: the time from the order of a node to its first request. Two minutes if it is left out. */
+  /** EC2: the time from the order of a node to its first request. Two minutes by default. */
   start_up_micros?: Micros;
 }
 
-/** A policy in the form of another system. */
+/** The result of `writeManifest`. */
 export interface WrittenManifest {
   text: string;
   notes: Note[];

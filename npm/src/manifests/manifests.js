@@ -9,7 +9,7 @@ import { Module } from "../module.js";
 export const module = new Module(load);
 
 /**
- * Reads a HorizontalPodAutoscaler of Kubernetes or a ScaledObject of KEDA, in YAML or JSON, as a policy.
+ * Converts a Kubernetes HorizontalPodAutoscaler or a KEDA ScaledObject, in YAML or JSON, to a policy.
  *
  * @param {string} text
  * @param {import("./manifest-types.js").ReadOptions} [options]

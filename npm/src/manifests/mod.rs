@@ -87,7 +87,7 @@ pub fn read_manifest(
         let what = match error.fault {
             CloudFault::SeveralAutoscalers(_) => {
                 let names = hpa::Manifest::names(&text).unwrap_or_default().join(", ");
-                format!("{error}; `name` chooses one of {names}")
+                format!("{error}; set `name` to one of {names}")
             }
             _ => error.to_string(),
         };
@@ -260,7 +260,7 @@ fn node_size(fields: &Fields<'_>) -> Result<NodeSize, QuorateError> {
         match text.parse::<Quantity>() {
             Ok(quantity) if quantity.milli > 0 => Ok(quantity),
             Ok(_) => Err(QuorateError::bad_argument(format!(
-                "{name} must be more than nothing, not {text}"
+                "{name} must be greater than zero, not {text}"
             ))),
             Err(error) => Err(QuorateError::bad_argument(format!(
                 "{name}: {text} {error}"

@@ -97,7 +97,7 @@ pub(super) fn nodes(value: &JsValue, name: &str) -> Result<Vec<NodeId>, QuorateE
         return Ok(Vec::new());
     }
     let Some(list) = value.dyn_ref::<Array>().filter(|_| Array::is_array(value)) else {
-        let what = format!("{name} must be an array of nodes, not {}", shown(value));
+        let what = format!("{name} must be an array of node IDs, not {}", shown(value));
         return Err(QuorateError::bad_argument(what));
     };
     let node = |value: JsValue| argument::whole(&value, &format!("a node in {name}")).map(NodeId);

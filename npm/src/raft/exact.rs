@@ -58,7 +58,7 @@ fn check(numbers: impl IntoIterator<Item = u64>) -> Result<(), QuorateError> {
     {
         None => Ok(()),
         Some(number) => {
-            let what = format!("{number} is beyond {MAX_SAFE_INTEGER}");
+            let what = format!("{number} exceeds the largest safe integer, {MAX_SAFE_INTEGER}");
             Err(QuorateError::new(Code::NumberTooLarge, what))
         }
     }

@@ -78,7 +78,7 @@ pub(super) fn read(input: &JsValue) -> Result<Input, QuorateError> {
             peer: NodeId(number("peer")?),
         }),
         _ => {
-            let what = format!("input.do is {}; there are {KINDS}", shown(&kind));
+            let what = format!("input.do is {}; expected one of {KINDS}", shown(&kind));
             Err(QuorateError::bad_argument(what))
         }
     }

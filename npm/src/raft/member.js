@@ -10,11 +10,11 @@ export const module = new Module(load);
 /** @inheritdoc */
 export class Raft extends generated.Raft {
   /**
-   * A member with what its disk has: the whole journal, or nothing for a new one. Call `step` with
-   * `{ do: "tick" }` next.
+   * Creates a member from its journal. Omit `disk` for a new member. Then call `step({ do: "tick" })`. `now` is in
+   * microseconds.
    *
-   * A journal that has lost something is refused with the code `bad-bytes`, and the error has the `byte`.
-   * Leave the file as it is then: a member that started with what is left could break its promises.
+   * A damaged journal throws `bad-bytes` with the offset in `error.byte`. Do not truncate it and restart: the member
+   * could lose votes or entries that it has acknowledged.
    *
    * @param {import("./types.js").RaftConfig} config
    * @param {Uint8Array} [disk]
@@ -34,14 +34,14 @@ export class Sessions extends generated.Sessions {
     super(limits);
   }
 
-  /** The payload that opens a session, which is named after the index of its entry. */
+  /** Returns the payload that opens a session. The index of its log entry becomes the session ID. */
   static openPayload() {
     module.require("Sessions.openPayload");
     return super.openPayload();
   }
 
   /**
-   * The payload of a command in a session.
+   * Returns the payload of a command in a session.
    *
    * @param {import("./types.js").SessionCall} call
    */
@@ -51,7 +51,7 @@ export class Sessions extends generated.Sessions {
   }
 
   /**
-   * The payload that closes a session.
+   * Returns the payload that closes a session.
    *
    * @param {number} session
    */
@@ -61,7 +61,7 @@ export class Sessions extends generated.Sessions {
   }
 
   /**
-   * Reads what `encode` returned.
+   * Loads the result of `encode`.
    *
    * @param {Uint8Array} bytes
    * @returns {Sessions}
@@ -74,5 +74,5 @@ export class Sessions extends generated.Sessions {
 
 refuseFreed(generated.Raft, (raft) => raft.status());
 refuseFreed(generated.Sessions, () => {
-  throw new QuorateError("bad-argument", "sessions have no form in JSON: store what `encode()` returns");
+  throw new QuorateError("bad-argument", "Sessions cannot be converted to JSON: use `encode()`");
 });

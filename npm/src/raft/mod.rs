@@ -44,9 +44,9 @@ extern "C" {
     fn monotonic() -> f64;
 }
 
-/// One member of a group that agrees on a log.
+/// One member of a Raft group, without I/O.
 ///
-/// It has no clock, disk or network. `step` takes what happened and says what its host has to do.
+/// You provide networking, storage and timers. `step` takes an input and returns the effects to perform.
 #[wasm_bindgen]
 #[derive(Debug)]
 pub struct Raft {
@@ -58,11 +58,11 @@ pub struct Raft {
 
 #[wasm_bindgen]
 impl Raft {
-    /// A member with what its disk has: the whole journal, or nothing for a new one. Call `step` with
-    /// `{ do: "tick" }` next. `now` is the time in microseconds, by default that of `performance.now()`.
+    /// Creates a member from its journal. Omit `disk` for a new member. Then call `step({ do: "tick" })`.
+    /// `now` is in microseconds.
     ///
-    /// A journal that has lost something is refused with the code `bad-bytes`, and the error has the `byte`.
-    /// Leave the file as it is then: a member that started with what is left could break its promises.
+    /// A damaged journal throws `bad-bytes` with the offset in `error.byte`. Do not truncate it and restart:
+    /// the member could lose votes or entries that it has acknowledged.
     #[wasm_bindgen(constructor)]
     pub fn new(
         #[wasm_bindgen(unchecked_param_type = "RaftConfig")] config: &JsValue,
@@ -93,8 +93,8 @@ impl Raft {
         })
     }
 
-    /// Something has happened at `now`, and this is what the host has to do. `now` is the time in
-    /// microseconds, by default that of `performance.now()`.
+    /// Processes one input and returns the effects that you must perform. `now` is in microseconds and
+    /// defaults to `performance.now()`.
     #[wasm_bindgen(unchecked_return_type = "RaftEffects")]
     pub fn step(
         &mut self,
@@ -106,8 +106,8 @@ impl Raft {
         plain(&effects::take(&mut self.member, &mut self.founding))
     }
 
-    /// When the next `{ do: "tick" }` is due, in microseconds; `undefined` if time means nothing to the member
-    /// at the moment. To be asked after every step.
+    /// The time of the next `{ do: "tick" }` in microseconds, or `undefined` if no timer is needed. Read it
+    /// after every step.
     #[wasm_bindgen(getter, js_name = nextDeadline, unchecked_return_type = "number | undefined")]
     pub fn next_deadline(&self) -> Result<JsValue, QuorateError> {
         match self.member.next_deadline() {
@@ -116,7 +116,7 @@ impl Raft {
         }
     }
 
-    /// The leader that is followed at the moment, possibly this member itself.
+    /// The ID of the current leader, which may be this member, or `undefined` if none is known.
     #[wasm_bindgen(getter, unchecked_return_type = "number | undefined")]
     pub fn leader(&self) -> Result<JsValue, QuorateError> {
         match self.member.leader() {
@@ -125,21 +125,20 @@ impl Raft {
         }
     }
 
-    /// How much of `disk` is whole. What comes behind is the end of a write that a crash has cut off: the host
-    /// drops it before it writes on.
+    /// The length of the intact part of `disk`. The rest is a torn write: truncate it before you append.
     #[wasm_bindgen(getter, js_name = journalBytes, unchecked_return_type = "number")]
     pub fn journal_bytes(&self) -> Result<JsValue, QuorateError> {
         plain(&self.journal_bytes)
     }
 
-    /// What the member is and knows.
+    /// Returns the member's role, term, log indices and membership.
     #[wasm_bindgen(unchecked_return_type = "RaftStatus")]
     pub fn status(&self) -> Result<JsValue, QuorateError> {
         plain(&status::of(&self.member))
     }
 
-    /// The journal written anew, without what `compact` has dropped. It has everything that any `persist` has
-    /// asked for so far, so it takes the place of the file and of all writes that are still to be done.
+    /// Returns a new journal without the compacted entries. It includes every `persist` record so far, so it
+    /// replaces both the file and all pending writes.
     #[wasm_bindgen(unchecked_return_type = "Bytes")]
     pub fn journal(&self) -> Vec<u8> {
         journal::written_anew(&self.member)

@@ -37,6 +37,7 @@ impl From<StepError> for QuorateError {
     }
 }
 
+#[expect(deprecated, reason = "the match must cover `ChangeUnapplied`")]
 fn code(error: &StepError) -> Code {
     match error {
         StepError::NoLeader => Code::NoLeader,

@@ -12,10 +12,11 @@ use crate::argument::{self, Fields, shown};
 use crate::error::{Code, QuorateError};
 use crate::plain::{as_optional_bytes, plain};
 
-/// The sessions of all clients of a state machine, and a part of its state.
+/// A table of client sessions, which makes each command execute at most once. It is part of the replicated
+/// state.
 ///
-/// A client opens a session, numbers its commands from one, and sends one again if it gets no answer. All
-/// members apply every payload here; a command that was executed before is answered with the reply of then.
+/// A client opens a session, numbers its commands from 1, and resends a command that gets no reply. Every
+/// member passes every payload to `apply`. A duplicate receives the stored reply.
 #[wasm_bindgen]
 #[derive(Debug)]
 pub struct Sessions {
@@ -24,7 +25,7 @@ pub struct Sessions {
 
 #[wasm_bindgen]
 impl Sessions {
-    /// No sessions yet. All members must have the same limits.
+    /// Creates an empty table. All members must use the same limits.
     #[wasm_bindgen(constructor)]
     pub fn new(
         #[wasm_bindgen(unchecked_optional_param_type = "SessionLimits")] limits: &JsValue,
@@ -47,9 +48,9 @@ impl Sessions {
         Ok(Self { sessions })
     }
 
-    /// Applies the payload of the committed entry at `index`. `execute` is called with the command if it is to
-    /// be executed, and returns the reply as bytes. What it throws comes out here; the command counts as
-    /// executed then, with an empty reply.
+    /// Applies the payload of the committed entry at `index`. For a new command, it calls `execute`, which
+    /// must return the reply as bytes. If `execute` throws, the error propagates, and the command counts as
+    /// executed with an empty reply.
     #[wasm_bindgen(unchecked_return_type = "SessionOutcome")]
     pub fn apply(
         &mut self,
@@ -69,7 +70,7 @@ impl Sessions {
         let outcome = self.sessions.apply(index, command, |command| {
             let reply = execute.call1(&JsValue::UNDEFINED, &Uint8Array::from(command).into());
             let reply = reply
-                .and_then(|reply| Ok(argument::bytes(&reply, "what `execute` returns")?))
+                .and_then(|reply| Ok(argument::bytes(&reply, "the result of `execute`")?))
                 .map_err(|error| thrown = Some(error));
             reply.map_or_else(|()| Arc::default(), Into::into)
         });
@@ -82,13 +83,13 @@ impl Sessions {
         Ok(plain(&Shown::from(outcome))?)
     }
 
-    /// The payload that opens a session, which is named after the index of its entry.
+    /// Returns the payload that opens a session. The index of its log entry becomes the session ID.
     #[wasm_bindgen(js_name = openPayload, unchecked_return_type = "Bytes")]
     pub fn open_payload() -> Vec<u8> {
         Command::Open.encode().to_vec()
     }
 
-    /// The payload of a command in a session.
+    /// Returns the payload of a command in a session.
     #[wasm_bindgen(js_name = callPayload, unchecked_return_type = "Bytes")]
     pub fn call_payload(
         #[wasm_bindgen(unchecked_param_type = "SessionCall")] call: &JsValue,
@@ -97,7 +98,7 @@ impl Sessions {
         let fields = Fields::of(call, "call", &known)?;
         let sequence = argument::whole(&fields.get("sequence")?, "call.sequence")?;
         if sequence == 0 {
-            let what = "call.sequence must be at least 1: commands are counted from one";
+            let what = "call.sequence must be at least 1";
             return Err(QuorateError::bad_argument(what));
         }
         let acknowledged = fields.get("acknowledged")?;
@@ -111,7 +112,7 @@ impl Sessions {
         Ok(Command::Call(call).encode().to_vec())
     }
 
-    /// The payload that closes a session.
+    /// Returns the payload that closes a session.
     #[wasm_bindgen(js_name = closePayload, unchecked_return_type = "Bytes")]
     pub fn close_payload(
         #[wasm_bindgen(unchecked_param_type = "number")] session: &JsValue,
@@ -120,13 +121,13 @@ impl Sessions {
         Ok(Command::Close { session }.encode().to_vec())
     }
 
-    /// The sessions as bytes, for a snapshot.
+    /// Serializes the table for a snapshot.
     #[wasm_bindgen(unchecked_return_type = "Bytes")]
     pub fn encode(&self) -> Vec<u8> {
         self.sessions.encode()
     }
 
-    /// Reads what `encode` returned.
+    /// Loads the result of `encode`.
     pub fn decode(
         #[wasm_bindgen(unchecked_param_type = "Uint8Array")] bytes: &JsValue,
     ) -> Result<Sessions, QuorateError> {

@@ -2,59 +2,61 @@
 
 import type { Bytes, Micros } from "../types.js";
 
-/** A member of a group. Everything but `id` may be left out. */
+/** The configuration of a member. Only `id` is required. */
 export interface RaftConfig {
-  /** Its name: a whole number from 0 to 2^53 − 1, used once for every disk. */
+  /** The node ID, from 0 to 2^53 − 1. Never reuse it with another disk. */
   id: number;
   /**
-   * The voters when the group begins, at most nine. None for a member that waits to be added. From the first
-   * write on the members are on the disk, and this is not looked at any more.
+   * The initial voters, at most nine. Omit them for a member that will be added later. Once the journal exists, this
+   * option is ignored.
    */
   voters?: number[];
-  /** Voters that store the log, and have no state and never lead. */
+  /** Voters that store the log, but have no state machine and never lead. */
   witnesses?: number[];
   /** Members that get the log and do not vote. */
   learners?: number[];
-  /** Up to which index a state machine with a disk of its own has applied. From the last snapshot on, if left out. */
+  /** The last index applied by a state machine that has its own storage. By default, the index of the last snapshot. */
   applied?: number;
-  /** How long to wait for a leader: up to twice this. 150,000 if left out. */
+  /** A follower starts an election after one to two times this long without a leader. 150,000 by default. */
   electionTimeout?: Micros;
-  /** How often a leader speaks, below `electionTimeout`. 50,000 if left out. */
+  /** The time between heartbeats. It must be below `electionTimeout`. 50,000 by default. */
   heartbeatInterval?: Micros;
   maxAppendEntries?: number;
   maxAppendBytes?: number;
   maxInflightAppends?: number;
   maxInflightBytes?: number;
-  /** How many bytes of commands a leader takes that are not committed yet. 64 MiB if left out. */
+  /** The limit on a leader's uncommitted commands, in bytes. 64 MiB by default. */
   maxUncommittedBytes?: number;
-  /** Ask whether an election would succeed before calling it. True if left out. */
+  /** Ask whether an election would succeed before calling it. True by default. */
   preVote?: boolean;
-  /** A leader that hears no majority steps down. True if left out. */
+  /** A leader that hears no majority steps down. True by default. */
   checkQuorum?: boolean;
-  /** Reads trust a lease, with clocks that run wrong by at most so many millionths. Otherwise they ask a majority. */
+  /**
+   * Enables lease reads, with this maximum clock drift in parts per million. By default a quorum confirms each read.
+   */
   leaseDrift?: number;
-  /** A follower sends proposals on to the leader. True if left out. */
+  /** Whether a follower forwards proposals to the leader. `true` by default. */
   forward?: boolean;
-  /** A leader that was removed leads until another is elected. False if left out. */
+  /** A leader that was removed leads until another is elected. False by default. */
   keepLeading?: boolean;
-  /** Of the random part of the election timeouts. The `id` if left out. */
+  /** The seed that randomizes election timeouts. `id` by default. */
   seed?: number;
 }
 
-/** What happens to a member. */
+/** An input to `Raft.step`. */
 export type RaftInput =
   /** Time has passed: due at `nextDeadline`. */
   | { do: "tick" }
-  /** A message has arrived. One with a snapshot is given when the snapshot's state is on the disk. */
+  /** A message has arrived. If it carries a snapshot, store the snapshot's state first. */
   | { do: "receive"; bytes: Uint8Array }
-  /** A command is to be put into the log. A follower sends it on, once: it may get lost. */
+  /** Proposes a command. A follower forwards it once, and it may be lost. */
   | { do: "propose"; payload: Uint8Array }
   | { do: "propose_batch"; payloads: Uint8Array[] }
-  /** These are to vote, to learn, or to leave. Without any node, a joint configuration is left. */
+  /** Changes the membership. Without any nodes, it leaves the joint configuration. */
   | ({ do: "change_members"; transition?: "auto" | "implicit" | "explicit" } & RaftMemberChange)
-  /** A client wants to read. The `id` comes back in `reads`; it is used once in all lives of the member. */
+  /** Requests a linearizable read. The `id` is returned in `reads`, and must be unique across restarts. */
   | { do: "read"; id: number }
-  /** Another voter is to lead. */
+  /** Transfers leadership to another voter. */
   | { do: "transfer"; to: number }
   | { do: "campaign" | "forget_leader" | "quiesce" }
   /** The write `io` and all before it are durable. */
@@ -63,14 +65,14 @@ export type RaftInput =
   | { do: "applied"; index: number }
   /** The state as of `index` is durable, and can be sent to others. */
   | { do: "snapshot_taken"; index: number }
-  /** The log may forget what lies before `index`, which the last snapshot covers. */
+  /** Compacts the log up to `index`, which the last snapshot must cover. */
   | { do: "compact"; index: number }
   /** The sending of a snapshot has ended. */
   | { do: "snapshot_sent"; to: number; arrived: boolean }
   /** Messages to `peer` get lost. */
   | { do: "unreachable"; peer: number };
 
-/** Which nodes become what. */
+/** The nodes to add in each role, and the nodes to remove. */
 export interface RaftMemberChange {
   voters?: number[];
   witnesses?: number[];
@@ -80,18 +82,18 @@ export interface RaftMemberChange {
 
 export type RaftRole = "follower" | "pre_candidate" | "candidate" | "leader";
 
-/** What the host has to do after a step. */
+/** The effects that you must perform after a step. */
 export interface RaftEffects {
-  /** Messages that may leave now. `snapshot` is the index of the snapshot whose state goes with one. */
+  /** The messages to send. If `snapshot` is set, send the state of the snapshot at that index too. */
   send: { to: number; bytes: Bytes; snapshot?: number }[];
   /**
-   * Append `record` to the journal, and report `persisted` once that is durable. Before that, with `snapshot`, the
-   * state machine takes over the state that came with the snapshot of this index.
+   * Append `record` to the journal, and report `persisted` once it is durable. If `snapshot` is set, restore the state
+   * machine from the snapshot at that index before you report.
    */
   persist?: { io: number; record: Bytes; snapshot?: number };
   /**
-   * Apply these in order, and report `applied` with the last index. An entry without `payload` is one of the
-   * kernel: there is nothing to apply.
+   * Apply these in order, and report `applied` with the last index. Skip entries without a `payload`: they are
+   * internal.
    */
   committed: { index: number; payload?: Bytes }[];
   /** Reads that may be served now. */
@@ -102,11 +104,11 @@ export interface RaftEffects {
   role?: RaftRole;
 }
 
-/** What a member is and knows. */
+/** The status of a member. */
 export interface RaftStatus {
   id: number;
   role: RaftRole;
-  /** What it is to the group, as of what is applied. */
+  /** Its place in the applied membership. */
   standing: "voter" | "witness" | "learner" | "outsider";
   term: number;
   leader?: number;
@@ -115,19 +117,19 @@ export interface RaftStatus {
   lastIndex: number;
   snapshotIndex: number;
   quiesced: boolean;
-  /** As of what is applied. `outgoing` has the old voters while two majorities have to agree. */
+  /** The applied membership. `outgoing` lists the old voters during joint consensus. */
   membership: { voters: number[]; outgoing: number[]; witnesses: number[]; learners: number[] };
   /** How much of the log the others have on disk, if this member leads. */
   progress: { node: number; matchIndex: number; active: boolean }[];
 }
 
-/** How much is kept for clients. All members must have the same limits. */
+/** The limits of a session table. All members must use the same limits. */
 export interface SessionLimits {
-  /** 65,536 if left out. Beyond it, the session goes that was not used for longest. */
+  /** 65,536 by default. Above it, the least recently used session is evicted. */
   maxSessions?: number;
-  /** Replies that a session keeps until they are acknowledged. 64 if left out. */
+  /** Replies that a session keeps until they are acknowledged. 64 by default. */
   maxReplies?: number;
-  /** 65,536 if left out. */
+  /** 65,536 by default. */
   maxReplyBytes?: number;
 }
 
@@ -142,7 +144,7 @@ export interface SessionCall {
   command: Uint8Array;
 }
 
-/** What a payload led to, on every member alike. */
+/** The result of applying a payload, which is the same on every member. */
 export type SessionOutcome =
   | { outcome: "opened"; session: number }
   /** `repeated`: it was executed before, and this was the reply. */

@@ -45,7 +45,7 @@ export class Client {
     this.#name = name;
     this.#prefix = prefix;
     this.#context = context;
-    this.#tokenTimer = setTimeout(() => this.#refuse(CLOSE.noToken, "no token came in time"), TOKEN_MS);
+    this.#tokenTimer = setTimeout(() => this.#refuse(CLOSE.noToken, "no token arrived in time"), TOKEN_MS);
     socket.listen({
       message: (message, isBinary) => this.#receive(message, isBinary),
       drained: () => this.#guard(() => this.#link?.flush()),
@@ -104,7 +104,7 @@ export class Client {
       if (await this.#context.isAllowed(token, this.#name)) return true;
       this.#refuse(REFUSED, "the token is wrong");
     } catch (error) {
-      const advice = "Return false to refuse a client for good.";
+      const advice = "Return false to refuse a client permanently.";
       this.#context.warn(
         `options.token threw for ${JSON.stringify(this.#name)}: ${messageOf(error)}. ${advice}`,
       );

@@ -31,7 +31,7 @@ pub(super) fn scenario(value: &JsValue) -> Result<Scenario, QuorateError> {
     let preset = presets.iter().find(|preset| preset.slug == text);
     preset.map(|preset| preset.scenario.clone()).ok_or_else(|| {
         let (text, known) = (shown(value), known.join(", "));
-        let what = format!("{text} is neither JSON nor a preset; presets are {known}");
+        let what = format!("{text} is neither JSON nor a preset; the presets are {known}");
         QuorateError::new(Code::BadScenario, what)
     })
 }

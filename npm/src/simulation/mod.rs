@@ -24,10 +24,10 @@ import type {
 } from "./simulation-types.js";
 "#;
 
-/// A cluster of the real kernel over a simulated network, disks and load.
+/// A deterministic simulation of a cluster: the production code runs over a simulated network, disks and
+/// load.
 ///
-/// The same scenario gives the same run, event by event and digest by digest, here, in the
-/// browser and natively.
+/// A scenario produces the same events and the same digest in Node, in browsers and natively.
 #[wasm_bindgen]
 #[derive(Debug)]
 pub struct Simulation {
@@ -36,10 +36,7 @@ pub struct Simulation {
 
 #[wasm_bindgen]
 impl Simulation {
-    /// A run at its beginning.
-    ///
-    /// The scenario is an object, its JSON, or the name of a preset. A trace takes the place of
-    /// the scenario's load; a scenario that was recorded with a trace takes that one and no other.
+    /// Creates a simulation from a scenario object, its JSON, or the name of a preset.
     #[wasm_bindgen(constructor)]
     pub fn new(
         #[wasm_bindgen(unchecked_param_type = "Scenario | string")] scenario: &JsValue,
@@ -53,8 +50,8 @@ impl Simulation {
         Ok(Self { lab })
     }
 
-    /// Runs up to a moment of simulated time, in microseconds; at most `maxEvents` events, so that
-    /// a page stays alive.
+    /// Runs until the simulated time `until`, in microseconds. Pass `maxEvents` to return earlier and keep a
+    /// page responsive.
     #[wasm_bindgen(unchecked_return_type = "Progress")]
     pub fn run(
         &mut self,
@@ -72,7 +69,7 @@ impl Simulation {
         })
     }
 
-    /// Does something to the cluster, now. It becomes a part of the scenario.
+    /// Performs an action now, and records it in the scenario.
     pub fn act(
         &mut self,
         #[wasm_bindgen(unchecked_param_type = "Action")] action: &JsValue,
@@ -80,7 +77,7 @@ impl Simulation {
         Ok(self.lab.act(input::action(action)?)?)
     }
 
-    /// The picture at this moment.
+    /// Returns a snapshot of the cluster's current state.
     #[wasm_bindgen(unchecked_return_type = "Snapshot")]
     pub fn snapshot(
         &self,
@@ -101,19 +98,19 @@ impl Simulation {
         plain(&self.lab.events())
     }
 
-    /// The digest of all of them, as 16 hexadecimal digits: equal digests mean equal runs.
+    /// A hash of all events so far, as 16 hexadecimal digits. Equal runs have equal digests.
     #[wasm_bindgen(getter)]
     pub fn digest(&self) -> String {
         format!("{:016x}", self.lab.digest())
     }
 
-    /// What is run, with everything that was done to it so far.
+    /// Returns the scenario, including the actions performed so far. It reproduces this run.
     #[wasm_bindgen(unchecked_return_type = "Scenario")]
     pub fn scenario(&self) -> Result<JsValue, QuorateError> {
         plain(self.lab.scenario())
     }
 
-    /// Scenarios to start from.
+    /// Returns the built-in scenarios.
     #[wasm_bindgen(unchecked_return_type = "Preset[]")]
     pub fn presets() -> Result<JsValue, QuorateError> {
         let presets: Vec<Preset> = presets::all().into_iter().map(Preset::from).collect();

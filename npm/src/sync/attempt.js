@@ -186,7 +186,7 @@ export class Attempt {
       const code = cause instanceof QuorateError ? cause.code : "unavailable";
       const what =
         code === "bad-bytes"
-          ? `cannot read a message of the server (${messageOf(cause)}). If the server is newer, upgrade this client.`
+          ? `cannot read a message from the server (${messageOf(cause)}). If the server is newer, upgrade this client.`
           : messageOf(cause);
       this.#abandon(this.#error(code, what, cause), code === "bad-bytes" || code === "freed");
     }

@@ -5,14 +5,14 @@ import { Link } from "./link.js";
 
 /** @typedef {import("../doc/doc.js").Doc} Doc */
 
-/** One side of a connection of your own. Messages may be lost, repeated and reordered. */
+/** Syncs a document with one peer over your own transport. Messages may be lost, repeated and reordered. */
 export class Exchange {
   #link;
 
   /**
    * @param {import("../doc/doc.js").Doc<any>} doc
    * @param {(message: import("../types.js").Bytes) => void} send May throw or do nothing while there is no connection:
-   *   `start` makes up for it.
+   *   `start` recovers the lost messages.
    * @param {object} [options]
    * @param {boolean} [options.leads] Set it on a server. If a replica ID was used twice, the other side takes another.
    * @param {boolean} [options.shared] Set it if every message reaches several others, as on a message bus.

@@ -3,7 +3,7 @@
 import { Link } from "./link.js";
 
 /**
- * Keeps a document equal in all tabs that use the same name.
+ * Syncs a document with all tabs, workers and threads that use the same name.
  *
  * @param {import("../doc/doc.js").Doc<any>} doc
  * @param {string} name

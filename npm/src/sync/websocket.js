@@ -14,7 +14,7 @@ export { IDS, REFUSED } from "./wire.js";
 
 /**
  * @typedef {object} ConnectOptions
- * @property {string | (() => string | Promise<string>)} [token] What the server asks for. A function is called
+ * @property {string | (() => string | Promise<string>)} [token] The access token. A function is called
  *   before each attempt to connect.
  * @property {(status: Status, error?: QuorateError) => void} [onStatus] `closed` comes with an error if the reason
  *   is known.
@@ -71,7 +71,7 @@ class ServerConnection {
 
   /**
    * Resolves when this side and the server are equal for the first time, and the server has stored the result.
-   * Rejects if the server refuses the client for good, the document is `too-large`, or `close` is called first.
+   * Rejects if the server refuses the client permanently, the document is `too-large`, or `close` is called first.
    *
    * @type {Promise<void>}
    */

@@ -23,13 +23,13 @@ pub enum CloudFault {
     #[error(transparent)]
     Yaml(YamlFault),
     /// No document of the file is an autoscaler.
-    #[error("there is no HorizontalPodAutoscaler of autoscaling/v2 in the file")]
+    #[error("the file contains no HorizontalPodAutoscaler or KEDA ScaledObject")]
     NoAutoscaler,
     /// More than one document is an autoscaler, and it was not said which is meant.
-    #[error("there are {0} HorizontalPodAutoscalers in the file; one at a time is read")]
+    #[error("the file contains {0} HorizontalPodAutoscalers; only one can be read at a time")]
     SeveralAutoscalers(usize),
     /// The field must be there.
-    #[error("this field must be there")]
+    #[error("this field is required")]
     Missing,
     /// Something else was expected.
     #[error("expected {expected}, found {found}")]
@@ -50,7 +50,7 @@ pub enum CloudFault {
         most: u32,
     },
     /// Not one of a few words.
-    #[error("`{}` is none of {allowed}", cut(.found))]
+    #[error("`{}` is not one of {allowed}", cut(.found))]
     NotOneOf {
         /// What is there.
         found: String,
@@ -66,10 +66,10 @@ pub enum CloudFault {
         error: QuantityError,
     },
     /// A quantity below zero.
-    #[error("`{}` is below zero", cut(.0))]
+    #[error("`{}` must not be negative", cut(.0))]
     Negative(String),
     /// A quantity of zero or less where a target is needed.
-    #[error("`{}` is not above zero", cut(.0))]
+    #[error("`{}` must be above zero", cut(.0))]
     NotPositive(String),
     /// The manifest is well-formed, and no policy follows from it.
     #[error("{0}")]

@@ -21,16 +21,20 @@ pub(super) fn beyond_bounds(guards: &Guards) -> Vec<Note> {
         (
             "change_budget",
             change_budget.is_some(),
-            "nodes added and removed per window",
+            "the limits on nodes added and removed per window",
         ),
         ("cost", cost.is_some(), "the cost ceiling"),
         ("freeze", !freeze.is_empty(), "the freeze windows"),
         (
             "ready_share",
             ready_share.is_some(),
-            "the share of ready nodes that a removal must leave",
+            "the minimum share of ready nodes",
         ),
-        ("distrust", distrust.is_some(), "the doubt in metrics"),
+        (
+            "distrust",
+            distrust.is_some(),
+            "the checks for implausible metrics",
+        ),
         ("flaps", flaps.is_some(), "the flap budget"),
     ];
     guards
@@ -39,7 +43,7 @@ pub(super) fn beyond_bounds(guards: &Guards) -> Vec<Note> {
         .map(|(name, _, what)| {
             Note::new(
                 format!("guards.{name}"),
-                format!("has no equivalent: {what} will not be kept there"),
+                format!("has no equivalent: the export does not enforce {what}"),
             )
         })
         .collect()

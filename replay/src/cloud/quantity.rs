@@ -9,6 +9,8 @@
 use std::fmt;
 use std::str::FromStr;
 
+use crate::load::{Decimal, take_digits};
+
 /// A quantity in thousandths.
 ///
 /// # Examples
@@ -48,7 +50,7 @@ pub enum QuantityError {
     #[error("does not begin with a number such as 2, 0.5 or 500")]
     NotANumber,
     /// What follows the number is no suffix of Kubernetes.
-    #[error("has a suffix that is none of n, u, m, k, M, G, T, P, E, Ki, Mi, Gi, Ti, Pi, Ei or e3")]
+    #[error("has an unknown suffix; use n, u, m, k, M, G, T, P, E, Ki, Mi, Gi, Ti, Pi, Ei or e3")]
     UnknownSuffix,
     /// It does not fit into the bits that there are for it: 63 for thousandths.
     #[error("is too large")]
@@ -87,7 +89,7 @@ const SUFFIXES: [(&str, Scale); 16] = [
     ("Ei", Scale::Binary(60)),
 ];
 
-/// Digits that are looked at: 20 digits times 2^60 fit into 128 bits, and a result has at most 19.
+/// The most significant digits before a binary suffix.
 const MAX_DIGITS: usize = 20;
 
 /// Exponents beyond this are refused; the result would be zero or too large anyway.
@@ -132,22 +134,35 @@ pub(super) fn from_millionths(millionths: u32) -> String {
 }
 
 /// `text` times ten to the power of `places`, rounded away from zero.
-fn fixed_point(text: &str, places: i32) -> Result<(i64, Precision), QuantityError> {
-    let (negative, unsigned) = match text.strip_prefix('-') {
-        Some(rest) => (true, rest),
-        None => (false, text.strip_prefix('+').unwrap_or(text)),
+fn fixed_point(text: &str, places: u32) -> Result<(i64, Precision), QuantityError> {
+    let (number, suffix) = Decimal::split(text).ok_or(QuantityError::NotANumber)?;
+    let (power, factor) = match scale_of(suffix)? {
+        Scale::Decimal(power) => (i64::from(power) + i64::from(places), 1),
+        Scale::Binary(bits) => {
+            let significant = number.digits().skip_while(|&digit| digit == 0);
+            if significant.skip(MAX_DIGITS).any(|digit| digit != 0) {
+                return Err(QuantityError::TooPrecise);
+            }
+            (0, 10_u128.pow(places) << bits)
+        }
     };
-    let end = unsigned
-        .find(|c: char| !c.is_ascii_digit() && c != '.')
-        .unwrap_or(unsigned.len());
-    let (number, suffix) = unsigned.split_at(end);
-    let (whole, fraction) = number.split_once('.').unwrap_or((number, ""));
-    if (whole.is_empty() && fraction.is_empty()) || fraction.contains('.') {
-        return Err(QuantityError::NotANumber);
-    }
-    let (magnitude, precision) = Digits::of(whole, fraction).times(scale_of(suffix)?, places)?;
-    let value = i64::try_from(magnitude).map_err(|_| QuantityError::TooLarge)?;
-    Ok((if negative { -value } else { value }, precision))
+    let mut digits = number.digits();
+    let whole = take_digits(&mut digits, number.point(power)).ok_or(QuantityError::TooLarge)?;
+    // Long multiplication of the remaining digits by `factor`, from the right.
+    let (carry, is_rounded) = digits.rfold((0, false), |(carry, is_rounded), digit| {
+        let product = u128::from(digit) * factor + carry;
+        (product / 10, is_rounded || product % 10 != 0)
+    });
+    let value = (factor.checked_mul(whole.into()))
+        .and_then(|value| value.checked_add(carry + u128::from(is_rounded)))
+        .and_then(|value| i64::try_from(value).ok())
+        .ok_or(QuantityError::TooLarge)?;
+    let precision = if is_rounded {
+        Precision::RoundedUp
+    } else {
+        Precision::Exact
+    };
+    Ok((if number.is_negative { -value } else { value }, precision))
 }
 
 fn scale_of(suffix: &str) -> Result<Scale, QuantityError> {
@@ -162,70 +177,6 @@ fn scale_of(suffix: &str) -> Result<Scale, QuantityError> {
         return Err(QuantityError::TooLarge);
     }
     Ok(Scale::Decimal(exponent.max(-MAX_EXPONENT)))
-}
-
-/// The first digits of a number, and where its point is.
-struct Digits {
-    /// The first [`MAX_DIGITS`] digits that count.
-    mantissa: u128,
-    /// The number is `mantissa * 10^exponent`, and a bit more if something was dropped.
-    exponent: i32,
-    /// A digit that was not looked at is not zero.
-    dropped: bool,
-}
-
-impl Digits {
-    fn of(whole: &str, fraction: &str) -> Self {
-        let mut digits = Self {
-            mantissa: 0,
-            exponent: 0,
-            dropped: false,
-        };
-        let mut kept = 0;
-        let places = whole
-            .bytes()
-            .map(|digit| (digit, 0))
-            .chain(fraction.bytes().map(|digit| (digit, 1)));
-        for (digit, place) in places {
-            if kept < MAX_DIGITS {
-                digits.mantissa = digits.mantissa * 10 + u128::from(digit - b'0');
-                digits.exponent -= place;
-                kept += usize::from(digits.mantissa > 0);
-            } else {
-                digits.dropped |= digit != b'0';
-                digits.exponent += 1 - place;
-            }
-        }
-        digits
-    }
-
-    /// The number times `scale` times ten to the power of `places`, rounded up.
-    fn times(&self, scale: Scale, places: i32) -> Result<(u128, Precision), QuantityError> {
-        let (mantissa, power) = match scale {
-            Scale::Binary(_) if self.dropped => return Err(QuantityError::TooPrecise),
-            Scale::Binary(bits) => (self.mantissa << bits, 0),
-            Scale::Decimal(power) => (self.mantissa, power),
-        };
-        if mantissa == 0 {
-            return Ok((0, Precision::Exact));
-        }
-        let power = self.exponent.saturating_add(power).saturating_add(places);
-        let ten = |power: u32| 10_u128.checked_pow(power);
-        if power >= 0 {
-            return ten(power.unsigned_abs())
-                .and_then(|ten| mantissa.checked_mul(ten))
-                .filter(|_| !self.dropped)
-                .map(|magnitude| (magnitude, Precision::Exact))
-                .ok_or(QuantityError::TooLarge);
-        }
-        let Some(divisor) = ten(power.unsigned_abs()) else {
-            return Ok((1, Precision::RoundedUp));
-        };
-        if mantissa.is_multiple_of(divisor) && !self.dropped {
-            return Ok((mantissa / divisor, Precision::Exact));
-        }
-        Ok((mantissa / divisor + 1, Precision::RoundedUp))
-    }
 }
 
 /// Decimal suffixes from the largest, with the thousandths in one of them.

@@ -111,7 +111,7 @@ pub fn export(policy: &Policy, name: &str, target: &str) -> Exported {
     }
     notes.push(Note::new(
         "timeWindow",
-        "Azure averages over 5 minutes at least, so it reacts later than the policy would",
+        "Azure averages over at least 5 minutes, so it reacts later than the policy would",
     ));
     let bounds = policy.bounds();
     limits(bounds.max_nodes(), &sketch, target, &mut notes);
@@ -153,8 +153,8 @@ fn fit(signals: &mut Vec<Signal>, notes: &mut Vec<Note>) {
     notes.push(Note::new(
         "rules",
         format!(
-            "Azure takes {MAX_RULES} rules in a profile, and these would be {wanted}: steps between the \
-             first and the largest are left out"
+            "Azure allows {MAX_RULES} rules in a profile, but {wanted} are needed: \
+             intermediate steps are omitted"
         ),
     ));
     while signals.iter().map(rules).sum::<usize>() > MAX_RULES {
@@ -164,7 +164,10 @@ fn fit(signals: &mut Vec<Signal>, notes: &mut Vec<Note>) {
             Some(ladder) => drop(ladder.bands.remove(1)),
             None => notes.extend(signals.pop().map(|signal| {
                 let path = format!("metric {}", signal.source.name());
-                Note::new(path, "left out: there is no rule left for it, and nodes are removed without asking it")
+                Note::new(
+                    path,
+                    "omitted because of the rule limit; scale-in ignores this metric",
+                )
             })),
         }
     }
@@ -172,13 +175,13 @@ fn fit(signals: &mut Vec<Signal>, notes: &mut Vec<Note>) {
 
 /// Notes what Azure would refuse, and what has to be filled in.
 fn limits(max_nodes: u32, sketch: &Sketch, target: &str, notes: &mut Vec<Note>) {
-    let words = "that of the resource group, as a template says it; anywhere else write the region, such as \
-                 westeurope";
+    let words = "set to the resource group's location by a template expression; outside a template, write \
+     the region, such as westeurope";
     notes.push(Note::new("location", words));
     if !target.starts_with("/subscriptions/") {
         let words = format!(
-            "`{target}` is no resource id: /subscriptions/…/resourceGroups/…/providers/Microsoft.Compute/\
-             virtualMachineScaleSets/…"
+            "`{target}` is not a resource ID; use \
+             /subscriptions/…/resourceGroups/…/providers/Microsoft.Compute/virtualMachineScaleSets/…"
         );
         notes.push(Note::new("targetResourceUri", words));
     }
@@ -187,14 +190,14 @@ fn limits(max_nodes: u32, sketch: &Sketch, target: &str, notes: &mut Vec<Note>) 
         notes.push(Note::new("capacity.maximum", words));
     }
     if sketch.down_pause > MAX_WINDOW {
-        let words =
-            "before a removal Azure looks back 12 hours at most; its cooldown holds besides";
+        let words = "shortened to 12 hours, the longest window that Azure allows; the cooldown still \
+             applies";
         notes.push(Note::new("timeWindow", words));
     }
     if sketch.up_pause.max(sketch.down_pause) > MAX_COOLDOWN {
         notes.push(Note::new(
             "cooldown",
-            "became a week, the longest that Azure takes",
+            "shortened to one week, the longest that Azure allows",
         ));
     }
 }
@@ -211,8 +214,8 @@ fn additions(
         notes.push(Note::new(
             format!("metric {}", signal.source.name()),
             format!(
-                "Azure has no least step: a percentage of a small fleet may come to fewer than {} \
-                 nodes",
+                "Azure has no minimum step: a percentage of a small fleet may be fewer than \
+                 {} nodes",
                 ladder.at_least
             ),
         ));
@@ -241,7 +244,8 @@ fn removal(
     if ladder.bands.len() > 1 {
         notes.push(Note::new(
             format!("metric {}", signal.source.name()),
-            "removals have one step only, the smallest: Azure removes when all its rules agree",
+            "scale-in uses only the smallest step, because Azure scales in only when all \
+             rules agree",
         ));
     }
     let window = sketch.down_pause.max(WINDOW).min(MAX_WINDOW);

@@ -17,13 +17,13 @@ pub(super) const MAX_NAME: usize = 128;
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ComparisonError {
     /// No policy, or more than 16.
-    #[error("from 1 to {MAX_POLICIES} policies can be compared, not {0}")]
+    #[error("a comparison needs 1 to {MAX_POLICIES} policies, not {0}")]
     Policies(usize),
     /// A policy has no name, or one of more than 128 bytes.
     #[error("{}", wrong_name(.0))]
     Name(String),
     /// Two policies have this name.
-    #[error("two policies are called {0:?}")]
+    #[error("two policies are named {0:?}")]
     NameTwice(String),
     /// A series of no bucket, or of more than 4,096.
     #[error("points must be from 1 to {MAX_POINTS}, not {0}")]
@@ -43,7 +43,7 @@ pub enum ComparisonError {
         error: PolicyError,
     },
     /// The recording ends before that tick.
-    #[error("there is no tick {tick}: the recording has {ticks}, from 0 on")]
+    #[error("there is no tick {tick}: the recording has {ticks} ticks, numbered from 0")]
     NoSuchTick {
         /// The one that was asked for, counted from zero.
         tick: u64,
@@ -55,6 +55,6 @@ pub enum ComparisonError {
 fn wrong_name(name: &str) -> String {
     match name.len() {
         0 => String::from("a policy needs a name"),
-        length => format!("the name of a policy has {length} bytes, the limit is {MAX_NAME}"),
+        length => format!("a policy name has {length} bytes; the limit is {MAX_NAME}"),
     }
 }

@@ -187,7 +187,7 @@ fn rates(
 pub enum LoadError {
     /// A rate is beyond [`MAX_REQUESTS_PER_SECOND`].
     #[error(
-        "load.{field}: {requests_per_second} requests per second are more than \
+        "load.{field}: {requests_per_second} requests per second exceeds the limit of \
          {MAX_REQUESTS_PER_SECOND}"
     )]
     RateTooHigh {
@@ -215,10 +215,10 @@ pub enum LoadError {
     #[error("load.speed must be at least 1")]
     NoSpeed,
     /// A trace is wanted, and no file is at hand.
-    #[error("the load needs the file {0}")]
+    #[error("the scenario needs the load trace {0}")]
     TraceMissing(Box<TraceSpec>),
     /// The file at hand is not the one that is wanted.
-    #[error("the load needs the file {wanted}; this is {given}")]
+    #[error("the scenario needs the load trace {wanted}, but got {given}")]
     OtherTrace {
         /// The one that is wanted.
         wanted: Box<TraceSpec>,
@@ -226,7 +226,7 @@ pub enum LoadError {
         given: Box<TraceSpec>,
     },
     /// A file is at hand, and the load is synthetic.
-    #[error("the file {name} was given, but the load of the scenario is synthetic")]
+    #[error("the file {name} was given, but the scenario uses synthetic load")]
     TraceUnused {
         /// The name of the file.
         name: String,
@@ -238,7 +238,7 @@ pub enum LoadError {
         from: String,
     },
     /// `from` is not within the trace.
-    #[error("load_from: {from} is outside of the trace, {first} to {last}")]
+    #[error("load_from: {from} is outside the trace ({first} to {last})")]
     FromOutside {
         /// Where the load should begin.
         from: DateTime,

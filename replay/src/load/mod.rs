@@ -32,3 +32,5 @@ pub use trace::{
     MAX_REPORTED, MAX_TICKS, Numbers, ReadOptions, ReadReport, Reading, Refinement,
     RefinementError, Row, SeriesChoice, Ticks, Trace, TraceError, TraceHash,
 };
+
+pub(crate) use trace::{Decimal, take_digits};

@@ -18,12 +18,12 @@ use super::{Trace, TraceHash};
 #[cfg_attr(feature = "schema", schemars(rename = "Load", tag = "kind"))]
 #[serde(remote = "Self", rename_all = "snake_case", deny_unknown_fields)]
 pub enum LoadSpec {
-    /// Always the same.
+    /// A constant rate.
     Constant {
         /// The rate.
         requests_per_second: u64,
     },
-    /// Day and night: from `low` to `high` and back, smoothly, once per period. Starts low.
+    /// A smooth cycle from `low` to `high` and back, once per period. It starts at `low`.
     Diurnal {
         /// The rate at night.
         low: u64,
@@ -32,7 +32,7 @@ pub enum LoadSpec {
         /// The length of a day.
         period_s: u64,
     },
-    /// A crowd that comes and goes: straight up, a plateau, straight down.
+    /// A linear rise from `base` to `peak`, a plateau, and a linear fall.
     FlashCrowd {
         /// The rate before and after.
         base: u64,

@@ -42,7 +42,7 @@ fn head(report: &Report<'_>, out: &mut Markup) {
     ));
     out.put(format_args!(
         "<header class=\"pane\"><h1>Scaling report: {}</h1>\
-         <p>The same recorded load, played against {} on the same model of a fleet.</p>\
+         <p>The same recorded load, replayed against {} on the same simulated fleet.</p>\
          <dl class=\"facts\">",
         Escaped(&trace.name),
         Policies(comparison.policies.len())
@@ -76,11 +76,14 @@ fn facts(comparison: &Comparison) -> [(&'static str, String); 8] {
             "largest tick",
             format!("{} requests", Milli(comparison.peak_milli)),
         ),
-        ("takes", format!("{} nodes at full use", model.peak_nodes)),
+        (
+            "peak needs",
+            format!("{} fully used nodes", model.peak_nodes),
+        ),
         (
             "service level",
             format!(
-                "at most {} % use",
+                "at most {} % utilization",
                 Milli(u64::from(model.slo_utilization) * 100)
             ),
         ),

@@ -107,7 +107,7 @@ pub(super) fn svg(report: &Report<'_>) -> String {
             height: 440,
         };
         frame.card(&mut out);
-        title(frame, "Search through settings: the front", &mut out);
+        title(frame, "Settings search: Pareto front", &mut out);
         inner(frame, 320).open(&mut out);
         scatter::search(sweep, &mut out);
         out.put(format_args!("</svg>\n"));
@@ -170,11 +170,7 @@ const fn inner(frame: Frame, height: u64) -> Frame {
 
 fn axes(comparison: &Comparison, keys: &[Key], frame: Frame, out: &mut Markup) {
     frame.card(out);
-    title(
-        frame,
-        "Three axes (flips: the ring, and the number beside the name)",
-        out,
-    );
+    title(frame, "Shortage and cost (ring and number: flips)", out);
     inner(frame, frame.height - 120).open(out);
     scatter::policies(comparison, keys, out);
     out.put(format_args!("</svg>\n"));
@@ -191,9 +187,9 @@ const COLUMNS: [(&str, u64); 5] = [
 
 /// What the columns mean.
 const NOTES: [&str; 3] = [
-    "Short: fewer nodes ready than needed. Flip: a change against the one before, soon after it.",
-    "Vs oracle: billed node-time against the least that is never short. Beaten by: as good on all",
-    "three axes and better on one. What nobody beats is a choice, not a winner.",
+    "Short: fewer nodes ready than needed. Flip: a quick reversal of the previous change.",
+    "Vs oracle: extra cost over the cheapest fleet that is never short. Beaten by: policies that",
+    "are at least as good on all three scores and better on one.",
 ];
 
 fn table(comparison: &Comparison, keys: &[Key], frame: Frame, out: &mut Markup) {

@@ -203,7 +203,7 @@ pub(super) fn search(sweep: &Sweep, out: &mut Markup) {
         labelled.push(spot);
         labels.push(Label {
             strong: String::from("0"),
-            more: String::from(" as it was"),
+            more: String::from(" original"),
         });
     }
     put_labels(&scales, &labelled, &labels, out);

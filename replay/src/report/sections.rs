@@ -16,28 +16,28 @@ use super::text::{Escaped, Markup};
 pub(super) fn scores(comparison: &Comparison, keys: &[Key], out: &mut Markup) {
     out.put(format_args!(
         "<div class=\"scores\">\n<section class=\"pane\" aria-labelledby=\"axes\">\
-         <h2 id=\"axes\">Three axes</h2><p>Time in which nodes were missing, node-hours, and \
-         flips as the area of the ring; the number beside a name is its flips. The oracle knows \
-         the future: a fleet that is never short cannot be cheaper. Both scales widen towards \
-         it.</p><div class=\"box\">\
+         <h2 id=\"axes\">Shortage, cost and flips</h2><p>Each mark is a policy. \
+         The area of its ring and the number beside its name show its flips. The oracle knows \
+         the load in advance: it is the cheapest fleet that is never short. Both scales are \
+         stretched near the oracle.</p><div class=\"box\">\
          <svg class=\"chart scatter\" role=\"img\" aria-label=\"Minutes short against node-hours; \
          the numbers are in the table of scores\">"
     ));
     scatter::policies(comparison, keys, out);
     out.put(format_args!(
         "</svg></div></section>\n<section class=\"pane\" aria-labelledby=\"scores\">\
-         <h2 id=\"scores\">Scores</h2><p>Lower is better in every column; the least of each axis \
-         is marked. A policy is beaten by one that is as good on all three axes and better on one. \
-         What nobody beats is a choice, not a winner.</p>"
+         <h2 id=\"scores\">Scores</h2><p>Lower is better in every column; the best main scores are \
+         marked. A policy is beaten if another is at least as good in minutes short, node-hours \
+         and flips, and better in one. Unbeaten policies are different trade-offs.</p>"
     ));
     table::scores(comparison, keys, out);
     out.put(format_args!(
-        "<ul class=\"notes\"><li>Minutes short: fewer nodes were ready than the tick's arrivals \
-         needed within the service level.</li><li>Flip: a change against the direction of the one \
-         before, within {}.</li><li>θ: missing (U) or surplus (O) nodes per needed node, averaged \
+        "<ul class=\"notes\"><li>Minutes short: time with too few ready nodes to serve the \
+         arriving load within the service level.</li><li>Flip: a change that reverses the previous \
+         one within {}.</li><li>θ: missing (U) or surplus (O) nodes per needed node, averaged \
          over time. τ: share of the time with missing or surplus nodes. υ: share of the time in \
-         which supply and demand did not move alike.</li><li>Vs oracle: billed node-time, starting \
-         nodes included, against an oracle that pays for its starts, too.</li></ul></section>\n\
+         which supply and demand changed in different directions.</li><li>Vs oracle: extra billed \
+         node time compared with the oracle. Both pay for starting nodes.</li></ul></section>\n\
          </div>\n",
         Span(comparison.model.flip_window)
     ));
@@ -48,8 +48,7 @@ pub(super) fn panels(comparison: &Comparison, keys: &[Key], out: &mut Markup) {
     let axis = node_axis(comparison);
     let marks = Calendar::beginning(&comparison.trace.start).marks(comparison.duration(), 8);
     out.put(format_args!(
-        "<section class=\"pane\" aria-labelledby=\"load\"><h2 id=\"load\">Each policy over the \
-         load</h2><p>One scale for all. {}</p><ul class=\"legend\">\
+        "<section class=\"pane\" aria-labelledby=\"load\"><h2 id=\"load\">Policies over time</h2><p>All charts use the same scale. {}</p><ul class=\"legend\">\
          <li><svg class=\"swatch-box\" viewBox=\"0 0 28 12\" aria-hidden=\"true\">\
          <path class=\"demand\" d=\"M0 3H28V12H0Z\"/><path class=\"demand-edge\" d=\"M0 3H28\"/>\
          </svg>needed</li>\
@@ -63,7 +62,7 @@ pub(super) fn panels(comparison: &Comparison, keys: &[Key], out: &mut Markup) {
          <li><svg class=\"swatch-box\" viewBox=\"0 0 28 12\" aria-hidden=\"true\">\
          <path class=\"flip\" d=\"M6 1H7V11H6ZM17 1H18V11H17Z\"/></svg>flips</li>\
          <li><svg class=\"swatch-box\" viewBox=\"0 0 28 12\" aria-hidden=\"true\">\
-         <path class=\"queue\" d=\"M0 11H6V3H14V7H20V11Z\"/></svg>waiting work, on a scale of its own</li></ul></section>\n<div class=\"columns\">\n",
+         <path class=\"queue\" d=\"M0 11H6V3H14V7H20V11Z\"/></svg>queued work (separate scale)</li></ul></section>\n<div class=\"columns\">\n",
         Bucket(comparison)
     ));
     for (run, key) in comparison.policies.iter().zip(keys) {
@@ -95,8 +94,7 @@ impl std::fmt::Display for Bucket<'_> {
         let span = Span(quorate::Micros(interval.0.saturating_mul(*bucket_ticks)));
         write!(
             f,
-            "Every step stands for {span}: needed nodes at their most, ready ones from least to \
-             most, so that no peak is lost."
+            "Each step covers {span} and shows the peak of needed nodes and the range of ready nodes."
         )
     }
 }
@@ -229,8 +227,7 @@ impl std::fmt::Display for Kept {
 pub(super) fn search(sweep: &Sweep, out: &mut Markup) {
     let points = sweep.points.len();
     out.put(format_args!(
-        "<section class=\"pane\" aria-labelledby=\"search\"><h2 id=\"search\">Search through \
-         settings</h2><p>{} of {} combinations and the policy as it was (0). {}{}</p>",
+        "<section class=\"pane\" aria-labelledby=\"search\"><h2 id=\"search\">Settings search</h2><p>{} of {} combinations and the original policy (0). {}{}</p>",
         Grouped((points.saturating_sub(1)) as u64),
         Grouped(sweep.grid_points),
         How(sweep),
@@ -239,18 +236,18 @@ pub(super) fn search(sweep: &Sweep, out: &mut Markup) {
     out.put(format_args!(
         "<ul class=\"legend\"><li><svg class=\"swatch-box\" viewBox=\"0 0 28 12\" \
          aria-hidden=\"true\"><path class=\"front\" d=\"M0 2H14V10H28\"/>\
-         <circle class=\"on-front\" cx=\"14\" cy=\"6\" r=\"4.5\"/></svg>nobody has fewer minutes \
-         for no more node-hours</li><li><svg class=\"swatch-box\" viewBox=\"0 0 28 12\" \
+         <circle class=\"on-front\" cx=\"14\" cy=\"6\" r=\"4.5\"/></svg>Pareto front of \
+         minutes short and node-hours</li><li><svg class=\"swatch-box\" viewBox=\"0 0 28 12\" \
          aria-hidden=\"true\"><circle class=\"on-flips\" cx=\"14\" cy=\"6\" r=\"3.5\"/></svg>\
-         unless flips count, too</li><li><svg class=\"swatch-box\" viewBox=\"0 0 28 12\" \
+         on the front if flips also count</li><li><svg class=\"swatch-box\" viewBox=\"0 0 28 12\" \
          aria-hidden=\"true\"><circle class=\"point\" cx=\"14\" cy=\"6\" r=\"2.5\"/></svg>\
          beaten</li><li><svg class=\"swatch-box\" viewBox=\"0 0 28 12\" aria-hidden=\"true\">\
-         <path class=\"as-is\" d=\"M14-1L21 6L14 13L7 6Z\"/></svg>as it was</li></ul>\
+         <path class=\"as-is\" d=\"M14-1L21 6L14 13L7 6Z\"/></svg>original</li></ul>\
          <div class=\"box\"><svg class=\"chart scatter\" role=\"img\" aria-label=\"Minutes short \
          against node-hours of all points; the front is in the table below\">"
     ));
     super::scatter::search(sweep, out);
-    out.put(format_args!("</svg></div>\n<h3>The front</h3>"));
+    out.put(format_args!("</svg></div>\n<h3>Pareto front</h3>"));
     let mut places: Vec<usize> = sweep.front_with_flips.clone();
     places.extend(
         sweep
@@ -264,7 +261,7 @@ pub(super) fn search(sweep: &Sweep, out: &mut Markup) {
     let shown = places.len().min(table::MAX_POINTS);
     table::points(
         sweep,
-        "The front, scrolls sideways",
+        "Pareto front, scrolls sideways",
         places.into_iter().take(shown),
         out,
     );
@@ -291,16 +288,15 @@ struct How<'a>(&'a Sweep);
 impl std::fmt::Display for How<'_> {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         if let Search::Random { seed, .. } = self.0.search {
-            write!(f, "Drawn at random with seed {seed}. ")?;
+            write!(f, "Sampled at random with seed {seed}. ")?;
         }
         match &self.0.split {
             None => f.write_str(
-                "Chosen on the whole recording: on another one they will do worse than here. ",
+                "Selected on the whole recording, so expect worse results on other load. ",
             ),
             Some(split) => write!(
                 f,
-                "Chosen on the first {} ticks ({} %); the other {} were played only for what was \
-                 chosen, and are the test columns. ",
+                "Selected on the first {} ticks ({} %); the other {} were replayed only for the selected points and fill the test columns. ",
                 Grouped(split.training_ticks),
                 Percent(u64::from(split.training_permille) * 10),
                 Grouped(split.test_ticks)
@@ -316,12 +312,8 @@ impl std::fmt::Display for Refused {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self.0 {
             0 => Ok(()),
-            1 => f.write_str("One combination is no policy and was left out."),
-            many => write!(
-                f,
-                "{} combinations are no policies and were left out.",
-                Grouped(many)
-            ),
+            1 => f.write_str("One invalid combination was skipped."),
+            many => write!(f, "{} invalid combinations were skipped.", Grouped(many)),
         }
     }
 }
@@ -331,24 +323,24 @@ pub(super) fn method(report: &Report<'_>, keys: &[Key], out: &mut Markup) {
     let comparison = report.comparison;
     let trace = &comparison.trace;
     out.put(format_args!(
-        "<section class=\"pane\" aria-labelledby=\"method\"><h2 id=\"method\">How this was made\
+        "<section class=\"pane\" aria-labelledby=\"method\"><h2 id=\"method\">Method\
          </h2>"
     ));
     if !report.command.is_empty() {
         out.put(format_args!("<pre>{}</pre>", Escaped(report.command)));
     }
     let timing = match comparison.model.timing {
-        Timing::Strict => "the end of the tick that it saw",
-        Timing::Prompt => "the beginning of the tick that it saw",
+        Timing::Strict => "the end of the observed tick",
+        Timing::Prompt => "the start of the observed tick",
     };
     out.put(format_args!(
         "<ul class=\"notes\"><li>File: {} rows every {}, content hash <code>{}</code>.{}</li>\
-         <li>A decision counts from {timing}; a node that was ordered is ready {} later; surplus \
-         nodes go at once, orders first.</li><li>Every policy is asked once per tick and sees the \
-         processor and the queue of its own fleet, not the load.</li><li>Work that is not done \
-         waits for the next tick; shortages are counted on arrivals alone.</li><li>Everything is \
-         computed in whole numbers: the same file, policies and options give this file to the \
-         byte.</li></ul>",
+         <li>A decision takes effect at {timing}. A new node is ready {} later. \
+         Surplus nodes are removed at once, starting nodes first.</li>\
+         <li>Each policy is evaluated once per tick. It sees the metrics of its own \
+         fleet, not the recording.</li><li>Unfinished work waits for the next tick. Shortages count only newly \
+         arriving work.</li><li>The replay is deterministic: the same file, policies and options produce \
+         an identical report.</li></ul>",
         Grouped(trace.rows),
         Span(trace.step),
         Escaped(&trace.hash),
@@ -356,7 +348,7 @@ pub(super) fn method(report: &Report<'_>, keys: &[Key], out: &mut Markup) {
             String::new()
         } else {
             format!(
-                " {} rows are missing; if gaps were not filled, dates run ahead by as much.",
+                " {} rows are missing; unless the gaps were filled, later dates are shifted by that much.",
                 Grouped(trace.missing_rows)
             )
         },

@@ -59,7 +59,7 @@ pub(super) fn scores(comparison: &Comparison, keys: &[Key], out: &mut Markup) {
         "flips",
         "beaten by",
         "actions",
-        "most nodes",
+        "peak nodes",
         "billed node-h",
         "vs oracle %",
         "θ<sub>U</sub> %",
@@ -165,14 +165,14 @@ impl std::fmt::Display for Who<'_> {
 pub(super) fn series(comparison: &Comparison, run: &PolicyRun, out: &mut Markup) {
     let headings = [
         "from",
-        "largest count",
+        "peak requests",
         "needed",
         "ready",
-        "ordered, at most",
+        "peak requested nodes",
         "minutes short",
-        "missing, at most",
+        "peak missing nodes",
         "flips",
-        "queue, at most",
+        "peak queue",
     ];
     let label = format!("{} over time, scrolls sideways", run.name);
     begin(out, &label, &headings);
@@ -233,8 +233,8 @@ pub(super) fn breaches(comparison: &Comparison, breaches: &[Breach], out: &mut M
         &[
             "from",
             "lasted",
-            "missing, at most",
-            "what was decided when it began",
+            "peak missing nodes",
+            "decision at its start",
         ],
     );
     for breach in breaches {
@@ -281,7 +281,7 @@ impl std::fmt::Display for Reason<'_> {
             return f.write_str("\u{2013}");
         };
         let (reason, would_change) = (Escaped(&words.reason), Escaped(&words.would_change));
-        write!(f, "{reason}. <span class=\"dim\">{would_change}</span>")
+        write!(f, "{reason} <span class=\"dim\">{would_change}</span>")
     }
 }
 
@@ -320,7 +320,7 @@ pub(super) fn points(
         };
         out.put(format_args!(
             "<tr><th scope=\"row\">{place}{}</th><td>{on}</td>",
-            if place == 0 { " as it was" } else { "" }
+            if place == 0 { " (original)" } else { "" }
         ));
         for value in &point.values {
             out.put(format_args!("<td>{}</td>", Escaped(&plain(value))));

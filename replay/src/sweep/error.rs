@@ -9,10 +9,10 @@ use super::setting::MAX_VALUES;
 #[derive(Clone, Debug, PartialEq, thiserror::Error)]
 pub enum SweepError {
     /// There is nothing to turn.
-    #[error("a search needs a setting to turn")]
+    #[error("a search needs at least one setting to vary")]
     NoSettings,
     /// The policy has nothing at this path.
-    #[error("the policy has no {path}{}", other_paths(.instead))]
+    #[error("the policy has no setting {path}{}", other_paths(.instead))]
     NoSuchPath {
         /// The path.
         path: String,
@@ -20,10 +20,10 @@ pub enum SweepError {
         instead: Vec<String>,
     },
     /// Two settings have this path.
-    #[error("{0} is named twice")]
+    #[error("the setting {0} is given twice")]
     PathTwice(String),
     /// A setting has no value to try, or too many.
-    #[error("{path} has {count} values to try, from 1 to {MAX_VALUES} are possible")]
+    #[error("{path} has {count} values to try; it needs 1 to {MAX_VALUES}")]
     Values {
         /// Its path.
         path: String,
@@ -47,7 +47,10 @@ pub enum SweepError {
         limit: u64,
     },
     /// A part of the recording would have fewer than two ticks.
-    #[error("{ticks} ticks cannot be split at {training_permille} per mille: both parts need two")]
+    #[error(
+        "{ticks} ticks cannot be split at {training_permille} per mille: each part needs at least \
+     two ticks"
+    )]
     Split {
         /// The share that was asked for, per mille.
         training_permille: u32,
@@ -76,7 +79,9 @@ fn assignments(settings: &[(String, Value)]) -> String {
 
 fn wrong_count(points: u64, limit: u64) -> String {
     if points == 0 {
-        return String::from("a search must try a point");
+        return String::from("a search must try at least one combination");
     }
-    format!("{points} points, the limit is {limit}: try fewer values, or draw some at random")
+    format!(
+        "{points} combinations exceed the limit of {limit}: try fewer values or a random sample"
+    )
 }

@@ -45,12 +45,12 @@ fn azure_gets_a_place_and_ten_rules() {
         assert_eq!(said(&notes, "rules").is_empty(), metrics < 3, "{notes:?}");
         // A removal that did not ask a metric must be known.
         assert_eq!(
-            said(&notes, "metric m8").starts_with("left out"),
+            said(&notes, "metric m8").starts_with("omitted"),
             metrics == 9
         );
     }
     let (_, notes) = parsed(vmss::export(&hpa_policy(1), "web", "web"));
-    assert!(said(&notes, "targetResourceUri").starts_with("`web` is no resource id"));
+    assert!(said(&notes, "targetResourceUri").starts_with("`web` is not a resource ID"));
 }
 
 #[test]

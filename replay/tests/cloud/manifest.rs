@@ -104,12 +104,12 @@ fn a_whole_manifest_is_read_and_the_rest_is_noted() {
     assert_eq!(
         notes(&left),
         [
-            "ConfigMap: line 1, column 1: not an autoscaler, not read",
-            "metadata.labels: line 10: means nothing to a policy, not kept",
-            "spec.metrics[2].pods.metric.selector: line 34: a policy names a metric and does not \
-             select among its series, not kept",
-            "spec.window: line 56: not a field of autoscaling/v2, not kept",
-            "status: line 58: means nothing to a policy, not kept",
+            "ConfigMap: line 1, column 1: skipped, because it is not an autoscaler",
+            "metadata.labels: line 10: ignored: a policy does not use it",
+            "spec.metrics[2].pods.metric.selector: line 34: ignored: a policy selects metrics \
+             by name only",
+            "spec.window: line 56: ignored: not a field of autoscaling/v2",
+            "status: line 58: ignored: a policy does not use it",
         ]
     );
 }
@@ -200,7 +200,7 @@ fn what_is_wrong_is_said_with_line_and_path() {
         (
             "maxReplicas: 40",
             "replicas: 40",
-            "line 12, column 3: spec.maxReplicas: this field must be there",
+            "line 12, column 3: spec.maxReplicas: this field is required",
         ),
         (
             "minReplicas: 2",
@@ -210,7 +210,7 @@ fn what_is_wrong_is_said_with_line_and_path() {
         (
             "autoscaling/v2",
             "autoscaling/v3",
-            "line 5, column 13: apiVersion: `autoscaling/v3` is none of autoscaling/v2, autoscaling/v2beta2, \
+            "line 5, column 13: apiVersion: `autoscaling/v3` is not one of autoscaling/v2, autoscaling/v2beta2, \
           autoscaling/v2beta1, autoscaling/v1",
         ),
         (
@@ -222,29 +222,29 @@ fn what_is_wrong_is_said_with_line_and_path() {
         (
             "1.5Gi",
             "1.5GB",
-            "line 29, column 50: spec.metrics[1].containerResource.target.averageValue: `1.5GB` has a \
-          suffix that is none of n, u, m, k, M, G, T, P, E, Ki, Mi, Gi, Ti, Pi, Ei or e3",
+            "line 29, column 50: spec.metrics[1].containerResource.target.averageValue: `1.5GB` has an \
+          unknown suffix; use n, u, m, k, M, G, T, P, E, Ki, Mi, Gi, Ti, Pi, Ei or e3",
         ),
         (
             "value: 2500m",
             "value: 0",
-            "line 40, column 36: spec.metrics[3].object.target.value: `0` is not above zero",
+            "line 40, column 36: spec.metrics[3].object.target.value: `0` must be above zero",
         ),
         (
             "target: {type: Value, value: 2500m}",
             "target: {type: Percent, value: 5}",
-            "line 40, column 22: spec.metrics[3].object.target.type: `Percent` is none of Utilization, Value, \
+            "line 40, column 22: spec.metrics[3].object.target.type: `Percent` is not one of Utilization, Value, \
           AverageValue",
         ),
         (
             "target: {type: Value, value: 2500m}",
             "target: {type: Value, averageUtilization: 5}",
-            "line 40, column 15: spec.metrics[3].object.target.value: this field must be there",
+            "line 40, column 15: spec.metrics[3].object.target.value: this field is required",
         ),
         (
             "selectPolicy: Max",
             "selectPolicy: Most",
-            "line 49, column 21: spec.behavior.scaleUp.selectPolicy: `Most` is none of Max, Min, Disabled",
+            "line 49, column 21: spec.behavior.scaleUp.selectPolicy: `Most` is not one of Max, Min, Disabled",
         ),
         (
             "type: Pods, value: 4, periodSeconds: 15",
@@ -255,7 +255,7 @@ fn what_is_wrong_is_said_with_line_and_path() {
         (
             "type: External",
             "type: Weather",
-            "line 41, column 11: spec.metrics[4].type: `Weather` is none of Resource, ContainerResource, \
+            "line 41, column 11: spec.metrics[4].type: `Weather` is not one of Resource, ContainerResource, \
           Pods, Object, External",
         ),
         (
@@ -266,7 +266,7 @@ fn what_is_wrong_is_said_with_line_and_path() {
         (
             "minReplicas: 2",
             "minReplicas: 2\n  minReplicas: 3",
-            "line 17, column 3: the field `minReplicas` is there twice",
+            "line 17, column 3: the field `minReplicas` appears twice",
         ),
         (
             "minReplicas: 2",
@@ -284,11 +284,11 @@ fn what_is_wrong_is_said_with_line_and_path() {
 #[test]
 fn files_without_exactly_one_autoscaler_are_refused() {
     assert!(
-        refusal("").ends_with("there is no HorizontalPodAutoscaler of autoscaling/v2 in the file")
+        refusal("").ends_with("the file contains no HorizontalPodAutoscaler or KEDA ScaledObject")
     );
-    assert!(refusal("kind: Service").contains("there is no HorizontalPodAutoscaler"));
+    assert!(refusal("kind: Service").contains("contains no HorizontalPodAutoscaler"));
     let two = format!("{FULL}---\n{FULL}");
-    assert!(refusal(&two).contains("there are 2 HorizontalPodAutoscalers"));
+    assert!(refusal(&two).contains("contains 2 HorizontalPodAutoscalers"));
 }
 
 /// A few lines that would expand to gigabytes, and a tower of brackets.
@@ -301,10 +301,10 @@ fn hostile_files_are_refused_early() {
     }
     assert!(refusal(&lines.join("\n")).contains("more than 20000 values"));
     let tower = |height| "[".repeat(height) + &"]".repeat(height);
-    assert!(refusal(&tower(65)).contains("64 deep"));
+    assert!(refusal(&tower(65)).contains("64 levels deep"));
     refusal(&tower(10_000));
     assert!(refusal(&"# words\n".repeat(200_000)).contains("1 MiB"));
-    assert!(refusal("? [a]\n: b").contains("must be text"));
+    assert!(refusal("? [a]\n: b").contains("must be a string"));
     refusal("*unknown");
 }
 

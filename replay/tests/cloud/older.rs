@@ -139,8 +139,8 @@ fn one_of_several_is_chosen_by_name() {
     let (manifest, _) = Manifest::parse_named(&both, "test/web").unwrap();
     assert_eq!(manifest.max_replicas, 4);
     let refusal = |name| Manifest::parse_named(&both, name).unwrap_err().to_string();
-    assert!(refusal("web").contains("there are 2"));
-    assert!(refusal("shop/pay").ends_with("there is shop/web, test/web"));
+    assert!(refusal("web").contains("contains 2"));
+    assert!(refusal("shop/pay").ends_with("it has shop/web, test/web"));
 }
 
 #[test]

@@ -42,13 +42,13 @@ fn what_a_manifest_cannot_hold_is_noted_in_it() {
     assert_eq!(
         text.lines().take(5).collect::<Vec<_>>(),
         [
-            "# guards.flaps: has no equivalent: the flap budget will not be kept there",
-            "# strategy.downscale_stabilization_micros: not in a manifest; start the controller with \
-             --horizontal-pod-autoscaler-downscale-stabilization=60.000s (usually 300.000s)",
-            "# strategy.tolerance_millionths: not in a manifest; start the controller with \
-             --horizontal-pod-autoscaler-tolerance=0.050000 (usually 0.100000)",
-            "# strategy.metrics[0].target: 700 per mille of a node with 1 of cpu is 700m",
-            "# strategy.behavior.scale_up.stabilization_window_micros: Kubernetes counts whole seconds: \
+            "# guards.flaps: has no equivalent: the export does not enforce the flap budget",
+            "# strategy.downscale_stabilization_micros: cannot be set in a manifest; start the controller with \
+             --horizontal-pod-autoscaler-downscale-stabilization=60.000s (default 300.000s)",
+            "# strategy.tolerance_millionths: cannot be set in a manifest; start the controller with \
+             --horizontal-pod-autoscaler-tolerance=0.050000 (default 0.100000)",
+            "# strategy.metrics[0].target: 700 per mille of a node with 1 of cpu was exported as 700m",
+            "# strategy.behavior.scale_up.stabilization_window_micros: Kubernetes uses whole seconds: \
              1.500 s became 2 s",
         ]
     );

@@ -125,25 +125,25 @@ fn what_is_wrong_is_said_with_line_and_column() {
         (
             "1998-07-07 00:00:00,2",
             "line 3, column 1 (period): 1998-07-07T00:00:00 is not later than 1998-07-07T00:00:00 \
-             in the row before",
+             in the previous row",
         ),
         (
             "1998-07-06 23:59:00,1",
             "line 3, column 1 (period): 1998-07-06T23:59:00 is not later than 1998-07-07T00:00:00 \
-             in the row before",
+             in the previous row",
         ),
         (
             "1998-07-07 00:01:00Z,1",
-            "line 3, column 1 (period): `1998-07-07 00:01:00Z` is written in another way than the \
-             time of the first row",
+            "line 3, column 1 (period): `1998-07-07 00:01:00Z` uses a different time format than the \
+             first row",
         ),
         (
             "1998-07-07 00:01:00",
-            "line 3: 1 fields, the first line has 2",
+            "line 3: expected 2 fields as on the first line, found 1",
         ),
         (
             "1998-07-07 00:01:00,1,2",
-            "line 3: 3 fields, the first line has 2",
+            "line 3: expected 2 fields as on the first line, found 3",
         ),
         (
             "\n\n1998-07-07 00:01:00,2\n\r\n\n1998-07-07 00:02:00,x",

@@ -89,8 +89,7 @@ fn a_wrong_start_says_what_the_trace_covers() {
     for from in ["2025-01-16", "2025-01-14T23:59:59", "2025-01-15T23:55:01"] {
         let message = refuse(from);
         assert!(
-            message
-                .ends_with(" is outside of the trace, 2025-01-15T00:00:00 to 2025-01-15T23:55:00"),
+            message.ends_with(" is outside the trace (2025-01-15T00:00:00 to 2025-01-15T23:55:00)"),
             "{message}"
         );
     }
@@ -109,7 +108,7 @@ fn only_the_trace_that_is_asked_for_is_played() {
     assert_eq!(
         LoadCurve::build(&spec, None).unwrap_err().to_string(),
         format!(
-            "the load needs the file test.csv (2 rows, hash {})",
+            "the scenario needs the load trace test.csv (2 rows, hash {})",
             trace.hash()
         )
     );
@@ -117,7 +116,7 @@ fn only_the_trace_that_is_asked_for_is_played() {
         .unwrap_err()
         .to_string();
     assert!(
-        message.contains("; this is test.csv (2 rows, hash "),
+        message.contains(", but got test.csv (2 rows, hash "),
         "{message}"
     );
     let LoadSpec::Trace(fewer) = &spec else {
@@ -135,7 +134,7 @@ fn only_the_trace_that_is_asked_for_is_played() {
         LoadCurve::build(&constant, Some(trace))
             .unwrap_err()
             .to_string(),
-        "the file test.csv was given, but the load of the scenario is synthetic"
+        "the file test.csv was given, but the scenario uses synthetic load"
     );
 }
 
@@ -192,7 +191,7 @@ fn synthetic_loads_that_make_no_sense_are_refused() {
     };
     assert_eq!(
         refuse(r#"{"kind":"constant","requests_per_second":1000000001}"#),
-        "load.requests_per_second: 1000000001 requests per second are more than 1000000000"
+        "load.requests_per_second: 1000000001 requests per second exceeds the limit of 1000000000"
     );
     assert_eq!(
         refuse(r#"{"kind":"diurnal","low":5,"high":4,"period_s":60}"#),

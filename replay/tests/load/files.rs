@@ -262,8 +262,8 @@ fn the_column_with_the_load() {
     });
     assert_eq!(
         ask(&text).to_string(),
-        "several columns have numbers; choose one of\n  --column cats    (begins with 329)\n  \
-         --column dogs    (begins with 8)\n  --sum    (all 2 together)"
+        "several columns have numbers; choose one of\n  --column cats    (first value: 329)\n  \
+         --column dogs    (first value: 8)\n  --sum    (sum of all 2)"
     );
     for column in ["cats", "CATS", "2"] {
         let choices = Choices::default().with(Choice::Column(column.into()));
@@ -391,7 +391,7 @@ fn what_is_no_table_is_refused_with_advice() {
         (b"\x1f\x8b\x08\0", "gunzip"),
         (
             b"name,city\nbob,rome\nann,oslo\n",
-            "line 2: a row needs a time and a number",
+            "line 2: no row has both a time and a number",
         ),
         (
             b"one\ntwo\nthree\n",

@@ -85,14 +85,11 @@ fn several_series_are_added_when_that_is_asked() {
     let several = refuse(TWO, &options());
     assert_eq!(
         several,
-        "2 series fit; name labels that only one has, or ask for their sum: \
+        "2 series match; select one by label or sum them: \
          requests_total{code=\"200\",job=\"web\"} requests_total{code=\"500\",job=\"web\"}"
     );
     let none = refuse(TWO, &choosing(&[("code", "404")], Combine::Sum));
-    assert_eq!(
-        none,
-        "none of the 2 series has the labels that were asked for"
-    );
+    assert_eq!(none, "none of the 2 series has the requested labels");
 }
 
 #[test]
@@ -143,11 +140,11 @@ fn what_is_wrong_is_said_with_its_line() {
         ),
         (
             "[0, \"1\"],\n[60, \"1\"],\n[60, \"2\"]",
-            "line 4, series {job=\"web\"}: 1970-01-01T00:01:00 is not later than 1970-01-01T00:01:00 in the row before",
+            "line 4, series {job=\"web\"}: 1970-01-01T00:01:00 is not later than 1970-01-01T00:01:00 in the previous row",
         ),
         (
             "[60, \"1\"],\n[0, \"1\"]",
-            "line 3, series {job=\"web\"}: 1970-01-01T00:00:00 is not later than 1970-01-01T00:01:00 in the row before",
+            "line 3, series {job=\"web\"}: 1970-01-01T00:00:00 is not later than 1970-01-01T00:01:00 in the previous row",
         ),
         (
             "[0, \"1e13\"],\n[60, \"1\"]",
@@ -160,19 +157,19 @@ fn what_is_wrong_is_said_with_its_line() {
     }
     let whole = [
         ("{", "line 1: EOF while parsing an object"),
-        ("[]", "there is no series in the file"),
+        ("[]", "the file contains no series"),
         (
             "{\"a\": 1}",
-            "line 1: this is not the answer of Prometheus to a range query: it has no `data` and no \
-          `result` with a `resultType`",
+            "line 1: unrecognized JSON: a Prometheus range query response has `data`, or `result` and \
+             `resultType`",
         ),
         (
             "{\"status\": \"success\",\n\"data\": {\"resultType\": \"vector\", \"result\": []}}",
-            "line 2: the result is a vector, the answer to a range query is a matrix",
+            "line 2: the result is a vector, not a matrix; use a range query",
         ),
         (
             "{\"status\": \"error\", \"errorType\": \"bad_data\", \"error\": \"parse error\"}",
-            "Prometheus says that the query failed: parse error",
+            "the Prometheus query failed: parse error",
         ),
         (
             "[{\"metric\": {}, \"values\": [[0, \"NaN\"], [60, \"1\"]]}]",
@@ -218,7 +215,7 @@ fn bad_rows_are_skipped_and_reported_when_that_is_asked() {
     assert!(
         reading.report.first_skipped[2]
             .to_string()
-            .contains("3 fields")
+            .contains("found 3")
     );
 }
 

@@ -136,12 +136,13 @@ fn what_cannot_be_cut_is_refused() {
     let refused = |refinement| trace.ticks(refinement).unwrap_err().to_string();
     assert_eq!(
         refused(asking(30, Interpolation::None, GapRule::Skip)),
-        "ticks of 30.000 s are shorter than the trace's steps of 60.000 s: say how the counts are \
-         spread (hold, linear or poisson)"
+        "the tick (30.000 s) is shorter than the trace's step (60.000 s); choose an \
+         interpolation: hold, linear or poisson"
     );
     for tick in [0, 7, 61, 90] {
         assert!(
-            refused(asking(tick, Interpolation::Hold, GapRule::Skip)).contains("do not go into")
+            refused(asking(tick, Interpolation::Hold, GapRule::Skip))
+                .contains("a divisor or a multiple")
         );
     }
     assert!(refused(asking(240, Interpolation::Hold, GapRule::Skip)).contains("at least two"));
@@ -150,7 +151,7 @@ fn what_cannot_be_cut_is_refused() {
         within: Interpolation::Hold,
         gaps: GapRule::Skip,
     };
-    assert!(refused(fine).contains("60000 ticks in a step"));
+    assert!(refused(fine).contains("60000 ticks per step"));
     let years = self::trace("0,1\n1,1\n2000000000,1\n");
     let filled = years.ticks(asking(1, Interpolation::None, GapRule::Hold));
     assert!(

@@ -178,7 +178,7 @@ fn a_decision_is_explained_as_it_was_made() {
     let error = explain(&recording, Model::default(), &contenders()[0], 288).unwrap_err();
     assert_eq!(
         error.to_string(),
-        "there is no tick 288: the recording has 288, from 0 on"
+        "there is no tick 288: the recording has 288 ticks, numbered from 0"
     );
 }
 
@@ -192,9 +192,14 @@ fn moments_get_the_words_of_their_decisions() {
     for run in &found.policies {
         for moment in run.moments.first.iter().chain(&run.moments.last) {
             let words = moment.words.as_ref().unwrap();
-            let change = format!("{} -> {} node", moment.from, moment.to);
-            assert!(words.reason.starts_with(&change), "{}", words.reason);
-            assert!(words.reason.contains("bound by"), "{}", words.reason);
+            let change = format!("({} to {})", moment.from, moment.to);
+            assert!(words.reason.contains(&change), "{}", words.reason);
+            let verb = if moment.to > moment.from {
+                ": adding "
+            } else {
+                ": removing "
+            };
+            assert!(words.reason.contains(verb), "{}", words.reason);
         }
         let breaches = &run.moments.breaches;
         assert!(breaches.iter().all(|breach| breach.words.is_some()));
@@ -238,7 +243,7 @@ fn a_comparison_that_makes_no_sense_is_refused() {
     let same = [contender("A", "quorate"), contender("A", "hpa")];
     assert_eq!(
         refused(&same, options).to_string(),
-        "two policies are called \"A\""
+        "two policies are named \"A\""
     );
     let unnamed = [contender("", "quorate")];
     assert_eq!(

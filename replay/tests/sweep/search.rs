@@ -154,7 +154,7 @@ fn the_test_part_is_played_for_what_was_chosen_alone() {
 fn a_path_that_does_not_exist_is_named_with_what_there_is() {
     let error = refused(&["/strategy/covers=1,2"]);
     assert!(
-        error.starts_with("the policy has no /strategy/covers; it has "),
+        error.starts_with("the policy has no setting /strategy/covers; it has "),
         "{error}"
     );
     assert!(error.contains("/strategy/cover,"), "{error}");
@@ -192,12 +192,15 @@ fn a_search_that_makes_no_sense_is_refused() {
         Err(SweepError::NoSettings)
     ));
     let twice = ["/strategy/cover=1", "/strategy/cover=2"];
-    assert_eq!(refused(&twice), "/strategy/cover is named twice");
+    assert_eq!(
+        refused(&twice),
+        "the setting /strategy/cover is given twice"
+    );
     let backwards = refused(&["/strategy/cover=5..1"]);
     assert!(backwards.contains("has 0 values"), "{backwards}");
     let huge = refused(&["/strategy/cover=1..9000", "/strategy/hysteresis=0..9000"]);
     assert!(
-        huge.starts_with("81009000 points, the limit is 1000"),
+        huge.starts_with("81009000 combinations exceed the limit of 1000"),
         "{huge}"
     );
     let options = SweepOptions {

@@ -38,11 +38,11 @@ impl fmt::Display for Performed {
         }
         write!(f, ": {}, ", self.operation)?;
         match self.outcome {
-            Some((Reply::Written, index)) => write!(f, "done at {index}"),
-            Some((Reply::Mismatch, index)) => write!(f, "it is not at {index}"),
-            Some((Reply::Value(Some(value)), index)) => write!(f, "is {value} at {index}"),
-            Some((Reply::Value(None), index)) => write!(f, "is not there at {index}"),
-            None => f.write_str("nobody knows whether it happened"),
+            Some((Reply::Written, index)) => write!(f, "done at index {index}"),
+            Some((Reply::Mismatch, index)) => write!(f, "comparison failed at index {index}"),
+            Some((Reply::Value(Some(value)), index)) => write!(f, "read {value} at index {index}"),
+            Some((Reply::Value(None), index)) => write!(f, "not found at index {index}"),
+            None => f.write_str("outcome unknown"),
         }
     }
 }

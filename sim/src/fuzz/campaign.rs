@@ -95,7 +95,7 @@ impl Campaign {
     pub fn parse(json: &str) -> Result<Self, String> {
         let campaign: Self = serde_json::from_str(json).map_err(|error| error.to_string())?;
         if campaign.version != VERSION {
-            return Err(format!("version {} is not known", campaign.version));
+            return Err(format!("unsupported campaign version {}", campaign.version));
         }
         Ok(campaign)
     }

@@ -3,7 +3,7 @@
 
 use quorate::{Micros, NodeId, Random};
 
-use crate::action::{Action, DiskChange, LinkChange, TimedAction};
+use crate::scenario::action::{Action, DiskChange, LinkChange, TimedAction};
 
 /// A kind of trouble, or of use that is troublesome.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -9,8 +9,8 @@ use quorate_replay::load::LoadSpec;
 use super::fault::Draw;
 use super::peace;
 use super::swarm::{Model, add_faults, draw_settings, swarm_of};
-use crate::action::Action;
 use crate::scenario::Scenario;
+use crate::scenario::action::Action;
 
 /// One seed in this many is long. Such a run has about ten times as many events as the others.
 const ONE_IN: u64 = 16;

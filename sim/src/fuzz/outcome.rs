@@ -11,10 +11,11 @@ use serde::{Deserialize, Serialize};
 use super::peace::Peace;
 use crate::fault_model::{Breach, Loss, Verdict};
 use crate::mutant::Mutant;
+use crate::notice::Recording;
 use crate::observer::Invariant;
 use crate::scenario::{Scenario, ScenarioError};
 use crate::situation::Situations;
-use crate::world::{Recording, World};
+use crate::world::World;
 
 /// What came of a run. The same scenario has the same outcome, wherever it runs.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -126,7 +127,7 @@ pub fn explore(
 pub(crate) fn words_of(panic: &(dyn Any + Send)) -> &str {
     let words = panic.downcast_ref::<String>().map(String::as_str);
     let words = words.or_else(|| panic.downcast_ref::<&str>().copied());
-    words.unwrap_or("a panic without words")
+    words.unwrap_or("a panic with no message")
 }
 
 /// The first thing that broke in a run, and the assumption that explains it, if one does.
@@ -170,7 +171,7 @@ fn to_the_end(world: &mut World, mutant: Mutant) -> Option<Found> {
             return Found::judged(world);
         }
         if world.events() > EVENTS_AT_FIRST + EVENTS_PER_SECOND * world.now().as_secs() {
-            let witness = format!("{} events until {} s", world.events(), world.now());
+            let witness = format!("{} events in the first {} s", world.events(), world.now());
             return Some(Found::unnamed(world, STORM, witness));
         }
         if let Some(peace) = &mut peace {
@@ -203,7 +204,7 @@ fn judge(world: &World) -> Option<String> {
     let history = world.client_history();
     let report = quorate_lincheck::check(&Register::default(), &history, JUDGE_STEPS);
     match report.verdict {
-        Judgement::NotLinearizable(witness) => Some(format!("by what clients saw: {witness}")),
+        Judgement::NotLinearizable(witness) => Some(format!("in the client history, {witness}")),
         Judgement::Linearizable | Judgement::Undecided { .. } => None,
     }
 }
@@ -248,7 +249,10 @@ impl fmt::Display for Violation {
         write!(
             f,
             "{} at {} s, event {}: {}",
-            self.invariant, self.at, self.event, self.witness
+            Invariant::title_of(&self.invariant),
+            self.at,
+            self.event,
+            self.witness
         )
     }
 }

@@ -8,7 +8,7 @@
 use quorate::{Micros, NodeId};
 
 use super::fault::Draw;
-use crate::action::{Action, DiskChange};
+use crate::scenario::action::{Action, DiskChange};
 
 /// A kind of fault outside of the model.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -12,10 +12,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use quorate::crdt::VersionVector;
 use quorate::{Micros, NodeId};
 
-use crate::action::Action;
 use crate::node::Node;
 use crate::observer::Invariant;
 use crate::queue::RandomFault;
+use crate::scenario::action::Action;
 use crate::scenario::{RaftSpec, Scenario};
 use crate::world::World;
 
@@ -155,16 +155,18 @@ impl Peace {
             && workload.reads_permille < 900
             && last_use(scenario) >= self.middle + SERVICE;
         if expects_writes && now <= seen.commit_index {
-            return Some(format!("nothing was committed since index {now}, in peace"));
+            return Some(format!(
+                "nothing was committed after index {now} in the recovery phase"
+            ));
         }
         for id in scenario.voter_ids() {
             let Some(raft) = &world.node(id).raft else {
-                return Some(format!("{id} does not run, in peace"));
+                return Some(format!("{id} is not running in the recovery phase"));
             };
             let (at, index) = (raft.applied_index(), seen.commit_index);
             if at < index {
                 return Some(format!(
-                    "{id} has applied {at} of {index} entries, in peace"
+                    "{id} has applied only {at} of {index} entries in the recovery phase"
                 ));
             }
         }
@@ -190,7 +192,7 @@ fn unmerged(world: &World, seen: &Seen) -> Option<String> {
     };
     let behind = still_there.into_iter().find(lacks)?;
     Some(format!(
-        "{} has not merged what others had, in peace",
+        "{} still lacks set events after the recovery phase",
         behind.id
     ))
 }

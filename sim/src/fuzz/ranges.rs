@@ -63,7 +63,7 @@ impl TryFrom<Vec<(u64, u64)>> for Ranges {
         if ordered && apart {
             return Ok(Self(ranges));
         }
-        Err("expected ranges of seeds, ascending, with gaps in between".into())
+        Err("expected ascending seed ranges with gaps between them".into())
     }
 }
 

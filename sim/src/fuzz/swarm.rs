@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use super::fault::{Draw, Fault};
 use super::{outside, peace};
-use crate::action::{Action, TimedAction};
+use crate::scenario::action::{Action, TimedAction};
 use crate::scenario::{
     ClockSpec, DiskSpec, NetworkSpec, PruneSpec, RaftSpec, ReadSpec, Scenario, SetSpec,
     WorkloadSpec, threshold_policy,

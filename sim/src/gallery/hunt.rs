@@ -9,9 +9,10 @@ use super::scenes::Meddling;
 use super::{Scene, Specimen};
 use crate::fuzz::{Peace, words_of};
 use crate::mutant::Mutant;
+use crate::notice::Recording;
 use crate::observer::{Invariant, Violation};
 use crate::scenario::ScenarioError;
-use crate::world::{Recording, World};
+use crate::world::World;
 
 /// What came of hunting a mutant: a row of the kill matrix.
 #[derive(Clone, Debug)]

@@ -12,11 +12,13 @@
 //! - [`Scene`]: kinds of scenarios that bring out a family of bugs.
 //! - [`hunt`]: runs a specimen until its owner has noticed; an [`Observed`] run says what broke.
 //! - [`Hunt`]: what came of it, a row of the kill matrix.
+//! - [`stored_value`]: what a node holds for a key.
 
 mod hunt;
 mod precedents;
 mod scenes;
 mod specimens;
+mod values;
 
 pub use hunt::{Hunt, Kill, Observed, hunt, observe};
 pub use precedents::Precedent;
@@ -24,3 +26,4 @@ pub use scenes::Scene;
 #[expect(deprecated, reason = "released programs may use it")]
 pub use specimens::scenes;
 pub use specimens::{Specimen, all_scenes, specimens};
+pub use values::stored_value;

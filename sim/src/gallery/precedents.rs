@@ -38,17 +38,17 @@ const PRECEDENTS: [(&str, &str, &str); 15] = [
     (
         "vote_is_durable",
         "Stateright",
-        "The Raft example of Stateright 0.31 stores no vote, and has two leaders in one term after a crash.",
+        "The Raft example in Stateright 0.31 does not store votes, so a crash can give one term two leaders.",
     ),
     (
         "ack_is_durable",
         "etcd",
-        "An etcd of one member answered clients before its log was on disk (#14370).",
+        "A single-member etcd answered clients before its log was on disk (#14370).",
     ),
     (
         "commit_needs_quorum",
         "OpenRaft",
-        "An alpha of OpenRaft 0.10 could commit what only two of five voters had (#1802).",
+        "An alpha of OpenRaft 0.10 could commit entries that only two of five voters had (#1802).",
     ),
     (
         "change_after_own_commit",
@@ -58,17 +58,17 @@ const PRECEDENTS: [(&str, &str, &str); 15] = [
     (
         "campaign_after_change",
         "Quorate",
-        "Quorate 0.1.0 counted so, and could elect two leaders in one term.",
+        "Quorate 0.1.0 had this bug and could elect two leaders in one term.",
     ),
     (
         "entries_before_hard_state",
         "etcd",
-        "The manual of etcd's raft named the writes in this order until 2017 (#8455).",
+        "The manual of etcd's raft listed the writes in this order until 2017 (#8455).",
     ),
     (
         "pre_vote_checks_log",
         "NuRaft",
-        "With ClickHouse's NuRaft a group changed its leader ten times in 32 minutes for this reason (#134).",
+        "In ClickHouse's NuRaft, this bug caused ten leader changes in 32 minutes (#134).",
     ),
     (
         "leader_checks_quorum",
@@ -83,22 +83,22 @@ const PRECEDENTS: [(&str, &str, &str); 15] = [
     (
         "delta_attaches",
         "Akka",
-        "In Akka Distributed Data, deltas out of order left gaps that acted as removals (#22188).",
+        "In Akka Distributed Data, out-of-order deltas left gaps that acted as removals (#22188).",
     ),
     (
         "forgetting_raises_floor",
         "Cassandra",
-        "Cassandra forgets tombstones after gc_grace_seconds, and a replica that was away longer brings rows back.",
+        "Cassandra prunes tombstones after gc_grace_seconds; a replica that was down longer resurrects rows.",
     ),
     (
         "stamps_are_hybrid",
         "Cassandra",
-        "In Cassandra the higher timestamp wins, so a clock that is behind loses the later write.",
+        "In Cassandra the higher timestamp wins, so a later write from a slow clock is lost.",
     ),
     (
         "old_log_is_not_membership",
         "Quorate",
-        "In the simulator of Quorate 0.1.0, a worker that was scaled in and ordered again never rejoined.",
+        "In the simulator of Quorate 0.1.0, a worker that was scaled in and restarted never rejoined.",
     ),
 ];
 

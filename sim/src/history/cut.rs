@@ -15,6 +15,7 @@ impl History {
         self.last_event = event;
         self.revision += 1;
         self.marks.retain(|mark| mark.event <= event);
+        self.trends.truncate(event);
         self.rows.retain(|row| row.event <= event);
         self.messages.retain(|message| message.sent <= now);
         self.stayed = Stayed::of(self);

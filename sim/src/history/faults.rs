@@ -3,8 +3,8 @@
 use quorate::{Micros, NodeId};
 
 use super::{History, LaneRole, MarkKind};
-use crate::action::{Action, LinkChange};
 use crate::notice::Notice;
+use crate::scenario::action::{Action, LinkChange};
 use crate::{wire_enum, wire_struct};
 
 /// A fault and how long it lasted.

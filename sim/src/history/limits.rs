@@ -33,7 +33,7 @@ fn thin_faults(faults: &mut Vec<FaultBand>) -> bool {
     let has_dropped = thin(faults, FAULTS, |fault| fault.to.is_some());
     if has_dropped {
         let many = FaultBand {
-            label: "earlier faults, not kept one by one".into(),
+            label: "earlier faults (details discarded)".into(),
             nodes: Vec::new(),
             from,
             to: Some(faults[faults.len() - FAULTS].from),

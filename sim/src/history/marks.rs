@@ -28,7 +28,7 @@ pub enum MarkKind {
     SplitVote,
     /// The commit index rose.
     Commit,
-    /// A replica merged something.
+    /// A replica merged an add or a removal that was new to it.
     Merge,
     /// A replica forgot removals.
     Prune,

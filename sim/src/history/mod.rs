@@ -8,6 +8,8 @@ mod cut;
 mod faults;
 mod limits;
 mod marks;
+mod merges;
+mod trends;
 mod update;
 
 use std::collections::{BTreeMap, VecDeque};
@@ -16,12 +18,14 @@ use quorate::raft::{Role, RoleChangeReason};
 use quorate::{Micros, NodeId};
 
 use crate::notice::{Notice, NoticeKind};
+use crate::observer::Invariant;
 use crate::scenario::Scenario;
 use crate::snapshot::FlightKind;
 use crate::{wire_enum, wire_struct};
 
 pub use faults::FaultBand;
 pub use marks::{Mark, MarkKind};
+pub use trends::{FailedDecision, Sample};
 pub use update::{Told, Update};
 
 /// The history of one branch of a run.
@@ -34,6 +38,7 @@ pub struct History {
     faults: Vec<FaultBand>,
     marks: Vec<Mark>,
     roles: BTreeMap<NodeId, Vec<RoleSpan>>,
+    trends: trends::Trends,
     messages: VecDeque<MessageTrace>,
     rows: VecDeque<EventRow>,
     /// How many messages and rows were there before those that are kept.
@@ -334,28 +339,15 @@ impl History {
                 term,
                 command,
             } => {
-                let text = format!("commits {index} in term {term}: {command}");
+                let text = format!("commits index {index} in term {term}: {command}");
                 self.mark(notice, MarkKind::Commit, text);
             }
             NoticeKind::SetChanged { text } => self.row(notice, "set", text.clone()),
-            NoticeKind::Merged {
-                from,
-                added,
-                removed,
-                events,
-            } => {
-                let events = if *events == 1 {
-                    "1 event".into()
-                } else {
-                    format!("{events} events")
-                };
-                let text = format!("merges {events} of {from}: +{added} −{removed}");
-                self.mark(notice, MarkKind::Merge, text);
-            }
+            NoticeKind::Merged { from, events, .. } => self.merged(notice, *from, *events),
             NoticeKind::Pruned { records, bytes } => {
                 let text = match records {
-                    1 => format!("prunes 1 record, {bytes} B"),
-                    _ => format!("prunes {records} records, {bytes} B"),
+                    1 => format!("prunes 1 tombstone and frees {bytes} bytes"),
+                    _ => format!("prunes {records} tombstones and frees {bytes} bytes"),
                 };
                 self.mark(notice, MarkKind::Prune, text);
             }
@@ -369,19 +361,19 @@ impl History {
                 } else {
                     MarkKind::ScaleIn
                 };
-                self.mark(notice, kind, reason_in_words(reason));
+                self.mark(notice, kind, reason_in_words(reason.trim_end_matches('.')));
             }
             // Its end says all of it.
             NoticeKind::Invoked { .. } => {}
             NoticeKind::Returned { performed } => {
                 self.row(notice, "client", performed.to_string());
             }
-            NoticeKind::Ordered => self.row(notice, "fleet", "is ordered and boots".into()),
+            NoticeKind::Ordered => self.row(notice, "fleet", "starts booting".into()),
             NoticeKind::Ready => {
                 self.lane_of_ready(notice);
                 self.row(notice, "fleet", "is ready".into());
             }
-            NoticeKind::Draining => self.row(notice, "fleet", "drains".into()),
+            NoticeKind::Draining => self.row(notice, "fleet", "starts draining".into()),
             NoticeKind::Stopped => {
                 self.lane(notice, LaneRole::Off, 0);
                 self.row(notice, "fleet", "is switched off".into());
@@ -393,7 +385,7 @@ impl History {
                 self.mark(
                     notice,
                     MarkKind::Violation,
-                    format!("{invariant} is broken: {witness}"),
+                    format!("{} is violated: {witness}", Invariant::title_of(invariant)),
                 );
             }
         }
@@ -475,7 +467,7 @@ impl History {
                     format!("follows in term {term}: {}", why(reason)),
                 );
             }
-            Role::PreCandidate => self.row(notice, "role", "asks whether it could win".into()),
+            Role::PreCandidate => self.row(notice, "role", "asks for pre-votes".into()),
             Role::Candidate => {
                 self.row(notice, "role", format!("asks for votes in term {term}"));
                 self.stands(notice, term);
@@ -596,15 +588,15 @@ fn lane_role(role: Role) -> LaneRole {
 
 fn why(reason: RoleChangeReason) -> &'static str {
     match reason {
-        RoleChangeReason::ElectionTimeout => "its election timed out",
-        RoleChangeReason::CampaignRequested => "a campaign was asked for",
+        RoleChangeReason::ElectionTimeout => "its election timeout expired",
+        RoleChangeReason::CampaignRequested => "an election was requested",
         RoleChangeReason::PreVoteWon => "it won the pre-vote",
         RoleChangeReason::ElectionWon => "it was elected",
         RoleChangeReason::ElectionLost => "it lost the election",
-        RoleChangeReason::HigherTermSeen => "a higher term was seen",
-        RoleChangeReason::LeaderHeard => "a leader was heard",
-        RoleChangeReason::QuorumLost => "no quorum was heard",
-        RoleChangeReason::LeadershipOffered => "the leader made way for it",
+        RoleChangeReason::HigherTermSeen => "it saw a higher term",
+        RoleChangeReason::LeaderHeard => "it heard from a leader",
+        RoleChangeReason::QuorumLost => "it lost contact with a quorum",
+        RoleChangeReason::LeadershipOffered => "it was offered the leadership",
         RoleChangeReason::Removed => "it is no longer a voter",
     }
 }

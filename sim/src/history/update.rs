@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 
 use quorate::{Micros, NodeId};
 
+use super::trends::Trends;
 use super::{EventRow, FaultBand, History, LeaderTerm, Mark, MessageTrace, RoleSpan};
 use crate::wire_struct;
 
@@ -20,6 +21,8 @@ pub struct Told {
     faults: Ends,
     marks: usize,
     roles: BTreeMap<NodeId, usize>,
+    /// The first event whose trends the copy lacks.
+    trends: u64,
     /// Messages and rows, counted from the first of the run.
     messages: u64,
     rows: u64,
@@ -53,6 +56,7 @@ impl Told {
     fn forget_bands(&mut self) {
         (self.leaders, self.faults) = Default::default();
         self.roles.clear();
+        self.trends = 0;
     }
 }
 
@@ -87,6 +91,8 @@ pub struct Update {
     faults: (usize, Vec<FaultBand>),
     marks: (usize, Vec<Mark>),
     roles: Vec<(NodeId, (usize, Vec<RoleSpan>))>,
+    /// From this event on.
+    trends: (u64, Trends),
     /// The number of the first of the messages, and they.
     messages: (u64, Vec<MessageTrace>),
     /// The numbers of messages that got lost after they were told.
@@ -102,6 +108,7 @@ wire_struct!(Update {
     faults,
     marks,
     roles,
+    trends,
     messages,
     lost,
     rows,
@@ -149,11 +156,13 @@ impl History {
             faults: tail(&self.faults, &mut told.faults, |fault| fault.to.is_none()),
             marks: (told.marks, self.marks[told.marks..].to_vec()),
             roles: self.new_roles(&mut told.roles),
+            trends: (told.trends, self.trends.since(told.trends)),
             messages: (first_message, messages.copied().collect()),
             lost,
             rows: (first_row, rows.cloned().collect()),
         };
         told.marks = self.marks.len();
+        told.trends = self.last_event + 1;
         told.messages = self.messages_gone + self.messages.len() as u64;
         told.rows = self.rows_gone + self.rows.len() as u64;
         let new = (first_message..).zip(&update.messages.1);
@@ -175,6 +184,11 @@ impl History {
         for (node, spans) in update.roles {
             replace_tail(self.roles.entry(node).or_default(), spans);
         }
+        let (first, trends) = update.trends;
+        if first == 0 {
+            self.trends = Trends::default();
+        }
+        self.trends.extend(trends);
         let (first, messages) = update.messages;
         if first > self.messages_gone + self.messages.len() as u64 {
             self.messages.clear();

@@ -7,7 +7,7 @@
 
 use std::sync::Arc;
 
-use crate::action::TimedAction;
+use crate::scenario::action::TimedAction;
 use crate::world::World;
 
 /// Copies by number of events; the first is the beginning.
@@ -28,9 +28,9 @@ const FIRST_SPACING: u64 = 5_000;
 
 impl Checkpoints {
     /// The beginning of a run.
-    pub(super) fn new(world: &World, budget: usize) -> Self {
+    pub(super) fn new(world: World, budget: usize) -> Self {
         Self {
-            first: Arc::new(world.clone()),
+            first: Arc::new(world),
             later: Vec::new(),
             spacing: FIRST_SPACING,
             budget,

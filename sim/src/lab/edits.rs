@@ -7,7 +7,7 @@ use quorate::Micros;
 
 use super::Lab;
 use super::seek::Target;
-use crate::action::{Action, TimedAction};
+use crate::scenario::action::{Action, TimedAction};
 
 /// What was done, and what may be done again.
 #[derive(Clone, Debug, Default)]

@@ -20,13 +20,16 @@ use self::checkpoints::Checkpoints;
 use self::comparison::Trail;
 use self::edits::Edits;
 use self::seek::{Seek, Target};
-use crate::action::Action;
+use crate::action_error::ActionError;
 use crate::history::History;
 use crate::mutant::Mutant;
+use crate::notice::Recording;
+use crate::scenario::action::Action;
 use crate::scenario::{Scenario, ScenarioError};
 use crate::snapshot::Snapshot;
 use crate::view::{self, Focus};
-use crate::world::{ActionError, Recording, World};
+use crate::watch::SetWatcher;
+use crate::world::World;
 
 /// A run in a laboratory.
 #[derive(Clone, Debug)]
@@ -78,9 +81,11 @@ impl Lab {
         checkpoint_bytes: usize,
         mutant: Mutant,
     ) -> Result<Self, ScenarioError> {
-        let world = World::with_mutant(scenario.clone(), trace, Recording::On, mutant)?;
+        // Built twice instead of cloned, so that the page shows its first frame without the code that clones a world.
+        let start = || World::with_mutant(scenario.clone(), trace, Recording::On, mutant);
+        let world = start()?;
         Ok(Self {
-            checkpoints: Checkpoints::new(&world, checkpoint_bytes),
+            checkpoints: Checkpoints::new(start()?, checkpoint_bytes),
             trail: Trail::default(),
             history: History::new(&scenario),
             world,
@@ -95,6 +100,21 @@ impl Lab {
     pub fn keep_operations(&mut self, most: usize) {
         self.world.keep_operations(most);
         self.checkpoints.change(|world| world.keep_operations(most));
+    }
+
+    /// Installs a watcher of the replicated sets. A run that has begun is replayed, so that the watcher sees all of it.
+    #[doc(hidden)]
+    pub fn watch_sets(&mut self, watcher: fn() -> Box<dyn SetWatcher>) {
+        let install = |world: &mut World| world.env.watcher = Some(watcher());
+        let (now, events) = (self.now(), self.events());
+        self.checkpoints.truncate(0);
+        self.checkpoints.change(install);
+        if events == 0 {
+            return install(&mut self.world);
+        }
+        self.world = self.checkpoints.latest(|_| false, &self.scenario.actions);
+        while self.events() < events && self.step_once() {}
+        self.world.pass_time(now);
     }
 
     /// A second run with the same past, which goes its own way from here. Both are kept; what they
@@ -304,9 +324,13 @@ impl Lab {
     }
 
     fn record(&mut self) {
+        if let Some(merge) = self.world.set_activity().and_then(|it| it.merge.as_deref()) {
+            self.history.record_merge(merge);
+        }
         for notice in self.world.notices() {
             self.history.record(notice);
         }
+        self.history.record_trends(&self.world);
         self.world.forget_notices();
         self.history.reached(self.world.now(), self.world.events());
     }

@@ -122,7 +122,7 @@ fn read_orders(reader: &mut Reader<'_>) -> Result<Vec<Effect>, DecodeError> {
 
 fn read_request(reader: &mut Reader<'_>) -> Result<u32, DecodeError> {
     let offset = reader.offset();
-    u32::try_from(reader.varint()?).map_err(|_| Reader::bad_value(offset, "a number of 32 bits"))
+    u32::try_from(reader.varint()?).map_err(|_| Reader::bad_value(offset, "a 32-bit number"))
 }
 
 impl fmt::Display for Command {
@@ -162,7 +162,7 @@ impl fmt::Display for Scaling {
         };
         match order {
             Effect::Drain { nodes, .. } => write!(f, "drain {}", list(nodes)),
-            Effect::CancelDrain { nodes, .. } => write!(f, "keep {}", list(nodes)),
+            Effect::CancelDrain { nodes, .. } => write!(f, "cancel draining {}", list(nodes)),
             Effect::ScaleTo { from, to, .. } => write!(f, "scale from {from} to {to}"),
         }
     }

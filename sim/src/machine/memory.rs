@@ -35,7 +35,7 @@ impl Memory {
     pub(crate) fn read(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         let offset = reader.offset();
         let text = str::from_utf8(reader.bytes()?)
-            .map_err(|_| Reader::bad_value(offset, "the memory of an autoscaler as text"))?;
+            .map_err(|_| Reader::bad_value(offset, "the autoscaler state as text"))?;
         Ok(Self(text.into()))
     }
 }

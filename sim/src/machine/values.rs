@@ -216,7 +216,7 @@ impl fmt::Display for Operation {
                 value,
             } => write!(f, "put k{key} = {value} if it is {expected}"),
             Self::CompareAndSet { key, value, .. } => {
-                write!(f, "put k{key} = {value} if it is not there")
+                write!(f, "put k{key} = {value} if absent")
             }
             Self::Get { key } => write!(f, "get k{key}"),
         }
@@ -241,7 +241,7 @@ fn read_optional(reader: &mut Reader<'_>) -> Result<Option<u64>, DecodeError> {
 
 fn read_key(reader: &mut Reader<'_>) -> Result<u32, DecodeError> {
     let offset = reader.offset();
-    u32::try_from(reader.varint()?).map_err(|_| Reader::bad_value(offset, "a key of 32 bits"))
+    u32::try_from(reader.varint()?).map_err(|_| Reader::bad_value(offset, "a 32-bit key"))
 }
 
 #[cfg(test)]

@@ -18,9 +18,9 @@ use std::collections::BTreeMap;
 
 use quorate::{Micros, NodeId, Random};
 
-use crate::action::LinkChange;
 use crate::delay;
 use crate::scenario::NetworkSpec;
+use crate::scenario::action::LinkChange;
 use crate::snapshot::{LinkState, LinkView};
 use cuts::Cuts;
 use traffic::Traffic;

@@ -12,6 +12,7 @@ use quorate::raft::{Body, Message, Verdict};
 
 use crate::clients::{Answer, Ask, Request};
 use crate::reports::{Duty, Report};
+use crate::sets::label;
 use crate::snapshot::FlightKind;
 
 /// What nodes send each other. It is moved several times on its way, so what is large and less frequent than
@@ -134,8 +135,8 @@ impl Parcel {
                 Duty::Serve => "serve".into(),
             },
             Self::Handover { .. } => "hand over".into(),
-            Self::Admissions(entries) => format!("{} changes of the sets' members", entries.len()),
-            Self::Admission(_) => "a change of the sets' members".into(),
+            Self::Admissions(entries) => format!("{} set membership changes", entries.len()),
+            Self::Admission(_) => "set membership change".into(),
             Self::Request(request) => match request.ask {
                 Ask::Open => "open a session".into(),
                 Ask::Call { operation, .. } => operation.to_string(),
@@ -143,8 +144,8 @@ impl Parcel {
             },
             Self::Answer { answer, .. } => match answer {
                 Answer::Opened { .. } => "session".into(),
-                Answer::Done { index, .. } => format!("done at {index}"),
-                Answer::Unavailable => "ask somebody else".into(),
+                Answer::Done { index, .. } => format!("done at index {index}"),
+                Answer::Unavailable => "unavailable".into(),
                 Answer::Expired => "no such session".into(),
             },
         }
@@ -191,23 +192,19 @@ fn raft_label(message: &Message) -> String {
         Body::Propose { .. } => "proposal".into(),
         Body::Read { .. } => "read?".into(),
         Body::ReadReply { index, .. } => format!("read at {index}"),
-        Body::TransferLeadership { to } => format!("let {to} lead"),
-        Body::TimeoutNow => "stand for election".into(),
+        Body::TransferLeadership { to } => format!("transfer to {to}"),
+        Body::TimeoutNow => "start an election".into(),
     }
 }
 
 /// A few words about a message between replicas.
 fn sync_label(message: &SyncMessage) -> String {
     match message {
-        SyncMessage::Ack { .. } => "set ack".into(),
-        SyncMessage::Digest(_) => "set digest".into(),
-        SyncMessage::Readmit { .. } => "readmit?".into(),
-        SyncMessage::Delta(delta) => {
-            format!("set delta, {} B", delta.encoded_len())
-        }
-        SyncMessage::Full(full) | SyncMessage::Admission { full, .. } => {
-            format!("full set, {} B", full.encoded_len())
-        }
+        SyncMessage::Ack { .. } => "version vector".into(),
+        SyncMessage::Digest(_) => "sync request".into(),
+        SyncMessage::Readmit { .. } => "request to rejoin".into(),
+        SyncMessage::Delta(delta) => label::of_delta(delta),
+        SyncMessage::Full(_) | SyncMessage::Admission { .. } => "full state".into(),
     }
 }
 

@@ -11,12 +11,12 @@ use quorate::raft::{
 
 use super::Node;
 use crate::disk::VoterWrite;
+use crate::environment::Environment;
 use crate::machine::{Applied, Command};
 use crate::network::Parcel;
 use crate::notice::NoticeKind;
 use crate::queue::NodeEvent;
 use crate::situation::Situation;
-use crate::world::Environment;
 
 /// A step of a member that is not over before committed entries are applied.
 pub(crate) struct Step {
@@ -231,15 +231,15 @@ impl Node {
 /// A change of the group in words.
 fn describe_change(entry: &Entry) -> String {
     let Ok(change) = MembershipChange::decode(entry.payload()) else {
-        return "a change of the group that cannot be read".into();
+        return "an unreadable membership change".into();
     };
     if change.is_leave() {
         return "leave the joint configuration".into();
     }
     let words = change.changes.iter().map(|change| match change {
-        MemberChange::AddVoter(node) => format!("{node} votes"),
-        MemberChange::AddLearner(node) => format!("{node} learns"),
-        MemberChange::AddWitness(node) => format!("{node} is a witness"),
+        MemberChange::AddVoter(node) => format!("{node} becomes a voter"),
+        MemberChange::AddLearner(node) => format!("{node} becomes a learner"),
+        MemberChange::AddWitness(node) => format!("{node} becomes a witness"),
         MemberChange::Remove(node) => format!("{node} leaves the group"),
     });
     words.collect::<Vec<_>>().join(", ")

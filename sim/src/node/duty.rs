@@ -4,9 +4,9 @@ use quorate::Micros;
 use quorate::autoscale::controller::OrderId;
 
 use super::{Node, Process};
+use crate::environment::Environment;
 use crate::notice::NoticeKind;
 use crate::reports::{Duty, Report};
-use crate::world::Environment;
 
 impl Node {
     /// Whether a leader's word is not older than the last one that was taken, which it is from now on.

@@ -8,12 +8,12 @@ use quorate::raft::{MemberChange, Standing};
 use quorate::{Micros, NodeId};
 
 use super::Node;
+use crate::environment::Environment;
 use crate::machine::{Memory, Scaling, WorkerState};
 use crate::mutant::HostRule;
 use crate::network::Parcel;
 use crate::reports::Duty;
 use crate::scenario::Scenario;
-use crate::world::Environment;
 
 /// How many decisions are kept.
 pub(crate) const DECISIONS: usize = 64;

@@ -20,6 +20,7 @@ use quorate::{Micros, NodeId};
 
 use crate::clock::Clock;
 use crate::disk::{RaftDisk, ReplicaDisk, VoterImage};
+use crate::environment::Environment;
 use crate::machine::StateMachine;
 use crate::mutant::{HostRule, Mutant};
 use crate::pause::Pause;
@@ -27,7 +28,6 @@ use crate::queue::{Event, NodeEvent};
 use crate::reports::Reports;
 use crate::scenario::{DiskSpec, Scenario};
 use crate::service::Service;
-use crate::world::Environment;
 pub(crate) use leader::DECISIONS;
 use requests::Requests;
 use snapshots::Snapshots;

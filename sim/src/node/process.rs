@@ -9,7 +9,9 @@ use quorate::crdt::{Replica, ReplicaConfig, ReplicaId};
 use quorate::raft::Raft;
 
 use super::{Node, Process};
+use crate::action_error::ActionError;
 use crate::disk::{Remains, Tearing, VoterImage, VoterSynced};
+use crate::environment::Environment;
 use crate::fault_model::{Assumption, Loss};
 use crate::machine::StateMachine;
 use crate::pause::Pause;
@@ -17,7 +19,7 @@ use crate::queue::NodeEvent;
 use crate::reports::Reports;
 use crate::service::Service;
 use crate::situation::Situation;
-use crate::world::{ActionError, Environment, values};
+use crate::values;
 
 impl Node {
     /// The process starts from what is on its disks. If they are in a state that no node can start from,

@@ -9,13 +9,15 @@ use quorate::crdt::{
 use quorate::{Micros, NodeId};
 
 use super::{FRESH, Node};
+use crate::environment::Environment;
 use crate::machine::WorkerState;
 use crate::network::Parcel;
 use crate::notice::NoticeKind;
 use crate::queue::NodeEvent;
+use crate::sets::{Before, Step};
 use crate::situation::Situation;
-use crate::world::Environment;
-use crate::world::values::{counter_path, is_register};
+use crate::values::{counter_path, element_of, is_register};
+use crate::watch::Change;
 
 impl Node {
     /// Takes one step of the replica: writes and sends what it asks for. The entries that it wants in the
@@ -32,6 +34,10 @@ impl Node {
         let now = self.clock.local(env.now);
         let replica = self.replica.as_mut();
         let replica = replica.filter(|_| !self.pause.is_paused())?;
+        let activity = env.set_activity.as_ref();
+        let is_watched = activity.is_some_and(|it| it.wants_merge(env.now, replica.store()));
+        let before = is_watched.then(|| Before::of(replica.store(), &input));
+        let journal_before = env.watcher.as_ref().map(|_| replica.store().size().journal);
         let effects = env.accepted(self.id, replica.step(now, input))?;
         // Most steps compare digests or take an acknowledgement. Their list of messages keeps its room.
         if effects.persist.is_none() && !is_change(effects) {
@@ -39,6 +45,23 @@ impl Node {
             return Some(std::mem::take(&mut effects.propose));
         }
         let mut effects = std::mem::take(effects);
+        if let Some(activity) = &mut env.set_activity {
+            let (at, event, node) = (env.now, env.events, self.id);
+            let step = Step { at, event, node };
+            activity.note(step, before.flatten(), replica.store(), &effects);
+        }
+        if let (Some(watcher), Some(journal_before)) = (&mut env.watcher, journal_before)
+            && is_change(&effects)
+        {
+            watcher.replica_changed(&Change {
+                now: env.now,
+                node: self.id,
+                replica,
+                effects: &effects,
+                journal_before,
+                settings: &env.scenario.sets.prune,
+            });
+        }
         self.observe_sets(env, &effects);
         self.tell_of_sets(env, from, &effects);
         if let Some(persist) = effects.persist {
@@ -191,8 +214,7 @@ fn describe(event: &SetEvent) -> String {
     if is_register(&event.path) {
         return "write the note".into();
     }
-    let element = event.path.last().unwrap_or_default();
-    let element = String::from_utf8_lossy(&element);
+    let element = element_of(event.path.as_ref());
     if event.payload.is_some() {
         format!("add {element}")
     } else {

@@ -12,11 +12,11 @@ use quorate::raft::{Input, Read, Role};
 
 use super::Node;
 use crate::clients::{Answer, Ask, Request};
+use crate::environment::Environment;
 use crate::machine::{ClientCommand, Command, Reply};
 use crate::network::Parcel;
 use crate::observer::Confirmation;
 use crate::scenario::ReadSpec;
-use crate::world::Environment;
 
 /// Requests that wait for an entry to be applied or for leave to read: the latest of each client,
 /// since no client waits for an older one.

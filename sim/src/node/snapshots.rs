@@ -11,11 +11,11 @@ use quorate::raft::{Body, Message, Snapshot};
 
 use super::Node;
 use crate::disk::VoterWrite;
+use crate::environment::Environment;
 use crate::machine::StateMachine;
 use crate::network::Parcel;
 use crate::queue::NodeEvent;
 use crate::situation::Situation;
-use crate::world::Environment;
 
 /// Snapshots under way to the disk.
 #[derive(Clone, Debug, Default)]

@@ -25,13 +25,13 @@ const ROWS: [(&str, InvariantGroup, &str); 3] = [
     (
         "Log catch-up",
         InvariantGroup::Consensus,
-        "A connected node that has a place in the Raft group has the leader's log within 60 s, or is still \
-         receiving it.",
+        "A connected node that belongs in the Raft group catches up with the leader's log within 60 s, or \
+         keeps making progress.",
     ),
     (
         "Set catch-up",
         InvariantGroup::Sets,
-        "A connected node has the set events of all connected nodes within 60 s, or is still receiving them.",
+        "A connected node receives the set events of all connected nodes within 60 s, or keeps making progress.",
     ),
     (
         "Order outcome",
@@ -154,7 +154,7 @@ impl Deadlines {
                     format!("has applied only {applied} of {goal} committed entries")
                 }
                 LogPosition::Waiting { .. } => {
-                    "has not been added to the Raft group, which has a free place".into()
+                    "has not been added to the Raft group, which has room for it".into()
                 }
             };
             let text = format!(

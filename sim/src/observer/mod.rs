@@ -20,6 +20,7 @@ use quorate::{Micros, NodeId};
 use quorate_testkit::{Finding, Tally};
 
 use crate::machine::Execution;
+use crate::scenario::Scenario;
 use crate::snapshot::InvariantView;
 
 pub use clients::{Answer, Clients, Executions, OperationId, Registers};
@@ -56,6 +57,19 @@ pub struct Setting {
     pub patience: Option<Micros>,
     /// By what the fleet is scaled.
     pub policy: Policy,
+}
+
+impl Setting {
+    /// The setting in which a scenario starts.
+    pub(crate) fn of(scenario: &Scenario) -> Self {
+        let patience = Micros(scenario.raft.election_timeout.0.saturating_mul(40));
+        Self {
+            group: scenario.group(),
+            nodes: scenario.node_ids().collect(),
+            policy: scenario.autoscale.clone(),
+            patience: scenario.is_quiet().then_some(patience),
+        }
+    }
 }
 
 impl Observer {
@@ -109,7 +123,7 @@ impl Observer {
     pub fn repeated(&mut self, first: u64, again: u64) {
         let broken = (first != again).then(|| Finding {
             nodes: Vec::new(),
-            words: format!("the run came to {first:016x}, and done again to {again:016x}"),
+            words: format!("the run's digest was {first:016x}, but {again:016x} when repeated"),
         });
         self.ledger.check(Invariant::Determinism, broken);
     }

@@ -11,7 +11,7 @@ use super::limits::{
     OFTEN, PATIENCE, SHARE, SPAN, VOTERS,
 };
 use super::{DiskSpec, FaultSpec, NetworkSpec, Scenario, ScenarioError, VERSION, format};
-use crate::action::{Action, DiskChange, LinkChange};
+use crate::scenario::action::{Action, DiskChange, LinkChange};
 
 impl Scenario {
     /// Checks every setting. [`Self::parse`] has done so already.
@@ -49,7 +49,7 @@ impl Scenario {
         require(
             "autoscale.guards.bounds.min_nodes",
             min_nodes >= self.voters,
-            "must be at least the number of voters, which are never scaled away",
+            "must be at least the number of voters, which are never scaled in",
         )?;
         let holds = NODES.contains(&max_nodes);
         let path = "autoscale.guards.bounds.max_nodes";
@@ -87,19 +87,19 @@ impl Scenario {
         require(
             "sets.fence_after",
             sets.fence_after == Micros::ZERO || sets.fence_after.0 / 4 >= service.report_interval.0,
-            "must be zero, or at least four report intervals, or who is merely between two is fenced",
+            "must be zero or at least 4 times service.report_interval, so that healthy nodes are not fenced",
         )?;
         from_to("workload.clients", workload.clients, &CLIENTS)?;
         from_to("workload.keys", workload.keys, &KEYS)?;
         require(
             "workload.swaps_permille",
             SHARE.contains(&(workload.reads_permille).saturating_add(workload.swaps_permille)),
-            "must be together with reads_permille at most 1000",
+            "must be at most 1000 minus reads_permille",
         )?;
         require(
             "workload.request_timeout",
             PATIENCE.contains(&workload.request_timeout),
-            "must be from 1000 to an hour",
+            "must be from 1000 microseconds to an hour",
         )?;
         seldom("sets.sync_interval", sets.sync_interval)?;
         from_to("workload.elements", workload.elements, &ELEMENTS)?;
@@ -114,7 +114,10 @@ impl Scenario {
         for (at, timed) in self.actions.iter().enumerate() {
             let place = format!("actions[{at}]");
             if timed.at < last {
-                let what = format!("is at {} s, before the one above it", timed.at);
+                let what = format!(
+                    "is at {} s, before the previous action; sort the actions by time",
+                    timed.at
+                );
                 return Err(FieldError::at(place, &what).into());
             }
             last = timed.at;
@@ -162,18 +165,21 @@ impl Scenario {
                 )?;
             }
             Action::Campaign { node } => {
-                self.require_voter(*node, "does not vote, so it cannot campaign")?;
+                self.require_voter(*node, "is not an initial voter, so it cannot campaign")?;
             }
             Action::Transfer { node } => {
-                self.require_voter(*node, "does not vote, so it cannot lead")?;
+                self.require_voter(
+                    *node,
+                    "is not an initial voter, so you cannot transfer to it",
+                )?;
             }
             Action::Put { node, .. } | Action::Get { node, .. } => {
-                let what = "serves no clients: it is not one of the voters";
+                let what = "is not an initial voter, so it serves no clients";
                 self.require_voter(*node, what)?;
             }
             Action::Add { element, .. } | Action::Remove { element, .. } => {
                 let holds = ELEMENT_BYTES.contains(&element.len());
-                require("element", holds, "an element has 1 to 64 bytes")?;
+                require("element", holds, "an element must have 1 to 64 bytes")?;
             }
             _ => {}
         }
@@ -205,7 +211,7 @@ impl Scenario {
                 self.require_node(field, end)?;
             }
         }
-        let what = format_args!("a link needs two ends, and both are {}", a.1);
+        let what = format_args!("a link needs two different ends, but both are {}", a.1);
         require(b.0, a.1 != b.1, what)
     }
 

@@ -14,7 +14,7 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_json::{Map, Value, json};
 
 use super::{MAX_BYTES, Scenario, ScenarioError, versions};
-use crate::action::TimedAction;
+use crate::scenario::action::TimedAction;
 
 impl Scenario {
     /// Reads a scenario and checks every setting.
@@ -189,9 +189,7 @@ impl<'de> Visitor<'de> for Tree {
         let mut fields = Map::new();
         while let Some(name) = entries.next_key::<String>()? {
             if fields.contains_key(&name) {
-                return Err(A::Error::custom(format_args!(
-                    "field `{name}` is named twice"
-                )));
+                return Err(A::Error::custom(format_args!("duplicate field `{name}`")));
             }
             let value = entries.next_value_seed(Self)?;
             fields.insert(name, value);

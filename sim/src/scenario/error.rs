@@ -8,7 +8,7 @@ use super::format::{MAX_BYTES, OLDEST, VERSION};
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ScenarioError {
     /// It is too long.
-    #[error("the scenario has {bytes} bytes; at most {MAX_BYTES} are read")]
+    #[error("the scenario has {bytes} bytes; the limit is {MAX_BYTES}")]
     TooLarge {
         /// Its length in bytes.
         bytes: usize,
@@ -46,12 +46,12 @@ pub enum ScenarioError {
 fn version(found: u64) -> String {
     if found < u64::from(OLDEST) {
         return format!(
-            "the scenario is of the old version {found}, whose faults and settings meant something \
-             else; write it anew, with version {VERSION}"
+            "{found} is not supported, because its settings had other meanings; rewrite the \
+             scenario for version {VERSION}"
         );
     }
     format!(
-        "the scenario is of version {found}, and this release of Quorate reads none above {VERSION}; \
-         open it with a newer release"
+        "the scenario has version {found}, but this release reads only up to version {VERSION}; open it \
+         with a newer release"
     )
 }

@@ -3,6 +3,7 @@
 //! A scenario is checked once, when it is read. Unknown fields are errors, because a misspelled
 //! setting that is silently ignored makes a run that looks right and is another one.
 
+pub(crate) mod action;
 mod checks;
 mod document;
 mod error;
@@ -22,8 +23,7 @@ use quorate::{Micros, NodeId};
 use quorate_replay::load::LoadSpec;
 use serde::{Deserialize, Serialize};
 
-use crate::action::TimedAction;
-use crate::observer::Setting;
+use crate::scenario::action::TimedAction;
 
 pub use error::ScenarioError;
 use format::VERSION;
@@ -34,62 +34,62 @@ pub use specs::{
 
 pub(crate) use format::MAX_BYTES;
 
-/// A run, written down.
+/// A complete description of a simulated run: the settings, a seed and timed actions.
 ///
-/// Read as JSON, also within something else, it may be of any version from 2 on, and is then one of the
-/// newest that means the same.
+/// Every format version from 2 on is accepted. Reading converts it to the newest version without changing its
+/// meaning.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(remote = "Self", deny_unknown_fields)]
 pub struct Scenario {
-    /// The version of the format.
+    /// The format version.
     #[cfg_attr(feature = "schema", schemars(transform = restrictions::known_versions))]
     pub version: u32,
-    /// Its title.
+    /// The title.
     pub name: String,
-    /// The seed of everything that is random.
+    /// The seed for all randomness.
     pub seed: u64,
-    /// How long it runs, in microseconds of simulated time.
+    /// The length of the run, in microseconds of simulated time.
     pub until: Micros,
-    /// How many nodes vote: the first so many ids. They are never scaled away.
+    /// The number of initial voters. They have IDs from 1 and are never scaled in.
     #[cfg_attr(feature = "schema", schemars(transform = restrictions::within(limits::VOTERS)))]
     pub voters: u32,
-    /// The consensus.
+    /// Raft settings.
     #[serde(default)]
     pub raft: RaftSpec,
-    /// The links between all nodes.
+    /// The initial settings of every link.
     #[serde(default)]
     pub network: NetworkSpec,
-    /// The disks of all nodes.
+    /// The initial settings of every disk.
     #[serde(default)]
     pub disk: DiskSpec,
-    /// The clocks of all nodes.
+    /// Clock settings.
     #[serde(default)]
     pub clocks: ClockSpec,
-    /// Faults that come by themselves.
+    /// Random faults.
     #[serde(default)]
     pub faults: FaultSpec,
-    /// The replicated sets.
+    /// Set replication settings.
     #[serde(default)]
     pub sets: SetSpec,
-    /// What users do.
+    /// Client traffic.
     #[serde(default)]
     pub workload: WorkloadSpec,
-    /// What one node of the service can do.
+    /// Settings of the autoscaled service.
     #[serde(default)]
     pub service: ServiceSpec,
-    /// How much work arrives.
+    /// The service's request rate over time.
     pub load: LoadSpec,
-    /// How the fleet is scaled; its bounds are the smallest and largest fleet.
+    /// The autoscaling policy. Its bounds limit the fleet size.
     #[cfg_attr(feature = "schema", schemars(transform = restrictions::fleet_of_a_scenario))]
     pub autoscale: Policy,
-    /// Faults and operations, in order of time.
+    /// Faults and operations, sorted by time.
     #[serde(default)]
     pub actions: Vec<TimedAction>,
 }
 
 impl Scenario {
-    /// A quiet cluster of voters alone, with the defaults, a constant load and no actions.
+    /// Creates a scenario with a fixed number of voters, default settings, a constant load and no actions.
     pub fn quiet(name: &str, voters: u32) -> Self {
         Self {
             version: VERSION,
@@ -153,20 +153,9 @@ impl Scenario {
         Membership::of_voters(self.voter_ids()).expect("a checked scenario has a possible group")
     }
 
-    /// What the observer has to know before the run begins.
-    pub(crate) fn observer_setting(&self) -> Setting {
-        let patience = Micros(self.raft.election_timeout.0.saturating_mul(40));
-        Setting {
-            group: self.group(),
-            nodes: self.node_ids().collect(),
-            policy: self.autoscale.clone(),
-            patience: self.is_quiet().then_some(patience),
-        }
-    }
-
     /// Whether no timeout passes by itself, unless something is done to the cluster: nothing is lost
     /// or late, and answers come well before anybody loses patience.
-    fn is_quiet(&self) -> bool {
+    pub(crate) fn is_quiet(&self) -> bool {
         let (network, faults) = (&self.network, &self.faults);
         let by_chance = [
             faults.crash_interval,

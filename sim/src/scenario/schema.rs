@@ -53,7 +53,7 @@ fn as_in_a_scenario(kind: &Value, settings: &mut Value) {
         };
         setting.shift_remove("default");
         if let Some(Value::String(text)) = setting.get_mut("description") {
-            *text = format!("{text} A scenario that leaves it out means `{default}`.");
+            *text = format!("{text} In a scenario, the default is `{default}`.");
         }
     }
 }

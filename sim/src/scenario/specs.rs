@@ -31,33 +31,32 @@ macro_rules! settings {
 }
 
 settings! {
-    /// The consensus.
+    /// Raft settings.
     #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
     #[cfg_attr(feature = "schema", schemars(inline))]
     pub struct RaftSpec {
-        /// Election timeouts are drawn from this to twice this, in microseconds.
+        /// The minimum election timeout, in microseconds. The maximum is twice this.
         #[cfg_attr(feature = "schema", schemars(transform = within(limits::SPAN)))]
         pub election_timeout: Micros = Micros::from_millis(300),
-        /// How often a leader shows that it lives, in microseconds.
+        /// The time between heartbeats, in microseconds.
         #[cfg_attr(feature = "schema", schemars(range(min = 1)))]
         pub heartbeat_interval: Micros = Micros::from_millis(50),
-        /// The most entries in one append.
+        /// The maximum number of entries in one append.
         #[cfg_attr(feature = "schema", schemars(transform = within(limits::ENTRIES)))]
         pub max_entries_per_append: u32 = 64,
-        /// The most appends under way to one follower.
+        /// The maximum number of appends in flight to one follower.
         #[cfg_attr(feature = "schema", schemars(range(min = 1)))]
         pub max_inflight_appends: u32 = 16,
-        /// How many nodes may vote once the fleet has grown; the voters at the start, if that is more.
+        /// The maximum number of voters after scaling out. If `voters` is larger, it applies instead.
         #[cfg_attr(feature = "schema", schemars(transform = within(limits::MAX_VOTERS)))]
         pub max_voters: u32 = 7,
-        /// How many nodes beyond the voters get the log.
+        /// The maximum number of learners, which receive the log but do not vote.
         pub max_learners: u32 = 2,
-        /// A node takes a snapshot of its state when its log is so many entries beyond the last; zero
-        /// for never.
+        /// The number of log entries between snapshots. Zero disables snapshots.
         pub snapshot_after: u32 = 1_000,
-        /// How many entries before a snapshot it keeps, for followers that are a little behind.
+        /// The number of entries kept before a snapshot, for lagging followers.
         pub keep_entries: u32 = 200,
-        /// How a leader makes sure that it still leads before it answers a read.
+        /// How the leader confirms its leadership before a read: `quorum` or `lease`.
         pub reads: ReadSpec = ReadSpec::Quorum,
     }
 }
@@ -71,205 +70,200 @@ pub enum ReadSpec {
     /// The leader asks a quorum.
     #[default]
     Quorum,
-    /// The leader trusts its lease, which trusts that clocks drift within
-    /// [`ClockSpec::bound_ppm`].
+    /// The leader relies on its lease, which assumes that clock drift stays within [`ClockSpec::bound_ppm`].
     Lease,
 }
 
 settings! {
-    /// A link, in each direction. An action can change a single one.
+    /// The settings of each direction of a link. Actions can override them for individual links.
     #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
     #[cfg_attr(feature = "schema", schemars(rename = "LinkSettings"))]
     pub struct NetworkSpec {
-        /// The shortest way, in microseconds.
+        /// The minimum latency, in microseconds.
         #[cfg_attr(feature = "schema", schemars(transform = within(limits::SPAN)))]
         pub latency_min: Micros = Micros::from_millis(5),
-        /// The longest way, in microseconds, but for late messages and queues.
+        /// The maximum latency, in microseconds, excluding tail delay and queueing.
         #[cfg_attr(feature = "schema", schemars(transform = within(limits::SPAN)))]
         pub latency_max: Micros = Micros::from_millis(15),
-        /// Messages that are late, in thousandths: the long tail of the latency.
+        /// The share of messages with an extra tail delay, in thousandths.
         #[cfg_attr(feature = "schema", schemars(transform = within(limits::SHARE)))]
         pub tail_permille: u32 = 0,
-        /// How much later they are on average, in microseconds; exponentially distributed.
+        /// The mean tail delay, in microseconds. It is exponentially distributed.
         #[cfg_attr(feature = "schema", schemars(transform = within(limits::SPAN)))]
         pub tail_mean: Micros = Micros::from_millis(100),
-        /// Messages lost, in thousandths.
+        /// The share of messages lost, in thousandths.
         #[cfg_attr(feature = "schema", schemars(transform = within(limits::SHARE)))]
         pub loss_permille: u32 = 0,
-        /// Messages delivered twice, in thousandths.
+        /// The share of messages delivered twice, in thousandths.
         #[cfg_attr(feature = "schema", schemars(transform = within(limits::SHARE)))]
         pub duplicate_permille: u32 = 0,
-        /// Messages that may overtake those before them on their link, in thousandths. A thousand is
-        /// a network without order; zero delivers first in, first out.
+        /// The share of messages that may overtake earlier ones on their link, in thousandths. Zero delivers in
+        /// order.
         #[cfg_attr(feature = "schema", schemars(transform = within(limits::SHARE)))]
         pub overtake_permille: u32 = 1_000,
-        /// How much the link carries; zero for no limit. Messages queue for up to ten seconds; what
-        /// comes on top is lost.
+        /// The bandwidth. Zero means unlimited. Messages that would queue for more than ten seconds are dropped.
         pub bytes_per_second: u64 = 0,
     }
 }
 
 settings! {
-    /// The disks of a node. An action can change those of a single one.
+    /// The settings of a node's disks. Actions can override them for individual nodes.
     #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
     #[cfg_attr(feature = "schema", schemars(rename = "DiskSettings"))]
     pub struct DiskSpec {
-        /// The quickest sync, in microseconds.
+        /// The minimum sync time, in microseconds.
         #[cfg_attr(feature = "schema", schemars(transform = within(limits::SPAN)))]
         pub sync_min: Micros = Micros(500),
-        /// The slowest sync, in microseconds.
+        /// The maximum sync time, in microseconds.
         #[cfg_attr(feature = "schema", schemars(transform = within(limits::SPAN)))]
         pub sync_max: Micros = Micros::from_millis(3),
-        /// Crashes after which a part of what was under way is on disk, in thousandths. After the
-        /// others nothing of it is.
+        /// The share of crashes that leave part of the unsynced writes on disk, in thousandths. Other crashes lose
+        /// them all.
         #[cfg_attr(feature = "schema", schemars(transform = within(limits::SHARE)))]
         pub torn_permille: u32 = 0,
-        /// Syncs that are reported and not done, in thousandths. What they left out is lost by a
-        /// crash, unless a later sync was done. Outside of the fault model.
+        /// The share of syncs that are skipped but report success, in thousandths. A crash before the next real
+        /// sync loses their data. This is outside the fault model.
         #[cfg_attr(feature = "schema", schemars(transform = within(limits::SHARE)))]
         pub lying_permille: u32 = 0,
     }
 }
 
 settings! {
-    /// The clocks of all nodes.
+    /// Clock settings.
     #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
     #[cfg_attr(feature = "schema", schemars(inline))]
     pub struct ClockSpec {
-        /// Each clock begins with a drift between minus and plus this many millionths.
+        /// The maximum random drift of each clock, fast or slow, in parts per million.
         #[cfg_attr(feature = "schema", schemars(transform = within(limits::DRIFT)))]
         pub max_drift_ppm: u32 = 0,
-        /// The drift that leases are prepared for. A clock that drifts more, or jumps, is outside of
-        /// the fault model.
+        /// The drift that leases tolerate, in parts per million. Larger drifts and clock jumps are outside the
+        /// fault model.
         #[cfg_attr(feature = "schema", schemars(transform = within(limits::DRIFT)))]
         pub bound_ppm: u32 = 10_000,
     }
 }
 
 settings! {
-    /// Faults that come by themselves, at random; the means are of exponential distributions.
+    /// Random faults. Intervals and durations are exponentially distributed, and given in microseconds.
     #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
     #[cfg_attr(feature = "schema", schemars(inline))]
     pub struct FaultSpec {
-        /// When they end, in microseconds; zero for never. What is broken by then is repaired.
+        /// When random faults stop and those in progress are repaired, in microseconds. Zero means never.
         pub until: Micros = Micros::ZERO,
-        /// The mean time between two crashes, anywhere; zero for none.
+        /// The mean time between crashes in the cluster. Zero disables them.
         #[cfg_attr(feature = "schema", schemars(transform = never_or(limits::OFTEN)))]
         pub crash_interval: Micros = Micros::ZERO,
-        /// The mean time that a crashed node is down.
+        /// The mean downtime after a crash.
         #[cfg_attr(feature = "schema", schemars(transform = within(limits::SPAN)))]
         pub crash_time: Micros = Micros::from_secs(5),
-        /// The mean time between two pauses of a process, anywhere; zero for none.
+        /// The mean time between process pauses in the cluster. Zero disables them.
         #[cfg_attr(feature = "schema", schemars(transform = never_or(limits::OFTEN)))]
         pub pause_interval: Micros = Micros::ZERO,
-        /// The mean time that a process is paused.
+        /// The mean length of a pause.
         #[cfg_attr(feature = "schema", schemars(transform = within(limits::SPAN)))]
         pub pause_time: Micros = Micros::from_secs(1),
-        /// The mean time between two partitions; zero for none. A partition splits the fleet in two,
-        /// one way or both, with or without a bridge.
+        /// The mean time between partitions, which split the fleet in two. Zero disables them.
         #[cfg_attr(feature = "schema", schemars(transform = never_or(limits::OFTEN)))]
         pub partition_interval: Micros = Micros::ZERO,
-        /// The mean time that a partition lasts.
+        /// The mean length of a partition.
         #[cfg_attr(feature = "schema", schemars(transform = within(limits::SPAN)))]
         pub partition_time: Micros = Micros::from_secs(5),
-        /// The mean time between two changes of some clock's drift, within
-        /// [`ClockSpec::max_drift_ppm`]; zero for none.
+        /// The mean time between changes to a random clock's drift, within [`ClockSpec::max_drift_ppm`]. Zero
+        /// disables them.
         #[cfg_attr(feature = "schema", schemars(transform = never_or(limits::OFTEN)))]
         pub drift_interval: Micros = Micros::ZERO,
-        /// The mean time between two jumps of some clock; zero for none.
+        /// The mean time between clock jumps in the cluster. Zero disables them.
         #[cfg_attr(feature = "schema", schemars(transform = never_or(limits::OFTEN)))]
         pub jump_interval: Micros = Micros::ZERO,
-        /// The longest jump, either way.
+        /// The largest jump, forward or back.
         #[cfg_attr(feature = "schema", schemars(transform = within(limits::SPAN)))]
         pub jump_max: Micros = Micros::from_secs(1),
     }
 }
 
 settings! {
-    /// The replicated sets.
+    /// Set replication settings.
     #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
     #[cfg_attr(feature = "schema", schemars(inline))]
     pub struct SetSpec {
-        /// How often a replica tells others what it has, in microseconds.
+        /// The time between a replica's sync rounds, in microseconds.
         #[cfg_attr(feature = "schema", schemars(range(min = limits::OFTEN.0)))]
         pub sync_interval: Micros = Micros::from_millis(500),
-        /// How many others it tells.
+        /// The number of peers contacted in each round.
         pub fanout: u32 = 2,
-        /// About how many events one message carries at most; what is more follows in the next.
+        /// The approximate maximum number of events in one message. The rest follow in later messages.
         #[cfg_attr(feature = "schema", schemars(range(min = 1)))]
         pub batch_events: u32 = 4_096,
-        /// A replica that is silent for so long is fenced, in microseconds; zero for never.
+        /// How long a replica may be silent before it is fenced, in microseconds. Zero disables fencing.
         #[cfg_attr(feature = "schema", schemars(transform = never_or(Micros(4 * limits::OFTEN.0))))]
         pub fence_after: Micros = Micros::from_secs(60),
-        /// What is pruned, and when.
+        /// Tombstone pruning settings.
         pub prune: PruneSpec = PruneSpec::default(),
     }
 }
 
 settings! {
-    /// What is pruned, and when.
+    /// Tombstone pruning settings.
     #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
     #[cfg_attr(feature = "schema", schemars(inline))]
     pub struct PruneSpec {
-        /// How often a replica prunes by itself, in microseconds; zero for never.
+        /// The time between periodic prunings, in microseconds. Zero disables them.
         pub interval: Micros = Micros::from_secs(60),
-        /// The age from which an explicit pruning takes a removal, in microseconds.
+        /// The age at which explicit pruning drops a tombstone, in microseconds.
         pub stability_threshold: Micros = PruneOptions::default().stability_threshold,
-        /// The age from which the automatic pruning takes one, in microseconds.
+        /// The age at which automatic pruning drops a tombstone, in microseconds.
         pub retention: Micros = PruneOptions::default().retention,
-        /// The most removals that are remembered.
+        /// The maximum number of tombstones kept.
         pub max_tombstones: u32 = 10_000,
     }
 }
 
 settings! {
-    /// What users do.
+    /// Client traffic.
     #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
     #[cfg_attr(feature = "schema", schemars(inline))]
     pub struct WorkloadSpec {
-        /// How many clients the key-value store has; each does one thing at a time.
+        /// The number of key-value clients. Each runs one operation at a time.
         #[cfg_attr(feature = "schema", schemars(transform = within(limits::CLIENTS)))]
         pub clients: u32 = 3,
-        /// What they do together, in thousandths per second.
+        /// The combined rate of key-value operations. 1000 means one per second.
         pub client_operations_per_second_milli: u32 = 2_000,
-        /// How many keys they use.
+        /// The number of distinct keys.
         #[cfg_attr(feature = "schema", schemars(transform = within(limits::KEYS)))]
         pub keys: u32 = 16,
-        /// How many of their operations are reads, in thousandths.
+        /// The share of operations that are reads, in thousandths.
         #[cfg_attr(feature = "schema", schemars(transform = within(limits::SHARE)))]
         pub reads_permille: u32 = 400,
-        /// How many are writes that expect a certain value, in thousandths.
+        /// The share of operations that are compare-and-set, in thousandths.
         #[cfg_attr(feature = "schema", schemars(transform = within(limits::SHARE)))]
         pub swaps_permille: u32 = 100,
-        /// How long a client waits for an answer before it asks another node, in microseconds.
+        /// How long a client waits before it tries another node, in microseconds.
         #[cfg_attr(feature = "schema", schemars(transform = within(limits::PATIENCE)))]
         pub request_timeout: Micros = Micros::from_secs(1),
-        /// Operations on the sets, in thousandths per second.
+        /// The rate of set operations. 1000 means one per second.
         pub set_operations_per_second_milli: u32 = 1_000,
-        /// How many different elements are added and removed.
+        /// The number of distinct set elements.
         #[cfg_attr(feature = "schema", schemars(transform = within(limits::ELEMENTS)))]
         pub elements: u32 = 12,
-        /// How many of the operations on the sets write to a register instead, in thousandths: the last
-        /// writer wins.
+        /// The share of set operations that write a last-writer-wins register instead, in thousandths.
         #[cfg_attr(feature = "schema", schemars(transform = within(limits::SHARE)))]
         pub registers_permille: u32 = 0,
-        /// When users fall silent, in microseconds; zero for never. What they have begun by then they
-        /// finish.
+        /// When new operations stop, in microseconds. Those in progress still finish. Zero means never.
         pub until: Micros = Micros::ZERO,
     }
 }
 
 settings! {
-    /// What one node of the service can do.
+    /// Settings of the autoscaled service.
     #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
     #[cfg_attr(feature = "schema", schemars(inline))]
     pub struct ServiceSpec {
-        /// Requests per second of one node.
+        /// The requests per second that one node can serve.
         #[cfg_attr(feature = "schema", schemars(range(min = 1)))]
         pub capacity_per_node: u32 = 100,
-        /// How long an ordered node boots, in microseconds.
+        /// The boot time of a new node, in microseconds.
         pub startup: Micros = Micros::from_secs(20),
-        /// How often a node reports its metrics, in microseconds.
+        /// The time between a node's metric reports, in microseconds.
         #[cfg_attr(feature = "schema", schemars(range(min = limits::OFTEN.0)))]
         pub report_interval: Micros = Micros::from_secs(5),
     }

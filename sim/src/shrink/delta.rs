@@ -1,7 +1,7 @@
 //! Delta debugging: ever smaller blocks of a list are left out.
 
-use crate::action::TimedAction;
 use crate::scenario::Scenario;
+use crate::scenario::action::TimedAction;
 
 use super::trial::Trial;
 

@@ -5,9 +5,9 @@ use quorate_replay::load::LoadSpec;
 
 use super::delta::{fewer_actions, without};
 use super::trial::{Control, NotFailing, Trial};
-use crate::action::Action;
 use crate::fuzz::Violation;
 use crate::mutant::Mutant;
+use crate::scenario::action::Action;
 use crate::scenario::{Scenario, threshold_policy};
 
 /// A budget with which a typical failure is small within a minute.

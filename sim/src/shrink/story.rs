@@ -8,9 +8,10 @@ use quorate::{Micros, NodeId};
 
 use crate::fuzz::{Violation, run_with};
 use crate::mutant::Mutant;
-use crate::notice::{Notice, NoticeKind};
+use crate::notice::{Notice, NoticeKind, Recording};
+use crate::observer::Invariant;
 use crate::scenario::{Scenario, ScenarioError};
-use crate::world::{Recording, World};
+use crate::world::World;
 
 /// One line of a story.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -41,7 +42,7 @@ pub fn story(
             }
         }
         if stepped.is_err() {
-            let text = "the kernel finds itself in an impossible state".into();
+            let text = "the kernel panics".into();
             let at = world.now();
             chapters.push((Weight::Cause, Chapter { at, text }));
             break;
@@ -67,8 +68,12 @@ fn broke_in_the_end(violation: &Violation) -> Chapter {
     } = violation;
     Chapter {
         at: violation.at,
-        text: format!("{invariant} breaks: {witness}"),
+        text: violated(invariant, witness),
     }
+}
+
+fn violated(name: &str, witness: &str) -> String {
+    format!("{} is violated: {witness}", Invariant::title_of(name))
 }
 
 /// How much a line matters.
@@ -84,7 +89,7 @@ fn told(notice: &Notice) -> Option<(Weight, String)> {
     Some(match &notice.kind {
         NoticeKind::Acted { action } => (Weight::Cause, action.to_string()),
         NoticeKind::Violated { invariant, witness } => {
-            (Weight::Cause, format!("{invariant} breaks: {witness}"))
+            (Weight::Cause, violated(invariant, witness))
         }
         NoticeKind::Role {
             to: Role::Leader,
@@ -95,20 +100,17 @@ fn told(notice: &Notice) -> Option<(Weight, String)> {
             from: Role::Leader,
             term,
             ..
-        } => (
-            Weight::Election,
-            format!("{who} leads no more, in term {term}"),
-        ),
+        } => (Weight::Election, format!("{who} steps down in term {term}")),
         NoticeKind::Committed { index, command, .. } => (
             Weight::Use,
             format!("{who} commits index {index}: {command}"),
         ),
         NoticeKind::SetChanged { text } => (Weight::Use, format!("{text} at {who}")),
         NoticeKind::Pruned { records, .. } => {
-            (Weight::Use, format!("{who} forgets {records} removals"))
+            (Weight::Use, format!("{who} prunes {records} tombstones"))
         }
         NoticeKind::Ready => (Weight::Election, format!("{who} is ready")),
-        NoticeKind::Draining => (Weight::Election, format!("{who} drains")),
+        NoticeKind::Draining => (Weight::Election, format!("{who} starts draining")),
         NoticeKind::Stopped => (Weight::Election, format!("{who} is switched off")),
         _ => return None,
     })

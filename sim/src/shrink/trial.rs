@@ -18,7 +18,7 @@ pub enum NotFailing {
     #[error(transparent)]
     Scenario(ScenarioError),
     /// It runs, and nothing breaks.
-    #[error("nothing breaks in this scenario, so nothing can be shrunk")]
+    #[error("the scenario violates no invariant, so there is nothing to shrink")]
     Clean,
 }
 

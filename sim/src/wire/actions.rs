@@ -1,6 +1,6 @@
 //! What can be done to a cluster, as bytes.
 
-use crate::action::{Action, DiskChange, LinkChange};
+use crate::scenario::action::{Action, DiskChange, LinkChange};
 use crate::{wire_enum, wire_struct};
 
 wire_enum!(Action {

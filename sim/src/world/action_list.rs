@@ -2,7 +2,7 @@
 
 use quorate::Micros;
 
-use crate::action::{Action, TimedAction};
+use crate::scenario::action::{Action, TimedAction};
 
 /// Actions in order of time, and how many of them are done.
 #[derive(Clone, Debug)]

@@ -7,9 +7,9 @@
 use quorate::{Micros, NodeId};
 
 use super::clients::Clients;
-use super::environment::Environment;
 use super::nodes::Nodes;
 use super::outage::{Outage, OutageCause};
+use crate::environment::Environment;
 use crate::scenario::NetworkSpec;
 
 /// When the group last got on, and what was seen since.

@@ -7,15 +7,15 @@ use quorate::crdt::Mutation;
 use quorate::{Micros, NodeId, Random};
 use quorate_lincheck::History;
 
-use super::environment::Environment;
 use super::nodes::Nodes;
-use super::values::{self, element_name};
 use crate::clients::{Answer, Client, OPERATOR, Operations, Performed, history};
+use crate::environment::Environment;
 use crate::machine::{Operation, Reply};
 use crate::network::Parcel;
 use crate::notice::NoticeKind;
 use crate::observer::{Answer as Told, OperationId};
 use crate::queue::{Attempt, Event};
+use crate::values::{self, element_name};
 
 /// All clients, and what they have done.
 #[derive(Clone, Debug)]

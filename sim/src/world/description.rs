@@ -35,27 +35,27 @@ impl World {
                 None => "a message".into(),
             },
             Event::Node { node, what, .. } => match what {
-                NodeEvent::RaftTimer => format!("{node}: timer of the consensus"),
-                NodeEvent::ReplicaTimer => format!("{node}: timer of the sets"),
+                NodeEvent::RaftTimer => format!("{node}: Raft timer fires"),
+                NodeEvent::ReplicaTimer => format!("{node}: set timer fires"),
                 NodeEvent::RaftSynced => format!("{node}: log is on disk"),
                 NodeEvent::ReplicaSynced => format!("{node}: sets are on disk"),
                 NodeEvent::SnapshotDeadline { to } => {
-                    format!("{node}: a snapshot for n{to} has had its time")
+                    format!("{node}: snapshot transfer to n{to} times out")
                 }
-                NodeEvent::Wake => format!("{node} goes on"),
+                NodeEvent::Wake => format!("{node} handles queued input"),
                 NodeEvent::Boot => format!("{node} has booted"),
-                NodeEvent::Restart => format!("{node} comes back by itself"),
-                NodeEvent::Resume => format!("{node} goes on by itself"),
+                NodeEvent::Restart => format!("{node} restarts after a random crash"),
+                NodeEvent::Resume => format!("{node} resumes after a random pause"),
             },
             Event::RandomFault(fault) => format!("random fault: {fault:?}").to_lowercase(),
-            Event::Reunite { .. } => "a partition ends by itself".into(),
-            Event::Serve => "a second of work".into(),
-            Event::Report => "nodes report".into(),
-            Event::Evaluate => "leaders look at the fleet".into(),
+            Event::Reunite { .. } => "a random partition ends".into(),
+            Event::Serve => "nodes serve one second of load".into(),
+            Event::Report => "nodes report metrics".into(),
+            Event::Evaluate => "leaders evaluate scaling".into(),
             Event::Prune => "replicas prune".into(),
-            Event::ClientOperation => "a client wants something".into(),
+            Event::ClientOperation => "a client starts an operation".into(),
             Event::ClientTimer(attempt) => {
-                format!("client {} has waited long enough", attempt.client)
+                format!("client {} times out", attempt.client)
             }
             Event::SetOperation => "a user changes a set".into(),
             Event::Action => "an action".into(),

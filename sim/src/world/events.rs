@@ -9,16 +9,16 @@ use std::sync::Arc;
 
 use quorate::{Micros, NodeId, crdt, raft};
 
-use super::environment::SERVE_INTERVAL;
-use super::faults::ActionError;
 use super::{World, reach};
-use crate::action::Action;
+use crate::action_error::ActionError;
+use crate::environment::SERVE_INTERVAL;
 use crate::network::Parcel;
 use crate::node::Node;
 use crate::notice::NoticeKind;
 use crate::orders::Stage;
 use crate::pause::Waiting;
 use crate::queue::{Event, NodeEvent, RandomFault};
+use crate::scenario::action::Action;
 
 impl World {
     /// Starts the voters, and all that happens again and again.
@@ -133,6 +133,7 @@ impl World {
         self.progress.check(&mut self.env, &self.nodes, orders);
         self.run_leaders();
         self.platform.serve(&self.env, &mut self.nodes);
+        self.show_to_watcher();
     }
 
     /// Every node reports to all nodes that may lead.
@@ -209,7 +210,9 @@ impl World {
 
     /// A worker's boot is over.
     pub(super) fn boot(&mut self, id: NodeId) {
-        self.platform.orders.node_done(id, &Stage::Booting);
+        self.platform
+            .orders
+            .node_done(self.env.now, id, &Stage::Booting);
         let kind = match self.start_process(id) {
             Ok(()) => NoticeKind::Ready,
             Err(error) => {

@@ -10,6 +10,7 @@
 //! applied: a deposed leader's decision is never committed, or is void because its term is over, and
 //! a new leader's autoscaler goes on from what the last committed decision left.
 
+use quorate::autoscale::Action;
 use quorate::autoscale::controller::{
     Effect, Effects, Event as ControllerEvent, Failure, Input, OrderId,
 };
@@ -18,12 +19,13 @@ use quorate::raft::{self, MemberChange, MembershipChange};
 use quorate::{Micros, NodeId};
 
 use super::World;
-use super::environment::SERVE_INTERVAL;
 use super::platform::name;
+use crate::environment::SERVE_INTERVAL;
 use crate::machine::{Command, Scaling};
 use crate::network::Parcel;
 use crate::queue::Event;
 use crate::situation::Situation;
+use crate::snapshot::DecisionView;
 
 impl World {
     /// Leaders look after the others.
@@ -79,6 +81,7 @@ impl World {
     /// Takes a step of a leader's autoscaler, and proposes what follows.
     fn step_controller(&mut self, id: NodeId, input: Input) {
         let node = &mut self.nodes[id];
+        let open = node.open_order();
         let Some(effects) = node.step_controller(&mut self.env, input) else {
             return;
         };
@@ -86,10 +89,17 @@ impl World {
             .scaling(self.env.now, &effects)
             .and_then(|scaling| self.propose_scaling(id, scaling));
         self.observe_orders(id, &effects);
-        for event in effects.events {
+        for event in &effects.events {
             if let ControllerEvent::Evaluated { decision } = event {
-                let by = (id, self.nodes[id].last.term);
-                self.platform.decided(&mut self.env, by, index, decision);
+                let view = DecisionView {
+                    at: self.env.now,
+                    by: id,
+                    term: self.nodes[id].last.term,
+                    index,
+                    decision: decision.clone(),
+                };
+                self.platform
+                    .decided(&mut self.env, view, &effects.events, open);
             }
         }
     }
@@ -109,12 +119,24 @@ impl World {
             match event {
                 ControllerEvent::ScaleOutCompleted { order, .. }
                 | ControllerEvent::ScaleInCompleted { order, .. } => scaling.closed(name(*order)),
-                ControllerEvent::ScaleOutFailed { order, failure, .. }
-                | ControllerEvent::ScaleInFailed { order, failure, .. } => {
+                ControllerEvent::ScaleOutFailed {
+                    order,
+                    from,
+                    to,
+                    failure,
+                    retry_at,
+                }
+                | ControllerEvent::ScaleInFailed {
+                    order,
+                    from,
+                    to,
+                    failure,
+                    retry_at,
+                } => {
                     scaling.closed(name(*order));
-                    self.platform
-                        .orders
-                        .given_up(self.env.now, *order, failure.to_string());
+                    let (orders, action) = (&mut self.platform.orders, Action::between(*from, *to));
+                    orders.given_up(self.env.now, *order, failure.to_string());
+                    orders.decisions.back_off(action, *retry_at);
                     if matches!(failure, Failure::Fenced { .. }) {
                         self.env
                             .situations

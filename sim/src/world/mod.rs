@@ -15,7 +15,6 @@ mod activity;
 mod agreement;
 mod clients;
 mod description;
-mod environment;
 mod events;
 mod faults;
 mod leaders;
@@ -27,7 +26,6 @@ mod random_faults;
 mod reach;
 mod record;
 mod steps;
-pub(crate) mod values;
 
 use std::sync::Arc;
 
@@ -36,20 +34,20 @@ use quorate_lincheck::History;
 use quorate_replay::load::{LoadCurve, Trace};
 
 pub use agreement::Agreement;
-pub(crate) use environment::Environment;
-pub use faults::ActionError;
 pub use outage::{Outage, OutageCause};
 pub use platform::Scalings;
-pub use record::Recording;
 
-use crate::action::{Action, TimedAction};
+use crate::action_error::ActionError;
 use crate::clients::Operations;
 use crate::clock::Clock;
 use crate::digest::Digest;
+use crate::environment::Environment;
 use crate::mutant::Mutant;
 use crate::node::Node;
+use crate::notice::Recording;
 use crate::orders::Orders;
 use crate::queue::Event;
+use crate::scenario::action::{Action, TimedAction};
 use crate::scenario::{Scenario, ScenarioError};
 use crate::situation::Situations;
 use action_list::ActionList;
@@ -139,6 +137,7 @@ impl World {
         FLAT + self.running() * OBSERVED
             + nodes
             + self.env.network.footprint()
+            + self.env.watcher.as_ref().map_or(0, |it| it.footprint())
             + self.env.queue.len() * size_of::<(Micros, u64, Event)>()
     }
 

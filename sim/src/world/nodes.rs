@@ -4,7 +4,7 @@ use std::ops::{Index, IndexMut};
 
 use quorate::NodeId;
 
-use crate::node::Node;
+use crate::node::{Node, Process};
 
 /// All nodes there can be, in order of their ids.
 #[derive(Clone, Debug)]
@@ -19,6 +19,12 @@ impl Nodes {
     /// The nodes, to be changed.
     pub(crate) fn iter_mut(&mut self) -> impl Iterator<Item = &mut Node> {
         self.0.iter_mut()
+    }
+
+    /// How many nodes have been ordered and not switched off.
+    pub(crate) fn fleet_size(&self) -> usize {
+        let present = self.iter().filter(|node| node.process != Process::Absent);
+        present.count()
     }
 
     /// The node that leads the highest term.

@@ -122,11 +122,11 @@ impl fmt::Display for Outage {
             (false, 0) => write!(f, "there was no leader for {lasted}")?,
             (false, _) => write!(
                 f,
-                "there was no leader and nothing was committed for {lasted}, though clients asked"
+                "there was no leader and nothing was committed for {lasted}, while clients waited"
             )?,
             (true, _) => write!(
                 f,
-                "nothing was committed for {lasted}, though clients asked and there was a leader"
+                "there was a leader, but nothing was committed for {lasted}, while clients waited"
             )?,
         }
         match &self.cause {
@@ -141,8 +141,7 @@ impl fmt::Display for OutageCause {
         match self {
             Self::ShortRun { election_timeout } => write!(
                 f,
-                "the run is short, and the first election begins after `election_timeout`, {}, or up to \
-                 twice that",
+                "the run is too short: the first election starts after 1 to 2 times `election_timeout` ({})",
                 Span(*election_timeout)
             ),
             Self::NoMajority {
@@ -151,17 +150,14 @@ impl fmt::Display for OutageCause {
                 together_s,
             } => {
                 let majority = voters / 2 + 1;
-                write!(
-                    f,
-                    "it takes {majority} of the {voters} voters, and so many "
-                )?;
+                write!(f, "a quorum ({majority} of {voters} voters) was ")?;
                 match together_s {
-                    0 => f.write_str("never ran and reached each other")?,
-                    seconds => write!(f, "ran and reached each other only for {seconds} s")?,
+                    0 => f.write_str("never running and connected")?,
+                    seconds => write!(f, "running and connected for only {seconds} s")?,
                 }
                 if !down.is_empty() {
                     let down: Vec<String> = down.iter().map(ToString::to_string).collect();
-                    write!(f, "; down in the end: {}", down.join(", "))?;
+                    write!(f, "; down at the end: {}", down.join(", "))?;
                 }
                 Ok(())
             }
@@ -178,11 +174,11 @@ impl fmt::Display for OutageCause {
                 bytes_per_second,
             } => write!(
                 f,
-                "messages wait for {}, since a link carries {bytes_per_second} bytes per second",
+                "messages queue for {}, because a link carries {bytes_per_second} bytes per second",
                 Span(*waiting)
             ),
             Self::BusyDisks { waiting } => {
-                write!(f, "writes wait for {} until a disk is free", Span(*waiting))
+                write!(f, "writes queue for {} on a busy disk", Span(*waiting))
             }
         }
     }
@@ -202,10 +198,7 @@ fn fmt_slow(
     }
     if is_slow || !is_far {
         let sync = Range(sync);
-        write!(
-            f,
-            "a sync of the disk takes {sync} (an election waits for two), "
-        )?;
+        write!(f, "a disk sync takes {sync} (an election needs two), ")?;
     }
     write!(f, "and `election_timeout` is {}", Span(election_timeout))
 }

@@ -4,13 +4,12 @@
 
 use std::collections::VecDeque;
 
-use quorate::autoscale::Decision;
-use quorate::autoscale::controller::{Effect, OrderId};
+use quorate::autoscale::controller::{Effect, Event, OrderId};
 use quorate::{Micros, NodeId};
 use quorate_replay::load::LoadCurve;
 
-use super::environment::Environment;
 use super::nodes::Nodes;
+use crate::environment::Environment;
 use crate::machine::Sizing;
 use crate::node::{DECISIONS, Process};
 use crate::notice::NoticeKind;
@@ -77,33 +76,32 @@ impl Platform {
         self.points.push_back(measure(env.now, rate_milli, nodes));
     }
 
-    /// Keeps what a leader has decided, and tells it if the size is to change. `index` is where its order
-    /// stands in the log, if it gave one.
+    /// Records a leader's decision, and reports it if the size is to change. `events` are those of the controller's
+    /// step, and `open` is the order that was open before that step.
     pub(super) fn decided(
         &mut self,
         env: &mut Environment,
-        (by, term): (NodeId, u64),
-        index: Option<u64>,
-        decision: Decision,
+        view: DecisionView,
+        events: &[Event],
+        open: Option<OrderId>,
     ) {
+        let decision = &view.decision;
         if decision.current != decision.target {
+            let outcome = self.orders.decisions.decided(view.clone(), events, open);
             let kind = NoticeKind::Decided {
                 current: decision.current,
                 target: decision.target,
-                reason: decision.to_string(),
+                reason: match outcome.failure() {
+                    Some(reason) => format!("Not carried out: {reason}. {decision}"),
+                    None => decision.to_string(),
+                },
             };
-            env.notice(Some(by), kind);
+            env.notice(Some(view.by), kind);
         }
         if self.decisions.len() == DECISIONS {
             self.decisions.pop_front();
         }
-        self.decisions.push_back(DecisionView {
-            at: env.now,
-            by,
-            term,
-            index,
-            decision,
-        });
+        self.decisions.push_back(view);
     }
 
     /// A node applies orders that stand at an index of the log, written in a term: workers are booted, if it
@@ -124,14 +122,16 @@ impl Platform {
             let (scaling, ledger) = (&mut observer.scaling, &mut observer.ledger);
             scaling.executed(ledger, by, name(*order), term, (*from, *to));
         }
+        for text in self.orders.decisions.drop_before(env.now, term) {
+            env.notice(None, NoticeKind::Impossible { text });
+        }
         for effect in effects {
             self.track(env, effect, sizes, boot);
         }
         for &worker in boot {
             self.boot(env, nodes, worker);
         }
-        let there = nodes.iter().filter(|node| node.process != Process::Absent);
-        let there = u32::try_from(there.count()).expect("at most 100 nodes");
+        let there = u32::try_from(nodes.fleet_size()).expect("at most 100 nodes");
         let (scaling, ledger) = env.scaling();
         scaling.sized(ledger, there);
     }
@@ -162,14 +162,16 @@ impl Platform {
             } if boot.len() == (to - from) as usize => {
                 orders.advance(now, *order, Stage::Booting, boot.to_vec());
             }
-            Effect::ScaleTo { from, to, .. } => {
-                let order = format!("scale from {from} to {to} nodes");
+            Effect::ScaleTo {
+                order, from, to, ..
+            } => {
+                let text = format!("scale from {from} to {to} nodes");
                 let reason = format!(
                     "only {} of the {} machines it needs were free",
                     boot.len(),
                     to - from
                 );
-                report(env, orders.abandon(now, order, reason));
+                report(env, orders.abandon(now, *order, text, reason));
             }
         }
     }
@@ -199,7 +201,7 @@ impl Platform {
         }
         self.last_order = index;
         self.scalings.stopped += 1;
-        self.orders.node_done(worker, &Stage::Leaving);
+        self.orders.node_done(env.now, worker, &Stage::Leaving);
         let others = nodes[by].machine.table().active();
         let others: Vec<NodeId> = others.map(|replica| replica.node).collect();
         let (sets, ledger) = env.sets();

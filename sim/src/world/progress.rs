@@ -9,9 +9,9 @@ use quorate::raft::{Raft, Standing};
 use quorate::{Micros, NodeId};
 use quorate_testkit::Finding;
 
-use super::environment::Environment;
 use super::nodes::Nodes;
 use super::reach;
+use crate::environment::Environment;
 use crate::machine::WorkerState;
 use crate::node::Node;
 use crate::observer::{CATCH_UP_LIMIT, Deadlines, LogPosition};

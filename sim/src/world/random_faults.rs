@@ -6,11 +6,11 @@
 
 use quorate::{Micros, NodeId, Random};
 
-use super::environment::Environment;
 use super::nodes::Nodes;
-use crate::action::Action;
 use crate::delay::exponential;
+use crate::environment::Environment;
 use crate::queue::{Event, NodeEvent, RandomFault};
+use crate::scenario::action::Action;
 use crate::scenario::{FaultSpec, Scenario};
 
 /// Draws faults, and when they come and end.

@@ -5,14 +5,14 @@
 use quorate::{Micros, NodeId};
 
 use super::action_list::ActionList;
-use super::environment::{Environment, SERVE_INTERVAL};
 use super::nodes::Nodes;
-use crate::action::{Action, DiskChange};
 use crate::clients::is_client;
+use crate::environment::{Environment, SERVE_INTERVAL};
 use crate::node::Node;
 use crate::observer::{Disturbance, Reach};
 use crate::queue::RandomFault;
 use crate::scenario::Scenario;
+use crate::scenario::action::{Action, DiskChange};
 use crate::snapshot::{LinkState, LinkView};
 
 /// So many millionths of drift change nothing about elections.

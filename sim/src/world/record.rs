@@ -6,23 +6,20 @@
 
 use super::World;
 use crate::fault_model::{Breach, Verdict};
-use crate::notice::Notice;
+use crate::notice::{Notice, Recording};
 use crate::observer::Invariant;
+use crate::sets::SetActivity;
 use crate::snapshot::InvariantView;
-
-/// Whether notices are kept.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Recording {
-    /// Only violations are.
-    Off,
-    /// Everything is.
-    On,
-}
 
 impl World {
     /// Takes what happened since the last call.
     pub fn take_notices(&mut self) -> Vec<Notice> {
         std::mem::take(&mut self.env.notices)
+    }
+
+    /// The latest edits, merges and prunes of the set. `None` if the world was created with [`Recording::Off`].
+    pub fn set_activity(&self) -> Option<&SetActivity> {
+        self.env.set_activity.as_ref()
     }
 
     /// What happened since it was last [forgotten](Self::forget_notices).

@@ -12,7 +12,6 @@ use quorate::raft::{Body, Input, Message, SnapshotOutcome};
 use quorate::{Micros, NodeId};
 
 use super::World;
-use crate::action::Action;
 use crate::clients::is_client;
 use crate::disk::{VoterSynced, VoterWrite};
 use crate::machine::{Applied, Command};
@@ -21,6 +20,7 @@ use crate::network::Parcel;
 use crate::notice::NoticeKind;
 use crate::pause::Waiting;
 use crate::queue::NodeEvent;
+use crate::scenario::action::Action;
 use crate::situation::Situation;
 
 impl World {

@@ -3,6 +3,7 @@
 use std::ops::ControlFlow;
 
 use quorate_sim::fuzz::{Violation, run_with, swarm};
+use quorate_sim::observer::Invariant;
 use quorate_sim::shrink::{shrink, story};
 use quorate_sim::{Mutant, NoticeKind, Recording, Scenario, World};
 
@@ -39,7 +40,8 @@ fn a_commit_without_a_quorum_is_found_and_made_small() {
     assert_eq!(again.violation, Some(small.violation.clone()));
     let told = story(&small.scenario, mutant, 24).unwrap();
     let end = &told.last().unwrap().text;
-    assert!(end.starts_with(&small.violation.invariant), "{end}");
+    let title = Invariant::title_of(&small.violation.invariant);
+    assert!(end.starts_with(title), "{end}");
 
     let same = shrink(&scenario, mutant, 1_500, &mut |_, _| {
         ControlFlow::Continue(())
@@ -76,7 +78,7 @@ fn a_disk_that_nobody_can_start_from_is_seen_and_its_node_stays_down() {
     while world.step() && !world.is_violated() {}
     let last = world.take_notices();
     let is_told = |kind: &NoticeKind| match kind {
-        NoticeKind::Impossible { text } => text.contains("cannot start from what is on its disk"),
+        NoticeKind::Impossible { text } => text.contains("cannot start from its disk"),
         _ => false,
     };
     assert!(last.iter().any(|notice| is_told(&notice.kind)));
@@ -97,7 +99,7 @@ fn what_breaks_only_in_the_end_is_told_in_the_end() {
     let end = &told.last().unwrap().text;
     assert_eq!(
         end,
-        &format!("{} breaks: {}", violation.invariant, violation.witness)
+        &format!("{} is violated: {}", violation.invariant, violation.witness)
     );
 }
 

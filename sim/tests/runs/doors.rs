@@ -34,14 +34,11 @@ fn settings_that_make_no_sense_are_named() {
     );
     assert_eq!(
         refused(|s| s["version"] = 7.into()),
-        "version: the scenario is of version 7, and this release of Quorate reads none above 2; \
+        "version: the scenario has version 7, but this release reads only up to version 2; \
          open it with a newer release"
     );
     let old = refused(|s| s["version"] = 1.into());
-    assert!(
-        old.starts_with("version: the scenario is of the old version 1"),
-        "{old}"
-    );
+    assert!(old.starts_with("version: 1 is not supported"), "{old}");
     let heartbeat = refused(|s| s["raft"]["heartbeat_interval"] = 0.into());
     assert_eq!(
         heartbeat,
@@ -70,7 +67,10 @@ fn impossible_actions_are_refused_with_their_place() {
         "actions[0].node: there is no n40: nodes are n1 to n9"
     );
     let link = action(serde_json::json!({"at": 5, "do": "cut", "a": 1, "b": 1}));
-    assert_eq!(link, "actions[0].b: a link needs two ends, and both are n1");
+    assert_eq!(
+        link,
+        "actions[0].b: a link needs two different ends, but both are n1"
+    );
     let group = action(serde_json::json!({"at": 5, "do": "partition", "groups": [[1, 2], [2, 0]]}));
     assert_eq!(
         group,
@@ -81,7 +81,10 @@ fn impossible_actions_are_refused_with_their_place() {
             {"at": 5, "do": "heal"}, {"at": 4, "do": "heal"}
         ]);
     });
-    assert_eq!(late, "actions[1]: is at 0.000 s, before the one above it");
+    assert_eq!(
+        late,
+        "actions[1]: is at 0.000 s, before the previous action; sort the actions by time"
+    );
 }
 
 #[test]
@@ -123,7 +126,7 @@ fn an_action_that_cannot_be_done_changes_nothing() {
     };
     let refusals = [
         (Action::Restart { node: NodeId(1) }, "n1 has not crashed"),
-        (Action::Crash { node: NodeId(7) }, "n7 does not run"),
+        (Action::Crash { node: NodeId(7) }, "n7 is not running"),
         (
             Action::Crash { node: NodeId(77) },
             "there is no n77: nodes are n1 to n9",
@@ -133,10 +136,10 @@ fn an_action_that_cannot_be_done_changes_nothing() {
                 node: NodeId(1),
                 element: "gold".into(),
             },
-            "the set at n1 does not have it",
+            "the set at n1 does not contain the element",
         ),
-        (add(String::new()), "an element has 1 to 64 bytes"),
-        (add("x".repeat(65)), "an element has 1 to 64 bytes"),
+        (add(String::new()), "an element must have 1 to 64 bytes"),
+        (add("x".repeat(65)), "an element must have 1 to 64 bytes"),
     ];
     for (action, expected) in refusals {
         assert_eq!(lab.act(action).unwrap_err().to_string(), expected);

@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 
 use quorate::{Micros, NodeId};
+use quorate_sim::linearizability::{Call, Value};
 use quorate_sim::{
     Action, Focus, Lab, Operation, Recording, Reply, Scenario, Snapshot, TimedAction, World,
     presets,
@@ -105,8 +106,19 @@ fn clients_read_what_was_written() {
         }
     }
     assert!(written.len() > 50 && reads.len() > 50);
-    // The last writes may still be under way when they are read.
-    let unknown = reads.iter().filter(|read| !written.contains(read));
-    let unknown = unknown.count();
-    assert!(unknown <= 8, "{unknown} values were read that nobody wrote");
+    // A write that timed out or is still in flight may have taken effect.
+    for operation in world.client_history().operations() {
+        if let Call::Write(Some(Value::Integer(value)))
+        | Call::CompareAndSet {
+            new: Some(Value::Integer(value)),
+            ..
+        } = operation.call
+            && operation.answer().is_none()
+        {
+            let key = operation.key.strip_prefix('k').unwrap().parse().unwrap();
+            written.insert((key, value.try_into().unwrap()));
+        }
+    }
+    reads.retain(|read| !written.contains(read));
+    assert_eq!(reads, [], "these values were read but never written");
 }

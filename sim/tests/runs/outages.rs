@@ -23,7 +23,7 @@ const CASES: [Case; 9] = [
             scenario.disk.sync_max = Micros::from_millis(900);
         },
         "slow_elections",
-        "a sync of the disk takes 500 to 900 ms",
+        "a disk sync takes 500 to 900 ms",
     ),
     (
         |scenario| {
@@ -33,7 +33,7 @@ const CASES: [Case; 9] = [
             ];
         },
         "no_majority",
-        "it takes 2 of the 3 voters, and so many never ran and reached each other; down in the end: n1, n3",
+        "a quorum (2 of 3 voters) was never running and connected; down at the end: n1, n3",
     ),
     (
         |scenario| {
@@ -41,7 +41,7 @@ const CASES: [Case; 9] = [
             scenario.actions = vec![at(0, Action::Partition { groups })];
         },
         "no_majority",
-        "never ran and reached each other",
+        "never running and connected",
     ),
     (
         |scenario| {
@@ -49,7 +49,7 @@ const CASES: [Case; 9] = [
             scenario.faults.crash_time = Micros::from_secs(20);
         },
         "no_majority",
-        "ran and reached each other",
+        "running and connected",
     ),
     (
         |scenario| scenario.network.loss_permille = 990,
@@ -64,7 +64,7 @@ const CASES: [Case; 9] = [
     (
         |scenario| scenario.until = Micros::from_millis(200),
         "short_run",
-        "`election_timeout`, 300 ms",
+        "`election_timeout` (300 ms)",
     ),
     (
         |scenario| {

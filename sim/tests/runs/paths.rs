@@ -186,5 +186,5 @@ fn a_repeated_field_is_refused_with_its_line() {
     let json = "{\n  \"version\": 2,\n  \"seed\": 1,\n  \"seed\": 2\n}";
     let said = Scenario::parse(json).unwrap_err().to_string();
     assert!(said.starts_with("line 4, column "), "{said}");
-    assert!(said.ends_with("field `seed` is named twice"), "{said}");
+    assert!(said.ends_with("duplicate field `seed`"), "{said}");
 }

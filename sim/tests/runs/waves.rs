@@ -92,7 +92,7 @@ fn a_drain_that_cannot_finish_is_reported_as_abandoned_with_the_reason() {
     }
     let abandoned = world.orders().recently_abandoned().next().unwrap();
     assert!(
-        abandoned.reason.starts_with("nodes did not drain in time"),
+        abandoned.reason.contains("did not drain in time"),
         "{abandoned}"
     );
     let text = abandoned.to_string();

@@ -55,7 +55,7 @@ impl Cluster {
             };
             self.deliver(message);
         }
-        panic!("the messages come to no end");
+        panic!("the nodes never stop sending");
     }
 
     /// Lets time pass: each node ticks when it wants to, and messages take no time.
@@ -74,7 +74,7 @@ impl Cluster {
                 }
             }
         }
-        panic!("a deadline does not move on");
+        panic!("a deadline does not advance");
     }
 
     /// Lets a node call an election after the others have lost patience with their leader.
@@ -87,7 +87,7 @@ impl Cluster {
     /// Makes a node the leader.
     pub fn elect(&mut self, id: NodeId) {
         self.campaign(id);
-        assert_eq!(self.raft(id).role(), Role::Leader, "{id} was to be elected");
+        assert_eq!(self.raft(id).role(), Role::Leader, "{id} was not elected");
     }
 
     /// Takes the messages on the wire that are `wanted`.

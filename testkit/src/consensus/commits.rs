@@ -86,10 +86,10 @@ impl Consensus {
         let broken = (!host.log.agrees(index, &self.committed)).then(|| {
             let words = match self.committed.get(index).map(|entry| entry.link.term) {
                 Some(term) => format!(
-                    "{id} commits up to index {index}, where an entry of term {term} and another \
-                     log before it are committed"
+                    "{id} committed up to index {index}, but its log differs from the committed \
+                     log, which has term {term} there"
                 ),
-                None => format!("{id} commits up to index {index}, which is not in its log"),
+                None => format!("{id} committed index {index}, which is not in its log"),
             };
             Finding::of(id, words)
         });
@@ -113,7 +113,8 @@ impl Consensus {
         let own = link.map(|link| link.term);
         let foreign = (own != Some(term)).then(|| {
             let words = format!(
-                "{id} leads term {term} and commits index {upto} of term {} by counting",
+                "{id}, leader of term {term}, committed index {upto} from term {} by counting \
+                 replicas",
                 own.unwrap_or(0)
             );
             Finding::of(id, words)
@@ -128,7 +129,8 @@ impl Consensus {
         let holders: Vec<NodeId> = group.voters().into_iter().filter(holds).collect();
         let broken = (!is_quorum(&group, &holders)).then(|| {
             let words = format!(
-                "{id} commits index {upto} in term {term}; of its voters only {} have it on disk",
+                "{id} committed index {upto} in term {term} without a quorum; voters that stored \
+                 it: {}",
                 list(&holders)
             );
             Finding::of(id, words)
@@ -152,7 +154,7 @@ impl Consensus {
         let announced = self.leaders.get(&term).map_or(0, |it| it.commit_index);
         let broken = (index > announced).then(|| {
             let words = format!(
-                "{id} commits up to {index} in term {term}, whose leader has committed up to \
+                "{id} committed index {index} in term {term}, but the leader only committed index \
                  {announced}"
             );
             Finding::of(id, words)
@@ -162,7 +164,7 @@ impl Consensus {
         let beyond = (index > last_index).then(|| {
             Finding::of(
                 id,
-                format!("{id} commits {index} and its log ends at {last_index}"),
+                format!("{id} committed index {index}, but its log ends at {last_index}"),
             )
         });
         ledger.check(Invariant::CommitLegality, beyond);
@@ -187,10 +189,8 @@ impl Consensus {
         let log = &self.host(id).log;
         let broken = (!log.agrees(upto, &self.committed)).then(|| {
             let was = self.committed.get(upto).map_or(0, |entry| entry.link.term);
-            let words = format!(
-                "{id} leads term {term} without the entry of term {was} that was committed at \
-                 index {upto}"
-            );
+            let words =
+                format!("{id} leads term {term} but lacks committed entry {upto} from term {was}");
             Finding::of(id, words)
         });
         ledger.check(Invariant::LeaderCompleteness, broken);
@@ -202,11 +202,12 @@ impl Consensus {
         let (next, commit_index) = (host.executed_index + 1, host.commit_index);
         let misplaced = if index != next || index > commit_index {
             let words = format!(
-                "{id} applies index {index}; {next} is its next and {commit_index} is committed"
+                "{id} applied index {index}, but its next index is {next} and its commit index is \
+                 {commit_index}"
             );
             Some(Finding::of(id, words))
         } else if index > host.durable.log.last_index() {
-            let words = format!("{id} applies index {index}, which is not on its disk");
+            let words = format!("{id} applied index {index}, which is not on its disk");
             Some(Finding::of(id, words))
         } else {
             None
@@ -215,7 +216,7 @@ impl Consensus {
         let differs = (!host.log.agrees(index, &self.committed)).then(|| {
             Finding::of(
                 id,
-                format!("{id} applies another entry at index {index} than is committed"),
+                format!("{id} applied an entry at index {index} that is not the committed one"),
             )
         });
         ledger.check(Invariant::StateMachineSafety, differs);
@@ -238,7 +239,7 @@ impl Consensus {
         let broken = (first != Some(digest) && !is_forgotten).then(|| {
             Finding::of(
                 id,
-                format!("{id} is in another state after index {index} than others were"),
+                format!("the state of {id} after index {index} differs from that of other nodes"),
             )
         });
         ledger.check(Invariant::StateMachineSafety, broken);
@@ -253,8 +254,7 @@ impl Consensus {
         }
         let broken = self.quorum_without_commit().map(|without| {
             let words = format!(
-                "with what {id} has on disk, index {upto} is committed and {} form a quorum \
-                 without it",
+                "after a change to the disk of {id}, the quorum {} lacks committed index {upto}",
                 list(&without)
             );
             Finding::of(id, words)

@@ -55,10 +55,14 @@ impl Consensus {
         let (term, vote) = (write.hard_state.term, write.hard_state.vote);
         let changed = term == before.term && before.vote.is_some() && vote != before.vote;
         let broken = (term < before.term || changed).then(|| {
-            let words = format!(
-                "the disk of {id} goes from term {} to term {term}, or to another vote in it",
-                before.term
-            );
+            let words = if changed {
+                format!("{id} changed its stored vote in term {term}")
+            } else {
+                format!(
+                    "{id} lowered its stored term from {} to {term}",
+                    before.term
+                )
+            };
             Finding::of(id, words)
         });
         ledger.check(Invariant::Monotonicity, broken);
@@ -101,7 +105,10 @@ impl Consensus {
         let had = believed.last_index().min(self.committed.last_index());
         self.host_mut(id).durable.log.truncate(kept + 1);
         let broken = (kept < had && self.quorum_without_commit().is_some()).then(|| {
-            let words = format!("{id} had reported its log as synced up to index {had}, and a crash left only {kept}");
+            let words = format!(
+                "{id} reported its log as synced up to index {had}, but after a crash it ends at \
+                 {kept}"
+            );
             Finding::of(id, words)
         });
         self.check_quorum_durability(ledger, id);
@@ -213,7 +220,7 @@ impl Consensus {
 
     /// A node cannot start with what a crash has left on its disk.
     pub fn start_refused(&mut self, ledger: &mut Ledger, id: NodeId, why: &str) {
-        let words = format!("{id} cannot start with what a crash has left: {why}");
+        let words = format!("{id} cannot start after a crash: {why}");
         ledger.check(Invariant::StateOrdering, Some(Finding::of(id, words)));
     }
 
@@ -245,7 +252,7 @@ impl Consensus {
         let (id, promises) = (raft.id(), &self.host(raft.id()).promises);
         let forgotten = (raft.term() < promises.term).then(|| {
             let words = format!(
-                "{id} is back in term {} and had told others of term {}",
+                "{id} restarted in term {} after announcing term {}",
                 raft.term(),
                 promises.term
             );
@@ -255,9 +262,8 @@ impl Consensus {
         if let Some((term, candidate)) = promises.vote {
             let lost = term == raft.term() && raft.vote() != Some(candidate);
             let broken = lost.then(|| {
-                let words = format!(
-                    "{id} is back and has forgotten its vote in term {term} for {candidate}"
-                );
+                let words =
+                    format!("{id} restarted and lost its vote for {candidate} in term {term}");
                 Finding::about([id, candidate], words)
             });
             ledger.check(Invariant::DurablePromises, broken);
@@ -267,8 +273,7 @@ impl Consensus {
             let is_gone = found != Some(link) && index > self.committed.forgotten();
             let broken = is_gone.then(|| {
                 let words = format!(
-                    "{id} is back without the entry of term {} at index {index}, which it had \
-                     accepted",
+                    "{id} restarted and lost entry {index} from term {}, which it had acknowledged",
                     link.term
                 );
                 Finding::of(id, words)
@@ -284,7 +289,7 @@ impl Consensus {
         let durable = host.durable.hard_state.term;
         let forgettable = (durable < term).then(|| {
             let words = format!(
-                "{from} speaks in term {term} to {to}, and its disk knows of term {durable}"
+                "{from} sent {to} a message in term {term}, but its stored term is {durable}"
             );
             Finding::about([from, to], words)
         });
@@ -306,10 +311,8 @@ impl Consensus {
         let durable = self.host(id).durable.hard_state;
         let is_durable = durable.term == term && durable.vote == Some(candidate);
         let broken = (!is_durable).then(|| {
-            let words = format!(
-                "{id} tells its vote in term {term} for {candidate}, and a crash would make it \
-                 forget"
-            );
+            let words =
+                format!("{id} sent its vote for {candidate} in term {term} before storing it");
             Finding::about([id, candidate], words)
         });
         ledger.check(Invariant::DurablePromises, broken);
@@ -320,7 +323,7 @@ impl Consensus {
     pub(super) fn check_own_ballot(&self, ledger: &mut Ledger, id: NodeId, term: u64) {
         let durable = self.host(id).durable.hard_state;
         let broken = (durable.term != term || durable.vote != Some(id)).then(|| {
-            let words = format!("{id} leads term {term}, and its own vote is not on its disk");
+            let words = format!("{id} leads term {term}, but its own vote is not on its disk");
             Finding::of(id, words)
         });
         ledger.check(Invariant::DurablePromises, broken);
@@ -339,9 +342,7 @@ impl Consensus {
         let on_disk = host.durable.log.link(index, &self.committed);
         let is_forgotten = index <= self.committed.forgotten();
         let broken = ((own.is_none() || own != on_disk) && !is_forgotten).then(|| {
-            let words = format!(
-                "{id} tells {to} that it has everything up to index {index}, and its disk has not"
-            );
+            let words = format!("{id} acknowledged index {index} to {to} before storing it");
             Finding::about([id, to], words)
         });
         ledger.check(Invariant::DurablePromises, broken);
@@ -361,8 +362,8 @@ impl Consensus {
         let (term, accepted) = host.promises.accepted_in_term;
         let broken = (term == host.term && from <= accepted).then(|| {
             let words = format!(
-                "{id} cuts its log at {from} in term {term}, in which it had accepted everything \
-                 up to {accepted}"
+                "{id} truncated its log at index {from} in term {term}, after acknowledging index \
+                 {accepted} in that term"
             );
             Finding::of(id, words)
         });

@@ -98,8 +98,7 @@ impl Consensus {
         });
         let first = elected.leader;
         let broken = (first != id).then(|| {
-            let words =
-                format!("term {term} has two leaders: {first} was elected first, now {id} is");
+            let words = format!("term {term} has two leaders: first {first}, then {id}");
             Finding::about([id, first], words)
         });
         ledger.check(Invariant::ElectionSafety, broken);
@@ -126,9 +125,8 @@ impl Consensus {
         let before = self.host(id).promises.vote;
         let other = before.filter(|(voted_in, first)| *voted_in == term && *first != candidate);
         let broken = other.map(|(_, first)| {
-            let words = format!(
-                "{id} granted its vote in term {term} to {candidate}, and had granted it to {first}"
-            );
+            let words =
+                format!("{id} voted twice in term {term}: for {first}, then for {candidate}");
             Finding::about([id, candidate, first], words)
         });
         ledger.check(Invariant::VoteUniqueness, broken);
@@ -192,8 +190,7 @@ impl Consensus {
         let quiet = ledger.now().since(since);
         let broken = (quiet > patience).then(|| {
             let words = format!(
-                "the term grows from {before} to {term} at {id}, and nothing has disturbed the \
-                 cluster for {quiet} s"
+                "the term of {id} rose from {before} to {term} after {quiet} s without faults"
             );
             Finding::of(id, words)
         });

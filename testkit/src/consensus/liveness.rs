@@ -41,7 +41,10 @@ impl Consensus {
             .collect();
         let &[leader] = leaders.as_slice() else {
             return Some(Finding {
-                words: format!("after healing the leaders are {}", list(&leaders)),
+                words: format!(
+                    "expected one leader after healing, found {}",
+                    list(&leaders)
+                ),
                 nodes: leaders,
             });
         };
@@ -87,7 +90,7 @@ impl Consensus {
             let now = leader.map_or_else(|| "nobody".into(), |leader| leader.to_string());
             Finding::of(
                 to,
-                format!("leadership was transferred to {to}, and {now} leads"),
+                format!("leadership was transferred to {to}, but {now} leads"),
             )
         });
         ledger.check(Invariant::Liveness, broken);
@@ -97,7 +100,10 @@ impl Consensus {
     fn lag(&self, leader: NodeId, id: NodeId) -> Option<Finding> {
         let wanted = self.host(leader).log.last_index();
         let Some(host) = self.known(id).filter(|host| host.is_up) else {
-            return Some(Finding::of(id, format!("after healing {id} does not run")));
+            return Some(Finding::of(
+                id,
+                format!("after healing {id} is not running"),
+            ));
         };
         let reached = [
             host.log.last_index(),
@@ -107,8 +113,8 @@ impl Consensus {
         (reached != [wanted; 3]).then(|| {
             let [last, commit, executed] = reached;
             let words = format!(
-                "after healing {id} ends at {last}, commits {commit} and has applied {executed}; \
-                 its leader {leader} ends at {wanted}"
+                "after healing {id} has last index {last}, commit index {commit} and applied \
+                 index {executed}, but the log of leader {leader} ends at {wanted}"
             );
             Finding::about([id, leader], words)
         })

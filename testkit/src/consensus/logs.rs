@@ -14,7 +14,10 @@ impl Consensus {
         let leads = (host.role == Role::Leader && raft.role() == Role::Leader).then(|| {
             Finding::of(
                 id,
-                format!("{id} leads term {} and cuts its log at {from}", host.term),
+                format!(
+                    "{id}, leader of term {}, truncated its log at index {from}",
+                    host.term
+                ),
             )
         });
         ledger.check(Invariant::LeaderAppendOnly, leads);
@@ -22,7 +25,7 @@ impl Consensus {
             Finding::of(
                 id,
                 format!(
-                    "{id} cuts its log at {from}, having committed up to {}",
+                    "{id} truncated its log at index {from} after committing index {}",
                     host.commit_index
                 ),
             )
@@ -46,7 +49,8 @@ impl Consensus {
         let is_forgotten = index <= self.committed.forgotten();
         let broken = (known != Some(term) && !is_forgotten).then(|| {
             let words = format!(
-                "{id} installs a snapshot of index {index} and term {term}, which nobody committed"
+                "{id} installed a snapshot at index {index}, term {term}, which was never \
+                 committed"
             );
             Finding::of(id, words)
         });
@@ -85,7 +89,7 @@ impl Consensus {
             let first = persist.first_index;
             Finding::of(
                 id,
-                format!("{id} appends at {first} to a log that ends at {last_index}"),
+                format!("{id} appended at index {first} to a log that ends at {last_index}"),
             )
         });
         ledger.check(Invariant::WellFormedLogs, gap);
@@ -94,7 +98,7 @@ impl Consensus {
             let link = previous.then(entry);
             let disorder = (link.term < previous.term || link.term > term).then(|| {
                 let words = format!(
-                    "{id}, in term {term}, appends an entry of term {} after one of term {}",
+                    "{id}, in term {term}, appended an entry from term {} after one from term {}",
                     link.term, previous.term
                 );
                 Finding::of(id, words)
@@ -103,7 +107,7 @@ impl Consensus {
             if leads {
                 let foreign = (link.term != term).then(|| {
                     let words = format!(
-                        "{id} leads term {term} and appends an entry of term {}",
+                        "{id}, leader of term {term}, appended an entry from term {}",
                         link.term
                     );
                     Finding::of(id, words)
@@ -132,8 +136,8 @@ impl Consensus {
         };
         let broken = (first != link.hash).then(|| {
             let words = format!(
-                "{id} has the entry of term {} at index {index}, as others had, after another \
-                 content or another log",
+                "{id} and another node both have entry {index} from term {}, but their logs \
+                 differ up to it",
                 link.term
             );
             Finding::of(id, words)
@@ -171,8 +175,8 @@ impl Consensus {
         let log = &self.host(id).log;
         let broken = (!log.agrees(reach, &self.committed)).then(|| {
             let words = format!(
-                "the log of {id} ends at {last_index} in term {last_term} and lacks what is \
-                 committed up to {reach}"
+                "the log of {id} ends at index {last_index}, term {last_term}, but lacks \
+                 committed entries up to {reach}"
             );
             Finding::of(id, words)
         });

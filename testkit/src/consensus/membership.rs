@@ -64,8 +64,8 @@ impl Consensus {
         if is_proposed {
             let second = pending.map(|pending| {
                 let words = format!(
-                    "{id} leads term {term} and appends a change of membership at {index}, while \
-                     the one at {pending} is not applied"
+                    "{id}, leader of term {term}, appended a membership change at index {index} \
+                     before applying the one at {pending}"
                 );
                 Finding::of(id, words)
             });
@@ -74,8 +74,8 @@ impl Consensus {
             let is_settled = committed.is_some_and(|link| link.term == term);
             let early = (!is_settled).then(|| {
                 let words = format!(
-                    "{id} leads term {term} and appends a change of membership at {index} before \
-                     anything of its term is committed"
+                    "{id}, leader of term {term}, appended a membership change at index {index} \
+                     before committing an entry of its term"
                 );
                 Finding::of(id, words)
             });
@@ -104,8 +104,8 @@ impl Consensus {
         }
         let broken = (!is_quorum(self.newest_membership(id), &votes)).then(|| {
             let words = format!(
-                "{id} leads term {term} by the votes of {}, which are no quorum of the newest membership in \
-                 its log",
+                "{id} won term {term} with the votes of {}, which are not a quorum of the newest \
+                 membership in its log",
                 list(&votes)
             );
             Finding::of(id, words)
@@ -125,8 +125,7 @@ impl Consensus {
         self.churn.settle_again(ledger.now());
         let known = self.membership_at(index);
         let differs = (**known != *membership).then(|| {
-            let words =
-                format!("{id} has another membership since index {index} than the log makes");
+            let words = format!("the membership of {id} at index {index} does not match the log");
             Finding::of(id, words)
         });
         ledger.check(Invariant::MembershipSafety, differs);
@@ -138,8 +137,8 @@ impl Consensus {
         };
         let apart = (!overlap(before, membership)).then(|| {
             let words = format!(
-                "{id} takes up a membership at index {index} with a quorum that shares nobody \
-                 with one of the membership before"
+                "{id} applied a membership at index {index} with a quorum that does not overlap a \
+                 previous quorum"
             );
             Finding::of(id, words)
         });
@@ -147,7 +146,7 @@ impl Consensus {
         let nested = (before.is_joint() && membership.is_joint()).then(|| {
             Finding::of(
                 id,
-                format!("{id} goes from one joint membership into another at {index}"),
+                format!("{id} went directly from one joint membership to another at index {index}"),
             )
         });
         ledger.check(Invariant::MembershipSafety, nested);

@@ -38,7 +38,7 @@ impl Consensus {
         let Message { from, to, term, .. } = *message;
         let own = raft.term();
         let strange = (term > own || from != raft.id()).then(|| {
-            let words = format!("{from} speaks in term {term} to {to}, and is in term {own}");
+            let words = format!("{from} sent {to} a message in term {term} while in term {own}");
             Finding::about([from, to], words)
         });
         ledger.check(Invariant::MessageSanity, strange);
@@ -97,8 +97,8 @@ impl Consensus {
     fn strange_entries(&self, from: NodeId, to: NodeId, previous_index: u64) -> Finding {
         let last = self.host(from).log.last_index();
         let words = format!(
-            "{from} sends {to} entries after index {previous_index} that are not those of its own \
-             log, which ends at {last}"
+            "{from} sent {to} entries after index {previous_index} that differ from its own log, \
+             which ends at {last}"
         );
         Finding::about([from, to], words)
     }
@@ -109,12 +109,12 @@ fn spoke_as_leader(ledger: &mut Ledger, message: &Message, elected: Option<NodeI
     let Message { from, term, .. } = *message;
     let broken = (elected != Some(from)).then(|| {
         let words = match elected {
-            Some(leader) => format!("{leader} leads that"),
-            None => "no node was elected in that".into(),
+            Some(leader) => format!("{leader} won that term"),
+            None => "no node won that term".into(),
         };
         Finding::of(
             from,
-            format!("{from} acts as leader of term {term}, and {words}"),
+            format!("{from} acted as leader of term {term}, but {words}"),
         )
     });
     ledger.check(Invariant::ElectionSafety, broken);
@@ -127,7 +127,7 @@ fn check_content(ledger: &mut Ledger, message: &Message, raft: &Raft, content: S
     let is_witness = groups.map(|group| group.standing(to) == Standing::Witness);
     let is_position = content == SnapshotContent::PositionOnly;
     let broken = (is_witness.contains(&true) != is_position).then(|| {
-        let words = format!("{from} sends {to} a snapshot that is not for its part in the group");
+        let words = format!("{from} sent {to} the wrong kind of snapshot for its role");
         Finding::about([from, to], words)
     });
     ledger.check(Invariant::MessageSanity, broken);
@@ -138,9 +138,7 @@ fn check_announced(ledger: &mut Ledger, message: &Message, raft: &Raft, index: u
     let limit = raft.commit_index().min(matched);
     let broken = (index > limit).then(|| {
         let Message { from, to, .. } = *message;
-        let words = format!(
-            "{from} announces index {index} to {to} as committed; {limit} is all that it may"
-        );
+        let words = format!("{from} sent {to} commit index {index}, but may send at most {limit}");
         Finding::about([from, to], words)
     });
     ledger.check(Invariant::MessageSanity, broken);

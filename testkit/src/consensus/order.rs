@@ -17,8 +17,8 @@ impl Host {
             || raft.applied_index() < applied_index;
         let broken = fell.then(|| {
             let words = format!(
-                "{} goes from term {term}, commit {commit_index} and applied {applied_index} to \
-                 {}, {} and {}",
+                "{} went back from term {term}, commit {commit_index} and applied {applied_index} \
+                 to {}, {} and {}",
                 raft.id(),
                 raft.term(),
                 raft.commit_index(),
@@ -71,8 +71,8 @@ impl Host {
         let broken = (!is_ordered).then(|| {
             let (id, seen) = (raft.id(), self.log.last_index());
             let words = format!(
-                "{id} has boundary {boundary}, snapshot {snapshot}, applied {applied}, commit \
-                 {commit}, last {last}, and {seen} as seen from outside"
+                "{id} has inconsistent indexes: boundary {boundary}, snapshot {snapshot}, applied \
+                 {applied}, commit {commit}, last {last}, last written {seen}"
             );
             Finding::of(id, words)
         });
@@ -101,8 +101,8 @@ impl Host {
             matched < next && next <= raft.last_index() + 1 && (member != id || matched <= durable);
         let broken = (!is_possible).then(|| {
             let words = format!(
-                "{id} believes that {member} has everything up to {matched} and is to get {next}; \
-                 its own log ends at {} and its disk at {durable}",
+                "{id} has match index {matched} and next index {next} for {member}, but its own \
+                 log ends at {} ({durable} on disk)",
                 raft.last_index()
             );
             Finding::about([id, member], words)

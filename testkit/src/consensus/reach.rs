@@ -147,7 +147,8 @@ impl Consensus {
         let broken = (terms > MOST_ELECTIONS).then(|| Finding {
             nodes: self.led.reach.well.clone(),
             words: format!(
-                "the term has grown {terms} times since {} s, and no node came, went or was cut off",
+                "the term rose {terms} times since {} s, although no node started, stopped or was \
+                 cut off",
                 self.led.since
             ),
         });
@@ -223,7 +224,7 @@ impl Consensus {
 /// These nodes have had no leader for so long.
 fn missed(nodes: Vec<NodeId>, missing: Micros) -> Finding {
     let words = format!(
-        "{} are well and reach each other, and for {missing} s there was no leader that a quorum hears",
+        "{} are healthy and connected, but had no leader in contact with a quorum for {missing} s",
         list(&nodes)
     );
     Finding { nodes, words }

@@ -39,12 +39,14 @@ impl Consensus {
         let applied = self.host(id).applied_index;
         let broken = if index < floor {
             let words = format!(
-                "{id} confirms a read at index {index}, and {floor} was committed before it was \
-                 asked for"
+                "{id} confirmed a read at index {index}, but index {floor} was committed before \
+                 the read began"
             );
             Some(Finding::of(id, words))
         } else if index > applied {
-            let words = format!("{id} confirms a read at index {index}, and has applied {applied}");
+            let words = format!(
+                "{id} confirmed a read at index {index}, but has only applied index {applied}"
+            );
             Some(Finding::of(id, words))
         } else {
             None
@@ -71,8 +73,8 @@ impl Consensus {
         let broken = overtaken.map(|(later, elected)| {
             let leader = elected.leader;
             let words = format!(
-                "{id} answers a read by its lease in term {term} at {at} s, after {leader} has \
-                 committed in term {later}"
+                "{id} served a lease read in term {term} at {at} s, after {leader} had committed \
+                 in term {later}"
             );
             Finding::about([id, leader], words)
         });

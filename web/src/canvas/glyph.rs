@@ -67,6 +67,8 @@ pub enum GlyphKind {
     ScaleOut,
     /// A mark: nodes were released.
     ScaleIn,
+    /// A mark: a decision to scale was not carried out.
+    NotCarriedOut,
     /// A mark: an invariant broke.
     Violation,
     /// A mark: something was done to the cluster.
@@ -272,7 +274,11 @@ impl GlyphKind {
         const MERGE: &[Layer] = &[Layer::new(outline::STAR, Second, None, 0.0)];
         const PRUNE: &[Layer] = &[Layer::new(outline::DOWN_TRIANGLE, None, Second, 1.5)];
         const SCALE_OUT: &[Layer] = &[Layer::new(outline::ARROW_UP, Second, None, 0.0)];
-        const SCALE_IN: &[Layer] = &[Layer::new(outline::ARROW_DOWN, None, Second, 1.25)];
+        const SCALE_IN: &[Layer] = &[Layer::new(outline::ARROW_DOWN, Second, None, 0.0)];
+        const NOT_CARRIED_OUT: &[Layer] = &[
+            Layer::new(outline::CIRCLE, None, Warn, 1.5),
+            Layer::new(outline::SLASH, None, Warn, 1.5),
+        ];
         const VIOLATION: &[Layer] = &[
             Layer::new(outline::OCTAGON, Bad, None, 0.0),
             Layer::new(outline::SMALL_CROSS, None, Paper, 1.5),
@@ -289,6 +295,7 @@ impl GlyphKind {
             Self::Prune => PRUNE,
             Self::ScaleOut => SCALE_OUT,
             Self::ScaleIn => SCALE_IN,
+            Self::NotCarriedOut => NOT_CARRIED_OUT,
             Self::Violation => VIOLATION,
             Self::Action => ACTION,
             Self::CutLink => CUT_LINK,
@@ -332,8 +339,8 @@ impl GlyphKind {
             Self::Vote => "vote",
             Self::PreVote => "pre-vote",
             Self::Proposal => "proposal",
-            Self::SetDelta => "set delta",
-            Self::SetAck => "set version on disk",
+            Self::SetDelta => "delta",
+            Self::SetAck => "sync message",
             Self::Control => "metrics or order",
             Self::Lost => "lost",
             Self::Timer => "election timer",
@@ -346,6 +353,7 @@ impl GlyphKind {
             Self::Prune => "prune",
             Self::ScaleOut => "scale out",
             Self::ScaleIn => "scale in",
+            Self::NotCarriedOut => "not carried out",
             Self::Violation => "violation",
             Self::Action => "action",
         }

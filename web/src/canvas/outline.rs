@@ -97,6 +97,7 @@ pub(crate) const SMALL_CROSS: &[Segment] = &[
     Move(0.48, -0.48),
     Line(-0.48, 0.48),
 ];
+pub(crate) const SLASH: &[Segment] = &[Move(-0.7, 0.7), Line(0.7, -0.7)];
 pub(crate) const TIMER: &[Segment] = &[Arc(1.0, 0.0, 0.64)];
 pub(crate) const DASH: &[Segment] = &[Move(-1.4, 0.0), Line(1.4, 0.0)];
 pub(crate) const HAIRLINE: &[Segment] = &[Move(0.0, -0.85), Line(0.0, 0.85)];

@@ -46,6 +46,8 @@ pub struct Palette {
     pub accent: Color,
     /// Text on the accent.
     pub on_accent: Color,
+    /// Success.
+    pub ok: Color,
     /// Warnings.
     pub warn: Color,
     /// Faults.
@@ -93,6 +95,7 @@ impl Palette {
             caption: probe.color("--ink-3"),
             accent: probe.color("--accent"),
             on_accent: probe.color("--accent-ink"),
+            ok: probe.color("--ok"),
             warn: probe.color("--warn"),
             bad: probe.color("--bad"),
             terms,

@@ -170,14 +170,15 @@ impl<'a> Pen<'a> {
     fn layer(&mut self, layer: &Layer, mark: Mark) {
         self.trace(layer.outline, mark);
         if let Some(color) = self.palette.ink(layer.fill, mark.term, self.paper) {
-            self.output.fill(color);
+            self.output.fill(color.fade(mark.opacity));
         }
         if let Some(color) = self.palette.ink(layer.stroke, mark.term, self.paper) {
             let caps = match layer.dash {
                 Dash::Sparse => Caps::Round,
                 _ => Caps::Flat,
             };
-            let stroke = Stroke::solid(color, layer.weight * mark.weight).dashed(layer.dash);
+            let stroke = Stroke::solid(color.fade(mark.opacity), layer.weight * mark.weight)
+                .dashed(layer.dash);
             self.output.stroke(stroke, caps);
         }
     }

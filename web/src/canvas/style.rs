@@ -104,6 +104,8 @@ pub struct Mark {
     pub stretch: f64,
     /// How much thicker its lines are than in a key.
     pub weight: f64,
+    /// From 0 to 1.
+    pub opacity: f64,
     /// The term that colours it.
     pub term: u64,
 }
@@ -117,6 +119,7 @@ impl Mark {
             angle: 0.0,
             stretch: 1.0,
             weight: 1.0,
+            opacity: 1.0,
             term,
         }
     }

@@ -1,4 +1,4 @@
-//! What broke, and how it came to that: links into the run, as long as it is known, wherever the run stands.
+//! The violated invariants of a run, each with the steps that led to it as links into the run.
 
 use leptos::prelude::*;
 use quorate_sim::{Mark, MarkKind};
@@ -39,14 +39,12 @@ pub(super) fn Broken() -> impl IntoView {
             }
         };
         view! {
-            <div class=class role="group" aria-label="What broke">
+            <div class=class role="group" aria-label="Violation">
                 <p>{format::sentence(&text)}"."</p>
                 <button class="btn small" type="button" on:click=move |_| state.visit(at)>
                     "Go to it"
                 </button>
-                <ol class="story" aria-label="How it came to that">
-                    {story.into_iter().map(|step| link(state, step)).collect_view()}
-                </ol>
+                {steps(state, story)}
             </div>
         }
     };
@@ -56,6 +54,16 @@ pub(super) fn Broken() -> impl IntoView {
             {excuse}
         </div>
     }
+}
+
+/// A list of steps, each with a link to its time.
+pub(super) fn steps(state: LabState, steps: Vec<Step>) -> AnyView {
+    view! {
+        <ol class="story" aria-label="Steps that led here">
+            {steps.into_iter().map(|step| link(state, step)).collect_view()}
+        </ol>
+    }
+    .into_any()
 }
 
 fn link(state: LabState, (at, text): Step) -> impl IntoView + use<> {

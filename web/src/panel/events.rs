@@ -73,7 +73,7 @@ pub(super) fn EventsPanel() -> impl IntoView {
                             <th scope="col">"time"</th>
                             <th scope="col">"node"</th>
                             <th scope="col">"kind"</th>
-                            <th scope="col">"what happened"</th>
+                            <th scope="col">"description"</th>
                         </tr>
                     </thead>
                     <tbody>{rows}</tbody>
@@ -190,7 +190,7 @@ impl Row {
                 data-event=self.event.to_string()
             >
                 <th scope="row" class="mono">
-                    <button type="button" class="link" title="Go there">
+                    <button type="button" class="link" title="Go to this event">
                         {self.time}
                     </button>
                 </th>
@@ -223,7 +223,7 @@ impl Page {
             page.rows.push(Row {
                 event: row.event,
                 at: row.at,
-                time: format::clock(row.at, end),
+                time: format::moment(row.at, end),
                 node: row.node.map(|node| node.to_string()).unwrap_or_default(),
                 kind: row.kind,
                 ahead: row.at > now,

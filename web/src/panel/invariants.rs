@@ -3,9 +3,10 @@
 use leptos::prelude::*;
 use quorate::Micros;
 use quorate_sim::InvariantView;
+use quorate_sim::observer::Invariant;
 
 use super::broken::Broken;
-use super::rules::Rules;
+use super::injected::InjectedBug;
 use crate::format;
 use crate::icon::{Icon, IconName};
 use crate::state::LabState;
@@ -38,7 +39,7 @@ pub(super) fn InvariantsPanel() -> impl IntoView {
             .filter(|row| row.checks > 0)
             .count();
         format!(
-            "{checked} of {} have applied so far, in {} checks",
+            "{checked} of {} checked so far · total checks: {}",
             snapshot.invariants.len(),
             format::thousands(checks)
         )
@@ -49,15 +50,15 @@ pub(super) fn InvariantsPanel() -> impl IntoView {
                 <h2>"Invariants"</h2>
                 <span class="sub">{caption}</span>
             </header>
-            <Rules />
+            <InjectedBug />
             <Broken />
             <table class="table invariants">
                 <thead>
                     <tr>
-                        <th scope="col">"what must hold"</th>
+                        <th scope="col">"invariant"</th>
                         <th scope="col" class="r">"checks"</th>
-                        <th scope="col" class="r">"last"</th>
-                        <th scope="col">"state"</th>
+                        <th scope="col" class="r">"last check"</th>
+                        <th scope="col">"status"</th>
                     </tr>
                 </thead>
                 <For each=move || groups.get() key=|group| *group let:group>
@@ -112,7 +113,7 @@ fn InvariantRow(name: &'static str, statement: &'static str) -> impl IntoView {
     view! {
         <tr>
             <th scope="row">
-                <b>{name}</b>
+                <b>{Invariant::title_of(name)}</b>
                 <span>{statement}</span>
             </th>
             <td class="r mono">{move || row.read().checks.clone()}</td>

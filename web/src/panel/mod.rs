@@ -4,13 +4,15 @@
 //! cheap however many panels there are.
 
 mod broken;
+mod bugs;
 mod events;
+mod injected;
 mod invariants;
 mod lessons;
 mod raft;
-mod rules;
 mod scaling;
 mod sets;
+mod tombstones;
 
 use leptos::ev::KeyboardEvent;
 use leptos::prelude::*;
@@ -24,13 +26,15 @@ use crate::state::LabState;
 use crate::tab::Tab;
 use crate::turns::soon;
 
+use bugs::BugsPanel;
 use events::EventsPanel;
 use invariants::InvariantsPanel;
-pub use lessons::Course;
 use lessons::LessonsPanel;
+pub use lessons::{Completed, Lesson};
 use raft::RaftPanel;
 use scaling::ScalingPanel;
 use sets::SetsPanel;
+use tombstones::TombstonesPanel;
 
 /// The tabs and the open panel.
 #[component]
@@ -42,10 +46,12 @@ pub fn Inspector() -> impl IntoView {
     let panel = move || match open.get() {
         Tab::Raft => soon(RaftPanel),
         Tab::Sets => soon(|| loaded(Part::Rest, SetsPanel)),
+        Tab::Tombstones => soon(|| loaded(Part::Rest, TombstonesPanel)),
         Tab::Scaling => soon(|| loaded(Part::Rest, ScalingPanel)),
         Tab::Invariants => soon(|| loaded(Part::Rest, InvariantsPanel)),
         Tab::Events => soon(|| loaded(Part::Rest, EventsPanel)),
         Tab::Lessons => soon(|| loaded(Part::Extras, LessonsPanel)),
+        Tab::Bugs => soon(|| loaded(Part::Extras, BugsPanel)),
     };
     view! {
         <section class="panel" aria-label="Inspector">
@@ -88,7 +94,7 @@ fn TabButton(tab: Tab) -> impl IntoView {
             }
         }
         Tab::Events => format::thousands(snapshot.events),
-        Tab::Raft | Tab::Sets | Tab::Scaling | Tab::Lessons => String::new(),
+        _ => String::new(),
     });
     view! {
         <button
@@ -98,7 +104,7 @@ fn TabButton(tab: Tab) -> impl IntoView {
             aria-controls="tabpanel"
             aria-selected=move || selected().to_string()
             tabindex=move || if selected() { "0" } else { "-1" }
-            on:click=move |_| state.tab.set(tab)
+            on:click=move |_| state.choose_tab(tab)
         >
             {tab.title()}
             <span class="n">{note}</span>
@@ -112,7 +118,7 @@ fn walk(event: &KeyboardEvent, state: LabState) {
         return;
     };
     event.prevent_default();
-    state.tab.set(next);
+    state.choose_tab(next);
     let button = document().get_element_by_id(next.id());
     if let Some(button) = button.and_then(|button| button.dyn_into::<HtmlElement>().ok()) {
         // Every tab is a button in the document.

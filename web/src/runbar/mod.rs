@@ -11,12 +11,13 @@ mod transport;
 use leptos::prelude::*;
 
 use crate::icon::{Icon, IconName};
-use crate::protocol::Door;
+use crate::protocol::RunSource;
 use crate::share::ShareButton;
 use crate::state::LabState;
 
 use summary::{Badge, Totals};
-use tools::{FileButton, Seed, SpeedScale};
+use tools::{BuildButton, FileButton, Seed, SpeedScale};
+pub use transport::PlayButton;
 use transport::{Clock, Transport};
 
 /// The run bar.
@@ -42,6 +43,7 @@ pub fn RunBar() -> impl IntoView {
                 <SpeedScale />
                 <Seed />
                 <Totals />
+                <BuildButton />
                 <FileButton />
             </div>
             <Badge />
@@ -67,7 +69,7 @@ fn ScenarioSelect() -> impl IntoView {
             class="select scenario"
             aria-label="Scenario"
             prop:value=move || slug.get()
-            on:change:target=move |event| state.open(Door::Preset(event.target().value()))
+            on:change:target=move |event| state.open(RunSource::Preset(event.target().value()))
         >
             {options}
             {move || slug.get().is_empty().then(|| view! { <option value="">{name}</option> })}

@@ -1,13 +1,14 @@
 //! Whether everything still holds, and the numbers that make a run comparable.
 
 use leptos::prelude::*;
+use quorate_sim::observer::Invariant;
 
 use crate::format;
 use crate::icon::{Icon, IconName};
 use crate::state::LabState;
 use crate::tab::Tab;
 
-/// How many invariants hold, or which one broke. Opens their panel.
+/// Says whether an invariant was violated, and which one. Opens the Invariants tab.
 #[component]
 pub(super) fn Badge() -> impl IntoView {
     let state = expect_context::<LabState>();
@@ -18,29 +19,23 @@ pub(super) fn Badge() -> impl IntoView {
             .filter(|row| row.witness.is_some());
         broken.map(|row| row.name).collect::<Vec<_>>()
     });
-    // What was never asked holds nothing.
-    let total = state.view(|snapshot| {
-        let asked = snapshot.invariants.iter().filter(|row| row.checks > 0);
-        asked.count()
-    });
     let excused = move || state.notes.read().excuse.is_some();
     let words = move || match broken.read().as_slice() {
         // A narrow page leaves the noun out.
-        [] => view! {
-            <span>
-                {total.get().to_string()}<span class="noun">" invariants"</span>" hold"
-            </span>
-        }
-        .into_any(),
-        [name, ..] => {
-            let count = broken.read().len();
-            // An assumption was broken, so it is no mistake of the program.
-            let what = if excused() {
-                "lost, as expected"
+        [] => view! { <span>"No "<span class="noun">"invariant "</span>"violations"</span> }
+            .into_any(),
+        [name, others @ ..] => {
+            let verdict = if excused() {
+                "Expected loss"
             } else {
-                "violated"
+                "Violated"
             };
-            view! { <span class="words">{format!("{count} {what}: {name}")}</span> }.into_any()
+            let title = Invariant::title_of(name);
+            let text = match others.len() {
+                0 => format!("{verdict}: {title}"),
+                more => format!("{verdict}: {title} and {more} more"),
+            };
+            view! { <span class="words">{text}</span> }.into_any()
         }
     };
     let holds = move || broken.read().is_empty();
@@ -52,8 +47,8 @@ pub(super) fn Badge() -> impl IntoView {
                 (false, true) => "badge warn",
                 (false, false) => "badge bad",
             }
-            title="Checked after every event; those that have not applied yet are not counted. Show all"
-            on:click=move |_| state.tab.set(Tab::Invariants)
+            title="Invariants are checked throughout the run. Click to list them"
+            on:click=move |_| state.choose_tab(Tab::Invariants)
         >
             <Icon name=Signal::derive(move || {
                 if holds() { IconName::Check } else { IconName::Warn }
@@ -71,7 +66,7 @@ pub(super) fn Totals() -> impl IntoView {
     let digest = move || format::digest(state.reading.read().digest);
     let whole = move || {
         format!(
-            "Digest {:016x}: equal digests mean equal runs",
+            "Digest {:016x}: identical runs have the same digest",
             state.reading.read().digest
         )
     };

@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use crate::files;
 use crate::icon::{Icon, IconName};
 use crate::notice::Notice;
-use crate::protocol::Door;
+use crate::protocol::RunSource;
 use crate::speed::Speed;
 use crate::state::LabState;
 
@@ -18,7 +18,7 @@ pub(super) fn SpeedScale() -> impl IntoView {
     // A run that cannot keep its speed says what it reaches.
     let reached = move || {
         let permille = state.reached.get()?;
-        Some(format!(" ({} %)", permille / 10))
+        Some(format!(" ({}%)", permille / 10))
     };
     // How much of the track lies before the thumb.
     let filled = move || format!("{}%", state.speed.get().stop() * 100 / last);
@@ -36,7 +36,7 @@ pub(super) fn SpeedScale() -> impl IntoView {
                 min="0"
                 max=last.to_string()
                 step="1"
-                title="Simulated time to real time: at 1 × a message is too fast to see. Keys: [ and ]"
+                title="Simulated time per real second. Slow down to see individual messages ([ and ])"
                 aria-valuetext=words
                 style:--p=filled
                 prop:value=move || state.speed.get().stop().to_string()
@@ -54,13 +54,13 @@ pub(super) fn Seed() -> impl IntoView {
     let seed = state.of_run(|run| run.seed);
     let change = move |input: web_sys::HtmlInputElement| {
         if let Ok(chosen) = input.value().trim().parse() {
-            state.open(Door::Seed(chosen));
+            state.open(RunSource::Seed(chosen));
         } else {
             let detail = format!(
-                "{:?} is not a whole number from 0 to 2^64 - 1.",
+                "Enter a whole number from 0 to 2^64 - 1 instead of {:?}.",
                 input.value()
             );
-            let notice = Notice::error("This is not a seed.", detail);
+            let notice = Notice::error("Invalid seed.", detail);
             state.notice.set(Some(notice));
             input.set_value(&seed.get_untracked().to_string());
         }
@@ -80,6 +80,17 @@ pub(super) fn Seed() -> impl IntoView {
     }
 }
 
+/// Opens the cluster builder.
+#[component]
+pub(super) fn BuildButton() -> impl IntoView {
+    let is_building = expect_context::<LabState>().is_building;
+    view! {
+        <button class="btn" type="button" aria-label="Build your own cluster" on:click=move |_| is_building.set(true)>
+            "Build…"
+        </button>
+    }
+}
+
 /// Opens the file dialog.
 #[component]
 pub(super) fn FileButton() -> impl IntoView {
@@ -87,7 +98,7 @@ pub(super) fn FileButton() -> impl IntoView {
         <button
             class="btn"
             type="button"
-            title="A load trace (CSV) or a scenario (JSON); or drop it anywhere on the page"
+            title="Open a traffic trace (CSV) or a scenario (JSON). You can also drop the file on the page"
             on:click=move |_| files::choose()
         >
             <Icon name=IconName::File />

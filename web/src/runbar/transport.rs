@@ -12,19 +12,11 @@ use crate::state::LabState;
 #[component]
 pub(super) fn Transport() -> impl IntoView {
     let state = expect_context::<LabState>();
-    let run_icon = Signal::derive(move || {
-        if state.running.get() {
-            IconName::Pause
-        } else {
-            IconName::Play
-        }
-    });
-    let run_label = move || if state.running.get() { "Pause" } else { "Run" };
     view! {
-        <div class="group transport" role="group" aria-label="Transport">
+        <div class="group transport" role="group" aria-label="Playback">
             <Button
                 label="To the start"
-                title="Start (Home)"
+                title="Go to the start (Home)"
                 icon=IconName::First
                 on_press=move || state.seek(Micros::ZERO)
                 edge="edge"
@@ -35,15 +27,7 @@ pub(super) fn Transport() -> impl IntoView {
                 icon=IconName::Back
                 on_press=move || state.ask(&Request::Step(Direction::Back))
             />
-            <button
-                class="btn icon run"
-                type="button"
-                aria-label=run_label
-                title="Run or pause (Space)"
-                on:click=move |_| state.toggle_running()
-            >
-                <Icon name=run_icon />
-            </button>
+            <PlayButton />
             <Button
                 label="One event forward"
                 title="One event forward (.)"
@@ -52,12 +36,37 @@ pub(super) fn Transport() -> impl IntoView {
             />
             <Button
                 label="To the end"
-                title="End (End)"
+                title="Go to the end (End)"
                 icon=IconName::Last
                 on_press=move || state.ask(&Request::ToTheEnd)
                 edge="edge"
             />
         </div>
+    }
+}
+
+/// Runs or pauses.
+#[component]
+pub fn PlayButton() -> impl IntoView {
+    let state = expect_context::<LabState>();
+    let run_icon = Signal::derive(move || {
+        if state.running.get() {
+            IconName::Pause
+        } else {
+            IconName::Play
+        }
+    });
+    let run_label = move || if state.running.get() { "Pause" } else { "Run" };
+    view! {
+        <button
+            class="btn icon run"
+            type="button"
+            aria-label=run_label
+            title="Run or pause (Space)"
+            on:click=move |_| state.toggle_running()
+        >
+            <Icon name=run_icon />
+        </button>
     }
 }
 
@@ -89,12 +98,11 @@ fn Button(
 pub(super) fn Clock() -> impl IntoView {
     let state = expect_context::<LabState>();
     let end = state.of_run(|run| run.end);
-    let time = move || format::clock(state.frame.read().now, end.get());
+    let time = move || format::moment(state.frame.read().now, end.get());
     view! {
         // A live region that changes with every frame would never be silent.
         <output class="clock" aria-label="Simulated time" aria-live="off">
             {time}
-            <small>{move || format::clock_unit(end.get())}</small>
             <progress
                 class="seek"
                 aria-label="Seek"

@@ -46,7 +46,7 @@ fn comparison(state: LabState) -> impl IntoView {
         <button
             class="btn small"
             type="button"
-            title="Where both futures part, and what differs now"
+            title="Show where the two branches diverge and how they differ now"
             on:click=move |_| state.ask(&Request::CompareFutures)
         >
             "Compare"

@@ -1,7 +1,6 @@
-//! What is said of a node: its shape, its role in words, its numbers and one remark.
+//! A node under the subject Elections: its shape, role, numbers and one remark.
 //!
-//! The canvas, the labels for screen readers and the table all say the same, so they say it from
-//! here.
+//! The canvas, the labels for screen readers and the table all take their text from here.
 
 use quorate::NodeId;
 use quorate::raft::Role;
@@ -9,7 +8,9 @@ use quorate_sim::{CellView, NodeView, ProcessState, RaftView, Safety, Snapshot};
 
 use super::ring::Density;
 use crate::canvas::GlyphKind;
-use crate::format::percent;
+
+/// Shown in place of a worker's term and log.
+const NO_VOTE: &str = "no vote";
 
 /// A node as it is drawn and read out.
 #[derive(Clone, Debug, PartialEq)]
@@ -60,7 +61,6 @@ pub(super) struct Cluster<'a> {
     snapshot: &'a Snapshot,
     voters: usize,
     last_index: u64,
-    loaded: bool,
 }
 
 impl<'a> Cluster<'a> {
@@ -75,10 +75,6 @@ impl<'a> Cluster<'a> {
             snapshot,
             voters: snapshot.log.voters.len(),
             last_index: leader.and_then(raft).map_or(0, |raft| raft.last_index),
-            loaded: snapshot
-                .nodes
-                .iter()
-                .any(|node| node.cpu_permille > 0 || node.queue > 0),
         }
     }
 
@@ -90,6 +86,7 @@ impl<'a> Cluster<'a> {
     /// What is said of `node` where there is room for `density`.
     pub(super) fn figure(&self, node: &NodeView, density: Density) -> Figure {
         let is_full = density == Density::Full;
+        let has_tail = is_full || density == Density::Brief;
         Figure {
             node: node.id,
             name: node.id.to_string(),
@@ -102,7 +99,7 @@ impl<'a> Cluster<'a> {
             tail: node
                 .raft
                 .iter()
-                .filter(|_| is_full)
+                .filter(|_| has_tail)
                 .flat_map(|r| r.tail.clone())
                 .collect(),
             remark: if is_full { self.remark(node) } else { None },
@@ -111,36 +108,28 @@ impl<'a> Cluster<'a> {
 
     fn numbers(&self, node: &NodeView, density: Density) -> [String; 2] {
         let one = |line: String| [line, String::new()];
-        // Where there is room for one thing only, load goes first, if there is any.
-        let raft = node.raft.as_ref();
-        let idle = raft.filter(|_| !self.loaded);
-        match density {
-            Density::Silent => one(String::new()),
-            Density::Full => one(raft.map_or_else(|| work(node), term_and_commit)),
-            Density::Brief => one(idle.map_or_else(|| work(node), term_and_commit)),
-            Density::Narrow => match raft {
-                Some(raft) => {
-                    let title = match title(self.snapshot, node) {
-                        "Pre-candidate" => "Pre-vote",
-                        title => title,
-                    };
-                    let role = format!("{title} · T{}", raft.term);
-                    [role, format!("commit {}", raft.commit_index)]
-                }
-                None => [title(self.snapshot, node).to_owned(), cpu(node)],
-            },
-            Density::Terse => match idle {
-                Some(raft) => [
-                    format!("T{}", raft.term),
-                    format!("c {}", raft.commit_index),
-                ],
-                None if is_serving(node) => [
-                    format!("cpu {}", cpu(node)),
-                    format!("queue {}", node.queue),
-                ],
-                None => one(cpu(node)),
-            },
-            Density::Bare => one(idle.map_or_else(|| cpu(node), |raft| format!("T{}", raft.term))),
+        let title = title(self.snapshot, node);
+        match (density, &node.raft) {
+            (Density::Full | Density::Brief, Some(raft)) => one(term_and_commit(raft)),
+            (Density::Full | Density::Brief | Density::Terse, None) => one(NO_VOTE.to_owned()),
+            (Density::Narrow, Some(raft)) => {
+                let title = if title == "Pre-candidate" {
+                    "Pre-vote"
+                } else {
+                    title
+                };
+                [
+                    format!("{title} · T{}", raft.term),
+                    format!("commit {}", raft.commit_index),
+                ]
+            }
+            (Density::Narrow, None) => [title.to_owned(), NO_VOTE.to_owned()],
+            (Density::Terse, Some(raft)) => [
+                format!("T{}", raft.term),
+                format!("c {}", raft.commit_index),
+            ],
+            (Density::Bare, Some(raft)) => one(format!("T{}", raft.term)),
+            (Density::Bare, None) | (Density::Silent | Density::Card(_), _) => one(String::new()),
         }
     }
 
@@ -166,10 +155,10 @@ impl<'a> Cluster<'a> {
             return bad(format!("{doomed}{more} {entries} will be overwritten"));
         }
         if node.process == ProcessState::Crashed {
-            return plain(format!("log kept to {}", raft.stable_index));
+            return plain(format!("log on disk up to {}", raft.stable_index));
         }
         if let Some(reach) = self.reach_without_quorum(node.id) {
-            return bad(format!("reaches {reach} of {}", self.voters));
+            return bad(format!("reaches {reach} of {} voters", self.voters));
         }
         match (raft.role, raft.votes) {
             (Role::PreCandidate, Some(votes)) => {
@@ -184,17 +173,7 @@ impl<'a> Cluster<'a> {
         if behind >= 5 {
             return plain(format!("{behind} entries behind"));
         }
-        if self.loaded {
-            return plain(work(node));
-        }
-        let removed = if node.tombstones == 1 {
-            "tombstone"
-        } else {
-            "tombstones"
-        };
-        (node.live + node.tombstones > 0)
-            .then(|| format!("{} live · {} {removed}", node.live, node.tombstones))
-            .and_then(plain)
+        None
     }
 
     fn quorum(&self) -> usize {
@@ -260,7 +239,7 @@ pub(super) fn spoken(snapshot: &Snapshot, node: &NodeView) -> String {
             raft.term,
             raft.commit_index
         ),
-        None => format!("{}, {}, {}", node.id, title(snapshot, node), work(node)),
+        None => format!("{}, {}, {NO_VOTE}", node.id, title(snapshot, node)),
     }
 }
 
@@ -279,40 +258,12 @@ pub(super) fn facts(node: &NodeView) -> String {
             "last {} · on disk {} · commit {}",
             raft.last_index, raft.stable_index, raft.commit_index
         ),
-        None => format!(
-            "{} · {} live, {} removed",
-            work(node),
-            node.live,
-            node.tombstones
-        ),
+        None => "serves requests, and has no vote and no log".to_owned(),
     }
 }
 
 fn term_and_commit(raft: &RaftView) -> String {
     format!("term {} · commit {}", raft.term, raft.commit_index)
-}
-
-/// What a node has to do, in a few words.
-fn work(node: &NodeView) -> String {
-    if is_serving(node) {
-        format!("cpu {} · queue {}", cpu(node), node.queue)
-    } else {
-        cpu(node)
-    }
-}
-
-/// How busy a node is, or why it is not.
-fn cpu(node: &NodeView) -> String {
-    match node.process {
-        ProcessState::Starting { .. } => "booting".to_owned(),
-        ProcessState::Crashed => "down".to_owned(),
-        ProcessState::Paused => "paused".to_owned(),
-        ProcessState::Running | ProcessState::Draining => percent(node.cpu_permille),
-    }
-}
-
-const fn is_serving(node: &NodeView) -> bool {
-    matches!(node.process, ProcessState::Running | ProcessState::Draining)
 }
 
 /// How safe an entry is, as the shape of its cell says it.
@@ -355,7 +306,11 @@ pub(super) mod tests {
         snapshot.nodes[0].process = ProcessState::Crashed;
         assert_eq!(kind(&snapshot.nodes[0]), GlyphKind::Crashed);
         assert!(!is_timed(&snapshot.nodes[0]));
-        assert!(remark(&snapshot, 0).unwrap().starts_with("log kept to"));
+        assert!(
+            remark(&snapshot, 0)
+                .unwrap()
+                .starts_with("log on disk up to")
+        );
     }
 
     #[test]
@@ -366,7 +321,7 @@ pub(super) mod tests {
         assert_eq!(remark(&snapshot, 1).unwrap(), "pre-votes: 2 of 3");
         let side = |ids: &[u64]| ids.iter().copied().map(NodeId).collect::<Vec<_>>();
         snapshot.sides = vec![side(&[3, 4, 5]), side(&[1, 2])];
-        assert_eq!(remark(&snapshot, 1).unwrap(), "reaches 2 of 5");
+        assert_eq!(remark(&snapshot, 1).unwrap(), "reaches 2 of 5 voters");
         assert_eq!(remark(&snapshot, 2), None);
     }
 
@@ -383,27 +338,15 @@ pub(super) mod tests {
         ] {
             let figure = cluster.figure(&snapshot.nodes[0], density);
             assert!(!figure.numbers[0].is_empty(), "{density:?}");
-            assert!(figure.tail.is_empty() || density == Density::Full);
         }
     }
 
     #[test]
-    fn a_worker_that_boots_says_so_instead_of_its_load() {
+    fn load_does_not_displace_the_term() {
         let mut snapshot = fresh();
-        snapshot.nodes[4].raft = None;
-        snapshot.nodes[4].cpu_permille = 420;
-        let numbers = |snapshot: &Snapshot, density| {
-            Cluster::new(snapshot)
-                .figure(&snapshot.nodes[4], density)
-                .numbers
-                .join(" ")
-        };
-        assert_eq!(numbers(&snapshot, Density::Terse), "cpu 42 % queue 0");
-        let until = quorate::Micros::from_secs(9);
-        snapshot.nodes[4].process = ProcessState::Starting { until };
-        for density in [Density::Full, Density::Brief, Density::Terse, Density::Bare] {
-            assert_eq!(numbers(&snapshot, density).trim(), "booting", "{density:?}");
-        }
+        snapshot.nodes[0].cpu_permille = 420;
+        let figure = Cluster::new(&snapshot).figure(&snapshot.nodes[0], Density::Brief);
+        assert_eq!(figure.numbers[0], "term 0 · commit 0");
     }
 
     #[test]

@@ -6,9 +6,13 @@ use super::figure::{Figure, Remark, Tone};
 use super::ring::{Density, Place, Ring};
 use super::scene::{Link, Look, Scene};
 use super::side::{Border, Division};
-use crate::canvas::{Align, Dash, Font, GlyphKind, Mark, Pen, Point, Rect, Stroke, real};
+use crate::canvas::{Align, Dash, Font, GlyphKind, Mark, Pen, Point, Rect, Stroke, column, real};
+use crate::subject::Subject;
 
-/// Draws `scene`.
+/// The distance between two cells of a log.
+const CELL_STEP: f64 = 11.0;
+
+/// Draws `scene`. The nodes of subjects other than Elections are left to `details`.
 pub(super) fn draw(pen: &mut Pen<'_>, scene: &Scene) {
     draw_links(pen, scene);
     // These words lie within the ring: links pass behind them.
@@ -18,26 +22,39 @@ pub(super) fn draw(pen: &mut Pen<'_>, scene: &Scene) {
             pen.fill_rect(words, pen.palette().page);
         }
     }
-    draw_division(pen, &scene.division);
-    for (figure, place) in scene.figures.iter().zip(&scene.ring.places) {
-        draw_node(pen, figure, place, scene);
+    draw_division(pen, scene);
+    if scene.division == Division::None {
+        let radius = scene.ring.radius;
+        let halo = radius + if radius > 20.0 { 15.0 } else { 8.0 };
+        for place in &scene.ring.places {
+            pen.fill_circle(place.at, halo, pen.palette().page);
+        }
     }
-    for (figure, place) in scene.figures.iter().zip(&scene.ring.places) {
-        draw_words(pen, figure, place, scene.ring.density);
+    if scene.subject == Subject::Elections {
+        for (figure, place) in scene.figures.iter().zip(&scene.ring.places) {
+            draw_node(pen, figure, place, &scene.ring);
+        }
+        for (figure, place) in scene.figures.iter().zip(&scene.ring.places) {
+            draw_words(pen, figure, place, scene.ring.density);
+        }
     }
     if let Division::Border(border) = &scene.division {
         draw_caption(pen, border);
     }
 }
 
-fn draw_division(pen: &mut Pen<'_>, division: &Division) {
+fn draw_division(pen: &mut Pen<'_>, scene: &Scene) {
     let bad = pen.palette().bad;
     let hatched = |pen: &mut Pen<'_>, corners: &[Point]| {
+        // Hatching means "cannot commit", but every side can edit its sets.
+        if scene.subject.shows_sets() {
+            return;
+        }
         pen.fill_polygon(corners, bad.fade(0.045));
         pen.hatch(corners, 9.0, Stroke::solid(bad.fade(0.2), 0.75));
     };
     let edge = Stroke::solid(bad, 1.5).dashed(Dash::Border);
-    match division {
+    match &scene.division {
         Division::None => {}
         Division::Border(border) => {
             hatched(pen, &border.hatched());
@@ -152,51 +169,66 @@ pub(super) fn timer_width(ring: &Ring) -> f64 {
     if ring.radius > 14.0 { 3.0 } else { 2.0 }
 }
 
-fn draw_node(pen: &mut Pen<'_>, figure: &Figure, place: &Place, scene: &Scene) {
-    let palette = pen.palette();
-    let radius = scene.ring.radius;
-    let is_free = scene.division == Division::None;
-    if is_free {
-        pen.fill_circle(
-            place.at,
-            radius + if radius > 20.0 { 15.0 } else { 8.0 },
-            palette.page,
-        );
-    }
+fn draw_node(pen: &mut Pen<'_>, figure: &Figure, place: &Place, ring: &Ring) {
     if figure.timed {
-        let track = Stroke::solid(palette.hairline, timer_width(&scene.ring));
-        pen.arc(track, place.at, timer_radius(&scene.ring, figure.kind), 1.0);
+        let track = Stroke::solid(pen.palette().hairline, timer_width(ring));
+        pen.arc(track, place.at, timer_radius(ring, figure.kind), 1.0);
     }
-    let is_down = figure.kind == GlyphKind::Crashed;
+    draw_body(
+        pen,
+        ring,
+        (place.at, ring.radius),
+        figure.kind,
+        figure.term,
+        &figure.name,
+    );
+}
+
+/// Draws the shape of a node in the colours of `term`, with its name inside.
+pub(super) fn draw_body(
+    pen: &mut Pen<'_>,
+    ring: &Ring,
+    (at, radius): (Point, f64),
+    kind: GlyphKind,
+    term: u64,
+    name: &str,
+) {
+    let palette = pen.palette();
     let body = Mark {
         weight: if radius > 20.0 { 1.3 } else { 1.0 },
-        ..Mark::new(place.at, radius, figure.term)
+        ..Mark::new(at, radius, term)
     };
-    if is_down {
-        pen.glyph_base(figure.kind, body);
-        let below = Point::new(place.at.x, place.at.y + radius * 0.36);
+    if kind == GlyphKind::Crashed {
+        pen.glyph_base(kind, body);
+        let below = Point::new(at.x, at.y + radius * 0.36);
         pen.glyph(
             GlyphKind::Lost,
             Mark::new(below, (radius * 0.16).max(3.0), 0),
         );
     } else {
-        pen.glyph(figure.kind, body);
+        pen.glyph(kind, body);
     }
     // Where there is no room for `n23`, there may be some for the number.
     let (name, font) = match radius {
-        _ if scene.ring.has_names() && radius > 16.0 => (&*figure.name, Font::Name),
-        _ if scene.ring.has_names() => (&*figure.name, Font::SmallName),
-        9.0.. => (figure.name.trim_start_matches('n'), Font::Small),
+        _ if ring.has_names() && radius > 16.0 => (name, Font::Name),
+        _ if ring.has_names() => (name, Font::SmallName),
+        9.0.. => (name.trim_start_matches('n'), Font::Small),
+        5.5.. if name.len() == 1 => (name, Font::Small),
         _ => return,
     };
-    let (color, drop) = match figure.kind {
-        GlyphKind::Leader => (palette.term(figure.term).text, 5.0),
+    let (color, drop) = match kind {
+        GlyphKind::Leader => (palette.term(term).text, 5.0),
         GlyphKind::Crashed => (palette.caption, 1.0),
         _ => (palette.text, 5.0),
     };
     let drop = if radius > 16.0 { drop } else { drop - 1.0 };
-    let at = Point::new(place.at.x, place.at.y + drop);
-    pen.text(font, Align::Middle, color, at, name);
+    pen.text(
+        font,
+        Align::Middle,
+        color,
+        Point::new(at.x, at.y + drop),
+        name,
+    );
 }
 
 fn draw_words(pen: &mut Pen<'_>, figure: &Figure, place: &Place, density: Density) {
@@ -205,8 +237,12 @@ fn draw_words(pen: &mut Pen<'_>, figure: &Figure, place: &Place, density: Densit
     let below = |lines: f64| Point::new(at.x, at.y + lines);
     let [first, second] = &figure.numbers;
     match density {
-        Density::Silent => {}
-        Density::Full | Density::Brief => {
+        Density::Silent | Density::Card(_) => {}
+        Density::Brief => {
+            draw_title_and_tail(pen, figure, place);
+            pen.haloed(Font::Meta, align, palette.second, below(16.0), first);
+        }
+        Density::Full => {
             pen.haloed(Font::Role, align, palette.text, at, figure.title);
             pen.haloed(Font::Meta, align, palette.second, below(16.0), first);
         }
@@ -230,12 +266,33 @@ fn draw_words(pen: &mut Pen<'_>, figure: &Figure, place: &Place, density: Densit
     }
 }
 
+/// Draws the role, and on the same line as much of the log's end as fits.
+fn draw_title_and_tail(pen: &mut Pen<'_>, figure: &Figure, place: &Place) {
+    let area = Density::Brief.label_box(place.label, place.align);
+    let title = 7.0 * real(figure.title.len() as u64) + 6.0;
+    let cells = column((area.width - title) / CELL_STEP).min(figure.tail.len());
+    let width = title + CELL_STEP * real(cells as u64);
+    let left = match place.align {
+        Align::Start => area.x,
+        Align::Middle => place.label.x - width / 2.0,
+        Align::End => area.right() - width,
+    };
+    let (at, color) = (Point::new(left, place.label.y), pen.palette().text);
+    pen.haloed(Font::Role, Align::Start, color, at, figure.title);
+    let tail = &figure.tail[figure.tail.len() - cells..];
+    draw_tail(
+        pen,
+        tail,
+        Point::new(left + title, at.y - 9.0),
+        Align::Start,
+    );
+}
+
 /// The end of a log: one small cell per entry, as solid as the entry is safe.
 fn draw_tail(pen: &mut Pen<'_>, tail: &[CellView], at: Point, align: Align) {
     const SIDE: f64 = 8.0;
-    const STEP: f64 = 11.0;
     let palette = pen.palette();
-    let width = STEP * real(tail.len() as u64) - (STEP - SIDE);
+    let width = CELL_STEP * real(tail.len() as u64) - (CELL_STEP - SIDE);
     let left = if align == Align::End {
         at.x - width
     } else {
@@ -243,7 +300,12 @@ fn draw_tail(pen: &mut Pen<'_>, tail: &[CellView], at: Point, align: Align) {
     };
     for (i, cell) in tail.iter().enumerate() {
         let ink = palette.term(cell.term);
-        let square = Rect::new(left + STEP * real(i as u64) + 0.5, at.y + 0.5, SIDE, SIDE);
+        let square = Rect::new(
+            left + CELL_STEP * real(i as u64) + 0.5,
+            at.y + 0.5,
+            SIDE,
+            SIDE,
+        );
         let (fill, dash) = match cell.safety {
             Safety::Committed => (Some(ink.fill), Dash::Solid),
             Safety::Durable => (Some(ink.wash), Dash::Solid),

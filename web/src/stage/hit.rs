@@ -8,7 +8,8 @@ use leptos::ev::MouseEvent;
 use leptos::prelude::*;
 use quorate::NodeId;
 
-use super::figure::spoken;
+use super::details;
+use super::figure::{spoken, title};
 use super::hover::{link_words, since};
 use super::scene::{FULL_MESH, Laid};
 use crate::arrows::move_focus;
@@ -21,8 +22,11 @@ use crate::state::{LabState, Selection};
 pub(super) fn Hits(
     /// Where everything stands.
     laid: Memo<Option<Laid>>,
+    /// Whether the nodes have cards, whose facts then name the buttons.
+    has_cards: Memo<bool>,
 ) -> impl IntoView {
     let state = expect_context::<LabState>();
+    let cards = Memo::new(move |_| has_cards.get().then(|| details::descriptions(state)));
     let nodes = Memo::new(move |_| {
         state
             .frame
@@ -48,7 +52,7 @@ pub(super) fn Hits(
     view! {
         <div role="group" aria-label="Nodes" on:keydown=move |event| move_focus(&event)>
             <For each=move || nodes.get() key=|node| *node let:node>
-                <NodeHit node laid tab_stop last_focus />
+                <NodeHit node laid cards tab_stop last_focus />
             </For>
         </div>
         {with_rest(move || view! { <LinkHits laid /> })}
@@ -59,6 +63,7 @@ pub(super) fn Hits(
 fn NodeHit(
     node: NodeId,
     laid: Memo<Option<Laid>>,
+    cards: Memo<Option<Vec<(NodeId, String)>>>,
     tab_stop: Memo<Option<NodeId>>,
     last_focus: RwSignal<Option<NodeId>>,
 ) -> impl IntoView {
@@ -75,13 +80,23 @@ fn NodeHit(
     });
     let label = Memo::new(move |_| {
         let picture = state.reading.read();
-        let view = picture.nodes.iter().find(|view| view.id == node);
-        view.map_or_else(|| node.to_string(), |view| spoken(&picture, view))
+        let Some(view) = picture.nodes.iter().find(|view| view.id == node) else {
+            return node.to_string();
+        };
+        let Some(cards) = &*cards.read() else {
+            return spoken(&picture, view);
+        };
+        let card = cards
+            .iter()
+            .find(|(id, facts)| *id == node && !facts.is_empty());
+        let facts = card.map_or("not running", |(_, facts)| facts);
+        format!("{node}, {}, {facts}", title(&picture, view))
     });
     let is_pointed_at = RwSignal::new(false);
     // It searches the history, which is too much work for all nodes all the time.
-    let title = move || {
-        if !is_pointed_at.get() && last_focus.get() != Some(node) {
+    let tip = move || {
+        let is_wanted = is_pointed_at.get() || last_focus.get() == Some(node);
+        if !is_wanted || cards.read().is_some() {
             return label.get();
         }
         let (picture, end) = (state.reading.read(), state.run.read().end);
@@ -100,7 +115,7 @@ fn NodeHit(
             tabindex=move || if tab_stop.get() == Some(node) { "0" } else { "-1" }
             aria-pressed=move || (state.selection.get() == Selection::Node(node)).to_string()
             aria-label=label
-            title=title
+            title=tip
             data-tip
             on:mouseenter=move |_| is_pointed_at.set(true)
             on:mouseleave=move |_| is_pointed_at.set(false)

@@ -1,4 +1,4 @@
-//! What lies under the pointer on the picture, in words: the browser shows them after a moment.
+//! The tooltips of messages, links and nodes.
 
 use quorate::{Micros, NodeId};
 use quorate_sim::{FlightView, History, LaneRole, LinkState, Snapshot};
@@ -43,7 +43,7 @@ pub(super) fn link_words(snapshot: &Snapshot, (a, b): (NodeId, NodeId)) -> Strin
         .links
         .iter()
         .find(|link| (link.a, link.b) == (a, b));
-    link.map_or_else(|| "whole".to_owned(), |link| link_state(link.state))
+    link.map_or_else(|| "connected".to_owned(), |link| link_state(link.state))
 }
 
 /// What is wrong with a link.
@@ -51,8 +51,8 @@ pub(super) fn link_state(state: LinkState) -> String {
     match state {
         LinkState::Cut => "cut".to_owned(),
         LinkState::CutForth | LinkState::CutBack => "cut one way".to_owned(),
-        LinkState::Changed => "changed".to_owned(),
-        LinkState::Lossy(permille) => format!("loses {}", format::percent(permille)),
+        LinkState::Changed => "custom settings".to_owned(),
+        LinkState::Lossy(permille) => format!("loses {} of messages", format::percent(permille)),
     }
 }
 
@@ -69,15 +69,15 @@ pub(super) fn since(
         .rfind(|span| span.from <= picture.now)?;
     let why = match span.role {
         LaneRole::Leader => "a majority voted for it",
-        LaneRole::Candidate => "it began this term, and has no majority yet",
-        LaneRole::PreCandidate => "it begins a term only if a majority would vote for it",
+        LaneRole::Candidate => "it started this term and does not have a majority yet",
+        LaneRole::PreCandidate => "it starts a new term only if a majority would vote for it",
         LaneRole::Follower if picture.log.learners.contains(&node) => {
-            "it gets the log, and has no vote"
+            "it receives the log but does not vote"
         }
         LaneRole::Follower if span.term == 0 => "every voter starts as a follower",
-        LaneRole::Follower => "it stands for election only if it hears no leader",
-        LaneRole::Worker => "it serves requests, and has no vote",
-        LaneRole::Off => "it does not run",
+        LaneRole::Follower => "it starts an election only if it stops hearing from the leader",
+        LaneRole::Worker => "it serves requests but does not vote",
+        LaneRole::Off => "it is not running",
     };
     // Rows are kept of the recent past only.
     let mut rows = history
@@ -93,7 +93,7 @@ pub(super) fn since(
     ))
 }
 
-/// `n1 to n3: append 53, term 2, 4 ms under way.`, and what it is for.
+/// `n1 to n3: append 53, term 2, in flight for 4 ms.`, and what it is for.
 pub(super) fn message(flight: &FlightView, now: Micros) -> String {
     let FlightView {
         from,
@@ -109,13 +109,9 @@ pub(super) fn message(flight: &FlightView, now: Micros) -> String {
         String::new()
     };
     let way = format::span(now.since(sent));
-    let end = if flight.lost {
-        "; it will not arrive"
-    } else {
-        ""
-    };
+    let end = if flight.lost { "; it will be lost" } else { "" };
     let why = why::message(flight.kind);
-    format!("{from} to {to}: {label}{term}, {way} under way{end}. {why}")
+    format!("{from} to {to}: {label}{term}, in flight for {way}{end}. {why}")
 }
 
 #[cfg(test)]
@@ -135,7 +131,7 @@ mod tests {
         let middle = a.towards(b, 0.5);
         assert_eq!(
             words_at(&scene, &picture, middle, Motion::Smooth),
-            "Link n1–n2: whole"
+            "Link n1–n2: connected"
         );
         picture.flights = vec![FlightView {
             id: 1,
@@ -152,8 +148,8 @@ mod tests {
         let words = words_at(&scene, &picture, middle, Motion::Smooth);
         assert_eq!(
             words,
-            "n1 to n2: heartbeat, term 2, 4 ms under way; it will not arrive. \
-             A leader sends it so that no follower stands for election."
+            "n1 to n2: heartbeat, term 2, in flight for 4 ms; it will be lost. \
+             The leader sends heartbeats so that followers do not start an election."
         );
         assert_eq!(
             words_at(&scene, &picture, Point::new(-90.0, -90.0), Motion::Smooth),

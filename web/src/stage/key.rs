@@ -1,151 +1,106 @@
-//! The key of the stage: a picture and a word for everything that is on it, and for nothing else.
+//! The key of the stage: a fixed list for each subject. A low stage shows only its first line.
 
 use leptos::prelude::*;
-use quorate_sim::Snapshot;
 
-use super::figure::{is_timed, kind};
-use super::motion::glyph;
 use crate::canvas::{Glyph, GlyphKind};
 use crate::state::LabState;
+use crate::subject::Subject;
 
-/// How many readings an entry outlives what it explains. Most messages live for less than a
-/// frame; a key that came and went with them could not be read.
-const LINGER: u32 = 20;
+/// A picture and its meaning.
+#[derive(Clone, Copy, Debug)]
+enum Entry {
+    /// A glyph under its own name.
+    Shape(GlyphKind),
+    /// A class of `styles/stage.css`, the text inside the sample, and the meaning.
+    Sample(&'static str, &'static str, &'static str),
+}
 
-/// The entries in the order they are listed.
-const ENTRIES: [GlyphKind; 21] = [
-    GlyphKind::Leader,
-    GlyphKind::Follower,
-    GlyphKind::Candidate,
-    GlyphKind::PreCandidate,
-    GlyphKind::Worker,
-    GlyphKind::Starting,
-    GlyphKind::Draining,
-    GlyphKind::Crashed,
-    GlyphKind::Append,
-    GlyphKind::Heartbeat,
-    GlyphKind::Reply,
-    GlyphKind::Vote,
-    GlyphKind::PreVote,
-    GlyphKind::Proposal,
-    GlyphKind::SetDelta,
-    GlyphKind::SetAck,
-    GlyphKind::Control,
-    GlyphKind::Lost,
-    GlyphKind::CutLink,
-    GlyphKind::LossyLink,
-    GlyphKind::Timer,
+use Entry::{Sample, Shape};
+
+const ELECTIONS: &[Entry] = &[
+    Shape(GlyphKind::Leader),
+    Shape(GlyphKind::Follower),
+    Shape(GlyphKind::Candidate),
+    Shape(GlyphKind::Timer),
+    Shape(GlyphKind::Vote),
+    Shape(GlyphKind::Heartbeat),
+    Shape(GlyphKind::Append),
+    Shape(GlyphKind::Reply),
+    Shape(GlyphKind::Lost),
+    Shape(GlyphKind::PreCandidate),
+    Shape(GlyphKind::PreVote),
+    Shape(GlyphKind::Proposal),
+    Shape(GlyphKind::Crashed),
+    Shape(GlyphKind::Worker),
+    Shape(GlyphKind::CutLink),
+    Shape(GlyphKind::LossyLink),
 ];
 
-/// Which entries were seen how many readings ago.
-#[derive(Clone, Copy, Debug)]
-struct Seen([Option<u32>; ENTRIES.len()]);
+const MERGES: &[Entry] = &[
+    Sample("group t1", "A", "same letter, same elements"),
+    Sample("element", "x", "element"),
+    Sample("merged", "x", "just merged"),
+    Sample("removed", "x", "tombstone"),
+    Sample("delta", "+x", "delta"),
+    Shape(GlyphKind::SetAck),
+    Shape(GlyphKind::Lost),
+];
 
-impl Seen {
-    const NOTHING: Self = Self([None; ENTRIES.len()]);
+const TOMBSTONES: &[Entry] = &[
+    Sample("removed", "x", "tombstone"),
+    Sample("safe", "x", "safe to prune"),
+    Sample("pip", "", "node has it"),
+    Sample("pip open", "", "node lacks it"),
+    Sample("arc behind", "", "node is behind"),
+    Sample("delta", "−x", "delta"),
+    Shape(GlyphKind::SetAck),
+];
 
-    /// Takes in one more reading.
-    fn look_at(&mut self, snapshot: &Snapshot) {
-        for (age, entry) in self.0.iter_mut().zip(ENTRIES) {
-            *age = if is_on_stage(entry, snapshot) {
-                Some(0)
-            } else {
-                age.map(|age| age + 1).filter(|age| *age <= LINGER)
-            };
-        }
-    }
-
-    fn entries(&self) -> Vec<GlyphKind> {
-        ENTRIES
-            .iter()
-            .zip(self.0)
-            .filter(|(_, age)| age.is_some())
-            .map(|(kind, _)| *kind)
-            .collect()
-    }
-}
-
-fn is_on_stage(entry: GlyphKind, snapshot: &Snapshot) -> bool {
-    match entry {
-        GlyphKind::Timer => snapshot.nodes.iter().any(is_timed),
-        GlyphKind::Lost => snapshot.flights.iter().any(|flight| flight.lost),
-        GlyphKind::CutLink => snapshot.links.iter().any(|link| link.state.is_cut()),
-        GlyphKind::LossyLink => snapshot.links.iter().any(|link| !link.state.is_cut()),
-        _ => {
-            snapshot.nodes.iter().any(|node| kind(node) == entry)
-                || snapshot
-                    .flights
-                    .iter()
-                    .any(|flight| !flight.lost && glyph(flight.kind) == entry)
-        }
-    }
-}
+const SCALING: &[Entry] = &[
+    Shape(GlyphKind::Leader),
+    Sample("arc", "", "CPU"),
+    Sample("arc progress", "", "boot or drain progress"),
+    Sample("threshold", "", "scaling threshold"),
+    Sample("", "queue:", "requests waiting at this node"),
+    Shape(GlyphKind::Control),
+];
 
 /// The key.
 #[component]
-pub(super) fn Key() -> impl IntoView {
+pub(super) fn Key(subject: Memo<Subject>) -> impl IntoView {
     let state = expect_context::<LabState>();
-    let entries = RwSignal::new(Vec::new());
-    Effect::new(move |seen: Option<Seen>| {
-        let mut seen = seen.unwrap_or(Seen::NOTHING);
-        seen.look_at(&state.reading.read());
-        let new = seen.entries();
-        if *entries.read_untracked() != new {
-            entries.set(new);
-        }
-        seen
+    // Only Elections colours by term.
+    let term = state.view(move |picture| {
+        let rafts = picture.nodes.iter().filter_map(|node| node.raft.as_ref());
+        let newest = rafts.map(|raft| raft.term).max();
+        newest
+            .filter(|_| subject.get() == Subject::Elections)
+            .unwrap_or(0)
     });
-    let term = Memo::new(move |_| {
-        let picture = state.reading.read();
-        picture
-            .nodes
-            .iter()
-            .filter_map(|node| node.raft.as_ref())
-            .map(|raft| raft.term)
-            .max()
-    });
-    view! {
-        <div class="key" role="note" aria-label="Key of the stage">
-            <For each=move || entries.get() key=|kind| *kind let:kind>
-                <span>
-                    <Glyph kind=kind term=Signal::derive(move || coloured(kind, term.get())) />
-                    {kind.name()}
-                </span>
-            </For>
-        </div>
-    }
-}
-
-/// The term an entry is coloured with: workers have none.
-fn coloured(kind: GlyphKind, term: Option<u64>) -> u64 {
-    let is_worker = matches!(
-        kind,
-        GlyphKind::Worker | GlyphKind::Starting | GlyphKind::Draining
-    );
-    if is_worker { 0 } else { term.unwrap_or(0) }
-}
-
-#[cfg(test)]
-mod tests {
-    use quorate_sim::ProcessState;
-
-    use super::super::figure::tests::fresh;
-    use super::*;
-
-    #[test]
-    fn entries_come_at_once_and_leave_late() {
-        let mut snapshot = fresh();
-        let mut seen = Seen::NOTHING;
-        snapshot.nodes[0].process = ProcessState::Crashed;
-        seen.look_at(&snapshot);
-        assert!(seen.entries().contains(&GlyphKind::Crashed));
-        assert!(!seen.entries().contains(&GlyphKind::Worker));
-        snapshot.nodes[0].process = ProcessState::Running;
-        for _ in 0..LINGER {
-            seen.look_at(&snapshot);
-            assert!(seen.entries().contains(&GlyphKind::Crashed));
-        }
-        seen.look_at(&snapshot);
-        assert!(!seen.entries().contains(&GlyphKind::Crashed));
-    }
+    let entry = move |entry: &Entry| {
+        let (picture, meaning) = match *entry {
+            Shape(kind) => {
+                let term = if kind == GlyphKind::Worker {
+                    0.into()
+                } else {
+                    Signal::from(term)
+                };
+                (view! { <Glyph kind term /> }.into_any(), kind.name())
+            }
+            Sample(class, text, meaning) => {
+                (view! { <i class=class>{text}</i> }.into_any(), meaning)
+            }
+        };
+        view! { <span>{picture}{meaning}</span> }
+    };
+    let entries = move || {
+        let entries = match subject.get() {
+            Subject::Elections => ELECTIONS,
+            Subject::Merges => MERGES,
+            Subject::Tombstones => TOMBSTONES,
+            Subject::Scaling => SCALING,
+        };
+        entries.iter().map(entry).collect_view()
+    };
+    view! { <div class="key" role="note" aria-label="Key of the stage">{entries}</div> }
 }

@@ -11,6 +11,7 @@
 )]
 
 mod density;
+mod details;
 mod edits;
 mod ellipse;
 mod figure;
@@ -50,7 +51,7 @@ pub fn Stage() -> impl IntoView {
         <section class="stage" aria-labelledby="stage-title">
             <div class="stage-head">
                 <h2 class="sr" id="stage-title">"Stage"</h2>
-                <p title=status>{status}</p>
+                <p>{status}</p>
                 <tools::Tools />
                 <edits::Edits />
                 <button

@@ -48,19 +48,21 @@ pub(super) fn node_choices(view: &NodeView) -> Vec<Choice> {
     };
     let machine = [
         ("Disk: slow", Action::Disk(slow)),
-        ("Disk: torn writes at a crash", Action::Disk(torn)),
-        ("Disk: lies about syncs", Action::Disk(lying)),
-        ("Disk: as before", Action::MendDisk { node }),
-        ("Disk: lost", Action::LoseDisk { node }),
-        ("Clock: 2 % fast", drift(node, DRIFT_PPM)),
-        ("Clock: 2 % slow", drift(node, -DRIFT_PPM)),
-        ("Clock: runs true", drift(node, 0)),
-        ("Clock: jumps ahead 1 s", Action::Jump { node, by: JUMP }),
-        ("Clock: jumps back 1 s", Action::Jump { node, by: -JUMP }),
+        ("Disk: tear writes on a crash", Action::Disk(torn)),
+        ("Disk: skip fsync", Action::Disk(lying)),
+        ("Disk: back to normal", Action::MendDisk { node }),
+        ("Disk: erase", Action::LoseDisk { node }),
+        ("Clock: 2% fast", drift(node, DRIFT_PPM)),
+        ("Clock: 2% slow", drift(node, -DRIFT_PPM)),
+        ("Clock: no drift", drift(node, 0)),
+        ("Clock: jump ahead 1 s", Action::Jump { node, by: JUMP }),
+        ("Clock: jump back 1 s", Action::Jump { node, by: -JUMP }),
     ];
     let role = view.raft.as_ref().map(|raft| raft.role);
-    let transfer = (role == Some(Role::Follower))
-        .then_some(("Take over the leadership", Action::Transfer { node }));
+    let transfer = (role == Some(Role::Follower)).then_some((
+        "Transfer leadership to this node",
+        Action::Transfer { node },
+    ));
     process.into_iter().chain(transfer).chain(machine).collect()
 }
 
@@ -92,13 +94,19 @@ pub(super) fn link_choices(a: NodeId, b: NodeId) -> Vec<(String, Action)> {
         };
         [
             (format!("{from} to {to}: cut"), cut),
-            (format!("{from} to {to}: slow"), Action::Link(slow)),
-            (format!("{from} to {to}: 4 kB/s"), Action::Link(thin)),
+            (format!("{from} to {to}: high latency"), Action::Link(slow)),
             (
-                format!("{from} to {to}: half twice"),
+                format!("{from} to {to}: limit to 4 kB/s"),
+                Action::Link(thin),
+            ),
+            (
+                format!("{from} to {to}: duplicate 50% of messages"),
                 Action::Link(doubling),
             ),
-            (format!("{from} to {to}: in order"), Action::Link(ordered)),
+            (
+                format!("{from} to {to}: deliver in order"),
+                Action::Link(ordered),
+            ),
         ]
     };
     one_way(a, b).into_iter().chain(one_way(b, a)).collect()

@@ -3,14 +3,18 @@
 use quorate::Micros;
 use quorate_sim::{FlightKind, FlightView, Snapshot};
 
+use super::details::draw_delta_labels;
 use super::ground::{timer_radius, timer_width};
 use super::ring::Density;
 use super::scene::Scene;
 use super::trip::{Motion, Position, Trip};
 use crate::canvas::{Align, Font, GlyphKind, Mark, Pen, Point, Rect, Stroke, real};
+use crate::subject::Subject;
 
 /// The longest trail behind a message.
 const TRAIL: f64 = 30.0;
+/// The opacity of messages that belong to another subject.
+const FADED: f64 = 0.18;
 /// More labels than this are noise.
 const MOST_LABELS: usize = 9;
 /// Below this share of its time an election timer is shown as due.
@@ -25,18 +29,36 @@ pub(super) struct Captions {
     shortest: Micros,
 }
 
-/// Draws the timers and messages of `snapshot` over `scene`.
+/// The label of a delta that has just been merged.
+#[derive(Clone, Debug, PartialEq)]
+pub(super) struct DeltaLabel {
+    pub(super) area: Rect,
+    pub(super) text: String,
+}
+
+/// Draws the timers and messages of `snapshot` over `scene`. The labels of deltas come last, so nothing covers them.
 pub(super) fn draw(
     pen: &mut Pen<'_>,
     scene: &Scene,
     snapshot: &Snapshot,
     motion: Motion,
     captions: Captions,
+    arrived: &[DeltaLabel],
 ) {
-    draw_timers(pen, scene, snapshot, motion);
-    let is_read = |flight: &FlightView| flight.arrives.since(flight.sent) >= captions.shortest;
-    let has_room = matches!(scene.ring.density, Density::Full | Density::Brief);
-    let mut written = (has_room && snapshot.flights.iter().any(is_read))
+    if scene.subject == Subject::Elections {
+        draw_timers(pen, scene, snapshot, motion);
+    }
+    let is_read = |flight: &FlightView| {
+        belongs_to(scene.subject, flight.kind)
+            && flight.arrives.since(flight.sent) >= captions.shortest
+    };
+    let has_room = matches!(
+        scene.ring.density,
+        Density::Full | Density::Brief | Density::Card(_)
+    );
+    let shows_sets = scene.subject.shows_sets();
+    let mut deltas = Vec::new();
+    let mut written = (has_room && !shows_sets && snapshot.flights.iter().any(is_read))
         .then(|| scene.ring.obstacles().collect::<Vec<_>>());
     let bare = written.as_ref().map_or(0, Vec::len);
     for flight in &snapshot.flights {
@@ -44,13 +66,38 @@ pub(super) fn draw(
             continue;
         };
         let position = trip.position(flight, snapshot.now, &scene.division, motion);
-        draw_flight(pen, flight, &trip, position);
+        let opacity = if belongs_to(scene.subject, flight.kind) {
+            1.0
+        } else {
+            FADED
+        };
+        draw_flight(pen, flight, &trip, position, opacity);
         if let Some(written) = written
             .as_mut()
             .filter(|written| is_read(flight) && written.len() < bare + MOST_LABELS)
         {
             draw_caption(pen, flight, &trip, position, written);
         }
+        let is_labelled = has_room && is_read(flight) && changes_set(flight) && !position.dead;
+        if is_labelled && deltas.len() < MOST_LABELS {
+            deltas.push((trip, position.at, flight.label.as_str()));
+        }
+    }
+    if shows_sets {
+        draw_delta_labels(pen, &scene.ring, arrived, &deltas);
+    }
+}
+
+fn changes_set(flight: &FlightView) -> bool {
+    flight.kind == FlightKind::SetDelta
+        && (flight.label.starts_with(['+', '−']) || flight.label == "full state")
+}
+
+const fn belongs_to(subject: Subject, kind: FlightKind) -> bool {
+    match kind {
+        FlightKind::SetDelta | FlightKind::SetAck => subject.shows_sets(),
+        FlightKind::Control => matches!(subject, Subject::Scaling),
+        _ => matches!(subject, Subject::Elections),
     }
 }
 
@@ -97,7 +144,13 @@ pub(super) const fn glyph(kind: FlightKind) -> GlyphKind {
     }
 }
 
-fn draw_flight(pen: &mut Pen<'_>, flight: &FlightView, trip: &Trip, position: Position) {
+fn draw_flight(
+    pen: &mut Pen<'_>,
+    flight: &FlightView,
+    trip: &Trip,
+    position: Position,
+    opacity: f64,
+) {
     let palette = pen.palette();
     let color = match flight.kind {
         FlightKind::SetDelta | FlightKind::SetAck | FlightKind::Control => palette.caption,
@@ -106,9 +159,17 @@ fn draw_flight(pen: &mut Pen<'_>, flight: &FlightView, trip: &Trip, position: Po
     let tail = position
         .at
         .moved(trip.direction, -TRAIL.min(position.travelled));
-    pen.round_line(Stroke::solid(color.fade(0.45), 2.0), tail, position.at);
+    pen.round_line(
+        Stroke::solid(color.fade(0.45 * opacity), 2.0),
+        tail,
+        position.at,
+    );
+    let mark = Mark {
+        opacity,
+        ..Mark::new(position.at, 5.0, flight.term)
+    };
     if position.dead {
-        pen.glyph(GlyphKind::Lost, Mark::new(position.at, 5.0, 0));
+        pen.glyph(GlyphKind::Lost, mark);
         return;
     }
     let stretch = match flight.kind {
@@ -126,7 +187,7 @@ fn draw_flight(pen: &mut Pen<'_>, flight: &FlightView, trip: &Trip, position: Po
     let mark = Mark {
         angle,
         stretch,
-        ..Mark::new(position.at, 5.0, flight.term)
+        ..mark
     };
     pen.glyph(glyph(flight.kind), mark);
 }

@@ -1,4 +1,4 @@
-//! The picture of the cluster: two canvases, the buttons over them, and the key.
+//! The picture of the cluster: its canvases, the buttons over them, and the key.
 
 use std::sync::Arc;
 
@@ -10,14 +10,18 @@ use quorate::Micros;
 use super::hit::Hits;
 use super::key::Key;
 use super::message_hit::MessageHits;
+use super::motion::DeltaLabel;
 use super::ring::Ring;
 use super::scene::{Laid, Scene};
 use super::trip::Motion;
-use super::{ground, hover, motion, pick};
-use crate::canvas::{Extent, Point, ReducedMotion, Sheet, use_extent, use_palette};
+use super::{details, ground, hover, motion, pick};
+use crate::canvas::{Extent, Palette, Point, ReducedMotion, Sheet, use_extent, use_palette};
 use crate::deferred::Step;
 use crate::loaded::with_rest;
+use crate::part::Part;
 use crate::state::{LabState, Selection};
+use crate::subject::Subject;
+use crate::turns;
 
 /// The picture.
 #[component]
@@ -25,6 +29,8 @@ pub(super) fn Picture() -> impl IntoView {
     let state = expect_context::<LabState>();
     let frame = NodeRef::<Div>::new();
     let extent = use_extent(frame, state.theme_epoch);
+    let subject = use_subject(state);
+    let has_cards = Memo::new(move |_| subject.get() != Subject::Elections);
     let nodes = Memo::new(move |_| {
         let picture = state.frame.read();
         let all = || picture.nodes.iter();
@@ -37,19 +43,33 @@ pub(super) fn Picture() -> impl IntoView {
     // Finding the places takes longer than a frame has, and they change with the nodes only.
     let ring = Memo::new(move |_| {
         let (nodes, voters) = &*nodes.read();
-        Arc::new(Ring::new(nodes, voters, extent.get()))
+        let new = if has_cards.get() {
+            Ring::with_cards
+        } else {
+            Ring::new
+        };
+        Arc::new(new(nodes, voters, extent.get()))
     });
     let laid = Memo::new(move |_| {
         let (extent, ring) = (extent.get(), ring.get());
         extent.is_visible().then(|| {
-            let scene = Scene::new(&state.frame.read(), ring, extent, state.selection.get());
+            let scene = Scene::new(
+                &state.frame.read(),
+                ring,
+                extent,
+                state.selection.get(),
+                subject.get(),
+            );
             Laid {
                 scene: Arc::new(scene),
                 extent,
             }
         })
     });
-    let (still, moving) = draw_on_two_sheets(state, laid);
+    let palette = use_palette(state.theme_epoch);
+    let arrived = RwSignal::new(Vec::new());
+    let (still, moving) = draw_on_two_sheets(state, laid, palette, arrived);
+    let cards = move || details::layer(laid, palette, arrived);
     let place = |event: &MouseEvent, extent: Extent| {
         let (x, y) = (f64::from(event.offset_x()), f64::from(event.offset_y()));
         Point::new(x / extent.unit, y / extent.unit)
@@ -78,18 +98,36 @@ pub(super) fn Picture() -> impl IntoView {
         // Users who cannot point at a link have its button.
         <div class="stage-canvas" node_ref=frame title=words on:click=choose on:mousemove=look>
             <canvas class="layer" node_ref=still.node() aria-hidden="true"></canvas>
+            {turns::when(has_cards.into(), cards.into())}
             <canvas class="layer" node_ref=moving.node() aria-hidden="true"></canvas>
-            {Step::Buttons.makes(move || view! { <Hits laid /> })}
+            {Step::Buttons.makes(move || view! { <Hits laid has_cards /> })}
             {Step::Timeline.makes(move || with_rest(move || view! { <MessageHits laid /> }))}
-            {Step::Buttons.makes(Key)}
+            {Step::Buttons.makes(move || view! { <Key subject /> })}
         </div>
     }
 }
 
+/// The subject that the stage shows. It is Elections until the code of the others has loaded.
+fn use_subject(state: LabState) -> Memo<Subject> {
+    let is_loaded = RwSignal::new(false);
+    Part::Rest.watch(Box::new(move |is_here| _ = is_loaded.try_set(is_here)));
+    Memo::new(move |_| {
+        if is_loaded.get() {
+            state.subject.get()
+        } else {
+            Subject::Elections
+        }
+    })
+}
+
 /// Draws the still part when it changes and the moving part with every frame.
-fn draw_on_two_sheets(state: LabState, laid: Memo<Option<Laid>>) -> (Sheet, Sheet) {
+fn draw_on_two_sheets(
+    state: LabState,
+    laid: Memo<Option<Laid>>,
+    palette: Memo<Option<Palette>>,
+    arrived: RwSignal<Vec<DeltaLabel>>,
+) -> (Sheet, Sheet) {
     let (still, moving) = (Sheet::new(), Sheet::new());
-    let palette = use_palette(state.theme_epoch);
     let is_due = Step::Drawing.is_due();
     let laid = Memo::new(move |_| laid.get().filter(|_| is_due.get()));
     Effect::new(move |_| {
@@ -108,10 +146,10 @@ fn draw_on_two_sheets(state: LabState, laid: Memo<Option<Laid>>) -> (Sheet, Shee
         let laid = laid.read();
         let pace = before.map_or(Micros::ZERO, |before| snapshot.now.since(before));
         let captions = motion::captions(state.running.get(), pace);
-        let way = Motion::of(reduced);
+        let (way, arrived) = (Motion::of(reduced), arrived.read());
         if let (Some(palette), Some(Laid { scene, extent })) = (&*palette, &*laid) {
             moving.draw(palette, *extent, palette.page, &|pen| {
-                motion::draw(pen, scene, &snapshot, way, captions);
+                motion::draw(pen, scene, &snapshot, way, captions, &arrived);
             });
         }
         snapshot.now

@@ -41,10 +41,16 @@ pub(super) struct Ring {
     pub(super) density: Density,
     /// One place per node, in the order given.
     pub(super) places: Vec<Place>,
+    /// The line above a ring with cards.
+    pub(super) headline: Option<Rect>,
 }
 
 /// What lies on the stage keeps this far from its edge.
 const EDGE: f64 = 4.0;
+/// The distance from the left and right edges.
+const SIDE_EDGE: f64 = 8.0;
+/// The size of the headline.
+pub(super) const HEADLINE: (f64, f64) = (340.0, 20.0);
 /// How much wider than high a ring may be.
 const FLATNESS: [f64; 6] = [1.25, 1.45, 1.7, 2.0, 2.4, 3.0];
 /// Up to this many nodes stand at equal angles.
@@ -61,9 +67,9 @@ pub(super) fn room(extent: Extent) -> Rect {
         (false, false) => 42.0,
     };
     Rect::new(
+        SIDE_EDGE,
         EDGE,
-        EDGE,
-        extent.width - 2.0 * EDGE,
+        extent.width - 2.0 * SIDE_EDGE,
         extent.height - EDGE - key,
     )
 }
@@ -79,12 +85,33 @@ struct Crowd<'a> {
 impl Ring {
     /// Places `nodes`, of which `voters` vote, on a stage of `extent`.
     pub(super) fn new(nodes: &[NodeId], voters: &[NodeId], extent: Extent) -> Self {
+        Self::largest(nodes, voters, extent, room(extent), &Density::WRITTEN)
+    }
+
+    /// The same, with room for a headline and for a card beside each node.
+    pub(super) fn with_cards(nodes: &[NodeId], voters: &[NodeId], extent: Extent) -> Self {
+        let (all, (width, height)) = (room(extent), HEADLINE);
+        let below = Rect::new(all.x, all.y + height, all.width, all.height - height);
+        Self {
+            headline: Some(Rect::new(2.0 * SIDE_EDGE, all.y, width, height)),
+            ..Self::largest(nodes, voters, extent, below, &Density::CARDS)
+        }
+    }
+
+    /// The first of `densities` that fits into `room`, with the largest nodes possible.
+    fn largest(
+        nodes: &[NodeId],
+        voters: &[NodeId],
+        extent: Extent,
+        room: Rect,
+        densities: &[Density],
+    ) -> Self {
         let are_few = nodes.len() > MOST_ON_ONE_RING && voters.len() * 2 < nodes.len();
         let inner = if are_few { voters } else { &[] };
         let crowd = Crowd { nodes, inner };
-        let room = room(extent);
-        let sizes = Density::WRITTEN
-            .into_iter()
+        let sizes = densities
+            .iter()
+            .copied()
             .filter(|density| may_fit(crowd.nodes.len(), *density, room))
             .flat_map(|density| radii(density, extent).map(move |radius| (density, radius)));
         // A few nodes look best on a round ring; a crowd needs the longest one.
@@ -149,6 +176,7 @@ impl Ring {
             radius,
             density,
             places: crowd.nodes.iter().filter_map(place).collect(),
+            headline: None,
         }
     }
 
@@ -213,12 +241,13 @@ impl Ring {
 
     /// What the nodes and what is written beside them cover, roughly.
     pub(super) fn obstacles(&self) -> impl Iterator<Item = Rect> + '_ {
-        self.places.iter().flat_map(|place| {
+        let nodes = self.places.iter().flat_map(|place| {
             [
                 Rect::around(place.at, self.radius + 16.0),
                 self.label_box(place),
             ]
-        })
+        });
+        nodes.chain(self.headline)
     }
 
     /// What is written beside a node covers about this much.
@@ -289,8 +318,10 @@ mod tests {
             let room = room(extent(width, height));
             let fleets =
                 crowds().flat_map(|count| [1, 3, 5, 9].map(|voters| (count, count.min(voters))));
-            for (count, voters) in fleets {
-                let ring = Ring::new(&nodes(count), &nodes(voters), extent(width, height));
+            let layouts =
+                fleets.flat_map(|fleet| [Ring::new, Ring::with_cards].map(|new| (fleet, new)));
+            for ((count, voters), new) in layouts {
+                let ring = new(&nodes(count), &nodes(voters), extent(width, height));
                 assert_eq!(ring.places.len() as u64, count);
                 let what =
                     format!("{voters} voters of {count} nodes on {width}×{height}: {ring:?}");
@@ -338,6 +369,19 @@ mod tests {
         for (width, height) in &STAGES[..6] {
             let ring = Ring::new(&nodes(5), &[], extent(*width, *height));
             assert_eq!(ring.density, Density::Full, "{width}×{height}");
+        }
+    }
+
+    #[test]
+    fn up_to_five_nodes_have_room_for_chips_on_laptops_and_phones() {
+        for (width, height) in &STAGES[..11] {
+            for count in 1..=5 {
+                let ring = Ring::with_cards(&nodes(count), &[], extent(*width, *height));
+                assert!(
+                    ring.density.size().0 >= 100.0,
+                    "{count} on {width}×{height}"
+                );
+            }
         }
     }
 

@@ -15,6 +15,7 @@ use super::ring::Ring;
 use super::side::Division;
 use crate::canvas::{Extent, Point};
 use crate::state::Selection;
+use crate::subject::Subject;
 
 /// A link as it is drawn.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -43,6 +44,8 @@ pub(super) enum Look {
 /// The still part of the stage.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Scene {
+    /// What the stage concentrates on.
+    pub(super) subject: Subject,
     /// Where the nodes stand.
     pub(super) ring: Arc<Ring>,
     /// What is said of them, in the same order.
@@ -66,11 +69,15 @@ impl Scene {
         ring: Arc<Ring>,
         extent: Extent,
         selection: Selection,
+        subject: Subject,
     ) -> Self {
         let cluster = Cluster::new(snapshot);
         let faults = Faults::new(snapshot);
         let side_of = |node| faults.side(node);
-        let division = Division::new(&ring, &snapshot.sides, cluster.voters(), extent, side_of);
+        let mut division = Division::new(&ring, &snapshot.sides, cluster.voters(), extent, side_of);
+        if subject.shows_sets() {
+            division.describe_sets();
+        }
         let figures = snapshot
             .nodes
             .iter()
@@ -82,6 +89,7 @@ impl Scene {
             _ => None,
         };
         Self {
+            subject,
             ring,
             figures,
             division,
@@ -178,7 +186,7 @@ pub(super) mod tests {
     pub(in crate::stage) fn scene(snapshot: &Snapshot) -> Scene {
         let ids: Vec<_> = snapshot.nodes.iter().map(|node| node.id).collect();
         let ring = Arc::new(Ring::new(&ids, &[], STAGE));
-        Scene::new(snapshot, ring, STAGE, Selection::None)
+        Scene::new(snapshot, ring, STAGE, Selection::None, Subject::Elections)
     }
 
     fn count(scene: &Scene, look: Look) -> usize {

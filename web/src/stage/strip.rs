@@ -3,11 +3,12 @@
 use leptos::prelude::*;
 use quorate::NodeId;
 use quorate::raft::Role;
-use quorate_sim::{Action, NodeView, ProcessState, Snapshot};
+use quorate_sim::{Action, LinkState, NodeView, ProcessState, Snapshot};
 
+use super::details;
 use super::figure::{facts, standing};
 use super::hover::link_words;
-use super::invitation::{Invitation, Next};
+use super::invitation::{Invitation, was_dismissed};
 use super::more::{More, link_choices, node_choices};
 use crate::format;
 use crate::icon::{Icon, IconName};
@@ -22,14 +23,14 @@ const LOSS_PERMILLE: u32 = 300;
 #[component]
 pub(super) fn Strip() -> impl IntoView {
     let state = expect_context::<LabState>();
-    let next = Next::follow(state);
+    let is_dismissed = RwSignal::new(was_dismissed());
     let content = move || match state.selection.get() {
         Selection::Node(node) => loaded(Part::Rest, move || view! { <NodeStrip node /> }),
         Selection::Link(a, b) => loaded(Part::Rest, move || view! { <LinkStrip a b /> }),
         selection => {
             let words = Memo::new(move |_| idle_words(state, selection));
             if selection == Selection::None {
-                view! { <Invitation next hint=words.into() /> }.into_any()
+                view! { <Invitation is_dismissed hint=words.into() /> }.into_any()
             } else {
                 view! { <p>{words}</p> }.into_any()
             }
@@ -44,7 +45,7 @@ pub(super) fn Strip() -> impl IntoView {
 
 /// What is said when neither a node nor a link is selected.
 fn idle_words(state: LabState, selection: Selection) -> String {
-    let hint = || "Select a node or a link to see its facts and to act on it.".to_owned();
+    let hint = || "Select a node or a link to inspect it or inject a fault.".to_owned();
     match selection {
         Selection::Entry(index) => {
             let picture = state.reading.read();
@@ -105,8 +106,13 @@ fn NodeStrip(node: NodeId) -> impl IntoView {
             |view| standing(&picture, view),
         )
     });
-    let words =
-        Memo::new(move |_| find(&state.reading.read(), node).map_or_else(String::new, facts));
+    let words = Memo::new(move |_| {
+        let card = details::descriptions(state)
+            .into_iter()
+            .find(|(id, _)| *id == node);
+        let of_raft = || find(&state.reading.read(), node).map_or_else(String::new, facts);
+        card.map_or_else(of_raft, |(_, facts)| facts)
+    });
     let applies =
         state.view(move |picture| find(picture, node).map(|view| Standing::of(picture, view)));
     let choices = Memo::new(move |_| {
@@ -136,7 +142,7 @@ fn NodeStrip(node: NodeId) -> impl IntoView {
         );
         let campaign = (votes && !leads && !is_down)
             .then(|| action_button(state, IconName::Vote, "Campaign", Action::Campaign { node }));
-        let more = view! { <More label=format!("More faults of {node}") choices /> };
+        let more = view! { <More label=format!("More faults for {node}") choices /> };
         let set = (!is_down).then(|| view! { <SetActions node /> });
         Some(view! { {process} {isolate} {campaign} {more} {set} })
     };
@@ -202,7 +208,7 @@ fn SetActions(node: NodeId) -> impl IntoView {
 fn LinkStrip(a: NodeId, b: NodeId) -> impl IntoView {
     let state = expect_context::<LabState>();
     let condition = Memo::new(move |_| link_words(&state.reading.read(), (a, b)));
-    let under_way = Memo::new(move |_| {
+    let in_flight = Memo::new(move |_| {
         let picture = state.reading.read();
         let on_link = |from, to| (from, to) == (a, b) || (from, to) == (b, a);
         picture
@@ -211,24 +217,26 @@ fn LinkStrip(a: NodeId, b: NodeId) -> impl IntoView {
             .filter(|flight| on_link(flight.from, flight.to))
             .count()
     });
-    let is_whole = Memo::new(move |_| *condition.read() == "whole");
-    let is_cut = Memo::new(move |_| *condition.read() == "cut");
+    let fault = state.view(move |picture| {
+        let link = picture.links.iter().find(|link| (link.a, link.b) == (a, b));
+        link.map(|link| link.state)
+    });
     let lossy = Action::Lossy {
         a,
         b,
         permille: LOSS_PERMILLE,
     };
-    let lossy_word = format!("Lossy {} %", LOSS_PERMILLE / 10);
+    let lossy_word = format!("Drop {}%", LOSS_PERMILLE / 10);
     view! {
         <div class="who">
             <span><b>{format!("{a}–{b}")}</b>" link"</span>
-            <span>{condition}" · "{under_way}" under way"</span>
+            <span>{condition}" · "{in_flight}" in flight"</span>
         </div>
         <div class="acts">
             <button
                 class="btn small"
                 type="button"
-                disabled=is_cut
+                disabled=move || fault.get() == Some(LinkState::Cut)
                 on:click=move |_| state.act(Action::Cut { a, b })
             >
                 <Icon name=IconName::Cut />
@@ -237,11 +245,11 @@ fn LinkStrip(a: NodeId, b: NodeId) -> impl IntoView {
             <button
                 class="btn small"
                 type="button"
-                disabled=is_whole
+                disabled=move || fault.get().is_none()
                 on:click=move |_| state.act(Action::Mend { a, b })
             >
                 <Icon name=IconName::Mend />
-                "Mend"
+                "Restore"
             </button>
             <button
                 class="btn small"
@@ -251,7 +259,7 @@ fn LinkStrip(a: NodeId, b: NodeId) -> impl IntoView {
                 <Icon name=IconName::Lossy />
                 {lossy_word}
             </button>
-            <More label=format!("More faults of the link {a}–{b}") choices=link_choices(a, b) />
+            <More label=format!("More faults for link {a}–{b}") choices=link_choices(a, b) />
         </div>
     }
 }

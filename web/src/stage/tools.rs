@@ -88,9 +88,9 @@ fn PartitionTool(state: LabState, target: Memo<Option<Target>>) -> impl IntoView
     let is_cut = Memo::new(move |_| state.reading.read().sides.len() > 1);
     let tip = move || {
         if is_cut.get() {
-            "Make every link whole again (P)".to_owned()
+            "Restore all network links (P)".to_owned()
         } else {
-            format!("Cut {} off with a minority (P)", name(target))
+            format!("Partition {} into a minority (P)", name(target))
         }
     };
     let split = move |_| {
@@ -123,7 +123,7 @@ fn HealTool(state: LabState) -> impl IntoView {
             class="btn small"
             type="button"
             disabled=is_whole
-            title="Make every link whole again"
+            title="Restore all network links"
             on:click=move |_| state.act(Action::Heal)
         >
             <Icon name=IconName::Mend />
@@ -182,7 +182,7 @@ fn LinkTool(state: LabState, target: Memo<Option<Target>>) -> impl IntoView {
             class="btn small"
             type="button"
             aria-pressed=move || is_chosen.get().to_string()
-            title=move || format!("Choose a link of {} to cut it or make it lossy", name(target))
+            title=move || format!("Select one of {}'s links to cut it or make it drop messages", name(target))
             on:click=choose
         >
             <Icon name=IconName::Lossy />

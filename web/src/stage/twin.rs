@@ -1,15 +1,17 @@
-//! The stage in words: tables of nodes, links and messages.
+//! The Table view of the stage: nodes, links and messages.
 
 use leptos::prelude::*;
 use quorate::{Micros, NodeId};
 use quorate_sim::{FlightView, NodeView, Snapshot};
 
+use super::details;
 use super::figure::{safety_word, title};
 use super::hover::link_state;
 use super::motion::glyph;
 use crate::format::{count, moment, percent};
 use crate::paged::Paged;
 use crate::state::LabState;
+use crate::subject::Subject;
 use crate::turns::{self, soon};
 
 /// The tables.
@@ -24,80 +26,120 @@ pub(super) fn Twin() -> impl IntoView {
     }
 }
 
+/// The columns for Elections.
+const RAFT_COLUMNS: &[&str] = &[
+    "role",
+    "term",
+    "commit index",
+    "on disk",
+    "last index",
+    "newest entry",
+    "timer",
+    "votes",
+];
+
+/// The nodes under the current subject.
+#[derive(Clone, Debug, Default, PartialEq)]
+struct Nodes {
+    summary: String,
+    columns: &'static [&'static str],
+    rows: Vec<(NodeId, Vec<String>)>,
+}
+
+impl Nodes {
+    fn new(state: LabState, picture: &Snapshot, most: usize) -> Self {
+        if state.subject.get() == Subject::Elections {
+            let nodes = picture.nodes.iter().take(most);
+            return Self {
+                summary: String::new(),
+                columns: RAFT_COLUMNS,
+                rows: nodes.map(|node| (node.id, cells(picture, node))).collect(),
+            };
+        }
+        // `turns::view` decides when the table follows the run.
+        let report = untrack(|| details::report(state));
+        let cards = report.cards.into_iter().take(most);
+        Self {
+            summary: report.summary,
+            columns: report.columns,
+            rows: cards.map(|card| (card.node, card.facts)).collect(),
+        }
+    }
+}
+
 #[component]
 fn NodeTable() -> impl IntoView {
     let state = expect_context::<LabState>();
     let paged = Paged::new();
     let nodes = turns::view(state, false.into(), move |picture| {
-        let shown = picture.nodes.iter().take(paged.most());
-        let rows = shown.map(|node| (node.id, cells(picture, node)));
-        rows.collect::<Vec<_>>()
+        Nodes::new(state, picture, paged.most())
     });
     let is_cut = state.view(move |picture| picture.nodes.len() > paged.most());
+    let head = move || {
+        let columns = nodes.read().columns.iter();
+        columns
+            .map(|name| view! { <th scope="col">{*name}</th> })
+            .collect_view()
+    };
+    let rows = move || {
+        let Nodes { columns, rows, .. } = nodes.get();
+        rows.into_iter()
+            .map(|row| node_row(row, columns.len()))
+            .collect_view()
+    };
     view! {
+        <p hidden=move || nodes.read().summary.is_empty()>{move || nodes.read().summary.clone()}</p>
         <table class="table tight">
             <caption>"Nodes"</caption>
             <thead>
                 <tr>
                     <th scope="col">"node"</th>
-                    <th scope="col">"role"</th>
-                    <th scope="col" class="r">"term"</th>
-                    <th scope="col" class="r">"commit"</th>
-                    <th scope="col" class="r">"on disk"</th>
-                    <th scope="col" class="r">"last"</th>
-                    <th scope="col">"newest entry"</th>
-                    <th scope="col" class="r">"timer"</th>
-                    <th scope="col" class="r">"votes"</th>
-                    <th scope="col" class="r">"cpu"</th>
-                    <th scope="col" class="r">"queue"</th>
-                    <th scope="col" class="r">"live"</th>
-                    <th scope="col" class="r">"removed"</th>
+                    {head}
                 </tr>
             </thead>
-            <tbody>{move || nodes.get().into_iter().map(node_row).collect_view()}</tbody>
+            <tbody>{rows}</tbody>
         </table>
         {paged.button("More nodes", is_cut.into())}
     }
 }
 
-/// The cells of a node's row, from its role on. A worker has no part in the consensus.
-fn cells(snapshot: &Snapshot, node: &NodeView) -> [String; 12] {
-    let raft = node.raft.as_ref();
-    let dash = || "–".to_owned();
-    let number =
-        |of: fn(&quorate_sim::RaftView) -> u64| raft.map_or_else(dash, |raft| of(raft).to_string());
-    let newest = raft.and_then(|raft| raft.tail.last());
-    [
-        title(snapshot, node).to_owned(),
-        number(|raft| raft.term),
-        number(|raft| raft.commit_index),
-        number(|raft| raft.stable_index),
-        number(|raft| raft.last_index),
-        newest.map_or_else(dash, |cell| {
-            format!("term {}, {}", cell.term, safety_word(cell.safety))
-        }),
-        raft.and_then(|raft| raft.timer_permille)
-            .map_or_else(dash, percent),
-        raft.and_then(|raft| raft.votes)
-            .map_or_else(dash, |votes| votes.to_string()),
-        percent(node.cpu_permille),
-        node.queue.to_string(),
-        node.live.to_string(),
-        node.tombstones.to_string(),
+/// The cells under [`RAFT_COLUMNS`]. A worker has only a role.
+fn cells(snapshot: &Snapshot, node: &NodeView) -> Vec<String> {
+    let role = title(snapshot, node).to_owned();
+    let Some(raft) = &node.raft else {
+        return vec![role];
+    };
+    let newest = raft.tail.last();
+    let newest = newest.map(|cell| format!("term {}, {}", cell.term, safety_word(cell.safety)));
+    vec![
+        role,
+        raft.term.to_string(),
+        raft.commit_index.to_string(),
+        raft.stable_index.to_string(),
+        raft.last_index.to_string(),
+        newest.unwrap_or_default(),
+        raft.timer_permille.map(percent).unwrap_or_default(),
+        raft.votes
+            .map(|votes| votes.to_string())
+            .unwrap_or_default(),
     ]
 }
 
-fn node_row((node, cells): (NodeId, [String; 12])) -> impl IntoView {
-    const NUMERIC: [bool; 12] = [
-        false, true, true, true, true, false, true, true, true, true, true, true,
-    ];
-    let cell = |(words, is_numeric): (String, bool)| {
-        view! { <td class=if is_numeric { "r mono" } else { "" }>{words}</td> }
+/// Empty and missing cells show a dash.
+fn node_row((node, mut cells): (NodeId, Vec<String>), columns: usize) -> impl IntoView {
+    cells.resize(columns, String::new());
+    let cell = |text: String| {
+        let text = if text.is_empty() {
+            "–".to_owned()
+        } else {
+            text
+        };
+        view! { <td>{text}</td> }
     };
     view! {
         <tr>
             <th scope="row">{node.to_string()}</th>
-            {cells.into_iter().zip(NUMERIC).map(cell).collect_view()}
+            {cells.into_iter().map(cell).collect_view()}
         </tr>
     }
 }
@@ -143,13 +185,13 @@ fn LinkTable() -> impl IntoView {
             .join(" | ")
     });
     let sides_words = move || match sides.get() {
-        sides if sides.is_empty() => "Every running voter reaches every other.".to_owned(),
-        sides => format!("The network is cut: {sides}."),
+        sides if sides.is_empty() => "All running voters can reach each other.".to_owned(),
+        sides => format!("The network is partitioned: {sides}."),
     };
     view! {
         <p>{sides_words}</p>
         <table class="table tight" hidden=move || links.read().is_empty()>
-            <caption>"Links that are not whole"</caption>
+            <caption>"Faulty links"</caption>
             <thead>
                 <tr>
                     <th scope="col">"link"</th>
@@ -176,8 +218,8 @@ fn FlightTable() -> impl IntoView {
     let caption = move || {
         count(
             flights.read().len(),
-            "message under way",
-            "messages under way",
+            "message in flight",
+            "messages in flight",
         )
     };
     view! {
@@ -188,7 +230,7 @@ fn FlightTable() -> impl IntoView {
                     <th scope="col">"from"</th>
                     <th scope="col">"to"</th>
                     <th scope="col">"kind"</th>
-                    <th scope="col">"says"</th>
+                    <th scope="col">"content"</th>
                     <th scope="col" class="r">"term"</th>
                     <th scope="col" class="r">"sent"</th>
                     <th scope="col" class="r">"arrives"</th>

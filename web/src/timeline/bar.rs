@@ -1,24 +1,14 @@
-//! The bar above the timeline: what is in view, zoom, and the key of the marks.
+//! The bar above the timeline: what is in view, zoom, and the legend.
 
 use leptos::prelude::*;
 
-use super::View;
-use super::scale::{Scale, tick_label};
+use super::scale::Scale;
+use super::{View, emphasis, track};
 use crate::canvas::{Glyph, GlyphKind};
+use crate::format;
 use crate::icon::{Icon, IconName};
+use crate::subject::Subject;
 use crate::tab::Tab;
-
-/// The key: what each mark of the track is called.
-const KEY: [(GlyphKind, &str); 8] = [
-    (GlyphKind::Election, "election"),
-    (GlyphKind::SplitVote, "split vote"),
-    (GlyphKind::Commit, "commit"),
-    (GlyphKind::Merge, "merge"),
-    (GlyphKind::Prune, "prune"),
-    (GlyphKind::ScaleOut, "scale"),
-    (GlyphKind::Action, "action"),
-    (GlyphKind::Violation, "violation"),
-];
 
 /// The bar.
 #[component]
@@ -60,25 +50,39 @@ pub(super) fn Bar(view: View) -> impl IntoView {
                     <Icon name=IconName::Fit />
                 </button>
             </div>
-            <div class="legend hide-s" role="note" aria-label="Key of the marks">
-                {KEY.map(|(kind, name)| view! { <span><Glyph kind term=0 />{name}</span> })
-                    .collect_view()}
+            <div class="legend hide-s" role="note" aria-label="Timeline legend">
+                {move || legend(view.subject.get())}
             </div>
             <div class="end">
                 <button
                     class="btn small hide-s"
                     type="button"
-                    on:click=move |_| view.state.tab.set(Tab::Events)
+                    on:click=move |_| view.state.choose_tab(Tab::Events)
                 >
                     <Icon name=IconName::Table />
-                    "Events as table"
+                    "List events"
                 </button>
             </div>
         </div>
     }
 }
 
-/// The range of the window and the length of the run: `11.49 – 12.43 s of 13 s`.
+/// The marks of a subject with their names, those of the subject itself first.
+fn legend(subject: Subject) -> impl IntoView {
+    let mut kinds: Vec<_> = emphasis::marks(subject)
+        .iter()
+        .copied()
+        .map(track::glyph)
+        .collect();
+    if subject == Subject::Scaling {
+        kinds.insert(3, GlyphKind::NotCarriedOut);
+    }
+    kinds.rotate_left(1);
+    let entry = |kind: GlyphKind| view! { <span><Glyph kind term=0 />{kind.name()}</span> };
+    kinds.into_iter().map(entry).collect_view()
+}
+
+/// The range of the window and the length of the run: `0:11.49 – 0:12.43 of 0:13`.
 fn range_words(view: View) -> String {
     let (from, to) = untrack(|| view.range());
     view.window.track();
@@ -92,8 +96,8 @@ fn range_words(view: View) -> String {
     };
     // As many digits as a tick every few pixels would need.
     let (step, _) = scale.ticks(8.0);
-    let start = tick_label(from, step, until);
-    let end = tick_label(to, step, until);
-    let whole = tick_label(until, quorate::Micros::from_secs(1), until);
-    format!("{} – {end} of {whole}", start.trim_end_matches(" s"))
+    let start = format::tick(from, step, until);
+    let end = format::tick(to, step, until);
+    let whole = format::tick(until, quorate::Micros::from_secs(1), until);
+    format!("{start} – {end} of {whole}")
 }

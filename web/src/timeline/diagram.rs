@@ -1,18 +1,19 @@
 //! The lower part: the window as a space-time diagram (Lamport 1978).
 //!
 //! One lane per node, time to the right, a message as a slanted line from the moment it left to
-//! the moment it arrived. Thickness is role, colour is term. What lies after the present is
+//! the moment it arrived. For elections, thickness is role and colour is term. What lies after the present is
 //! hatched: in a run that was sought back there is a past beyond it, but it has not happened.
 
 use quorate::Micros;
 use quorate_sim::{FaultBand, History, LaneRole, RoleSpan};
 
 use super::lanes::{Lanes, within};
-use super::scale::tick_label;
 use super::strands::{Loom, Strands};
 use super::{bands, marks};
 use crate::canvas::{Align, Dash, Extent, Font, Palette, Pen, Point, Rect, Stroke, column, real};
+use crate::format;
 use crate::state::Selection;
+use crate::subject::Subject;
 
 /// The funnel from the brush above takes this much.
 const TOP: f64 = 13.0;
@@ -72,6 +73,7 @@ impl Diagram<'_> {
             self.draw_faults(pen);
             strands.draw(pen);
             self.draw_lanes(pen);
+            strands.draw_losses(pen);
         });
         self.draw_future(pen);
         pen.inside(
@@ -108,8 +110,8 @@ impl Diagram<'_> {
             let x = scale.x(at);
             let (top, bottom) = (Point::new(x, TOP), Point::new(x, self.bottom()));
             pen.line(Stroke::solid(palette.hairline, 1.0), top, bottom);
-            if (x - cap).abs() > 62.0 && x > scale.left + 16.0 && x < scale.right - 12.0 {
-                let words = tick_label(at, step, self.until);
+            if (x - cap).abs() > 72.0 && x > scale.left + 16.0 && x < scale.right - 12.0 {
+                let words = format::tick(at, step, self.until);
                 let below = Point::new(x, self.bottom() + 13.0);
                 pen.text(Font::Small, Align::Middle, palette.caption, below, &words);
             }
@@ -170,7 +172,12 @@ impl Diagram<'_> {
         let (axis, y) = ((self.loom.scale, self.loom.now), self.loom.y(lane));
         let most = MOST_ROLES.div_ceil(self.loom.lanes.len());
         for (span, x0, x1) in bands::in_a_row(spans, |span| (span.from, span.to), axis, most) {
-            let stroke = lane_stroke(span.role, span.term, pen.palette());
+            let stroke = match (self.loom.subject, span.role) {
+                (Subject::Elections, role) | (_, role @ LaneRole::Off) => {
+                    lane_stroke(role, span.term, pen.palette())
+                }
+                _ => Stroke::solid(pen.palette().structure, 2.25),
+            };
             pen.line(stroke, Point::new(x0, y), Point::new(x1, y));
         }
     }
@@ -193,10 +200,13 @@ impl Diagram<'_> {
 
     /// Lanes without messages would look like a time of silence.
     fn draw_limit(&self, pen: &mut Pen<'_>) {
-        const WORDS: &str = "messages this old are not kept";
+        const WORDS: &str = "older messages were discarded";
         const WIDTH: f64 = 170.0;
         let scale = self.loom.scale;
-        let kept_from = self.history.messages_kept_from();
+        let kept_from = self
+            .history
+            .messages_kept_from()
+            .filter(|_| self.loom.subject != Subject::Scaling);
         let x = kept_from.map(|from| scale.x(from.min(self.loom.now)).min(scale.right));
         if let Some(x) = x.filter(|x| *x > scale.left + WIDTH) {
             let (color, at) = (

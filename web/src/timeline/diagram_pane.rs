@@ -20,13 +20,16 @@ use crate::format::moment;
 pub(super) fn DiagramPane(view: View) -> impl IntoView {
     let node = NodeRef::<Div>::new();
     let extent = use_extent(node, view.state.theme_epoch);
+    Effect::new(move |_| view.has_diagram.set(extent.get().is_visible()));
     let lanes = Memo::new(move |_| {
         let picture = view.state.frame.read();
         let (from, to) = view.range();
         let (extent, selection) = (extent.get(), view.state.selection.get());
         let (window, room) = (track::scale(extent, from, to), diagram::room(extent));
-        view.state
-            .with_history(|history| Lanes::new(history, &picture, &window, room, selection))
+        let subject = view.subject.get();
+        view.state.with_history(|history| {
+            Lanes::new(history, &picture, &window, room, selection, subject)
+        })
     });
     let (names, moving) = draw_diagram(view, extent, lanes);
     let ground = Ground { node, extent };
@@ -89,6 +92,7 @@ fn draw_diagram(view: View, extent: ReadSignal<Extent>, lanes: Memo<Lanes>) -> (
             top,
             pitch,
             now: present.now,
+            subject: view.subject.get(),
         };
         let (clock, selection) = (words.as_str(), view.state.selection.get());
         moving.draw(palette, extent, palette.surface, &|pen| {
@@ -169,7 +173,7 @@ impl Hand {
         let lanes = self.lanes.read_untracked();
         let (top, pitch) = diagram::rows(self.ground.extent.get_untracked(), lanes.len());
         let lane = column((at.y - top) / pitch);
-        let is_here = |mark: &Mark| mark.node.and_then(|node| lanes.of(node)) == Some(lane);
+        let is_here = |mark: &Mark| lanes.shows(self.view.subject.get_untracked(), mark, lane);
         if !select_mark(self.view, &self.scale(), at.x, is_here) {
             self.view.seek(self.scale().time(at.x));
         }

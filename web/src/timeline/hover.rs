@@ -2,11 +2,11 @@
 
 use leptos::prelude::GetUntracked;
 use quorate::{Micros, NodeId};
-use quorate_sim::{FlightKind, History, Mark, MessageTrace};
+use quorate_sim::{FlightKind, History, Mark, MarkKind, MessageTrace};
 
-use super::View;
 use super::lanes::Lanes;
 use super::scale::Scale;
+use super::{View, emphasis};
 use crate::canvas::{Point, column, real};
 use crate::{format, why};
 
@@ -30,9 +30,20 @@ pub(super) fn mark_at<'a>(
 }
 
 /// `0:01.250: n2 leads term 3. A majority voted for it.`
-pub(super) fn mark_words(mark: &Mark, end: Micros) -> String {
+pub(super) fn mark_words(history: &History, mark: &Mark, end: Micros) -> String {
     let at = format::moment(mark.at, end);
-    format!("{at}: {}. {}", mark.text, why::mark(mark.kind))
+    let text = self::text(history, mark);
+    format!("{at}: {text}. {}", why::mark(mark.kind))
+}
+
+/// The text of a mark. A decision that failed only after it was made is preceded by the reason.
+pub(super) fn text(history: &History, mark: &Mark) -> String {
+    let is_decision = matches!(mark.kind, MarkKind::ScaleOut | MarkKind::ScaleIn);
+    let mut failed = history.failed_decisions().iter().filter(|_| is_decision);
+    match failed.find(|it| it.decided_at == mark.at && it.failed_at > mark.at) {
+        Some(failure) => format!("Not carried out: {}. {}", failure.reason, mark.text),
+        None => mark.text.clone(),
+    }
 }
 
 /// What happened on the lane under the pointer, or the message that passes there.
@@ -43,9 +54,9 @@ pub(super) fn words_on_lanes(
     (top, pitch): (f64, f64),
     at: Point,
 ) -> String {
-    let end = view.until.get_untracked();
+    let (end, subject) = (view.until.get_untracked(), view.subject.get_untracked());
     let lane = column((at.y - top) / pitch);
-    let is_here = |mark: &Mark| mark.node.and_then(|node| lanes.of(node)) == Some(lane);
+    let is_here = |mark: &Mark| lanes.shows(subject, mark, lane);
     let place = |message: &MessageTrace| {
         let y = |node: NodeId| {
             let lane = lanes.of(node)?;
@@ -58,10 +69,11 @@ pub(super) fn words_on_lanes(
     };
     view.state.with_history(|history| {
         if let Some(mark) = mark_at(history, scale, at.x, is_here) {
-            return mark_words(mark, end);
+            return mark_words(history, mark, end);
         }
         let (from, to) = (scale.time(at.x - REACH), scale.time(at.x + REACH));
         let near = history.messages_between(from, to);
+        let near = near.filter(|message| !emphasis::is_background(subject, message.kind));
         let near = near.filter_map(|message| Some((place(message)?, message)));
         let nearest = near.min_by(|a, b| a.0.total_cmp(&b.0));
         nearest
@@ -70,18 +82,21 @@ pub(super) fn words_on_lanes(
     })
 }
 
-/// `0:01.250: n1 to n3, append of 2, term 4; it took 9 ms`.
+/// `0:01.250: n1 to n3, append of 2 entries; it took 9 ms`.
 fn words(message: &MessageTrace, end: Micros) -> String {
     let what = match message.kind {
-        FlightKind::Append { entries } => format!("append of {entries}"),
+        FlightKind::Append { entries } => format!(
+            "append of {}",
+            format::count(entries as usize, "entry", "entries")
+        ),
         FlightKind::Heartbeat => "heartbeat".into(),
         FlightKind::Reply => "reply".into(),
         FlightKind::Vote => "vote".into(),
         FlightKind::PreVote => "pre-vote".into(),
         FlightKind::Proposal => "proposal".into(),
-        FlightKind::SetDelta => "changes of the sets".into(),
-        FlightKind::SetAck => "what is on disk of the sets".into(),
-        FlightKind::Control => "metrics, or an order".into(),
+        FlightKind::SetDelta => "set delta".into(),
+        FlightKind::SetAck => "sync message".into(),
+        FlightKind::Control => "metrics or scaling order".into(),
     };
     let outcome = if message.lost {
         "it was lost".into()

@@ -7,10 +7,12 @@ use std::ops::Deref;
 
 use quorate::NodeId;
 use quorate::raft::Role;
-use quorate_sim::{History, LaneRole, NodeView, ProcessState, RoleSpan, Snapshot};
+use quorate_sim::{History, LaneRole, Mark, NodeView, ProcessState, RoleSpan, Snapshot};
 
+use super::emphasis;
 use super::scale::Scale;
 use crate::state::Selection;
+use crate::subject::Subject;
 
 /// A lane with its name and what its nodes are at present.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -47,6 +49,7 @@ impl Lanes {
         window: &Scale,
         room: usize,
         selection: Selection,
+        subject: Subject,
     ) -> Self {
         let view = |node| picture.nodes.iter().find(|view| view.id == node);
         let is_on = |span: &RoleSpan| span.role != LaneRole::Off;
@@ -67,7 +70,7 @@ impl Lanes {
         let own = own.into_iter().map(|node| Lane {
             nodes: vec![node],
             name: node.to_string(),
-            role: view(node).map_or("off", |view| lane_role(picture, view)),
+            role: view(node).map_or("off", |view| lane_role(picture, view, subject)),
         });
         let shared = is_tight.then(|| Lane {
             name: shared.len().to_string(),
@@ -85,6 +88,12 @@ impl Lanes {
         Self { lanes, places }
     }
 
+    /// Whether a mark is drawn on this lane.
+    pub(super) fn shows(&self, subject: Subject, mark: &Mark, lane: usize) -> bool {
+        emphasis::marks(subject).contains(&mark.kind)
+            && mark.node.and_then(|node| self.of(node)) == Some(lane)
+    }
+
     /// The place of the lane that a node is on.
     pub(super) fn of(&self, node: NodeId) -> Option<usize> {
         *self.places.get(usize::try_from(node.0).ok()?)?
@@ -99,8 +108,9 @@ pub(super) fn within<'a>(spans: &'a [RoleSpan], scale: &Scale) -> &'a [RoleSpan]
 }
 
 /// What a node is at present, in one word beside its lane.
-fn lane_role(picture: &Snapshot, node: &NodeView) -> &'static str {
-    match (node.process, node.raft.as_ref().map(|raft| raft.role)) {
+fn lane_role(picture: &Snapshot, node: &NodeView, subject: Subject) -> &'static str {
+    let raft = node.raft.as_ref().filter(|_| subject == Subject::Elections);
+    match (node.process, raft.map(|raft| raft.role)) {
         (ProcessState::Crashed, _) => "down",
         (ProcessState::Paused, _) => "paused",
         (_, Some(Role::Leader)) => "leader",
@@ -110,7 +120,11 @@ fn lane_role(picture: &Snapshot, node: &NodeView) -> &'static str {
         (_, Some(Role::PreCandidate)) => "pre-vote",
         (ProcessState::Starting { .. }, None) => "starting",
         (ProcessState::Draining, None) => "draining",
-        (ProcessState::Running, None) => "worker",
+        (ProcessState::Running, None) => match subject {
+            Subject::Merges | Subject::Tombstones => "replica",
+            Subject::Elections => "worker",
+            Subject::Scaling => "ready",
+        },
     }
 }
 
@@ -165,7 +179,16 @@ mod tests {
             left: 0.0,
             right: 1.0,
         };
-        let lanes = |room, selection| Lanes::new(lab.history(), &picture, &window, room, selection);
+        let lanes = |room, selection| {
+            Lanes::new(
+                lab.history(),
+                &picture,
+                &window,
+                room,
+                selection,
+                Subject::Elections,
+            )
+        };
         let (all, last) = (picture.nodes.len(), picture.nodes.last().unwrap().id);
         let voters = picture
             .nodes

@@ -8,8 +8,7 @@ use quorate_sim::{History, Mark as Event, MarkKind};
 
 use super::scale::Scale;
 use super::strands::Loom;
-use super::thin::importance;
-use super::track::{glyph, size};
+use super::{emphasis, hover, track};
 use crate::canvas::{Align, Font, GlyphKind, Mark, Pen, Point, Rect, Stroke, real};
 use crate::state::Selection;
 
@@ -17,6 +16,8 @@ use crate::state::Selection;
 const MANY: usize = 300;
 /// With more elections and split votes than this, they are drawn apart, too.
 const MANY_ELECTIONS: usize = 60;
+/// Merges and prunes are spelled out for their own subjects, up to this many marks in the window.
+const FEW: usize = 8;
 /// At most so many marks say something.
 const MOST_WORDS: usize = 24;
 
@@ -42,6 +43,12 @@ pub(super) fn draw(pen: &mut Pen<'_>, history: &History, loom: &Loom<'_>, select
     let first = marks.partition_point(|mark| mark.at < loom.scale.from);
     let last = marks.partition_point(|mark| mark.at <= loom.scale.to.min(loom.now));
     let shown = marks.get(first..last).unwrap_or_default();
+    let kinds = emphasis::marks(loom.subject);
+    let importance = |mark: &Event| kinds.iter().position(|kind| *kind == mark.kind);
+    let shown: Vec<_> = shown
+        .iter()
+        .filter(|mark| importance(mark).is_some())
+        .collect();
     let is_of_election =
         |mark: &Event| matches!(mark.kind, MarkKind::Election | MarkKind::SplitVote);
     let elections = shown.iter().filter(|mark| is_of_election(mark)).count();
@@ -50,6 +57,7 @@ pub(super) fn draw(pen: &mut Pen<'_>, history: &History, loom: &Loom<'_>, select
         (true, _) => (2.0, 0.0),
         _ => (1.0, 0.0),
     };
+    let are_few = loom.subject.shows_sets() && shown.len() <= FEW;
     let mut free = vec![Free::EVERYWHERE; loom.lanes.len()];
     let mut telling = Vec::new();
     for mark in shown {
@@ -75,8 +83,8 @@ pub(super) fn draw(pen: &mut Pen<'_>, history: &History, loom: &Loom<'_>, select
                 let accent = pen.palette().accent;
                 pen.arc(Stroke::solid(accent, 2.0), at, 10.0, 1.0);
             }
-            if is_chosen || says_something(mark.kind) {
-                telling.push((importance(mark.kind), mark, at));
+            if is_chosen || says_something(mark.kind) || are_few {
+                telling.push((importance(mark), mark, at));
             }
         }
     }
@@ -87,7 +95,7 @@ pub(super) fn draw(pen: &mut Pen<'_>, history: &History, loom: &Loom<'_>, select
         if taken.len() == MOST_WORDS {
             break;
         }
-        write_beside(pen, &mark.text, at, loom.scale, &mut taken);
+        write_beside(pen, &hover::text(history, mark), at, loom.scale, &mut taken);
     }
 }
 
@@ -114,7 +122,10 @@ fn draw_shape(pen: &mut Pen<'_>, history: &History, loom: &Loom<'_>, mark: &Even
             let radius = if is_low { 4.5 } else { 6.5 };
             pen.glyph(GlyphKind::Leader, Mark::new(at, radius, term));
         }
-        kind => pen.glyph(glyph(kind), Mark::new(at, size(kind), 0)),
+        kind => {
+            let has_failed = track::has_failed(history, kind, |time| time == mark.at);
+            track::draw_mark(pen, loom.subject, kind, has_failed, at);
+        }
     }
 }
 

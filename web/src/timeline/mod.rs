@@ -2,7 +2,7 @@
 //!
 //! Both are views of the same history with two axes of time. The brush on the upper one is the
 //! range of the lower one; dragging the present seeks, and the wheel zooms both from the whole
-//! run to a single message.
+//! run to a single message. What they emphasize depends on the subject.
 
 #![expect(
     unreachable_pub,
@@ -17,17 +17,19 @@ mod bands;
 mod bar;
 mod diagram;
 mod diagram_pane;
+mod emphasis;
 mod gesture;
 mod hover;
 mod lanes;
 mod marks;
-mod other_future;
+mod other_branch;
 mod pointer;
 mod scale;
 mod strands;
 mod thin;
 mod track;
 mod track_pane;
+mod trend;
 mod wheel;
 mod window;
 
@@ -39,18 +41,24 @@ use self::window::{Edge, Present, Window};
 use crate::canvas::ReducedMotion;
 use crate::deferred::Step;
 use crate::loaded::with_rest;
+use crate::part::Part;
 use crate::state::LabState;
+use crate::subject::Subject;
 
 /// The timeline.
 #[component]
 pub fn Timeline() -> impl IntoView {
     let view = View::new(expect_context::<LabState>());
     view! {
-        <section class="timeline" aria-labelledby="timeline-title">
+        <section
+            class="timeline"
+            class:scaling=move || view.state.subject.get() == Subject::Scaling
+            aria-labelledby="timeline-title"
+        >
             <bar::Bar view />
             <div class="timeline-canvas">
                 {Step::Track.makes(move || view! { <track_pane::TrackPane view /> })}
-                {with_rest(move || view! { <other_future::OtherFutureLane view /> })}
+                {with_rest(move || view! { <other_branch::OtherBranchLane view /> })}
                 {Step::Diagram.makes(move || view! { <diagram_pane::DiagramPane view /> })}
             </div>
         </section>
@@ -65,6 +73,10 @@ struct View {
     present: Memo<Present>,
     /// The end of the scenario.
     until: Memo<Micros>,
+    /// The page's subject, once the code that draws it has been loaded.
+    subject: Memo<Subject>,
+    /// Whether the diagram is visible. Without it the window has no brush.
+    has_diagram: RwSignal<bool>,
     reduced: ReducedMotion,
 }
 
@@ -79,10 +91,17 @@ impl View {
                 end: scale::horizon(until.get(), reached.max(now)),
             }
         });
-        let window = RwSignal::new(Window::initial(until.get_untracked()));
+        let has_rest = RwSignal::new(false);
+        Part::Rest.watch(Box::new(move |is_here| _ = has_rest.try_set(is_here)));
+        let subject = Memo::new(move |_| {
+            let subject = has_rest.get().then(|| state.subject.get());
+            subject.unwrap_or_default()
+        });
+        let initial = move || Window::initial(until.get_untracked(), subject.get_untracked());
+        let window = RwSignal::new(initial());
         Effect::watch(
-            move || state.run_epoch.get(),
-            move |_, _, _| window.set(Window::initial(until.get_untracked())),
+            move || (state.run_epoch.get(), subject.get()),
+            move |_, _, _| window.set(initial()),
             false,
         );
         Self {
@@ -90,6 +109,8 @@ impl View {
             window,
             present,
             until,
+            subject,
+            has_diagram: RwSignal::new(false),
             reduced: ReducedMotion::query(),
         }
     }

@@ -95,37 +95,6 @@ const STEPS: [u64; 28] = [
     43_200_000_000,
 ];
 
-/// A tick in words: as few digits as tell it from its neighbours `step` away, in a run that lasts
-/// until `end`.
-pub(super) fn tick_label(at: Micros, step: Micros, end: Micros) -> String {
-    let decimals: usize = match step.0 {
-        0..1_000 => 4,
-        1_000..10_000 => 3,
-        10_000..100_000 => 2,
-        100_000..1_000_000 => 1,
-        _ => 0,
-    };
-    let fraction = match decimals {
-        0 => String::new(),
-        _ => format!(".{}", &format!("{:06}", at.0 % 1_000_000)[..decimals]),
-    };
-    let seconds = at.as_secs();
-    if end < Micros::from_secs(120) {
-        format!("{seconds}{fraction} s")
-    } else if end <= Micros::from_secs(3_600) {
-        format!("{}:{:02}{fraction}", seconds / 60, seconds % 60)
-    } else if step.0 >= 60_000_000 {
-        format!("{}:{:02}", seconds / 3_600, seconds / 60 % 60)
-    } else {
-        format!(
-            "{}:{:02}:{:02}{fraction}",
-            seconds / 3_600,
-            seconds / 60 % 60,
-            seconds % 60
-        )
-    }
-}
-
 /// Where the upper axis ends: the end of the run, or, in a long run that has only begun, a round
 /// time a little ahead of what was reached, so that the beginning is not one pixel wide.
 pub(super) fn horizon(until: Micros, reached: Micros) -> Micros {
@@ -188,37 +157,6 @@ mod tests {
         }
         let (step, ticks) = scale(11_490_000, 12_430_000).ticks(64.0);
         assert_eq!((step, ticks.count()), (Micros(100_000), 10));
-    }
-
-    #[test]
-    fn labels_have_the_digits_their_step_needs() {
-        let short = Micros::from_secs(13);
-        assert_eq!(
-            tick_label(Micros(11_600_000), Micros(100_000), short),
-            "11.6 s"
-        );
-        assert_eq!(
-            tick_label(Micros(12_000_000), Micros(1_000_000), short),
-            "12 s"
-        );
-        assert_eq!(
-            tick_label(Micros(12_384_000), Micros(1_000), short),
-            "12.384 s"
-        );
-        let middle = Micros::from_secs(1_320);
-        assert_eq!(
-            tick_label(Micros(1_206_000_000), Micros(1_000_000), middle),
-            "20:06"
-        );
-        let day = Micros::from_secs(86_400);
-        assert_eq!(
-            tick_label(Micros(7_200_000_000), Micros(3_600_000_000), day),
-            "2:00"
-        );
-        assert_eq!(
-            tick_label(Micros(7_203_000_000), Micros(1_000_000), day),
-            "2:00:03"
-        );
     }
 
     #[test]

@@ -6,10 +6,12 @@
 use quorate::{Micros, NodeId};
 use quorate_sim::{FlightKind, History, MessageTrace};
 
+use super::emphasis::is_background;
 use super::lanes::Lanes;
 use super::scale::Scale;
 use super::thin::Sieve;
 use crate::canvas::{Dash, Palette, Pen, Point, Stroke, progress, real, term_slot};
+use crate::subject::Subject;
 
 /// How a message looks in the diagram, apart from its term.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -20,20 +22,29 @@ enum Look {
     PreVote,
     Delta,
     Aside,
+    /// A message of another subject.
+    Faded,
+    /// A delta, while the subject is about the sets.
+    Bold,
 }
 
 impl Look {
-    const ALL: [Self; 6] = [
-        Self::Plain,
-        Self::Reply,
-        Self::Vote,
-        Self::PreVote,
-        Self::Delta,
+    /// In the order of drawing: quiet messages first.
+    const ALL: [Self; 8] = [
+        Self::Faded,
         Self::Aside,
+        Self::Reply,
+        Self::Plain,
+        Self::Delta,
+        Self::PreVote,
+        Self::Vote,
+        Self::Bold,
     ];
 
-    const fn of(kind: FlightKind) -> Self {
+    const fn of(kind: FlightKind, subject: Subject) -> Self {
         match kind {
+            _ if is_background(subject, kind) => Self::Faded,
+            _ if subject.shows_sets() => Self::Bold,
             FlightKind::Append { .. } | FlightKind::Heartbeat | FlightKind::Proposal => Self::Plain,
             FlightKind::Reply => Self::Reply,
             FlightKind::Vote => Self::Vote,
@@ -58,6 +69,8 @@ impl Look {
             Self::PreVote => Stroke::solid(line, 1.0).dashed(Dash::Short),
             Self::Delta => Stroke::solid(palette.second.fade(0.9), 1.0).dashed(Dash::Short),
             Self::Aside => Stroke::solid(palette.caption.fade(0.4), 1.0).dashed(Dash::Short),
+            Self::Faded => Stroke::solid(palette.caption.fade(0.16), 1.0),
+            Self::Bold => Stroke::solid(palette.accent, 1.75),
         }
     }
 }
@@ -66,6 +79,8 @@ impl Look {
 const SLOTS: usize = 8;
 /// As many messages are looked at for one drawing.
 const MOST_LOOKED_AT: usize = 6_000;
+/// With more messages than this in the window, those of other subjects are left out.
+const DENSE: usize = 500;
 /// With more messages of elections than this, they are thinned like all others.
 const MOST_ELECTORAL: usize = 300;
 
@@ -91,6 +106,8 @@ pub(super) struct Loom<'a> {
     pub(super) pitch: f64,
     /// The present: what has not happened yet is not drawn.
     pub(super) now: Micros,
+    /// What to emphasize.
+    pub(super) subject: Subject,
 }
 
 impl Loom<'_> {
@@ -107,7 +124,7 @@ impl Loom<'_> {
     /// A number for sender, receiver and look together; none for a message that stays on its lane.
     fn route(&self, message: &MessageTrace) -> Option<usize> {
         let (from, to) = (self.lane(message.from)?, self.lane(message.to)?);
-        let look = Look::of(message.kind) as usize;
+        let look = Look::of(message.kind, self.subject) as usize;
         (from != to).then_some((from * self.lanes.len() + to) * Look::ALL.len() + look)
     }
 }
@@ -118,12 +135,19 @@ impl Strands {
         self.lines.resize(SLOTS * Look::ALL.len(), Vec::new());
         self.lines.iter_mut().for_each(Vec::clear);
         self.crosses.clear();
-        let in_window = || history.messages_between(loom.scale.from, loom.scale.to.min(loom.now));
+        let all = || history.messages_between(loom.scale.from, loom.scale.to.min(loom.now));
+        let is_dense = all().nth(DENSE).is_some();
+        if is_dense && loom.subject == Subject::Scaling {
+            return;
+        }
+        let in_window =
+            || all().filter(|message| !is_dense || !is_background(loom.subject, message.kind));
         // Where there are so many that few can be seen, looking at each would cost more than
         // drawing does.
         let stride = in_window().count().div_ceil(MOST_LOOKED_AT).max(1);
         let messages = || in_window().step_by(stride);
-        let campaigning = messages().filter(|message| Look::of(message.kind).is_electoral());
+        let campaigning =
+            messages().filter(|message| Look::of(message.kind, loom.subject).is_electoral());
         self.keeps_elections = campaigning.count() <= MOST_ELECTORAL;
         self.sieve
             .clear(loom.lanes.len() * loom.lanes.len() * Look::ALL.len());
@@ -145,39 +169,28 @@ impl Strands {
             return;
         };
         let tail = Point::new(loom.scale.x(message.sent), loom.y(from));
-        let kind = Look::of(message.kind);
+        let kind = Look::of(message.kind, loom.subject);
         let is_kept = self.keeps_elections && kind.is_electoral();
         if !is_kept && !self.sieve.lets_through(route, tail.x) {
             return;
         }
         let end = Point::new(loom.scale.x(message.arrives), loom.y(to));
         let so_far = progress(message.sent, message.arrives, loom.now);
-        let shown = if message.lost {
-            so_far.min(0.5)
-        } else {
-            so_far
-        };
-        if shown <= 0.0 {
+        if so_far <= 0.0 {
             return;
         }
-        let tip = tail.towards(end, shown);
+        let tip = tail.towards(end, so_far);
         self.lines[term_slot(message.term) * Look::ALL.len() + kind as usize].push((tail, tip));
-        if message.lost && so_far >= 0.5 {
+        // The cross stands on the receiver's lane, where the message would have arrived.
+        if message.lost && so_far >= 1.0 && kind != Look::Faded {
             self.crosses.push(tip);
         }
     }
 
-    /// Draws what was gathered, quiet messages first.
+    /// Draws what was gathered.
     pub(super) fn draw(&self, pen: &mut Pen<'_>) {
         let palette = pen.palette();
-        for look in [
-            Look::Aside,
-            Look::Reply,
-            Look::Plain,
-            Look::Delta,
-            Look::PreVote,
-            Look::Vote,
-        ] {
+        for look in Look::ALL {
             for slot in 0..SLOTS {
                 let lines = &self.lines[slot * Look::ALL.len() + look as usize];
                 if lines.is_empty() {
@@ -190,9 +203,13 @@ impl Strands {
                 });
             }
         }
-        pen.lines(Stroke::solid(palette.bad, 1.25), |path| {
+    }
+
+    /// Draws the crosses of lost messages. They lie on the lanes, so they are drawn after them.
+    pub(super) fn draw_losses(&self, pen: &mut Pen<'_>) {
+        pen.lines(Stroke::solid(pen.palette().bad, 1.5), |path| {
             for at in &self.crosses {
-                path.add_cross(*at, 2.5);
+                path.add_cross(*at, 3.0);
             }
         });
     }

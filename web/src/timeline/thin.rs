@@ -11,27 +11,6 @@ use quorate_sim::{Mark, MarkKind};
 use super::scale::Scale;
 use crate::canvas::{column, real};
 
-/// The kinds of marks, the most important first.
-const BY_IMPORTANCE: [MarkKind; 9] = [
-    MarkKind::Violation,
-    MarkKind::Election,
-    MarkKind::SplitVote,
-    MarkKind::ScaleOut,
-    MarkKind::ScaleIn,
-    MarkKind::Prune,
-    MarkKind::Action,
-    MarkKind::Merge,
-    MarkKind::Commit,
-];
-
-/// How important a kind of mark is; zero is the most important.
-pub(super) fn importance(kind: MarkKind) -> usize {
-    BY_IMPORTANCE
-        .iter()
-        .position(|other| *other == kind)
-        .unwrap_or(BY_IMPORTANCE.len() - 1)
-}
-
 /// How many columns a mark keeps free on both sides of itself, within its row.
 const fn elbow_room(kind: MarkKind) -> usize {
     match kind {
@@ -78,18 +57,18 @@ impl Columns {
         }
         for mark in &marks[first_new..] {
             let at = column(scale.x(mark.at) - scale.left).min(width - 1);
-            self.kinds[at] |= 1 << importance(mark.kind);
+            self.kinds[at] |= 1 << mark.kind as u16;
         }
         self.last_event = marks.last().map(|mark| mark.event);
     }
 
-    /// The marks to draw, the most important last so that they lie on top.
-    pub(super) fn kept(&self) -> Vec<Kept> {
+    /// The marks to draw of `kinds`, which has the most important first. That comes last here, so that it lies on top.
+    pub(super) fn kept(&self, kinds: &[MarkKind]) -> Vec<Kept> {
         let mut kept = Vec::new();
         // Commits have a row of their own.
         let mut shapes = vec![false; self.kinds.len()];
         let mut hairlines = vec![false; self.kinds.len()];
-        for (bit, kind) in BY_IMPORTANCE.into_iter().enumerate() {
+        for &kind in kinds {
             let row = if kind == MarkKind::Commit {
                 &mut hairlines
             } else {
@@ -98,7 +77,7 @@ impl Columns {
             let room = elbow_room(kind);
             let mut free_from = 0;
             for at in 0..self.kinds.len() {
-                let is_wanted = self.kinds[at] & (1 << bit) != 0 && at >= free_from;
+                let is_wanted = self.kinds[at] & (1 << kind as u16) != 0 && at >= free_from;
                 if !is_wanted {
                     continue;
                 }
@@ -172,6 +151,10 @@ impl Sieve {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::subject::Subject;
+    use crate::timeline::emphasis;
+
+    const ALL: &[MarkKind] = emphasis::marks(Subject::Elections);
 
     fn scale() -> Scale {
         Scale {
@@ -195,7 +178,7 @@ mod tests {
     fn kept(marks: &[Mark]) -> Vec<Kept> {
         let mut columns = Columns::default();
         columns.update(marks, &scale());
-        columns.kept()
+        columns.kept(ALL)
     }
 
     #[test]
@@ -240,14 +223,14 @@ mod tests {
         let mut columns = Columns::default();
         columns.update(&first[..4], &scale());
         columns.update(&first, &scale());
-        assert_eq!(columns.kept(), kept(&first));
+        assert_eq!(columns.kept(ALL), kept(&first));
         // Three commits were taken back, and something else happened instead.
         let mut second = first[..7].to_vec();
         second.extend((7..12).map(|i| mark(i * 75_000 + 1, MarkKind::Election)));
         columns.update(&second, &scale());
-        assert_eq!(columns.kept(), kept(&second));
+        assert_eq!(columns.kept(ALL), kept(&second));
         columns.update(&[], &scale());
-        assert_eq!(columns.kept(), []);
+        assert_eq!(columns.kept(ALL), []);
     }
 
     #[test]
@@ -258,7 +241,7 @@ mod tests {
         let mut columns = Columns::default();
         columns.update(&marks, &scale());
         columns.update(&marks[4..], &scale());
-        assert_eq!(columns.kept(), kept(&marks));
+        assert_eq!(columns.kept(ALL), kept(&marks));
     }
 
     /// How many of `count` messages of 20 sorts are let through.

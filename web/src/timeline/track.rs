@@ -1,28 +1,30 @@
 //! The upper track: the whole run at a glance.
 //!
-//! Leaders by term, faults, and marks, on one axis. It is drawn on two canvases: the bands and
+//! A row for the subject, faults, and marks, on one axis. It is drawn on two canvases: the bands and
 //! marks change only when something happened or a pixel of time went by, the window and the
 //! present with every frame.
 
 use quorate::Micros;
 use quorate_sim::{FaultBand, History, LeaderTerm, MarkKind};
 
-use super::bands;
-use super::scale::{Scale, tick_label};
+use super::scale::Scale;
 use super::thin::{Columns, Kept};
+use super::{bands, emphasis, trend};
 use crate::canvas::{Align, Extent, Font, GlyphKind, Mark, Pen, Point, Rect, Stroke, column, real};
+use crate::format;
 use crate::protocol::OtherFuture;
+use crate::subject::Subject;
 
 /// Where the axis starts on a wide page: names stand to the left of it.
 const NAMES: f64 = 104.0;
 /// Below this width there are no names.
-const NARROW: f64 = 720.0;
+const NARROW: f64 = 480.0;
 const GRID_TOP: f64 = 17.0;
 const LEADERS: f64 = 20.0;
 /// The height of a row of leaders.
 const ROW: f64 = 16.0;
-/// The room that the words "other future" take.
-const NAME_OF_FUTURE: f64 = 72.0;
+/// The room that the words "other branch" take.
+const NAME_OF_BRANCH: f64 = 76.0;
 const FAULTS: f64 = 40.0;
 const MARKS: f64 = 58.0;
 /// The leaders that are drawn, and the short faults.
@@ -43,7 +45,7 @@ pub(super) fn scale(extent: Extent, from: Micros, to: Micros) -> Scale {
 }
 
 /// Whether there is no room for names.
-pub(super) fn is_narrow(extent: Extent) -> bool {
+fn is_narrow(extent: Extent) -> bool {
     extent.width < NARROW
 }
 
@@ -60,16 +62,20 @@ pub(super) struct Outline {
     leaders: (usize, bool),
     faults: (usize, usize),
     run: u32,
+    subject: Subject,
 }
 
-/// How many marks there are, and the event of the last.
+/// How many marks and samples of trends there are, and the event of the last mark.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Marks(usize, Option<u64>);
 
 impl Marks {
     pub(super) fn of(history: &History) -> Self {
         let marks = history.marks();
-        Self(marks.len(), marks.last().map(|mark| mark.event))
+        let trends = history.fleet_sizes().len()
+            + history.distinct_sets().len()
+            + history.failed_decisions().len();
+        Self(marks.len() + trends, marks.last().map(|mark| mark.event))
     }
 }
 
@@ -81,6 +87,7 @@ impl Outline {
         extent: Extent,
         end: Micros,
         run: u32,
+        subject: Subject,
     ) -> Self {
         let scale = scale(extent, Micros::ZERO, end);
         let open = history
@@ -103,6 +110,7 @@ impl Outline {
             ),
             faults: (history.faults().len(), open),
             run,
+            subject,
         }
     }
 }
@@ -116,18 +124,25 @@ pub(super) fn draw_still(
     until: Micros,
 ) {
     let scale = scale(outline.extent, Micros::ZERO, outline.end);
-    draw_axis(pen, &scale, until);
+    let subject = outline.subject;
+    draw_axis(pen, &scale, until, subject);
     let row = Rect::new(scale.left, LEADERS, scale.width(), ROW);
     pen.fill_rect(row, pen.palette().quiet);
-    draw_leaders(pen, history.leaders(), history.end(), &scale, LEADERS);
+    match subject {
+        Subject::Elections => draw_leaders(pen, history.leaders(), history.end(), &scale, LEADERS),
+        _ => trend::draw(pen, history, subject, &scale, row),
+    }
     draw_faults(pen, history.faults(), history.end(), &scale);
     columns.update(history.marks(), &scale);
-    draw_marks(pen, &columns.kept(), &scale);
+    let kept = columns.kept(emphasis::marks(subject));
+    draw_marks(pen, history, subject, &kept, &scale);
 }
 
-fn draw_axis(pen: &mut Pen<'_>, scale: &Scale, until: Micros) {
+fn draw_axis(pen: &mut Pen<'_>, scale: &Scale, until: Micros, subject: Subject) {
     let palette = pen.palette();
-    let (step, ticks) = scale.ticks(46.0);
+    // The first and the last label are not centred, so they need half a label more.
+    let letters = format::tick(until, Micros::from_secs(1), until).len();
+    let (step, ticks) = scale.ticks(10.0 * real(letters as u64));
     let ticks: Vec<_> = ticks.collect();
     pen.lines(Stroke::solid(palette.hairline, 1.0), |lines| {
         for at in &ticks {
@@ -142,7 +157,7 @@ fn draw_axis(pen: &mut Pen<'_>, scale: &Scale, until: Micros) {
             _ if x > scale.right - 20.0 => Align::End,
             _ => Align::Middle,
         };
-        let words = tick_label(at, step, until);
+        let words = format::tick(at, step, until);
         pen.text(
             Font::Small,
             align,
@@ -154,8 +169,14 @@ fn draw_axis(pen: &mut Pen<'_>, scale: &Scale, until: Micros) {
     if is_narrow(pen.extent()) {
         return;
     }
+    let first_row = match subject {
+        Subject::Merges | Subject::Tombstones => "replicas",
+        Subject::Elections => "leaders",
+        Subject::Scaling => "fleet size",
+    };
     for (name, y) in [
-        ("leaders", LEADERS + 12.0),
+        (format::axis_unit(until), 14.0),
+        (first_row, LEADERS + 12.0),
         ("faults", FAULTS + 11.0),
         ("marks", MARKS + 12.0),
     ] {
@@ -169,8 +190,8 @@ fn draw_axis(pen: &mut Pen<'_>, scale: &Scale, until: Micros) {
     }
 }
 
-/// Draws the lane of a future that is not shown, on the axis of the track.
-pub(super) fn draw_other_future(pen: &mut Pen<'_>, other: &OtherFuture, scale: &Scale) {
+/// Draws the lane of a branch that is not shown, on the axis of the track.
+pub(super) fn draw_other_branch(pen: &mut Pen<'_>, other: &OtherFuture, scale: &Scale) {
     let palette = pen.palette();
     let (left, right) = (scale.x(other.from), scale.x(other.to).min(scale.right));
     // An action before the first election or at the last moment has a lane, too.
@@ -186,13 +207,13 @@ pub(super) fn draw_other_future(pen: &mut Pen<'_>, other: &OtherFuture, scale: &
     // Without a column of names it stands beside the lane, where there is room for it.
     let (x, align) = if !is_narrow(pen.extent()) {
         (16.0, Align::Start)
-    } else if left > NAME_OF_FUTURE {
+    } else if left > NAME_OF_BRANCH {
         (left - 6.0, Align::End)
     } else {
         (scale.right - 4.0, Align::End)
     };
     let at = Point::new(x, 12.0);
-    pen.haloed(Font::Small, align, palette.caption, at, "other future");
+    pen.haloed(Font::Small, align, palette.caption, at, "other branch");
 }
 
 fn draw_leaders(pen: &mut Pen<'_>, leaders: &[LeaderTerm], reached: Micros, scale: &Scale, y: f64) {
@@ -249,7 +270,13 @@ fn draw_faults(pen: &mut Pen<'_>, faults: &[FaultBand], reached: Micros, scale: 
     }
 }
 
-fn draw_marks(pen: &mut Pen<'_>, kept: &[Kept], scale: &Scale) {
+fn draw_marks(
+    pen: &mut Pen<'_>,
+    history: &History,
+    subject: Subject,
+    kept: &[Kept],
+    scale: &Scale,
+) {
     let palette = pen.palette();
     let base = MARKS + 17.5;
     pen.line(
@@ -268,8 +295,40 @@ fn draw_marks(pen: &mut Pen<'_>, kept: &[Kept], scale: &Scale) {
     });
     for kept in kept.iter().filter(|kept| kept.kind != MarkKind::Commit) {
         let at = Point::new(x(kept), MARKS + 6.0);
-        pen.glyph(glyph(kept.kind), Mark::new(at, size(kept.kind), 0));
+        let is_here = |time| column(scale.x(time) - scale.left) == kept.column;
+        let has_failed = has_failed(history, kept.kind, is_here);
+        draw_mark(pen, subject, kept.kind, has_failed, at);
     }
+}
+
+/// Whether a mark is a decision that was not carried out. `is_here` recognizes the time of the mark.
+pub(super) fn has_failed(
+    history: &History,
+    kind: MarkKind,
+    is_here: impl Fn(Micros) -> bool,
+) -> bool {
+    let mut failed = history.failed_decisions().iter();
+    matches!(kind, MarkKind::ScaleOut | MarkKind::ScaleIn)
+        && failed.any(|it| is_here(it.decided_at))
+}
+
+/// Draws the shape of a mark. One of the subject is larger and has a halo.
+pub(super) fn draw_mark(
+    pen: &mut Pen<'_>,
+    subject: Subject,
+    kind: MarkKind,
+    has_failed: bool,
+    at: Point,
+) {
+    let (palette, mut radius) = (pen.palette(), size(kind));
+    if has_failed {
+        return pen.glyph(GlyphKind::NotCarriedOut, Mark::new(at, radius, 0));
+    }
+    if emphasis::is_prominent(subject, kind) {
+        pen.fill_circle(at, 8.5, palette.surface.mix(palette.accent, 0.25));
+        radius *= 1.15;
+    }
+    pen.glyph(glyph(kind), Mark::new(at, radius, 0));
 }
 
 /// The picture of a mark.
@@ -288,7 +347,7 @@ pub(super) const fn glyph(kind: MarkKind) -> GlyphKind {
 }
 
 /// The radius of a mark, so that all look the same size.
-pub(super) const fn size(kind: MarkKind) -> f64 {
+const fn size(kind: MarkKind) -> f64 {
     match kind {
         MarkKind::Election | MarkKind::Violation => 5.5,
         MarkKind::SplitVote => 4.4,
@@ -301,19 +360,21 @@ pub(super) const fn size(kind: MarkKind) -> f64 {
 pub(super) fn draw_moving(
     pen: &mut Pen<'_>,
     scale: &Scale,
-    (from, to): (Micros, Micros),
+    window: Option<(Micros, Micros)>,
     chosen: Option<Micros>,
     now: Micros,
 ) {
     let palette = pen.palette();
-    let (left, right) = (scale.x(from), scale.x(to).min(scale.right + 4.0));
-    let brush = Rect::new(left, GRID_TOP, (right - left).max(3.0), BOTTOM - GRID_TOP);
-    pen.fill_rect(brush, palette.accent.fade(0.1));
-    pen.stroke_rect(brush, Stroke::solid(palette.accent, 1.5));
-    if brush.width > 16.0 {
-        for x in [left, brush.right()] {
-            let grip = Rect::new(x - 1.5, GRID_TOP + 22.0, 3.0, 16.0);
-            pen.fill_rect(grip, palette.accent);
+    if let Some((from, to)) = window {
+        let (left, right) = (scale.x(from), scale.x(to).min(scale.right + 4.0));
+        let brush = Rect::new(left, GRID_TOP, (right - left).max(3.0), BOTTOM - GRID_TOP);
+        pen.fill_rect(brush, palette.accent.fade(0.1));
+        pen.stroke_rect(brush, Stroke::solid(palette.accent, 1.5));
+        if brush.width > 16.0 {
+            for x in [left, brush.right()] {
+                let grip = Rect::new(x - 1.5, GRID_TOP + 22.0, 3.0, 16.0);
+                pen.fill_rect(grip, palette.accent);
+            }
         }
     }
     if let Some(at) = chosen {

@@ -11,10 +11,11 @@ use super::pointer::{Ground, select_mark};
 use super::scale::Scale;
 use super::thin::Columns;
 use super::track::{self, Marks, Outline};
-use super::{View, hover, wheel};
+use super::{View, emphasis, hover, trend, wheel};
 use crate::canvas::{Extent, Point, Sheet, use_extent, use_palette};
 use crate::format;
 use crate::state::Selection;
+use crate::subject::Subject;
 
 /// The upper track.
 #[component]
@@ -77,10 +78,10 @@ fn draw_track(view: View, extent: ReadSignal<Extent>) -> (Sheet, Sheet) {
     let outline = Memo::new(move |_| {
         view.state.frame.track();
         let (extent, end) = (extent.get(), view.present.get().end);
-        let (marks, run) = (marks.get(), view.state.run_epoch.get());
+        let (marks, run, subject) = (marks.get(), view.state.run_epoch.get(), view.subject.get());
         let outline = || {
             view.state
-                .with_history(|history| Outline::new(history, marks, extent, end, run))
+                .with_history(|history| Outline::new(history, marks, extent, end, run, subject))
         };
         extent.is_visible().then(outline)
     });
@@ -102,7 +103,7 @@ fn draw_track(view: View, extent: ReadSignal<Extent>) -> (Sheet, Sheet) {
     let chosen = Memo::new(move |_| chosen_moment(view));
     Effect::new(move |_| {
         let (palette, extent, present) = (palette.read(), extent.get(), view.present.get());
-        let range = view.range();
+        let range = view.has_diagram.get().then(|| view.range());
         if let Some(palette) = palette.as_ref().filter(|_| extent.is_visible()) {
             let scale = track::scale(extent, Micros::ZERO, present.end);
             moving.draw(palette, extent, palette.surface, &|pen| {
@@ -113,21 +114,23 @@ fn draw_track(view: View, extent: ReadSignal<Extent>) -> (Sheet, Sheet) {
     (still, moving)
 }
 
-/// Commits are too many to be drawn one by one.
-fn has_shape(mark: &Mark) -> bool {
-    mark.kind != MarkKind::Commit
+/// Whether a mark can be pointed at. Commits are too many to be drawn one by one.
+fn has_shape(view: View) -> impl Fn(&Mark) -> bool {
+    let kinds = emphasis::marks(view.subject.get_untracked());
+    move |mark| mark.kind != MarkKind::Commit && kinds.contains(&mark.kind)
 }
 
 /// The last mark up to the present, for the keyboard.
 fn last_mark(view: View) -> String {
-    const KEYS: &str = "Shift , and Shift . go from mark to mark.";
+    const KEYS: &str = "Press < or > to go to the previous or next mark.";
     let (now, end) = (view.state.reading.read().now, view.until.get());
+    let subject = view.subject.get();
     view.state.with_history(|history| {
         let marks = history.marks();
         let mut past = marks[..marks.partition_point(|mark| mark.at <= now)].iter();
-        past.rfind(|mark| has_shape(mark)).map_or_else(
+        past.rfind(|mark| subject.stops_at(mark.kind)).map_or_else(
             || KEYS.to_owned(),
-            |mark| format!("{} {KEYS}", hover::mark_words(mark, end)),
+            |mark| format!("{} {KEYS}", hover::mark_words(history, mark, end)),
         )
     })
 }
@@ -181,7 +184,7 @@ impl Hand {
 
     /// What lies under `x`. Where there is no diagram, a finger always means the present.
     fn grip(&self, x: f64) -> Grip {
-        if track::is_narrow(self.ground.extent.get_untracked()) {
+        if !self.view.has_diagram.get_untracked() {
             return Grip::Now;
         }
         grip_at(x, &self.scale(), untrack(|| self.view.range()))
@@ -192,7 +195,9 @@ impl Hand {
         let Some(at) = self.ground.press(event) else {
             return;
         };
-        if track::is_on_marks(at.y) && select_mark(self.view, &self.scale(), at.x, has_shape) {
+        if track::is_on_marks(at.y)
+            && select_mark(self.view, &self.scale(), at.x, has_shape(self.view))
+        {
             return;
         }
         let grip = self.grip(at.x);
@@ -224,8 +229,8 @@ impl Hand {
         let mark = track::is_on_marks(at.y).then(|| {
             let scale = self.scale();
             self.view.state.with_history(|history| {
-                let mark = hover::mark_at(history, &scale, at.x, has_shape)?;
-                Some(hover::mark_words(mark, end))
+                let mark = hover::mark_at(history, &scale, at.x, has_shape(self.view))?;
+                Some(hover::mark_words(history, mark, end))
             })
         });
         let words = mark.flatten().unwrap_or_default();
@@ -276,20 +281,23 @@ fn press_key(view: View, event: &KeyboardEvent) {
     event.prevent_default();
 }
 
-/// The present and who leads, for those who hear the page.
+/// The present and the value of the first row, for a screen reader.
 fn spoken_time(view: View) -> String {
     let picture = view.state.reading.read();
     let until = view.until.get();
     let moment = |at| format::moment(at, until);
-    let leader = picture.leader.map_or_else(
-        || "no leader".to_owned(),
-        |leader| {
+    let status = match (view.subject.get(), picture.leader) {
+        (Subject::Elections, None) => "no leader".to_owned(),
+        (Subject::Elections, Some(leader)) => {
             let node = picture.nodes.iter().find(|node| node.id == leader);
             let term = node
                 .and_then(|node| node.raft.as_ref())
                 .map_or(0, |raft| raft.term);
             format!("{leader} leads term {term}")
-        },
-    );
-    format!("{} of {}, {leader}", moment(picture.now), moment(until))
+        }
+        (subject, _) => view
+            .state
+            .with_history(|history| trend::describe(history, subject, picture.now)),
+    };
+    format!("{} of {}, {status}", moment(picture.now), moment(until))
 }

@@ -8,6 +8,7 @@ use quorate::Micros;
 
 use super::scale::whole;
 use crate::canvas::real;
+use crate::subject::Subject;
 
 /// Which part of the run is shown in detail.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -52,10 +53,15 @@ pub(super) struct Present {
 const LEAST: u64 = 2_000;
 
 impl Window {
-    /// What is shown first in a run that lasts until `until`: enough to see single messages in
+    /// What is shown first in a run that lasts until `until`: enough to see a few events of the subject in
     /// short runs, more in long ones, where they would only flicker.
-    pub(super) fn initial(until: Micros) -> Self {
-        let span = Micros::from_secs(1).max(Micros(until.0 / 900));
+    pub(super) fn initial(until: Micros, subject: Subject) -> Self {
+        let seconds = match subject {
+            Subject::Elections | Subject::Merges => 1,
+            Subject::Tombstones => 10,
+            Subject::Scaling => 60,
+        };
+        let span = Micros::from_secs(seconds).max(Micros(until.0 / 900));
         Self::Following { span, before: 940 }
     }
 
@@ -159,7 +165,7 @@ mod tests {
 
     #[test]
     fn it_follows_the_present() {
-        let window = Window::initial(Micros::from_secs(30));
+        let window = Window::initial(Micros::from_secs(30), Subject::Elections);
         assert_eq!(window.range(present(0)), (Micros::ZERO, SECOND));
         let (from, to) = window.range(present(12_384));
         assert_eq!((from, to), (Micros(11_444_000), Micros(12_444_000)));
@@ -190,7 +196,7 @@ mod tests {
 
     #[test]
     fn zooming_out_ends_at_the_whole_run_and_in_at_two_milliseconds() {
-        let mut window = Window::initial(Micros::from_secs(30));
+        let mut window = Window::initial(Micros::from_secs(30), Subject::Elections);
         for _ in 0..30 {
             window = window.zoomed(2.0, Micros::from_secs(9), present(9_000));
         }

@@ -3,10 +3,10 @@
 //! A count is the same every time, whatever else the machine does, and so the only figure that two
 //! days can be compared by. It says nothing of caches.
 
-use std::fmt::Write;
 use std::path::Path;
 use std::process::Command;
 
+use super::table::Table;
 use crate::error::Error;
 use crate::process;
 
@@ -27,7 +27,7 @@ struct Counted {
 
 const COUNTED: [Counted; 4] = [
     Counted {
-        what: "churn, 20,000 operations, once synced in memory and once through bytes",
+        what: "churn, 20,000 operations, synced once in memory and once by messages",
         arguments: &["churn", "--operations", "20000", "--repetitions", "1"],
         times: 1,
         subjects: &["quorate", "crdts", "crdts-operations"],
@@ -51,14 +51,15 @@ const COUNTED: [Counted; 4] = [
         subjects: &["quorate", "crdts", "crdt-kit"],
     },
     Counted {
-        what: "pruning 100,000 removals",
+        what: "pruning 100,000 tombstones",
         arguments: &["prune", "--removals", "100000", "--repetitions", "1"],
         times: 1,
         subjects: &["quorate", "crdt-kit"],
     },
 ];
 
-/// Who replicates, ours first: as `quorate-bench-raft` calls them, and as its tables do.
+/// Who replicates, ours first: as `quorate-bench-raft` calls them, and as its tables do. openraft would
+/// take minutes under valgrind.
 const REPLICATORS: [(&str, &str); 4] = [
     ("quorate", "quorate"),
     ("raft-rs", "raft-rs"),
@@ -78,58 +79,52 @@ const COUNTED_AFTER: u64 = 1_024;
 /// The work of the sets, in tables on standard output.
 pub(super) fn of_sets(program: &Path) -> Result<(), Error> {
     for work in &COUNTED {
-        println!(
-            "\n{}\n`quorate-bench {}`\n\n| subject | instructions | to ours |\n|---|---:|---:|",
-            work.what,
-            work.arguments.join(" ")
-        );
+        let arguments = work.arguments.join(" ");
+        println!("\n{}\n`quorate-bench {arguments}`", work.what);
+        let mut table = Table::new("library", ["instructions", "ratio to the first"]);
         let mut ours = None;
         for subject in work.subjects {
             let mut valgrind = valgrind(program);
             valgrind.args(work.arguments).args(["--subjects", subject]);
             let instructions = collected(&mut valgrind)? / work.times;
             let ours = *ours.get_or_insert(instructions);
-            println!(
-                "| {subject} | {instructions} | {} |",
-                ratio(instructions, ours)
+            table.row(
+                subject,
+                [instructions.to_string(), ratio(instructions, ours)],
             );
         }
+        print!("{}", table.markdown());
     }
     Ok(())
 }
 
 /// The instructions of an entry in the Raft kernels, as tables.
 pub(super) fn of_raft(program: &Path) -> Result<String, Error> {
-    let mut text = format!(
-        "\n| replicate: instructions per entry | {} |\n|---|{}\n",
-        REPLICATORS.map(|(_, title)| title).join(" | "),
-        "---:|".repeat(REPLICATORS.len())
-    );
+    let titles = REPLICATORS.map(|(_, title)| title);
+    let mut entries = Table::new("replicate: instructions per entry", titles);
     let replicated = REPLICATED.to_string();
     for nodes in ["3", "5"] {
         for batch in ["1", "16", "128", "1024"] {
-            let mut row = format!("| {nodes} nodes, batch {batch} |");
+            let mut row = Vec::new();
             for (subject, _) in REPLICATORS {
                 let mut valgrind = valgrind(program);
                 valgrind.args(["replicate", "--nodes", nodes, "--batch", batch]);
                 valgrind.args(["--entries", &replicated, "--repetitions", "1"]);
                 valgrind.args(["--subjects", subject]);
-                let each = collected(&mut valgrind)? / REPLICATED;
-                write!(row, " {each} |").expect("a string takes everything");
+                row.push(collected(&mut valgrind)? / REPLICATED);
             }
-            text.push_str(&row);
-            text.push('\n');
+            entries.row(&format!("{nodes} nodes, batch {batch}"), row);
         }
     }
-    text.push_str("\n| length: instructions of an entry | quorate |\n|---|---:|\n");
+    let mut lengths = Table::new("length: instructions per entry", ["quorate"]);
     for length in ["1000", "10000", "100000", "1000000", "10000000"] {
         let mut valgrind = valgrind(program);
         valgrind.args(["length", "--entries", length, "--repetitions", "1"]);
         valgrind.args(["--subjects", "quorate"]);
         let each = collected(&mut valgrind)? / COUNTED_AFTER;
-        writeln!(text, "| after {length} entries | {each} |").expect("a string takes everything");
+        lengths.row(&format!("after {length} entries"), [each]);
     }
-    Ok(text)
+    Ok(entries.markdown() + &lengths.markdown())
 }
 
 pub(super) fn valgrind(program: &Path) -> Command {

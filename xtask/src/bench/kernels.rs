@@ -37,7 +37,7 @@ pub(super) fn write_base(workspace: &Workspace) -> Result<(), Error> {
     let counts = count(workspace)?;
     let mut text = format!(
         "# Instructions of `quorate-bench-kernels`, written by `cargo xtask bench --base`.\n\
-         # They change only in a commit that says why.\n\
+         # A commit that changes them must give the reason.\n\
          rustc = \"{}\"\n\n[instructions]\n",
         compiler()?
     );
@@ -55,7 +55,7 @@ pub(crate) fn compare(workspace: &Workspace) -> Result<Counts, Error> {
     let judges = base.compiler == compiler;
     if !judges {
         println!(
-            "The base is of {}; with {compiler} it judges nothing.",
+            "The baseline was recorded with {}. With {compiler}, differences are shown but do not fail.",
             base.compiler
         );
     }
@@ -69,7 +69,7 @@ pub(crate) fn compare(workspace: &Workspace) -> Result<Counts, Error> {
             "{now:>14} {:>7}  {kernel}{}",
             difference(now, before),
             if is_slower {
-                ": MORE THAN ALLOWED. If there is a reason: cargo xtask bench --base"
+                ": OVER THE LIMIT. If that is intended, run: cargo xtask bench --base"
             } else {
                 ""
             }
@@ -94,7 +94,7 @@ impl Base {
         let text = fs::read_to_string(path).map_err(Error::file(path))?;
         let wrong = |what: &str| {
             Error::Other(format!(
-                "{}: {what}; write it anew: cargo xtask bench --base",
+                "{}: {what}; to regenerate it, run: cargo xtask bench --base",
                 path.display()
             ))
         };

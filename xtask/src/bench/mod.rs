@@ -1,9 +1,7 @@
-//! Measurements beside the peers, in `bench/`.
+//! The benchmarks in `bench/`.
 //!
-//! The peers take minutes to build, so they have a workspace of their own that no other command
-//! touches: one program for the sets, one for the Raft kernel. Seconds depend on the day and on who
-//! else uses the machine; `--instructions` counts what the processor executed, which is the same
-//! every time.
+//! The libraries that they compare take minutes to build, so `bench/` is a separate workspace. Its two
+//! programs, for sets and for Raft, parse their own arguments.
 
 mod document;
 mod instructions;
@@ -11,16 +9,16 @@ mod kernels;
 mod part;
 mod slopes;
 mod subject;
+#[expect(unreachable_pub, reason = "it is public in its own crate")]
+#[path = "../../../bench/measure/src/table.rs"]
 mod table;
-mod words;
 
 pub(crate) use kernels::compare;
 
 use clap::Args;
 
-use self::part::Part;
+use self::part::{Form, Part};
 use self::subject::{Subject, build, require_valgrind};
-use self::table::Form;
 use crate::error::Error;
 use crate::process;
 use crate::workspace::Workspace;
@@ -28,21 +26,19 @@ use crate::workspace::Workspace;
 /// What to measure.
 #[derive(Debug, Args)]
 pub(crate) struct Options {
-    /// Count instructions with valgrind's callgrind in place of measuring times: of `sets` or of
-    /// `raft`, or of both if neither is named
+    /// Count instructions with callgrind instead of timing, for `sets`, `raft` or both
     #[arg(long)]
     instructions: bool,
-    /// Measure everything, or only `sets`, `growth`, `documents`, `raft`, `simulator`, `policies` or `slopes`, and
-    /// write the tables into docs/benchmarks.md
+    /// Regenerate the tables in docs/benchmarks/: all of them, or those of `sets`, `growth`, `documents`, `raft`,
+    /// `simulator`, `policies` or `slopes`
     #[arg(long)]
     document: bool,
-    /// Count the instructions of six pieces of work, which `cargo xtask test instructions` compares with those of a
-    /// change
+    /// Record the baseline instruction counts for `cargo xtask test instructions`
     #[arg(long, exclusive = true)]
     base: bool,
-    /// A workload of the sets and its options, passed to `quorate-bench`; or `raft`, a workload and
-    /// its options, passed to `quorate-bench-raft`; or `documents`, `simulator`, `policies` or `slopes`, which
-    /// take `--json`. `all` if no workload is given
+    /// `[sets] WORKLOAD [OPTIONS]` or `raft WORKLOAD [OPTIONS]`, passed to the benchmark program (default: `all`;
+    /// `sets help` and `raft help` list the rest); or `documents`, `simulator`, `policies` or `slopes`, which
+    /// accept `--json`
     #[arg(trailing_var_arg = true, allow_hyphen_values = true)]
     arguments: Vec<String>,
 }
@@ -54,7 +50,7 @@ enum Task {
     Measure(Subject, Vec<String>),
     /// Instructions are counted.
     Count(Vec<Subject>),
-    /// The tables of these in `docs/benchmarks.md` are written anew.
+    /// The tables of these in `docs/benchmarks/` are regenerated.
     Document(Vec<Part>),
     /// The tables of this are printed.
     Print(Part, Form),
@@ -78,7 +74,7 @@ impl Options {
             (true, false, ["raft"]) => Ok(Task::Count(vec![Subject::Raft])),
             (true, false, ["sets"]) => Ok(Task::Count(vec![Subject::Sets])),
             (true, false, _) => Err(Error::Other(
-                "`--instructions` counts fixed work; run one of: cargo xtask bench --instructions, \
+                "`--instructions` takes no workload; run one of: cargo xtask bench --instructions, \
                  cargo xtask bench raft --instructions, cargo xtask bench sets --instructions"
                     .to_owned(),
             )),
@@ -87,14 +83,14 @@ impl Options {
                 Ok(Task::Document(vec![part]))
             }
             (_, true, _) => Err(Error::Other(format!(
-                "`--document` measures whole parts; run: cargo xtask bench --document, or name one of {}",
+                "`--document` takes no workload; run: cargo xtask bench --document, or name one of {}",
                 Part::ALL.map(Part::name).join(", ")
             ))),
             (false, false, [name, rest @ ..]) if let Some(part) = Part::named(name).filter(|it| it.is_fixed()) => {
                 match rest {
                     [] => Ok(Task::Print(part, Form::Markdown)),
                     ["--json"] => Ok(Task::Print(part, Form::Json)),
-                    _ => Err(Error::Other(format!("`{name}` is fixed work; run: cargo xtask bench {name} [--json]"))),
+                    _ => Err(Error::Other(format!("`{name}` takes only `--json`; run: cargo xtask bench {name} [--json]"))),
                 }
             }
             (false, false, ["raft", ..]) => {
@@ -122,8 +118,6 @@ pub(crate) fn run(workspace: &Workspace, options: &Options) -> Result<(), Error>
     }
     match options.task()? {
         Task::Measure(subject, arguments) => {
-            let judged = words::check(subject, &arguments, workspace.root());
-            judged.unwrap_or_else(|error| error.exit());
             let mut measure = process::command(build(workspace, subject)?);
             process::run(measure.args(arguments).current_dir(workspace.root()))
         }

@@ -1,4 +1,4 @@
-//! The parts of `docs/benchmarks.md` that are written by measuring.
+//! The generated parts of `docs/benchmarks/`.
 //!
 //! Sets and Raft have programs of their own beside their peers. The rest is measured by the examples of the
 //! simulator and of the replay, and by `bench/documents` in Node.
@@ -6,7 +6,7 @@
 use std::path::PathBuf;
 
 use super::subject::{Subject, build, require_valgrind};
-use super::table::{Form, Table};
+use super::table::Table;
 use super::{document, instructions, kernels, slopes};
 use crate::error::Error;
 use crate::process;
@@ -20,7 +20,7 @@ pub(super) enum Part {
     Sets,
     /// Our own set from a thousand elements to ten million.
     Growth,
-    /// The Raft kernel beside raft-rs.
+    /// The Raft kernel beside raft-rs and openraft.
     Raft,
     /// Documents of the npm package beside those of other libraries.
     Documents,
@@ -30,6 +30,46 @@ pub(super) enum Part {
     Policies,
     /// Instructions of the same work at growing sizes.
     Slopes,
+}
+
+/// An output format.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Form {
+    Markdown,
+    Json,
+}
+
+impl Form {
+    fn of(self, table: &Table) -> String {
+        match self {
+            Self::Markdown => table.markdown(),
+            Self::Json => table.json(json_key),
+        }
+    }
+}
+
+/// The JSON key of a row or column. Keys must not change when a label is reworded.
+fn json_key(label: &str) -> &str {
+    match label {
+        "total, ms" => "all ticks, ms",
+        "per tick, ns" => "a tick, ns",
+        "thousand events/s" => "thousands a second",
+        "native, with timeline and checkpoints" => {
+            "native, with a timeline and copies to go back to"
+        }
+        "npm package in Node, with timeline and checkpoints" => {
+            "the same in the npm package, in Node"
+        }
+        "Raft entry on three nodes, after n entries" => "an entry on three nodes after n others",
+        "add to a set of n, sent and applied" => "an add into n elements, sent and applied",
+        "delta merge of sets of n that differ by one" => {
+            "a merge of n elements, one apart, by the journal"
+        }
+        "element of a set of n, encoded and decoded" => {
+            "an element of a full state of n, written and read"
+        }
+        other => other,
+    }
 }
 
 /// The simulator is measured so often, natively and in Node by turns: the best of them counts.
@@ -73,6 +113,16 @@ impl Part {
         )
     }
 
+    /// The page that holds its tables.
+    fn page(self, workspace: &Workspace) -> PathBuf {
+        let name = match self {
+            Self::Growth | Self::Slopes => "growth",
+            Self::Policies => "simulator",
+            other => other.name(),
+        };
+        workspace.path(&format!("docs/benchmarks/{name}.md"))
+    }
+
     const fn needs_package(self) -> bool {
         matches!(self, Self::Documents | Self::Simulator)
     }
@@ -83,15 +133,24 @@ impl Part {
             let mut measure = process::command(build(workspace, subject)?);
             process::capture(measure.args(arguments).current_dir(workspace.root()))
         };
+        let summary = |subject, workload, options: &[&str]| {
+            let effort = [
+                workload,
+                "--summary",
+                "--repetitions",
+                "5",
+                "--patience",
+                "3",
+            ];
+            measured(subject, &[&effort, options].concat())
+        };
         match self {
             Self::Sets => {
-                let fixed = ["all", "--summary", "--repetitions", "5", "--patience", "3"];
                 // One churn alone would take Automerge a quarter of an hour.
                 let subjects = "quorate,quorate-in-session,crdts,crdts-operations,yrs,loro";
-                measured(
-                    Subject::Sets,
-                    &[&fixed[..], &["--subjects", subjects]].concat(),
-                )
+                let all = summary(Subject::Sets, "all", &["--subjects", subjects])?;
+                let begin = summary(Subject::Sets, "begin", &["--subjects", "quorate,automerge"])?;
+                Ok(format!("{all}\n{begin}"))
             }
             Self::Growth => measured(
                 Subject::Sets,
@@ -104,12 +163,12 @@ impl Part {
                     "--patience",
                     "4",
                     "--svg",
-                    "docs/scale.svg",
+                    "docs/benchmarks/scale.svg",
                 ],
             ),
             Self::Raft => {
                 require_valgrind(workspace)?;
-                let times = measured(Subject::Raft, &["all", "--summary"])?;
+                let times = summary(Subject::Raft, "all", &[])?;
                 Ok(times + &instructions::of_raft(&build(workspace, Subject::Raft)?)?)
             }
             Self::Documents => {
@@ -121,25 +180,27 @@ impl Part {
                     Form::Markdown => "--summary",
                     Form::Json => "--json",
                 };
-                process::capture(node.args(["main.js", form]).current_dir(folder))
+                process::capture(
+                    node.args(["main.js", form, "--repetitions", "3"])
+                        .current_dir(folder),
+                )
             }
             Self::Simulator => simulator(workspace, form),
-            Self::Slopes => Ok(slopes::table(&kernels::program(workspace)?)?.to(form)),
-            Self::Policies => Ok(policies(workspace)?.to(form)),
+            Self::Slopes => Ok(form.of(&slopes::table(&kernels::program(workspace)?)?)),
+            Self::Policies => Ok(form.of(&policies(workspace)?)),
         }
     }
 }
 
 /// Measures parts one after the other; each is written into the document as soon as it is there.
 pub(super) fn write(workspace: &Workspace, parts: &[Part]) -> Result<(), Error> {
-    let page = workspace.path("docs/benchmarks.md");
     for part in parts {
-        document::check(&page, part.name())?;
+        document::check(&part.page(workspace), part.name())?;
     }
     prepare(workspace, parts)?;
     for part in parts {
         document::replace(
-            &page,
+            &part.page(workspace),
             part.name(),
             part.tables(workspace, Form::Markdown)?.trim(),
         )?;
@@ -167,18 +228,12 @@ fn prepare(workspace: &Workspace, parts: &[Part]) -> Result<(), Error> {
 fn policies(workspace: &Workspace) -> Result<Table, Error> {
     let program = example(workspace, "quorate-replay", "replay_speed")?;
     let text = process::capture(&mut process::command(program))?;
-    let row = |line: &str| {
-        let name = line.split(':').next().unwrap_or_default().to_owned();
-        Ok((
-            name,
-            vec![Some(figure(line, " ms")?), Some(figure(line, " ns")?)],
-        ))
-    };
-    Ok(Table {
-        title: "policy",
-        columns: &["all ticks, ms", "a tick, ns"],
-        rows: text.lines().map(row).collect::<Result<_, Error>>()?,
-    })
+    let mut table = Table::new("policy", ["total, ms", "per tick, ns"]);
+    for line in text.lines() {
+        let name = line.split(':').next().unwrap_or_default();
+        table.row(name, [figure(line, " ms")?, figure(line, " ns")?]);
+    }
+    Ok(table)
 }
 
 /// How long an event takes: alone, with what the page keeps of a run, and the same in the npm package.
@@ -200,36 +255,25 @@ fn simulator(workspace: &Workspace, form: Form) -> Result<String, Error> {
         }
     }
     let [run, lab, shipped] = best.map(|each| each.max(1));
-    let row = |name: &str, each: u64, share| {
-        (
-            name.to_owned(),
-            vec![Some(each), Some(1_000_000 / each), share],
-        )
+    let columns = ["ns", "thousand events/s", "% of the native time"];
+    let mut table = Table::new("time per event", columns);
+    let mut row = |name, each: u64, share: String| {
+        table.row(
+            name,
+            [each.to_string(), (1_000_000 / each).to_string(), share],
+        );
     };
-    let table = Table {
-        title: "an event, all invariants checked",
-        columns: &["ns", "thousands a second", "% of the native time"],
-        rows: vec![
-            row("native", run, None),
-            row(
-                "native, with a timeline and copies to go back to",
-                lab,
-                None,
-            ),
-            row(
-                "the same in the npm package, in Node",
-                shipped,
-                Some(shipped * 100 / lab),
-            ),
-        ],
-    };
+    row("native", run, String::new());
+    row("native, with timeline and checkpoints", lab, String::new());
+    let name = "npm package in Node, with timeline and checkpoints";
+    row(name, shipped, (shipped * 100 / lab).to_string());
     if form == Form::Json {
-        return Ok(table.to(form));
+        return Ok(form.of(&table));
     }
     let seeks = process::capture(process::command(&program).arg("seeks"))?;
     // What its copies take follows.
     let seeks = seeks.split(';').next().unwrap_or_default();
-    Ok(format!("{}\n\n{seeks}", table.to(form)))
+    Ok(format!("{}\n{seeks}", form.of(&table)))
 }
 
 /// The last number that a program has printed with this unit.

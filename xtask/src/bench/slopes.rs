@@ -27,28 +27,28 @@ struct Slope {
 const SLOPES: [Slope; 6] = [
     Slope {
         kernel: "raft",
-        what: "an entry on three nodes after n others",
+        what: "Raft entry on three nodes, after n entries",
         steps: Some(2_000),
         sizes: [3, 5, 7],
         limit: 110,
     },
     Slope {
         kernel: "set-add",
-        what: "an add into n elements, sent and applied",
+        what: "add to a set of n, sent and applied",
         steps: Some(500),
         sizes: [3, 5, 7],
         limit: 200,
     },
     Slope {
         kernel: "set-merge",
-        what: "a merge of n elements, one apart, by the journal",
+        what: "delta merge of sets of n that differ by one",
         steps: Some(500),
         sizes: [3, 5, 7],
         limit: 120,
     },
     Slope {
         kernel: "set-state",
-        what: "an element of a full state of n, written and read",
+        what: "element of a set of n, encoded and decoded",
         steps: None,
         sizes: [3, 5, 7],
         limit: 140,
@@ -77,11 +77,7 @@ pub(super) fn check(program: &Path) -> Result<Counts, Error> {
         let [small, large, _] = slope.sizes;
         let (first, then) = (slope.count(program, small)?, slope.count(program, large)?);
         let is_within = slope.allows(first, then);
-        let verdict = if is_within {
-            ""
-        } else {
-            ": MORE THAN IT SHOULD"
-        };
+        let verdict = if is_within { "" } else { ": OVER THE LIMIT" };
         println!(
             "{first:>7} at 10^{small}, {then:>7} at 10^{large}  {}{verdict}",
             slope.what
@@ -96,35 +92,27 @@ pub(super) fn check(program: &Path) -> Result<Counts, Error> {
 
 /// Counts each at all sizes.
 pub(super) fn table(program: &Path) -> Result<Table, Error> {
-    let mut rows = Vec::new();
+    let columns = (3..=7).map(|power| format!("10^{power}"));
+    let columns = columns.chain(["limit, % of the first".to_owned()]);
+    let mut table = Table::new("instructions, with n =", columns);
     for slope in &SLOPES {
         let (what, limit, [small, _, largest]) = (slope.what, slope.limit, slope.sizes);
-        let mut cells = [None; 8];
+        let mut cells = vec![String::new(); 5];
         let mut first = None;
         for power in small..=largest {
             let count = slope.count(program, power)?;
             eprintln!("{what}, n = 10^{power}: {count}");
             if !slope.allows(*first.get_or_insert(count), count) {
                 return Err(Error::Other(format!(
-                    "{what}: at 10^{power} more than {limit} % of 10^{small}"
+                    "{what}: the count at 10^{power} exceeds {limit} % of the count at 10^{small}"
                 )));
             }
-            cells[power as usize] = Some(count);
+            cells[power as usize - 3] = count.to_string();
         }
-        rows.push((what.to_owned(), [&cells[3..], &[Some(limit)]].concat()));
+        cells.push(limit.to_string());
+        table.row(what, cells);
     }
-    Ok(Table {
-        title: "instructions, with n =",
-        columns: &[
-            "10^3",
-            "10^4",
-            "10^5",
-            "10^6",
-            "10^7",
-            "limit, % of the first",
-        ],
-        rows,
-    })
+    Ok(table)
 }
 
 impl Slope {

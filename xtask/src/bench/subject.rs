@@ -47,7 +47,9 @@ pub(super) fn require_valgrind(workspace: &Workspace) -> Result<(), Error> {
 
 /// Builds what measures a subject, with its peers.
 pub(super) fn build(workspace: &Workspace, subject: Subject) -> Result<PathBuf, Error> {
-    eprintln!("Building the peers: minutes on two cores the first time, then seconds.");
+    eprintln!(
+        "Building the benchmark and the other libraries. The first build takes several minutes."
+    );
     build_package(workspace, subject.package(), subject.profile())
 }
 

@@ -8,12 +8,16 @@ use super::context::{Context, Ran, before_counting, counted};
 use crate::cargo::Profile;
 use crate::counts::Counts;
 use crate::error::Error;
-use crate::workspace::Workspace;
+use crate::workspace::{Workspace, copy_directory};
 use crate::{pack, process, tools};
 
 /// The consumers that are suites of their own.
 pub(super) const BUNDLERS: &str = "npm/consumers/bundlers";
+pub(super) const MANUAL: &str = "npm/consumers/manual";
 pub(super) const RUST_PEER: &str = "npm/consumers/rust-peer";
+
+/// The file in the target directory that describes the native build to a consumer.
+pub(super) const NATIVE_BUILD: &str = "native-build.json";
 
 /// The other directories of `npm/consumers/` that are npm packages.
 pub(super) fn consumers(workspace: &Workspace) -> Vec<PathBuf> {
@@ -23,7 +27,11 @@ pub(super) fn consumers(workspace: &Workspace) -> Vec<PathBuf> {
     let mut directories: Vec<PathBuf> = entries
         .filter_map(|entry| Some(entry.ok()?.path()))
         .filter(|path| path.join("package.json").is_file())
-        .filter(|path| !path.ends_with(BUNDLERS) && !path.ends_with(RUST_PEER))
+        .filter(|path| {
+            ![BUNDLERS, MANUAL, RUST_PEER]
+                .iter()
+                .any(|own| path.ends_with(own))
+        })
         .collect();
     directories.sort();
     directories
@@ -43,6 +51,10 @@ pub(super) fn run_consumers(context: &Context, consumers: &[PathBuf]) -> Ran {
         node.args(["--test", "--test-force-exit", "--test-timeout=600000"])
             // The copy does not know where the project is.
             .env("QUORATE_ROOT", context.workspace.root())
+            .env(
+                "QUORATE_BUILD",
+                context.workspace.target().join(NATIVE_BUILD),
+            )
             .current_dir(&copy);
         if let Some(browser) = context.tools.browser() {
             node.env("CHROME", browser);
@@ -116,21 +128,4 @@ pub(super) fn packed(context: &Context) -> Result<PathBuf, Error> {
                 directory.display()
             ))
         })
-}
-
-fn copy_directory(from: &Path, to: &Path) -> Result<(), Error> {
-    fs::create_dir_all(to).map_err(Error::file(to))?;
-    for entry in fs::read_dir(from).map_err(Error::file(from))? {
-        let path = entry.map_err(Error::file(from))?.path();
-        let name = path.file_name().unwrap_or_default();
-        if name == OsStr::new("node_modules") {
-            continue;
-        }
-        if path.is_dir() {
-            copy_directory(&path, &to.join(name))?;
-        } else {
-            fs::copy(&path, to.join(name)).map_err(Error::file(&path))?;
-        }
-    }
-    Ok(())
 }

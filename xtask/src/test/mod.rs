@@ -5,6 +5,7 @@ mod compat;
 mod context;
 mod install;
 mod javascript;
+mod manual;
 mod rust;
 mod suite;
 
@@ -177,6 +178,7 @@ impl Context<'_> {
             }
             Suite::Install => install::run(self),
             Suite::Compat => compat::run(self),
+            Suite::Manual => manual::run(self),
             Suite::E2e => javascript::end_to_end(self),
             Suite::Size => size::measure(self.workspace).map_err(before_counting),
             Suite::Instructions => bench::compare(self.workspace).map_err(before_counting),

@@ -13,7 +13,14 @@ use crate::workspace::Workspace;
 
 /// Unit, property and integration tests of all crates.
 pub(super) fn native(context: &Context) -> Ran {
-    counted(cargo_test(context).args(["--lib", "--bins", "--tests"]))
+    counted(&mut native_tests(context))
+}
+
+/// The command of the `native` suite.
+pub(super) fn native_tests(context: &Context) -> Command {
+    let mut cargo = cargo_test(context);
+    cargo.args(["--lib", "--bins", "--tests"]);
+    cargo
 }
 
 /// The examples in the documentation.

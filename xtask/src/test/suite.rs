@@ -15,7 +15,7 @@ pub(crate) enum Suite {
     /// they lie beside the checkout
     #[value(alias = "traces")]
     Native,
-    /// The examples in the documentation
+    /// The examples in the Rust API documentation
     Doc,
     /// Build of the npm package
     Package,
@@ -29,6 +29,8 @@ pub(crate) enum Suite {
     Install,
     /// Programs and stored data of released versions, where they lie beside the checkout
     Compat,
+    /// The code samples in the Markdown files
+    Manual,
     /// Build of the page
     Page,
     /// The page in a real browser
@@ -88,6 +90,7 @@ impl Suite {
             Self::RustPeer => "rust-peer",
             Self::Install => "install",
             Self::Compat => "compat",
+            Self::Manual => "manual",
             Self::Page => "page",
             Self::E2e => "e2e",
             Self::Size => "size",
@@ -119,7 +122,8 @@ impl Suite {
             | Self::Bundlers
             | Self::RustPeer
             | Self::Install
-            | Self::Compat => Lane::Package,
+            | Self::Compat
+            | Self::Manual => Lane::Package,
             Self::Page | Self::E2e | Self::WasmNode | Self::WasmChrome => Lane::Page,
             Self::Size => Lane::Last,
         }
@@ -146,16 +150,21 @@ impl Suite {
             Self::Page => page::tools(profile),
             Self::Install | Self::RustPeer => &[Tool::Node],
             Self::Compat => &[Tool::Node, Tool::Python],
-            Self::Consumers | Self::Bundlers | Self::E2e => &[Tool::Node, Tool::Browser],
+            Self::Consumers | Self::Bundlers | Self::Manual | Self::E2e => {
+                &[Tool::Node, Tool::Browser]
+            }
         }
     }
 
     /// The builds it tests.
     pub(crate) fn after(self) -> &'static [Suite] {
         match self {
-            Self::Consumers | Self::Bundlers | Self::RustPeer | Self::Install | Self::Compat => {
-                &[Self::Package]
-            }
+            Self::Consumers
+            | Self::Bundlers
+            | Self::RustPeer
+            | Self::Install
+            | Self::Compat
+            | Self::Manual => &[Self::Package],
             Self::E2e => &[Self::Page],
             Self::Size => &[Self::Package, Self::Page],
             _ => &[],
@@ -177,6 +186,7 @@ impl Suite {
             Self::RustPeer => has("npm/package.json") && has(javascript::RUST_PEER),
             Self::Install => has(install::MANUAL) && has(".git"),
             Self::Compat => has("npm/package.json") && has(compat::PROGRAM),
+            Self::Manual => has(javascript::MANUAL) && has(".git"),
             Self::Page => has("index.html"),
             Self::E2e => has("e2e/package.json"),
             Self::Size => has("npm/package.json") && has("index.html"),

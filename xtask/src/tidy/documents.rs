@@ -1,6 +1,7 @@
 //! The documents: that they exist, and that what they point to exists.
 
 use super::Problem;
+use super::rust_source::before_tests;
 use super::tree::{SourceFile, Tree};
 
 const REQUIRED: [&str; 6] = [
@@ -40,6 +41,36 @@ pub(super) fn relative_links_resolve(tree: &Tree) -> Vec<Problem> {
                 if let Some(what) = broken(tree, file, link) {
                     problems.push(Problem::new(&file.path, number, what));
                 }
+            }
+        }
+    }
+    problems
+}
+
+/// A path of the project that a page names in backticks exists, and so does a page of the manual that code names.
+pub(super) fn named_paths_exist(tree: &Tree) -> Vec<Problem> {
+    let mut problems = Vec::new();
+    for file in tree.files() {
+        let is_page = file.has_extension(&["md"]);
+        let text = before_tests(&file.text);
+        for (index, line) in text.lines().enumerate() {
+            let is_path = |c: char| c.is_alphanumeric() || "/._-".contains(c);
+            let named: Vec<&str> = if is_page {
+                let spans = line.split('`').skip(1).step_by(2);
+                let is_source = |span: &&str| span.contains("/src/") || span.contains("/tests/");
+                spans
+                    .filter(|span| span.chars().all(is_path))
+                    .filter(is_source)
+                    .collect()
+            } else {
+                line.split(|c| !is_path(c))
+                    .filter(|word| word.starts_with("docs/") && word.contains(".md"))
+                    .map(|word| word.trim_end_matches('.'))
+                    .collect()
+            };
+            for path in named.into_iter().filter(|path| !tree.contains(path)) {
+                let what = format!("names `{path}`, which does not exist; correct it");
+                problems.push(Problem::new(&file.path, index + 1, what));
             }
         }
     }
@@ -119,7 +150,7 @@ fn anchor(heading: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::{anchor, relative_links_resolve, required_documents_exist};
+    use super::{anchor, named_paths_exist, relative_links_resolve, required_documents_exist};
     use crate::tidy::tree::Tree;
 
     #[test]
@@ -160,6 +191,17 @@ mod tests {
         let problems = required_documents_exist(&tree);
         assert_eq!(problems.len(), 6);
         assert!(problems[5].what.contains("2 titles"), "{problems:?}");
+    }
+
+    #[test]
+    fn paths_that_were_moved_are_found() {
+        let tree = Tree::of(&[
+            ("docs/a.md", "`a/src/lib.rs`, `a/src/`\n`a/src/old.rs`"),
+            ("a/src/lib.rs", "// See docs/a.md.\n\n// See docs/old.md."),
+        ]);
+        let problems = named_paths_exist(&tree);
+        let lines: Vec<usize> = problems.iter().map(|problem| problem.line).collect();
+        assert_eq!(lines, [2, 3]);
     }
 
     #[test]

@@ -4,11 +4,11 @@
 //! read it. Each rule here is one named function over the text of the checkout; a problem says
 //! where it is and what to do.
 
-mod circles;
 mod code_map;
 mod documents;
 mod imports;
 mod kernel;
+mod layers;
 mod leftovers;
 mod lengths;
 mod manifest;
@@ -51,7 +51,7 @@ impl fmt::Display for Problem {
 /// A named rule.
 type Check = (&'static str, fn(&Tree) -> Vec<Problem>);
 
-const CHECKS: [Check; 14] = [
+const CHECKS: [Check; 15] = [
     ("dependency-directions", manifest::dependency_directions),
     (
         "browser-names",
@@ -59,7 +59,7 @@ const CHECKS: [Check; 14] = [
     ),
     ("kernel-islands", kernel::parts_do_not_know_each_other),
     ("kernel-without-world", kernel::names_nothing_of_the_world),
-    ("circles", circles::files_need_each_other_one_way),
+    ("layers", layers::folders_import_downwards),
     ("module-heads", lengths::every_module_has_a_head),
     ("file-lengths", lengths::files_are_short),
     ("line-lengths", lengths::lines_are_short),
@@ -68,6 +68,7 @@ const CHECKS: [Check; 14] = [
     ("code-map", code_map::names_exactly_what_exists),
     ("documents", documents::required_documents_exist),
     ("links", documents::relative_links_resolve),
+    ("named-paths", documents::named_paths_exist),
     ("versions", versions::stated_versions_agree),
 ];
 

@@ -3,6 +3,8 @@
 mod group;
 #[cfg(feature = "peers")]
 mod name;
+#[cfg(feature = "peers")]
+mod openraft;
 mod quorate;
 #[cfg(feature = "peers")]
 mod raft_rs;

@@ -4,29 +4,36 @@ use clap::ValueEnum;
 use quorate_bench_measure::figure::OURS;
 
 use super::Group;
+use super::openraft::{Openraft, Writes};
 use super::quorate::Quorate;
 use super::raft_rs::{Appends, Proposals, RaftRs};
 
 /// A library, and how it is used.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum Name {
-    /// This project's
+    /// Quorate's Raft
     Quorate,
-    /// The `raft` crate, without `batch_append`, each command proposed by itself
+    /// raft-rs, one proposal per command
     RaftRs,
-    /// The same with `batch_append`
+    /// raft-rs with `batch_append`
     RaftRsBatchAppend,
-    /// The same, all commands of a batch in one message `MsgPropose`
+    /// raft-rs with `batch_append`, one `MsgPropose` per batch
     RaftRsOneProposal,
+    /// openraft, one `client_write_ff` per command
+    Openraft,
+    /// openraft, one `client_write_many` per batch
+    OpenraftWriteMany,
 }
 
 impl Name {
     /// Everybody, ours first.
-    pub const ALL: [Self; 4] = [
+    pub const ALL: [Self; 6] = [
         Self::Quorate,
         Self::RaftRs,
         Self::RaftRsBatchAppend,
         Self::RaftRsOneProposal,
+        Self::Openraft,
+        Self::OpenraftWriteMany,
     ];
 
     /// The name in tables.
@@ -36,6 +43,8 @@ impl Name {
             Self::RaftRs => "raft-rs",
             Self::RaftRsBatchAppend => "raft-rs, batch_append",
             Self::RaftRsOneProposal => "raft-rs, batch_append, one proposal",
+            Self::Openraft => "openraft",
+            Self::OpenraftWriteMany => "openraft, client_write_many",
         }
     }
 
@@ -49,6 +58,8 @@ impl Name {
             Self::RaftRs => raft_rs(Appends::EachByItself, Proposals::EachByItself),
             Self::RaftRsBatchAppend => raft_rs(Appends::Batched, Proposals::EachByItself),
             Self::RaftRsOneProposal => raft_rs(Appends::Batched, Proposals::Together),
+            Self::Openraft => Box::new(Openraft::elected(nodes, Writes::OneByOne)),
+            Self::OpenraftWriteMany => Box::new(Openraft::elected(nodes, Writes::Many)),
         }
     }
 }

@@ -1,8 +1,8 @@
 //! Memory of a log, and requests to the allocator, as the counting program sees them.
 
 use quorate_bench_measure::figure::{Figures, Sheet, Unit};
+use quorate_bench_measure::report::count;
 use quorate_bench_measure::sample::Samples;
-use quorate_bench_measure::table::count;
 
 use super::Plan;
 use crate::counted::{Count, ask};

@@ -4,8 +4,8 @@
 //! one process; everything else each has for itself.
 
 use quorate_bench_measure::figure::{Figures, Sheet, Unit};
+use quorate_bench_measure::report::count;
 use quorate_bench_measure::sample::{Samples, timed_on_processor};
-use quorate_bench_measure::table::count;
 
 use super::{Plan, replicate_all};
 use crate::subject::Name;

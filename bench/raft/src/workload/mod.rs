@@ -6,18 +6,12 @@ pub mod replicate;
 
 use std::ops::Range;
 
-use quorate_bench_measure::sample::Effort;
+use quorate_bench_measure::cli;
 
 use crate::subject::{Group, Name};
 
-/// What all workloads are given.
-#[derive(Clone, Debug)]
-pub struct Plan {
-    /// How hard to try.
-    pub effort: Effort,
-    /// Whom to measure, in order.
-    pub subjects: Vec<Name>,
-}
+/// The input of every workload.
+pub type Plan = cli::Plan<Name>;
 
 /// Replicates the commands of these numbers, so many at a time.
 pub fn replicate_all(group: &mut dyn Group, numbers: Range<u64>, batch: u64) {

@@ -191,11 +191,11 @@ impl fmt::Display for Failure {
         match self {
             Self::Executor { error } => write!(f, "the executor failed: {error}"),
             Self::DrainTimedOut { waiting } => {
-                f.write_str("nodes did not drain in time:")?;
+                f.write_str("these nodes did not drain in time:")?;
                 waiting.iter().try_for_each(|node| write!(f, " {node}"))
             }
-            Self::Overtaken => f.write_str("more nodes were wanted while some drained"),
-            Self::Fenced { by } => write!(f, "term {by} began before it was reported"),
+            Self::Overtaken => f.write_str("the drain was cancelled because more nodes are needed"),
+            Self::Fenced { by } => write!(f, "term {by} began before the result was reported"),
         }
     }
 }

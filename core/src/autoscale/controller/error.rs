@@ -4,7 +4,7 @@
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ControllerError {
     /// Another controller has led since, or this very term has ended.
-    #[error("term {term} is over; the next that can be led in is {first_possible}")]
+    #[error("cannot lead in term {term}, which has ended; use term {first_possible} or later")]
     TermIsOver {
         /// The term in which it was to lead.
         term: u64,

@@ -214,7 +214,7 @@ impl Table {
 
 /// The fleet cannot be seen.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("the fleet was told to hide")]
+#[error("simulated failure to observe the fleet")]
 pub struct ProviderError;
 
 /// Why an in-memory fleet did not carry out an order.
@@ -224,7 +224,7 @@ pub enum ExecutorError {
     #[error("the fleet was told to fail")]
     Told,
     /// It has carried out a later order.
-    #[error("{order} comes after {latest}")]
+    #[error("{order} is outdated: {latest} was already received")]
     Fenced {
         /// The order.
         order: OrderId,

@@ -1,24 +1,19 @@
-//! From decisions to orders: what a leader does with its policy.
+//! A control loop that turns decisions into scaling orders.
 //!
-//! The naive loop decides and calls the cloud, again on the next tick if the first call has not come
-//! back, and from the beginning after a crash. Then one burst is answered twice, a deposed leader
-//! scales against its successor, and a cloud that fails is called without pause. [`Controller`] is a
-//! state machine with one door, [`Controller::step`]: inputs and the time go in, effects come out,
-//! and nothing is called.
+//! [`Controller`] is a state machine that runs on the leader. You pass inputs and the time to
+//! [`Controller::step`] and perform the effects that it returns. It does no I/O itself.
 //!
-//! * **Single flight.** There is at most one open order. After it, nothing is ordered until an
-//!   observation shows the new size, or [`ControllerSettings::settle_timeout`] has passed.
-//! * **Orders are fenced.** An order carries the term in which its author led. A report on an order
-//!   of another term changes nothing, and an executor refuses what is older than it has seen.
-//! * **A scale-in drains first.** The nodes that shall go are named and asked to finish; only then
-//!   the fleet is scaled. A drain that takes too long is called off and its nodes serve again: what
-//!   a drain protects is worth more than the money. A scale-out does not wait for it: when more
-//!   nodes are wanted, the drain is called off.
-//! * **Failures back off**, doubling up to a cap, with seeded jitter, each direction for itself.
-//! * **Restart-safe.** [`Controller::save`] is plain data. A host that saves it before it carries
-//!   out effects (see [`Effects::must_save`]) asks for an open order again under the same id.
-//!   An order whose fate is not known any more is charged to the budgets as if it had been carried
-//!   out.
+//! * **One order at a time.** After an order completes, the controller waits until an observation
+//!   shows the new size or [`ControllerSettings::settle_timeout`] passes.
+//! * **Fencing.** Each order carries its leader's term. Reports about orders of other terms are
+//!   ignored, and an executor must reject an order older than one it has seen.
+//! * **Draining.** A scale-in first asks the chosen nodes to finish their work. If that takes too
+//!   long, or more nodes are needed meanwhile, the drain is cancelled and the nodes serve again.
+//! * **Backoff.** After a failure, the delay doubles up to a cap, with seeded jitter. Each
+//!   direction has its own delay.
+//! * **Restarts.** Store [`Controller::save`] before you perform effects (see
+//!   [`Effects::must_save`]). After a restart, an open order is repeated with the same ID. An order
+//!   whose outcome is unknown counts against the budgets as if it had succeeded.
 //!
 //! ```
 //! use quorate::Micros;
@@ -39,10 +34,10 @@
 //! # Ok::<(), Box<dyn core::error::Error>>(())
 //! ```
 //!
-//! # Who needs which types
+//! # Choosing types
 //!
-//! A host that leads needs [`Controller`], and [`Driver`] if it has no loop of its own. The two traits are for
-//! the adapter to a cloud, and the fleet in memory is for tests.
+//! Use [`Controller`] in your own event loop, or let [`Driver`] run it. Implement the two traits of
+//! this module to connect a cloud. [`InMemoryFleet`] implements both for tests.
 
 mod backoff;
 mod driver;
@@ -116,7 +111,9 @@ pub enum Input {
     },
 }
 
-/// The autoscaler of a cluster, as its leader runs it.
+/// The state machine that evaluates a policy and issues scaling orders on the leader.
+///
+/// The [module documentation](self) has an example.
 #[derive(Clone, Debug)]
 pub struct Controller {
     policy: Policy,

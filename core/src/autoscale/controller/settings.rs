@@ -96,7 +96,7 @@ pub enum ControllerSettingsError {
         name: &'static str,
     },
     /// The first wait is longer than the longest.
-    #[error("backoff_micros {} is longer than backoff_cap_micros {}", .backoff.0, .cap.0)]
+    #[error("backoff_micros ({}) must not exceed backoff_cap_micros ({})", .backoff.0, .cap.0)]
     Cap {
         /// The first.
         backoff: Micros,
@@ -104,12 +104,12 @@ pub enum ControllerSettingsError {
         cap: Micros,
     },
     /// More than all of a wait would be drawn by lot.
-    #[error("jitter_permille {permille} is more than 1000")]
+    #[error("jitter_permille must be at most 1000, not {permille}")]
     Jitter {
         /// How much, per mille.
         permille: u32,
     },
     /// The saved state is not one that a controller has: what is wrong with it.
-    #[error("the saved state cannot be: {0}")]
+    #[error("the saved controller state is invalid: {0}")]
     State(&'static str),
 }

@@ -52,23 +52,23 @@ impl ControllerState {
     pub(super) fn check(&self) -> Result<(), ControllerSettingsError> {
         let wrong = |wrong| Err(ControllerSettingsError::State(wrong));
         if self.orders > u64::MAX / 2 {
-            return wrong("more orders than anybody can have given");
+            return wrong("the order count is out of range");
         }
         let Some(order) = &self.open else {
             return Ok(());
         };
         if order.id.number > self.orders {
-            return wrong("the open order has not been given yet");
+            return wrong("the open order was never issued");
         }
         if order.id.term > self.fence {
-            return wrong("the open order is of a term that has not begun");
+            return wrong("the open order belongs to a future term");
         }
         if order.action() == Action::None {
-            return wrong("the open order changes nothing");
+            return wrong("the open order does not change the fleet size");
         }
         match &order.phase {
             Phase::Draining { waiting, .. } if waiting.is_empty() => {
-                wrong("the open order waits for nothing")
+                wrong("the open order has no nodes left to drain")
             }
             _ => Ok(()),
         }

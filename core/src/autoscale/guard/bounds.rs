@@ -75,7 +75,7 @@ impl fmt::Display for Bounds {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum BoundsError {
     /// The largest fleet has no node.
-    #[error("max_nodes is 0, so there could never be a node")]
+    #[error("max_nodes must be at least 1")]
     NoNodes,
     /// The smallest fleet is larger than the largest.
     #[error("min_nodes {min_nodes} is larger than max_nodes {max_nodes}")]

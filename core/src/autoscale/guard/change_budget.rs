@@ -340,7 +340,7 @@ pub enum ChangeBudgetError {
         index: usize,
     },
     /// A window has no limit at all.
-    #[error("change_budget[{index}] limits neither what is added nor what is removed")]
+    #[error("change_budget[{index}] must limit additions, removals or both")]
     NoLimit {
         /// Its place.
         index: usize,

@@ -313,7 +313,7 @@ pub enum CostError {
     NoCeiling,
     /// The smallest fleet costs more than the ceiling, so one of the two would have to give.
     #[error(
-        "min_nodes {min_nodes} all by itself costs more than cost.{} {ceiling}",
+        "min_nodes ({min_nodes}) alone costs more than cost.{} ({ceiling})",
         .period.ceiling_name()
     )]
     MinNodes {

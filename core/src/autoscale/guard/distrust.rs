@@ -337,7 +337,7 @@ pub enum DistrustError {
     #[error("distrust needs min_fresh_permille, frozen_after_micros or a disagreement")]
     NoDoubt,
     /// A share is larger than the whole.
-    #[error("a share of {permille} per mille in distrust is more than all")]
+    #[error("shares in distrust must be at most 1000 per mille, not {permille}")]
     Share {
         /// The share, per mille.
         permille: u32,
@@ -346,7 +346,7 @@ pub enum DistrustError {
     #[error("distrust.frozen_after_micros must not be 0")]
     NoTime,
     /// Too many pairs.
-    #[error("{given} disagreements are more than the {MAX_DISAGREEMENTS} that are allowed")]
+    #[error("distrust has {given} disagreements; the limit is {MAX_DISAGREEMENTS}")]
     Disagreements {
         /// How many.
         given: usize,

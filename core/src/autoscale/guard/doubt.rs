@@ -4,6 +4,7 @@ use core::fmt;
 
 use super::reason::GuardReason;
 use crate::Micros;
+use crate::autoscale::words::Percent;
 
 /// What is wrong with the metrics.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -55,11 +56,12 @@ impl fmt::Display for Doubt {
                 permille,
             } => write!(
                 f,
-                "{fresh} of {ready} ready nodes have fresh values, {permille} per mille must"
+                "only {fresh} of {ready} ready nodes have fresh metrics; {} are required",
+                Percent(i64::from(*permille))
             ),
             Self::Frozen { unchanged_for } => write!(
                 f,
-                "no reading has changed for {} s under load",
+                "no metric has changed for {} s despite load",
                 unchanged_for.as_secs()
             ),
             Self::Disagreeing {
@@ -68,8 +70,8 @@ impl fmt::Display for Doubt {
                 reported,
             } => write!(
                 f,
-                "the sources of pair {pair} disagree: the nodes add up to {sum}, reported is \
-                 {reported}"
+                "the metrics of pair {pair} disagree: the nodes add up to {sum}, but the \
+                 fleet reports {reported}"
             ),
         }
     }

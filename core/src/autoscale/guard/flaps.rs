@@ -189,7 +189,7 @@ impl FlapLog {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum FlapError {
     /// None at all would forbid every removal; too many are no budget.
-    #[error("flaps.max_flaps {given} must lie between 1 and {MAX_FLAPS}")]
+    #[error("flaps.max_flaps must be from 1 to {MAX_FLAPS}, not {given}")]
     Flaps {
         /// What was asked for.
         given: u32,

@@ -234,7 +234,7 @@ pub enum FreezeError {
     },
     /// It lies outside the day or the week in which it comes again.
     #[error(
-        "a freeze window from {} to {} does not lie within its period of {} microseconds",
+        "a freeze window from {} to {} does not fit in its period of {} microseconds",
         .from.0,
         .to.0,
         .length.0

@@ -1,4 +1,4 @@
-//! What no strategy may do: the guards, which come last and are never bypassed.
+//! Guards: limits on size, cost and rate of change that apply to every strategy.
 //!
 //! The naive way is a limit inside each strategy, checked where its author thought of it. Then the
 //! limit has as many meanings as there are strategies, and a short cut of one of them walks around
@@ -27,7 +27,7 @@
 //! hours and days of the ceiling) are UTC: the settings say what time it was when the host's clock
 //! was zero.
 //!
-//! # Who needs which types
+//! # Choosing types
 //!
 //! An operator's program makes [`Guards`] from the settings of each guard, and its errors say which settings make
 //! no sense. The verdicts and their numbers are for tools that explain a decision, and [`GuardState`] is for a

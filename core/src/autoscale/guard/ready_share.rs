@@ -118,7 +118,7 @@ impl TryFrom<UncheckedShare> for ReadyShare {
 
 /// The share is not one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("ready_share.permille {} must lie between 1 and 1000", .permille)]
+#[error("ready_share.permille must be from 1 to 1000, not {}", .permille)]
 pub struct ReadyShareError {
     /// What was asked for.
     pub permille: u32,

@@ -6,7 +6,7 @@ use core::fmt;
 
 use super::{Bounds, CostPeriod, Doubt, FreezeDirection, GuardReason};
 use crate::autoscale::fixed::Decimal;
-use crate::autoscale::words::{Nodes, Span};
+use crate::autoscale::words::{Nodes, Percent, Span};
 use crate::autoscale::{Step, StepName};
 use crate::{Micros, NodeId};
 
@@ -168,21 +168,22 @@ pub enum GuardNumbers {
 }
 
 impl fmt::Display for GuardVerdict {
-    /// `5 of 5 nodes changed within 600 s: 3 -> 8 nodes, until 1200.000`.
+    /// `5 of 5 allowed node changes used in the last 600 s: 3 nodes instead of 8`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         self.numbers.fmt(f)?;
         if let GuardNumbers::Bounds(_) = self.numbers {
             return match self.reason {
-                GuardReason::MaxNodes => write!(f, ": held down to {}", self.after),
-                GuardReason::MinNodes => write!(f, ": held up to {}", self.after),
-                _ => f.write_str(": inside"),
+                GuardReason::MaxNodes => write!(f, ": lowered to {}", self.after),
+                GuardReason::MinNodes => write!(f, ": raised to {}", self.after),
+                _ => f.write_str(": within bounds"),
             };
         }
         if self.binds() {
             let nodes = Nodes(u64::from(self.after));
-            write!(f, ": {} -> {nodes}", self.before)?;
+            write!(f, ": {nodes} instead of {}", self.before)?;
         }
-        self.frees_at.map_or(Ok(()), |at| write!(f, ", until {at}"))
+        self.frees_at
+            .map_or(Ok(()), |at| write!(f, ", until time {at} s"))
     }
 }
 
@@ -190,16 +191,16 @@ impl fmt::Display for GuardNumbers {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Bounds(bounds) => bounds.fmt(f),
-            Self::Distrust { doubt: None } => f.write_str("the metrics can be believed"),
+            Self::Distrust { doubt: None } => f.write_str("the metrics are plausible"),
             Self::Distrust { doubt: Some(doubt) } => doubt.fmt(f),
             Self::Flaps {
                 flaps,
                 max_flaps,
                 period,
             } => {
-                write!(f, "{flaps} of {max_flaps} reversals used")?;
+                write!(f, "{flaps} of {max_flaps} allowed reversals used")?;
                 period.map_or(Ok(()), |period| {
-                    write!(f, ", swinging about every {}", Span(period))
+                    write!(f, ", oscillating about every {}", Span(period))
                 })
             }
             Self::Cost {
@@ -209,7 +210,7 @@ impl fmt::Display for GuardNumbers {
                 affordable,
             } => write!(
                 f,
-                "{} of {} spent {period}, {affordable} nodes are affordable",
+                "{} of {} spent {period}; the budget covers {affordable} nodes",
                 money(*spent),
                 money(*ceiling)
             ),
@@ -222,8 +223,9 @@ impl fmt::Display for GuardNumbers {
             } => {
                 write!(
                     f,
-                    "{ready} of {size} nodes are ready, at least {permille} per mille must be: \
-                     {removable} may go"
+                    "{ready} of {size} nodes are ready and at least {} must be, so \
+                     {removable} can be removed",
+                    Percent(i64::from(*permille))
                 )?;
                 if not_ready.is_empty() {
                     return Ok(());
@@ -235,7 +237,7 @@ impl fmt::Display for GuardNumbers {
                 window: Some(window),
                 direction: Some(direction),
             } => write!(f, "freeze window {window} forbids {direction}"),
-            Self::Freeze { .. } => f.write_str("no freeze window is open"),
+            Self::Freeze { .. } => f.write_str("no freeze window is active"),
             Self::ChangeBudget { window: None, .. } => f.write_str("no limit in this direction"),
             Self::ChangeBudget {
                 window: Some(window),
@@ -243,7 +245,7 @@ impl fmt::Display for GuardNumbers {
                 limit,
             } => write!(
                 f,
-                "{used} of {limit} nodes changed within {}",
+                "{used} of {limit} allowed node changes used in the last {}",
                 Span(*window)
             ),
         }
@@ -266,7 +268,7 @@ impl TryFrom<VerdictList> for GuardRecord {
         let bounds = verdicts
             .iter()
             .position(|verdict| matches!(verdict.numbers, GuardNumbers::Bounds(_)))
-            .ok_or("the verdict of the bounds is missing")?;
+            .ok_or("the guard verdicts have no entry for the bounds")?;
         let limits = verdicts.split_off(bounds + 1);
         let bounded = verdicts.remove(bounds);
         Ok(Self {

@@ -156,7 +156,7 @@ pub enum GuardsError {
     #[error(transparent)]
     Cost(#[from] CostError),
     /// There are more freeze windows than anyone could oversee.
-    #[error("{given} freeze windows are more than the {MAX_FREEZE_WINDOWS} that are allowed")]
+    #[error("there are {given} freeze windows; the limit is {MAX_FREEZE_WINDOWS}")]
     FreezeWindows {
         /// How many.
         given: usize,

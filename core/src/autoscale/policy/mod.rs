@@ -40,10 +40,25 @@ use super::rules::Rules;
 use super::{Bounds, Guards};
 use crate::Micros;
 
-/// A strategy, the guards that it cannot get round, and how often it is asked.
+/// An autoscaling policy: a strategy, the guards that limit it, and an evaluation interval.
+///
+/// ```
+/// use quorate::autoscale::{Bounds, Guards, Policy, Strategy, Threshold};
+///
+/// let strategy = Strategy::Threshold(Threshold::default());
+/// let policy = Policy::new(strategy, Guards::within(Bounds::new(2, 20)?))?;
+/// assert_eq!(policy.bounds().max_nodes(), 20);
+/// # Ok::<(), Box<dyn core::error::Error>>(())
+/// ```
 #[derive(Clone, Debug, PartialEq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(
+    feature = "schema",
+    schemars(
+        description = "An autoscaling policy: a strategy, the guards that limit it, and an evaluation interval."
+    )
+)]
 #[cfg_attr(feature = "serde", serde(try_from = "UncheckedPolicy"))]
 pub struct Policy {
     /// What is wanted.
@@ -56,13 +71,13 @@ pub struct Policy {
 }
 
 impl Policy {
-    /// `strategy` within `guards`, asked as often as the system it is taken from does.
+    /// Creates a policy with the strategy's default evaluation interval.
     pub fn new(strategy: Strategy, guards: Guards) -> Result<Self, PolicyError> {
         let interval = strategy.usual_interval();
         Self::with_interval(strategy, guards, interval)
     }
 
-    /// `strategy` within `guards`, asked every `evaluation_interval`.
+    /// Creates a policy that is evaluated every `evaluation_interval`.
     pub fn with_interval(
         strategy: Strategy,
         guards: Guards,
@@ -81,12 +96,12 @@ impl Policy {
         })
     }
 
-    /// What is wanted.
+    /// The strategy, which proposes a size.
     pub const fn strategy(&self) -> &Strategy {
         &self.strategy
     }
 
-    /// What is allowed.
+    /// The guards, which limit the proposal.
     pub const fn guards(&self) -> &Guards {
         &self.guards
     }
@@ -135,7 +150,10 @@ pub enum PolicyError {
     NoInterval,
     /// The smallest fleet is empty. Without a node there are no metrics, and a strategy that looks
     /// at nothing else could never leave zero again.
-    #[error("guards.bounds.min_nodes must be at least 1: this strategy learns from nodes alone")]
+    #[error(
+        "guards.bounds.min_nodes must be at least 1: this strategy needs a running node to \
+     measure load"
+    )]
     EmptyFleet,
 }
 

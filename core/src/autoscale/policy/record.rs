@@ -56,9 +56,9 @@ pub enum SizeDoubt {
 
 // For `bound by …`.
 words!(SizeDoubt {
-    Surplus => "nodes that were not ordered",
+    Surplus => "surplus nodes that were not requested",
     Replaced => "nodes that are being replaced",
-    Missing => "ordered nodes that are not there",
+    Missing => "requested nodes that are missing",
 });
 
 /// The answer of a strategy while there are not as many nodes as were ordered.
@@ -105,7 +105,9 @@ impl SizeRecord {
         let wanted = self.proposed.nodes();
         steps.push(Step {
             name: StepName::Ordered,
-            detail: format!("{ordered} ordered, {seen} there, {wanted} wanted"),
+            detail: format!(
+                "{ordered} nodes requested, {seen} present; the strategy proposes {wanted}"
+            ),
             value: self.nodes.to_string(),
             binding: true,
         });

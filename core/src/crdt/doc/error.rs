@@ -3,27 +3,27 @@
 use super::shape::Shape;
 use crate::crdt::{ClockExhausted, StoreError, WriteError};
 
-/// Why something was not done. The document is as it was.
+/// The reason why an edit failed. The document is unchanged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum DocError {
     /// The container is another one than this can be done to.
-    #[error("it is a {is}")]
+    #[error("the container is a {is}")]
     WrongShape {
         /// What it is.
         is: Shape,
     },
     /// Something else is there, which has to be deleted first.
-    #[error("there is a {}; delete it first", .by.map_or("value", Shape::name))]
+    #[error("the key or item already holds a {}; delete it first", .by.map_or("value", Shape::name))]
     Occupied {
         /// The container that is there; `None` if it is plain data.
         by: Option<Shape>,
     },
     /// The item of a list that the container belongs to was deleted.
-    #[error("the item that it belongs to was deleted from its list")]
+    #[error("the item was deleted from its list")]
     Deleted,
     /// The list is shorter.
-    #[error("there is no place {index} in a list of {len}")]
+    #[error("index {index} is out of range for a list of length {len}")]
     OutOfRange {
         /// The index that was asked for.
         index: usize,
@@ -31,19 +31,19 @@ pub enum DocError {
         len: usize,
     },
     /// So often was something put between the same two items that there is no room left.
-    #[error("there is no room left between these two items of the list")]
+    #[error("no position is left between these list items; insert elsewhere")]
     Crowded,
     /// The value is no JSON.
-    #[error("the value is no JSON")]
+    #[error("the value is not valid JSON")]
     NotJson,
     /// The name of a top-level container starts with a zero character.
-    #[error("the name of a container cannot begin with a zero character")]
+    #[error("a container name cannot start with a zero character")]
     BadName,
     /// More than 30 containers would lie within each other.
     #[error("containers are nested more than 30 levels deep")]
     TooDeep,
     /// What a replica has counted would not fit into 64 bits.
-    #[error("the sum does not fit into 64 bits")]
+    #[error("the counter would overflow 64 bits")]
     Overflow,
     /// There is no stamp left for a write.
     #[error(transparent)]

@@ -82,7 +82,7 @@ pub enum Held<'a> {
 }
 
 impl Layout for Doc {
-    const EVENT: &'static str = "a part of a document";
+    const EVENT: &'static str = "part of a document";
 
     fn fits(path: PathRef<'_>, payload: &[u8]) -> bool {
         let value = || value_of(payload);

@@ -1,11 +1,7 @@
-//! Documents: maps, lists, sets, counters and flags within each other, with plain data in them.
+//! Documents: nested maps, lists, sets, counters and flags that hold JSON values.
 //!
-//! # The idea
-//!
-//! A program that keeps the state of an application in single values has to invent what holds them together:
-//! which fields belong to one thing, in which order things stand, and what becomes of a thing that is deleted
-//! here and changed there. A [`Doc`] is all of them in one store. Its containers have names, and lie within each
-//! other; plain data is JSON, which it keeps as it is.
+//! A [`Doc`] holds the state of an application in named containers. Containers can be nested, and concurrent edits
+//! to them merge. A JSON value inside a container is stored as it is and replaced as a whole.
 //!
 //! ```
 //! use quorate::crdt::doc::{Doc, Held, Place, Shape};
@@ -19,7 +15,7 @@
 //! phone.insert(Micros(1), &packing, 1, Held::Json(r#""stove""#))?;
 //! laptop.merge(&phone)?;
 //!
-//! // One moves the first item to the end while the other inserts something before it.
+//! // The phone moves the first item to the end while the laptop inserts an item before it.
 //! phone.shift(Micros(2), &packing, 0, 1)?;
 //! laptop.insert(Micros(2), &packing, 0, Held::Json(r#""map""#))?;
 //! phone.merge(&laptop)?;
@@ -37,7 +33,7 @@
 //! - A write replaces the values that its replica has seen. Of concurrent writes to one key, the one with the later
 //!   time wins. A write wins over a concurrent deletion of its key.
 //! - A deleted container disappears with its contents, including concurrent edits inside it.
-//! - Adding an element to a set wins over a concurrent removal, and raising a flag over lowering it.
+//! - Adding an element to a set wins over a concurrent removal, and enabling a flag wins over disabling it.
 //! - An item of a list has one position: the last that it was moved to. Items that one replica inserts one after the
 //!   other stay together.
 //! - Containers of different shapes can have the same top-level name. [`Doc::to_json`] shows them all.
@@ -92,7 +88,32 @@ use sequence::Sequence;
 use super::types::alone::stands_alone;
 use super::{Path, ReplicaId, Store};
 
-/// A replicated document of maps, lists, sets, counters and flags. See the [module](self).
+/// A replicated document of nested maps, lists, sets, counters and flags.
+///
+/// With the feature `serde`, write through [`edit`](Self::edit) and read through [`map`](Self::map),
+/// [`list`](Self::list) and [`to`](Self::to). The methods that take a [`Place`] work on JSON text and need no
+/// feature. [`Replicated`](super::Replicated) merges and encodes documents. The [module documentation](self) lists
+/// the conflict rules.
+///
+/// A `Doc` keeps its tombstones until you prune them. Most applications should wrap it in a
+/// [`SyncedDoc`](super::sync::SyncedDoc), which prunes automatically and adds sync, undo and storage.
+///
+/// ```
+/// # #[cfg(feature = "serde")] {
+/// use quorate::crdt::doc::Doc;
+/// use quorate::crdt::{ReplicaId, Replicated};
+/// use quorate::{Micros, NodeId};
+///
+/// let mut phone = Doc::new(ReplicaId::first(NodeId(1)));
+/// let mut laptop = Doc::new(ReplicaId::first(NodeId(2)));
+/// phone.edit(Micros(1)).counter("votes").add(2)?;
+/// laptop.edit(Micros(1)).counter("votes").add(3)?;
+///
+/// phone.merge(&laptop)?;
+/// assert_eq!(phone.counter("votes"), 5);
+/// # }
+/// # Ok::<(), Box<dyn std::error::Error>>(())
+/// ```
 #[derive(Clone, Debug)]
 pub struct Doc {
     store: Store,
@@ -113,7 +134,7 @@ pub struct Doc {
 }
 
 impl Doc {
-    /// An empty document to which `replica` writes.
+    /// Creates an empty document that writes under the ID `replica`.
     pub fn new(replica: ReplicaId) -> Self {
         Self::of(Store::new(replica))
     }

@@ -41,6 +41,7 @@ impl Place {
     }
 
     /// Reads what [`as_bytes`](Self::as_bytes) gave.
+    #[doc(hidden)]
     pub fn from_bytes(bytes: &[u8], shape: Shape) -> Option<Self> {
         let path = Path::from_bytes(bytes).ok()?;
         let around = part_of(path.as_ref())?;
@@ -111,6 +112,7 @@ impl Place {
     }
 
     /// The place as bytes, without its shape.
+    #[doc(hidden)]
     pub fn as_bytes(&self) -> &[u8] {
         self.path.as_bytes()
     }

@@ -32,20 +32,20 @@ pub(super) struct Entry<'a> {
 }
 
 impl Doc {
-    /// What a key of a map or an item of a list holds.
+    /// Returns the value of a map key or a list item.
     pub fn get(&self, place: &Place, key: Key<'_>) -> Option<Held<'_>> {
         let held = held_at(&self.store, &place.entry(key))?;
         self.exists(place).then_some(held)
     }
 
-    /// Whether the container is there: it has a name of its own, or was made and not deleted.
+    /// Returns whether a container exists. A top-level container always does.
     pub fn exists(&self, place: &Place) -> bool {
         place
             .enclosing()
             .all(|(entry, shape)| held_at(&self.store, &entry) == Some(Held::Container(shape)))
     }
 
-    /// How many items a list has. O(1).
+    /// Returns the number of items in a list. O(1).
     pub fn length(&self, list: &Place) -> usize {
         let items = self.lists.get(&list.path).filter(|_| self.exists(list));
         items.map_or(0, Sequence::len)
@@ -69,7 +69,7 @@ impl Doc {
         self.len(place) == 0
     }
 
-    /// The name of the item at an index, which stays when it is moved. O(log n).
+    /// Returns the ID of the item at an index. The ID stays the same when the item moves. O(log n).
     pub fn item(&self, list: &Place, index: usize) -> Option<&[u8]> {
         let item = self.lists.get(&list.path)?.get(index)?;
         self.exists(list).then(|| item.name())
@@ -105,12 +105,12 @@ impl Doc {
         paths.map_while(move |other| other.relative_to(path.as_ref()))
     }
 
-    /// Whether a flag is up.
+    /// Returns whether a flag is enabled.
     pub fn is_up(&self, flag: &Place) -> bool {
         ew_flag::is_enabled(&self.store, &flag.path) && self.exists(flag)
     }
 
-    /// What is in a container, with all that is within it.
+    /// Returns the contents of a container as JSON, including nested containers.
     pub fn json(&self, place: &Place) -> Json {
         let mut json = Json::default();
         if self.exists(place) {
@@ -123,6 +123,7 @@ impl Doc {
 
     /// The keys of a map or the elements of a set, each behind a zero character: nothing is taken apart as fast.
     /// Where one has such a character in it, they are a JSON array.
+    #[doc(hidden)]
     pub fn names(&self, place: &Place) -> String {
         let mut names = Vec::new();
         let push = |name: PathRef<'_>| {
@@ -273,11 +274,13 @@ impl Doc {
 
 impl Json {
     /// Adds a text as a JSON string.
+    #[doc(hidden)]
     pub fn push_text(&mut self, text: &str) {
         put_string(&mut self.text, text);
     }
 
     /// Adds other data.
+    #[doc(hidden)]
     pub fn push(&mut self, other: &Self) {
         let start = self.text.len();
         self.text.push_str(&other.text);

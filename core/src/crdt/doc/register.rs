@@ -76,7 +76,7 @@ pub(super) fn check_times(live: &[LiveEvent]) -> Result<(), ForeignEvent> {
         Some(event) => Err(ForeignEvent {
             dot: event.dot,
             path: event.path.clone(),
-            expected: "a value that was written in this time",
+            expected: "a value with a plausible timestamp",
         }),
     }
 }

@@ -17,7 +17,7 @@ use crate::codec::hash;
 use crate::crdt::{Live, Path, ReplicaId};
 
 impl Doc {
-    /// Gives a key of a map, or an item of a list, another value. What was there goes.
+    /// Sets the value of a map key or a list item, replacing what it held.
     pub fn put(
         &mut self,
         now: Micros,
@@ -39,7 +39,7 @@ impl Doc {
         self.hold(now, &entry, value)
     }
 
-    /// Takes a key out of a map, or an item out of its list, with all that is in it. Says whether it was there.
+    /// Deletes a map key or a list item with its contents. Returns whether it existed.
     pub fn remove(&mut self, now: Micros, place: &Place, key: Key<'_>) -> Result<bool, DocError> {
         if self.get(place, key).is_none() {
             return Ok(false);
@@ -48,7 +48,7 @@ impl Doc {
         Ok(true)
     }
 
-    /// Takes everything out of a container, which stays.
+    /// Deletes the contents of a container and keeps the container.
     pub fn clear(&mut self, now: Micros, place: &Place) -> Result<(), DocError> {
         if self.exists(place) {
             self.record(now, &place.path, None, &|live| place.holds(live.path))?;
@@ -56,7 +56,7 @@ impl Doc {
         Ok(())
     }
 
-    /// Puts a value into a list, and returns the name of the new item. O(log n).
+    /// Inserts a value into a list and returns the new item's ID. O(log n).
     pub fn insert(
         &mut self,
         now: Micros,
@@ -76,7 +76,7 @@ impl Doc {
         Ok(name)
     }
 
-    /// Moves an item of a list to another index, counted without it. O(log n).
+    /// Moves a list item so that it has the given index afterwards. O(log n).
     pub fn shift(
         &mut self,
         now: Micros,
@@ -113,7 +113,7 @@ impl Doc {
         self.record(now, &set.path.child(element.as_bytes()), Some(&[]), ALL)
     }
 
-    /// Removes an element from a set. Says whether it was there.
+    /// Removes an element from a set. Returns whether it existed.
     pub fn discard(&mut self, now: Micros, set: &Place, element: &str) -> Result<bool, DocError> {
         set.expect(Shape::Set)?;
         if !self.contains(set, element) {
@@ -123,7 +123,7 @@ impl Doc {
         Ok(true)
     }
 
-    /// Puts a flag up, or takes it down.
+    /// Enables or disables a flag.
     pub fn raise(&mut self, now: Micros, flag: &Place, up: bool) -> Result<(), DocError> {
         flag.expect(Shape::Flag)?;
         self.ensure(now, flag)?;

@@ -16,7 +16,7 @@ use crate::codec::{DecodeError, Reader, Sink, put_varint};
 const BLOCK: usize = 64;
 const FEW: usize = 8;
 
-const BLOCK_FORM: &str = "a block in as few bits as it needs";
+const BLOCK_FORM: &str = "a block of minimal width";
 
 /// Writes numbers, without their count.
 pub(super) fn put_column(out: &mut Vec<u8>, values: impl IntoIterator<Item = u64>) {
@@ -163,7 +163,7 @@ pub(super) fn read_filled<'a, T>(
     while reader.offset() - start < entries {
         let offset = reader.offset();
         if reader.byte()? != 0 {
-            return Err(Reader::bad_value(offset, "a filling zero"));
+            return Err(Reader::bad_value(offset, "zero padding"));
         }
     }
     Ok(value)

@@ -30,7 +30,7 @@ impl Greeting {
     /// Reads what [`encode`](Self::encode) wrote.
     pub fn decode(bytes: &[u8]) -> Result<Self, EncodingError> {
         let mut reader = codec::unframe(Kind::Sync, bytes)?;
-        expect(&mut reader, GREETING, "a greeting")?;
+        expect(&mut reader, GREETING, "a sync request")?;
         let epoch = Epoch(reader.varint()?);
         let content = read_hash(&mut reader)?;
         let mut table = NamedReplicas::read(&mut reader)?;
@@ -58,7 +58,7 @@ impl Answer {
     /// Reads what [`encode`](Self::encode) wrote.
     pub fn decode(bytes: &[u8]) -> Result<Self, EncodingError> {
         let mut reader = codec::unframe(Kind::Sync, bytes)?;
-        expect(&mut reader, ANSWER, "an answer")?;
+        expect(&mut reader, ANSWER, "a sync response")?;
         let content = read_hash(&mut reader)?;
         let news = News::decode(reader.bytes()?)?;
         let joints = match &news {

@@ -88,7 +88,7 @@ pub(super) fn read_live<'a, 'message: 'a>(
     let offset = reader.offset();
     let len = reader.count(1)?;
     if u32::try_from(len.max(table.len())).is_err() {
-        return Err(Reader::bad_value(offset, "fewer than 2^32 live dots"));
+        return Err(Reader::bad_value(offset, "a dot count below 2^32"));
     }
     read_filled(reader, len, |reader| {
         *paths = PathBytes::read(reader, len)?;
@@ -117,7 +117,7 @@ pub(super) fn read_events(
         let replica = table.get(single.index, offset)?;
         let event = single.event(replica, since.get(replica));
         return Ok(vec![
-            event.ok_or(Reader::bad_value(offset, "counters of 64 bits"))?,
+            event.ok_or(Reader::bad_value(offset, "a 64-bit counter"))?,
         ]);
     }
     let mut paths = PathBytes::default();
@@ -285,14 +285,14 @@ fn read_dots<'a, 'message: 'a>(
         };
         known = since;
         let counter = counter.and_then(|above| since.checked_add(above));
-        let counter = counter.ok_or(Reader::bad_value(names.offset, "counters of 64 bits"))?;
+        let counter = counter.ok_or(Reader::bad_value(names.offset, "a 64-bit counter"))?;
         let dot = Dot { replica, counter };
         let path = PathRef::trusted(path);
         if let Some(last) = dots.last()
             && last.dot >= dot
             && last.path == path
         {
-            let expected = "the next dot of a path in order";
+            let expected = "a dot in ascending order";
             return Err(Reader::bad_value(reader.offset(), expected));
         }
         dots.push(Live {

@@ -13,6 +13,7 @@ mod follow_up;
 mod greeting;
 mod interval;
 mod live;
+mod membership;
 mod names;
 mod one_event;
 mod outgoing;
@@ -31,20 +32,20 @@ use alloc::vec::Vec;
 pub use outgoing::NewsBytes;
 pub use session::{Session, SessionError};
 
-pub(super) use replicas::{put_replica, put_vector, read_next_replica, read_replica, read_vector};
+pub(super) use replicas::{put_replica, put_vector, read_replica, read_vector};
 
 pub(super) use columns::{unzigzag, zigzag};
 pub(super) use replicas::sorted;
 
 use interval::Interval;
 use live::{LiveDots, put_live, read_live};
+use membership::{put_table, read_table};
 use paths::PathBytes;
 use records::{Known, put_records, read_records};
 use replicas::{NamedReplicas, ReplicaTable, put_counters};
 use times::Clock;
 
 use super::live_list::LiveList;
-use super::membership::encoding::{put_table, read_table};
 use super::{
     ApplyError, Delta, Epoch, FullState, Live, LiveEvent, Record, ReplicaId, Store, Table,
     VersionVector,
@@ -263,7 +264,7 @@ fn read_standing(reader: &mut Reader<'_>) -> Result<bool, DecodeError> {
     match reader.byte()? {
         SOUND => Ok(false),
         SUPERSEDED => Ok(true),
-        _ => Err(Reader::bad_value(offset, "an id in use or used up")),
+        _ => Err(Reader::bad_value(offset, "a replica ID status")),
     }
 }
 

@@ -30,7 +30,7 @@ impl Names {
     pub(super) fn get(&self, number: u64, offset: usize) -> Result<ReplicaId, DecodeError> {
         let number = usize::try_from(number).ok();
         let replica = number.and_then(|number| self.replicas.get(number));
-        let expected = "the number of a replica";
+        let expected = "a replica number";
         replica.copied().ok_or(Reader::bad_value(offset, expected))
     }
 

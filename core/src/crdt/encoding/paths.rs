@@ -117,7 +117,7 @@ impl PathBytes {
             let (start, end) = paths.spans.last().copied().unwrap_or_default();
             if length == 0 {
                 if drop > 0 {
-                    return Err(refused("a path like the one before"));
+                    return Err(refused("a repeated path"));
                 }
                 paths.spans.push((start, end));
                 continue;
@@ -143,7 +143,7 @@ impl PathBytes {
             let (previous, rest) = (&previous[start + shared..], &next[shared..]);
             // Nearly always the first byte decides.
             if previous.first() >= rest.first() && previous >= rest {
-                return Err(refused("the next path in order"));
+                return Err(refused("a path in ascending order"));
             }
             check_segments(next).map_err(|_| refused("a path"))?;
             paths.spans.push((end, paths.bytes.len()));

@@ -114,7 +114,7 @@ fn read_record_paths(
     let others: Vec<&[u8]> = others.iter().collect();
     let is_repeated = others.windows(2).any(|pair| pair[0] == pair[1]);
     if is_repeated || have_common(&others, live) {
-        return Err(Reader::bad_value(offset, "paths that are new"));
+        return Err(Reader::bad_value(offset, "a list of new paths"));
     }
     // Records of one path share it. Most of what is live has none.
     let mut named: Vec<Option<Path>> = vec![None; live.len() + others.len()];
@@ -130,11 +130,11 @@ fn read_record_paths(
     };
     let choices = read_choices(reader, live.len() + others.len(), len)?;
     let paths: Option<Vec<Path>> = choices.map(choice).collect();
-    let paths = paths.ok_or(Reader::bad_value(offset, "an index of a path"))?;
+    let paths = paths.ok_or(Reader::bad_value(offset, "a path index"))?;
     if named[live.len()..].iter().all(Option::is_some) {
         Ok(paths)
     } else {
-        Err(Reader::bad_value(offset, "paths that are named"))
+        Err(Reader::bad_value(offset, "a list of used paths"))
     }
 }
 
@@ -187,16 +187,13 @@ fn read_sorted_dots(
     for (by, gap) in moves.zip(gaps) {
         index = index.saturating_add(by);
         if index >= table.of_state() as u64 {
-            return Err(Reader::bad_value(
-                offset,
-                "an index of a replica of the state",
-            ));
+            return Err(Reader::bad_value(offset, "a replica index"));
         }
         let replica = table.get(index, offset)?;
         let before = dots.last().filter(|last| last.replica == replica);
         let before = before.map_or(since.get(replica), |last| last.counter);
         let counter = before.checked_add(gap).and_then(|last| last.checked_add(1));
-        let counter = counter.ok_or(Reader::bad_value(offset, "counters of 64 bits"))?;
+        let counter = counter.ok_or(Reader::bad_value(offset, "a 64-bit counter"))?;
         dots.push(Dot { replica, counter });
     }
     Ok(dots)
@@ -234,7 +231,7 @@ fn read_kills(
     };
     let sum = counts.clone().try_fold(0, u64::checked_add);
     if sum != Some(surplus as u64) {
-        return Err(Reader::bad_value(offset, "as many kills as announced"));
+        return Err(Reader::bad_value(offset, "the declared number of dots"));
     }
     let len = records + surplus;
     let dots = read_filled(reader, len, |reader| {
@@ -243,7 +240,7 @@ fn read_kills(
         let dots = indices.zip(counters).map(|(index, below)| {
             let replica = table.get(index, offset)?;
             let counter = below.checked_add(1);
-            let counter = counter.ok_or(Reader::bad_value(offset, "counters of 64 bits"))?;
+            let counter = counter.ok_or(Reader::bad_value(offset, "a 64-bit counter"))?;
             Ok(Dot { replica, counter })
         });
         dots.collect::<Result<Vec<_>, DecodeError>>()

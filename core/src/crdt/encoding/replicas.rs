@@ -129,7 +129,7 @@ impl NamedReplicas {
         let strangers = read_replicas(reader)?;
         let is_known = |stranger: &Named| self.place(stranger.replica).is_some();
         if strangers.iter().any(is_known) {
-            return Err(Reader::bad_value(offset, "replicas that are new"));
+            return Err(Reader::bad_value(offset, "a list of new replicas"));
         }
         self.replicas.extend(strangers);
         Ok(())
@@ -159,7 +159,7 @@ impl NamedReplicas {
     pub(super) fn get(&mut self, index: u64, offset: usize) -> Result<ReplicaId, DecodeError> {
         let named = usize::try_from(index).ok();
         let named = named.and_then(|index| self.replicas.get_mut(index));
-        let named = named.ok_or(Reader::bad_value(offset, "an index into the replica table"))?;
+        let named = named.ok_or(Reader::bad_value(offset, "a replica index"))?;
         named.is_named = true;
         Ok(named.replica)
     }
@@ -180,7 +180,7 @@ impl NamedReplicas {
             if above > 0 {
                 let known = since.get(named.replica);
                 let counter = known.checked_add(above);
-                let counter = counter.ok_or(Reader::bad_value(offset, "counters of 64 bits"))?;
+                let counter = counter.ok_or(Reader::bad_value(offset, "a 64-bit counter"))?;
                 let is_new = known == 0;
                 let vector = if is_new { &mut new } else { &mut vector };
                 vector.raise(named.replica, counter);
@@ -199,7 +199,7 @@ impl NamedReplicas {
     }
 
     fn check_named(&self) -> Result<(), DecodeError> {
-        let expected = "a table of the replicas that are named";
+        let expected = "a list of used replicas";
         if self.replicas.iter().all(|named| named.is_named) {
             Ok(())
         } else {
@@ -288,7 +288,7 @@ pub(in crate::crdt) fn read_next_replica(
     let offset = reader.offset();
     let replica = read_replica(reader)?;
     if previous >= Some(replica) {
-        return Err(Reader::bad_value(offset, "the next replica in order"));
+        return Err(Reader::bad_value(offset, "a replica in ascending order"));
     }
     Ok(replica)
 }
@@ -309,7 +309,7 @@ pub(in crate::crdt) fn read_vector(reader: &mut Reader<'_>) -> Result<VersionVec
         let offset = reader.offset();
         let counter = reader.varint()?;
         if counter == 0 {
-            return Err(Reader::bad_value(offset, "a counter from one"));
+            return Err(Reader::bad_value(offset, "a positive counter"));
         }
         entries.push((replica, counter));
     }

@@ -49,7 +49,7 @@ pub struct Session {
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum SessionError {
     /// Messages in between were lost or are late.
-    #[error("message {found} came where {expected} was next: start anew")]
+    #[error("expected message {expected}, got {found}; reset the session")]
     Gap {
         /// The message that comes next.
         expected: u64,
@@ -57,7 +57,7 @@ pub enum SessionError {
         found: u64,
     },
     /// The message came before, or belongs to what went before the last start.
-    #[error("message {found} came again or late: {expected} is next")]
+    #[error("message {found} is a duplicate or late; expected {expected}")]
     Repeated {
         /// The message that comes next.
         expected: u64,
@@ -65,7 +65,7 @@ pub enum SessionError {
         found: u64,
     },
     /// A start that is no newer than the one in force.
-    #[error("start {found} is no newer than start {current}")]
+    #[error("session start {found} is not newer than the current start {current}")]
     Stale {
         /// The start in force.
         current: u64,
@@ -282,7 +282,7 @@ impl Session {
         let offset = reader.offset();
         let flags = reader.byte()?;
         if flags > OTHER_SINCE | NEW_NAMES | RECORDS {
-            return Err(Reader::bad_value(offset, "flags of a message").into());
+            return Err(Reader::bad_value(offset, "a set of message flags").into());
         }
         if flags & NEW_NAMES != 0 {
             self.read_names(&mut reader)?;
@@ -296,7 +296,7 @@ impl Session {
         let mut table = self.read_table(&mut reader)?;
         let is_named = |&name: &ReplicaId| since.get(name) > 0 || table.place(name).is_some();
         if !self.base.names.replicas[known..].iter().all(is_named) {
-            return Err(Reader::bad_value(offset, "a table of the new replicas too").into());
+            return Err(Reader::bad_value(offset, "a table with all new replicas").into());
         }
         let upto = table.read_vector(&mut reader, &since)?;
         let (live, records) = match flags & RECORDS {
@@ -368,7 +368,7 @@ impl Session {
         let names = &mut self.base.names;
         let is_known = |replica| names.contain(replica);
         if new.len() == 0 || names.are_too_many() || new.replicas().any(is_known) {
-            return Err(Reader::bad_value(offset, "replicas that are new"));
+            return Err(Reader::bad_value(offset, "a list of new replicas"));
         }
         names.extend(new.replicas());
         Ok(())
@@ -401,7 +401,7 @@ impl Session {
         let start = reader.offset();
         let count = reader.count(2)?;
         if count == 0 {
-            return Err(Reader::bad_value(start, "another vector than the last"));
+            return Err(Reader::bad_value(start, "a changed version vector"));
         }
         for _ in 0..count {
             let offset = reader.offset();
@@ -409,7 +409,7 @@ impl Session {
             let replica = self.base.names.get(number, offset)?;
             let difference = unzigzag(reader.varint()?);
             if last >= Some(number) || difference == 0 {
-                return Err(Reader::bad_value(offset, "the next difference in order"));
+                return Err(Reader::bad_value(offset, "a difference in ascending order"));
             }
             last = Some(number);
             changed.insert(replica, upto.get(replica).wrapping_add(difference));
@@ -425,7 +425,7 @@ impl Session {
             let offset = reader.offset();
             let replica = self.base.names.get(reader.varint()?, offset)?;
             if last >= Some(replica) {
-                return Err(Reader::bad_value(offset, "the next replica in order"));
+                return Err(Reader::bad_value(offset, "a replica in ascending order"));
             }
             last = Some(replica);
             replicas.push(replica.into());

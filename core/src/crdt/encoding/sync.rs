@@ -77,7 +77,7 @@ impl SyncMessage {
                 table: Arc::new(Table::decode(reader.bytes()?)?),
                 full: FullState::decode(reader.bytes()?)?,
             },
-            _ => return Err(Reader::bad_value(offset, "a kind of message").into()),
+            _ => return Err(Reader::bad_value(offset, "a message kind").into()),
         };
         reader.finish()?;
         Ok(message)

@@ -61,7 +61,7 @@ fn read_context(reader: &mut Reader<'_>) -> Result<(Epoch, VersionVector), Decod
         let offset = reader.offset();
         let counter = reader.varint()?;
         if counter == 0 {
-            return Err(Reader::bad_value(offset, "a counter from one"));
+            return Err(Reader::bad_value(offset, "a positive counter"));
         }
         context.raise(replica, counter);
         last = Some(replica);
@@ -86,7 +86,7 @@ impl Replicas {
         let index = usize::try_from(reader.varint()?).ok();
         let replica = index.and_then(|index| self.0.get(index).copied());
         Ok(Dot {
-            replica: replica.ok_or(Reader::bad_value(offset, "an index of a replica"))?,
+            replica: replica.ok_or(Reader::bad_value(offset, "a replica index"))?,
             counter: reader.varint()?,
         })
     }
@@ -101,13 +101,13 @@ impl Replicas {
             let path = read_path(reader, previous.as_ref())?;
             expanded.add(&path, offset)?;
             if previous.is_some_and(|previous| previous >= path) {
-                return Err(Reader::bad_value(offset, "the next path in order"));
+                return Err(Reader::bad_value(offset, "a path in ascending order"));
             }
             self.read_dots(reader, &path, &mut events)?;
             previous = Some(path);
         }
         if u32::try_from(events.len()).is_err() {
-            return Err(Reader::bad_value(start, "fewer than 2^32 live dots"));
+            return Err(Reader::bad_value(start, "a dot count below 2^32"));
         }
         Ok(self.by_dot(events))
     }
@@ -148,7 +148,7 @@ impl Replicas {
             let offset = reader.offset();
             let dot = self.read_dot(reader)?;
             if last >= Some(dot) {
-                return Err(Reader::bad_value(offset, "the next dot in order"));
+                return Err(Reader::bad_value(offset, "a dot in ascending order"));
             }
             last = Some(dot);
             events.push(LiveEvent {
@@ -195,7 +195,7 @@ impl Expanded {
         if self.0 <= MOST_EXPANDED {
             Ok(())
         } else {
-            Err(Reader::bad_value(offset, "paths of 256 MiB at most"))
+            Err(Reader::bad_value(offset, "within the 256 MiB path limit"))
         }
     }
 }

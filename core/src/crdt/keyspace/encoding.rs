@@ -109,7 +109,7 @@ fn read_operation(reader: &mut Reader<'_>) -> Result<Operation, DecodeError> {
         }
         // The value of the key itself is a level, too.
         if fields.len() + 1 == DEPTH_MAX {
-            return Err(Reader::bad_value(offset, "a field that is so deep"));
+            return Err(Reader::bad_value(offset, "a field within the depth limit"));
         }
         fields.push((reader.bytes()?.to_vec(), read_kind(reader)?));
     }
@@ -147,7 +147,7 @@ fn read_innermost(
         DISABLE => Operation::Disable,
         TAG => Operation::Tag {
             name: read_name(reader)?,
-            value: read_part(reader, "the value of a tag", TagValue::from_bytes)?,
+            value: read_part(reader, "a tag value", TagValue::from_bytes)?,
             source: read_part(reader, "text", |bytes| {
                 core::str::from_utf8(bytes).ok().map(String::from)
             })?,
@@ -166,11 +166,11 @@ fn read_kind(reader: &mut Reader<'_>) -> Result<Kind, DecodeError> {
     let mut kinds = Kind::ALL.into_iter();
     kinds
         .find(|&kind| kind as u8 == byte)
-        .ok_or(Reader::bad_value(offset, "a kind of field"))
+        .ok_or(Reader::bad_value(offset, "a field kind"))
 }
 
 fn read_name(reader: &mut Reader<'_>) -> Result<TagName, DecodeError> {
-    read_part(reader, "the name of a tag", TagName::from_bytes)
+    read_part(reader, "a tag name", TagName::from_bytes)
 }
 
 fn read_part<T>(

@@ -13,7 +13,7 @@ use crate::crdt::{ClockExhausted, CounterError, StoreError, WriteError};
 pub enum KeyspaceError {
     /// What the key, or the field, holds has no such operation.
     #[error(
-        "`{key}`: no operation `{operation}` on a {kind}",
+        "`{key}`: a {kind} does not support `{operation}`",
         key = .key.escape_ascii()
     )]
     WrongKind {
@@ -26,7 +26,7 @@ pub enum KeyspaceError {
     },
     /// A [`KeyKind::Counter`] cannot be cleared or deleted, nor an object that has one.
     #[error(
-        "`{}` has a counter, which can be neither cleared nor deleted",
+        "`{}` holds a counter, which cannot be cleared or deleted; use a resettable counter",
         .key.escape_ascii()
     )]
     NotRemovable {
@@ -44,7 +44,7 @@ pub enum KeyspaceError {
     },
     /// A sum in this replica's row of a counter would not fit into 64 bits.
     #[error(
-        "`{key}`: {row} + {by} does not fit into 64 bits",
+        "`{key}`: {row} + {by} overflows 64 bits",
         key = .key.escape_ascii()
     )]
     Overflow {
@@ -57,7 +57,7 @@ pub enum KeyspaceError {
     },
     /// The tag has the last version there is. Take it away and it starts again.
     #[error(
-        "`{key}`: the tag {name} has the last version there is",
+        "`{key}`: the tag {name} has reached its maximum version; remove it and set it again",
         key = .key.escape_ascii()
     )]
     VersionExhausted {
@@ -68,7 +68,7 @@ pub enum KeyspaceError {
     },
     /// A field within too many maps.
     #[error(
-        "`{key}`: more than {DEPTH_MAX} maps within each other",
+        "`{key}`: maps are nested more than {DEPTH_MAX} levels deep",
         key = .key.escape_ascii()
     )]
     TooDeep {

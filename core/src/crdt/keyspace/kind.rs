@@ -79,7 +79,7 @@ impl fmt::Display for KeyKind {
             Self::Counter => "counter",
             Self::Register => "register",
             Self::Set => "set",
-            Self::Tags => "object with nothing but tags",
+            Self::Tags => "tags-only object",
             Self::MultiRegister => "multi-value register",
         })
     }

@@ -23,7 +23,7 @@ use crate::crdt::{
 };
 
 impl Layout for Keyspace<'_> {
-    const EVENT: &'static str = "a part of a value or a tag in the keyspace";
+    const EVENT: &'static str = "part of a keyspace value or tag";
 
     fn fits(path: PathRef<'_>, payload: &[u8]) -> bool {
         let mut segments = path.segments();

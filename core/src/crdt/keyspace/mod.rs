@@ -1,30 +1,21 @@
-//! Objects by name: every replicated type, and tags on all of them, over one store.
+//! A low-level key-value store of CRDTs, with tags and queries.
 //!
-//! # The idea
+//! Use a keyspace to keep many objects of different types and find them by their tags. For other application data,
+//! use a [`Doc`](super::doc::Doc).
 //!
-//! A program has many values, and the obvious keyspace is a table of them: key to counter, key to
-//! set, each with a state and a merge of its own. Then a table of a thousand million small objects is
-//! as many version vectors, a removed key has to be remembered so that it does not come back, and two
-//! keys that were written together arrive apart. Here the keyspace is one [`Store`](super::Store), with
-//! one context, one journal and one floor; an object is what is live under its key, and costs about
-//! one dot for each thing that is known about it.
+//! All objects share one [`Store`](super::Store), with one version vector, one journal and one pruning horizon. An
+//! object therefore needs no version vector of its own, and a removed key leaves no permanent tombstone. An object
+//! consists of the live events under its key, and costs about one dot per element, value or tag.
 //!
-//! # The rooms
+//! - A [`Registry`] assigns a [`KeyKind`] to each key.
+//! - [`apply`] performs an [`Operation`], or returns a [`KeyspaceError`].
+//! - [`Keyspace`] reads objects, either by type or as a [`Value`].
+//! - [`TagName`], [`TagValue`], [`Fact`] and [`Tag`] describe tags. A [`Schema`] selects the [`MergeMode`] that
+//!   resolves conflicts between them.
+//! - A [`Query`] finds objects by their tags, with a scan or a [`TagIndex`].
 //!
-//! - [`Registry`], [`KeyKind`]: which key holds which type.
-//! - [`Operation`], [`apply`], [`KeyspaceError`]: what can be done, the one way to do it, and why not.
-//! - [`Keyspace`], [`Value`]: looking at it, with types or as a whole.
-//! - [`TagName`], [`TagValue`], [`Fact`], [`Tag`]: what is said of objects, beside whatever they hold;
-//!   [`Schema`], [`MergeMode`]: what becomes of it where replicas disagree.
-//! - [`Query`], [`TagIndex`]: finding objects by their tags, by a walk or by an index.
-//!
-//! Registers and tags carry stamps of one clock for the whole keyspace: [`clock_of`], [`observe`],
+//! Registers and tags take their timestamps from one clock per keyspace. See [`clock_of`], [`observe`] and
 //! [`is_stamped`].
-//!
-//! # Who needs which types
-//!
-//! Programs that keep many objects of different types in one store, and find them by tags. A program with a few
-//! sets, maps or documents does not need this module.
 
 mod apply;
 mod encoding;

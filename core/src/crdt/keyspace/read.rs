@@ -37,7 +37,7 @@ use crate::crdt::{Element, MapRef, SetRef, Store};
 /// // What a cart has no use for is refused, and nothing has changed.
 /// let count = Operation::Increment { by: 1 };
 /// let refused = apply(&registry, &mut store, &mut clock, Micros(2), b"cart/ada", &count);
-/// assert_eq!(refused.unwrap_err().to_string(), "`cart/ada`: no operation `increment` on a set");
+/// assert_eq!(refused.unwrap_err().to_string(), "`cart/ada`: a set does not support `increment`");
 /// # Ok::<(), Box<dyn std::error::Error>>(())
 /// ```
 #[derive(Clone, Copy, Debug)]

@@ -66,10 +66,10 @@ impl Entry {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum EntryRefused {
     /// There is no list to change.
-    #[error("there is no membership list to change")]
+    #[error("there is no membership table to change")]
     Unmanaged,
     /// Indices of the log only grow.
-    #[error("entry {index} does not follow epoch {epoch}")]
+    #[error("entry {index} is not newer than epoch {epoch}")]
     EpochNotAbove {
         /// The index of the entry.
         index: Epoch,
@@ -83,7 +83,7 @@ pub enum EntryRefused {
         replica: ReplicaId,
     },
     /// Only an active replica can be fenced.
-    #[error("{replica} is {member}; only an active replica is fenced")]
+    #[error("{replica} is {member}; only an active replica can be fenced")]
     NotActive {
         /// The replica.
         replica: ReplicaId,
@@ -91,15 +91,13 @@ pub enum EntryRefused {
         member: Member,
     },
     /// No other replica would be left that can hand over the state, so none could ever return or join.
-    #[error(
-        "{replica} is the last active replica that is known to hold the state, and has to stay"
-    )]
+    #[error("cannot fence {replica}: it is the last active replica known to hold the state")]
     LastActive {
         /// The replica.
         replica: ReplicaId,
     },
     /// Only a fenced replica can be closed.
-    #[error("{replica} is {member}; only a fenced replica is closed")]
+    #[error("{replica} is {member}; only a fenced replica can be closed")]
     NotFenced {
         /// The replica.
         replica: ReplicaId,
@@ -108,8 +106,8 @@ pub enum EntryRefused {
     },
     /// The reports behind the close are void: the table has changed since.
     #[error(
-        "the close of {replica} rests on reports of epoch {taken_in}, but this is epoch {epoch}: \
-         collect them again"
+        "the reports for closing {replica} are from epoch {taken_in}, not {epoch}; collect them \
+         again"
     )]
     StaleClose {
         /// The replica.
@@ -120,7 +118,7 @@ pub enum EntryRefused {
         epoch: Epoch,
     },
     /// Only a closed replica can expire.
-    #[error("{replica} is {member}; only a closed replica expires")]
+    #[error("{replica} is {member}; only a closed replica can expire")]
     NotClosed {
         /// The replica.
         replica: ReplicaId,
@@ -128,13 +126,13 @@ pub enum EntryRefused {
         member: Member,
     },
     /// The replica takes part already, and its vector names nothing beyond the agreement.
-    #[error("{replica} takes part already and needs nothing reopened")]
+    #[error("{replica} is already active")]
     AlreadyActive {
         /// The replica.
         replica: ReplicaId,
     },
     /// The replica expired, so it is not known where to reopen it. It needs a new incarnation.
-    #[error("{replica} has expired: it needs a new incarnation")]
+    #[error("{replica} has expired; use a new replica ID")]
     Expired {
         /// The replica.
         replica: ReplicaId,
@@ -147,7 +145,9 @@ pub enum EntryRefused {
     /// admitted without right, it differs from the others for ever, as a removal among those events
     /// has killed here what they go on to show. Who wants to be exact leaves the replica closed: that
     /// costs an integer in the table, and a replica that holds no more than was agreed may return.
-    #[error("{replica} holds {seen} events of {discarded}, which was discarded: drop them first")]
+    #[error(
+        "{replica} holds {seen} events from the discarded replica {discarded}; drop them first"
+    )]
     HoldsDiscarded {
         /// Who wants to return.
         replica: ReplicaId,
@@ -157,7 +157,7 @@ pub enum EntryRefused {
         seen: u64,
     },
     /// No active replica could hand over the state.
-    #[error("nobody is active who could hand over the state")]
+    #[error("no active replica can supply the state")]
     NobodyActive,
 }
 

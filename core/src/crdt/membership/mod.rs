@@ -27,7 +27,6 @@
 //!
 //! Hosts of groups whose members come and go. A fixed group, or documents that are handed on, need no table.
 
-pub(super) mod encoding;
 mod entry;
 mod epoch;
 mod member;

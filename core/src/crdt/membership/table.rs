@@ -19,9 +19,9 @@ use crate::crdt::{Dot, ReplicaId, VersionVector};
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Table {
     /// Zero without a list.
-    pub(super) epoch: Epoch,
+    pub(in crate::crdt) epoch: Epoch,
     /// `None`: unmanaged. At least one is active after epoch zero.
-    pub(super) members: Option<BTreeMap<ReplicaId, Member>>,
+    pub(in crate::crdt) members: Option<BTreeMap<ReplicaId, Member>>,
 }
 
 impl Table {

@@ -5,7 +5,7 @@ use core::fmt;
 use super::{Replica, ReplicaError};
 use crate::crdt::{ApplyError, EntryRefused, ReplicaId, SyncMessage};
 
-/// What a replica has found out and cannot mend by itself. See [`Replica::alarm`].
+/// A problem that a replica cannot fix by itself. See [`Replica::alarm`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Alarm {
@@ -41,10 +41,10 @@ pub enum Alarm {
 }
 
 impl Replica {
-    /// What the last step found out that no synchronisation mends; `None` in a healthy cluster. To be
-    /// asked after a step that was refused, too, where it says more than the error.
+    /// Returns the problem that the last step found, or `None` in a healthy cluster.
     ///
-    /// [`Effects::diverged_from`](super::Effects::diverged_from) is an alarm as well.
+    /// Check it after a failed step too, because it says more than the error. Also treat
+    /// [`Effects::diverged_from`](super::Effects::diverged_from) as an alarm.
     pub fn alarm(&self) -> Option<&Alarm> {
         self.alarm.as_ref()
     }
@@ -88,22 +88,22 @@ impl fmt::Display for Alarm {
                 made,
             } if claimed > made => write!(
                 f,
-                "a message under this replica's own id, {replica}, counts {claimed} events of it, and \
-                 {made} were made here: another process uses the id, or this state was rolled back. Go on \
-                 under a new one"
+                "a message from this replica's own ID, {replica}, has {claimed} of its events, \
+                 but it made only {made}: another process uses the ID, or this state was rolled \
+                 back; switch to a new ID"
             ),
             Self::OwnId { replica, .. } => write!(
                 f,
-                "a message came under this replica's own id, {replica}: another process goes on from the \
-                 same saved state, or the network returns messages to their sender"
+                "received a message from this replica's own ID, {replica}: another process \
+                 opened the same saved state, or the network echoes messages"
             ),
             Self::Refused { by, reason } => {
-                write!(f, "{by} says that this replica cannot take part: {reason}")
+                write!(f, "{by} refused to admit this replica: {reason}")
             }
             Self::Unanswered { rounds } => write!(
                 f,
-                "this replica has asked for {rounds} rounds to be taken in, and no member has done it: its \
-                 contacts have left, or the membership log stands still"
+                "no member has admitted this replica after {rounds} rounds: its contacts have \
+                 left, or the membership log is stalled"
             ),
         }
     }

@@ -49,7 +49,7 @@ pub struct Persist {
     pub changes: Vec<Change>,
 }
 
-/// What goes out. The buffers are reused: take what you need before the next step.
+/// The actions to carry out after a step. The buffers are reused, so take what you need before the next step.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Effects {
     /// Messages that are free to go now.
@@ -94,13 +94,13 @@ impl Effects {
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ReplicaError {
     /// The sender is not active in the membership table.
-    #[error("{from} does not take part in this epoch")]
+    #[error("{from} is not an active member in this epoch")]
     Stranger {
         /// The sender.
         from: ReplicaId,
     },
     /// The message was made by another replica than the one that sent it.
-    #[error("{from} sent a message that {made_by} made")]
+    #[error("the message from {from} names {made_by} as its sender")]
     ForeignSender {
         /// Who sent it.
         from: ReplicaId,
@@ -113,8 +113,7 @@ pub enum ReplicaError {
     /// A register in the message was written by a clock that is too far ahead. Nothing of the message
     /// was joined, and it is not acknowledged.
     #[error(
-        "a register was written at {} µs, and nothing beyond {} µs is accepted now: a clock is \
-         wrong",
+        "a register's timestamp, {} µs, is beyond the limit of {} µs; check the clocks",
         .stamp.time.0, .limit.0
     )]
     ClockSkew {
@@ -132,8 +131,8 @@ pub enum ReplicaError {
     /// The metadata budget is used up, with everything forgotten that may be: remove something, or
     /// raise the budget.
     #[error(
-        "{metadata} bytes of metadata cannot be forgotten and the budget is {budget}: remove \
-         something or raise it"
+        "{metadata} bytes of metadata cannot be pruned and the budget is {budget}; remove data \
+         or raise the budget"
     )]
     OverBudget {
         /// The metadata held that cannot be forgotten, in bytes.
@@ -148,7 +147,7 @@ pub enum ReplicaError {
     #[error(transparent)]
     Readmit(ReadmitError),
     /// A persist was reported that was never asked for.
-    #[error("persist {io} was reported, but only {last} were asked for")]
+    #[error("write {io} was reported as persisted, but the last one requested is {last}")]
     UnknownPersist {
         /// The number reported.
         io: u64,

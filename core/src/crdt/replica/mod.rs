@@ -65,7 +65,7 @@ use peers::Peers;
 use pending::Pending;
 use proposals::Proposals;
 
-/// What a user does to the values at a replica.
+/// A local edit to a [`Replica`]'s keyspace.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Mutation {
     /// Changes the value of a key, whose type the registry says.
@@ -89,7 +89,7 @@ pub enum Mutation {
     },
 }
 
-/// What comes in.
+/// An input to [`Replica::step`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Input {
     /// The deadline of the last effects has come.
@@ -120,7 +120,41 @@ pub enum Input {
     Prune,
 }
 
-/// One replica of a cluster.
+/// A low-level state machine that replicates a [`Keyspace`] across a cluster.
+///
+/// Pass each [`Input`] to [`step`](Self::step) and carry out the returned [`Effects`]. You provide networking,
+/// storage and timers. To sync a document, use [`SyncedDoc`](super::sync::SyncedDoc) instead.
+///
+/// - **Durability.** The replica holds back messages about a change until you report it durable with
+///   [`Input::Persisted`]. A crash therefore cannot cause a dot to be reused. [`ChangeLog`] is a file format for the
+///   changes.
+/// - **Sync.** On [`Input::Tick`], the replica compares versions with a few peers. Lost, repeated and late messages
+///   do no harm.
+/// - **Membership.** If members come and go, append [`Effects::propose`] to a consensus log, and pass the committed
+///   entries as [`Input::Enter`]. Call [`Table::check`] before you append an entry.
+/// - **Alarms.** After each step, [`alarm`](Self::alarm) reports any problem that needs an operator.
+///
+/// ```
+/// use quorate::crdt::keyspace::Operation;
+/// use quorate::crdt::{Input, Mutation, Replica, ReplicaConfig, ReplicaId, Store};
+/// use quorate::{Micros, NodeId};
+///
+/// let id = ReplicaId::first(NodeId(1));
+/// let mut replica = Replica::new(ReplicaConfig::default(), Store::new(id), Micros::ZERO);
+///
+/// // By default, every key holds a register.
+/// let operation = Operation::Write { value: b"hello".to_vec() };
+/// let write = Mutation::Apply { key: b"motd".to_vec(), operation };
+/// let effects = replica.step(Micros(1), Input::Mutate(write))?;
+///
+/// // Write `persist.changes` to disk, then report that they are durable.
+/// let persist = effects.persist.take().expect("a change to store");
+/// replica.step(Micros(2), Input::Persisted { io: persist.io })?;
+///
+/// assert_eq!(replica.durable().get(id), 1);
+/// assert_eq!(replica.keyspace().register::<String>("motd").as_deref(), Some("hello"));
+/// # Ok::<(), Box<dyn std::error::Error>>(())
+/// ```
 #[derive(Clone, Debug)]
 pub struct Replica {
     config: ReplicaConfig,
@@ -163,7 +197,7 @@ struct Durable {
 }
 
 impl Replica {
-    /// Takes a state as it was durable, empty for a new replica.
+    /// Starts a replica from its durable state. For a new replica, pass an empty [`Store`].
     pub fn new(config: ReplicaConfig, durable: Store, now: Micros) -> Self {
         let durable = config.started(durable);
         let id = durable.replica();
@@ -198,8 +232,7 @@ impl Replica {
         }
     }
 
-    /// Takes an input and says what has to be done. The effects are the host's to take from, until
-    /// the next step.
+    /// Handles one input and returns the effects to carry out. The next step clears them.
     pub fn step(&mut self, now: Micros, input: Input) -> Result<&mut Effects, ReplicaError> {
         self.effects.clear();
         self.pruned_from = None;
@@ -222,17 +255,17 @@ impl Replica {
         Ok(&mut self.effects)
     }
 
-    /// Its id.
+    /// Returns the replica's ID.
     pub fn id(&self) -> ReplicaId {
         self.store.replica()
     }
 
-    /// The state, what is not yet durable included.
+    /// Returns the state, including changes that are not yet durable.
     pub fn store(&self) -> &Store {
         &self.store
     }
 
-    /// The values, by their types.
+    /// Returns a view for reading values.
     pub fn keyspace(&self) -> Keyspace<'_> {
         Keyspace::new(&self.store, &self.config.registry)
     }
@@ -247,12 +280,12 @@ impl Replica {
         &self.acks
     }
 
-    /// When it wants to be ticked next.
+    /// Returns the time at which to pass the next [`Input::Tick`].
     pub fn next_deadline(&self) -> Micros {
         self.next_round
     }
 
-    /// What is durable here.
+    /// Returns the version vector of the durable events.
     pub fn durable(&self) -> &VersionVector {
         &self.durable.context
     }

@@ -1,32 +1,21 @@
-//! The classic observed-remove set and its formats, kept for interchange and for comparison.
+//! The legacy format: the classic OR-Set and its JSON encoding.
 //!
-//! # The idea
+//! Use this module only to import or export data of Quorate's predecessor, called `seed` in these names, or to
+//! compare with the classic algorithm. For new data, use a [`Doc`](super::doc::Doc) or an [`OrSet`](super::OrSet).
+//! The module receives no new features.
 //!
-//! The system that this kernel grew out of, *the seed*, keeps its sets the way the literature first
-//! described them: every add makes a unique tag, a removal copies the tags it saw into a second
-//! set, and an element is present while it has a tag that was not removed. Both sets only grow, so
-//! merging is union. [`TombstoneOrSet`] is that set, to the letter, with its pruner and its JSON.
+//! In the classic OR-Set, each add creates a unique tag, and a removal copies the tags that it has seen into a set
+//! of tombstones. An element is present while it has a tag without a tombstone. A merge is the union of both sets,
+//! so the state grows with every operation. Pruning tombstones by age is unsafe: a replica that was offline for
+//! longer brings removed elements back. The tests named `flaw_…` show this and ten other failures, next to the
+//! behaviour of `OrSet`.
 //!
-//! # Why the naive way fails
-//!
-//! It grows with every operation, and no rule that looks at a clock can say when a removed tag may
-//! be forgotten: a node that was away for longer brings the element back. The tests named `flaw_…` show
-//! this and ten more failures beside what [`OrSet`](super::OrSet) does on the same history. Use this
-//! module to read and write the seed's data and to compare; for anything else use `OrSet`.
-//!
-//! # The rooms
-//!
-//! - [`TombstoneOrSet`], its [pruning](TombstoneOrSet::prune) with a [`TombstonePruneReport`] that
-//!   says how much of it was a guess, measured by [`RemovalAcks`].
-//! - [`OrSet::from_seed`](super::OrSet::from_seed) and [`OrSet::to_seed`](super::OrSet::to_seed): there
-//!   and back, and what is lost.
-//! - [`Timestamp`]: the seed's wall-clock instants, exact to their 100 ns.
-//! - `json`, with the feature `serde`: the seed's five JSON forms, field for field.
-//!
-//! # Who needs which types
-//!
-//! Programs that still have data of the seed, or compare with the classic set. New data does not belong here, and
-//! the module grows no further.
+//! - [`TombstoneOrSet`] is the classic set. [Pruning](TombstoneOrSet::prune) returns a [`TombstonePruneReport`],
+//!   which uses [`RemovalAcks`] to say how much of the pruning was unsafe.
+//! - [`OrSet::from_seed`](super::OrSet::from_seed) and [`OrSet::to_seed`](super::OrSet::to_seed) convert between the
+//!   two sets.
+//! - [`Timestamp`] is the legacy wall-clock time, with a resolution of 100 ns.
+//! - The module `json`, with the feature `serde`, reads and writes the five legacy JSON formats.
 
 #[cfg(feature = "serde")]
 pub mod json;

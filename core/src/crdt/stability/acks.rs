@@ -33,7 +33,7 @@ pub enum NotClosable {
     /// Some active replicas have not reported from within this epoch. One that never will has
     /// to be fenced too.
     #[error(
-        "{replica} cannot be closed before all report: missing {}",
+        "{replica} cannot be closed yet: no report from {}",
         list(.missing, ToString::to_string)
     )]
     Silent {
@@ -187,7 +187,7 @@ pub(super) fn meet<'a>(mut rows: impl Iterator<Item = Option<&'a VersionVector>>
 /// What is wrong with a replica that is to be closed and is not fenced.
 fn not_fenced(member: Option<Member>) -> String {
     match member {
-        Some(member) => format!("is {member}; only a fenced replica is closed"),
+        Some(member) => format!("is {member}; only a fenced replica can be closed"),
         None => "was never admitted".into(),
     }
 }

@@ -30,7 +30,7 @@ pub struct PruneCertificate {
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum CertificateError {
     /// It speaks of another table than it is checked against.
-    #[error("the certificate is of epoch {certified}, the table of epoch {table}")]
+    #[error("the certificate is from epoch {certified}, but the table is from epoch {table}")]
     WrongEpoch {
         /// The epoch of the certificate.
         certified: Epoch,
@@ -38,13 +38,13 @@ pub enum CertificateError {
         table: Epoch,
     },
     /// An active replica has no row.
-    #[error("{replica} is active and has no row")]
+    #[error("{replica} is active but has no row in the certificate")]
     MissingRow {
         /// The replica.
         replica: ReplicaId,
     },
     /// A row belongs to no active replica.
-    #[error("{replica} has a row and is not active")]
+    #[error("{replica} has a row in the certificate but is not active")]
     ForeignRow {
         /// Whose it is said to be.
         replica: ReplicaId,
@@ -71,7 +71,7 @@ pub enum CertificateError {
         durable: u64,
     },
     /// The frontier is not the meet of the rows.
-    #[error("the frontier is {stated}, but the rows meet in {meet}")]
+    #[error("the frontier is {stated}, but the minimum of the rows is {meet}")]
     WrongFrontier {
         /// What it says.
         stated: VersionVector,
@@ -85,7 +85,7 @@ pub enum CertificateError {
         replica: ReplicaId,
     },
     /// A range said to be covered ends beyond the frontier.
-    #[error("{replica} is said to be covered up to {upto}, but the frontier is at {frontier}")]
+    #[error("the certificate covers {replica} up to {upto}, but the frontier is at {frontier}")]
     BeyondFrontier {
         /// Of whom.
         replica: ReplicaId,
@@ -95,7 +95,10 @@ pub enum CertificateError {
         frontier: u64,
     },
     /// A range said to be uncovered starts within the frontier.
-    #[error("{replica} is said to be uncovered from {from}, but the frontier is at {frontier}")]
+    #[error(
+        "the certificate lists {replica} as uncovered from {from}, but the frontier is at \
+             {frontier}"
+    )]
     WithinFrontier {
         /// Of whom.
         replica: ReplicaId,

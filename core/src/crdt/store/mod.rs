@@ -88,31 +88,31 @@ enum Standing {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum StoreError {
     /// A peer holds events of this replica id that were not made here. Take a new incarnation.
-    #[error("{replica} is used by somebody else or was rolled back: take a new incarnation")]
+    #[error("{replica} is in use elsewhere or was rolled back; use a new replica ID")]
     Superseded {
         /// The id that is used up.
         replica: ReplicaId,
     },
     /// The id was used before and cannot be taken.
-    #[error("{replica} was used before: an id names one life of a replica")]
+    #[error("{replica} was used before; choose a new replica ID")]
     IdInUse {
         /// The id.
         replica: ReplicaId,
     },
     /// Its counter has no number left for another event. Take a new incarnation.
-    #[error("{replica} has no number left for another event: take a new incarnation")]
+    #[error("{replica} has run out of event counters; use a new replica ID")]
     Exhausted {
         /// The id that is used up.
         replica: ReplicaId,
     },
     /// The event to redo kills one that was not seen.
-    #[error("it kills {dot}, which was not seen")]
+    #[error("the event removes {dot}, which is unknown")]
     KillsUnseen {
         /// The killed event.
         dot: Dot,
     },
     /// The event to redo does not follow the last one of its replica.
-    #[error("{dot} does not follow the {seen} events seen of its replica")]
+    #[error("{dot} is out of sequence: {seen} events of its replica are known")]
     OutOfSequence {
         /// The event.
         dot: Dot,

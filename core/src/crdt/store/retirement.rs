@@ -40,8 +40,8 @@ pub enum EnterError {
     /// The entry closes a replica at a number that this store does not hold, although it takes part:
     /// another program reported in its name.
     #[error(
-        "{replica} is closed at {closed_at}, but {seen} of its events were seen here: a report \
-         was made that did not come from this state"
+        "{replica} is closed at {closed_at}, but this replica has {seen} of its events: another \
+         program reported under this ID"
     )]
     Short {
         /// The replica that is closed.
@@ -57,7 +57,7 @@ pub enum EnterError {
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ReadmitError {
     /// It was not retired.
-    #[error("the replica takes part: it needs no readmission")]
+    #[error("the replica is active and needs no readmission")]
     NotRetired,
     /// The table is older than the one that retired this replica, or does not have it.
     #[error("the table of epoch {epoch} does not readmit this replica")]
@@ -71,8 +71,8 @@ pub enum ReadmitError {
     /// One of the two holds a different number of a closed replica's events than was agreed. Ask to
     /// be readmitted again, with what is held now.
     #[error(
-        "{replica} was closed at {closed_at}, but {held} of its events are held: ask to be \
-         readmitted again"
+        "{replica} was closed at {closed_at}, but this replica has {held} of its events; \
+         request readmission again"
     )]
     Unsettled {
         /// The closed replica.
@@ -83,7 +83,7 @@ pub enum ReadmitError {
         held: u64,
     },
     /// The table knows nothing of a replica whose events are held here. Ask again.
-    #[error("the table does not know {replica}: ask to be readmitted again")]
+    #[error("{replica} is not in the table; request readmission again")]
     Unlisted {
         /// The replica.
         replica: ReplicaId,
@@ -91,7 +91,8 @@ pub enum ReadmitError {
     /// Events are held here of a replica whose events were discarded for good. Which of them the
     /// members have seen cannot be told any more: start anew, as a newcomer.
     #[error(
-        "events of {replica} are held, which were discarded for good: start anew as a newcomer"
+        "this replica holds events from the discarded replica {replica}; rejoin as a new, empty \
+         replica"
     )]
     Discarded {
         /// The discarded replica.

@@ -17,7 +17,7 @@ pub enum SyncError {
     #[error(transparent)]
     Reconcile(#[from] ReconcileError),
     /// The other side sent a kind of message that this version does not know.
-    #[error("there is no message of kind {0}; is the other side newer? If so, upgrade this side")]
+    #[error("unknown message kind {0}; if the other side is newer, upgrade this side")]
     UnknownMessage(u8),
     /// The document would grow beyond [`LinkOptions::document_bytes`](super::LinkOptions::document_bytes).
     #[error(

@@ -1,4 +1,4 @@
-//! The log of a document: a snapshot, and the updates since then.
+//! Storage of a document in a log file: a snapshot followed by updates.
 //!
 //! ```text
 //! log    = record with the snapshot, empty record, record with an update…

@@ -10,18 +10,18 @@ use crate::Micros;
 use crate::crdt::{AnswerError, ApplyError, Greeting, News, Replicated, VersionVector};
 
 impl SyncedDoc {
-    /// What this replica has seen, for [`update_for`](Self::update_for) at another.
+    /// Returns this replica's version. Pass it to [`update_for`](Self::update_for) on another replica.
     pub fn version(&self) -> Vec<u8> {
         self.doc.greeting().encode()
     }
 
-    /// What a replica with this [`version`](Self::version) lacks; `None` if nothing.
+    /// Returns the update that a replica at this [`version`](Self::version) lacks, or `None` if it lacks nothing.
     pub fn update_for(&self, version: &[u8]) -> Result<Option<Vec<u8>>, SyncError> {
         let answer = self.doc.store().answer_bytes(&Greeting::decode(version)?);
         Ok(answer.map(|answer| answer.bytes))
     }
 
-    /// The whole document as an update.
+    /// Returns the whole document as an update.
     pub fn full_update(&self) -> Vec<u8> {
         self.doc.store().news_since(None).bytes
     }

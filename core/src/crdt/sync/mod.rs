@@ -84,7 +84,28 @@ pub const TICK: Micros = Micros::from_secs(5);
 /// How many tombstones are kept by default.
 const TOMBSTONES: usize = 5_000;
 
-/// A document with its connections, stores, undo histories and presence. See the [module](self).
+/// A [`Doc`] with the sync protocol, presence, undo history, automatic pruning and storage.
+///
+/// This is the recommended type for application data. It performs no I/O: you move its bytes to and from the network
+/// and the disk. The [module documentation](self) shows how to connect two replicas. This example passes one update
+/// by hand:
+///
+/// ```
+/// use quorate::Micros;
+/// use quorate::crdt::doc::{Place, Shape};
+/// use quorate::crdt::sync::{Origin, SyncedDoc};
+///
+/// // Use random seeds and the wall clock in a real program.
+/// let (mut phone, mut laptop, now) = (SyncedDoc::new(1), SyncedDoc::new(2), Micros(1));
+/// let tags = Place::new("tags", Shape::Set).expect("a valid name");
+/// phone.transact(now, Origin::NONE, |doc| doc.add(now, &tags, "urgent"))?;
+///
+/// if let Some(update) = phone.update_for(&laptop.version())? {
+///     laptop.apply(now, &update, Origin::NONE)?;
+/// }
+/// assert!(laptop.doc().contains(&tags, "urgent"));
+/// # Ok::<(), Box<dyn std::error::Error>>(())
+/// ```
 #[derive(Debug)]
 pub struct SyncedDoc {
     doc: Doc,
@@ -115,13 +136,13 @@ struct Subscriptions {
 }
 
 impl SyncedDoc {
-    /// An empty document. `seed` must be random: the replica ID is derived from it.
+    /// Creates an empty document. `seed` must be random, because the replica ID is derived from it.
     pub fn new(seed: u64) -> Self {
         let node = NodeId(Random::new(!seed).below(1 << 20));
         Self::with_fresh_id(Doc::new(ReplicaId::first(node)), seed)
     }
 
-    /// Opens what [`encode`](Replicated::encode) wrote, under a new replica ID. `seed` must be random.
+    /// Opens the output of [`encode`](Replicated::encode) under a new replica ID. `seed` must be random.
     pub fn load(bytes: &[u8], seed: u64) -> Result<Self, LoadError> {
         Doc::decode(bytes).map(|doc| Self::with_fresh_id(doc, seed))
     }
@@ -159,13 +180,14 @@ impl SyncedDoc {
         }
     }
 
-    /// The document, for reading.
+    /// Returns the document for reading.
     pub fn doc(&self) -> &Doc {
         &self.doc
     }
 
-    /// Makes one step of the edits in `edits`: one update, one change event, one thing to undo. Edits made before
-    /// an error stay.
+    /// Runs `edits` as one step, which produces one update, one change event and one undo entry.
+    ///
+    /// A step is not rolled back: edits made before an error remain.
     pub fn transact<R>(
         &mut self,
         now: Micros,
@@ -196,7 +218,7 @@ impl SyncedDoc {
         self.watch();
     }
 
-    /// The next thing that happened, in order.
+    /// Removes and returns the oldest pending event.
     pub fn next_event(&mut self) -> Option<Event> {
         self.events.pop_front()
     }

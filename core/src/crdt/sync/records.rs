@@ -1,4 +1,6 @@
-//! A document as separate records, as in `IndexedDB`. Each record is an update, and their order does not matter.
+//! Storage of a document as separate records, for example in IndexedDB.
+//!
+//! Each record is an update. Their order does not matter.
 
 use alloc::vec::Vec;
 

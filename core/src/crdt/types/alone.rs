@@ -6,9 +6,10 @@
 macro_rules! stands_alone {
     ($type:ident $(<$element:ident>)?) => {
         impl $(<$element: $crate::crdt::Element>)? $type $(<$element>)? {
-            /// Reads what [`encode`](crate::crdt::Replicated::encode) wrote, and goes on under an id that was
-            /// never used, such as [`ReplicaId::fresh`](crate::crdt::ReplicaId::fresh) makes. One that there are
-            /// events of is refused.
+            /// Opens the output of [`encode`](crate::crdt::Replicated::encode) under a new replica ID.
+            ///
+            /// Get the ID from [`ReplicaId::fresh`](crate::crdt::ReplicaId::fresh). Fails if the state already has
+            /// events from that ID.
             pub fn load(
                 bytes: &[u8],
                 replica: $crate::crdt::ReplicaId,
@@ -16,8 +17,10 @@ macro_rules! stands_alone {
                 $crate::crdt::types::layout::load::<Self>(bytes, replica).map(Self::of)
             }
 
-            /// Reads what [`encode`](crate::crdt::Replicated::encode) wrote, and goes on under the same id: see
-            /// [`Replicated`](crate::crdt::Replicated) for when that is right.
+            /// Opens the output of [`encode`](crate::crdt::Replicated::encode) under the saved replica ID.
+            ///
+            /// **Deprecated for a state that may be opened twice:** use [`load`](Self::load) instead.
+            /// [`Replicated`](crate::crdt::Replicated) explains when it is safe to keep the ID.
             pub fn decode(bytes: &[u8]) -> Result<Self, $crate::crdt::LoadError> {
                 $crate::crdt::types::layout::read::<Self>(bytes).map(Self::of)
             }

@@ -9,7 +9,7 @@ use super::layout::{Layout, is_root};
 use crate::Micros;
 use crate::crdt::{Event, Path, PathRef, Payload, ReplicaId, Replicated, Store, StoreError, Write};
 
-/// A flag that is up if it was enabled and no disabling has seen all of that.
+/// An enable-wins flag: enabling wins over a concurrent disabling.
 ///
 /// ```
 /// use quorate::crdt::{EwFlag, ReplicaId, Replicated};
@@ -32,23 +32,22 @@ pub struct EwFlag {
 }
 
 impl EwFlag {
-    /// A flag that is down, and that `replica` enables and disables.
+    /// Creates a disabled flag that writes under the ID `replica`.
     pub fn new(replica: ReplicaId) -> Self {
         Self::of(Store::new(replica))
     }
 
-    /// Puts the flag up. One that is up is renewed, so that a disabling elsewhere that has not seen
-    /// this will not take it down.
+    /// Enables the flag. This wins over a concurrent disabling even if the flag was already enabled.
     pub fn enable(&mut self, now: Micros) -> Result<Event, StoreError> {
         enable(&mut self.store, now, &Path::root())
     }
 
-    /// Takes the flag down; `None` if it was down, which is no event.
+    /// Disables the flag. Returns `None` if it was already disabled.
     pub fn disable(&mut self, now: Micros) -> Result<Option<Event>, StoreError> {
         disable(&mut self.store, now, &Path::root())
     }
 
-    /// Whether it is up.
+    /// Returns whether the flag is enabled.
     pub fn is_enabled(&self) -> bool {
         is_enabled(&self.store, &Path::root())
     }
@@ -65,7 +64,7 @@ impl Replicated for EwFlag {
 }
 
 impl Layout for EwFlag {
-    const EVENT: &'static str = "an enabling of the flag";
+    const EVENT: &'static str = "a flag event";
 
     fn fits(path: PathRef<'_>, payload: &[u8]) -> bool {
         is_root(path) && payload.is_empty()

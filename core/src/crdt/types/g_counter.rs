@@ -8,12 +8,13 @@ use super::row::{self, is_row, own_row, row_path, rows};
 use crate::Micros;
 use crate::crdt::{Event, Path, PathRef, ReplicaId, Store, StoreError, Write};
 
-/// A counter that only grows: one row per replica, its sum so far.
+/// A grow-only counter.
 ///
-/// Only a row's owner writes it; a replica that lost rows it had shown must come back under a new
-/// [`ReplicaId`], or increments are lost. It cannot be reset: for that, see
-/// [`OrMap`](super::OrMap)'s counters. Every id that counted keeps a row, of some 25 bytes when it
-/// is saved.
+/// Each replica that has counted keeps one entry, about 25 bytes when saved. Only that replica writes to the entry.
+/// If a replica loses updates that it has already sent, it must continue under a new [`ReplicaId`], or counts are
+/// lost.
+///
+/// The counter cannot be reset. The counters in a [`Doc`](crate::crdt::doc::Doc) or an [`OrMap`](super::OrMap) can.
 ///
 /// ```
 /// use quorate::crdt::{GCounter, ReplicaId, Replicated};
@@ -38,7 +39,7 @@ pub struct GCounter {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum CounterError {
     /// A sum in the replica's row would not fit into 64 bits.
-    #[error("{row} + {by} does not fit into 64 bits")]
+    #[error("{row} + {by} overflows 64 bits")]
     Overflow {
         /// The sum as it is.
         row: u64,
@@ -51,17 +52,17 @@ pub enum CounterError {
 }
 
 impl GCounter {
-    /// A counter at zero that `replica` increments.
+    /// Creates a counter at zero that writes under the ID `replica`.
     pub fn new(replica: ReplicaId) -> Self {
         Self::of(Store::new(replica))
     }
 
-    /// Adds to this replica's row. Adding zero is no event.
+    /// Adds `by` to the counter. Returns `None` if `by` is zero.
     pub fn increment(&mut self, now: Micros, by: u64) -> Result<Option<Event>, CounterError> {
         increment(&mut self.store, now, &Path::root(), by)
     }
 
-    /// The sum of all rows seen. 128 bits hold the sum of any number of 64-bit rows there can be.
+    /// Returns the total of all replicas. The 128-bit sum cannot overflow.
     pub fn value(&self) -> u128 {
         value(&self.store, &Path::root())
     }
@@ -70,7 +71,7 @@ impl GCounter {
 replicated_counter!(GCounter);
 
 impl Layout for GCounter {
-    const EVENT: &'static str = "a row of a counter";
+    const EVENT: &'static str = "a counter entry";
 
     fn fits(path: PathRef<'_>, payload: &[u8]) -> bool {
         is_row(path) && parse(payload).is_some()

@@ -44,7 +44,7 @@ pub struct HybridClock {
 /// It takes a peer that is wrong by half a million years. A door that judges skew does not let its
 /// message in.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("a stamp at the end of time was seen; no write can come after it")]
+#[error("cannot write: the clock has reached its maximum timestamp")]
 pub struct ClockExhausted;
 
 impl Stamp {

@@ -12,7 +12,7 @@ use crate::crdt::{
 };
 
 /// What is expected at a path that has an owner, for messages.
-const OWN_EVENT: &str = "an event of the replica whose row that is";
+const OWN_EVENT: &str = "an event of the entry's owner";
 
 /// A type over a store whose events can be told from those of other types.
 pub trait Layout {

@@ -24,10 +24,10 @@ use crate::crdt::{
     Write,
 };
 
-/// A register that shows the last write, by a [`HybridClock`].
+/// A last-writer-wins register.
 ///
-/// A write replaces all writes it has seen, whatever their stamps; only among concurrent ones do
-/// stamps decide.
+/// A write replaces every write that its replica has seen, regardless of timestamps. Among concurrent writes, the
+/// one with the latest [`HybridClock`] timestamp wins.
 ///
 /// ```
 /// use quorate::crdt::{LwwRegister, ReplicaId, Replicated};
@@ -42,7 +42,7 @@ use crate::crdt::{
 /// assert_eq!(left.get().as_deref(), Some("coffee"));
 /// assert_eq!(right.get(), left.get());
 ///
-/// // Its clock is far behind, and yet it has seen what it replaces.
+/// // This write has an earlier time, but it wins because its replica has seen the others.
 /// left.set(Micros(1), "water")?;
 /// right.merge(&left)?;
 /// assert_eq!(right.get().as_deref(), Some("water"));
@@ -79,12 +79,12 @@ pub enum WriteError {
 }
 
 impl<V: Element> LwwRegister<V> {
-    /// A register without a value, to which `replica` writes.
+    /// Creates an empty register that writes under the ID `replica`.
     pub fn new(replica: ReplicaId) -> Self {
         Self::of(Store::new(replica))
     }
 
-    /// Writes a value in place of all that were seen.
+    /// Sets the value.
     pub fn set(
         &mut self,
         now: Micros,
@@ -94,17 +94,17 @@ impl<V: Element> LwwRegister<V> {
         write(store, clock, now, &Path::root(), &value.element_bytes())
     }
 
-    /// Takes the value away, and those it won over; `None` if there was none, which is no event.
+    /// Removes the value and any concurrent values that lost to it. Returns `None` if the register was empty.
     pub fn clear(&mut self, now: Micros) -> Result<Option<Event>, StoreError> {
         self.store.record(now, &Path::root(), Write::Remove)
     }
 
-    /// The last value; `None` if nothing was written, or if it was taken away.
+    /// Returns the value, or `None` if the register is empty.
     pub fn get(&self) -> Option<V> {
         self.winner().map(|winner| winner.value)
     }
 
-    /// The write that shows, with its stamp.
+    /// Returns the winning write with its timestamp and dot.
     pub fn winner(&self) -> Option<Winner<V>> {
         winner(&self.store, &Path::root()).and_then(Winner::typed)
     }
@@ -136,7 +136,7 @@ impl<V: Element> Replicated for LwwRegister<V> {
 }
 
 impl<V: Element> Layout for LwwRegister<V> {
-    const EVENT: &'static str = "a stamped value of the register";
+    const EVENT: &'static str = "a timestamped register value";
 
     fn fits(path: PathRef<'_>, payload: &[u8]) -> bool {
         is_root(path) && Stamp::split(payload).is_some_and(|(_, value)| V::is_element(value))

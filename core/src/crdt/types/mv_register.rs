@@ -14,7 +14,10 @@ use super::layout::{Layout, is_root};
 use crate::Micros;
 use crate::crdt::{Dot, Event, Path, PathRef, ReplicaId, Replicated, Store, StoreError, Write};
 
-/// A register whose values are all writes that no other write has seen.
+/// A multi-value register, which keeps all concurrent writes.
+///
+/// A write replaces every value that its replica has seen. To resolve a conflict, read the values and write a new
+/// one.
 ///
 /// ```
 /// use quorate::crdt::{MvRegister, ReplicaId, Replicated};
@@ -50,12 +53,12 @@ pub struct Sibling<V> {
 }
 
 impl<V: Element> MvRegister<V> {
-    /// A register without a value, to which `replica` writes.
+    /// Creates an empty register that writes under the ID `replica`.
     pub fn new(replica: ReplicaId) -> Self {
         Self::of(Store::new(replica))
     }
 
-    /// Writes a value in place of all there are.
+    /// Replaces all current values with one value.
     pub fn set(
         &mut self,
         now: Micros,
@@ -64,12 +67,12 @@ impl<V: Element> MvRegister<V> {
         write(&mut self.store, now, &Path::root(), &value.element_bytes())
     }
 
-    /// Takes all values away; `None` if there was none, which is no event.
+    /// Removes all values. Returns `None` if the register was empty.
     pub fn clear(&mut self, now: Micros) -> Result<Option<Event>, StoreError> {
         self.store.record(now, &Path::root(), Write::Remove)
     }
 
-    /// The values, in the order of their bytes; equal ones once.
+    /// Returns the distinct values in the order of their encoded bytes.
     pub fn values(&self) -> Vec<V> {
         values(&self.store, &Path::root())
     }

@@ -16,10 +16,12 @@ use crate::crdt::{
     StoreError, Write,
 };
 
-/// A set in which an add wins over a concurrent removal.
+/// An observed-remove set, in which an add wins over a concurrent removal.
 ///
-/// Metadata is O(live elements + replicas): a stable element has one dot, a removed one has none,
-/// and what the journal still says about it may be pruned at any time.
+/// Metadata is O(elements + replicas), plus tombstones that you can prune at any time. An element normally has one
+/// dot, and a removed element has none.
+///
+/// This is a low-level type. For application data, prefer a [`Doc`](crate::crdt::doc::Doc).
 ///
 /// ```
 /// use quorate::crdt::{OrSet, ReplicaId, Replicated};
@@ -30,7 +32,7 @@ use crate::crdt::{
 /// phone.add(Micros(1), "milk")?;
 /// laptop.merge(&phone)?;
 ///
-/// // One removes what the other adds again, without knowing: the add wins.
+/// // The laptop removes the element while the phone adds it again. The add wins.
 /// laptop.remove(Micros(2), "milk")?;
 /// phone.add(Micros(2), "milk")?;
 /// laptop.merge(&phone)?;
@@ -39,7 +41,7 @@ use crate::crdt::{
 /// # Ok::<(), Box<dyn std::error::Error>>(())
 /// ```
 ///
-/// How it travels is in [`Replicated`].
+/// See [`Replicated`] for syncing, saving and pruning.
 #[derive(Clone, Debug)]
 pub struct OrSet<E> {
     store: Store,
@@ -70,7 +72,7 @@ pub struct SetMut<'a, E> {
 /// How the elements are read, of a set that stands alone and of one inside a store.
 macro_rules! read_elements {
     () => {
-        /// Whether the element is present.
+        /// Returns whether the set contains an element.
         pub fn contains(&self, element: &(impl AsElement<E> + ?Sized)) -> bool {
             let path = self.path.child(&element.element_bytes());
             self.store.live_at(&path).next().is_some()
@@ -86,8 +88,7 @@ macro_rules! read_elements {
             dots.collect::<Vec<Dot>>().into_iter()
         }
 
-        /// The elements, in the order of their bytes. What another program wrote that is no `E` is
-        /// skipped.
+        /// Iterates over the elements in the order of their encoded bytes. Skips any that do not decode as `E`.
         pub fn iter(&self) -> impl Iterator<Item = E> + '_ {
             elements(&self.store, &self.path)
         }
@@ -95,13 +96,12 @@ macro_rules! read_elements {
 }
 
 impl<E: Element> OrSet<E> {
-    /// An empty set at which `replica` adds and removes.
+    /// Creates an empty set that writes under the ID `replica`.
     pub fn new(replica: ReplicaId) -> Self {
         Self::of(Store::new(replica))
     }
 
-    /// Adds an element. Adding what is present renews its dot, so that a removal elsewhere that
-    /// has not seen this add will not take it away.
+    /// Adds an element. Adding an existing element is a new event, which wins over concurrent removals.
     pub fn add(
         &mut self,
         now: Micros,
@@ -114,7 +114,7 @@ impl<E: Element> OrSet<E> {
         )
     }
 
-    /// Removes an element; `None` if it was not there, which is no event.
+    /// Removes an element. Returns `None` if it was not in the set.
     pub fn remove(
         &mut self,
         now: Micros,
@@ -124,19 +124,19 @@ impl<E: Element> OrSet<E> {
         self.store.record_at(now, path, Write::Remove)
     }
 
-    /// Removes every element that is present here; `None` if there was none.
+    /// Removes all elements that this replica has seen. Returns `None` if the set was empty.
     pub fn clear(&mut self, now: Micros) -> Result<Option<Event>, StoreError> {
         self.store.record(now, &self.path, Write::Remove)
     }
 
     read_elements!();
 
-    /// How many elements there are. O(1).
+    /// Returns the number of elements. O(1).
     pub fn len(&self) -> usize {
         self.store.path_len()
     }
 
-    /// Whether there is none.
+    /// Returns whether the set is empty.
     pub fn is_empty(&self) -> bool {
         self.len() == 0
     }

@@ -12,12 +12,13 @@ use super::row::{self, is_row, own_row, row_path, rows};
 use crate::Micros;
 use crate::crdt::{Event, Path, PathRef, ReplicaId, Store, Write};
 
-/// A counter that goes up and down: one row per replica, the sums of its increments and of its
-/// decrements.
+/// A counter that supports increments and decrements.
 ///
-/// Only a row's owner writes it; a replica that lost rows it had shown must come back under a new
-/// [`ReplicaId`]. It cannot be reset: for that, see [`OrMap`](super::OrMap)'s counters. Every id
-/// that counted keeps a row, of some 25 bytes when it is saved.
+/// Each replica that has counted keeps one entry, about 25 bytes when saved. Only that replica writes to the entry.
+/// If a replica loses updates that it has already sent, it must continue under a new [`ReplicaId`], or counts are
+/// lost.
+///
+/// The counter cannot be reset. The counters in a [`Doc`](crate::crdt::doc::Doc) or an [`OrMap`](super::OrMap) can.
 ///
 /// ```
 /// use quorate::crdt::{PnCounter, ReplicaId, Replicated};
@@ -46,23 +47,22 @@ struct Row {
 }
 
 impl PnCounter {
-    /// A counter at zero that `replica` changes.
+    /// Creates a counter at zero that writes under the ID `replica`.
     pub fn new(replica: ReplicaId) -> Self {
         Self::of(Store::new(replica))
     }
 
-    /// Counts up. By zero is no event.
+    /// Adds `by` to the counter. Returns `None` if `by` is zero.
     pub fn increment(&mut self, now: Micros, by: u64) -> Result<Option<Event>, CounterError> {
         increment(&mut self.store, now, &Path::root(), by)
     }
 
-    /// Counts down. By zero is no event.
+    /// Subtracts `by` from the counter. Returns `None` if `by` is zero.
     pub fn decrement(&mut self, now: Micros, by: u64) -> Result<Option<Event>, CounterError> {
         decrement(&mut self.store, now, &Path::root(), by)
     }
 
-    /// All increments seen less all decrements. 128 bits hold the sum of any number of rows there
-    /// can be.
+    /// Returns all increments minus all decrements. The 128-bit sum cannot overflow.
     pub fn value(&self) -> i128 {
         value(&self.store, &Path::root())
     }
@@ -71,7 +71,7 @@ impl PnCounter {
 replicated_counter!(PnCounter);
 
 impl Layout for PnCounter {
-    const EVENT: &'static str = "a row of a counter that goes up and down";
+    const EVENT: &'static str = "a PN-counter entry";
 
     fn fits(path: PathRef<'_>, payload: &[u8]) -> bool {
         is_row(path) && Row::parse(payload).is_some()

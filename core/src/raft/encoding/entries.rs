@@ -49,7 +49,7 @@ pub(super) fn read_entries(reader: &mut Reader<'_>, most: usize) -> Result<Entri
     let offset = reader.offset();
     let count = reader.count(1)?;
     if count > most {
-        return Err(Reader::bad_value(offset, "as many entries as there may be"));
+        return Err(Reader::bad_value(offset, "a valid entry count"));
     }
     let runs = read_runs(reader, count)?;
     let mut entries = Vec::with_capacity(count);
@@ -65,7 +65,7 @@ pub(super) fn read_entries(reader: &mut Reader<'_>, most: usize) -> Result<Entri
     if let Some(last) = entries.last()
         && reader.take(PROOF_BYTES)? != proof(last)
     {
-        return Err(Reader::bad_value(offset, "half the hash of the last entry"));
+        return Err(Reader::bad_value(offset, "the last entry's hash"));
     }
     Ok(Entries::trusted(previous_hash, entries))
 }
@@ -108,7 +108,7 @@ fn read_runs(reader: &mut Reader<'_>, count: usize) -> Result<Vec<Run>, DecodeEr
             .last()
             .is_none_or(|last| (last.term, last.kind) != (term, kind));
         let Some(length) = length.filter(|_| is_whole) else {
-            return Err(Reader::bad_value(offset, "a run of entries"));
+            return Err(Reader::bad_value(offset, "a valid entry run"));
         };
         runs.push(Run { term, kind, length });
         left -= length;
@@ -119,5 +119,5 @@ fn read_runs(reader: &mut Reader<'_>, count: usize) -> Result<Vec<Run>, DecodeEr
 /// What an entry is for.
 pub(super) fn read_kind(reader: &mut Reader<'_>) -> Result<EntryKind, DecodeError> {
     let offset = reader.offset();
-    EntryKind::of_tag(reader.byte()?).ok_or(Reader::bad_value(offset, "a kind of entry"))
+    EntryKind::of_tag(reader.byte()?).ok_or(Reader::bad_value(offset, "an entry type"))
 }

@@ -6,10 +6,7 @@ use super::record::Record;
 
 /// A record that does not fit what was read before it: the journal has lost something.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error(
-    "a record about index {index} does not fit a log after {boundary_index} that ends at \
-     {last_index}"
-)]
+#[error("index {index} does not fit the log (after {boundary_index}, up to {last_index})")]
 pub struct OutOfPlace {
     /// The index that the record is about.
     pub index: u64,

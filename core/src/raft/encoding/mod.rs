@@ -86,7 +86,7 @@ macro_rules! bodies {
             let offset = $reader.offset();
             Ok(match $reader.byte()? {
                 $($tag => Body::$body { $($field: $read?,)* },)*
-                _ => return Err(Reader::bad_value(offset, "a kind of message")),
+                _ => return Err(Reader::bad_value(offset, "a message type")),
             })
         }
     };
@@ -188,7 +188,7 @@ fn read_offered(reader: &mut Reader<'_>) -> Result<Snapshot, DecodeError> {
         membership: Membership::read(reader)?,
     };
     if snapshot.membership.incoming().is_empty() {
-        return Err(Reader::bad_value(offset, "a snapshot of a group"));
+        return Err(Reader::bad_value(offset, "a valid snapshot"));
     }
     Ok(snapshot)
 }

@@ -83,12 +83,14 @@ impl Record {
         Ok(record)
     }
 
-    /// The first record of a journal that is not empty, and how many bytes it takes.
+    /// Decodes the first record of `journal` and returns it with its length in bytes.
+    ///
+    /// Use this to inspect records. Do not call it in a loop to restore a node, because it cannot
+    /// tell an interrupted write from damage. Use [`Restored::replay`] for that.
     ///
     /// # Errors
     ///
-    /// If that is not a whole record. In the last write before a crash it is to be expected: the
-    /// journal ends before it. Anywhere else it is not, and [`Restored::replay`] tells the difference.
+    /// If `journal` does not start with a complete, valid record.
     ///
     /// [`Restored::replay`]: super::super::Restored::replay
     pub fn decode_first(journal: &[u8]) -> Result<(Self, usize), DecodeError> {
@@ -154,7 +156,7 @@ impl Record {
             },
             HARD_STATE => Self::HardState(read_hard_state(reader)?),
             COMPACTION => Self::Compaction(read_boundary(reader)?),
-            _ => return Err(Reader::bad_value(offset, "a kind of record")),
+            _ => return Err(Reader::bad_value(offset, "a record type")),
         })
     }
 
@@ -169,10 +171,7 @@ impl Record {
             }
             HARD_STATE => read_hard_state(reader).map(|_| ()),
             COMPACTION => read_boundary(reader).map(|_| ()),
-            _ => Err(Reader::bad_value(
-                reader.offset(),
-                "behind the tag of a record",
-            )),
+            _ => Err(Reader::bad_value(reader.offset(), "a record body")),
         }
     }
 }
@@ -184,7 +183,7 @@ fn read_hard_state(reader: &mut Reader<'_>) -> Result<HardState, DecodeError> {
     let vote = match reader.byte()? {
         0 => None,
         1 => Some(NodeId(reader.varint()?)),
-        _ => return Err(Reader::bad_value(offset, "a vote or none")),
+        _ => return Err(Reader::bad_value(offset, "a vote flag")),
     };
     Ok(HardState {
         term,

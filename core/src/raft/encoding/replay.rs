@@ -32,8 +32,8 @@ pub struct JournalError {
 pub enum JournalProblem {
     /// A newer version of this crate has written it.
     #[error(
-        "has format version {found}, and this program reads up to version {newest}: start the \
-         version that wrote it"
+        "has format version {found}, but this release reads up to version {newest}: use the \
+         release that wrote it"
     )]
     NewerVersion {
         /// The version of the record.
@@ -43,12 +43,12 @@ pub enum JournalProblem {
     },
     /// It cannot be read, and it is not the torn end of the last write.
     #[error(
-        "is damaged ({0}): bring back a copy of the file, or remove this node from its group and \
-         add it again without a disk"
+        "is damaged ({0}): repair the file, or remove this node from its group and add it again \
+         with empty storage"
     )]
     Damaged(DecodeError),
     /// It does not fit what comes before it.
-    #[error("has lost what comes before it: {0}")]
+    #[error("is out of sequence: {0}")]
     OutOfPlace(OutOfPlace),
 }
 
@@ -71,8 +71,9 @@ const LONGEST_HARD_STATE: usize = 30;
 const SHORT_TRUNCATION: usize = 3;
 
 impl Restored {
-    /// The disk that a journal of [`Record`]s describes, and how many bytes of the journal that are: what comes
-    /// behind them is the end of a write that a crash has cut off. The host drops it before it writes on.
+    /// Reads a journal of [`Record`]s and returns the stored state and the number of valid bytes.
+    ///
+    /// Any further bytes belong to a write that a crash interrupted. Truncate them before you append.
     ///
     /// ```
     /// # use quorate::raft::{HardState, JournalError, Record, Restored};
@@ -81,8 +82,8 @@ impl Restored {
     /// # let hard_state = HardState { term: 7, ..HardState::default() };
     /// # Record::HardState(hard_state).encode_into(&mut journal);
     /// # journal.extend_from_slice(b"QR...");
-    /// let (restored, whole) = Restored::replay(&journal)?;
-    /// journal.truncate(whole);
+    /// let (restored, valid_bytes) = Restored::replay(&journal)?;
+    /// journal.truncate(valid_bytes);
     /// # assert_eq!(restored.hard_state, hard_state);
     /// # Ok(())
     /// # }
@@ -90,9 +91,8 @@ impl Restored {
     ///
     /// # Errors
     ///
-    /// If a record cannot be taken and is not the torn end of the last write: a newer version has written it, it
-    /// is damaged, or something before it is lost. The journal must stay as it is then. A node that started with
-    /// what comes before could vote twice or lack what it has acknowledged.
+    /// If a record comes from a newer release, is damaged, or is out of sequence. Leave the journal
+    /// unchanged and do not start the node: it could vote twice or lack entries that it acknowledged.
     pub fn replay(journal: &[u8]) -> Result<(Self, usize), JournalError> {
         let (mut restored, mut byte) = (Self::default(), 0);
         while byte < journal.len() {

@@ -14,19 +14,19 @@ use super::{Membership, Standing, has, insert, remove};
 use crate::NodeId;
 use crate::raft::limits::MAX_VOTERS;
 
-/// What happens to one node.
+/// A change to one member of the group.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum MemberChange {
-    /// It votes from now on; a learner is promoted.
+    /// Adds a voter, or promotes a learner.
     AddVoter(NodeId),
-    /// It gets the log and does not vote; a voter is demoted.
+    /// Adds a learner, or demotes a voter.
     AddLearner(NodeId),
-    /// It votes and stores the log, and does nothing else. Once removed, its host must empty its
-    /// disk before it is added as anything but a witness: there is no state behind its log.
+    /// Adds a witness. If you remove it later, erase its disk before you add it in another role,
+    /// because it has a log but no state machine.
     AddWitness(NodeId),
-    /// It leaves the group.
+    /// Removes the node from the group.
     Remove(NodeId),
 }
 
@@ -42,7 +42,7 @@ impl MemberChange {
     }
 }
 
-/// How a change is gone about.
+/// Whether a change uses a joint configuration, and how that ends.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -57,14 +57,13 @@ pub enum Transition {
     Explicit,
 }
 
-/// A change of membership, as it is proposed and as it stands in the log.
+/// A membership change that you can propose.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct MembershipChange {
-    /// How it is gone about.
+    /// Whether the change uses a joint configuration.
     pub transition: Transition,
-    /// What happens, in this order. Nothing at all, with [`Transition::Auto`], leaves a joint
-    /// configuration.
+    /// The changes, in order. An empty list with [`Transition::Auto`] leaves a joint configuration.
     pub changes: Vec<MemberChange>,
 }
 
@@ -212,22 +211,22 @@ pub enum MembershipError {
         node: NodeId,
     },
     /// No voter that can lead would be left.
-    #[error("no voter would be left that can lead")]
+    #[error("the group needs a voter that can lead")]
     NoFullVoter,
     /// More than [`MAX_VOTERS`] would vote.
-    #[error("{voters} voters, where at most {MAX_VOTERS} are possible")]
+    #[error("a group can have at most {MAX_VOTERS} voters, not {voters}")]
     TooManyVoters {
         /// How many.
         voters: usize,
     },
     /// The group is in a joint configuration, which has to be left first.
-    #[error("the group is in a joint configuration, which has to be left first")]
+    #[error("the group is in a joint configuration; leave it first")]
     AlreadyJoint,
     /// There is no joint configuration to leave.
-    #[error("the group is in no joint configuration to leave")]
+    #[error("the group is not in a joint configuration")]
     NotJoint,
     /// A witness can only be added as one, and removed.
-    #[error("node {node} cannot become or cease to be a witness: remove it, then add it anew")]
+    #[error("node {node} cannot change to or from a witness: remove it, then add it again")]
     WitnessIsFixed {
         /// The node.
         node: NodeId,

@@ -38,7 +38,7 @@ impl MembershipChange {
             0 => Transition::Auto,
             1 => Transition::Implicit,
             2 => Transition::Explicit,
-            _ => return Err(Reader::bad_value(offset, "a transition")),
+            _ => return Err(Reader::bad_value(offset, "a transition type")),
         };
         let count = reader.count(2)?;
         let mut changes = Vec::with_capacity(count);
@@ -51,7 +51,7 @@ impl MembershipChange {
                 1 => MemberChange::AddLearner(node),
                 2 => MemberChange::AddWitness(node),
                 3 => MemberChange::Remove(node),
-                _ => return Err(Reader::bad_value(offset, "a change of a member")),
+                _ => return Err(Reader::bad_value(offset, "a member change")),
             });
         }
         reader.finish()?;
@@ -117,7 +117,7 @@ impl Membership {
 
     /// The same, if a group can be like that. `start` is where it was read.
     fn possible(self, start: usize) -> Result<Self, DecodeError> {
-        let impossible = || Reader::bad_value(start, "a possible membership");
+        let impossible = || Reader::bad_value(start, "a valid membership");
         if self == Self::default() {
             return Ok(self);
         }
@@ -147,7 +147,7 @@ fn read_list(reader: &mut Reader<'_>) -> Result<Vec<NodeId>, DecodeError> {
         let offset = reader.offset();
         let node = NodeId(reader.varint()?);
         if list.last().is_some_and(|last| *last >= node) {
-            return Err(Reader::bad_value(offset, "nodes in order, none twice"));
+            return Err(Reader::bad_value(offset, "a sorted set of nodes"));
         }
         list.push(node);
     }

@@ -22,7 +22,22 @@ use super::limits::MAX_VOTERS;
 use super::quorum::{Half, Tally, tally_halves};
 use crate::NodeId;
 
-/// The members of a group at one point of its log. All lists are in order and without repeats.
+/// The voters, witnesses and learners of a group at one point in its log.
+///
+/// All lists are sorted and have no duplicates. A change of several nodes passes through a *joint
+/// configuration*, in which every decision needs a majority of both the old and the new voters.
+/// To change a running group, use [`Input::ProposeMembership`](super::Input::ProposeMembership).
+///
+/// ```
+/// use quorate::NodeId;
+/// use quorate::raft::{MemberChange, Membership, MembershipChange, Standing};
+///
+/// let group = Membership::of_voters([1, 2, 3].map(NodeId))?;
+/// let next = group.changed(&MembershipChange::one(MemberChange::AddLearner(NodeId(4))))?;
+/// assert_eq!(next.standing(NodeId(4)), Standing::Learner);
+/// assert_eq!(next.voters(), group.voters());
+/// # Ok::<(), quorate::raft::MembershipError>(())
+/// ```
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Membership {
@@ -40,18 +55,18 @@ pub struct Membership {
     auto_leave: bool,
 }
 
-/// What a node is to its group.
+/// The kind of member that a node is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum Standing {
-    /// It votes, in one half or both, and may lead.
+    /// Votes and can become the leader.
     Voter,
-    /// It votes and stores the log, but runs no state machine and never campaigns.
+    /// Votes and stores the log, but has no state machine and never campaigns.
     Witness,
-    /// It gets the log and does not vote.
+    /// Receives the log but does not vote.
     Learner,
-    /// It does not belong to the group, not any more or not yet.
+    /// Is not a member.
     Outsider,
 }
 
@@ -119,12 +134,12 @@ impl Membership {
         self.auto_leave
     }
 
-    /// Whether two sets of voters have to agree.
+    /// Whether this is a joint configuration.
     pub fn is_joint(&self) -> bool {
         !self.outgoing.is_empty()
     }
 
-    /// What `node` is to the group.
+    /// The kind of member that `node` is.
     pub fn standing(&self, node: NodeId) -> Standing {
         if has(&self.incoming, node) || has(&self.outgoing, node) {
             if has(&self.witnesses, node) {

@@ -73,7 +73,7 @@ impl<'a> Command<'a> {
             2 => Self::Close {
                 session: reader.varint()?,
             },
-            _ => return Err(Reader::bad_value(0, "a command of a session")),
+            _ => return Err(Reader::bad_value(0, "a session command")),
         };
         reader.finish()?;
         Ok(command)
@@ -84,7 +84,7 @@ impl<'a> Command<'a> {
 fn read_sequence(reader: &mut Reader<'_>) -> Result<u64, DecodeError> {
     let offset = reader.offset();
     match reader.varint()? {
-        0 => Err(Reader::bad_value(offset, "a number counted from one")),
+        0 => Err(Reader::bad_value(offset, "a positive number")),
         sequence => Ok(sequence),
     }
 }

@@ -52,10 +52,7 @@ impl Sessions {
         let offset = reader.offset();
         let count = reader.count(SESSION_BYTES)?;
         if count as u64 > limits.max_sessions {
-            return Err(Reader::bad_value(
-                offset,
-                "as many sessions as there may be",
-            ));
+            return Err(Reader::bad_value(offset, "a valid session count"));
         }
         for _ in 0..count {
             let offset = reader.offset();
@@ -68,10 +65,7 @@ impl Sessions {
                 (1..=session.last_used).contains(&name) && session.last_used <= last_index;
             let is_alone = insert_new(&mut sessions.by_use, session.last_used, name);
             if !(ascends && is_past && is_alone) {
-                return Err(Reader::bad_value(
-                    offset,
-                    "sessions in order, each used at an index",
-                ));
+                return Err(Reader::bad_value(offset, "a session in valid order"));
             }
             sessions.by_name.insert(name, session);
         }
@@ -99,14 +93,14 @@ fn read_limits(reader: &mut Reader<'_>) -> Result<Limits, DecodeError> {
     ]
     .contains(&0)
     {
-        return Err(Reader::bad_value(offset, "limits of at least one"));
+        return Err(Reader::bad_value(offset, "a positive limit"));
     }
     Ok(limits)
 }
 
 fn read_session(reader: &mut Reader<'_>, limits: Limits) -> Result<(u64, Session), DecodeError> {
     let start = reader.offset();
-    let impossible = || Reader::bad_value(start, "a possible session");
+    let impossible = || Reader::bad_value(start, "a valid session");
     let name = reader.varint()?;
     let last_used = name.checked_add(reader.varint()?).ok_or_else(impossible)?;
     let acknowledged = reader.varint()?;

@@ -1,24 +1,22 @@
-//! Commands that take effect once, however often a client sends them.
+//! Client sessions, which make a retried command take effect only once.
 //!
-//! A client that gets no answer does not know whether its command was lost or only the answer; it
-//! sends it again, and "withdraw ten" happens twice. No leader can filter that, since it may be a
-//! new one that never saw the first. So it is part of the state machine (dissertation, section 6.3):
-//! a client opens a *session* by a command, numbers the commands it sends in it, and the state
-//! machine keeps the replies. A command with a number that it had before is answered from there.
+//! A client that gets no reply cannot tell whether its command was lost, so it retries, and the
+//! command may enter the log twice. The state machine must detect this (dissertation, section 6.3).
+//! The client opens a *session* and numbers its commands. [`Sessions`] stores the replies, and
+//! answers a duplicate with the stored reply.
 //!
-//! Everything here is a function of the log: the same commands at the same indices leave equal
-//! sessions on every node, equal to the byte. In particular a session never expires by a clock. When
-//! there are too many, the one goes that was longest not used *by log index*.
+//! Sessions depend only on the log, so they are identical on every node. They never expire by the
+//! clock. When there are too many, the least recently used one, by log index, is dropped.
 //!
 //! ```
 //! use quorate::raft::sessions::{Call, Command, Limits, Outcome, Sessions};
 //!
 //! let mut sessions = Sessions::new(Limits::default());
 //! let mut account = 100;
-//! // Entry 7 of the log opens a session, which is named after it.
+//! // Entry 7 of the log opens a session. The index becomes the session's ID.
 //! let opened = sessions.apply(7, Command::Open, |_| unreachable!("nothing to execute"));
 //! assert_eq!(opened, Ok(Outcome::Opened { session: 7, expired: None }));
-//! // Entry 8 withdraws ten, and so does entry 9, which is the same command sent again.
+//! // Entry 8 withdraws 10. Entry 9 is a retry of the same command.
 //! let call = Call { session: 7, sequence: 1, acknowledged: 0, payload: b"10" };
 //! for index in [8, 9] {
 //!     let outcome = sessions.apply(index, Command::Call(call), |_| {
@@ -38,16 +36,18 @@ use alloc::sync::Arc;
 
 pub use command::{Call, Command};
 
-/// How much is kept. Part of the state: nodes that expire sessions differently diverge, so it
-/// travels in snapshots, and may only be changed for a whole group at once.
+/// Limits on sessions and stored replies.
+///
+/// They are part of the replicated state and are saved in snapshots. Use the same limits on every
+/// node, or the nodes will expire different sessions and diverge.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Limits {
-    /// The most sessions, at least one.
+    /// The maximum number of open sessions, at least 1.
     pub max_sessions: u64,
-    /// The most replies that a session keeps until they are acknowledged, at least one: as many
-    /// commands a client may have in flight.
+    /// The maximum number of unacknowledged replies per session, at least 1. This is also how many
+    /// commands a client can have in flight.
     pub max_replies: u64,
-    /// The most bytes of replies that a session keeps, at least one; one reply may go beyond it.
+    /// The maximum bytes of stored replies per session, at least 1. One reply may exceed it.
     pub max_reply_bytes: u64,
 }
 
@@ -62,7 +62,10 @@ impl Default for Limits {
     }
 }
 
-/// The sessions of all clients of a state machine: a part of its state.
+/// The client sessions of a state machine.
+///
+/// Pass every committed command through [`Sessions::apply`], and include [`Sessions::encode`] in
+/// your snapshots. The [module documentation](self) has an example.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Sessions {
     limits: Limits,
@@ -89,28 +92,27 @@ struct Session {
     reply_bytes: u64,
 }
 
-/// What a command led to.
+/// The result of applying a session command.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Outcome {
-    /// A session is open.
+    /// A session was opened.
     Opened {
-        /// Its name.
+        /// The ID of the new session.
         session: u64,
-        /// The session that had to go for it.
+        /// The session that was dropped to make room, if any.
         expired: Option<u64>,
     },
-    /// The command was executed, now and for the first time.
+    /// The command was executed for the first time.
     Executed {
         /// What it returned.
         reply: Arc<[u8]>,
     },
-    /// The command was executed before.
+    /// The command is a duplicate and was not executed again.
     Repeated {
         /// What it returned then.
         reply: Arc<[u8]>,
     },
-    /// The command was executed before, and the client has said that it has the reply. Only a
-    /// message that was long under way asks once more, and no client waits for the answer.
+    /// The command is a delayed duplicate. The client has already acknowledged its reply.
     Acknowledged,
     /// The session is closed.
     Closed,
@@ -126,24 +128,24 @@ impl Outcome {
     }
 }
 
-/// Why a command has no effect. All nodes refuse the same commands.
+/// The reason why a command was rejected. Every node rejects the same commands.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum SessionError {
-    /// There is no such session, any more or at all. The client cannot know whether commands it
-    /// has no reply to were executed; it has to open a session and look.
-    #[error("session {session} is not open")]
+    /// The session is unknown or has expired. Commands without a reply may or may not have run, so
+    /// the client must open a new session and check the state.
+    #[error("session {session} is expired or unknown")]
     Expired {
         /// The name it gave.
         session: u64,
     },
     /// A command before this one is missing. The client sends that first, then this one again.
-    #[error("command {expected} of the session comes first")]
+    #[error("command out of order: send command {expected} first")]
     OutOfOrder {
         /// The number of the next command.
         expected: u64,
     },
     /// The client says that it has replies which were never given.
-    #[error("reply {acknowledged} is acknowledged, and only {last_sequence} were given")]
+    #[error("cannot acknowledge reply {acknowledged}: the latest is {last_sequence}")]
     NeverReplied {
         /// The last number it says it has the reply to.
         acknowledged: u64,
@@ -152,10 +154,7 @@ pub enum SessionError {
     },
     /// The session keeps as many replies as it may. The client sends the command again with an
     /// acknowledgement of those it has.
-    #[error(
-        "the session keeps {replies} replies of {reply_bytes} bytes, which have to be \
-         acknowledged first"
-    )]
+    #[error("the session holds {replies} replies ({reply_bytes} bytes); acknowledge them first")]
     TooManyReplies {
         /// How many are kept.
         replies: u64,
@@ -163,7 +162,7 @@ pub enum SessionError {
         reply_bytes: u64,
     },
     /// The host applies an entry a second time, or out of order.
-    #[error("entry {index} is applied after entry {last_index}")]
+    #[error("cannot apply entry {index} after entry {last_index}")]
     IndexOutOfOrder {
         /// The index of the entry.
         index: u64,
@@ -173,7 +172,7 @@ pub enum SessionError {
 }
 
 impl Sessions {
-    /// No sessions yet. A limit of zero counts as one.
+    /// Creates an empty session table. A limit of 0 is treated as 1.
     pub fn new(limits: Limits) -> Self {
         Self {
             limits: Limits {
@@ -198,16 +197,15 @@ impl Sessions {
         }
     }
 
-    /// The door: applies the command in the entry at `index`. O(log of the sessions), and the
-    /// replies that are acknowledged.
+    /// Applies the command in the log entry at `index`.
     ///
-    /// `execute` is called with the payload of a call if that is to be executed, and with nothing
-    /// else. It has to be deterministic, as everything in a state machine.
+    /// Calls `execute` with the payload of a [`Call`] unless it is a duplicate. `execute` must be
+    /// deterministic. The cost is O(log sessions), plus dropping the acknowledged replies.
     ///
     /// # Errors
     ///
-    /// If the command has no effect. All that may have changed then is that the session counts as
-    /// used and has fewer replies, if the client acknowledged some.
+    /// If the command is rejected. The session may still be marked as used, and its acknowledged
+    /// replies dropped.
     pub fn apply(
         &mut self,
         index: u64,

@@ -25,7 +25,7 @@ fn times_pass_and_waits_have_a_cap() {
             ..SETTINGS
         })
         .to_string(),
-        "backoff_micros 101000000 is longer than backoff_cap_micros 100000000"
+        "backoff_micros (101000000) must not exceed backoff_cap_micros (100000000)"
     );
     assert_eq!(
         refused(ControllerSettings {

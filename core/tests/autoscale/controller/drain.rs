@@ -70,7 +70,7 @@ fn a_drain_that_takes_too_long_is_called_off() {
         bench.tick(100),
         [
             "cancel 1.1 n9 n3 n7 n6 n5",
-            "in failed 1.1: nodes did not drain in time: n6 n5"
+            "in failed 1.1: these nodes did not drain in time: n6 n5"
         ]
     );
     assert_eq!(
@@ -106,7 +106,7 @@ fn a_scale_out_does_not_wait_for_a_drain() {
         bench.step(30, draining(HIGH)),
         [
             "cancel 1.1 n4",
-            "in failed 1.1: more nodes were wanted while some drained"
+            "in failed 1.1: the drain was cancelled because more nodes are needed"
         ]
     );
     assert_eq!(bench.see(45, 4, HIGH)[0], "scale 1.2 4->6");

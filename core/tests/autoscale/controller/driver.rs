@@ -110,7 +110,7 @@ fn an_executor_refuses_what_is_older_than_it_has_seen() {
     assert!(scale(2, 1, 6).is_ok());
     assert_eq!(
         scale(1, 9, 8).unwrap_err().to_string(),
-        "order 9 of term 1 comes after order 1 of term 2"
+        "order 9 of term 1 is outdated: order 1 of term 2 was already received"
     );
     assert!(scale(2, 1, 6).is_ok(), "twice is once");
     assert_eq!(fleet.current(), 6);

@@ -48,8 +48,8 @@ fn it_comes_back_from_json_unless_it_cannot_be_one() {
         wrong[field] = Value::from(value);
         from_value::<History>(wrong).unwrap_err().to_string()
     };
-    let overfull = "a history keeps 3 decisions, more than it can have";
+    let overfull = "the history holds 3 decisions, more than its capacity or total allows";
     assert_eq!(refused("capacity", 2), overfull);
     assert_eq!(refused("recorded", 2), overfull);
-    assert!(refused("capacity", 70_000).contains("is not between 1 and 65536"));
+    assert!(refused("capacity", 70_000).contains("must be from 1 to 65536"));
 }

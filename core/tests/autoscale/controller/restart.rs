@@ -69,8 +69,8 @@ fn nothing_is_a_state_and_a_broken_one_is_none() {
     let state = serde_json::from_value(spent).unwrap();
     assert!(Controller::restore(policy(1, 10), SETTINGS, state).is_err());
     for (field, wrong) in [
-        ("orders", "the open order has not been given yet"),
-        ("fence", "the open order is of a term that has not begun"),
+        ("orders", "the open order was never issued"),
+        ("fence", "the open order belongs to a future term"),
     ] {
         let mut broken = saved.clone();
         broken[field] = 0.into();
@@ -78,7 +78,7 @@ fn nothing_is_a_state_and_a_broken_one_is_none() {
         let refused = Controller::restore(policy(1, 10), SETTINGS, state).unwrap_err();
         assert_eq!(
             refused.to_string(),
-            format!("the saved state cannot be: {wrong}")
+            format!("the saved controller state is invalid: {wrong}")
         );
     }
 }

@@ -47,7 +47,7 @@ fn an_order_of_an_older_term_is_over_and_charged_since_nobody_knows() {
     bench.see(0, 4, HIGH);
     assert_eq!(
         bench.step(5, Input::Lead { term: 2 }),
-        ["out failed 1.1: term 2 began before it was reported"]
+        ["out failed 1.1: term 2 began before the result was reported"]
     );
     assert_eq!(bench.0.state().last_action().unwrap().to, 6);
     let before = bench.0.save().clone();
@@ -65,7 +65,7 @@ fn a_drain_of_an_older_term_is_called_off_and_not_charged() {
         bench.step(5, Input::Lead { term: 2 }),
         [
             "cancel 1.1 n4",
-            "in failed 1.1: term 2 began before it was reported"
+            "in failed 1.1: term 2 began before the result was reported"
         ]
     );
     assert_eq!(bench.0.state().last_action(), None);

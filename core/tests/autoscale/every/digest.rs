@@ -11,17 +11,17 @@ const EVALUATIONS: u64 = 400;
 
 /// What every platform must come to, in the order of the policies.
 const DIGESTS: [(&str, u64); 11] = [
-    ("quorate", 0xb70a_9158_6820_a58b),
-    ("threshold", 0x6c9f_aa20_fa0f_e2ab),
-    ("hpa", 0xbd62_b389_b8e9_a0b3),
-    ("kpa", 0x60b4_732b_6b72_edbe),
-    ("nomad", 0xb500_d49e_be5c_a4b7),
-    ("wpa", 0x20c9_2e08_d677_8b76),
-    ("step_scaling", 0xe23f_d935_e49b_2e3b),
-    ("hpa with behavior", 0x3dd0_131b_40dc_c908),
-    ("kpa every minute", 0x2378_06e0_0600_77e6),
-    ("nomad without a cooldown", 0x1d15_c3e5_3687_ac64),
-    ("quorate with a season", 0xb955_e747_5c21_9be2),
+    ("quorate", 0xdb80_5b80_800a_76df),
+    ("threshold", 0xeb91_81ff_0d19_c9b3),
+    ("hpa", 0xe823_769b_cf2c_7016),
+    ("kpa", 0x363d_7b4f_ac9e_cbba),
+    ("nomad", 0x017f_c2f7_43b8_a2ae),
+    ("wpa", 0x75d5_421d_1c81_9d80),
+    ("step_scaling", 0x54ef_65cd_fe16_b275),
+    ("hpa with behavior", 0x73fe_3443_0db1_ea51),
+    ("kpa every minute", 0x54ee_8d7f_6331_2ee8),
+    ("nomad without a cooldown", 0xf94f_e5b3_cf96_af03),
+    ("quorate with a season", 0x109e_ec0d_57d4_8b48),
 ];
 
 #[test]

@@ -230,7 +230,13 @@ proptest! {
     ) {
         let decision = story(policy, seed, evaluations).decide();
         let line = decision.to_string();
-        prop_assert!(!line.contains(": ;") && !line.contains('\n'), "{}: {}", name, line);
+        let is_sentence = line.starts_with(char::is_uppercase) && line.ends_with('.');
+        prop_assert!(is_sentence && !line.contains('\n'), "{}: {}", name, line);
+        let outcome = match decision.target {
+            target if target == decision.current => format!("keeping {target} node"),
+            target => format!("({} to {target})", decision.current),
+        };
+        prop_assert!(line.contains(&outcome), "{}: {}", name, line);
         let steps = decision.steps();
         let binding = steps.iter().filter(|step| step.binding).count();
         prop_assert_eq!(binding, 1, "{}: {:#?}", name, steps);

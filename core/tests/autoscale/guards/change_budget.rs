@@ -62,7 +62,8 @@ fn what_was_removed_counts_until_it_is_as_old_as_the_window() {
     );
     assert_eq!(
         verdict.to_string(),
-        "5 of 5 nodes changed within 600 s: 10 -> 15 nodes, until 600.000"
+        "5 of 5 allowed node changes used in the last 600 s: 15 nodes instead of 10, \
+         until time 600.000 s"
     );
     assert_eq!(
         bench.target(15, 10, secs(600)),

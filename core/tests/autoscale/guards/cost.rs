@@ -49,7 +49,8 @@ fn the_fleet_may_be_as_large_as_the_rest_of_the_hour_can_pay() {
     );
     assert_eq!(
         verdict.to_string(),
-        "4.00 of 20.00 spent this hour, 16 nodes are affordable: 50 -> 16 nodes, until 3600.000"
+        "4.00 of 20.00 spent this hour; the budget covers 16 nodes: 16 nodes instead of 50, \
+         until time 3600.000 s"
     );
 }
 

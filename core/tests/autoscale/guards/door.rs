@@ -192,11 +192,11 @@ mod json {
             (r#"{"change_budget": []}"#, "change_budget has 0 windows"),
             (
                 r#"{"ready_share": {"permille": 0}}"#,
-                "ready_share.permille 0",
+                "ready_share.permille must be from 1 to 1000, not 0",
             ),
             (
                 r#"{"cost": {"price_per_node_hour": 1000, "per_hour": 999}}"#,
-                "min_nodes 1 all by itself costs more than cost.per_hour 999",
+                "min_nodes (1) alone costs more than cost.per_hour (999)",
             ),
         ] {
             let error = serde_json::from_str::<Guards>(json)

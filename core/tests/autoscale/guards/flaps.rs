@@ -38,7 +38,8 @@ fn after_the_budget_only_more_nodes() {
     );
     assert_eq!(
         verdict.to_string(),
-        "2 of 2 reversals used, swinging about every 600 s: 4 -> 9 nodes, until 3900.000"
+        "2 of 2 allowed reversals used, oscillating about every 600 s: 9 nodes instead of 4, \
+         until time 3900.000 s"
     );
     assert_eq!(bench.act(9, 12, secs(1_000)), 12, "more is always allowed");
     assert_eq!(bench.target(12, 4, secs(3_899)), 12);

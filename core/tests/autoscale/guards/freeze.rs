@@ -47,7 +47,7 @@ fn the_first_moment_belongs_to_it_and_the_last_does_not() {
     assert_eq!(verdict.frees_at, Some(secs(200)));
     assert_eq!(
         verdict.to_string(),
-        "freeze window 0 forbids any change: 2 -> 5 nodes, until 200.000"
+        "freeze window 0 forbids any change: 5 nodes instead of 2, until time 200.000 s"
     );
     assert_eq!(bench.target(5, 2, secs(200)), 2);
 }

@@ -108,6 +108,9 @@ fn who_has_its_way_is_bound_by_no_guard() {
     });
     let record = bench.judge(5, 6, secs(0));
     assert_eq!(record.binding(), None);
-    assert_eq!(record.steps()[0].detail, "1 to 100 nodes: inside");
-    assert_eq!(record.steps()[1].detail, "0 of 2 nodes changed within 60 s");
+    assert_eq!(record.steps()[0].detail, "1 to 100 nodes: within bounds");
+    assert_eq!(
+        record.steps()[1].detail,
+        "0 of 2 allowed node changes used in the last 60 s"
+    );
 }

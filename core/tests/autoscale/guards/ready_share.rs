@@ -82,7 +82,7 @@ fn at_most_eight_are_named() {
     let words = held.binding().unwrap().to_string();
     assert_eq!(
         words,
-        "10 of 35 nodes are ready, at least 900 per mille must be: 0 may go; not ready: n1001, \
-         n1002, n1003, n1004, n1005, n2001, n2002, n2003: 1 -> 35 nodes"
+        "10 of 35 nodes are ready and at least 90% must be, so 0 can be removed; not ready: n1001, \
+         n1002, n1003, n1004, n1005, n2001, n2002, n2003: 35 nodes instead of 1"
     );
 }

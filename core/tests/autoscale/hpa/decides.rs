@@ -45,12 +45,13 @@ fn a_decision_says_what_bound_it() {
     );
     assert_eq!(
         step(&mut asked, (4, 950), 500).to_string(),
-        "4 -> 5 nodes: cpu 95 % of 80 %; bound by the target of a metric"
+        "CPU is at 95%, above the target of 80%: adding 1 node (4 to 5)."
     );
     let decision = step(&mut asked, (5, 1_900), 510);
     assert_eq!(decision.target, 6);
     let line = decision.to_string();
-    let expected = "5 -> 6 nodes: cpu 190 % of 80 %; bound by the scale-up limit";
+    let expected = "CPU is at 190%, above the target of 80%: adding 1 node (5 to 6), \
+                    because the scale-up rate is limited";
     assert!(line.starts_with(expected), "{line}");
     let binding = decision.steps().into_iter().find(|step| step.binding);
     assert_eq!(binding.unwrap().name, StepName::RateLimited);

@@ -108,7 +108,7 @@ fn without_any_load_to_be_seen_nothing_changes() {
     assert_decided(&decision, 1, KpaRule::MissingData);
     assert_eq!(
         decision.to_string(),
-        "1 node: no load was seen in the stable window; bound by missing data"
+        "No load was reported during the stable window: keeping 1 node."
     );
 }
 

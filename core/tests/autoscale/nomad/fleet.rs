@@ -37,7 +37,8 @@ fn a_fleet_follows_its_target_between_cooldowns() {
     assert_decided(&up, 6, NomadRule::TargetValue);
     assert_eq!(
         up.to_string(),
-        "4 -> 6 nodes: check 1: 0.91, scaling up because factor is 1.300000; bound by the target value"
+        "Check 1 measures 0.91 and asks for a size of 6 (scaling up because factor is 1.300000): \
+         adding 2 nodes (4 to 6)."
     );
     // Nothing was carried out, so nothing cools down.
     assert_decided(&asked.decide(&busy(4, 980), 110), 6, NomadRule::TargetValue);

@@ -120,17 +120,20 @@ fn nothing_is_removed_while_there_are_more_nodes_than_were_ordered() {
     assert!(
         decision
             .to_string()
-            .ends_with("bound by nodes that were not ordered"),
+            .contains("because more nodes are running than were requested"),
         "{decision}"
     );
     let steps = decision.steps();
     assert_eq!(
         steps[1].detail,
-        "4 ready, 1 starting, 0 draining; 4 were ordered"
+        "4 ready, 1 starting, 0 draining; 4 requested"
     );
     let binding: Vec<_> = steps.iter().filter(|step| step.binding).collect();
     assert_eq!(binding.len(), 1, "{steps:?}");
-    assert_eq!(binding[0].detail, "4 ordered, 5 there, 3 wanted");
+    assert_eq!(
+        binding[0].detail,
+        "4 nodes requested, 5 present; the strategy proposes 3"
+    );
     let text = serde_json::to_string(&decision).unwrap();
     assert_eq!(
         serde_json::from_str::<quorate::autoscale::Decision>(&text).unwrap(),

@@ -196,25 +196,23 @@ fn what_yesterday_says_can_be_read() {
     };
     let mut asked = Asked::with(seasonal());
     let first = play(&mut asked, DAY, steep_day);
-    assert_eq!(
-        words(&first).unwrap().0,
-        "nothing is known of yesterday at this time"
-    );
+    assert_eq!(words(&first).unwrap().0, "no data for this time yesterday");
     let young = play(&mut asked, DAY + 60, steep_day);
     assert_eq!(
         words(&young).unwrap().0,
-        "yesterday at this time up to 4.00, today 100.0 % of that; not scored for 4 h yet: not \
-         followed"
+        "this time yesterday peaked at 4.00, and today runs at 100% of yesterday; \
+         less than 4 h of accuracy data, so it is not used"
     );
     play(&mut asked, DAY + 8 * 60 - 2, steep_day);
     let before = asked.tick(4_000, 0, 10);
     let (detail, value, binding) = words(&before).unwrap();
     assert_eq!(
         detail,
-        "yesterday at this time up to 16.00, today 100.0 % of that; wrong by 0.0 % in the last 4 h"
+        "this time yesterday peaked at 16.00, and today runs at 100% of yesterday; \
+         0% error over the last 4 h"
     );
     assert_eq!((value.as_str(), binding), ("16.00", true));
-    assert_eq!(before.rule.to_string(), "the same time yesterday");
+    assert_eq!(before.rule.to_string(), "yesterday's load at this time");
     assert_eq!(words(&Asked::new().tick(4_000, 0, 30)), None);
 }
 

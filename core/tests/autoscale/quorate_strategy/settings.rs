@@ -36,7 +36,7 @@ fn what_makes_no_sense_is_named() {
     });
     assert_eq!(
         error.to_string(),
-        "hold_micros (3601000000) must not be beyond hold_limit_micros (3600000000)"
+        "hold_micros (3601000000) must not exceed hold_limit_micros (3600000000)"
     );
     let error = refused(QuorateSettings {
         drain_time: Micros::MAX,

@@ -29,18 +29,21 @@ fn every_number_of_the_chain_can_be_read() {
     assert_eq!(
         details(&record),
         [
-            "Demand: 6.00 served, -0.41 by the queue = 5.58",
-            "Forecast: 6.17 had been forecast, 5.58 came; usually wrong by 0.01; smoothed 6.27, \
-             +0.01 per minute, for 120 s ahead = 6.30",
-            "Headroom: base 0.73, for the usual error 0.01 would do = +0.73",
-            "Mode: the service level was broken: +0.31 for 540 s; +0.10 to drain the queue = +0.41",
-            "Winner: 7.44 of work at 80.0 % = 10",
-            "* Stabilized: a scale-in covers 180 s: no larger need; with room to spare 11 = 11",
+            "Demand: 6.00 nodes of work served, queue growth -0.41 = 5.58",
+            "Forecast: forecast 6.17, actual 5.58; typical error 0.01; level 6.27, \
+             trend +0.01 per minute, looking 120 s ahead = 6.30",
+            "Headroom: the base headroom of 0.73 covers the 0.01 needed for forecast error = +0.73",
+            "Mode: the service level was missed: +0.31 for another 540 s; \
+             +0.10 to drain the queue = +0.41",
+            "Winner: 7.44 nodes of work at 80% utilization = 10",
+            "* Stabilized: scale-in looks back 180 s: no recent need was larger; \
+             11 needed with the scale-in margin = 11",
         ]
     );
     assert_eq!(
         record.evidence(),
-        "demand 5.58, 7.44 of work at 80.0 % = 10 nodes"
+        "demand is 5.58 nodes, or 7.44 with forecast and headroom, which needs 10 nodes \
+         at 80% utilization"
     );
 }
 
@@ -53,9 +56,13 @@ fn the_hold_says_what_it_waits_for() {
     let held = details(&record).pop().unwrap();
     assert_eq!(
         held,
-        "* Stabilized: a scale-in covers 180 s: 12 nodes were needed 120 s ago; with room to \
-         spare 6 = 12"
+        "* Stabilized: scale-in looks back 180 s: 12 nodes were needed 120 s ago; \
+         6 needed with the scale-in margin = 12"
     );
-    assert!(record.evidence().ends_with(", 12 needed 120 s ago"));
-    assert_eq!(record.rule.to_string(), "the hold");
+    assert!(
+        record
+            .evidence()
+            .ends_with("; 12 nodes were needed 120 s ago")
+    );
+    assert_eq!(record.rule.to_string(), "the scale-in delay");
 }

@@ -34,7 +34,8 @@ fn the_worked_example_as_a_policy() {
     assert_decided(&first(990, 28), 30, StepScalingRule::MaxSize);
     assert_eq!(
         first(720, 10).to_string(),
-        "10 -> 13 nodes: alarm 1: 0.72, 0.12 above its threshold, band 2; bound by the band of the breach"
+        "The metric of alarm 1 is at 0.72, 0.12 above its threshold (in band 2): \
+         adding 3 nodes (10 to 13)."
     );
 }
 

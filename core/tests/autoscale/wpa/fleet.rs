@@ -41,7 +41,8 @@ fn a_fleet_is_kept_between_its_watermarks() {
     assert_decided(&first(100), 8, WpaRule::ScaleDownLimit);
     assert_eq!(
         first(960).to_string(),
-        "10 -> 12 nodes: 0.96 above 0.88 → 12; bound by the high watermark"
+        "The metric is at 0.96, above the high watermark of 0.88, and needs 12 nodes: \
+         adding 2 nodes (10 to 12)."
     );
 }
 

@@ -197,6 +197,6 @@ fn too_few_ready_pods_are_not_believed() {
         min_percentage,
     };
     assert_eq!(check(2, 3, 3, 67), Err(too_few));
-    assert!(too_few.to_string().contains("66 %"));
+    assert!(too_few.to_string().contains("66%"));
     assert_eq!(check(9, 9, 4, 40), Ok(4), "not more than were ordered");
 }

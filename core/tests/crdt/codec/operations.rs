@@ -113,10 +113,10 @@ fn what_is_no_operation_is_refused_with_its_place() {
     let refused = |body: &[u8]| Operation::decode(&framed(body)).unwrap_err();
     let bad = |offset, expected| DecodeError::BadValue { offset, expected };
     assert_eq!(refused(&[11]), bad(4, "an operation"));
-    assert_eq!(refused(&[7, 0, b'X', 2]), bad(6, "a kind of field"));
-    assert_eq!(refused(&[9, 1, b'a']), bad(5, "the name of a tag"));
+    assert_eq!(refused(&[7, 0, b'X', 2]), bad(6, "a field kind"));
+    assert_eq!(refused(&[9, 1, b'a']), bad(5, "a tag name"));
     let value = [&[8, 3][..], b"a:b", &[1, 9, 0]].concat();
-    assert_eq!(refused(&value), bad(9, "the value of a tag"));
+    assert_eq!(refused(&value), bad(9, "a tag value"));
     let source = [&[8, 3][..], b"a:b", &[2, 1, 1, 1, 0xff]].concat();
     assert_eq!(refused(&source), bad(12, "text"));
     assert_eq!(refused(&[2, 0]), DecodeError::TrailingBytes { offset: 5 });
@@ -132,7 +132,7 @@ fn fields_have_a_depth() {
     assert_eq!(Operation::decode(&deepest.encode()), Ok(deepest));
     let refused = Operation::decode(&nested(32).encode());
     let offset = 4 + 31 * 4;
-    let expected = "a field that is so deep";
+    let expected = "a field within the depth limit";
     assert_eq!(refused, Err(DecodeError::BadValue { offset, expected }));
     let endless = framed(&[7, 0, b'M'].repeat(400_000));
     assert!(Operation::decode(&endless).is_err());

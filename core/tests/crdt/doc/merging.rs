@@ -187,7 +187,7 @@ fn a_clock_at_the_end_of_time_stops_nobody_else() {
         .expect("its own clock");
     let refused = sound.apply_full(&mad.full_state()).expect_err("far future");
     assert!(
-        refused.to_string().contains("written in this time"),
+        refused.to_string().contains("a plausible timestamp"),
         "{refused}"
     );
     assert_eq!(json(&sound), serde_json::json!({}));

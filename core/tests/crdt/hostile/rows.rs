@@ -78,8 +78,7 @@ fn a_forged_row_says_what_is_wrong_with_it() {
     let refused = GCounter::decode(&forger.encode()).unwrap_err();
     assert_eq!(
         refused.to_string(),
-        "n2·1 at `0x00000000000000010000000000000000` is not an event of the replica whose row that \
-         is"
+        "n2·1 at `0x00000000000000010000000000000000` is not an event of the entry's owner"
     );
 }
 

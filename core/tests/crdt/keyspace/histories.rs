@@ -233,11 +233,17 @@ fn queries() -> Vec<Query> {
     ]
 }
 
+/// The FNV-1a hash of the states in which the histories of seeds 0 to 23 converge.
+const DIGEST: u64 = 0xc74f_b473_9213_cfc9;
+
+/// Runs natively and in WebAssembly against the same constant.
 #[test]
 fn the_history_of_a_seed_is_the_same_everywhere() {
-    for seed in 0..24 {
-        run_seed::<Objects>(seed);
-    }
+    let bytes = (0..24).flat_map(run_seed::<Objects>);
+    let digest = bytes.fold(0xcbf2_9ce4_8422_2325_u64, |hash, byte| {
+        (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3)
+    });
+    assert_eq!(digest, DIGEST, "{digest:#x}");
 }
 
 #[test]

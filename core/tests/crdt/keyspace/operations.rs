@@ -237,7 +237,7 @@ fn what_does_not_fit_a_field_is_refused_with_the_kind_of_the_field() {
     let error = objects.act(3, "map", &deep(32)).unwrap_err();
     assert_eq!(
         error.to_string(),
-        "`map`: more than 32 maps within each other"
+        "`map`: maps are nested more than 32 levels deep"
     );
     assert_eq!(objects.store, before);
     assert!(
@@ -266,7 +266,7 @@ fn a_deletion_takes_value_and_tags_and_leaves_what_it_has_not_seen() {
     let error = left.act(3, "counter", &Operation::Delete).unwrap_err();
     assert_eq!(
         error.to_string(),
-        "`counter` has a counter, which can be neither cleared nor deleted"
+        "`counter` holds a counter, which cannot be cleared or deleted; use a resettable counter"
     );
 }
 

@@ -85,15 +85,15 @@ fn refused(lie: impl FnOnce(&mut PruneCertificate)) -> String {
 fn every_lie_is_found() {
     assert_eq!(
         refused(|lie| lie.epoch = Epoch(4)),
-        "the certificate is of epoch 4, the table of epoch 0"
+        "the certificate is from epoch 4, but the table is from epoch 0"
     );
     assert_eq!(
         refused(|lie| drop(lie.rows.pop())),
-        "n3 is active and has no row"
+        "n3 is active but has no row in the certificate"
     );
     assert_eq!(
         refused(|lie| lie.rows.push((id('D'), seen(&[('A', 9)])))),
-        "n4 has a row and is not active"
+        "n4 has a row in the certificate but is not active"
     );
     assert_eq!(
         refused(|lie| lie.rows.swap(0, 1)),
@@ -105,15 +105,15 @@ fn every_lie_is_found() {
     );
     assert_eq!(
         refused(|lie| lie.frontier.raise(id('A'), 6)),
-        "the frontier is {n1: 6, n2: 3}, but the rows meet in {n1: 5, n2: 3}"
+        "the frontier is {n1: 6, n2: 3}, but the minimum of the rows is {n1: 5, n2: 3}"
     );
     assert_eq!(
         refused(|lie| lie.pruned[0].1 = 3..=6),
-        "n1 is said to be covered up to 6, but the frontier is at 5"
+        "the certificate covers n1 up to 6, but the frontier is at 5"
     );
     assert_eq!(
         refused(|lie| lie.uncovered[0].1 = 5..=8),
-        "n1 is said to be uncovered from 5, but the frontier is at 5"
+        "the certificate lists n1 as uncovered from 5, but the frontier is at 5"
     );
     assert_eq!(
         refused(|lie| lie.pruned[0].1 = 0..=5),

@@ -153,20 +153,17 @@ fn tables_that_no_log_leads_to_are_refused() {
     );
     assert_eq!(
         says(&[1, 3, 2, 2, 0, 0, 1, 0, 0]),
-        "the value at byte 10 is not the next replica in order"
+        "the value at byte 10 is not a replica in ascending order"
     );
     assert_eq!(
         says(&[1, 3, 2, 1, 0, 0, 1, 0, 0]),
-        "the value at byte 10 is not the next replica in order"
+        "the value at byte 10 is not a replica in ascending order"
     );
     assert_eq!(
         says(&[1, 3, 1, 1, 0, 4]),
-        "the value at byte 9 is not a standing of a replica"
+        "the value at byte 9 is not a member status"
     );
-    assert_eq!(
-        says(&[2, 3]),
-        "the value at byte 4 is not a list or no list"
-    );
+    assert_eq!(says(&[2, 3]), "the value at byte 4 is not a table kind");
     let endless = table_of(&[1, 3, u64::MAX / 8]).unwrap_err();
     assert!(matches!(endless, DecodeError::Truncated { .. }));
 }
@@ -180,7 +177,7 @@ fn a_range_without_counters_is_refused() {
         assert!(
             refusal
                 .to_string()
-                .ends_with("a range of counters from one")
+                .ends_with("a range of positive counters")
         );
     }
 }

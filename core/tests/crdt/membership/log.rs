@@ -149,54 +149,50 @@ fn every_refusal_says_what_was_wrong() {
         refusal.to_string()
     };
     let words = [
-        (6, fence('A'), "entry 6 does not follow epoch 6"),
+        (6, fence('A'), "entry 6 is not newer than epoch 6"),
         (7, fence('E'), "n5 was never admitted"),
         (
             7,
             fence('A'),
-            "n1 is the last active replica that is known to hold the state, and has to stay",
+            "cannot fence n1: it is the last active replica known to hold the state",
         ),
         (
             7,
             fence('C'),
-            "n3 is closed at 2; only an active replica is fenced",
+            "n3 is closed at 2; only an active replica can be fenced",
         ),
         (7, close('E', 0, 6), "n5 was never admitted"),
         (
             7,
             close('A', 0, 6),
-            "n1 is active; only a fenced replica is closed",
+            "n1 is active; only a fenced replica can be closed",
         ),
         (
             7,
             close('B', 0, 5),
-            "the close of n2 rests on reports of epoch 5, but this is epoch 6: collect them again",
+            "the reports for closing n2 are from epoch 5, not 6; collect them again",
         ),
         (7, expire('E', Expiry::Drained), "n5 was never admitted"),
         (
             7,
             expire('B', Expiry::Drained),
-            "n2 is fenced since epoch 1; only a closed replica expires",
+            "n2 is fenced since epoch 1; only a closed replica can expire",
         ),
         (
             7,
             expire('D', Expiry::Drained),
-            "n4 is expired (discarded); only a closed replica expires",
+            "n4 is expired (discarded); only a closed replica can expire",
         ),
-        (
-            7,
-            readmit('A', seen(&[('C', 2)])),
-            "n1 takes part already and needs nothing reopened",
-        ),
+        (7, readmit('A', seen(&[('C', 2)])), "n1 is already active"),
         (
             7,
             readmit('D', seen(&[])),
-            "n4 has expired: it needs a new incarnation",
+            "n4 has expired; use a new replica ID",
         ),
         (
             7,
             readmit('B', seen(&[('D', 8)])),
-            "n2 holds 8 events of n4, which was discarded: drop them first",
+            "n2 holds 8 events from the discarded replica n4; drop them first",
         ),
     ];
     for (index, entry, says) in words {

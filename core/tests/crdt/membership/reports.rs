@@ -68,7 +68,7 @@ fn only_equal_reports_of_all_active_replicas_allow_a_close() {
     let refusal = acks.closable(&table, id('A')).unwrap_err();
     assert_eq!(
         refusal.to_string(),
-        "n1 is active; only a fenced replica is closed"
+        "n1 is active; only a fenced replica can be closed"
     );
     let refusal = acks.closable(&table, id('E')).unwrap_err();
     assert_eq!(refusal.to_string(), "n5 was never admitted");
@@ -80,7 +80,7 @@ fn only_equal_reports_of_all_active_replicas_allow_a_close() {
     assert_eq!(refusal, NotClosable::Silent { replica, missing });
     assert_eq!(
         refusal.to_string(),
-        "n4 cannot be closed before all report: missing n1, n3"
+        "n4 cannot be closed yet: no report from n1, n3"
     );
     assert!(acks.entered(&table).eq([id('B')]));
 

@@ -208,7 +208,7 @@ fn a_refusal_says_where() {
     says(register(r#"{"value":"a"}"#), "`value` is not base64");
     says(
         register(r#"{"timestamp":"2026-13-01T00:00:00Z"}"#),
-        "`timestamp`: the instant is unreadable at byte 5",
+        "`timestamp`: invalid timestamp at byte 5",
     );
     says(register("{\"value\":\n 7}"), "line 2 column 2");
 

@@ -62,7 +62,7 @@ fn a_message_of_a_second_process_under_the_same_id_is_named() {
     };
     assert_eq!(one.alarm(), Some(&alarm));
     assert!(
-        alarm.to_string().contains("this replica's own id, n1"),
+        alarm.to_string().contains("this replica's own ID, n1"),
         "{alarm}"
     );
     durably(&mut one, add("f"));

@@ -275,19 +275,20 @@ pub fn draw(random: &mut Random) -> Step {
     }
 }
 
-/// A whole history: the steps, the laws of what came out, and a healing.
-pub fn run<T: Subject>(replicas: u64, steps: impl IntoIterator<Item = Step>) {
+/// A whole history: the steps, the laws of what came out, and a healing. Returns the converged state.
+pub fn run<T: Subject>(replicas: u64, steps: impl IntoIterator<Item = Step>) -> Vec<u8> {
     let mut world = World::<T>::new(replicas);
     for step in steps {
         world.step(step);
     }
     world.check_laws();
     world.heal();
+    world.replicas[0].store().encode_state()
 }
 
-/// The history of a seed, the same one on every platform.
-pub fn run_seed<T: Subject>(seed: u64) {
+/// The history of a seed, the same one on every platform. Returns the converged state.
+pub fn run_seed<T: Subject>(seed: u64) -> Vec<u8> {
     let mut random = Random::new(seed);
     let steps: Vec<Step> = (0..100).map(|_| draw(&mut random)).collect();
-    run::<T>(3 + seed % 2, steps);
+    run::<T>(3 + seed % 2, steps)
 }

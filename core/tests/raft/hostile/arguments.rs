@@ -87,23 +87,23 @@ fn settings() -> Vec<Case> {
     let lease = |max_drift_ppm| ReadPolicy::Lease { max_drift_ppm };
     vec![
         config(|it| it.heartbeat_interval = it.election_timeout).says(
-            "heartbeat interval of 0.150 s is not between zero and the election timeout of 0.150 s",
+            "the heartbeat interval (0.150 s) must be above zero and below the election timeout (0.150 s)",
         ),
         config(|it| it.heartbeat_interval = Micros::ZERO).says(
-            "heartbeat interval of 0.000 s is not between zero and the election timeout of 0.150 s",
+            "the heartbeat interval (0.000 s) must be above zero and below the election timeout (0.150 s)",
         ),
         config(|it| it.max_append_entries = 0)
-            .says("max_append_entries is 0, not within 1 and 1048576"),
+            .says("max_append_entries must be 1 to 1048576, not 0"),
         config(|it| it.max_append_entries = (1 << 20) + 1)
-            .says("max_append_entries is 1048577, not within 1 and 1048576"),
+            .says("max_append_entries must be 1 to 1048576, not 1048577"),
         config(|it| it.max_inflight_appends = 0)
-            .says("max_inflight_appends or max_inflight_bytes is zero"),
+            .says("max_inflight_appends and max_inflight_bytes must not be 0"),
         config(|it| it.max_inflight_bytes = 0)
-            .says("max_inflight_appends or max_inflight_bytes is zero"),
+            .says("max_inflight_appends and max_inflight_bytes must not be 0"),
         config(|it| it.reads = lease(500_000))
-            .says("leases need check_quorum and a drift below 500000 ppm, which is 500000"),
+            .says("leases need check_quorum and max_drift_ppm below 500000 (got 500000)"),
         config(|it| (it.reads, it.check_quorum) = (lease(100), false))
-            .says("leases need check_quorum and a drift below 500000 ppm, which is 100"),
+            .says("leases need check_quorum and max_drift_ppm below 500000 (got 100)"),
     ]
 }
 
@@ -122,19 +122,18 @@ fn disks() -> Vec<Case> {
     let log = |entries: Vec<Entry>| disk(|it| it.entries = entries);
     vec![
         log(vec![entry(0, 1, EntryKind::Membership)])
-            .says("entry 1 is a change of membership that cannot be read"),
-        log(vec![first, second]).says("the restored log breaks at index 2"),
-        log(vec![entry(7, 1, EntryKind::NoOp)]).says("the restored log breaks at index 1"),
-        log(vec![entry(0, 0, EntryKind::NoOp)]).says("the restored log breaks at index 1"),
+            .says("entry 1 holds an invalid membership change"),
+        log(vec![first, second]).says("the restored log is corrupt at index 2"),
+        log(vec![entry(7, 1, EntryKind::NoOp)]).says("the restored log is corrupt at index 1"),
+        log(vec![entry(0, 0, EntryKind::NoOp)]).says("the restored log is corrupt at index 1"),
         log(vec![entry(0, 1 << 61, EntryKind::NoOp)])
             .says("restored term or index 2305843009213693952 is out of range"),
         disk(|it| it.snapshot = elsewhere)
-            .says("the snapshot at 5 does not lie within a log after 0 that ends at 0"),
-        disk(|it| it.boundary.index = 3).says("the restored log breaks at index 3"),
+            .says("the snapshot at index 5 does not match the log (after 0, up to 0)"),
+        disk(|it| it.boundary.index = 3).says("the restored log is corrupt at index 3"),
         disk(|it| it.hard_state.commit_index = 1)
-            .says("restored index 1 lies beyond the log, which ends at 0"),
-        disk(|it| it.applied_index = 4)
-            .says("restored index 4 lies beyond the log, which ends at 0"),
+            .says("restored index 1 is past the last log index 0"),
+        disk(|it| it.applied_index = 4).says("restored index 4 is past the last log index 0"),
         disk(|it| it.hard_state.term = 1 << 61)
             .says("restored term or index 2305843009213693952 is out of range"),
         disk(|it| it.boundary.index = u64::MAX)

@@ -38,6 +38,7 @@ fn place(error: &StepError) -> usize {
         StepError::NotAProposal { .. } => 20,
         StepError::NotTransferable { .. } => 21,
         StepError::NotElectable => 22,
+        #[expect(deprecated, reason = "the match must be exhaustive")]
         StepError::ChangeUnapplied { .. } => CHANGE_UNAPPLIED,
         StepError::LeaseHeld { .. } => 24,
         StepError::NotIdle => 25,
@@ -172,23 +173,21 @@ fn positions() -> Vec<Case> {
     let mut overwriting = message(3, group.raft(n(2)), append((5, 1), after(5, 2)));
     overwriting.term = 2;
     vec![
-        refused(3, pre_vote(4, 0)).says("n3 names a log position of index 4 and term 0"),
-        refused(3, pre_vote(4, 2)).says("n3 names a log position of index 4 and term 2"),
-        refused(3, vote).says("n3 names a log position of index 4 and term 1"),
-        refused(1, offered(0, 0)).says("n1 names a log position of index 0 and term 1"),
-        refused(1, offered(6, 7))
-            .says("prefix hash of entry 6 does not follow from the log before it"),
-        refused(1, append((6, 1), after(6, 2)))
-            .says("entry 7 of an append has term 2, out of order"),
+        refused(3, pre_vote(4, 0)).says("n3 sent an invalid log position: index 4, term 0"),
+        refused(3, pre_vote(4, 2)).says("n3 sent an invalid log position: index 4, term 2"),
+        refused(3, vote).says("n3 sent an invalid log position: index 4, term 1"),
+        refused(1, offered(0, 0)).says("n1 sent an invalid log position: index 0, term 1"),
+        refused(1, offered(6, 7)).says("the prefix hash of entry 6 does not match the log"),
+        refused(1, append((6, 1), after(6, 2))).says("appended entry 7 has out-of-order term 2"),
         refused(1, append((6, 1), strange))
-            .says("prefix hash of entry 6 does not follow from the log before it"),
+            .says("the prefix hash of entry 6 does not match the log"),
         refused(1, append((6, 1), Entries::none(7)))
-            .says("prefix hash of entry 6 does not follow from the log before it"),
+            .says("the prefix hash of entry 6 does not match the log"),
         // Another payload where the logs already agree.
         refused(1, append((4, 1), after(4, 1)))
-            .says("prefix hash of entry 5 does not follow from the log before it"),
+            .says("the prefix hash of entry 5 does not match the log"),
         to(&group, 2, Input::Receive(overwriting))
-            .says("append contradicts entry 6, and everything to 6 is committed"),
+            .says("append would overwrite committed entry 6 (commit index 6)"),
     ]
 }
 
@@ -213,15 +212,13 @@ fn messages() -> Vec<Case> {
         to(&group, 2, Input::Receive(message))
     };
     vec![
-        altered(1, heartbeat(6), |it| it.to = n(3)).says("message addressed to n3"),
+        altered(1, heartbeat(6), |it| it.to = n(3)).says("the message is for another node, n3"),
         altered(1, heartbeat(6), |it| it.term = 1 << 61)
             .says("term 2305843009213693952 in a message from n1 is out of range"),
         altered(3, Body::VoteReply { verdict }, |it| it.term = 5)
-            .says("n3 addresses this node in term 5, but it has only reached 1"),
-        refused(3, pre_vote_reply)
-            .says("n3 addresses this node in term 5, but it has only reached 1"),
-        refused(1, append((6, 1), changed))
-            .says("n1 sends a change of membership that cannot be read"),
+            .says("n3 refers to term 5, but this node is only in term 1"),
+        refused(3, pre_vote_reply).says("n3 refers to term 5, but this node is only in term 1"),
+        refused(1, append((6, 1), changed)).says("n1 sent an invalid membership change"),
         refused(3, heartbeat(6)).says("n3 claims to lead term 1, which n1 leads"),
         refused(1, heartbeat(7)).says("heartbeat commits index 7, but the log ends at 6"),
         refused(1, Body::Quiesce { commit_index: 9 })
@@ -242,15 +239,14 @@ fn answers() -> Vec<Case> {
         sent_at: Micros(0),
     };
     vec![
-        refused(6, accepted(6)).says("sender n6 is not another member"),
-        refused(1, accepted(6)).says("sender n1 is not another member"),
-        refused(2, accepted(7)).says("n2 answers about index 7, but the log ends at 6"),
-        refused(2, unasked).says("n2 answers heartbeat 99, which was never sent"),
-        refused(2, forwarded(EntryKind::NoOp)).says("n2 forwards what is not a proposal"),
-        refused(2, forwarded(EntryKind::Membership))
-            .says("n2 sends a change of membership that cannot be read"),
+        refused(6, accepted(6)).says("sender n6 is not a known peer"),
+        refused(1, accepted(6)).says("sender n1 is not a known peer"),
+        refused(2, accepted(7)).says("n2 replied about index 7, but the log ends at 6"),
+        refused(2, unasked).says("n2 acknowledged heartbeat 99, which was never sent"),
+        refused(2, forwarded(EntryKind::NoOp)).says("n2 forwarded an invalid proposal"),
+        refused(2, forwarded(EntryKind::Membership)).says("n2 sent an invalid membership change"),
         refused(2, Body::TransferLeadership { to: n(4) })
-            .says("leadership cannot go to n4, which is no full voter"),
+            .says("cannot transfer leadership to n4: not a full voter"),
     ]
 }
 
@@ -283,12 +279,12 @@ fn proposals() -> Vec<Case> {
     retired.input(n(1), removal).unwrap();
     retired.settle();
     vec![
-        to(&group, 1, batch(0)).says("a batch of 0 proposals, where 1 to 1048576 are possible"),
+        to(&group, 1, batch(0)).says("a batch must have 1 to 1048576 proposals, not 0"),
         to(&group, 1, batch(MAX_BATCH + 1))
-            .says("a batch of 1048577 proposals, where 1 to 1048576 are possible"),
+            .says("a batch must have 1 to 1048576 proposals, not 1048577"),
         Case::of(lone, group.now, one(b"x")).says("no leader is known"),
-        to(&silent, 2, one(b"x")).says("not the leader, which is n1"),
-        to(&full, 1, one(b"x")).says("11 bytes are uncommitted, of 10 that may be"),
+        to(&silent, 2, one(b"x")).says("not the leader; the leader is n1"),
+        to(&full, 1, one(b"x")).says("11 bytes are uncommitted (limit 10); retry later"),
         to(&retired, 1, one(b"x")).says("this leader is no longer a voter of the group"),
     ]
 }
@@ -307,20 +303,18 @@ fn memberships() -> Vec<Case> {
     changing.step(group.now, learner()).unwrap();
     vec![
         Case::of(raft, now, learner())
-            .says("the group is in a joint configuration, which has to be left first"),
-        Case::of(changing, group.now, learner()).says(
-            "a change of membership has to wait until entry 7 is applied, and 6 is: propose it \
-             again then",
-        ),
-        refused(leave).says("the group is in no joint configuration to leave"),
+            .says("the group is in a joint configuration; leave it first"),
+        Case::of(changing, group.now, learner())
+            .says("retry the membership change after entry 7 is applied (applied index: 6)"),
+        refused(leave).says("the group is not in a joint configuration"),
         refused(change([MemberChange::AddLearner(n(4))]))
-            .says("node n4 cannot become or cease to be a witness: remove it, then add it anew"),
+            .says("node n4 cannot change to or from a witness: remove it, then add it again"),
         refused(change([1, 2, 3].map(|id| MemberChange::Remove(n(id)))))
-            .says("no voter would be left that can lead"),
+            .says("the group needs a voter that can lead"),
         refused(change(
             [5, 6, 7, 8, 9, 10].map(|id| MemberChange::AddVoter(n(id))),
         ))
-        .says("10 voters, where at most 9 are possible"),
+        .says("a group can have at most 9 voters, not 10"),
     ]
 }
 
@@ -328,14 +322,14 @@ fn elections() -> Vec<Case> {
     let group = roles::led_group();
     let lease = ReadPolicy::Lease { max_drift_ppm: 0 };
     let trusting = roles::group(|config| config.reads = lease);
-    let promised = "the leader was promised not to be challenged before 1.300 s";
+    let promised = "cannot campaign until the leader's lease ends at 1.300 s";
     vec![
-        to(&group, 4, Input::Campaign).says("this node is no voter that may lead"),
+        to(&group, 4, Input::Campaign).says("this node is not eligible to lead"),
         to(&trusting, 2, Input::Campaign).says(promised),
         to(&trusting, 2, Input::ForgetLeader).says(promised),
-        to(&group, 2, Input::Quiesce).says("not the leader, which is n1"),
+        to(&group, 2, Input::Quiesce).says("not the leader; the leader is n1"),
         Case::of(roles::ahead(&group), group.now, Input::Quiesce)
-            .says("a member lags, or something is pending"),
+            .says("cannot quiesce: a member lags or work is pending"),
     ]
 }
 
@@ -344,13 +338,13 @@ fn reports() -> Vec<Case> {
     let refused = |input| to(&group, 1, input);
     vec![
         refused(Input::TransferLeadership { to: n(5) })
-            .says("leadership cannot go to n5, which is no full voter"),
-        refused(Input::Unreachable { peer: n(6) }).says("this node leads no other member n6"),
-        refused(Input::Persisted { io: 99 }).says("write 99 was never asked for, the last was 7"),
-        refused(Input::Applied { index: 7 }).says("applied index 7 is not within 6..=6"),
-        refused(Input::Applied { index: 5 }).says("applied index 5 is not within 6..=6"),
-        refused(Input::SnapshotTaken { index: 7 }).says("snapshot at 7 is not within 0..=6"),
+            .says("cannot transfer leadership to n5: not a full voter"),
+        refused(Input::Unreachable { peer: n(6) }).says("n6 is not a follower of this node"),
+        refused(Input::Persisted { io: 99 }).says("write 99 was never requested; the latest is 7"),
+        refused(Input::Applied { index: 7 }).says("applied index 7 is outside 6..=6"),
+        refused(Input::Applied { index: 5 }).says("applied index 5 is outside 6..=6"),
+        refused(Input::SnapshotTaken { index: 7 }).says("snapshot index 7 is outside 0..=6"),
         refused(Input::Compact { index: 1 })
-            .says("entries up to 1 cannot go, the snapshot covers 0"),
+            .says("cannot compact to index 1: the snapshot ends at 0"),
     ]
 }

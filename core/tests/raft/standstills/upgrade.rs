@@ -108,5 +108,5 @@ fn two_changes_of_a_mixed_group_may_elect_two_leaders() {
     let words = mixed.unwrap_err();
     let words = words.downcast_ref::<String>().unwrap();
     // Node 3 counts by a membership that its log has left behind, and node 1 is elected by the others.
-    assert!(words.contains("n3 leads term 2 by the votes of"), "{words}");
+    assert!(words.contains("n3 won term 2 with the votes of"), "{words}");
 }

@@ -65,13 +65,13 @@ fn terms_and_indices_stay_where_counting_is_safe() {
 #[test]
 fn entries_have_one_form() {
     assert!(append(1, &[[2, 1, 1]], &[b"x"]).is_ok());
-    let run = "a run of entries";
+    let run = "a valid entry run";
     wrong_value(append(1, &[[2, 1, 0], [2, 1, 1]], &[b"x"]), run);
     wrong_value(append(1, &[[2, 1, 2]], &[b"x"]), run);
     wrong_value(append(2, &[[2, 1, 1], [2, 1, 1]], &[b"x", b"x"]), run);
-    wrong_value(append(1, &[[2, 3, 1]], &[b"x"]), "a kind of entry");
+    wrong_value(append(1, &[[2, 3, 1]], &[b"x"]), "an entry type");
     // The bytes are whole, and not those that were hashed.
-    let proof = "half the hash of the last entry";
+    let proof = "the last entry's hash";
     wrong_value(append(1, &[[2, 1, 1]], &[b"y"]), proof);
     wrong_value(append(1, &[[3, 1, 1]], &[b"x"]), proof);
     wrong_value(append(1, &[[2, 0, 1]], &[b"x"]), proof);
@@ -87,7 +87,7 @@ fn an_append_has_no_more_entries_than_there_may_be() {
         put_varint(out, count);
         out.put(&vec![0; usize::try_from(count).unwrap()]);
     });
-    wrong_value(result, "as many entries as there may be");
+    wrong_value(result, "a valid entry count");
     let announced = append(1 << 40, &[[2, 1, 1 << 40]], &[b"x"]);
     assert!(matches!(announced, Err(DecodeError::Truncated { .. })));
 }
@@ -96,8 +96,8 @@ fn an_append_has_no_more_entries_than_there_may_be() {
 fn what_has_two_values_has_no_third() {
     wrong_value(message(|out| out.put(&[3, 2])), "zero or one");
     wrong_value(message(|out| out.put(&[2, 1, 1, 2])), "zero or one");
-    wrong_value(message(|out| out.put(&[17])), "a kind of message");
-    wrong_value(message(|out| out.put(&[11, 3, 0])), "a kind of entry");
+    wrong_value(message(|out| out.put(&[17])), "a message type");
+    wrong_value(message(|out| out.put(&[11, 3, 0])), "an entry type");
 }
 
 /// A snapshot in a message, of these lists of members.
@@ -115,12 +115,12 @@ fn only_possible_memberships_are_read() {
     // Incoming, outgoing, learners, learners to be, witnesses, and whether it leaves by itself.
     assert!(snapshot(&[2, 1, 2, 0, 1, 3, 0, 0, 0]).is_ok());
     assert!(snapshot(&[1, 1, 1, 2, 0, 1, 2, 1, 2, 1]).is_ok());
-    let order = "nodes in order, none twice";
+    let order = "a sorted set of nodes";
     wrong_value(snapshot(&[2, 2, 1, 0, 0, 0, 0, 0]), order);
     wrong_value(snapshot(&[2, 1, 1, 0, 0, 0, 0, 0]), order);
     wrong_value(snapshot(&[1, 1, 0, 0, 0, 0, 2]), "zero or one");
-    let impossible = "a possible membership";
-    wrong_value(snapshot(&[0; 6]), "a snapshot of a group");
+    let impossible = "a valid membership";
+    wrong_value(snapshot(&[0; 6]), "a valid snapshot");
     let learner_that_votes = [1, 1, 0, 1, 1, 0, 0, 0];
     let witness_that_does_not_vote = [1, 1, 0, 0, 0, 1, 2, 0];
     let witnesses_alone = [1, 1, 0, 0, 0, 1, 1, 0];

@@ -214,8 +214,8 @@ fn a_newer_version_is_told_and_nothing_is_dropped() {
     newer[3] = 9;
     assert_eq!(
         Restored::replay(&newer).unwrap_err().to_string(),
-        "the record at byte 0 of the journal has format version 9, and this program reads up to version 1: start \
-         the version that wrote it"
+        "the record at byte 0 of the journal has format version 9, but this release reads up to \
+         version 1: use the release that wrote it"
     );
 }
 

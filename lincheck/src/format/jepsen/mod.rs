@@ -121,7 +121,8 @@ impl Builder {
             Some(invocation) if !self.matches(event, invocation)? => {
                 let (unit, called) = (self.numbering.unit(), self.position(invocation));
                 let what = format!(
-                    "process {process} gets the answer to another call than that of {unit} {called}"
+                    "process {process} completes a different operation than it invoked at {unit} \
+                     {called}"
                 );
                 return Err(self.error(event, &what));
             }

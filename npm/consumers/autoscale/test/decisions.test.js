@@ -91,7 +91,7 @@ test("what another version remembers is kept, and a damaged memory is refused wi
     [{ guards: { clock: "noon" } }, /^saved\.guards\.clock: .*"noon"/],
     ["{", /^saved: /],
     ["[]", /^saved: /],
-    [`{"moon": ${"[".repeat(200)}${"]".repeat(200)}}`, /^saved: .*too deep/],
+    [`{"moon": ${"[".repeat(200)}${"]".repeat(200)}}`, /^saved: .*nested too deeply/],
     [7, /^saved must be/],
     [null, /^saved must be/],
   ]) {
@@ -118,9 +118,9 @@ test("a decision is explained line by line, and only one of this autoscaler", ()
   const autoscaler = new Autoscaler("threshold");
   const decision = autoscaler.decide({ nodes: [{ count: 4, cpu: 910 }] }, 1e6);
   const lines = autoscaler.explain(decision);
-  assert.match(lines[0], /^4 -> \d+ nodes: cpu 91\.0 % >= 80\.0 %; bound by the upper threshold of cpu$/);
+  assert.match(lines[0], /^CPU is at 91%, above the 80% limit: adding 2 nodes \(4 to 6\)\.$/);
   assert.match(lines[1], /^Samples: 4 nodes, 4 ready/);
-  assert.match(lines.at(-1), /^With .* it /);
+  assert.match(lines.at(-1), /^With .*, the fleet would /);
   for (const other of [structuredClone(decision), {}, null, undefined, 7]) {
     assert.equal(refusal(() => autoscaler.explain(other)).code, "bad-argument");
   }
@@ -128,7 +128,7 @@ test("a decision is explained line by line, and only one of this autoscaler", ()
 
 test("a policy is refused with the path of the setting and what is allowed there", () => {
   for (const [policy, sentence] of [
-    ["vpa", /^policy: "vpa" is no strategy; there are quorate, threshold, /],
+    ["vpa", /^policy: unknown strategy "vpa"; expected one of quorate, threshold, /],
     [{}, /^policy: missing field `strategy`/],
     [{ strategy: { kind: "vpa" } }, /^policy\.strategy\.kind: .*"vpa", expected one of quorate, /],
     [{ strategy: { kind: "threshold", cpu_upp: 8 } }, /^policy\.strategy\.cpu_upp: .*expected one of `cpu_up`/],
@@ -154,7 +154,7 @@ test("a refused call changes nothing", () => {
   for (const [call, sentence] of [
     [() => autoscaler.decide(), /^seen must be an object/],
     [() => autoscaler.decide({}), /^seen: missing field `nodes`/],
-    [() => autoscaler.decide({ nodes: [{ cpu: 0.85 }] }), /^seen\.nodes\[0\]\.cpu: 0\.85 .*85 % of a node is 850/],
+    [() => autoscaler.decide({ nodes: [{ cpu: 0.85 }] }), /^seen\.nodes\[0\]\.cpu: 0\.85 .*write 85% as 850/],
     [() => autoscaler.decide({ nodes: [{}, { cpuu: 1 }] }), /^seen\.nodes\[1\]\.cpuu: unknown field/],
     [() => autoscaler.decide({ nodes: [{ state: "idle" }] }), /^seen\.nodes\[0\]\.state: .*`starting`/],
     [() => autoscaler.decide({ nodes: [{ node: 1 }, { node: 1 }] }), /node n?1 appears twice/],
@@ -165,7 +165,10 @@ test("a refused call changes nothing", () => {
     [() => autoscaler.decide({ nodes }, 1.5), /^now must be/],
     [() => autoscaler.executed({ from: 1, to: 2 }), /^change\.at_micros must be/],
     [() => autoscaler.executed({ from: 1, to: 2 ** 33, at_micros: 1 }), /^change\.to must be at most/],
-    [() => autoscaler.executed({ from: 1, to: 2, at: 1 }), /^change has no field `at`; there are from, to, at_micros/],
+    [
+      () => autoscaler.executed({ from: 1, to: 2, at: 1 }),
+      /^change has no field `at`; expected one of from, to, at_micros/,
+    ],
   ]) {
     const error = refusal(call);
     assert.equal(error.code, "bad-argument", error.message);

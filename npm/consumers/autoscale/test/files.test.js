@@ -81,18 +81,18 @@ test("what a file leaves open is asked for, and said beside its bytes", async ()
   same(table(dates, { dates: "day-first" }), table(dates.replaceAll(/(..).06.2025/g, "2025-06-$1")));
 
   const decimals = "time;count\n2025-06-16;1.034\n2025-06-17;2.500\n";
-  assert.match(refused(table(decimals)), /\n {2}decimal: "comma" {4}\(1 thousand 34\)/);
+  assert.match(refused(table(decimals)), /\n {2}decimal: "comma" {4}\(whole number 1034\)/);
   same(table(decimals, { decimal: "comma" }), table(decimals.replaceAll(/[.]/g, "")));
 
   const series = "time,server,count\n2025-06-16,a,1\n2025-06-16,b,3\n2025-06-17,a,2\n2025-06-17,b,4\n";
-  assert.match(refused(table(series)), /\n {2}series: \{ "server": "b" \} {4}\(b\)\n {2}sum: true {4}\(all 2/);
+  assert.match(refused(table(series)), /\n {2}series: \{ "server": "b" \} {4}\(b\)\n {2}sum: true {4}\(sum of all 2/);
   same(table(series, { series: { server: "b" } }), table("time,count\n2025-06-16,3\n2025-06-17,4\n"));
   same(table(series, { sum: true }), table("time,count\n2025-06-16,4\n2025-06-17,6\n"));
 
   const columns = "time,cats,dogs\n2025-06-16,1,50\n2025-06-17,2,10\n2025-06-18,3,40\n";
   same(table(columns), table(columns, { column: "cats" }));
   assert.notDeepEqual(replay(table(columns), ["hpa"]), replay(table(columns, { column: "dogs" }), ["hpa"]));
-  assert.match(refused(table(columns, { column: "cows" })), /no column `cows` with numbers[^]*\n {2}column: "cats"/);
+  assert.match(refused(table(columns, { column: "cows" })), /no numeric column `cows`[^]*\n {2}column: "cats"/);
   same(table(columns, { numbers: "increases" }), table("time,count\n2025-06-16,1\n2025-06-17,1\n"));
   const wrong = refusal(() => replay(table(columns, { numbers: "many" }), ["hpa"]));
   assert.equal(wrong.code, "bad-argument");
@@ -144,7 +144,7 @@ test("one of several autoscalers is read by its name, and its metrics keep their
 `;
   const several = `${MANIFEST}---\n${MANIFEST.replaceAll("shop", "pay")}${requests}`;
   const error = refusal(() => readManifest(several));
-  assert.match(error.message, /`name` chooses one of front\/shop, front\/pay/);
+  assert.match(error.message, /set `name` to one of front\/shop, front\/pay/);
   const { policy, notes, ...names } = readManifest(several, { name: "front/pay" });
   const object = { apiVersion: "networking.k8s.io/v1", kind: "Ingress", name: "main" };
   assert.deepEqual(names.sources, [null, { metric: "requests", object }]);

@@ -134,7 +134,7 @@ test("it says what it would do, and does it only when it is told to", HANGS, asy
     return pathname === "/api/v1/query" ? pods(930, 910, 900, 940) : [404, ""];
   });
   const dry = await operate(t, { kubernetes, prometheus });
-  assert.match(await dry.line(/nodes: /), /^4 -> \d nodes: cpu 92\.0 % >= 80\.0 %/);
+  assert.match(await dry.line(/: adding /), /^CPU is at 92%, above the 80% limit: adding \d nodes? \(4 to \d\)/);
   await dry.line(/^dry run: --apply would scale from 4 to/);
   await dry.stop();
   assert.deepEqual([deployment.replicas, deployment.puts], [4, 0]);
@@ -145,11 +145,11 @@ test("it says what it would do, and does it only when it is told to", HANGS, asy
   assert.ok(deployment.replicas > 4);
   // One action, then the cooldown; also after a restart, since the memory is in its file.
   const size = deployment.replicas;
-  await applied.line(/bound by the cooldown/);
+  await applied.line(/because the cooldown/);
   await applied.stop();
   assert.equal(JSON.parse(await readFile(applied.memory, "utf8")).last_action.to, size);
   const again = await operate(t, { kubernetes, prometheus, memory: applied.memory }, "--apply");
-  await again.line(/bound by the cooldown/);
+  await again.line(/because the cooldown/);
   assert.deepEqual([deployment.replicas, deployment.puts], [size, 1]);
 });
 
@@ -162,12 +162,15 @@ test("answers that are missing, wrong or old remove no node, and it goes on", HA
     return [status, answer];
   };
   const answers = [
-    [() => [500, "out of memory"], /^nothing done: 127\.0\.0\.1:\d+ answers 500: out of memory/],
-    [() => [200, "<html>"], /^nothing done: .*JSON/],
-    [() => [200, { data: { resultType: "scalar", result: [0, "0"] } }], /^nothing done: .*no vector/],
-    [() => pods(), /^ {2}Samples: 6 nodes, 6 ready; fresh on none: cpu/],
-    [() => pods("NaN", "NaN", "+Inf", "", "NaN", "1e99", "x"), /^ {2}Samples: 7 nodes, 7 ready; fresh on none: cpu/],
-    [() => pods(5, 5), /^ {2}Samples: 6 nodes, 6 ready; fresh on some: cpu/],
+    [() => [500, "out of memory"], /^round failed: 127\.0\.0\.1:\d+ returned HTTP 500: out of memory/],
+    [() => [200, "<html>"], /^round failed: .*JSON/],
+    [
+      () => [200, { data: { resultType: "scalar", result: [0, "0"] } }],
+      /^round failed: .*did not return an instant vector/,
+    ],
+    [() => pods(), /^ {2}Samples: 6 nodes, 6 ready; no fresh data: cpu/],
+    [() => pods("NaN", "NaN", "+Inf", "", "NaN", "1e99", "x"), /^ {2}Samples: 7 nodes, 7 ready; no fresh data: cpu/],
+    [() => pods(5, 5), /^ {2}Samples: 6 nodes, 6 ready; fresh data on some: cpu/],
     [old, /^ {2}Samples: 6 nodes, 6 ready; .*stale values on 6/],
   ];
   let answer = answers[0][0];
@@ -185,8 +188,8 @@ test("answers that are missing, wrong or old remove no node, and it goes on", HA
 test("a server that never answers is given up, and asked again", HANGS, async (t) => {
   const server = await serve(t, () => undefined);
   const { line } = await operate(t, { kubernetes: server, prometheus: server }, "--timeout", "0.05");
-  await line(/^nothing done: .*timeout/);
-  await line(/^nothing done: .*timeout/);
+  await line(/^round failed: .*timeout/);
+  await line(/^round failed: .*timeout/);
 });
 
 test("an order whose answer is lost is not given twice", HANGS, async (t) => {
@@ -197,8 +200,8 @@ test("an order whose answer is lost is not given twice", HANGS, async (t) => {
   });
   const prometheus = await serve(t, () => pods(950, 950, 950, 950));
   const { line } = await operate(t, { kubernetes, prometheus }, "--apply");
-  await line(/^ordered \d+, outcome unknown/);
-  await line(/bound by the cooldown/);
+  await line(/^requested \d+ replicas, outcome unknown/);
+  await line(/because the cooldown/);
   assert.equal(deployment.puts, 1);
 });
 
@@ -208,18 +211,18 @@ test("faults of Kubernetes and a second operator", HANGS, async (t) => {
   const kubernetes = await serve(t, (request) => fault(request) ?? deployment.answer(request));
   const prometheus = await serve(t, () => pods(950, 950, 950, 950));
   const { line } = await operate(t, { kubernetes, prometheus }, "--apply");
-  await line(/^nothing done: .* answers 500: etcd is away/);
+  await line(/^round failed: .* returned HTTP 500: etcd is away/);
   fault = () => [200, { kind: "Status" }];
-  await line(/^nothing done: .* answers with no Scale/);
+  await line(/^round failed: .* did not return a Scale/);
   // A second operator scales between the look and the order of this one.
   fault = ({ method }) => void (method === "PUT" && deployment.puts === 0 && deployment.resize(9));
-  await line(/^nothing done: .* answers 409/);
+  await line(/^round failed: .* returned HTTP 409/);
   assert.equal(deployment.replicas, 9);
   // That is seen, and the cooldown holds as after an action of its own.
-  await line(/bound by the cooldown/);
+  await line(/because the cooldown/);
   assert.deepEqual([deployment.replicas, deployment.puts], [9, 1]);
   deployment.resize(0);
-  await line(/switched off/);
+  await line(/scaled to zero/);
 });
 
 test("a damaged memory ends it, and stays as it is", HANGS, async (t) => {

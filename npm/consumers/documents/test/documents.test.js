@@ -96,12 +96,12 @@ test("what would not come back is refused, with its place", () => {
     [() => 1, /a function/],
     [10n, /a bigint/],
     [{ a: [1, undefined] }, /the value\.a\[1\].*undefined/],
-    [{ a: new Uint8Array(1) }, /the value\.a.*bytes within/],
-    [cyclic, /within itself/],
+    [{ a: new Uint8Array(1) }, /the value\.a.*bytes inside/],
+    [cyclic, /circular/],
   ]) {
     assert.throws(() => map.set("key", value), refused("bad-argument", message));
   }
-  assert.throws(() => map.set("\ud800", 1), refused("bad-argument", /half a surrogate/));
+  assert.throws(() => map.set("\ud800", 1), refused("bad-argument", /lone surrogate/));
   assert.throws(() => new Doc().map("\0x"), refused("bad-argument", /zero character/));
   assert.deepEqual(map.toJSON(), {});
   assert.throws(() => structuredClone(map), /could not be cloned/);
@@ -145,7 +145,7 @@ test("items of a list have an index, and an id that stays", () => {
   assert.equal(list.delete(tent.id), true);
   assert.equal(list.delete(tent.id), false);
   assert.throws(() => tent.set("done", false), refused("deleted", /deleted from its list/));
-  assert.throws(() => list.insert(3, 1), refused("bad-argument", /no place 3 in a list of 2/));
+  assert.throws(() => list.insert(3, 1), refused("bad-argument", /index 3 is out of range for a list of length 2/));
   assert.throws(() => list.map(7), refused("bad-argument", /no item 7 in a list of 2/));
   assert.equal(list.length, 2);
 });

@@ -58,11 +58,11 @@ test("the sentence names the argument and shows the value", () => {
   assert.equal(sentence(() => set.add(7)), "element must be a string, not 7");
   assert.equal(
     sentence(() => new OrSet({ node: 1, incarnaton: 2 })),
-    "options has no field `incarnaton`; there are node, incarnation",
+    "options has no field `incarnaton`; expected one of node, incarnation",
   );
   assert.equal(
     sentence(() => set.deltaSince({ m1: 1 })),
-    "since has a key `m1`, which is no replica id such as n3 or n3~2",
+    "the key `m1` of since is not a replica ID such as n3 or n3~2",
   );
   assert.equal(
     sentence(() => set.apply("a".repeat(50))),
@@ -83,7 +83,8 @@ test("options, versions, elements and bytes of other types are refused", () => {
   for (const exclusive of [null, 1, "true", {}]) {
     assert.equal(refusal(() => OrSet.decode(saved, { exclusive })).code, "bad-argument");
   }
-  assert.match(refusal(() => OrSet.decode(saved, { resume: true })).message, /no field `resume`; there are exclusive/);
+  const { message: unknown } = refusal(() => OrSet.decode(saved, { resume: true }));
+  assert.match(unknown, /no field `resume`; expected one of exclusive/);
   for (const value of odd) {
     assert.equal(refusal(() => new OrSet(value)).code, "bad-argument");
     assert.equal(refusal(() => new GCounter(value)).code, "bad-argument");
@@ -146,7 +147,7 @@ test("a counter's bytes are no set's, and the other way round", () => {
   ]) {
     const error = refusal(call);
     assert.equal(error.code, "bad-bytes");
-    assert.match(error.message, /^n\d(~\d+)?·\d at `.*` is not (an element of the set|a row of a counter)$/s);
+    assert.match(error.message, /^n\d(~\d+)?·\d at `.*` is not (an element of the set|a counter entry)$/s);
   }
   assert.deepEqual([empty.set.version(), empty.counter.version()], [{}, {}]);
 });

@@ -85,7 +85,7 @@ test("without its file `init` takes the script with the same bytes, and without 
   await moved.init();
   assert.equal(new moved.OrSet({ node: 1 }).size, 0);
   const alone = await without(/\.wasm$|\.embedded\.js$/);
-  await assert.rejects(alone.init(), { code: "load-failed", message: /give its bytes to `init`/ });
+  await assert.rejects(alone.init(), { code: "load-failed", message: /pass its bytes to `init`/ });
   await alone.init(await readFile(new URL("quorate_bg.wasm", dist)));
   assert.equal(new alone.OrSet({ node: 1 }).size, 0);
 });

@@ -93,7 +93,7 @@ test("a crash at any byte of a write leaves a directory that opens", LIMIT, asyn
   const whole = counts.indexOf(10);
   assert.ok(whole > 0);
   assert.deepEqual(counts, counts.map((_, at) => (at < whole ? 6 : 10)));
-  await nodes.warning(/^1: a crash has cut off the last write/);
+  await nodes.warning(/^1: discarded \d+ bytes in .*: a crash interrupted the last write/);
 });
 
 test("a directory is used by one process, and by its own node", LIMIT, async (t) => {
@@ -123,7 +123,7 @@ test("what a disk has lost is an error, and is not written over", LIMIT, async (
     await writeFile(file, bytes);
   }
   await rm(join(nodes.path(1), "journal"));
-  await assert.rejects(nodes.open(1), { code: "bad-bytes", message: /the journal is lost/ });
+  await assert.rejects(nodes.open(1), { code: "bad-bytes", message: /the journal is missing/ });
 });
 
 test("a node whose disk fails stops, and says why", LIMIT, async (t) => {
@@ -145,7 +145,7 @@ test("a node with another secret takes no part, nor does a program without one",
   const { id } = follower.status();
   await follower.close();
   const stranger = await nodes.open(id, { secret: "another secret, as long" });
-  const refusal = "was refused: it does not know the secret";
+  const refusal = "was refused: authentication failed";
   await nodes.warning(new RegExp(`^${leader.status().id}: a connection .*${refusal}`));
   await nodes.warning(new RegExp(`^${id}: a connection to node ${leader.status().id} ${refusal}`));
   const socket = new WebSocket(`ws://127.0.0.1:${leader.port}`);
@@ -205,7 +205,7 @@ test("options are checked", LIMIT, async () => {
     [{ id: "1" }, /options.id/],
     [{ secret: "short" }, /16 characters/],
     [{ peers: { 2: "b:7000" } }, /ws:\/\/ or wss:\/\//],
-    [{ peers: { 1: "ws://b:7000" } }, /no other node/],
+    [{ peers: { 1: "ws://b:7000" } }, /not the ID of another node/],
     [{ peers: ["ws://b:7000"] }, /must be an object/],
     [{ peers: { 2: "ws://b:7000" }, tls: { cert, key } }, /must begin with wss:/],
     [{ machine: {} }, /method `apply`/],

@@ -11,7 +11,7 @@ pub(super) fn shape_of(letter: u8) -> Result<Shape, QuorateError> {
         b'S' => Shape::Set,
         b'C' => Shape::Counter,
         b'F' => Shape::Flag,
-        _ => return Err(QuorateError::bad_argument("there is no such container")),
+        _ => return Err(QuorateError::bad_argument("unknown container type")),
     })
 }
 
@@ -31,7 +31,7 @@ pub(super) fn read_place(address: &[u8]) -> Result<Place, QuorateError> {
         let (&letter, path) = address.split_first()?;
         Place::from_bytes(path, shape_of(letter).ok()?)
     };
-    read().ok_or_else(|| QuorateError::bad_argument("this is no container of a document"))
+    read().ok_or_else(|| QuorateError::bad_argument("invalid container address"))
 }
 
 /// What something is called in its container.
@@ -73,5 +73,5 @@ pub(super) fn read_id(id: &str) -> Result<Vec<u8>, QuorateError> {
         _ => None,
     });
     let bytes: Option<Vec<u8>> = bytes.collect();
-    bytes.ok_or_else(|| QuorateError::bad_argument(format!("`{id}` is no id of an item")))
+    bytes.ok_or_else(|| QuorateError::bad_argument(format!("`{id}` is not a list item ID")))
 }

@@ -79,7 +79,8 @@ export class Clients {
       request.isSent = true;
       const outcome = await this.#submit(payload);
       if ("reply" in outcome) return answer([request], outcome.reply);
-      const why = "message" in outcome ? outcome.message : `command ${sequence} was answered before the last one`;
+      const why =
+        "message" in outcome ? outcome.message : `command ${sequence} was already executed, and its reply is gone`;
       request.reject(new QuorateError(outcome.outcome === "expired" ? "session-expired" : "bad-argument", why));
     }, (request) => this.#unanswered(request));
   }
@@ -108,16 +109,16 @@ export class Clients {
   /** The error of a request that has waited long enough. @param {Request} request */
   #unanswered(request) {
     if (request.isSent) {
-      const what = "there was no answer in time: the command may have been executed, or may still be";
+      const what = "the request timed out: the command may have been executed, or may be executed later";
       return new QuorateError("timeout", `${what}; the leader is ${this.#leader ?? "unknown"}`);
     }
     this.#proposals = this.#proposals.filter((proposal) => proposal !== request);
-    return this.#notDone("busy", "the commands before this one took too long, and it was not sent");
+    return this.#notDone("busy", "the command was not sent, because earlier commands took too long");
   }
 
   /** @param {import("../../error.js").LaterErrorCode} code @param {string} what */
   #notDone(code, what) {
-    if (this.#leader === undefined) return new QuorateError("no-leader", "no leader is known, and nothing was done");
+    if (this.#leader === undefined) return new QuorateError("no-leader", "no leader is known, so nothing was done");
     return new QuorateError(code, `${what}; the leader is ${this.#leader}`);
   }
 

@@ -61,7 +61,7 @@ export class Host {
       const heartbeatInterval = Math.ceil(electionTimeout / 5);
       const raft = new Raft({ id, voters, electionTimeout, heartbeatInterval, seed: randomInt(2 ** 32) }, journal);
       const torn = (journal?.length ?? 0) - raft.journalBytes;
-      if (torn > 0) warn(`a crash has cut off the last write to ${dir}: its ${torn} bytes are dropped`);
+      if (torn > 0) warn(`discarded ${torn} bytes in ${dir}: a crash interrupted the last write`);
       await directory.continueJournal(raft.journalBytes);
       await about.save();
       const replicated = new Replicated(options.machine);
@@ -91,7 +91,7 @@ export class Host {
     this.#transport = new Transport(peers.greeting, options.secret, options, {
       warn: options.warn,
       admit: ({ id, disk }) => (peers.meet(id, disk), this.#refusal(id, disk)),
-      excluded: (reason) => void this.stop(new QuorateError("excluded", `${reason}: add a node with a new id`)),
+      excluded: (reason) => void this.stop(new QuorateError("excluded", `${reason}: add a node with a new ID`)),
       message: (from, message) => void this.#receive(from, message),
       snapshot: (from, snapshot) => void this.#receiveSnapshot(from, snapshot),
       lost: (peer) => {
@@ -242,7 +242,7 @@ export class Host {
       this.step({ do: "receive", bytes }, state);
     } catch (error) {
       if (!(error instanceof QuorateError)) throw error;
-      if (!PASSING.includes(error.code)) this.#options.warn(`a message of node ${from} was refused: ${error.message}`);
+      if (!PASSING.includes(error.code)) this.#options.warn(`rejected a message from node ${from}: ${error.message}`);
       // The peer would wait for the answer.
       if (state) this.#transport.disconnect(from);
     }

@@ -24,7 +24,7 @@ const COMMAND_BYTES = MOST_BYTES / 4;
  */
 
 /**
- * A member of a group that replicates a state machine.
+ * A complete Raft node for Node.js, with storage and networking. It replicates your state machine.
  *
  * @template [Command=any]
  * @template [Result=any]
@@ -34,7 +34,7 @@ export class RaftNode {
   #options;
 
   /**
-   * Starts a node, with what its directory has.
+   * Starts a node, and recovers its state from `options.dir`.
    *
    * @template Command, Result
    * @param {RaftNodeOptions<Command, Result>} options
@@ -53,8 +53,8 @@ export class RaftNode {
   }
 
   /**
-   * Resolves after `close()`. Rejects if the node had to stop by itself, because its disk failed, or with the code
-   * `excluded`: a program that does not look at it ends with that error.
+   * Resolves after `close()`. Rejects if the node stops by itself, after a disk failure or with the code `excluded`. If
+   * you do not handle the rejection, it ends the process.
    */
   get closed() {
     return this.#host.closed;
@@ -65,16 +65,16 @@ export class RaftNode {
     return this.#host.port;
   }
 
-  /** What the node is and knows: its role, the leader, the members. */
+  /** Returns the node's role, the leader, log indices and the membership. */
   status() {
     return this.#host.status();
   }
 
   /**
-   * Executes a command once, and resolves with what `apply` returned.
+   * Replicates a command, executes it once, and resolves with the result of `apply`.
    *
-   * With a `session` of `openSession`, the same command can be sent again, to any node: if this one has crashed, say.
-   * Its commands are numbered from one by `sequence`, and the next is sent when the last was answered.
+   * With a `session` from `openSession`, you can safely resend the command to any node, for example after a crash.
+   * Number the commands from 1 in `sequence`, and wait for each result before you send the next.
    *
    * @param {Command} command
    * @param {{ session?: number, sequence?: number, timeout?: Micros }} [options]
@@ -83,13 +83,13 @@ export class RaftNode {
   async propose(command, { session, sequence = 0, timeout = this.#options.timeout } = {}) {
     const text = JSON.stringify(command);
     refuse(text === undefined, "a command must be a JSON value");
-    refuse(text.length > COMMAND_BYTES, `a command may have ${COMMAND_BYTES} bytes as JSON, and has ${text.length}`);
+    refuse(text.length > COMMAND_BYTES, `the command is ${text.length} bytes as JSON; the limit is ${COMMAND_BYTES}`);
     if (session === undefined) return this.#host.clients.propose(text, timeout);
     return this.#host.clients.call(text, { session, sequence }, timeout);
   }
 
   /**
-   * Opens a session for `propose`, and resolves with its name.
+   * Opens a session for `propose`, and resolves with its ID.
    *
    * @returns {Promise<number>}
    */
@@ -98,10 +98,11 @@ export class RaftNode {
   }
 
   /**
-   * Calls `view` when the state of this node has all that was committed before, and resolves with what it returns.
+   * Performs a linearizable read: calls `view` once this node has applied every earlier commit, and resolves with its
+   * result.
    *
    * @template T
-   * @param {() => T} view Synchronous, as what is committed later may be seen after it.
+   * @param {() => T} view Must be synchronous, or it may see later commands.
    * @param {{ timeout?: Micros }} [options]
    * @returns {Promise<Awaited<T>>}
    */
@@ -110,24 +111,25 @@ export class RaftNode {
   }
 
   /**
-   * Changes one member, at the leader: `{ learner: 4 }` gets the log, `{ voter: 4 }` votes as soon as it has the log,
-   * and `{ remove: 4 }` leaves the group for good. Resolves when that is so.
+   * Changes one member, and resolves when the change is applied. Call it on the leader. `{ learner: 4 }` adds a
+   * non-voting member, `{ voter: 4 }` adds a voter once it has caught up, and `{ remove: 4 }` removes a member
+   * permanently.
    *
    * @param {MemberChange} change
-   * @param {{ timeout?: Micros }} [options] A minute if left out.
+   * @param {{ timeout?: Micros }} [options] A minute by default.
    * @returns {Promise<void>}
    */
   async changeMembers(change, { timeout = 60_000_000 } = {}) {
-    const late = () => new QuorateError("timeout", "the change takes too long: look at `status()`, and try again");
+    const late = () => new QuorateError("timeout", "the membership change timed out: check `status()`, and try again");
     const round = this.#options.electionTimeout;
     return this.#host.requests.add(timeout, (request) => changeMembers(this.#host, request, change, round), late);
   }
 
-  /** Ends the node, after another has taken over if it leads. What was acknowledged is on its disk. */
+  /** Stops the node. A leader first tries to transfer leadership. Every acknowledged entry is already on disk. */
   async close() {
     // If that takes longer than an election, the others elect one.
     const { electionTimeout } = this.#options;
-    const late = () => new QuorateError("timeout", "no other node takes over");
+    const late = () => new QuorateError("timeout", "the leadership transfer timed out");
     await this.#host.requests.add(electionTimeout, (request) => handOver(this.#host, request), late).catch(() => {});
     await this.#host.stop();
     await this.closed.catch(() => {});

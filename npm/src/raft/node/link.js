@@ -63,10 +63,10 @@ export class Link {
 
   /** @param {string} greeting */
   #greeted(greeting) {
-    if (this.peer) throw new Error("it greets twice");
+    if (this.peer) throw new Error("the peer sent a second handshake");
     const { version, id, disk } = JSON.parse(greeting);
-    if (version !== VERSION) throw new Error(`it speaks version ${version} of the protocol, and this node ${VERSION}`);
-    if (!Number.isSafeInteger(id) || typeof disk !== "string") throw new Error("it does not say who it is");
+    if (version !== VERSION) throw new Error(`the peer uses protocol version ${version}, not ${VERSION}`);
+    if (!Number.isSafeInteger(id) || typeof disk !== "string") throw new Error("the peer's handshake is invalid");
     this.peer = { id, disk };
     const both = this.#isDialer ? [this.#greeting, greeting] : [greeting, this.#greeting];
     this.#key = createHmac("sha256", this.#secret).update(JSON.stringify(both)).digest();
@@ -78,7 +78,7 @@ export class Link {
     const content = bytes.subarray(CODE_BYTES);
     const code = this.#code(!this.#isDialer, this.#received, content);
     if (!this.peer || bytes.length < CODE_BYTES || !timingSafeEqual(code, bytes.subarray(0, CODE_BYTES))) {
-      throw new Error("it does not know the secret");
+      throw new Error("authentication failed; check that all nodes use the same secret");
     }
     this.#received += 1;
     if (this.#received > 1) return host.message(content);

@@ -6,14 +6,14 @@
 import { Sessions } from "../member.js";
 
 /**
- * What a program replicates. All its methods are synchronous, and `apply` does the same on every node.
+ * The state machine to replicate. All methods must be synchronous, and `apply` must be deterministic.
  *
  * @template Command, Result
  * @typedef {object} StateMachine
- * @property {(command: Command) => Result} apply Changes the state. Command and result are JSON values. What it throws
- *   is the answer to the command: it must throw on every node alike, and before it changes anything.
- * @property {() => Uint8Array} snapshot The whole state.
- * @property {(state: Uint8Array) => void} restore Takes over a state in place of what there is.
+ * @property {(command: Command) => Result} apply Executes a command. Commands and results are JSON values. To reject
+ *   a command, throw deterministically before you change the state.
+ * @property {() => Uint8Array} snapshot Serializes the whole state.
+ * @property {(state: Uint8Array) => void} restore Replaces the state with a snapshot.
  */
 
 export const MARK_BYTES = 8;
@@ -53,7 +53,7 @@ export class Replicated {
   #execute(command) {
     try {
       const value = this.#machine.apply(command);
-      if (value instanceof Promise) throw new Error("`apply` of the machine must not be asynchronous");
+      if (value instanceof Promise) throw new Error("`machine.apply` must not be asynchronous");
       return JSON.stringify({ value });
     } catch (error) {
       return JSON.stringify({ error: error instanceof Error ? error.message : String(error) });

@@ -4,7 +4,7 @@ import { QuorateError } from "../../error.js";
 import { refuse } from "./options.js";
 
 /**
- * What is to become of a node.
+ * A change to one member.
  *
  * @typedef {{ voter: number } | { learner: number } | { remove: number }} MemberChange
  * @typedef {import("./host.js").Host} Host
@@ -67,9 +67,9 @@ export async function handOver(host, request) {
 function checkChange(host, change) {
   const [[kind, node] = ["", NaN], ...more] = Object.entries(change);
   const isChange = ["voter", "learner", "remove"].includes(kind) && Number.isSafeInteger(node);
-  refuse(!isChange || more.length > 0, "a change is { voter: id }, { learner: id } or { remove: id }");
+  refuse(!isChange || more.length > 0, "the change must be { voter: id }, { learner: id } or { remove: id }");
   const objection = kind !== "remove" && host.objection(node);
-  refuse(objection, `${objection}: add it with an empty directory and a new id`);
+  refuse(objection, `${objection}: add it with an empty directory and a new ID`);
 }
 
 /**
@@ -135,6 +135,6 @@ function until(host, request, isTrue) {
 function requireLeader(host) {
   const { role, leader } = host.status();
   if (role === "leader") return false;
-  if (leader === undefined) throw new QuorateError("no-leader", "no leader is known: look at the members, and try again");
-  throw new QuorateError("not-leader", `members are changed at the leader, which is node ${leader}`);
+  if (leader === undefined) throw new QuorateError("no-leader", "no leader is known: check `status()`, and try again");
+  throw new QuorateError("not-leader", `call changeMembers on the leader, which is node ${leader}`);
 }

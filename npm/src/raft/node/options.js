@@ -5,24 +5,24 @@ import { QuorateError } from "../../error.js";
 /**
  * @template Command, Result
  * @typedef {object} RaftNodeOptions
- * @property {number} id The name of this node: a whole number, used once for every disk.
+ * @property {number} id The ID of this node, a whole number. Never reuse it with another directory.
  * @property {Record<number, string>} peers The addresses of the others, such as `{ 2: "ws://b:7000" }`.
  * @property {string} dir The directory of this node's log. It is created if there is none.
- * @property {string} secret What all nodes of the group know, and nothing else does: at least 16 characters.
- * @property {import("./machine.js").StateMachine<Command, Result>} machine What is replicated, as it is at the start.
+ * @property {string} secret The secret that the nodes share, of at least 16 characters.
+ * @property {import("./machine.js").StateMachine<Command, Result>} machine The state machine, in its initial state.
  * @property {boolean} [join] On an empty directory, wait to be added to a group by `changeMembers`. Otherwise the node
- *   begins a group with its peers.
- * @property {string} [host] Where to listen: `127.0.0.1` if left out, which other machines cannot reach.
- * @property {number} [port] 7000 if left out; 0 for one that the system picks.
+ *   forms a new group with its peers.
+ * @property {string} [host] Where to listen: `127.0.0.1` by default, which other machines cannot reach.
+ * @property {number} [port] 7000 by default; 0 for one that the system picks.
  * @property {{ cert: string | Buffer, key: string | Buffer, ca?: string | Buffer }} [tls] The certificate of this
- *   node, and that of the authority for those of the others.
+ *   node, and the authority that signed the certificates of its peers.
  * @property {import("../../types.js").Micros} [timeout] How long `propose`, `read` and `openSession` wait: 10 seconds
- *   if left out.
- * @property {import("../../types.js").Micros} [electionTimeout] How long to wait for a leader that is silent: half a
- *   second if left out. All nodes have the same.
- * @property {number} [snapshotBytes] By how many bytes the log grows before a snapshot shortens it: 16 MiB if left out,
- *   and never less than the snapshot has.
- * @property {(text: string) => void} [warn] Told what an operator should know. `process.emitWarning` if left out.
+ *   by default.
+ * @property {import("../../types.js").Micros} [electionTimeout] How long a leader may be silent before an election:
+ *   half a second by default. Use the same value on all nodes.
+ * @property {number} [snapshotBytes] The log growth that triggers a snapshot: 16 MiB by default, and at least the size
+ *   of the previous snapshot.
+ * @property {(text: string) => void} [warn] Receives messages for the operator. `process.emitWarning` by default.
  */
 
 const DEFAULTS = {
@@ -49,16 +49,16 @@ export function checked(options) {
   refuse(typeof options !== "object" || options === null, "options must be an object");
   const known = [...REQUIRED, ...Object.keys(DEFAULTS)];
   const unknown = Object.keys(options).find((key) => !known.includes(key));
-  refuse(unknown, `options has no field \`${unknown}\`; there are ${known.join(", ")}`);
+  refuse(unknown, `options has no field \`${unknown}\`; expected one of ${known.join(", ")}`);
   const all = { ...DEFAULTS, ...options };
   const { id, peers, dir, secret, machine } = all;
   refuse(!isWhole(id), `options.id must be a whole number, not ${id}`);
   refuse(typeof dir !== "string" || dir === "", "options.dir must name a directory");
-  refuse(typeof secret !== "string" || secret.length < SHORTEST_SECRET, "options.secret must have 16 characters at least");
+  refuse(typeof secret !== "string" || secret.length < SHORTEST_SECRET, "options.secret must have at least 16 characters");
   const isList = typeof peers !== "object" || peers === null || Array.isArray(peers);
   refuse(isList, 'options.peers must be an object such as { 2: "ws://b:7000" }');
   for (const [peer, url] of Object.entries(peers)) {
-    refuse(!isWhole(Number(peer)) || Number(peer) === id, `options.peers has \`${peer}\`, which is no other node`);
+    refuse(!isWhole(Number(peer)) || Number(peer) === id, `options.peers: \`${peer}\` is not the ID of another node`);
     const scheme = all.tls ? /^wss:\/\// : /^wss?:\/\//;
     refuse(!scheme.test(url), `options.peers[${peer}] must begin with ${all.tls ? "" : "ws:// or "}wss://, not ${url}`);
   }

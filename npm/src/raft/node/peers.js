@@ -39,10 +39,11 @@ export class Peers {
     const text = await directory.read(FILE);
     const content = text ? parse(text.toString()) : { id, disk: randomBytes(8).toString("hex"), peers: {} };
     if (content.id !== id) {
-      throw new QuorateError("bad-argument", `this is the directory of node ${content.id}, and not of node ${id}`);
+      throw new QuorateError("bad-argument", `options.dir is the directory of node ${content.id}, not of node ${id}`);
     }
     if (text && !hasJournal) {
-      throw new QuorateError("bad-bytes", "the journal is lost: remove this node from its group, and add one with a new id");
+      const message = "the journal is missing: remove this node from its group, and add one with a new ID";
+      throw new QuorateError("bad-bytes", message);
     }
     return new Peers(directory, content, fail);
   }
@@ -70,7 +71,7 @@ export class Peers {
   objection(id, disk) {
     const known = this.#content.peers[id];
     if (known === null) return `node ${id} was removed from the group`;
-    return known && disk && known !== disk ? `node ${id} has lost its disk, or there are two` : undefined;
+    return known && disk && known !== disk ? `node ${id} has lost its disk, or two nodes use this ID` : undefined;
   }
 
   /** Remembers which nodes have left the group. @param {number[]} members Those that belong to it now. */

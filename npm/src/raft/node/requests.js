@@ -51,7 +51,7 @@ export class Requests {
 
   /** Refuses all requests, now and later. @param {unknown} [cause] */
   close(cause) {
-    const message = "the node is closed; a command that was under way may have been executed, or may still be";
+    const message = "the node is closed; a command in flight may have been executed, or may be executed later";
     this.#closed ??= new QuorateError("closed", message, undefined, undefined, { cause });
     for (const request of this.#open) request.reject(this.#closed);
   }

@@ -68,11 +68,11 @@ export class Transport {
     this.#address = address;
     this.#host = host;
     /** @type {import("node:http").RequestListener} */
-    const refuse = (_, response) => void response.writeHead(426).end("nodes talk by WebSocket here\n");
+    const refuse = (_, response) => void response.writeHead(426).end("This is a Raft node. Connect by WebSocket.\n");
     this.#server = address.tls ? createSecureServer(address.tls, refuse) : createPlainServer(refuse);
     const sockets = new WebSocketServer({ server: this.#server, maxPayload: MOST_BYTES, perMessageDeflate: false });
     sockets.on("connection", (socket) => this.#connected(socket));
-    sockets.on("error", (error) => host.warn(`the server has a problem: ${error.message}`));
+    sockets.on("error", (error) => host.warn(`the WebSocket server reported an error: ${error.message}`));
     this.#patrol = setInterval(() => {
       for (const link of [...this.#links.values()].flat()) link.probe();
     }, SILENCE);
@@ -120,7 +120,9 @@ export class Transport {
     const link = new Link(socket, dialed !== undefined, this.#secret, this.#own, {
       refused: (reason) => warn(`${name} was refused: ${reason}`),
       open: (peer) => {
-        if (dialed !== undefined && dialed !== peer.id) throw new Error(`it leads to node ${peer.id}`);
+        if (dialed !== undefined && dialed !== peer.id) {
+          throw new Error(`the address belongs to node ${peer.id}; check options.peers`);
+        }
         const reason = admit(peer);
         if (reason) return exclude(link, reason);
         this.#links.set(peer.id, [...(this.#links.get(peer.id) ?? []), link]);

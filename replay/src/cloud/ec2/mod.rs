@@ -92,16 +92,15 @@ impl Writer<'_> {
             let name = metric.metric_name.as_str();
             let words = match metric.namespace {
                 NAMESPACE => format!(
-                    "must be published as {name} in the namespace {NAMESPACE}, per node if it is one \
-                     of nodes"
+                    "publish it as {name} in the namespace {NAMESPACE}; for a node metric, \
+                     publish the average per node"
                 ),
-                "CWAgent" => "needs the CloudWatch agent, with \"aggregation_dimensions\": \
-                              [[\"AutoScalingGroupName\"]]: without it there is a value for each instance \
-                              and none for the group"
+                "CWAgent" => "needs the CloudWatch agent with \"aggregation_dimensions\": \
+                 [[\"AutoScalingGroupName\"]]; otherwise only per-instance values exist"
                     .into(),
                 _ => format!(
-                    "a value every {PERIOD} s needs detailed monitoring of the instances; basic monitoring has \
-                     one every 300 s, and wants Period 300 and a fifth of EvaluationPeriods"
+                    "a {PERIOD} s period needs detailed monitoring; with basic monitoring, \
+                     set Period to 300 and divide EvaluationPeriods by 5"
                 ),
             };
             if !told.contains(&name) {
@@ -119,7 +118,7 @@ impl Writer<'_> {
             };
             if alarm.evaluation_periods > MAX_PERIODS {
                 alarm.evaluation_periods = MAX_PERIODS;
-                note("looks back a day, which is the longest".to_owned());
+                note("shortened to one day, the longest window that CloudWatch allows".to_owned());
             }
             let metrics = alarm
                 .metrics
@@ -128,17 +127,17 @@ impl Writer<'_> {
                 .count();
             if metrics > MAX_METRICS {
                 note(format!(
-                    "has {metrics} metrics, and CloudWatch takes {MAX_METRICS}: leave some out"
+                    "has {metrics} metrics, but CloudWatch allows {MAX_METRICS}: remove some"
                 ));
             }
         }
         let policies = self.document.scaling_policies.len();
         if policies > MAX_POLICIES {
-            let words = format!("there are {policies}, and a group has at most {MAX_POLICIES}");
+            let words = format!("there are {policies} policies, but a group allows {MAX_POLICIES}");
             notes.push(Note::new("ScalingPolicies", words));
         }
         if self.group.contains(':') {
-            let words = "the name of a group must not have a colon";
+            let words = "a group name must not contain a colon";
             notes.push(Note::new("AutoScalingGroupName", words));
         }
     }
@@ -210,7 +209,7 @@ impl Writer<'_> {
                 if low.iter().any(|(_, ladder)| ladder.bands.len() > 1) {
                     notes.push(Note::new(
                         "ScalingPolicies",
-                        "with several metrics the removal has one step only, the smallest",
+                        "with several metrics, scale-in uses only the smallest step",
                     ));
                 }
                 let by = low

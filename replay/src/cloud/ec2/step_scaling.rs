@@ -13,8 +13,7 @@ impl Writer<'_> {
         if settings.cooldown.as_secs() > 0 {
             notes.push(Note::new(
                 "strategy.cooldown_micros",
-                "step policies have no cooldown; it stands as the group's DefaultCooldown, which they \
-                 ignore",
+                "exported as the group's DefaultCooldown, which step policies ignore",
             ));
         }
         self.document.auto_scaling_group.default_cooldown = settings.cooldown.as_secs();

@@ -27,7 +27,7 @@ fn autoscalers(text: &str) -> Result<(Vec<Node>, Vec<Note>), CloudError> {
         let kind = kind(other).unwrap_or("document");
         Note::new(
             kind,
-            format!("{}: not an autoscaler, not read", other.place),
+            format!("{}: skipped, because it is not an autoscaler", other.place),
         )
     };
     Ok((autoscalers, others.iter().map(note).collect()))
@@ -52,7 +52,7 @@ pub(super) fn one(text: &str, chosen: Option<&str>) -> Result<(Node, Vec<Note>),
         ([_], _) => return Ok((autoscalers.remove(0), notes)),
         ([], Some(chosen)) if !known.is_empty() => {
             let known = known.join(", ");
-            let words = format!("no autoscaler of the file is named `{chosen}`; there is {known}");
+            let words = format!("the file has no autoscaler named `{chosen}`; it has {known}");
             (first, CloudFault::Policy(words))
         }
         ([], _) => (first, CloudFault::NoAutoscaler),

@@ -35,8 +35,8 @@ pub(super) fn manifest(
         notes.push(Note::new("guards.bounds.min_nodes", words));
     }
     if behavior_has_tolerance(settings) {
-        let words = "before version 1.35 Kubernetes ignores it unless the feature gate \
-                     HPAConfigurableTolerance is on; the tolerance of the controller holds then, usually 10 %";
+        let words = "before version 1.35, Kubernetes needs the feature gate HPAConfigurableTolerance; \
+         without it, the controller's tolerance (usually 10%) applies";
         notes.push(Note::new("behavior.tolerance", words));
     }
     let metrics = settings
@@ -102,8 +102,8 @@ fn flags(settings: &HpaSettings, notes: &mut Vec<Note>) {
             notes.push(Note::new(
                 format!("strategy.{setting}"),
                 format!(
-                    "not in a manifest; start the controller with \
-                     --horizontal-pod-autoscaler-{flag}={value} (usually {usual})"
+                    "cannot be set in a manifest; start the controller with \
+                     --horizontal-pod-autoscaler-{flag}={value} (default {usual})"
                 ),
             ));
         }
@@ -136,7 +136,7 @@ fn metric(index: usize, metric: &HpaMetric, size: NodeSize, notes: &mut Vec<Note
             notes.push(Note::new(
                 format!("strategy.metrics[{index}].target"),
                 format!(
-                    "{target} per mille of a node with {whole} of {} is {value}",
+                    "{target} per mille of a node with {whole} of {} was exported as {value}",
                     resource.as_str()
                 ),
             ));
@@ -228,7 +228,7 @@ fn direction(rules: &DirectionSettings, path: &str, notes: &mut Vec<Note>) -> Sc
 fn whole_seconds(time: Micros, path: &str, notes: &mut Vec<Note>) -> u32 {
     let seconds = time.0.div_ceil(1_000_000);
     if time != Micros::from_secs(seconds) {
-        let words = format!("Kubernetes counts whole seconds: {time} s became {seconds} s");
+        let words = format!("Kubernetes uses whole seconds: {time} s became {seconds} s");
         notes.push(Note::new(path, words));
     }
     u32::try_from(seconds).unwrap_or(u32::MAX)

@@ -25,7 +25,7 @@ pub(super) fn policy(
         metrics.push(self::metric(metric, size, &path, &mut notes)?);
     }
     if metrics.is_empty() {
-        let words = "absent: Kubernetes then goes by CPU at 80 % of what is requested";
+        let words = "not set; using the Kubernetes default, 80% of requested CPU";
         notes.push(Note::new("spec.metrics", words));
         metrics = HpaSettings::default().metrics;
     }
@@ -68,7 +68,7 @@ fn metric(
             let resource = resource(name, &format!("{path}.containerResource.name"))?;
             notes.push(Note::new(
                 format!("{path}.containerResource.container"),
-                format!("the policy looks at the whole node, not at {container} alone"),
+                format!("the policy measures the whole node, not only the container {container}"),
             ));
             Ok(of_resource(resource, metric.target, size, path, notes))
         }
@@ -83,8 +83,8 @@ fn metric(
             notes.push(Note::new(
                 format!("{path}.object.describedObject"),
                 format!(
-                    "the policy asks for a metric of the fleet by its name, wherever it comes \
-                     from; here from {} {}",
+                    "imported as a fleet metric with the same name; you must supply its value \
+                     from {} {}",
                     object.kind, object.name
                 ),
             ));

@@ -12,7 +12,7 @@ use crate::cloud::note::Note;
 use crate::cloud::yaml::{Fields, Node, as_text};
 
 /// What is said of fields that KEDA keeps to itself.
-const OWN: &str = "concerns KEDA and not its autoscaler, not kept";
+const OWN: &str = "ignored: it configures KEDA, not the autoscaler";
 
 /// The most replicas of a `ScaledObject` that does not say.
 const USUAL_MAX: u32 = 100;
@@ -49,8 +49,8 @@ pub(super) fn manifest(object: &Node, notes: &mut Vec<Note>) -> Result<Manifest,
     notes.push(Note::new(
         "metadata.name",
         format!(
-            "KEDA keeps the autoscaler {} as this ScaledObject says: change the ScaledObject, not the \
-             autoscaler",
+            "KEDA generates the autoscaler {} from this ScaledObject: edit the ScaledObject, \
+             not the autoscaler",
             identity.name
         ),
     ));
@@ -124,7 +124,7 @@ fn measured_by_keda(kind: &str, identity: &Identity) -> CloudFault {
     let namespace = identity.namespace.as_ref();
     let namespace = namespace.map_or_else(String::new, |namespace| format!(" -n {namespace}"));
     CloudFault::Policy(format!(
-        "of a ScaledObject only the triggers cpu and memory are read, and this is `{kind}`; the autoscaler that \
-         KEDA makes of it has the metric and can be read: kubectl get hpa {name}{namespace} -o yaml"
+        "only cpu and memory triggers can be imported, not `{kind}`; import the autoscaler \
+         that KEDA generates instead: kubectl get hpa {name}{namespace} -o yaml"
     ))
 }

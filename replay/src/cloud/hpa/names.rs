@@ -13,7 +13,7 @@ use crate::cloud::Note;
 pub(super) fn check(manifest: &Manifest, notes: &mut Vec<Note>) {
     let identity = &manifest.identity;
     let mut refuse = |path: String, name: &str, rule: &str| {
-        let words = format!("Kubernetes refuses the name `{name}`: {rule}");
+        let words = format!("Kubernetes rejects the name `{name}`: {rule}");
         notes.push(Note::new(path, words));
     };
     if !is_subdomain(&identity.name) {
@@ -45,11 +45,11 @@ pub(super) fn check(manifest: &Manifest, notes: &mut Vec<Note>) {
     }
 }
 
-const SUBDOMAIN: &str = "it takes small letters, digits, `-` and `.`, at most 253 of them, a letter or digit \
-                         at both ends";
+const SUBDOMAIN: &str =
+    "use at most 253 lowercase letters, digits, `-` and `.`, with a letter or digit at both ends";
 const LABEL: &str =
-    "it takes small letters, digits and `-`, at most 63 of them, a letter or digit at both ends";
-const SEGMENT: &str = "it must be neither `.` nor `..`, and have neither `/` nor `%`";
+    "use at most 63 lowercase letters, digits and `-`, with a letter or digit at both ends";
+const SEGMENT: &str = "it must not be `.` or `..`, or contain `/` or `%`";
 
 fn is_segment(name: &str) -> bool {
     !matches!(name, "" | "." | "..") && !name.contains(['/', '%'])

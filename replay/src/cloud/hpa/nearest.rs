@@ -20,14 +20,14 @@ pub(super) fn settings(sketch: &Sketch, notes: &mut Vec<Note>) -> HpaSettings {
     if metrics.is_empty() {
         notes.push(Note::new(
             "spec.metrics",
-            "nothing is left to scale by; CPU at 80 % stands there because something must",
+            "no metric could be exported; CPU at 80% is a placeholder",
         ));
         return HpaSettings::default();
     }
     notes.push(Note::new(
         "behavior",
-        "steps became rates, and pauses after an action the periods of rates and a window of past \
-         recommendations: Kubernetes does not wait after an action",
+        "Kubernetes has no cooldown: steps became rate limits, and cooldowns became rate \
+         periods and a stabilization window",
     ));
     let up = |signal: &Signal| signal.up.clone();
     let down = |signal: &Signal| signal.down.clone();
@@ -54,7 +54,7 @@ fn metric(signal: &Signal, notes: &mut Vec<Note>) -> HpaMetric {
         if percent * 10 != target {
             notes.push(Note::new(
                 format!("metric {}", signal.source.name()),
-                format!("{target} per mille became {percent} %: Kubernetes counts whole percent"),
+                format!("{target} per mille became {percent}%: Kubernetes uses whole percentages"),
             ));
         }
         HpaMetric::Utilization {
@@ -116,8 +116,8 @@ fn direction(
         notes.push(Note::new(
             "behavior.tolerance",
             format!(
-                "Kubernetes has one tolerance for all metrics: {least} millionths, the smallest, up to \
-                 {most} are wanted"
+                "Kubernetes has one tolerance for all metrics: using {least} millionths, \
+                 though the policy has up to {most}"
             ),
         ));
     }

@@ -30,12 +30,12 @@ pub(super) fn object(mut node: Node, notes: &mut Vec<Note>) -> Result<Manifest, 
     let mut metadata = fields.mapping("metadata")?;
     let name = metadata.text("name")?;
     let namespace = metadata.optional_text("namespace")?;
-    leave(metadata, notes, "means nothing to a policy, not kept");
+    leave(metadata, notes, "ignored: a policy does not use it");
     let mut spec = fields.mapping("spec")?;
     let identity = target(&mut spec, name, namespace, notes)?;
     let manifest = self::spec(&mut spec, identity, notes)?;
     leave(spec, notes, UNKNOWN);
-    leave(fields, notes, "means nothing to a policy, not kept");
+    leave(fields, notes, "ignored: a policy does not use it");
     Ok(manifest)
 }
 
@@ -72,7 +72,7 @@ fn target(
 }
 
 /// What is said of a field that Kubernetes does not know, either.
-const UNKNOWN: &str = "not a field of autoscaling/v2, not kept";
+const UNKNOWN: &str = "ignored: not a field of autoscaling/v2";
 
 fn spec(
     spec: &mut Fields<'_>,
@@ -151,7 +151,7 @@ fn metric(mut fields: Fields<'_>, notes: &mut Vec<Note>) -> Result<MetricSpec, C
     };
     let target = metric_target(&mut body, &source, notes)?;
     leave(body, notes, UNKNOWN);
-    leave(fields, notes, "belongs to another type of metric, not kept");
+    leave(fields, notes, "ignored: it belongs to another metric type");
     Ok(MetricSpec { source, target })
 }
 
@@ -179,7 +179,7 @@ fn identifier(
 ) -> Result<MetricIdentifier, CloudError> {
     let mut metric = body.mapping("metric")?;
     let name = metric.text("name")?;
-    let selector = "a policy names a metric and does not select among its series, not kept";
+    let selector = "ignored: a policy selects metrics by name only";
     leave(metric, notes, selector);
     Ok(MetricIdentifier { name })
 }
@@ -223,8 +223,8 @@ fn metric_target(
     };
     if field != named && matches!(source, MetricSource::Object { .. }) {
         let words = format!(
-            "line {}: with `{found}` Kubernetes finds no target for an object and does nothing; read as if \
-             it went with {field}",
+            "line {}: Kubernetes does not scale on an object metric with `{found}` here; \
+             imported using {field}",
             node.place.line
         );
         notes.push(Note::new(target.path("type"), words));
@@ -234,7 +234,7 @@ fn metric_target(
         "averageValue" => MetricTarget::AverageValue(positive(&mut target, field, notes)?),
         _ => MetricTarget::Value(positive(&mut target, field, notes)?),
     };
-    leave(target, notes, "belongs to another type of target, not kept");
+    leave(target, notes, "ignored: it belongs to another target type");
     Ok(result)
 }
 
@@ -269,7 +269,7 @@ fn quantity(
         let line = node.place.line;
         notes.push(Note::new(
             path,
-            format!("line {line}: {text} is finer than a thousandth, read as {quantity}"),
+            format!("line {line}: {text} was rounded to thousandths: {quantity}"),
         ));
     }
     Ok(quantity)
@@ -316,8 +316,7 @@ fn tolerance(fields: &mut Fields<'_>, notes: &mut Vec<Note>) -> Result<Option<u3
     let tolerance = u32::try_from(millionths).map_err(|_| fault(QuantityError::TooLarge))?;
     if precision == Precision::RoundedUp {
         let line = node.place.line;
-        let message =
-            format!("line {line}: {text} is finer than a millionth, read as {tolerance}u");
+        let message = format!("line {line}: {text} was rounded to millionths: {tolerance}u");
         notes.push(Note::new(path, message));
     }
     Ok(Some(tolerance))

@@ -11,13 +11,13 @@ const QUEUE: &str = "queue";
 pub(super) fn sketch(settings: &HpaSettings) -> Sketch {
     let mut notes = vec![Note::new(
         "strategy.metrics",
-        "proportional steps became bands: each adds what its far end needs and removes what its near \
-         end allows",
+        "proportional scaling became bands: each is sized for its far end when adding nodes \
+         and for its near end when removing them",
     )];
     let behavior = settings.behavior.clone().unwrap_or_default();
     if settings.behavior.is_some() {
-        let words = "rates and windows have no equivalent; only the window of scale-down is kept, as \
-                     a pause";
+        let words = "rate limits and windows have no equivalent; only the scale-down window is kept, as a \
+         cooldown";
         notes.push(Note::new("strategy.behavior", words));
     }
     let tolerance =

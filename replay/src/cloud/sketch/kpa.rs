@@ -15,14 +15,17 @@ pub(super) fn sketch(settings: &KpaSettings) -> Sketch {
     let lost = [
         (
             "panic_window_percentage",
-            "there is no panic: bursts are seen a minute later",
+            "panic mode has no equivalent: bursts are detected a minute later",
         ),
         (
             "max_scale_up_rate",
-            "the rates have no equivalent but the steps",
+            "rate limits have no equivalent; only the step sizes limit scaling",
         ),
-        ("target_burst_capacity", "nothing buffers requests"),
-        ("scale_to_zero", "the last node stays"),
+        (
+            "target_burst_capacity",
+            "request buffering has no equivalent",
+        ),
+        ("scale_to_zero", "the export does not scale to zero"),
     ];
     notes.extend(lost.map(|(setting, words)| Note::new(format!("strategy.{setting}"), words)));
     let share = i128::from(settings.capacity_per_node) * i128::from(settings.target_percentage);

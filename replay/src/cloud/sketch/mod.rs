@@ -65,8 +65,8 @@ impl Source {
             Looked::Node(name) => Self::PerNode(name.clone()),
             Looked::Fleet(name) => Self::Fleet(name.clone()),
             _ => {
-                let words =
-                    "work that waits is not seen: became processor time, which stops at 100 %";
+                let words = "replaced by CPU utilization, which stops at 100% and does not show \
+                     queued work";
                 notes.push(Note::new(path, words));
                 Self::Cpu
             }
@@ -168,7 +168,7 @@ impl Sketch {
 }
 
 fn unknown(strategy: &Strategy) -> Sketch {
-    let words = "has no thresholds: nothing of it but the bounds is exported";
+    let words = "this strategy has no thresholds, so only its bounds are exported";
     Sketch {
         signals: Vec::new(),
         up_pause: MINUTE,

@@ -24,14 +24,14 @@ pub(super) fn sketch(settings: &NomadSettings) -> Sketch {
 fn signal(check: &NomadCheck, path: &str, notes: &mut Vec<Note>) -> Option<Signal> {
     let source = Source::of(&check.signal, &format!("{path}.signal"), notes);
     if !check.group.is_empty() {
-        let words = "votes of groups have no equivalent: every check stands alone";
+        let words = "check groups have no equivalent: each check is exported separately";
         notes.push(Note::new(format!("{path}.group"), words));
     }
     match check.strategy {
         Check::TargetValue(target) => Some(target_value(source, target, path, notes)),
         Check::Threshold(tier) => Some(threshold(source, tier, path, notes)),
         Check::FixedValue(_) | Check::PassThrough(_) => {
-            let words = "a count that is given and not measured has no equivalent";
+            let words = "fixed-value and pass-through checks have no equivalent";
             notes.push(Note::new(format!("{path}.strategy"), words));
             None
         }
@@ -51,7 +51,7 @@ fn target_value(
         max_scale_down,
     } = settings;
     if max_scale_up.or(max_scale_down).is_some() {
-        let words = "the largest steps have no equivalent";
+        let words = "max_scale_up and max_scale_down have no equivalent";
         notes.push(Note::new(format!("{path}.strategy"), words));
     }
     let target = milli(target).max(1);
@@ -77,7 +77,7 @@ fn threshold(source: Source, tier: Tier, path: &str, notes: &mut Vec<Note>) -> S
     let (edge, far) = if adds { (lower, upper) } else { (upper, lower) };
     let threshold = edge.unwrap_or(0);
     if far.is_some() {
-        let words = "the last step has no far end: beyond the range it goes on";
+        let words = "the exported step also applies beyond the outer bound of this range";
         notes.push(Note::new(format!("{path}.strategy.threshold"), words));
     }
     let ladder = Some(Ladder::single(threshold, unit, by));

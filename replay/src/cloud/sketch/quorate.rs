@@ -11,26 +11,31 @@ pub(super) fn sketch(settings: &QuorateSettings) -> Sketch {
     let lost = [
         (
             "base_headroom",
-            "a fixed share of a node has no equivalent; only relative_headroom times cover is in the \
-             target",
+            "fixed headroom has no equivalent; the target includes only relative_headroom \
+             times cover",
         ),
         (
             "trend_time_micros",
-            "no forecast: nodes are ordered when they are needed, not start_up before",
+            "the forecast has no equivalent: nodes are requested when needed, not a start-up \
+             time earlier",
         ),
         (
             "error_headroom",
-            "headroom does not follow the forecast error: noisy load will break the service level \
-             more often",
+            "headroom does not follow the forecast error, so noisy load will miss the service \
+             level more often",
         ),
         (
             "damping",
-            "the pause before a removal stays `hold`; it does not grow when removals are regretted",
+            "the scale-in delay stays at hold_micros; it does not grow after premature \
+             scale-ins",
         ),
-        ("panic_headroom", "nothing is added after a breach"),
+        (
+            "panic_headroom",
+            "no extra nodes are added after a missed service level",
+        ),
         (
             "drain_time_micros",
-            "waiting work is not seen: processor time stops at 100 %",
+            "queued work is not measured, and CPU utilization stops at 100%",
         ),
     ];
     let notes = lost

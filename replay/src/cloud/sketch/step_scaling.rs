@@ -10,7 +10,7 @@ use crate::cloud::Note;
 pub(super) fn sketch(settings: &StepScalingSettings) -> Sketch {
     let mut notes = vec![Note::new(
         "strategy.instance_warmup_micros",
-        "what is ordered and not yet warm is not counted there",
+        "has no equivalent: nodes that are warming up do not count toward a step",
     )];
     let policies = settings.policies.iter().enumerate();
     let mut signals: Vec<Signal> = Vec::new();
@@ -83,7 +83,7 @@ fn ladder(policy: &StepPolicy, adds: bool, path: &str, notes: &mut Vec<Note>) ->
     if bands.len() < all.len() {
         notes.push(Note::new(
             format!("{path}.bands"),
-            "bands on the side of the threshold on which the alarm is silent are left out",
+            "bands on the side of the threshold where the alarm does not fire are omitted",
         ));
     }
     Ladder {

@@ -29,7 +29,7 @@ pub(super) fn sketch(settings: &ThresholdSettings) -> Sketch {
         down_pause: settings.cooldown,
         notes: vec![Note::new(
             "strategy.cooldown_micros",
-            "becomes one pause per direction: there a removal does not delay an addition",
+            "became one cooldown per direction, so a scale-in does not delay a scale-out",
         )],
     }
 }

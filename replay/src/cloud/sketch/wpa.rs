@@ -15,14 +15,14 @@ pub(super) fn sketch(settings: &WpaSettings) -> Sketch {
         downscale_delay,
     } = settings.patience;
     if settings.min_available_replica_percentage > 0 {
-        let words = "has no equivalent: nodes are added and removed however few are ready";
+        let words = "has no equivalent: the export scales no matter how few nodes are ready";
         notes.push(Note::new(
             "strategy.min_available_replica_percentage",
             words,
         ));
     }
     if upscale_delay.max(downscale_delay) > Micros::ZERO {
-        let words = "the time that a metric must be beyond a watermark became part of the pause";
+        let words = "the upscale and downscale delays were added to the cooldowns";
         notes.push(Note::new("strategy.patience", words));
     }
     let signals = settings.metrics.iter().enumerate();
@@ -47,7 +47,7 @@ fn signal(
     let source = Source::of(&metric.signal, &format!("{path}.signal"), notes);
     let watermarks = &metric.watermarks;
     if watermarks.modulo > 1 {
-        let words = "has no equivalent: any number of nodes may come out";
+        let words = "has no equivalent: the node count is not rounded to a multiple";
         notes.push(Note::new(format!("{path}.watermarks.modulo"), words));
     }
     // Thousandths of a percent; zero forbids the direction.

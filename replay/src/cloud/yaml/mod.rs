@@ -155,18 +155,18 @@ pub enum YamlFault {
     #[error("{0}")]
     Syntax(String),
     /// More than a mebibyte.
-    #[error("the file has more than 1 MiB")]
+    #[error("the file is larger than 1 MiB")]
     TooLong,
     /// Values within each other more than 64 deep.
-    #[error("values are nested more than 64 deep")]
+    #[error("values are nested more than 64 levels deep")]
     TooDeep,
     /// More than 20,000 values, those counted that aliases repeat.
-    #[error("there are more than 20000 values, aliases expanded")]
+    #[error("the file has more than 20000 values after expanding aliases")]
     TooMany,
     /// The name of a field is a list or a mapping.
-    #[error("the name of a field must be text")]
+    #[error("a field name must be a string")]
     NameNotText,
     /// The same name twice in one mapping.
-    #[error("the field `{0}` is there twice")]
+    #[error("the field `{0}` appears twice")]
     Twice(String),
 }

@@ -44,13 +44,13 @@ impl fmt::Display for Form {
         let numbers = match (self.numbers, self.seconds) {
             (Meaning::Rates, 1) => "per second".to_owned(),
             (Meaning::Rates, seconds) => format!("per {}", span(Micros::from_secs(seconds))),
-            (Meaning::Increases, _) => "increases of a counter".to_owned(),
+            (Meaning::Increases, _) => "counter increases".to_owned(),
             (Meaning::Events, _) => "one request each".to_owned(),
-            (Meaning::Counts, _) => format!("counts for each {}", span(*step)),
+            (Meaning::Counts, _) => format!("count per {}", span(*step)),
         };
         write!(
             f,
-            "load from {load} ({numbers}), times from {times} (time zone: {zone}): {rows} rows, one each {}, from {start}",
+            "load from {load} ({numbers}), times from {times} (time zone: {zone}): {rows} rows, one every {}, from {start}",
             span(*step)
         )
     }

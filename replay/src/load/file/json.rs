@@ -49,8 +49,8 @@ pub(super) fn find(
     if let Some(found) = value.as_ref().and_then(answers::of) {
         return Ok(Found {
             content: found.read(choices)?,
-            times: "the points".into(),
-            load: format!("the answer of {}", found.system),
+            times: "its data points".into(),
+            load: format!("the {} response", found.system),
             seconds: found.seconds,
             name: String::new(),
             identity: String::new(),
@@ -66,10 +66,10 @@ pub(super) fn find(
     let content = prometheus::read(text, choices)?;
     Ok(Found {
         load: format!(
-            "the answer of Prometheus, {}",
+            "the Prometheus series {}",
             content.report.series.join(" + ")
         ),
-        times: "the samples".into(),
+        times: "its samples".into(),
         seconds: Some(1),
         name: content.report.series.first().cloned().unwrap_or_default(),
         content,
@@ -111,7 +111,7 @@ fn by_line(
             Ok(object) if objects::is_row(&object) => objects.push(object),
             Ok(_) => {}
             Err(error) => {
-                let what = format!("this line is not JSON: {error}");
+                let what = format!("invalid JSON: {error}");
                 broken = Some(TraceError::Json { line, what });
             }
         }
@@ -120,7 +120,7 @@ fn by_line(
         return Err(error.into());
     }
     let rows = objects::table(objects.into_iter());
-    let rows = rows.ok_or_else(|| super::refused("the objects have no time and no number"))?;
+    let rows = rows.ok_or_else(|| super::refused("the JSON objects need a time and a number"))?;
     let found = of_rows(rows, choices, &mut |_| {})?;
     Ok(Found { hash, ..found })
 }

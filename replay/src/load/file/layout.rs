@@ -328,7 +328,7 @@ impl Draft<'_> {
             return found
                 .map(|column| Load::Columns(vec![column]))
                 .ok_or_else(|| {
-                    let what = format!("there is no column `{wanted}` with numbers");
+                    let what = format!("there is no numeric column `{wanted}`");
                     self.question(what, numbers, false)
                 });
         }
@@ -381,13 +381,13 @@ impl Draft<'_> {
             let cell = self.cells(column).find(|cell| cell.is_number);
             answers.push(Answer {
                 choice: Choice::Column(wanted),
-                means: format!("begins with {}", cell.map_or("", |cell| &cell.text)),
+                means: format!("first value: {}", cell.map_or("", |cell| &cell.text)),
             });
         }
         if can_add {
             answers.push(Answer {
                 choice: Choice::Sum,
-                means: format!("all {} together", columns.len()),
+                means: format!("sum of all {}", columns.len()),
             });
         }
         Question { what, answers }

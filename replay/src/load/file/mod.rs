@@ -123,9 +123,7 @@ fn find(
     }
     #[cfg(not(feature = "all-traces"))]
     if matches!(head.trim_ascii_start().first(), Some(b'{' | b'[')) {
-        return Err(refused(
-            "answers in JSON are not read here; write them as CSV",
-        ));
+        return Err(refused("this build cannot read JSON traces; use CSV"));
     }
     let text = String::from_utf8_lossy(head);
     let lines: Vec<&str> = text
@@ -159,7 +157,7 @@ fn log(
             // Other programs write into such logs, too.
             None => report.skip(TraceError::Json {
                 line: number,
-                what: "no request: it has no time in brackets".into(),
+                what: "not a request: no timestamp in brackets".into(),
             }),
         }
     })?;
@@ -167,10 +165,10 @@ fn log(
     content.report = report;
     Ok(Found {
         load: format!(
-            "lines of a log, counted for each {}",
+            "log lines, grouped by {}",
             form::span(events::step(&content))
         ),
-        times: "in brackets".into(),
+        times: "the log timestamps".into(),
         content,
         seconds: None,
         name: String::new(),
@@ -232,9 +230,7 @@ fn without_rows(sample: &Sample) -> TraceError {
         [_, second, ..] => {
             let cells = sample.records[second].iter().map(|cell| &*cell.text);
             let cells = super::trace::cut(&cells.collect::<Vec<_>>().join(", "));
-            let what = format!(
-                "a row needs a time and a number, and none has them; this one is `{cells}`"
-            );
+            let what = format!("no row has both a time and a number; this row is `{cells}`");
             TraceError::Json {
                 line: sample.places[second],
                 what,
@@ -267,8 +263,8 @@ fn finish(
     };
     if is_counter && choices.numbers.is_none() {
         notes.push(format!(
-            "`{}` is a counter: it never falls, so its load rises for ever. Ask for `rate({}[5m])`, or take what is \
-             added from row to row: {}",
+            "`{}` looks like a cumulative counter, so the load never falls. Query `rate({}[5m])` \
+             instead, or use {}",
             found.name,
             found.name,
             Choice::Numbers(Meaning::Increases)

@@ -68,12 +68,12 @@ impl Signs {
                 let answer = |wanted| Answer {
                     choice: Choice::Decimal(wanted),
                     means: match is_decimal(wanted) {
-                        '.' => format!("{whole} and {rest} thousandths"),
-                        _ => format!("{whole} thousand {rest}"),
+                        '.' => format!("decimal number {whole}.{rest:03}"),
+                        _ => format!("whole number {whole}{rest:03}"),
                     },
                 };
                 Err(Question {
-                    what: format!("`{whole}{mark}{rest:03}` is a whole number or has decimals"),
+                    what: format!("`{whole}{mark}{rest:03}` has an ambiguous separator"),
                     answers: [DecimalSign::Point, DecimalSign::Comma].map(answer).into(),
                 })
             }
@@ -303,8 +303,8 @@ mod tests {
             .to_string();
         assert_eq!(
             question,
-            "`1.034` is a whole number or has decimals; choose one of\n  \
-             --decimal point    (1 and 34 thousandths)\n  --decimal comma    (1 thousand 34)"
+            "`1.034` has an ambiguous separator; choose one of\n  \
+             --decimal point    (decimal number 1.034)\n  --decimal comma    (whole number 1034)"
         );
     }
 

@@ -103,7 +103,7 @@ impl<'a> File<'a> {
         }
         let answer: Answer = self.part(text)?;
         if answer.status.is_some_and(|status| status != "success") {
-            let what = answer.error.unwrap_or_else(|| "it does not say why".into());
+            let what = answer.error.unwrap_or_else(|| "no reason given".into());
             return Err(TraceError::QueryFailed(what));
         }
         if let Some(data) = answer.data {
@@ -112,12 +112,14 @@ impl<'a> File<'a> {
         let what = match (answer.result_type.as_deref(), answer.result) {
             (Some("matrix"), Some(result)) => return Ok(result.get()),
             (Some(other), Some(_)) => format!(
-                "the result is a {}, the answer to a range query is a matrix",
+                "the result is a {}, not a matrix; use a range query",
                 cut(other)
             ),
-            _ => "this is not the answer of Prometheus to a range query: it has no `data` and no \
-                  `result` with a `resultType`"
-                .into(),
+            _ => {
+                "unrecognized JSON: a Prometheus range query response has `data`, or `result` and \
+                  `resultType`"
+                    .into()
+            }
         };
         Err(TraceError::Json {
             line: self.line(text),

@@ -50,7 +50,7 @@ fn question(all: &[(String, Labels)], chosen: &[usize]) -> Question {
     let mut answers: Vec<Answer> = chosen.iter().filter_map(answer).take(MOST_NAMED).collect();
     answers.push(Answer {
         choice: Choice::Sum,
-        means: format!("all {} together", chosen.len()),
+        means: format!("sum of all {}", chosen.len()),
     });
     let name = |place: &usize| all[*place].0.as_str();
     let names: Vec<&str> = chosen.iter().take(MOST_NAMED).map(name).collect();
@@ -60,7 +60,7 @@ fn question(all: &[(String, Labels)], chosen: &[usize]) -> Question {
         ""
     };
     Question {
-        what: format!("{} series fit: {}{more}", chosen.len(), names.join(", ")),
+        what: format!("{} series match: {}{more}", chosen.len(), names.join(", ")),
         answers,
     }
 }

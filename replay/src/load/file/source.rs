@@ -65,9 +65,7 @@ impl<'a> Source<'a> {
     /// All bytes.
     pub(super) fn held(&mut self) -> Result<Vec<u8>, OpenError> {
         if self.length > MOST_HELD {
-            return Err(super::refused(
-                "a file of this kind may have 1 GiB; tables may be of any size",
-            ));
+            return Err(super::refused("the file exceeds 1 GiB; convert it to CSV"));
         }
         let mut bytes = Vec::new();
         self.rewound()?.read_to_end(&mut bytes)?;

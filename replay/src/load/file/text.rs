@@ -78,14 +78,13 @@ pub(super) fn text(cell: &[u8]) -> Cow<'_, str> {
 pub(super) fn refusal(head: &[u8]) -> Option<&'static str> {
     Some(match head {
         [b'P', b'K', 3 | 5, ..] => {
-            "this is a workbook or a ZIP archive: open it, and save the sheet as CSV \
-             (File, Save as, CSV UTF-8)"
+            "this is a workbook or a ZIP archive; save the sheet as CSV (File > Save As > CSV UTF-8)"
         }
         [0xd0, 0xcf, 0x11, 0xe0, ..] => {
-            "this is an old workbook: open it, and save the sheet as CSV (File, Save as)"
+            "this is an XLS workbook; save the sheet as CSV (File > Save As)"
         }
-        [0x1f, 0x8b, ..] => "this file is compressed: unpack it with gunzip",
-        [b'P', b'A', b'R', b'1', ..] => "this is a Parquet file: write it as CSV",
+        [0x1f, 0x8b, ..] => "this file is compressed; unpack it with gunzip",
+        [b'P', b'A', b'R', b'1', ..] => "this is a Parquet file; convert it to CSV",
         _ => return None,
     })
 }

@@ -36,7 +36,7 @@ pub enum TraceError {
         line: u64,
     },
     /// A row has more or fewer fields than the first line.
-    #[error("line {line}: {found} fields, the first line has {expected}")]
+    #[error("line {line}: expected {expected} fields as on the first line, found {found}")]
     Ragged {
         /// Which line.
         line: u64,
@@ -54,7 +54,7 @@ pub enum TraceError {
         what: String,
     },
     /// Prometheus answered that the query failed.
-    #[error("Prometheus says that the query failed: {0}")]
+    #[error("the Prometheus query failed: {0}")]
     QueryFailed(String),
     /// No series has the labels that were asked for.
     #[error("{}", no_series(*.series))]
@@ -64,7 +64,7 @@ pub enum TraceError {
     },
     /// Several series have them, and they are not to be added.
     #[error(
-        "{series} series fit; name labels that only one has, or ask for their sum: {}{}",
+        "{series} series match; select one by label or sum them: {}{}",
         .first.join(" "),
         if *.series > .first.len() { " …" } else { "" }
     )]
@@ -134,10 +134,10 @@ pub enum FieldFault {
     #[error("`{0}` is not a time (YYYY-MM-DD hh:mm:ss, ISO 8601, or seconds since 1970)")]
     NotATime(String),
     /// The time is written in another way than that of the first row.
-    #[error("`{0}` is written in another way than the time of the first row")]
+    #[error("`{0}` uses a different time format than the first row")]
     OtherClock(String),
     /// The time is not later than that of the row before, and it is no exact repeat.
-    #[error("{time} is not later than {previous} in the row before")]
+    #[error("{time} is not later than {previous} in the previous row")]
     NotLater {
         /// The time of this row.
         time: DateTime,
@@ -169,7 +169,7 @@ impl fmt::Display for Column {
 
 fn no_series(series: usize) -> String {
     match series {
-        0 => String::from("there is no series in the file"),
-        _ => format!("none of the {series} series has the labels that were asked for"),
+        0 => String::from("the file contains no series"),
+        _ => format!("none of the {series} series has the requested labels"),
     }
 }

@@ -27,6 +27,8 @@ pub use refinement::{GapRule, Interpolation, MAX_PARTS, MAX_TICKS, Refinement, R
 pub use rows::Row;
 pub use ticks::Ticks;
 
+pub(crate) use number::{Decimal, take_digits};
+
 pub(super) use date::read as usual_date;
 pub(super) use hash::LineHash;
 pub(super) use instant::{Clock, Instant};

@@ -17,41 +17,65 @@ pub(in crate::load) enum NumberFault {
 /// Exponents beyond this are no measured numbers.
 const MAX_EXPONENT: i64 = 400;
 
-/// `text` times `10^places`, rounded half up: `12`, `+0.5`, `3.2e-5`.
-pub(in crate::load) fn fixed_point(text: &str, places: u8) -> Result<u64, NumberFault> {
-    let (negative, unsigned) = match text.strip_prefix('-') {
-        Some(rest) => (true, rest),
-        None => (false, text.strip_prefix('+').unwrap_or(text)),
-    };
-    let (mantissa, exponent) = match unsigned.split_once(['e', 'E']) {
-        Some((mantissa, exponent)) => (mantissa, parse_exponent(exponent)?),
-        None => (unsigned, 0),
-    };
-    let (whole, fraction) = mantissa.split_once('.').unwrap_or((mantissa, ""));
-    let digits = || whole.bytes().chain(fraction.bytes());
-    if digits().next().is_none() || !digits().all(|digit| digit.is_ascii_digit()) {
-        return Err(NumberFault::NotANumber);
-    }
-    if negative && digits().any(|digit| digit != b'0') {
-        return Err(NumberFault::Negative);
-    }
-    let whole_digits = i64::try_from(whole.len()).map_err(|_| NumberFault::TooLarge)?;
-    let kept = whole_digits + exponent + i64::from(places);
-    scale(digits(), kept)
+/// A decimal number as it is written, without an exponent or a suffix.
+pub(crate) struct Decimal<'a> {
+    pub(crate) is_negative: bool,
+    whole: &'a str,
+    fraction: &'a str,
 }
 
-/// The number that the first `kept` digits make, zeros added where there are fewer.
-fn scale(mut digits: impl Iterator<Item = u8>, kept: i64) -> Result<u64, NumberFault> {
-    let mut value: u64 = 0;
-    for _ in 0..kept {
-        let digit = digits.next().map_or(0, |digit| digit - b'0');
-        value = value
-            .checked_mul(10)
-            .and_then(|value| value.checked_add(u64::from(digit)))
-            .ok_or(NumberFault::TooLarge)?;
+impl<'a> Decimal<'a> {
+    /// Splits `text` into the number that it starts with and the rest.
+    pub(crate) fn split(text: &'a str) -> Option<(Self, &'a str)> {
+        let digits =
+            |text: &'a str| text.split_at(text.bytes().take_while(u8::is_ascii_digit).count());
+        let (whole, rest) = digits(text.strip_prefix(['+', '-']).unwrap_or(text));
+        let (fraction, rest) = rest.strip_prefix('.').map_or(("", rest), digits);
+        let number = Self {
+            is_negative: text.starts_with('-'),
+            whole,
+            fraction,
+        };
+        let has_digits = !whole.is_empty() || !fraction.is_empty();
+        (has_digits && !rest.starts_with('.')).then_some((number, rest))
     }
+
+    /// The value of each digit, from left to right.
+    pub(crate) fn digits(&self) -> impl DoubleEndedIterator<Item = u8> {
+        let bytes = self.whole.bytes().chain(self.fraction.bytes());
+        bytes.map(|digit| digit - b'0')
+    }
+
+    /// How many digits stand before the point after multiplying by `10^power`. Negative if zeros come first.
+    pub(crate) fn point(&self, power: i64) -> i64 {
+        i64::try_from(self.whole.len()).map_or(i64::MAX, |length| length.saturating_add(power))
+    }
+}
+
+/// Takes `count` digits, padded with zeros, as an integer. `None` on overflow.
+pub(crate) fn take_digits(digits: &mut impl Iterator<Item = u8>, count: i64) -> Option<u64> {
+    (0..count).try_fold(0_u64, |value, _| {
+        let digit = digits.next().unwrap_or(0);
+        value.checked_mul(10)?.checked_add(u64::from(digit))
+    })
+}
+
+/// `text` times `10^places`, rounded half up: `12`, `+0.5`, `3.2e-5`.
+pub(in crate::load) fn fixed_point(text: &str, places: u8) -> Result<u64, NumberFault> {
+    let (number, rest) = Decimal::split(text).ok_or(NumberFault::NotANumber)?;
+    let exponent = match rest.strip_prefix(['e', 'E']) {
+        Some(exponent) => parse_exponent(exponent)?,
+        None if rest.is_empty() => 0,
+        None => return Err(NumberFault::NotANumber),
+    };
+    if number.is_negative && number.digits().any(|digit| digit != 0) {
+        return Err(NumberFault::Negative);
+    }
+    let kept = number.point(exponent + i64::from(places));
+    let mut digits = number.digits();
+    let value = take_digits(&mut digits, kept).ok_or(NumberFault::TooLarge)?;
     // With fewer than zero digits kept, the first digit is not the one after the last kept.
-    let rounds_up = kept >= 0 && digits.next().is_some_and(|digit| digit >= b'5');
+    let rounds_up = kept >= 0 && digits.next().is_some_and(|digit| digit >= 5);
     value
         .checked_add(u64::from(rounds_up))
         .ok_or(NumberFault::TooLarge)
@@ -60,7 +84,7 @@ fn scale(mut digits: impl Iterator<Item = u8>, kept: i64) -> Result<u64, NumberF
 fn parse_exponent(text: &str) -> Result<i64, NumberFault> {
     text.parse()
         .ok()
-        .filter(|exponent: &i64| exponent.abs() <= MAX_EXPONENT)
+        .filter(|exponent: &i64| (-MAX_EXPONENT..=MAX_EXPONENT).contains(exponent))
         .ok_or(NumberFault::NotANumber)
 }
 
@@ -98,7 +122,19 @@ mod tests {
     #[test]
     fn what_is_not_a_number_says_why() {
         for text in [
-            "", "-", ".", "1 2", "1,5", "0x10", "nan", "inf", "1e", "1e999", "1.2.3", "٣",
+            "",
+            "-",
+            ".",
+            "1 2",
+            "1,5",
+            "0x10",
+            "nan",
+            "inf",
+            "1e",
+            "1e999",
+            "1.2.3",
+            "٣",
+            "1e-9223372036854775808",
         ] {
             assert_eq!(fixed_point(text, 3), Err(NumberFault::NotANumber), "{text}");
         }

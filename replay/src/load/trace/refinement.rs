@@ -57,9 +57,7 @@ pub enum GapRule {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum RefinementError {
     /// Neither does the tick go into the step nor the step into the tick.
-    #[error(
-        "ticks of {tick} s do not go into the trace's steps of {step} s, nor the other way round"
-    )]
+    #[error("the tick ({tick} s) must be a divisor or a multiple of the trace's step ({step} s)")]
     NoWholeNumber {
         /// The tick that was asked for.
         tick: Micros,
@@ -68,8 +66,8 @@ pub enum RefinementError {
     },
     /// The ticks are shorter than the step, and it was not said how the counts are spread.
     #[error(
-        "ticks of {tick} s are shorter than the trace's steps of {step} s: say how the counts are \
-         spread (hold, linear or poisson)"
+        "the tick ({tick} s) is shorter than the trace's step ({step} s); choose an \
+         interpolation: hold, linear or poisson"
     )]
     NoInterpolation {
         /// The tick that was asked for.
@@ -78,7 +76,7 @@ pub enum RefinementError {
         step: Micros,
     },
     /// More than [`MAX_PARTS`] ticks in a step.
-    #[error("{0} ticks in a step, the limit is {MAX_PARTS}")]
+    #[error("{0} ticks per step, the limit is {MAX_PARTS}")]
     TooFine(u64),
     /// More than [`MAX_TICKS`] ticks.
     #[error("the trace has {0} ticks, the limit is {MAX_TICKS}")]

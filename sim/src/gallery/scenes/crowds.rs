@@ -6,13 +6,13 @@ use quorate::{Micros, NodeId};
 use quorate_replay::load::LoadSpec;
 
 use super::{Meddling, SECOND, Scene, at, busy, random};
-use crate::action::Action;
 use crate::scenario::Scenario;
+use crate::scenario::action::Action;
 
 /// A crowd comes and goes.
 pub(in crate::gallery) const CROWDS: Scene = Scene {
     name: "crowds",
-    about: "the load rises and falls, and leaders fall while the fleet is scaled",
+    about: "the load rises and falls, and leaders fail during scaling",
     draw: crowds,
     meddling: Meddling::None,
 };

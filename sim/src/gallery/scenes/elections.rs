@@ -3,13 +3,13 @@
 use quorate::{Micros, NodeId};
 
 use super::{Meddling, SECOND, Scene, at, busy, random};
-use crate::action::Action;
+use crate::scenario::action::Action;
 use crate::scenario::{ReadSpec, Scenario};
 
 /// Elections on top of each other.
 pub(in crate::gallery) const DUELS: Scene = Scene {
     name: "duels",
-    about: "several voters stand for election at once, again and again, on a slow network",
+    about: "voters repeatedly start competing elections on a slow network",
     draw: duels,
     meddling: Meddling::None,
 };
@@ -17,7 +17,7 @@ pub(in crate::gallery) const DUELS: Scene = Scene {
 /// A leader that all others hear, and that hears none of them.
 pub(in crate::gallery) const DEAF_LEADER: Scene = Scene {
     name: "deaf-leader",
-    about: "everybody hears the leader, and nobody is heard by it",
+    about: "the leader can send messages but cannot receive any",
     draw: deaf_leader,
     meddling: Meddling::None,
 };
@@ -25,7 +25,7 @@ pub(in crate::gallery) const DEAF_LEADER: Scene = Scene {
 /// A candidate that cannot win.
 pub(in crate::gallery) const BEHIND: Scene = Scene {
     name: "behind",
-    about: "a voter that missed what is committed stands again and again, and the leader is gone",
+    about: "the leader is gone, and a voter that lacks committed entries keeps starting elections",
     draw: behind,
     meddling: Meddling::None,
 };
@@ -33,7 +33,7 @@ pub(in crate::gallery) const BEHIND: Scene = Scene {
 /// Leadership is handed round.
 pub(in crate::gallery) const HANDOVER: Scene = Scene {
     name: "handover",
-    about: "nothing is wrong, and the leadership is handed from voter to voter",
+    about: "leadership is transferred between voters, with no faults",
     draw: handover,
     meddling: Meddling::None,
 };
@@ -41,7 +41,7 @@ pub(in crate::gallery) const HANDOVER: Scene = Scene {
 /// Reads by lease at a leader that was cut off.
 pub(in crate::gallery) const LEASES: Scene = Scene {
     name: "leases",
-    about: "clients read by lease while the leader is cut off, and clocks drift as far as is allowed",
+    about: "clients use lease reads while the leader is cut off and clock drift is at its limit",
     draw: leases,
     meddling: Meddling::None,
 };

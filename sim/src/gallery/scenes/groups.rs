@@ -5,13 +5,13 @@ use quorate_replay::load::LoadSpec;
 
 use super::crowds::crowd_policy;
 use super::{Meddling, SECOND, Scene, at, busy, random};
-use crate::action::{Action, DiskChange};
 use crate::scenario::Scenario;
+use crate::scenario::action::{Action, DiskChange};
 
 /// A group that changes while leaders fall.
 pub(in crate::gallery) const GROWTH: Scene = Scene {
     name: "growth",
-    about: "workers learn, vote and leave while leaders crash and are cut off",
+    about: "workers join, become voters and leave while leaders crash or are cut off",
     draw: growth,
     meddling: Meddling::None,
 };
@@ -19,7 +19,7 @@ pub(in crate::gallery) const GROWTH: Scene = Scene {
 /// Members that begin with a snapshot.
 pub(in crate::gallery) const NEWCOMERS: Scene = Scene {
     name: "newcomers",
-    about: "workers join a group that has compacted its log and writes nothing any more",
+    about: "workers join an idle group that has compacted its log",
     draw: newcomers,
     meddling: Meddling::None,
 };

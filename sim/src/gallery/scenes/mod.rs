@@ -13,9 +13,9 @@ mod storage;
 
 use quorate::{Micros, Random};
 
-use crate::action::{Action, TimedAction};
 use crate::fuzz::{Model, long_swarm, swarm};
 use crate::scenario::Scenario;
+use crate::scenario::action::{Action, TimedAction};
 
 pub(super) use crowds::CROWDS;
 pub(super) use elections::{BEHIND, DEAF_LEADER, DUELS, HANDOVER, LEASES};

@@ -3,13 +3,13 @@
 use quorate::{Micros, NodeId};
 
 use super::{Meddling, SECOND, Scene, at, busy, random};
-use crate::action::Action;
 use crate::scenario::Scenario;
+use crate::scenario::action::Action;
 
 /// Replicas come, go and are away for long.
 pub(in crate::gallery) const FENCES: Scene = Scene {
     name: "fences",
-    about: "replicas are silent until they are fenced and closed, and come back",
+    about: "silent replicas are fenced and closed, and then return",
     draw: fences,
     meddling: Meddling::None,
 };
@@ -17,7 +17,7 @@ pub(in crate::gallery) const FENCES: Scene = Scene {
 /// One replica is away until it is closed.
 pub(in crate::gallery) const CLOSINGS: Scene = Scene {
     name: "closings",
-    about: "a replica vanishes when only one other has heard its last words",
+    about: "a replica disappears after its last events reached only one peer",
     draw: closings,
     meddling: Meddling::None,
 };
@@ -25,7 +25,7 @@ pub(in crate::gallery) const CLOSINGS: Scene = Scene {
 /// Replicas that return one by one.
 pub(in crate::gallery) const RETURNS: Scene = Scene {
     name: "returns",
-    about: "three replicas are away for so long that they are closed, and come back one by one",
+    about: "three replicas stay away until they are closed, and then return one by one",
     draw: returns,
     meddling: Meddling::None,
 };

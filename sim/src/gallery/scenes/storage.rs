@@ -3,8 +3,8 @@
 use quorate::{Micros, NodeId};
 
 use super::{Meddling, SECOND, Scene, at, busy, random};
-use crate::action::{Action, DiskChange};
 use crate::scenario::Scenario;
+use crate::scenario::action::{Action, DiskChange};
 
 /// Writes overtaken by writes.
 pub(in crate::gallery) const SLOW_DISKS: Scene = Scene {
@@ -17,7 +17,7 @@ pub(in crate::gallery) const SLOW_DISKS: Scene = Scene {
 /// A leader that is cut off with much that no other node has, and leads again.
 pub(in crate::gallery) const OVERTAKEN: Scene = Scene {
     name: "overtaken",
-    about: "a leader with a slow disk is cut off, what it wrote is replaced, and it leads again at once",
+    about: "a leader with a slow disk is cut off, has its entries replaced, and is re-elected at once",
     draw: overtaken,
     meddling: Meddling::ComparesFromAfar,
 };

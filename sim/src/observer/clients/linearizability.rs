@@ -117,14 +117,14 @@ impl Registers {
         let broken = is_late.then(|| {
             let OperationId { client, number } = operation;
             let words = format!(
-                "{by} answers operation {number} of client {client} by index {index}, and a client \
-                 had been told of index {floor} before it was called"
+                "{by} answered operation {number} of client {client} at index {index}, but a client had \
+                 seen index {floor} before that operation began"
             );
             Finding::of(by, words)
         });
         ledger.check(Invariant::Linearizability, broken);
         let broken = self.contradiction(answer).map(|truth| {
-            let words = format!("{by} answers that {answer}, and the log says that {truth}");
+            let words = format!("{by} answered that {answer}, but the log shows that {truth}");
             Finding::of(by, words)
         });
         ledger.check(Invariant::Linearizability, broken);
@@ -139,8 +139,8 @@ impl Registers {
     pub fn check_settled(&self, ledger: &mut Ledger, leader: NodeId, kept: u64) {
         let broken = (self.acknowledged > kept).then(|| {
             let words = format!(
-                "a client was told that its write is at index {}, and the healed cluster has what \
-                 was committed up to {kept}",
+                "a write was acknowledged at index {}, but the healed cluster kept entries only up to \
+                 index {kept}",
                 self.acknowledged
             );
             Finding::of(leader, words)
@@ -152,7 +152,7 @@ impl Registers {
     fn contradiction(&self, answer: Answer) -> Option<String> {
         let (key, index) = answer.place();
         if index > self.replayed {
-            return Some(format!("nobody has applied index {index}"));
+            return Some(format!("no node has applied index {index}"));
         }
         match answer {
             Answer::Read { value, .. } => {
@@ -170,7 +170,7 @@ impl Registers {
             }
             Answer::Mismatched { expected, .. } => {
                 let truth = self.value_at(key, index);
-                (truth == expected).then(|| "it was there".into())
+                (truth == expected).then(|| "it had that value".into())
             }
         }
     }
@@ -308,7 +308,7 @@ mod tests {
             index: 2,
         };
         assert!(verdict(7, mismatched(Some(5))));
-        assert!(!verdict(7, mismatched(Some(10))), "it was there");
+        assert!(!verdict(7, mismatched(Some(10))), "it had that value");
     }
 
     #[test]

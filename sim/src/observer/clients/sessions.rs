@@ -50,7 +50,7 @@ impl Executions {
             let before = commands.takes(sequence).err();
             let broken = before.map(|what| {
                 let words = format!(
-                    "{id} executes command {sequence} of session {session} at index {index}, and {what}"
+                    "{id} executed command {sequence} of session {session} at index {index}, but {what}"
                 );
                 Finding::of(id, words)
             });
@@ -60,7 +60,7 @@ impl Executions {
             let first = self.by_index.get(&index).copied();
             let broken = (first != executed).then(|| {
                 let words = format!(
-                    "{id} executes {} at index {index}, where others executed {}",
+                    "{id} executed {} at index {index}, but other nodes executed {}",
                     shown(executed),
                     shown(first)
                 );
@@ -92,7 +92,7 @@ impl Executed {
             return Err("the session had ended");
         }
         if sequence <= self.upto || !self.beyond.insert(sequence) {
-            return Err("it was executed before");
+            return Err("it had already been executed");
         }
         while self.beyond.remove(&(self.upto + 1)) {
             self.upto += 1;

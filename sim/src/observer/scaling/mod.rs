@@ -67,7 +67,7 @@ impl Scaling {
         let is_wrong = current != target && self.bounds.clamp(target) != target;
         let broken = is_wrong.then(|| {
             let words = format!(
-                "{id} wants {target} nodes in place of {current}; the fleet has {} to {}",
+                "{id} decided to scale from {current} to {target} nodes, but the bounds are {} to {}",
                 self.bounds.min_nodes(),
                 self.bounds.max_nodes()
             );
@@ -88,7 +88,7 @@ impl Scaling {
             .filter(|(open, _)| *open != order && open.term >= self.newest_term);
         let broken = second.map(|(open, by)| {
             let words = format!(
-                "{id} gives order {} of term {} while order {} of term {}, given by {by}, is open",
+                "{id} issued order {} of term {} while order {} of term {}, issued by {by}, was open",
                 order.number, order.term, open.number, open.term
             );
             Finding::about([id, by], words)
@@ -126,8 +126,8 @@ impl Scaling {
         let is_stale = order.term != applied_in || order.term < newest;
         let stale = is_stale.then(|| {
             let words = format!(
-                "an order decided by {id} in term {} is carried out in term {applied_in}, after \
-                 one of term {newest}",
+                "an order that {id} issued in term {} was executed in term {applied_in}, after one from \
+                 term {newest}",
                 order.term
             );
             Finding::of(id, words)
@@ -135,7 +135,7 @@ impl Scaling {
         ledger.check(Invariant::ScaleFencing, stale);
         let again = (!self.done.insert(order)).then(|| {
             let words = format!(
-                "order {} of term {} is carried out a second time",
+                "order {} of term {} was executed twice",
                 order.number, order.term
             );
             Finding::of(id, words)
@@ -155,7 +155,7 @@ impl Scaling {
         let broken = (nodes > self.bounds.max_nodes()).then(|| Finding {
             nodes: Vec::new(),
             words: format!(
-                "{nodes} nodes run or boot, and {} are allowed",
+                "{nodes} nodes are running or booting, but the maximum is {}",
                 self.bounds.max_nodes()
             ),
         });
@@ -168,7 +168,7 @@ impl Scaling {
         let early = since.filter(|since| *since < self.cooldown);
         let broken = early.map(|since| {
             let words = format!(
-                "{id} scales {since} s after the last time; the cooldown is {} s",
+                "{id} scaled again after {since} s, but the cooldown is {} s",
                 self.cooldown
             );
             Finding::of(id, words)
@@ -206,7 +206,7 @@ impl Scaling {
                 })
                 .map(|(what, done, limit)| {
                     let words = format!(
-                        "{done} nodes are {what} within {} s; the budget is {limit}",
+                        "{done} nodes were {what} within {} s, but the budget is {limit}",
                         budget.window
                     );
                     Finding::of(id, words)
@@ -324,7 +324,7 @@ mod tests {
         scale(&mut scaling, &mut ledger, 100, 1, (10, 6));
         scale(&mut scaling, &mut ledger, 200, 2, (6, 4));
         assert_eq!(ledger.broken(), [Invariant::ScaleBudget]);
-        assert!(ledger.last_words().contains("6 nodes are removed"));
+        assert!(ledger.last_words().contains("6 nodes were removed"));
     }
 
     #[test]

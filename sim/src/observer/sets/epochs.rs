@@ -35,7 +35,7 @@ impl Sets {
         }
         let words = if differs {
             Some(format!(
-                "another table of epoch {} than others",
+                "a membership table that differs from other nodes' for epoch {}",
                 table.epoch()
             ))
         } else {
@@ -48,7 +48,7 @@ impl Sets {
         let broken = words.map(|words| {
             Finding::of(
                 node,
-                format!("{node} enters epoch {} with {words}", table.epoch()),
+                format!("{node} entered epoch {} with {words}", table.epoch()),
             )
         });
         ledger.check(Invariant::EpochAgreement, broken);
@@ -62,5 +62,5 @@ fn disagreement(before: &Seen, own: ReplicaId, (replica, at): (ReplicaId, u64)) 
     let takes_part = |table: &Arc<Table>| table.is_active(own);
     let took_part = !before.is_retired && before.table.as_ref().is_some_and(takes_part);
     let disagrees = held > at || held < at && took_part;
-    disagrees.then(|| format!("{held} events of {replica}, which is closed at {at}"))
+    disagrees.then(|| format!("{held} events from {replica}, which was closed at {at} events"))
 }

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use quorate::crdt::{Dot, Event, Kills, Path, ReplicaId, Stamp, VersionVector};
 
-use crate::world::values::is_register;
+use crate::values::is_register;
 
 /// An event that a replica may still hear of.
 #[derive(Clone, Debug)]

@@ -33,11 +33,11 @@ impl Sets {
             (Some((replica, seen)), _) => {
                 let made = self.made.get(&replica).copied().unwrap_or(0);
                 Some(format!(
-                    "{node} has seen {seen} events of {replica}, which has made {made}"
+                    "{node} has seen {seen} events from {replica}, which created only {made}"
                 ))
             }
             (None, Some((dot, now))) => Some(format!(
-                "{node} had seen {dot}, and counts only up to {now} now"
+                "{node} had seen {dot}, but its counter fell back to {now}"
             )),
             (None, None) => None,
         };
@@ -48,8 +48,8 @@ impl Sets {
         let sunk = self::fallen(store, &before.floor, floor);
         let broken = (!memory.covers(floor) || sunk.is_some()).then(|| {
             let words = format!(
-                "{node} has forgotten the records up to {floor}, has seen {memory}, and had \
-                 forgotten them up to {} before",
+                "{node}'s pruning horizon {floor} is not between its previous horizon {} and its version \
+                 {memory}",
                 before.floor
             );
             Finding::of(node, words)
@@ -91,8 +91,8 @@ impl Sets {
         let metadata = store.size().metadata();
         let broken = (metadata > bound).then(|| {
             let words = format!(
-                "{node} holds {metadata} bytes of metadata after pruning; {} live elements, {open} \
-                 replicas and {lacking} bytes of removals not yet everywhere allow {bound}",
+                "{node} holds {metadata} bytes of metadata after pruning, but the limit is {bound} for {} \
+                 elements, {open} replicas and {lacking} bytes of unreplicated tombstones",
                 store.live_len()
             );
             Finding::of(node, words)
@@ -125,22 +125,26 @@ impl Sets {
             .active()
             .find(|replica| !certificate.rows.iter().any(|(owner, _)| owner == replica));
         let words = if let Some((owner, row)) = lies {
-            Some(format!("the row {row} of {owner} is not on its disk"))
+            Some(format!("{owner} does not have version {row} on disk"))
         } else if meet != certificate.frontier {
             Some(format!(
-                "the frontier {} is not the meet {meet} of its rows",
+                "the frontier {} differs from the replicas' common version {meet}",
                 certificate.frontier
             ))
         } else if let Some((replica, range)) = beyond {
             Some(format!(
-                "it forgets {replica} up to {}, beyond its frontier",
+                "it pruned {replica} up to {}, beyond the frontier",
                 range.end()
             ))
         } else {
-            uncertified.map(|replica| format!("it does not ask {replica}"))
+            uncertified.map(|replica| format!("it omits the active replica {replica}"))
         };
-        let broken = words
-            .map(|words| Finding::of(node, format!("{node} certifies a pruning, and {words}")));
+        let broken = words.map(|words| {
+            Finding::of(
+                node,
+                format!("{node}'s pruning certificate is invalid: {words}"),
+            )
+        });
         ledger.check(Invariant::PruneCertificates, broken);
     }
 
@@ -172,8 +176,7 @@ impl Sets {
             .find_map(lacking);
         let broken = broken.map(|(other, replica, made, held)| {
             let words = format!(
-                "{node} is switched off; {replica} has made {made} events, and {other} durably \
-                 holds {held}"
+                "{node} was stopped, but {other} has only {held} of the {made} events from {replica} on disk"
             );
             Finding::about([node, other], words)
         });
@@ -203,12 +206,12 @@ fn fallen(store: &Store, before: &VersionVector, after: &VersionVector) -> Optio
 /// The journal must have every killing event above the floor. O(1): as many as there are.
 pub(super) fn check_journal(ledger: &mut Ledger, node: NodeId, store: &Store, records: usize) {
     let broken = (store.journal_len() != records).then(|| {
-        let words = format!(
-            "{node} keeps {} records, and {records} of the removals it has seen lie above its \
-             floor {}",
-            store.journal_len(),
-            store.floor()
-        );
+        let kept = store.journal_len();
+        let words = if kept < records {
+            format!("{node} discarded tombstones that others may need: it has {kept} of {records}")
+        } else {
+            format!("{node} has more tombstones than unpruned removals: {kept} for {records}")
+        };
         Finding::of(node, words)
     });
     ledger.check(Invariant::CompleteJournals, broken);

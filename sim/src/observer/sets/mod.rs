@@ -90,7 +90,7 @@ impl Sets {
         let made = self.made.entry(replica).or_default();
         let broken = (event.dot.counter != *made + 1).then(|| {
             let words = format!(
-                "{node} makes {}, and {made} events of {replica} were made before",
+                "{node} created event {}, but {replica} had created {made} events before it",
                 event.dot
             );
             Finding::of(node, words)
@@ -173,7 +173,7 @@ impl Sets {
             let dot = Dot::new(own, upto.get(own));
             let broken = (dot.counter > seen.disk.get(own)).then(|| {
                 let durable = seen.disk.get(own);
-                let words = format!("{node} tells of {dot}, and only {durable} are on its disk");
+                let words = format!("{node} sent {dot} with only {durable} of its events on disk");
                 Finding::of(node, words)
             });
             ledger.check(Invariant::PersistBeforeExpose, broken);
@@ -187,7 +187,7 @@ impl Sets {
         if let Some(durable) = acknowledged {
             let broken = (!seen.disk.covers(durable)).then(|| {
                 let words = format!(
-                    "{node} acknowledges {durable}, and {} is on its disk",
+                    "{node} acknowledged {durable}, but has only {} on disk",
                     seen.disk
                 );
                 Finding::of(node, words)
@@ -204,7 +204,7 @@ impl Sets {
         let lost = exposed.filter(|dot| dot.replica == own && !kept.contains(*dot));
         let broken = lost.map(|dot| {
             let words = format!(
-                "{node} is back as {own} with {} events of its own, and had told others of {dot}",
+                "{node} restarted as {own} with {} of its own events, but had already sent {dot}",
                 kept.get(own)
             );
             Finding::of(node, words)

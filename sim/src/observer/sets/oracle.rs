@@ -21,7 +21,7 @@ impl Sets {
         let expected = self.facts.live_under(&event.path, context);
         let broken = (!expected.iter().eq(event.kills.iter())).then(|| {
             let words = format!(
-                "{node} makes {} at {}, which kills {}; live there were {}",
+                "{node}'s event {} at {} supersedes {}, but the live events there were {}",
                 event.dot,
                 event.path,
                 list(event.kills.iter()),
@@ -46,7 +46,7 @@ impl Sets {
         let above = stamps.max().filter(|(newest, _)| *newest >= stamp);
         let broken = above.map(|(newest, dot)| {
             let words = format!(
-                "{node} writes {} at {} s, and has seen {dot}, written at {} s",
+                "{node} stamped write {} with {} s, although it had seen {dot}, stamped {} s",
                 event.dot, stamp.time, newest.time
             );
             Finding::of(node, words)
@@ -75,8 +75,7 @@ impl Sets {
             killing.push(dot);
             let unseen = fact.kills.iter().find(|killed| !memory.contains(**killed));
             let broken = unseen.map(|killed| {
-                let words =
-                    format!("{node} has seen {dot}, which kills {killed}, and has not seen that");
+                let words = format!("{node} has seen {dot} but not {killed}, which it supersedes");
                 Finding::of(node, words)
             });
             ledger.check(Invariant::KillClosure, broken);
@@ -104,7 +103,7 @@ impl Sets {
             |dot: &Dot| !shown.contains(dot) && self.facts.killer(*dot, context).is_none();
         let lost = made.and_then(|made| seen(made, context).find(is_lost));
         let broken = lost.map(|dot| {
-            let words = format!("{node} has seen {dot}, which adds {path}, and does not show it");
+            let words = format!("{node} has seen {dot}, which adds {path}, but does not show it");
             Finding::of(node, words)
         });
         ledger.check(Invariant::NoLostAdd, broken);
@@ -119,7 +118,7 @@ impl Sets {
         };
         let broken = kept.map(|(dot, killer)| {
             let words = format!(
-                "{node} still shows {path} by {dot}, and has seen {killer}, which removes it"
+                "{node} still shows {path} (added by {dot}) after seeing its removal {killer}"
             );
             Finding::of(node, words)
         });
@@ -129,10 +128,10 @@ impl Sets {
         let unknown = shown.iter().copied().find(|dot| !is_known(dot));
         let broken = match (back, unknown) {
             (Some((dot, killer)), _) => Some(format!(
-                "{node} shows {path} by {dot} again, which {killer} had removed there"
+                "{node} shows {path} (added by {dot}) again after {killer} removed it"
             )),
             (None, Some(dot)) => Some(format!(
-                "{node} shows {path} by {dot}, which was dead everywhere or never made"
+                "{node} shows {path} from {dot}, an event that was removed everywhere or never created"
             )),
             (None, None) => None,
         };

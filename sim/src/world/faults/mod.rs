@@ -3,19 +3,16 @@
 use quorate::raft::Input;
 use quorate::{NodeId, crdt};
 
-use super::environment::Environment;
-use super::values::{self, element_path};
 use super::{World, reach};
-use crate::action::{Action, LinkChange};
+use crate::action_error::ActionError;
+use crate::environment::Environment;
 use crate::machine::Operation;
 use crate::node::Node;
 use crate::notice::NoticeKind;
 use crate::queue::RandomFault;
+use crate::scenario::action::{Action, LinkChange};
 use crate::situation::Situation;
-
-pub use error::ActionError;
-
-mod error;
+use crate::values::{self, element_path};
 
 impl World {
     /// Whether an action can be done now; if not, why.
@@ -97,6 +94,7 @@ impl World {
             }
         };
         self.env.notice(node, kind);
+        self.show_to_watcher();
         node
     }
 
@@ -139,7 +137,7 @@ fn check_at_node(node: &Node, action: &Action) -> Result<(), ActionError> {
     // A worker that drains has told how much it has made; a change that came on top would leave with it.
     let takes_changes = || {
         takes_steps()?;
-        let text = format!("{id} drains, and takes no changes any more");
+        let text = format!("{id} is draining and accepts no changes");
         require(node.is_ready(), ActionError::Unknown(text))
     };
     match action {

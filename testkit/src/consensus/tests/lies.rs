@@ -109,10 +109,7 @@ fn two_votes_in_one_term() {
     cluster.consensus.voted(ledger, FOLLOWER, TERM, n(9));
     assert_eq!(ledger.broken(), [Invariant::VoteUniqueness]);
     let words = ledger.last_words();
-    assert!(
-        words.ends_with("to n9, and had granted it to n1"),
-        "{words}"
-    );
+    assert!(words.ends_with("for n1, then for n9"), "{words}");
 }
 
 #[test]
@@ -176,8 +173,8 @@ fn state_machines_that_part_or_skip_or_run_ahead_of_the_disk() {
         assert!(words.contains(says), "{words}");
     };
     let again = |consensus: &mut Consensus| consensus.host_mut(FOLLOWER).executed_index = LAST - 1;
-    apply(again, LAST, "another state");
-    apply(|_| {}, LAST + 2, "is its next");
+    apply(again, LAST, "differs from that of other nodes");
+    apply(|_| {}, LAST + 2, "its next index is");
     let forgotten = |consensus: &mut Consensus| {
         let host = consensus.host_mut(FOLLOWER);
         host.executed_index = LAST - 1;
@@ -196,7 +193,7 @@ fn commits_without_a_quorum_of_disks_or_of_another_term() {
     (cluster.consensus).check_leader_commit(ledger, LEADER, TERM, LAST);
     assert_eq!(ledger.broken(), [Invariant::CommitLegality]);
     let words = ledger.last_words();
-    assert!(words.contains("only n1 have it on disk"), "{words}");
+    assert!(words.ends_with("voters that stored it: n1"), "{words}");
     let broken = found(|consensus, ledger| {
         consensus.check_leader_commit(ledger, LEADER, TERM + 1, LAST);
     });
@@ -297,7 +294,7 @@ fn a_group_that_shares_no_quorum_with_the_one_before() {
     consensus.memberships.push((4, apart.clone().into()));
     consensus.membership_applied(ledger, LEADER, 4, &apart);
     assert_eq!(ledger.broken(), [Invariant::MembershipSafety]);
-    assert!(ledger.last_words().contains("shares nobody"));
+    assert!(ledger.last_words().contains("does not overlap"));
 }
 
 #[test]

@@ -236,7 +236,7 @@ pub(super) fn LogTable(grid: Memo<GridView>) -> impl IntoView {
             .collect_view()
     };
     view! {
-        <div class="scroll-x" tabindex="0" role="region" aria-label="Log in words">
+        <div class="scroll-x" tabindex="0" role="region" aria-label="Log as text">
             <table class="table tight">
                 <caption class="sr">"Replicated log: what each voter has at each index"</caption>
                 <thead>

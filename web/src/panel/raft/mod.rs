@@ -17,7 +17,7 @@ use crate::turns;
 
 use grid::{LogGrid, LogTable};
 use progress::ProgressTable;
-use view::GridView;
+use view::{GridView, term_class};
 
 /// The Raft panel.
 #[component]
@@ -42,7 +42,7 @@ pub(super) fn RaftPanel() -> impl IntoView {
     });
     let caption = move || match selected.get() {
         Some(index) => format!("entry {index} selected"),
-        None => String::from("pick a column to see its entry"),
+        None => String::from("select a column to inspect its entry"),
     };
     let detail = move || view! { <EntryDetail selected /> };
     let squares = move || turns::soon(move || view! { <LogGrid grid selected columns /> });
@@ -71,26 +71,31 @@ pub(super) fn RaftPanel() -> impl IntoView {
     }
 }
 
-/// What the cells of the grid mean.
+/// The key to the grid's cells, drawn in the colour of the latest term.
 #[component]
 fn Legend() -> impl IntoView {
-    let entry = |class: &'static str, digit: &'static str, words: &'static str| {
+    let term = expect_context::<LabState>().view(|snapshot| {
+        let terms = snapshot.log.rows.iter().map(|row| row.term);
+        terms.max().unwrap_or(0).max(1)
+    });
+    let entry = move |class: &'static str, words: &'static str| {
+        let class = move || format!("{class} {}", term_class(term.get()));
         view! {
             <span>
-                <span class=class aria-hidden="true">{digit}</span>
+                <span class=class aria-hidden="true"></span>
                 {words}
             </span>
         }
     };
     view! {
         <div class="legend">
-            {entry("e t5 com", "5", "committed")}
-            {entry("e t5 dur", "5", "on disk")}
-            {entry("e t5 vol", "5", "in memory")}
-            {entry("e t4 dur fork", "4", "conflicting")}
-            {entry("e t5 com noop", "", "no-op")}
-            {entry("bar", "", "commit index")}
-            {entry("caret", "", "match")}
+            {entry("e com", "committed")}
+            {entry("e dur", "on disk")}
+            {entry("e vol", "in memory")}
+            {entry("e dur fork", "conflicting")}
+            {entry("e com noop", "no-op")}
+            {entry("bar", "commit index")}
+            {entry("caret", "match")}
         </div>
     }
 }

@@ -26,10 +26,10 @@ pub(super) fn ProgressTable() -> impl IntoView {
     view! {
         <section class="sect">
             <header>
-                <h2>"Progress"</h2>
+                <h2>"Replication progress"</h2>
                 <span class="sub">{caption}</span>
             </header>
-            <div class="scroll-x" tabindex="0" role="region" aria-label="Progress of the peers">
+            <div class="scroll-x" tabindex="0" role="region" aria-label="Replication progress of each peer">
                 <table class="table tight">
                     <thead>
                         <tr>

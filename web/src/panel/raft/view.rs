@@ -174,9 +174,11 @@ impl Square {
 /// Where an entry comes from, and what its safety means, in a run that lasts until `end`.
 pub(super) fn origin(entry: &CellView, leaders: &[LeaderTerm], end: Micros) -> String {
     let why = match entry.safety {
-        _ if entry.conflicting => "Another entry is committed at this index, and will replace it.",
-        Safety::Volatile => "A crash of this node would lose it here.",
-        Safety::Durable => "This node does not know yet that a majority has it.",
+        _ if entry.conflicting => {
+            "A different entry is committed at this index and will replace this one."
+        }
+        Safety::Volatile => "This node would lose its copy in a crash.",
+        Safety::Durable => "This node has not yet learned that the entry is committed.",
         Safety::Committed => "A majority has it on disk, so every later leader has it.",
     };
     match leaders.iter().rfind(|leader| leader.term == entry.term) {
@@ -249,8 +251,12 @@ mod tests {
         assert_eq!(grid.columns, [10, 11, 12, 13]);
         assert_eq!(grid.selected, Some(2));
         let row = grid.row(NodeId(2)).expect("the row of the only voter");
-        let classes: Vec<_> = row.squares.iter().map(Square::class).collect();
-        assert_eq!(classes, ["", "e t5 com cidx", "e t5 dur", ""]);
+        let cells = row.squares.iter().map(|square| square.cell);
+        let indices: Vec<_> = cells.map(|cell| cell.map(|cell| cell.index)).collect();
+        assert_eq!(indices, [None, Some(11), Some(12), None]);
+        let commit: Vec<_> = row.squares.iter().map(|square| square.commit).collect();
+        assert_eq!(commit, [false, true, false, false]);
+        assert_ne!(row.squares[1].class(), row.squares[2].class());
         let matched: Vec<_> = row.squares.iter().map(|square| square.matched).collect();
         assert_eq!(matched, [false, false, true, false]);
         assert_eq!(row.caption, "T5 · commit 11");

@@ -1,7 +1,7 @@
-//! Load, capacity, and why the fleet has the size it has.
+//! The Scaling tab: the autoscaler's decision, the load that led to it, and the limits of the fleet.
 
-mod chain;
 mod chart;
+mod decision;
 mod fleet;
 mod overview;
 mod series;
@@ -10,10 +10,10 @@ use leptos::prelude::*;
 
 use crate::files;
 use crate::icon::{Icon, IconName};
-use crate::protocol::{Door, LoadKind, TracePlay};
+use crate::protocol::{LoadKind, RunSource, TracePlay};
 use crate::state::LabState;
 
-use chain::DecisionChain;
+use decision::{Chain, Decision};
 use fleet::FleetForm;
 use overview::Overview;
 use series::{Series, SeriesTable};
@@ -25,6 +25,7 @@ pub(super) fn ScalingPanel() -> impl IntoView {
     let source = state.view(|snapshot| snapshot.scaling.source.clone());
     let in_words = RwSignal::new(false);
     view! {
+        <Decision />
         <section class="sect">
             <header>
                 <h2>"Load and capacity"</h2>
@@ -43,17 +44,17 @@ pub(super) fn ScalingPanel() -> impl IntoView {
                 </span>
             </header>
             <TraceForm />
-            <FleetForm />
-            <Overview />
             <Show when=move || in_words.get() fallback=|| view! { <Series /> }>
                 <SeriesTable />
             </Show>
+            <Overview />
         </section>
-        <DecisionChain />
+        <Chain />
+        <FleetForm />
     }
 }
 
-/// Which load drives the run. Choosing another one starts the run anew.
+/// Which load drives the run. Choosing another one restarts the run.
 #[component]
 fn LoadButtons() -> impl IntoView {
     let state = expect_context::<LabState>();
@@ -72,11 +73,11 @@ fn LoadButtons() -> impl IntoView {
     };
     view! {
         <div class="group" role="group" aria-label="Load">
-            {button(LoadKind::Diurnal, "Diurnal", |state| state.open(Door::Load(LoadKind::Diurnal)))}
+            {button(LoadKind::Diurnal, "Daily cycle", |state| state.open(RunSource::Load(LoadKind::Diurnal)))}
             {button(
                 LoadKind::FlashCrowd,
                 "Flash crowd",
-                |state| state.open(Door::Load(LoadKind::FlashCrowd)),
+                |state| state.open(RunSource::Load(LoadKind::FlashCrowd)),
             )}
             {button(LoadKind::Trace, "Trace…", |_| files::choose())}
         </div>
@@ -88,7 +89,7 @@ fn LoadButtons() -> impl IntoView {
 fn TraceForm() -> impl IntoView {
     let state = expect_context::<LabState>();
     let play = state.of_run(|run| run.trace.clone());
-    let open = move |from, speed| state.open(Door::Trace(TracePlay { from, speed }));
+    let open = move |from, speed| state.open(RunSource::Trace(TracePlay { from, speed }));
     let from = move |text: &str| {
         let text = text.trim();
         (!text.is_empty()).then(|| text.to_owned())
@@ -99,11 +100,11 @@ fn TraceForm() -> impl IntoView {
         Some(view! {
             <div class="trace">
                 <label class="field">
-                    <span>"From"</span>
+                    <span>"Start at"</span>
                     <input
                         class="input date"
-                        placeholder="its first row"
-                        title="A date like 1998-07-07, or 1998-07-07 18:30:00"
+                        placeholder="first row"
+                        title="A date such as 1998-07-07 or 1998-07-07 18:30:00"
                         value=play.from.clone().unwrap_or_default()
                         on:change:target=move |event| {
                             open(from(&event.target().value()), kept_speed);
@@ -111,7 +112,7 @@ fn TraceForm() -> impl IntoView {
                     />
                 </label>
                 <label class="field">
-                    <span>"Played"</span>
+                    <span>"Replay"</span>
                     <input
                         class="input num"
                         type="number"
@@ -124,7 +125,7 @@ fn TraceForm() -> impl IntoView {
                             }
                         }
                     />
-                    <span>"times as fast"</span>
+                    <span>"times as fast as recorded"</span>
                 </label>
             </div>
         })

@@ -2,10 +2,11 @@
 
 use leptos::html::Div;
 use leptos::prelude::*;
+use quorate::Micros;
 use quorate_sim::LoadPoint;
 use web_sys::Element;
 
-use super::chart::{Areas, Chart, HEIGHT, LEFT, Strip};
+use super::chart::{Areas, Axis, BOTTOM, Chart, DecisionLine, HEIGHT, LEFT, STRIP, Strip, TOP};
 use crate::format;
 use crate::state::LabState;
 use crate::width::{self, UNITS_PER_REM};
@@ -19,21 +20,30 @@ pub(super) fn Series() -> impl IntoView {
     let state = expect_context::<LabState>();
     let frame = NodeRef::<Div>::new();
     let width = width::observed(move || frame.get().map(Element::from));
+    let decisions = Memo::new(move |_| state.notes.read().decisions.clone());
     let chart = Memo::new(move |_| {
         let (width, end) = (width.get() * UNITS_PER_REM, state.run.read().end);
-        Chart::new(
-            &state.reading.read().scaling,
-            &state.notes.read().decisions,
-            width,
-            end,
-        )
+        let (picture, decisions) = (state.reading.read(), decisions.read());
+        state.with_history(|history| {
+            let failed = history.failed_decisions();
+            let failed = &failed[..failed.partition_point(|it| it.failed_at <= picture.now)];
+            Chart::new(&picture.scaling, &decisions, failed, width, end)
+        })
     });
+    let failure = Memo::new(move |_| {
+        chart
+            .read()
+            .decisions
+            .iter()
+            .find_map(|it| it.failure.clone())
+    });
+    let unit = state.of_run(|run| format::axis_unit(run.end));
     let view_box = move || format!("0 0 {:.1} {HEIGHT}", chart.read().width.max(1.0));
     view! {
         <div class="chart" node_ref=frame style:height=format!("{}rem", HEIGHT / UNITS_PER_REM)>
             <svg
                 role="img"
-                aria-label="Load, CPU, queue per node and nodes over the recent past"
+                aria-label="Recent load, mean CPU, mean queue length and number of nodes"
                 viewBox=view_box
             >
                 <defs>
@@ -49,18 +59,19 @@ pub(super) fn Series() -> impl IntoView {
                 </defs>
                 {move || chart.with(axes)}
                 {move || chart.with(strips)}
-                {move || chart.with(nodes)}
-                {move || chart.with(decisions)}
+                {move || chart.with(|chart| (!chart.strips.is_empty()).then(|| nodes(chart)))}
+                {move || chart.with(decision_lines)}
+                <text class="c-axis" x="0" y=HEIGHT - 3.0>{unit}</text>
             </svg>
         </div>
+        <p class="failures">{failure}</p>
     }
 }
 
 fn axes(chart: &Chart) -> impl IntoView + use<> {
-    let bottom = HEIGHT - 16.0;
     let tick = |(x, words): &(f64, String)| {
         view! {
-            <line class="c-grid" x1=*x x2=*x y1="0" y2=bottom />
+            <line class="c-grid" x1=*x x2=*x y1=TOP y2=BOTTOM />
             <text class="c-axis mid" x=*x y=HEIGHT - 3.0>
                 {words.clone()}
             </text>
@@ -77,29 +88,26 @@ fn strips(chart: &Chart) -> impl IntoView + use<> {
         .collect_view()
 }
 
-fn strip(strip: &Strip, now: f64) -> impl IntoView + use<> {
-    // The upper threshold is named on the left, the lower one on the right, so that two close
-    // ones do not cover each other.
-    let threshold = |(at, (y, words)): (usize, &(f64, String))| {
-        let (class, x) = if at == 0 {
-            ("c-th-t", LEFT + 4.0)
-        } else {
-            ("c-th-t end", now - 4.0)
-        };
-        view! {
-            <line class="c-th" x1=LEFT x2=now y1=*y y2=*y />
-            <text class=class x=x y=*y - 3.0>
-                {words.clone()}
-            </text>
-        }
-    };
+fn y_axis(axis: &Axis, now: f64) -> impl IntoView + use<> {
+    let (top, bottom) = (axis.top, axis.top + STRIP);
     view! {
-        <text class="c-title" x="0" y=strip.top + 14.0>{strip.name}</text>
-        <text class="c-axis" x="0" y=strip.top + 28.0>{strip.unit}</text>
-        <path class=if strip.name == "Load" { "c-area" } else { "c-none" } d=strip.area.clone() />
-        {strip.thresholds.iter().enumerate().map(threshold).collect_view()}
+        <text class="c-title" x="0" y=top + 11.0>{axis.name}</text>
+        <text class="c-axis" x="0" y=top + 24.0>{axis.unit}</text>
+        <path class="c-grid c-none" d=format!("M{now:.1} {top}H{LEFT}V{bottom}H{now:.1}") />
+        <text class="c-axis end" x=LEFT - 4.0 y=top + 7.0>{axis.label.clone()}</text>
+        <text class="c-axis end" x=LEFT - 4.0 y=bottom + 1.0>"0"</text>
+    }
+}
+
+fn strip(strip: &Strip, now: f64) -> impl IntoView + use<> {
+    let threshold = |y: &f64| view! { <line class="c-th" x1=LEFT x2=now y1=*y y2=*y /> };
+    view! {
+        {y_axis(&strip.axis, now)}
+        <path class=if strip.axis.name == "Load" { "c-area" } else { "c-none" } d=strip.area.clone() />
         <path class="c-line" d=strip.line.clone() />
-        <text class="c-val" x="100%" y=strip.last.0.max(strip.top + 10.0) + 4.0>
+        {strip.thresholds.iter().map(threshold).collect_view()}
+        <text class="c-th-t" x="0" y=strip.axis.top + 37.0>{strip.limits.clone()}</text>
+        <text class="c-val" x="100%" y=strip.last.0.max(strip.axis.top + 4.0) + 2.0>
             {strip.last.1.clone()}
         </text>
     }
@@ -107,34 +115,33 @@ fn strip(strip: &Strip, now: f64) -> impl IntoView + use<> {
 
 fn nodes(chart: &Chart) -> impl IntoView + use<> {
     let Areas {
-        top,
+        axis,
         ready,
         starting,
         draining,
         words,
     } = chart.nodes.clone();
     view! {
-        <text class="c-title" x="0" y=top + 14.0>"Nodes"</text>
-        <text class="c-axis" x="0" y=top + 28.0>"ready + starting"</text>
+        {y_axis(&axis, chart.now)}
         <path class="c-ready" d=ready />
         <path class="c-draining" d=draining />
         <path class="c-starting" d=starting />
-        <text class="c-val" x="100%" y=top + 24.0>{words}</text>
+        <text class="c-val" x="100%" y=axis.top + 24.0>{words}</text>
     }
 }
 
-fn decisions(chart: &Chart) -> impl IntoView + use<> {
-    let bottom = HEIGHT - 16.0;
-    let mark = |(x, words): &(f64, String)| {
+fn decision_lines(chart: &Chart) -> impl IntoView + use<> {
+    let line = |line: &DecisionLine| {
+        let (y, label) = line.label.clone().unwrap_or_default();
         view! {
-            <line class="c-decision" x1=*x x2=*x y1="0" y2=bottom />
-            <text class="c-decision-t" x=*x - 3.0 y=bottom - 32.0>
-                {words.clone()}
-            </text>
+            <g class="c-decision" class:failed=line.failure.is_some()>
+                <line x1=line.x x2=line.x y1=TOP - 3.0 y2=BOTTOM />
+                <text x=line.x y=y>{label}</text>
+            </g>
         }
     };
-    let now = view! { <line class="c-now" x1=chart.now x2=chart.now y1="0" y2=bottom /> };
-    (chart.decisions.iter().map(mark).collect_view(), now)
+    let now = view! { <line class="c-now" x1=chart.now x2=chart.now y1=TOP y2=BOTTOM /> };
+    (chart.decisions.iter().map(line).collect_view(), now)
 }
 
 /// The same numbers in a table, newest first.
@@ -145,6 +152,11 @@ pub(super) fn SeriesTable() -> impl IntoView {
         let newest = snapshot.scaling.points.iter().rev().take(MOST_ROWS);
         newest.copied().collect::<Vec<_>>()
     });
+    let rows = move || {
+        let end = state.run.read().end;
+        let rows = points.get().into_iter().map(|point| row(point, end));
+        rows.collect_view()
+    };
     view! {
         <div class="scroll-x short" tabindex="0" role="region" aria-label="Load and capacity">
             <table class="table tight">
@@ -152,23 +164,23 @@ pub(super) fn SeriesTable() -> impl IntoView {
                     <tr>
                         <th scope="col">"time"</th>
                         <th scope="col" class="r">"requests/s"</th>
-                        <th scope="col" class="r">"CPU"</th>
-                        <th scope="col" class="r">"queue per node"</th>
+                        <th scope="col" class="r">"mean CPU"</th>
+                        <th scope="col" class="r">"mean queue per node"</th>
                         <th scope="col" class="r">"ready"</th>
                         <th scope="col" class="r">"starting"</th>
                         <th scope="col" class="r">"draining"</th>
                     </tr>
                 </thead>
-                <tbody>{move || points.get().into_iter().map(row).collect_view()}</tbody>
+                <tbody>{rows}</tbody>
             </table>
         </div>
     }
 }
 
-fn row(point: LoadPoint) -> impl IntoView {
+fn row(point: LoadPoint, end: Micros) -> impl IntoView {
     view! {
         <tr>
-            <th scope="row" class="mono">{point.at.to_string()}</th>
+            <th scope="row" class="mono">{format::moment(point.at, end)}</th>
             <td class="r mono">{format::rate(point.rate_milli)}</td>
             <td class="r mono">{format::percent(point.cpu_permille)}</td>
             <td class="r mono">{format::thousands(point.queue_per_node)}</td>

@@ -1,31 +1,31 @@
-//! The replicated set: what every replica holds, what it still remembers of removals, and what
-//! keeps it from forgetting.
+//! The Sets tab: the latest merge in detail, and every replica's copy of the set.
 
-mod bytes;
-mod matrix;
-mod prune;
+mod merge;
 mod replicas;
-mod stability;
 mod view;
 
 use leptos::prelude::*;
 
-use crate::turns::soon;
+use crate::state::LabState;
 
-use bytes::BytesTable;
-use prune::PruneForm;
+use merge::MergeInspector;
 use replicas::Replicas;
-use stability::Stability;
 
 /// The Sets panel.
 #[component]
 pub(super) fn SetsPanel() -> impl IntoView {
+    let state = expect_context::<LabState>();
+    // The notes change with every frame, but text follows the slower pace of `state.reading`.
+    let details = state.view(move |_| {
+        state
+            .notes
+            .read_untracked()
+            .merges
+            .clone()
+            .unwrap_or_default()
+    });
     view! {
-        <Replicas />
-        <div class="cols">
-            {soon(Stability)}
-            {soon(PruneForm)}
-            {soon(BytesTable)}
-        </div>
+        <MergeInspector details />
+        <Replicas details />
     }
 }

@@ -1,4 +1,4 @@
-//! One row per replica: its elements, its removals, and a form to add and remove.
+//! One row per replica: its elements, its tombstones, and a form to add and remove elements.
 
 use leptos::html::{Div, Input};
 use leptos::prelude::*;
@@ -9,18 +9,26 @@ use web_sys::{Element, Event};
 
 use super::view::{Chip, Row, added};
 use crate::arrows::move_focus;
-use crate::format;
 use crate::icon::{Icon, IconName};
+use crate::notice::Notice;
+use crate::protocol::merges::Merges;
 use crate::seen::Seen;
 use crate::state::LabState;
 use crate::turns;
 
 /// The rows that are made in one turn.
 const ROWS_AT_ONCE: usize = 5;
+/// The most characters of an element that is typed in.
+const LONGEST_ELEMENT: usize = 40;
+
+const KEY: &str = "The set is a CRDT: each replica accepts edits on its own, and merging always leads to the same \
+                   result. A crossed-out element is a tombstone, the record of a removal. A dot such as n3·2 \
+                   identifies an edit: the second one made on n3. A version vector counts the edits seen from \
+                   each replica.";
 
 /// The replicas and what they hold.
 #[component]
-pub(super) fn Replicas() -> impl IntoView {
+pub(super) fn Replicas(details: Memo<Merges>) -> impl IntoView {
     let state = expect_context::<LabState>();
     let nodes = state.view(|snapshot| {
         snapshot
@@ -32,27 +40,23 @@ pub(super) fn Replicas() -> impl IntoView {
     });
     let made = turns::growing(Memo::new(move |_| nodes.read().len()), ROWS_AT_ONCE);
     let nodes = move || nodes.get().into_iter().take(made.get());
-    let caption = state.view(|snapshot| {
-        let live = snapshot
-            .sets
-            .replicas
-            .iter()
-            .map(|replica| replica.elements.len())
-            .max();
-        let live = format::count(live.unwrap_or(0), "live element", "live elements");
-        format!("{live} at most, with dots; struck through: removals, filling as they age")
-    });
+    let agreement = Memo::new(move |_| details.read().agreement.clone());
+    let is_converged = Memo::new(move |_| details.read().is_converged);
     view! {
-        <section class="sect">
+        <section class="sect copies">
             <header>
-                <h2>"Replicas"</h2>
-                <span class="sub">{caption}</span>
+                <h2>"CRDT replicas"</h2>
+                <span class="sub">"Crossed out: a tombstone, safe to prune once all nodes have it"</span>
+                <div class="end">
+                    <span class="badge" class:ok=is_converged>{agreement}</span>
+                </div>
             </header>
             <div class="replicas">
                 <For each=nodes key=|node| *node let:node>
                     <ReplicaRow node />
                 </For>
             </div>
+            <p class="sub sets-key">{KEY}</p>
         </section>
     }
 }
@@ -63,11 +67,9 @@ fn ReplicaRow(node: NodeId) -> impl IntoView {
     let (seen, frame) = (Seen::new(), NodeRef::<Div>::new());
     seen.watch(move || frame.get().map(Element::from));
     let row = seen.view(state, move |snapshot| {
-        let sets = &snapshot.sets;
-        let replica = sets.replicas.iter().find(|replica| replica.node == node);
-        replica.map_or_else(Row::default, |replica| {
-            Row::new(replica, sets.stability_threshold)
-        })
+        let mut replicas = snapshot.sets.replicas.iter();
+        let replica = replicas.find(|replica| replica.node == node);
+        replica.map_or_else(Row::default, |replica| Row::new(replica, snapshot))
     });
     let input = NodeRef::<Input>::new();
     view! {
@@ -80,13 +82,11 @@ fn ReplicaRow(node: NodeId) -> impl IntoView {
         >
             <div class="rep">
                 <b>{node.to_string()}</b>
-                <small title="The value at this replica of a counter that is replicated beside the set">
-                    {move || row.read().counter.clone()}
-                </small>
+                <small>{move || row.read().counter.clone()}</small>
                 <small>{move || row.read().merged.clone()}</small>
             </div>
             <Chips row input />
-            <ElementForm node input />
+            <ElementForm node row input />
         </div>
     }
 }
@@ -113,14 +113,14 @@ fn Chips(row: Memo<Row>, input: NodeRef<Input>) -> impl IntoView {
             <button
                 type="button"
                 class=chip.class
-                style=format!("--age:{}%", chip.age_percent)
                 tabindex=if at == 0 { "0" } else { "-1" }
                 title=title
                 data-tip
                 data-at=at.to_string()
             >
                 <span class="name">{chip.name}</span>
-                <span class="dot">{chip.note}</span>
+                <span class="dot">{chip.dots}</span>
+                <span class="status">{chip.status}</span>
             </button>
         }
     };
@@ -164,17 +164,30 @@ fn place_of(event: &Event) -> Option<usize> {
 }
 
 #[component]
-fn ElementForm(node: NodeId, input: NodeRef<Input>) -> impl IntoView {
+fn ElementForm(node: NodeId, row: Memo<Row>, input: NodeRef<Input>) -> impl IntoView {
     let state = expect_context::<LabState>();
     let act = move |make: fn(NodeId, String) -> Action| {
         let Some(input) = input.get_untracked() else {
             return;
         };
-        let element = input.value().trim().to_owned();
+        let mut element = input.value().trim().to_owned();
         if element.is_empty() {
             // The empty field is where the user has to go; nothing else can be done about it.
             let _ = input.focus();
             return;
+        }
+        // A scenario file may have put a longer element into the set, and it must stay removable.
+        let is_known = row
+            .read_untracked()
+            .chips
+            .iter()
+            .any(|chip| chip.name == element);
+        if !is_known && let Some((end, _)) = element.char_indices().nth(LONGEST_ELEMENT) {
+            element.truncate(end);
+            let title = format!("The element was shortened to {LONGEST_ELEMENT} characters.");
+            state
+                .notice
+                .set(Some(Notice::info(title, format!("It is now “{element}”."))));
         }
         state.act(make(node, element));
         input.set_value("");
@@ -193,7 +206,6 @@ fn ElementForm(node: NodeId, input: NodeRef<Input>) -> impl IntoView {
                 class="input"
                 node_ref=input
                 placeholder="element"
-                maxlength="40"
                 autocomplete="off"
                 autocapitalize="off"
                 aria-label=format!("Element at {node}")

@@ -293,7 +293,7 @@ mod tests {
         let busy = nodes(1, 4, NodeState::Ready, Metric::Fresh(950));
         let record = first(&Hpa::default(), vec![busy], &[]);
         assert_eq!((record.nodes(), record.rule()), (5, HpaRule::Target));
-        assert_eq!(record.evidence(), "cpu 95 % of 80 %");
+        assert_eq!(record.evidence(), "CPU is at 95%, above the target of 80%");
     }
 
     #[test]
@@ -329,7 +329,7 @@ mod tests {
         let record = first(&Hpa::default(), vec![busy, draining], &[]);
         assert_eq!((record.current, record.nodes()), (4, 5));
         assert_eq!(record.metrics[0].pods.ignored, 9);
-        assert_eq!(record.evidence(), "cpu 95 % of 80 %");
+        assert_eq!(record.evidence(), "CPU is at 95%, above the target of 80%");
     }
 
     #[test]
@@ -374,24 +374,48 @@ mod tests {
         };
         assert_eq!(
             proposed(memory),
-            (6, "memory 0.9 of 0.6 per node".to_string())
+            (
+                6,
+                "memory is at 0.9 per node, above the target of 0.6 per node".to_string()
+            )
         );
         let queue = proposed(average("queue", 10_000));
-        assert_eq!(queue, (12, "queue 30 of 10 per node".to_string()));
+        assert_eq!(
+            queue,
+            (
+                12,
+                "metric queue is at 30 per node, above the target of 10 per node".to_string()
+            )
+        );
         let served = proposed(average("served", 25_000));
-        assert_eq!(served, (8, "served 50 of 25 per node".to_string()));
+        assert_eq!(
+            served,
+            (
+                8,
+                "metric served is at 50 per node, above the target of 25 per node".to_string()
+            )
+        );
         let value = HpaMetric::FleetValue {
             name: name("backlog"),
             target: 30_000,
         };
-        assert_eq!(proposed(value), (8, "backlog 60 of 30".to_string()));
+        assert_eq!(
+            proposed(value),
+            (
+                8,
+                "metric backlog is at 60, above the target of 30".to_string()
+            )
+        );
         let spread = HpaMetric::FleetAverage {
             name: name("backlog"),
             target: 10_000,
         };
         assert_eq!(
             proposed(spread),
-            (6, "backlog 15 of 10 per node".to_string())
+            (
+                6,
+                "metric backlog is at 15 per node, above the target of 10 per node".to_string()
+            )
         );
     }
 

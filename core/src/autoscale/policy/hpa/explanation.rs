@@ -12,7 +12,7 @@ use super::reconcile::Course;
 use super::record::{HpaRecord, HpaRule, MetricRecord, Outcome};
 use super::settings::HpaMetric;
 use crate::autoscale::fixed::Milli;
-use crate::autoscale::words::{join, steps_in_words};
+use crate::autoscale::words::{Nodes, join, side, steps_in_words};
 use crate::autoscale::{Step, StepName};
 
 impl HpaRecord {
@@ -48,7 +48,7 @@ impl HpaRecord {
                     .metrics
                     .iter()
                     .filter(|record| matches!(record.outcome, Outcome::Failed(_)));
-                join(failed.map(ToString::to_string), ", ")
+                join(failed.map(ToString::to_string), "; ")
             }
             Course::Disabled | Course::AboveMaximum { .. } | Course::BelowMinimum { .. } => {
                 self.short_cut()
@@ -94,14 +94,16 @@ impl HpaRecord {
             return (self.short_cut(), self.nodes.to_string());
         };
         let detail = match self.basis(metric) {
-            Some(Basis::Tolerated) => "within the tolerance: no change",
-            Some(Basis::FilledInHolds) => "nodes without a usable sample speak against a change",
-            Some(Basis::FilledIn) => "in proportion, with nodes without a usable sample filled in",
-            Some(Basis::Total) => "the total over the target",
-            Some(Basis::Proportional) | None => "in proportion to the target",
+            Some(Basis::Tolerated) => "the metric is within the tolerance: no change",
+            Some(Basis::FilledInHolds) => "too many nodes have no usable sample: no change",
+            Some(Basis::FilledIn) => {
+                "scaled in proportion, with cautious values for nodes without a sample"
+            }
+            Some(Basis::Total) => "the total divided by the target per node",
+            Some(Basis::Proportional) | None => "scaled in proportion to the target",
         };
         let detail = if self.metrics.len() > 1 {
-            format!("the largest proposal, of metric {metric}: {detail}")
+            format!("metric {metric} asks for the most nodes; {detail}")
         } else {
             String::from(detail)
         };
@@ -111,11 +113,13 @@ impl HpaRecord {
     /// Why no metric decided.
     fn short_cut(&self) -> String {
         match self.course {
-            Course::Disabled => String::from("no nodes, and a minimum above zero: switched off"),
-            Course::AboveMaximum { max } => format!("above the maximum of {max}"),
-            Course::BelowMinimum { min } => format!("below the minimum of {min}"),
+            Course::Disabled => {
+                String::from("autoscaling is off because the fleet was scaled to zero")
+            }
+            Course::AboveMaximum { max } => format!("the fleet is above the maximum of {max}"),
+            Course::BelowMinimum { min } => format!("the fleet is below the minimum of {min}"),
             Course::Failed | Course::ByMetrics { .. } => {
-                String::from("a metric failed that might want more: no change")
+                String::from("a metric is unavailable and might need more nodes: no change")
             }
         }
     }
@@ -125,7 +129,7 @@ fn stabilized_step(desired: i32, stabilized: i32) -> (String, String) {
     let detail = match stabilized.cmp(&desired) {
         Ordering::Greater => "recent recommendations were higher",
         Ordering::Less => "recent recommendations were lower",
-        Ordering::Equal => "no recent recommendation holds it back",
+        Ordering::Equal => "no recent recommendation overrides this one",
     };
     (String::from(detail), stabilized.to_string())
 }
@@ -133,7 +137,7 @@ fn stabilized_step(desired: i32, stabilized: i32) -> (String, String) {
 fn limited_step(limited: Limited) -> (String, String) {
     let detail = match (limited.reason, limited.rate_limit) {
         (LimitReason::ScaleUpLimit | LimitReason::ScaleDownLimit, Some(limit)) => {
-            format!("{}: not beyond {limit}", limited.reason.message())
+            format!("{}: limited to {limit}", limited.reason.message())
         }
         (reason, _) => String::from(reason.message()),
     };
@@ -141,32 +145,42 @@ fn limited_step(limited: Limited) -> (String, String) {
 }
 
 impl fmt::Display for MetricRecord {
-    /// What was measured against what is wanted: `cpu 91 % of 80 %`.
+    /// The measurement against its target: `CPU is at 91%, above the target of 80%`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match &self.metric {
             HpaMetric::Utilization { resource, .. }
-            | HpaMetric::ResourceAverage { resource, .. } => f.write_str(resource.as_str())?,
+            | HpaMetric::ResourceAverage { resource, .. } => {
+                f.write_str(match resource.as_str() {
+                    "cpu" => "CPU",
+                    other => other,
+                })?;
+            }
             HpaMetric::NodeAverage { name, .. }
             | HpaMetric::FleetValue { name, .. }
-            | HpaMetric::FleetAverage { name, .. } => name.fmt(f)?,
+            | HpaMetric::FleetAverage { name, .. } => write!(f, "metric {name}")?,
         }
         let target = self.metric.target();
-        match self.outcome {
-            Outcome::Failed(error) => return write!(f, ": {error}"),
+        let (value, scale, unit) = match self.outcome {
+            Outcome::Failed(error) => return write!(f, " is unavailable ({error})"),
             Outcome::Proposed { usage, .. } => match usage {
-                Usage::Utilization { percent, .. } => write!(f, " {percent} % of {target} %")?,
-                Usage::Average(average) => {
-                    write!(f, " {} of {} per node", Milli(average), Milli(target))?;
-                }
-                Usage::Total(total) => write!(f, " {} of {}", Milli(total), Milli(target))?,
+                Usage::Utilization { percent, .. } => (i64::from(percent), 1_000, "%"),
+                Usage::Average(average) => (average, 1, " per node"),
+                Usage::Total(total) => (total, 1, ""),
             },
-        }
+        };
+        write!(
+            f,
+            " is at {}{unit}, {} the target of {}{unit}",
+            Milli(value.saturating_mul(scale)),
+            side(value, target),
+            Milli(target.saturating_mul(scale))
+        )?;
         for (nodes, what) in [
-            (self.pods.unready, "unready"),
-            (self.pods.missing, "missing"),
+            (self.pods.unready, "not ready"),
+            (self.pods.missing, "not reporting"),
         ] {
             if nodes > 0 {
-                write!(f, ", {nodes} {what}")?;
+                write!(f, ", with {} {what}", Nodes(u64::from(nodes)))?;
             }
         }
         Ok(())

@@ -1,4 +1,4 @@
-//! Kubernetes' Horizontal Pod Autoscaler, `autoscaling/v2`, number for number.
+//! The algorithm of Kubernetes' Horizontal Pod Autoscaler (`autoscaling/v2`).
 //!
 //! The fleet is sized in proportion to how far each metric is off its target; the largest
 //! proposal wins, recent recommendations hold shrinking back, and rates limit the change. What
@@ -37,7 +37,7 @@
 //! nothing but `+ - * /`, comparison and exact rounding, so they are the same on every platform;
 //! targets are checked to be above zero, so that none of them is infinite or not a number.
 //!
-//! # Who needs which types
+//! # Choosing types
 //!
 //! A host needs [`Hpa`] and its settings. The records, rules and reasons are for tools that explain a decision; the
 //! stages and what they take and return, for programs that hold one of them against the original.

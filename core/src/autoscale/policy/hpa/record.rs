@@ -198,15 +198,15 @@ pub enum HpaRule {
 }
 
 words!(HpaRule {
-    Target => "the target of a metric",
+    Target => "the metric's target",
     Tolerance => "the tolerance",
     IncompleteMetric => "nodes without a usable sample",
-    ScaleUpWindow => "the scale-up window",
-    ScaleDownWindow => "the scale-down window",
-    ScaleUpLimit => "the scale-up limit",
-    ScaleDownLimit => "the scale-down limit",
+    ScaleUpWindow => "the scale-up stabilization window",
+    ScaleDownWindow => "the scale-down stabilization window",
+    ScaleUpLimit => "the scale-up rate limit",
+    ScaleDownLimit => "the scale-down rate limit",
     Minimum => "the minimum",
     Maximum => "the maximum",
-    FailedMetric => "a metric that failed",
-    Disabled => "a fleet switched off by hand",
+    FailedMetric => "an unavailable metric",
+    Disabled => "a fleet scaled to zero manually",
 });

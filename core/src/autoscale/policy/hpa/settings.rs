@@ -357,7 +357,7 @@ pub enum HpaError {
     #[error("metrics must name at least one metric")]
     NoMetrics,
     /// More metrics than [`Hpa::MAX_METRICS`].
-    #[error("metrics has {0} entries, at most {most} are allowed", most = Hpa::MAX_METRICS)]
+    #[error("metrics has {0} entries; the limit is {most}", most = Hpa::MAX_METRICS)]
     TooManyMetrics(usize),
     /// The metric with this index has a target of zero or less.
     #[error("the target of metrics[{0}] must be above 0")]
@@ -373,7 +373,7 @@ pub enum HpaError {
     #[error("{0}.policies must have at least one policy")]
     NoPolicies(Direction),
     /// More policies than [`Hpa::MAX_POLICIES`].
-    #[error("{0}.policies has {1} entries, at most {most} are allowed", most = Hpa::MAX_POLICIES)]
+    #[error("{0}.policies has {1} entries; the limit is {most}", most = Hpa::MAX_POLICIES)]
     TooManyPolicies(Direction, usize),
     /// The policy with this index allows no change at all.
     #[error("{0}.policies[{1}].value must be above 0")]

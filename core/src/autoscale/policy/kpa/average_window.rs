@@ -268,10 +268,10 @@ pub enum WindowError {
     #[error("a window and its buckets must be longer than 0")]
     Empty,
     /// More buckets than an hour has seconds.
-    #[error("a window of {0} buckets; there may be {MAX_BUCKETS}")]
+    #[error("the window has {0} buckets; the limit is {MAX_BUCKETS}")]
     TooManyBuckets(u64),
     /// What was stored of a window contradicts itself.
-    #[error("the stored window contradicts itself")]
+    #[error("the saved window is inconsistent")]
     Inconsistent,
 }
 

@@ -1,4 +1,4 @@
-//! Knative's pod autoscaler: a slow average that decides and a fast one that panics.
+//! The algorithm of the Knative Pod Autoscaler, with a stable window and a panic window.
 //!
 //! The load of the whole fleet is averaged twice, over a stable window (60 s) and over a panic
 //! window (a tenth of that). Scaling by the slow average alone is late for every burst; scaling by
@@ -21,7 +21,7 @@
 //! order. After `knative/serving`, `pkg/autoscaler/scaling/autoscaler.go`,
 //! `pkg/autoscaler/aggregation` and `pkg/reconciler/autoscaling/kpa/scaler.go` (Apache-2.0).
 //!
-//! # Who needs which types
+//! # Choosing types
 //!
 //! A host needs [`Kpa`] and its settings. The records, rules and reasons are for tools that explain a decision; the
 //! stages and what they take and return, for programs that hold one of them against the original.

@@ -76,12 +76,12 @@ pub enum KpaRule {
 words!(KpaRule {
     StableWindow => "the stable window",
     PanicWindow => "the panic window",
-    Panic => "the panic, which removes nothing",
-    MaxScaleUpRate => "the largest rate of growth",
-    MaxScaleDownRate => "the largest rate of shrinking",
+    Panic => "panic mode",
+    MaxScaleUpRate => "the maximum scale-up rate",
+    MaxScaleDownRate => "the maximum scale-down rate",
     ActivationScale => "the activation scale",
     ScaleDownDelay => "the scale-down delay",
-    ScaleToZero => "the way to zero",
+    ScaleToZero => "the scale-to-zero procedure",
     MissingData => "missing data",
 });
 
@@ -117,16 +117,16 @@ impl KpaRecord {
         steps_in_words(binding_step(self.rule()), steps)
     }
 
-    /// The averages and what they need: `load 7.412 (60 s) and 9 (6 s) need 11 and 13 nodes`.
+    /// The averages and what they need: `the average load of 7.412 needs 11 nodes, and …`.
     pub fn evidence(&self) -> String {
         match &self.reading {
-            None => String::from("no load was seen in the stable window"),
+            None => String::from("no load was reported during the stable window"),
             Some(Reading {
                 stable,
                 panic,
                 tick,
             }) => format!(
-                "load {} needs {}, lately {} {}",
+                "the average load of {} needs {}, and the recent load of {} needs {}",
                 Milli(*stable),
                 Nodes(u64::from(tick.stable_needed)),
                 Milli(*panic),
@@ -137,15 +137,15 @@ impl KpaRecord {
 
     fn demand_step(&self) -> (String, String) {
         let now = match self.seen {
-            None => String::from("no sample now"),
+            None => String::from("no current sample"),
             Some(seen) if seen.is_complete => format!("{} now", Milli(seen.total)),
-            Some(seen) => format!("{} now, from some of the nodes", Milli(seen.total)),
+            Some(seen) => format!("{} now, from only some nodes", Milli(seen.total)),
         };
         match &self.reading {
             None => (now, String::from("unknown")),
             Some(reading) => (
                 format!(
-                    "{now}; {} over the stable and {} over the panic window",
+                    "{now}; average {} in the stable window and {} in the panic window",
                     Milli(reading.stable),
                     Milli(reading.panic)
                 ),
@@ -207,7 +207,7 @@ fn needs_step(tick: &Tick) -> (String, String) {
 fn rates_step(tick: &Tick) -> (String, String) {
     (
         format!(
-            "with {} ready, from {} to {} in one step",
+            "with {} ready, one step can reach {} to {} nodes",
             tick.ready_pods, tick.max_scale_down, tick.max_scale_up
         ),
         format!("{} · {}", tick.stable, tick.panic),
@@ -216,22 +216,25 @@ fn rates_step(tick: &Tick) -> (String, String) {
 
 fn mode_step(tick: &Tick) -> (String, String) {
     let over = if tick.over_panic_threshold {
-        "the panic window needs more than the threshold"
+        "the recent load exceeds the panic threshold"
     } else {
-        "the panic window is below the threshold"
+        "the recent load is below the panic threshold"
     };
     let mode = match tick.mode {
-        Mode::Stable => "stable: the slow average decides",
-        Mode::Panic => "panic: the larger one decides, nothing is removed",
+        Mode::Stable => "stable mode uses the stable window",
+        Mode::Panic => "panic mode uses the larger need and removes no nodes",
     };
     (format!("{over}; {mode}"), tick.undelayed.to_string())
 }
 
 fn delay_step(tick: &Tick) -> (String, String) {
     let detail = if tick.desired == tick.undelayed {
-        String::from("no larger answer is held back")
+        String::from("no recent need was larger")
     } else {
-        format!("{} were needed within the scale-down delay", tick.desired)
+        format!(
+            "{} nodes were needed within the scale-down delay",
+            tick.desired
+        )
     };
     (detail, tick.desired.to_string())
 }
@@ -242,17 +245,17 @@ impl fmt::Display for Sleep {
             ZeroDecision::Scale(nodes) => write!(f, "no load: {}", Nodes(u64::from(nodes))),
             ZeroDecision::KeepOne { remaining } => write!(
                 f,
-                "no load: one node stays until the stable window has seen none, {} left",
+                "no load: one node stays until a whole stable window is idle, {} left",
                 Span(remaining)
             ),
             ZeroDecision::Deactivate => {
-                f.write_str("no load: requests go through the buffer from now on")
+                f.write_str("no load: new requests now go to the request buffer")
             }
             ZeroDecision::Wait {
                 remaining: Some(remaining),
-            } => write!(f, "no load: {} of grace left", Span(remaining)),
+            } => write!(f, "no load: the grace period ends in {}", Span(remaining)),
             ZeroDecision::Wait { remaining: None } => {
-                f.write_str("no load: the buffer is not there yet")
+                f.write_str("no load: waiting for the request buffer")
             }
         }
     }

@@ -200,10 +200,10 @@ words!(Percentage {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum KpaError {
     /// The stable window is shorter than 6 s or longer than an hour.
-    #[error("stable_window_micros is {0} s, it must be from 6 s to an hour")]
+    #[error("stable_window_micros is {0} s; it must be from 6 s to 1 hour")]
     StableWindow(Micros),
     /// The scale-down delay is longer than an hour.
-    #[error("scale_down_delay_micros is {0} s, it must be at most an hour")]
+    #[error("scale_down_delay_micros is {0} s; it must be at most 1 hour")]
     ScaleDownDelay(Micros),
     /// A percentage is out of its range.
     #[error("{which}, not {percentage}")]
@@ -214,7 +214,7 @@ pub enum KpaError {
         percentage: u32,
     },
     /// A rate of at most one allows no change.
-    #[error("a rate of {0} thousandths; rates must be above 1000 thousandths")]
+    #[error("a scaling rate must be above 1000 thousandths, not {0}")]
     Rate(i64),
     /// A number that the decider refuses.
     #[error(transparent)]

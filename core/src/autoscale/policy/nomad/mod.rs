@@ -1,4 +1,4 @@
-//! The Nomad Autoscaler: small strategies that vote, and a merge that takes the safest vote.
+//! The algorithm of the Nomad Autoscaler: each check proposes a size, and the safest one wins.
 //!
 //! One formula over all metrics hides which of them asked for what. Here every check has one
 //! metric and one strategy and proposes a count for itself; the proposals are capped to the
@@ -20,7 +20,7 @@
 //! `hashicorp/nomad-autoscaler`, `plugins/builtin/strategy`, `sdk/strategy.go` and
 //! `policy/handler.go` (MPL-2.0).
 //!
-//! # Who needs which types
+//! # Choosing types
 //!
 //! A host needs [`Nomad`] and its settings. The records, rules and reasons are for tools that explain a decision; the
 //! stages and what they take and return, for programs that hold one of them against the original.

@@ -4,7 +4,7 @@ use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use super::{Action, Direction, Offer, Reason};
+use super::{Action, Offer, Reason};
 use crate::autoscale::fixed::Milli;
 use crate::autoscale::words::{Span, join, steps_in_words, words};
 use crate::autoscale::{Step, StepName};
@@ -66,10 +66,10 @@ pub enum NomadRule {
 
 words!(NomadRule {
     TargetValue => "the target value",
-    Threshold => "the tier of the metric",
-    PassThrough => "the metric itself",
+    Threshold => "the threshold check",
+    PassThrough => "the pass-through check",
     FixedValue => "the fixed value",
-    Limits => "the limits of the count",
+    Limits => "the node count limits",
     NoChange => "the safest check",
     Cooldown => "the cooldown",
     FailedCheck => "a failed check",
@@ -127,7 +127,7 @@ impl NomadRecord {
     pub fn evidence(&self) -> String {
         match self.failed.or(self.winner) {
             Some(at) => self.check(at),
-            None => join((0..self.checks.len()).map(|at| self.check(at)), ", "),
+            None => join((0..self.checks.len()).map(|at| self.check(at)), "; "),
         }
     }
 
@@ -145,15 +145,19 @@ impl NomadRecord {
 
     fn winner_step(&self) -> (String, String) {
         let Some((at, action)) = self.winner.zip(self.winning_action()) else {
-            return (String::from("nobody votes"), self.current.to_string());
+            return (String::from("no check has data"), self.current.to_string());
         };
         match action.wanted() {
             None => (
-                format!("check {} is the safest: no change", at + 1),
+                format!("check {} is the safest choice: no change", at + 1),
                 self.current.to_string(),
             ),
             Some(count) => (
-                format!("check {} is the safest: {}", at + 1, action.direction),
+                format!(
+                    "check {} is the safest choice: scale {}",
+                    at + 1,
+                    action.direction
+                ),
                 count.to_string(),
             ),
         }
@@ -162,29 +166,31 @@ impl NomadRecord {
     fn cooldown_step(&self) -> (String, String) {
         let detail = match self.offer {
             Offer::OnCooldown { remaining } => format!("{} left", Span(remaining)),
-            Offer::NotNeeded => String::from("nothing to wait for"),
-            Offer::Scaling => String::from("another action is being carried out"),
-            Offer::RequestSlot | Offer::Waiting => String::from("none"),
+            Offer::NotNeeded => String::from("no change is pending"),
+            Offer::Scaling => String::from("another scaling action is in progress"),
+            Offer::RequestSlot | Offer::Waiting => String::from("no cooldown is active"),
         };
         (detail, self.nodes.to_string())
     }
 
-    /// `check 1: 0.912, scaling up because factor is 1.302857`.
+    /// One check's measurement and proposal, followed by Nomad's own reason.
     fn check(&self, at: usize) -> String {
         let Some(check) = self.checks.get(at) else {
             return String::new();
         };
-        let value = check.value.map_or_else(
-            || String::from("no value"),
-            |value| Milli(value).to_string(),
-        );
-        let says = match &check.action {
-            None => String::from("no samples"),
-            Some(action) => match (action.direction, action.reason) {
-                (Direction::None, _) | (_, None) => String::from("no change"),
-                (_, Some(reason)) => reason.to_string(),
-            },
+        let number = at + 1;
+        let Some(action) = &check.action else {
+            return format!("check {number} has no samples");
         };
-        format!("check {}: {value}, {says}", at + 1)
+        let value = check.value.map_or_else(
+            || String::from("has no current value"),
+            |value| format!("measures {}", Milli(value)),
+        );
+        match (action.wanted(), action.reason) {
+            (Some(count), Some(reason)) => {
+                format!("check {number} {value} and asks for a size of {count} ({reason})")
+            }
+            _ => format!("check {number} {value} and asks for no change"),
+        }
     }
 }

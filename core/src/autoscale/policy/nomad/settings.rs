@@ -206,7 +206,7 @@ checked!(NomadSettings => Nomad, NomadError);
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NomadError {
     /// There is no check, or more than [`Nomad::MAX_CHECKS`].
-    #[error("{0} checks; there must be from 1 to {most}", most = Nomad::MAX_CHECKS)]
+    #[error("checks has {0} entries; it needs 1 to {most}", most = Nomad::MAX_CHECKS)]
     Checks(usize),
     /// A strategy is refused.
     #[error("checks[{check}].strategy: {error}")]

@@ -348,7 +348,7 @@ const fn usual_trigger() -> u32 {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum StrategyError {
     /// A number is infinite or not a number.
-    #[error("a number is infinite or not a number")]
+    #[error("numbers must be finite")]
     NotFinite,
     /// A step has neither a lower nor an upper bound.
     #[error("a step needs lower_bound or upper_bound")]

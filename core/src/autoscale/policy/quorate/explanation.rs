@@ -5,7 +5,7 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use super::{QuorateRecord, QuorateRule, Season, Sight};
-use crate::autoscale::fixed::Decimal;
+use crate::autoscale::fixed::{Decimal, Milli};
 use crate::autoscale::words::{Nodes, Span, words};
 use crate::autoscale::{Step, StepName};
 
@@ -38,22 +38,23 @@ impl QuorateRecord {
     /// What speaks for the answer, in a few words.
     pub fn evidence(&self) -> String {
         if self.sight == Sight::Nothing {
-            return String::from("no ready node says how busy it is");
+            return String::from("no ready node reports its load");
         }
         let held = match self.held.filter(|held| held.nodes > self.need) {
             Some(held) => format!(
-                ", {} needed {} ago",
-                held.nodes,
+                "; {} were needed {} ago",
+                Nodes(u64::from(held.nodes)),
                 Span(self.at.since(held.at))
             ),
             None => String::new(),
         };
         format!(
-            "demand {}, {} of work at {} % = {}{held}",
+            "demand is {} nodes, or {} with forecast and headroom, which needs {} at {}% \
+             utilization{held}",
             work(self.demand),
             work(self.work),
-            percent(self.slo_utilization),
             Nodes(u64::from(self.need)),
+            percent(self.slo_utilization),
         )
     }
 
@@ -62,7 +63,7 @@ impl QuorateRecord {
         let detail = match (self.sight, self.queue_milli) {
             (Sight::Nothing, _) => {
                 return (
-                    String::from("no ready node says how busy it is: no change"),
+                    String::from("no ready node reports its load: no change"),
                     String::from("unknown"),
                 );
             }
@@ -70,12 +71,15 @@ impl QuorateRecord {
                 let grown = self
                     .demand
                     .saturating_sub(self.served_milli.saturating_mul(1_000));
-                format!("{served} served, {:+} by the queue", work(grown))
+                format!(
+                    "{served} nodes of work served, queue growth {:+}",
+                    work(grown)
+                )
             }
-            (_, None) => format!("{served} served, the queue is unknown"),
+            (_, None) => format!("{served} nodes of work served, queue unknown"),
         };
         let detail = match self.sight {
-            Sight::Partial => format!("{detail}; not every ready node was seen"),
+            Sight::Partial => format!("{detail}; some ready nodes did not report"),
             _ => detail,
         };
         (detail, work(self.demand).to_string())
@@ -85,14 +89,14 @@ impl QuorateRecord {
         let forecast = &self.forecast;
         let scored = match forecast.expected {
             Some(expected) => format!(
-                "{} had been forecast, {} came; ",
+                "forecast {}, actual {}; ",
                 work(expected),
                 work(self.demand)
             ),
             None => String::new(),
         };
         let detail = format!(
-            "{scored}usually wrong by {}; smoothed {}, {:+} per minute, for {} ahead",
+            "{scored}typical error {}; level {}, trend {:+} per minute, looking {} ahead",
             work(forecast.usual_error),
             work(forecast.level),
             work(forecast.trend),
@@ -104,9 +108,9 @@ impl QuorateRecord {
     fn headroom_step(&self) -> (String, String) {
         let (base, error) = (work(self.base_headroom), work(self.error_headroom));
         let detail = if self.base_headroom >= self.error_headroom {
-            format!("base {base}, for the usual error {error} would do")
+            format!("the base headroom of {base} covers the {error} needed for forecast error")
         } else {
-            format!("for the usual error {error}, the base is {base}")
+            format!("forecast error needs {error}, more than the base headroom of {base}")
         };
         let larger = self.base_headroom.max(self.error_headroom);
         (detail, format!("{:+}", work(larger)))
@@ -114,11 +118,11 @@ impl QuorateRecord {
 
     fn mode_step(&self) -> (String, String) {
         let panic = if self.panic_left.0 == 0 {
-            String::from("the service level holds")
+            String::from("the service level is met")
         } else {
             let left = Span(self.panic_left);
             format!(
-                "the service level was broken: {:+} for {left}",
+                "the service level was missed: {:+} for another {left}",
                 work(self.panic)
             )
         };
@@ -135,7 +139,7 @@ impl QuorateRecord {
 
     fn need_step(&self) -> (String, String) {
         let detail = format!(
-            "{} of work at {} %",
+            "{} nodes of work at {}% utilization",
             work(self.work),
             percent(self.slo_utilization)
         );
@@ -146,7 +150,10 @@ impl QuorateRecord {
         let window = Span(self.hold);
         let regrets = match self.penalty {
             0 => String::new(),
-            penalty => format!(" after {} regretted scale-ins", Decimal::new(penalty, 3, 1)),
+            penalty => format!(
+                " (extended by {} premature scale-ins)",
+                Decimal::new(penalty, 3, 1)
+            ),
         };
         let largest = match self.held.filter(|held| held.nodes > self.need) {
             Some(held) => format!(
@@ -154,10 +161,11 @@ impl QuorateRecord {
                 Nodes(u64::from(held.nodes)),
                 Span(self.at.since(held.at))
             ),
-            None => String::from("no larger need"),
+            None => String::from("no recent need was larger"),
         };
         let detail = format!(
-            "a scale-in covers {window}{regrets}: {largest}; with room to spare {}",
+            "scale-in looks back {window}{regrets}: {largest}; {} needed with the scale-in \
+             margin",
             self.roomy
         );
         (detail, self.nodes.to_string())
@@ -168,7 +176,7 @@ fn season_step(season: Season) -> (String, String) {
     let (seasonal, is_followed) = match season {
         Season::Unknown => {
             return (
-                String::from("nothing is known of yesterday at this time"),
+                String::from("no data for this time yesterday"),
                 String::from("unknown"),
             );
         }
@@ -176,12 +184,17 @@ fn season_step(season: Season) -> (String, String) {
         Season::Trusted(seasonal) => (seasonal, true),
     };
     let scored = match seasonal.error {
-        Some(error) => format!("wrong by {} % in the last 4 h", percent(error)),
-        None => String::from("not scored for 4 h yet"),
+        Some(error) => format!("{}% error over the last 4 h", percent(error)),
+        None => String::from("less than 4 h of accuracy data"),
     };
-    let verdict = if is_followed { "" } else { ": not followed" };
+    let verdict = if is_followed {
+        ""
+    } else {
+        ", so it is not used"
+    };
     let detail = format!(
-        "yesterday at this time up to {}, today {} % of that; {scored}{verdict}",
+        "this time yesterday peaked at {}, and today runs at {}% of yesterday; \
+         {scored}{verdict}",
         work(seasonal.yesterday),
         percent(seasonal.ratio),
     );
@@ -203,17 +216,17 @@ impl QuorateRule {
 }
 
 words!(QuorateRule {
-    NoData => "the lack of data",
+    NoData => "the lack of metrics",
     MissingData => "missing data",
-    Demand => "the demand",
-    BaseHeadroom => "the forecast with its base headroom",
-    ErrorHeadroom => "the forecast with its usual error",
-    Season => "the same time yesterday",
-    Panic => "the broken service level",
+    Demand => "the current demand",
+    BaseHeadroom => "the forecast plus base headroom",
+    ErrorHeadroom => "the forecast plus headroom for its error",
+    Season => "yesterday's load at this time",
+    Panic => "a missed service level",
     Backlog => "the backlog",
-    OneNode => "the one node that there always is",
-    Hold => "the hold",
-    Hysteresis => "the hysteresis",
+    OneNode => "the minimum of one node",
+    Hold => "the scale-in delay",
+    Hysteresis => "the scale-in margin",
 });
 
 /// Micro-nodes, as nodes with two decimals: `7.41`.
@@ -221,7 +234,7 @@ fn work(micro: i64) -> Decimal {
     Decimal::new(micro, 6, 2)
 }
 
-/// Per mille as per cent: `80.0`.
-fn percent(permille: u32) -> Decimal {
-    Decimal::new(permille, 1, 1)
+/// Per mille as a percentage: `80`, `12.5`.
+fn percent(permille: u32) -> Milli {
+    Milli(i64::from(permille) * 100)
 }

@@ -1,5 +1,5 @@
-//! The policy of this project: a forecast over the start-up time, headroom from its own errors,
-//! and scale-ins that learn from regret.
+//! The default strategy: forecasts demand one start-up time ahead and adapts its headroom and
+//! scale-in delay to the load.
 //!
 //! Utilization is what most autoscalers look at, and it lies when it matters: a full node is at
 //! 100 % whether it is asked for one node's work or for five. And a fixed margin is too small
@@ -23,7 +23,7 @@
 //! milli-nodes (1,000 = the work that one node does in the interval) at the door, all integers;
 //! divisions truncate toward zero, nothing overflows. The state is plain data of bounded size.
 //!
-//! # Who needs which types
+//! # Choosing types
 //!
 //! A host needs the strategy and its settings. The record, with its forecast, need and season, is for tools that
 //! explain a decision.

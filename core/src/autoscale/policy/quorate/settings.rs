@@ -201,7 +201,7 @@ pub enum QuorateError {
     #[error("node_throughput must not be 0")]
     NoThroughput,
     /// The hold may grow, but it begins beyond its limit.
-    #[error("hold_micros ({}) must not be beyond hold_limit_micros ({})", .hold.0, .limit.0)]
+    #[error("hold_micros ({}) must not exceed hold_limit_micros ({})", .hold.0, .limit.0)]
     HoldBeyondLimit {
         /// Where it begins.
         hold: Micros,

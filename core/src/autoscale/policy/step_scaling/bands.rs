@@ -117,7 +117,7 @@ pub enum BandError {
     #[error("a step policy needs at least one band")]
     None,
     /// There are more than [`Bands::MAX`].
-    #[error("{0} bands, at most {most} are allowed", most = Bands::MAX)]
+    #[error("a step policy has {0} bands; the limit is {most}", most = Bands::MAX)]
     TooMany(usize),
     /// A band has no bound at all.
     #[error("a band needs a lower or an upper bound")]
@@ -131,7 +131,7 @@ pub enum BandError {
         upper: i64,
     },
     /// Two bands overlap, or there is a gap between them.
-    #[error("a band ends at {upper:?} and the next one begins at {lower:?}")]
+    #[error("bands must be contiguous: one ends at {upper:?} and the next begins at {lower:?}")]
     NotAdjacent {
         /// The upper bound of the first.
         upper: Option<i64>,

@@ -1,4 +1,4 @@
-//! Step scaling of Amazon EC2 Auto Scaling: an alarm, and bands of breach with a step each.
+//! Amazon EC2 step scaling: the step size depends on how far a metric is past an alarm threshold.
 //!
 //! One step for every breach is too small for a flood and too large for a drizzle. Here the
 //! distance between the metric and the threshold of its alarm selects a band, and the band a
@@ -18,7 +18,7 @@
 //! and rounded as documented, which is neither down nor up. After the Amazon EC2 Auto Scaling
 //! User Guide, "Step and simple scaling policies", and the API reference of `StepAdjustment`.
 //!
-//! # Who needs which types
+//! # Choosing types
 //!
 //! A host needs [`StepScaling`] and its settings. The records, rules and reasons are for tools that explain a
 //! decision; the stages and what they take and return, for programs that hold one of them against the original.

@@ -69,13 +69,13 @@ pub enum StepScalingRule {
 }
 
 words!(StepScalingRule {
-    Band => "the band of the breach",
-    InProgress => "the change that is on its way",
-    WarmingUp => "the warm-up, in which nothing goes",
-    MinSize => "the smallest group",
-    MaxSize => "the largest group",
+    Band => "the alarm's step",
+    InProgress => "the change in progress",
+    WarmingUp => "the instance warm-up",
+    MinSize => "the minimum group size",
+    MaxSize => "the maximum group size",
     Cooldown => "the cooldown",
-    NoAlarm => "the alarms, none of which is on",
+    NoAlarm => "the absence of an alarm",
     MissingData => "missing data",
 });
 
@@ -137,7 +137,7 @@ impl StepScalingRecord {
     pub fn evidence(&self) -> String {
         match self.winner {
             Some(number) => self.alarm(number),
-            None => join((0..self.policies.len()).map(|at| self.alarm(at)), ", "),
+            None => join((0..self.policies.len()).map(|at| self.alarm(at)), "; "),
         }
     }
 
@@ -153,14 +153,14 @@ impl StepScalingRecord {
         )
     }
 
-    /// `alarm 1: 0.72, 0.12 above its threshold, band 2`.
+    /// `the metric of alarm 1 is at 0.72, 0.12 above its threshold (in band 2)`.
     fn alarm(&self, number: usize) -> String {
         let name = number + 1;
         let Some(policy) = self.policies.get(number) else {
             return String::new();
         };
         let Some((value, breach)) = policy.value.zip(policy.breach) else {
-            return format!("alarm {name}: not enough data");
+            return format!("alarm {name} has too little data");
         };
         let (distance, side) = if breach < 0 {
             (breach.saturating_neg(), "below")
@@ -168,12 +168,12 @@ impl StepScalingRecord {
             (breach, "above")
         };
         let band = match policy.band {
-            Some(band) => format!("band {}", band + 1),
-            None if policy.breaches > 0 => format!("{} breaches so far", policy.breaches),
-            None => String::from("off"),
+            Some(band) => format!("in band {}", band + 1),
+            None if policy.breaches > 0 => format!("breach {} in a row", policy.breaches),
+            None => String::from("not firing"),
         };
         format!(
-            "alarm {name}: {}, {} {side} its threshold, {band}",
+            "the metric of alarm {name} is at {}, {} {side} its threshold ({band})",
             Milli(value),
             Milli(distance)
         )
@@ -185,7 +185,7 @@ fn winner_step(number: usize, step: &GroupStep) -> (String, String) {
     let base = Nodes(u64::from(step.base));
     (
         format!(
-            "alarm {}: {} on {base}, rounded to {}",
+            "alarm {} changes {base} by {}, rounded to {}",
             number + 1,
             Milli(adjusted.change_milli),
             adjusted.change
@@ -197,10 +197,10 @@ fn winner_step(number: usize, step: &GroupStep) -> (String, String) {
 fn bounded_step(step: &GroupStep) -> (String, String) {
     let detail = match step.rule {
         GroupRule::Step => "within the group's bounds",
-        GroupRule::InProgress => "as many are wanted already",
-        GroupRule::WarmingUp => "nothing goes while nodes warm up",
-        GroupRule::MinSize => "the smallest group",
-        GroupRule::MaxSize => "the largest group",
+        GroupRule::InProgress => "a change in progress already covers this step",
+        GroupRule::WarmingUp => "no node is removed during warm-up",
+        GroupRule::MinSize => "raised to the minimum group size",
+        GroupRule::MaxSize => "lowered to the maximum group size",
     };
     (String::from(detail), step.desired.to_string())
 }

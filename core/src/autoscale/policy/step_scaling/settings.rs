@@ -164,7 +164,7 @@ checked!(StepScalingSettings => StepScaling, StepScalingError);
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum StepScalingError {
     /// There is no policy, or more than [`StepScaling::MAX_POLICIES`].
-    #[error("{0} policies; there must be from 1 to {most}", most = StepScaling::MAX_POLICIES)]
+    #[error("policies has {0} entries; it needs 1 to {most}", most = StepScaling::MAX_POLICIES)]
     Policies(usize),
     /// An exact capacity is negative.
     #[error("policies[{policy}] sets a negative capacity")]

@@ -6,8 +6,8 @@ use alloc::vec::Vec;
 use core::fmt;
 
 use super::{Proposal, ThresholdRecord, ThresholdRule, Verdict};
-use crate::autoscale::words::{Span, join, steps_in_words};
-use crate::autoscale::{Step, StepName};
+use crate::autoscale::words::{Span, join, side, steps_in_words};
+use crate::autoscale::{Resource, Step, StepName};
 
 impl ThresholdRecord {
     /// Proposals, winner and cooldown, in words.
@@ -29,10 +29,10 @@ impl ThresholdRecord {
             ThresholdRule::WithinRange | ThresholdRule::Cooldown => Verdict::Between,
         };
         let speaking = self.proposals.iter().filter(|each| each.verdict == wanted);
-        join(speaking.map(ToString::to_string), ", ")
+        join(speaking.map(ToString::to_string), "; ")
     }
 
-    /// The high resources, each below its threshold: `cpu below 80.0 % and queue below …`.
+    /// The high resources, each below its threshold: `CPU below 80% and memory below 85%`.
     pub(in crate::autoscale) fn fallen(&self) -> String {
         let high = self
             .proposals
@@ -59,7 +59,7 @@ impl ThresholdRecord {
         join(
             rest.map(|each| {
                 format!(
-                    "{} at most {}",
+                    "{} at or below {}",
                     each.resource.quantity(),
                     each.resource.amount(each.down)
                 )
@@ -96,13 +96,11 @@ impl ThresholdRecord {
         let winner = self.winner;
         let detail = match winner.rule {
             ThresholdRule::UpThreshold(resource) => {
-                format!("{resource} is high: half as many again")
+                format!("{} is high: add 50% more nodes", resource.quantity())
             }
-            ThresholdRule::DownThresholds => String::from("all are low: one node fewer"),
-            ThresholdRule::MissingData => {
-                String::from("no data from every ready node: no node is removed")
-            }
-            _ => String::from("none is high, not all are low: no change"),
+            ThresholdRule::DownThresholds => String::from("all metrics are low: remove one node"),
+            ThresholdRule::MissingData => String::from("some metrics are missing: remove no nodes"),
+            _ => String::from("no metric is high and not all are low: no change"),
         };
         (detail, winner.nodes.to_string())
     }
@@ -111,31 +109,39 @@ impl ThresholdRecord {
         let cooldown = self.cooldown;
         let length = Span(cooldown.length);
         let detail = match cooldown.since_last_action {
-            None => String::from("no action yet"),
+            None => String::from("no earlier scaling action"),
             Some(since) if cooldown.is_active() => format!(
-                "{} of {length} gone, {} left",
+                "{} of {length} elapsed, {} left",
                 Span(since),
                 Span(cooldown.remaining())
             ),
-            Some(since) => format!("last action {} ago, {length} are enough", Span(since)),
+            Some(since) => format!(
+                "the last action was {} ago; the {length} cooldown has ended",
+                Span(since)
+            ),
         };
         (detail, self.nodes.to_string())
     }
 }
 
 impl fmt::Display for Proposal {
-    /// The level against the threshold that matters: `cpu 91.0 % >= 80.0 %`.
+    /// The level against the threshold that matters: `CPU is at 91%, above the 80% limit`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let (resource, quantity) = (self.resource, self.resource.quantity());
         let (up, down) = (resource.amount(self.up), resource.amount(self.down));
-        let Some(level) = self.level.value().map(|value| resource.amount(value)) else {
-            return write!(f, "{quantity} unknown");
+        let Some(level) = self.level.value() else {
+            return write!(f, "{quantity} is unknown");
+        };
+        write!(f, "{quantity} is at {}, ", resource.amount(level))?;
+        let unit = match resource {
+            Resource::Queue => "-request",
+            Resource::Cpu | Resource::Memory => "",
         };
         match self.verdict {
-            Verdict::High => write!(f, "{quantity} {level} >= {up}"),
-            Verdict::Between => write!(f, "{quantity} {level} between {down} and {up}"),
-            Verdict::Low => write!(f, "{quantity} {level} <= {down}"),
-            Verdict::Unproven => write!(f, "{quantity} {level} on some of the nodes"),
+            Verdict::High => write!(f, "{} the {up}{unit} limit", side(level, self.up)),
+            Verdict::Between => write!(f, "between {down} and {up}"),
+            Verdict::Low => write!(f, "{} the {down}{unit} lower limit", side(level, self.down)),
+            Verdict::Unproven => f.write_str("but only some nodes report it"),
         }
     }
 }

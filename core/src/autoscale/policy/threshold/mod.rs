@@ -1,4 +1,4 @@
-//! Two thresholds per resource and one cooldown for both directions.
+//! A simple strategy with an upper and a lower threshold per resource, and one cooldown.
 //!
 //! The rule of the system that this project grew out of (its `ProductionAutoScaler`): one
 //! resource that is high is enough to add half of the fleet, all must be low to remove one node,
@@ -9,7 +9,7 @@
 //! What the original does not know is added around the rule without changing it: only ready nodes
 //! are averaged, and missing data never removes a node.
 //!
-//! # Who needs which types
+//! # Choosing types
 //!
 //! A host needs [`Threshold`] and its settings. The proposals and the winner among them are for tools that
 //! explain a decision.

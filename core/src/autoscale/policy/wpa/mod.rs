@@ -1,5 +1,5 @@
-//! Datadog's Watermark Pod Autoscaler: two watermarks, a band of silence between them, and limits
-//! on speed and patience.
+//! The algorithm of Datadog's Watermark Pod Autoscaler: scales when a metric leaves the range
+//! between two watermarks.
 //!
 //! A single target makes every small deviation a reason to act. Between two watermarks nothing
 //! happens; outside, the count is brought back *to the watermark that was crossed*, no faster than
@@ -20,7 +20,7 @@
 //! `DataDog/watermarkpodautoscaler`, `controllers/datadoghq/replica_calculator.go` and
 //! `watermarkpodautoscaler_controller.go` (Apache-2.0).
 //!
-//! # Who needs which types
+//! # Choosing types
 //!
 //! A host needs [`Wpa`] and its settings. The records, rules and reasons are for tools that explain a decision; the
 //! stages and what they take and return, for programs that hold one of them against the original.

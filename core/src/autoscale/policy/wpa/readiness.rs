@@ -52,7 +52,7 @@ pub enum NotAvailable {
     #[error("no pod is ready")]
     NoneReady,
     /// The share of ready pods is too small.
-    #[error("{percentage} % of the pods are ready, {min_percentage} % are needed")]
+    #[error("only {percentage}% of the pods are ready, and {min_percentage}% are required")]
     TooFewReady {
         /// The share, in whole percent.
         percentage: u32,

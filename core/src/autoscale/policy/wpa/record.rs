@@ -10,7 +10,7 @@ use super::{
     Reconciled, Regime,
 };
 use crate::autoscale::fixed::Milli;
-use crate::autoscale::words::{Span, join, steps_in_words, words};
+use crate::autoscale::words::{Nodes, Span, join, steps_in_words, words};
 use crate::autoscale::{Step, StepName};
 
 /// One evaluation of a [`Wpa`](super::Wpa).
@@ -97,15 +97,15 @@ pub enum WpaRule {
 words!(WpaRule {
     HighWatermark => "the high watermark",
     LowWatermark => "the low watermark",
-    Convergence => "the convergence to a watermark",
+    Convergence => "convergence to a watermark",
     WithinWatermarks => "the range between the watermarks",
-    ScaleUpLimit => "the largest step up",
-    ScaleDownLimit => "the largest step down",
-    MinReplicas => "the smallest count",
-    MaxReplicas => "the largest count",
+    ScaleUpLimit => "the scale-up limit",
+    ScaleDownLimit => "the scale-down limit",
+    MinReplicas => "the minimum replica count",
+    MaxReplicas => "the maximum replica count",
     ForbiddenWindow => "the forbidden window",
-    Delay => "the delay outside the watermarks",
-    FromZero => "the way from zero",
+    Delay => "the scaling delay",
+    FromZero => "the rule for an empty fleet",
     NotAvailable => "the share of ready nodes",
     MissingData => "missing data",
 });
@@ -183,7 +183,7 @@ impl WpaRecord {
         match self.outcome {
             Outcome::NotAvailable(reason) => reason.to_string(),
             Outcome::Reconciled { .. } | Outcome::MissingData => {
-                join(self.metrics.iter().map(ToString::to_string), ", ")
+                join(self.metrics.iter().map(ToString::to_string), "; ")
             }
         }
     }
@@ -203,17 +203,22 @@ impl WpaRecord {
 
     fn patience_step(&self, step: &Reconciled, countdown: &Countdown) -> (String, String) {
         let detail = match step.permission {
-            Permission::Granted => String::from("it may scale"),
-            Permission::NoChange => String::from("nothing to wait for"),
+            Permission::Granted => String::from("scaling is allowed"),
+            Permission::NoChange => String::from("no change is pending"),
             Permission::ForbiddenWindow { .. } => format!(
-                "forbidden for {} up and {} down",
+                "scaling is forbidden for another {} (up) and {} (down)",
                 Span(countdown.up),
                 Span(countdown.down)
             ),
             Permission::Delayed {
                 remaining: Some(remaining),
-            } => format!("outside for {} too short a time", Span(remaining)),
-            Permission::Delayed { remaining: None } => String::from("no metric is outside there"),
+            } => format!(
+                "the metric must stay outside the watermarks for another {}",
+                Span(remaining)
+            ),
+            Permission::Delayed { remaining: None } => {
+                String::from("no metric has crossed the watermark in this direction")
+            }
         };
         (detail, self.nodes.to_string())
     }
@@ -239,30 +244,39 @@ const fn binding_step(rule: WpaRule) -> StepName {
 fn limits_step(proposed: u32, step: &Reconciled) -> (String, String) {
     let detail = match step.normalized.reason {
         LimitReason::DesiredWithinRange => format!("{proposed} is within range"),
-        LimitReason::ScaleUpLimit => format!("{proposed} is too large a step up"),
-        LimitReason::ScaleDownLimit => format!("{proposed} is too large a step down"),
-        LimitReason::TooFewReplicas => format!("{proposed} is too few"),
-        LimitReason::TooManyReplicas => format!("{proposed} is too many"),
+        LimitReason::ScaleUpLimit => format!("{proposed} exceeds the scale-up limit"),
+        LimitReason::ScaleDownLimit => format!("{proposed} exceeds the scale-down limit"),
+        LimitReason::TooFewReplicas => format!("{proposed} is below the minimum"),
+        LimitReason::TooManyReplicas => format!("{proposed} is above the maximum"),
     };
     (detail, step.normalized.replicas.to_string())
 }
 
 impl fmt::Display for MetricRecord {
-    /// `0.912 above 0.88 → 7`.
+    /// `the metric is at 0.912, above the high watermark of 0.88, and needs 7 nodes`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Some(proposal) = self.proposal else {
             return match self.sum {
-                Some(sum) => write!(f, "{} and no ready node", Milli(sum)),
-                None => f.write_str("unknown"),
+                Some(sum) => write!(f, "the metric is at {}, but no node is ready", Milli(sum)),
+                None => f.write_str("a metric is unknown"),
             };
         };
         let usage = Milli(proposal.utilization);
         let (low, high) = (Milli(proposal.low), Milli(proposal.high));
         match proposal.position {
-            Position::Above => write!(f, "{usage} above {high}")?,
-            Position::Below => write!(f, "{usage} below {low}")?,
-            Position::Within => write!(f, "{usage} between {low} and {high}")?,
+            Position::Above => write!(
+                f,
+                "the metric is at {usage}, above the high watermark of {high}"
+            )?,
+            Position::Below => write!(
+                f,
+                "the metric is at {usage}, below the low watermark of {low}"
+            )?,
+            Position::Within => write!(
+                f,
+                "the metric is at {usage}, between the watermarks {low} and {high}"
+            )?,
         }
-        write!(f, " → {}", proposal.replicas)
+        write!(f, ", and needs {}", Nodes(u64::from(proposal.replicas)))
     }
 }

@@ -136,7 +136,7 @@ checked!(WpaSettings => Wpa, WpaError);
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum WpaError {
     /// There is no metric, or more than [`Wpa::MAX_METRICS`].
-    #[error("{0} metrics; there must be from 1 to {most}", most = Wpa::MAX_METRICS)]
+    #[error("metrics has {0} entries; it needs 1 to {most}", most = Wpa::MAX_METRICS)]
     Metrics(usize),
     /// Watermarks are refused.
     #[error("metrics[{metric}].watermarks: {error}")]
@@ -147,12 +147,12 @@ pub enum WpaError {
         error: WatermarkError,
     },
     /// The largest step up is negative.
-    #[error("scale_up_limit_factor is {0}, it must not be negative")]
+    #[error("scale_up_limit_factor is {0}; it must not be negative")]
     ScaleUpFactor(i64),
     /// The largest step down is negative or at least everything.
-    #[error("scale_down_limit_factor is {0}, it must be from 0 to 99999")]
+    #[error("scale_down_limit_factor is {0}; it must be from 0 to 99999")]
     ScaleDownFactor(i64),
     /// More than 100 %.
-    #[error("min_available_replica_percentage is {0}, it must be at most 100")]
+    #[error("min_available_replica_percentage is {0}; it must be at most 100")]
     Percentage(u32),
 }

@@ -291,7 +291,7 @@ pub enum WatermarkError {
         high: i64,
     },
     /// The tolerance is not between 0 and 1,000 thousandths.
-    #[error("tolerance {0} is not between 0 and 1000 thousandths")]
+    #[error("tolerance must be from 0 to 1000 thousandths, not {0}")]
     Tolerance(i64),
     /// Counts cannot be multiples of zero.
     #[error("modulo must be at least 1")]

@@ -15,13 +15,13 @@ pub struct TagName(Arc<str>);
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum TagNameError {
     /// There is no colon in it, or nothing before the first one.
-    #[error("a tag is named `namespace:name`")]
+    #[error("a tag name must have the form `namespace:name`")]
     NoNamespace,
     /// Nothing follows the namespace.
-    #[error("nothing follows the namespace of the tag")]
+    #[error("the tag name is empty after its namespace")]
     NoName,
     /// It is too long.
-    #[error("a tag's name of {len} bytes; {} are allowed", TagName::LEN_MAX)]
+    #[error("the tag name has {len} bytes; the limit is {}", TagName::LEN_MAX)]
     TooLong {
         /// How many bytes it has.
         len: usize,

@@ -30,7 +30,7 @@ pub enum NumberError {
     #[error("not a decimal number")]
     NotANumber,
     /// It has more digits than fit into 64 bits, or more than [`Number::SCALE_MAX`] after the point.
-    #[error("a number with too many digits")]
+    #[error("the number has too many digits")]
     OutOfRange,
 }
 

@@ -96,7 +96,7 @@ pub(super) fn read_change(reader: &mut Reader<'_>) -> Result<Change, EncodingErr
             table: Arc::new(Table::decode(reader.bytes()?)?),
             full: FullState::decode(reader.bytes()?)?,
         },
-        _ => return Err(Reader::bad_value(offset, "a kind of change").into()),
+        _ => return Err(Reader::bad_value(offset, "a change kind").into()),
     })
 }
 
@@ -130,14 +130,17 @@ fn read_event(reader: &mut Reader<'_>) -> Result<Event, DecodeError> {
     let payload = match reader.byte()? {
         REMOVES => None,
         LEAVES => Some(reader.bytes()?.into()),
-        _ => return Err(Reader::bad_value(offset, "a payload or none")),
+        _ => return Err(Reader::bad_value(offset, "an optional payload")),
     };
     let mut kills: Vec<Dot> = Vec::new();
     for _ in 0..reader.count(3)? {
         let offset = reader.offset();
         let killed = read_dot(reader)?;
         if kills.last() >= Some(&killed) {
-            return Err(Reader::bad_value(offset, "the next killed event in order"));
+            return Err(Reader::bad_value(
+                offset,
+                "a removed dot in ascending order",
+            ));
         }
         kills.push(killed);
     }
@@ -162,7 +165,7 @@ fn read_dot(reader: &mut Reader<'_>) -> Result<Dot, DecodeError> {
     let replica = read_replica(reader)?;
     let offset = reader.offset();
     match reader.varint()? {
-        0 => Err(Reader::bad_value(offset, "a counter from one")),
+        0 => Err(Reader::bad_value(offset, "a positive counter")),
         counter => Ok(Dot::new(replica, counter)),
     }
 }

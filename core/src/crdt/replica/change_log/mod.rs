@@ -99,9 +99,7 @@ pub struct ChangeLog {
 pub enum ChangeLogError {
     /// Not even the state that it begins with is there: the file is empty, or a crash cut off its first
     /// write. Nothing can have been reported as durable, so the host may begin anew.
-    #[error(
-        "the change log has no state to begin with: it is empty, or its first write was cut off"
-    )]
+    #[error("the change log has no initial state: it is empty, or its first write was torn")]
     Unbegun,
     /// A record is damaged and others follow, it is of a newer version, or this is no change log.
     #[error("the record at byte {offset} of the change log cannot be read: {why}")]
@@ -113,9 +111,7 @@ pub enum ChangeLogError {
     },
     /// A whole record does not fit the state before it: one in between is missing, or it belongs to
     /// another one.
-    #[error(
-        "the record at byte {offset} of the change log does not follow from those before it: {why}"
-    )]
+    #[error("the record at byte {offset} of the change log conflicts with earlier records: {why}")]
     OutOfPlace {
         /// Where the record begins.
         offset: usize,
@@ -203,7 +199,7 @@ fn read_record(
 fn read_state(mut reader: Reader<'_>) -> Result<Store, EncodingError> {
     let offset = reader.offset();
     if reader.byte()? != STATE {
-        return Err(Reader::bad_value(offset, "a state to begin with").into());
+        return Err(Reader::bad_value(offset, "an initial state").into());
     }
     let store = Store::decode(reader.bytes()?)?;
     reader.finish()?;

@@ -62,10 +62,7 @@ impl fmt::Display for SeedJsonError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::TooLarge { bytes, limit } => {
-                write!(
-                    f,
-                    "the document has {bytes} bytes, at most {limit} are read"
-                )
+                write!(f, "the document has {bytes} bytes; the limit is {limit}")
             }
             Self::Json(error) => error.fmt(f),
             Self::Base64 { field, error } => write!(f, "`{field}` is not base64: {error}"),

@@ -1,6 +1,4 @@
-//! The seed's JSON forms, field for field, both ways.
-//!
-//! # The idea
+//! Readers and writers for the legacy JSON formats.
 //!
 //! | type | form |
 //! |---|---|
@@ -10,16 +8,12 @@
 //! | [`TombstoneOrSet`](super::TombstoneOrSet) | `{"addSet": {element: [tag]}, "removeSet": {element: [tag]}, "removeTimestamps": {"element:tag": instant} or null}` |
 //! | [`SeedSyncBatch`] | `[{"key", "value": base64, "clock": {"node": n}, "lastModified": instant}]` |
 //!
-//! What the seed tolerates is tolerated: fields that are missing or `null` are empty, unknown ones
-//! are skipped, the last of several equal keys of a map counts, and a removal without a readable
-//! time is as old as can be. What is written is canonical: fields in the order above, keys and tags
-//! sorted, no spaces.
+//! The readers are as lenient as the legacy system. Missing and `null` fields are empty, unknown fields are skipped,
+//! and the last duplicate key of a map wins. A tombstone without a readable time gets the oldest possible time. The
+//! output is canonical: fields in the order above, sorted keys and tags, and no spaces.
 //!
-//! # Why the naive way fails
-//!
-//! These bytes come from a network. Deriving a reader and unwrapping it trusts their sender:
-//! here a document has a [limit](JsonLimits), every refusal [says where](SeedJsonError) it happened,
-//! also within base64 within JSON, and nothing is taken over from a document that is refused.
+//! Input is treated as untrusted. [`JsonLimits`] bounds its size, and a [`SeedJsonError`] gives the location of an
+//! error, even inside base64. Nothing is imported from a rejected document.
 
 mod batch;
 mod counter;

@@ -154,7 +154,7 @@ impl<'a> Reader<'a> {
 
 /// Text that is no instant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("the instant is unreadable at byte {offset}: expected {expected}")]
+#[error("invalid timestamp at byte {offset}: expected {expected}")]
 pub struct TimestampError {
     /// The byte at which it stopped to be one.
     pub offset: usize,

@@ -29,12 +29,13 @@ pub use kind::Kind;
 pub use read::MapRef;
 pub use write::MapMut;
 
-/// A map from keys to replicated values: counters, flags, registers, sets and maps.
+/// An observed-remove map whose values are counters, flags, registers, sets and other maps.
 ///
-/// A field is a key and a [`Kind`]; one key can have a field of each. Removing a key removes what was
-/// seen of all its fields, to any depth, and nothing else: what is written concurrently stays,
-/// alone. So a removed counter starts again at what was counted concurrently, and a register does not
-/// come back with the value from before.
+/// A *field* is a key together with a [`Kind`], and a key can have one field of each kind. Removing a key removes
+/// everything under it that this replica has seen, at any depth. Concurrent writes survive. For example, a removed
+/// counter keeps only the concurrent increments.
+///
+/// This is a low-level type. For application data, prefer a [`Doc`](crate::crdt::doc::Doc), which also has lists.
 ///
 /// ```
 /// use quorate::crdt::{OrMap, ReplicaId, Replicated};
@@ -50,7 +51,7 @@ pub use write::MapMut;
 /// ada.set::<String>("tags").add("admin")?;
 /// right.merge(&left)?;
 ///
-/// // One removes her while the other counts a visit: of her, that visit is left.
+/// // One replica removes the key while the other counts a visit. Only that visit survives.
 /// left.edit(Micros(2)).remove("ada")?;
 /// right.edit(Micros(2)).map::<String>("ada").increment("visits", 1)?;
 /// left.merge(&right)?;
@@ -71,17 +72,17 @@ pub struct OrMap<K> {
 }
 
 impl<K: Element> OrMap<K> {
-    /// An empty map to which `replica` writes.
+    /// Creates an empty map that writes under the ID `replica`.
     pub fn new(replica: ReplicaId) -> Self {
         Self::of(Store::new(replica))
     }
 
-    /// The map, to be read.
+    /// Returns a view for reading the map.
     pub fn view(&self) -> MapRef<'_, K> {
         MapRef::new(&self.store, Path::root())
     }
 
-    /// The map, to be written to at `now`.
+    /// Returns a handle for editing the map at the time `now`.
     pub fn edit(&mut self, now: Micros) -> MapMut<'_, K> {
         MapMut::new(&mut self.store, &mut self.clock, now, Path::root())
     }
@@ -147,7 +148,7 @@ impl<K: Element> Replicated for OrMap<K> {
 }
 
 impl<K: Element> Layout for OrMap<K> {
-    const EVENT: &'static str = "a part of a field of the map";
+    const EVENT: &'static str = "part of a map field";
 
     fn fits(path: PathRef<'_>, payload: &[u8]) -> bool {
         let key = path.segments().next();

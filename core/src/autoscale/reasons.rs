@@ -1,0 +1,93 @@
+//! The clause of an explanation that names the rule or guard that decided.
+//!
+//! Each clause follows "because" or "but" in the summary of a [`Decision`](super::Decision).
+
+use super::hpa::HpaRule;
+use super::kpa::KpaRule;
+use super::nomad::NomadRule;
+use super::quorate::QuorateRule;
+use super::step_scaling::StepScalingRule;
+use super::threshold::ThresholdRule;
+use super::wpa::WpaRule;
+use super::{GuardReason, SizeDoubt, StrategyRule};
+
+const COOLDOWN: &str = "the cooldown has not ended";
+const MISSING: &str = "metrics are missing";
+const MINIMUM: &str = "the fleet must not be below its minimum size";
+const MAXIMUM: &str = "the fleet must not be above its maximum size";
+const UP_RATE: &str = "the scale-up rate is limited";
+const DOWN_RATE: &str = "the scale-down rate is limited";
+const RECENT_NEED: &str = "the fleet must still cover a recent peak";
+
+impl GuardReason {
+    /// Why the guard changed the proposal.
+    pub(super) const fn clause(self) -> &'static str {
+        match self {
+            Self::Passed => "a guard changed it",
+            Self::StaleMetrics => "too few nodes have fresh metrics",
+            Self::FrozenMetrics => "the metrics have stopped changing",
+            Self::DisagreeingMetrics => "two metrics contradict each other",
+            Self::FlapBudget => "the flap budget allows no further reversal",
+            Self::MinNodes => "the fleet must not be below min_nodes",
+            Self::MaxNodes => "the fleet must not be above max_nodes",
+            Self::CostPerHour => "that would exceed the hourly cost ceiling",
+            Self::CostPerDay => "that would exceed the daily cost ceiling",
+            Self::ReadyShare => "that would leave too few ready nodes",
+            Self::FreezeWindow => "a freeze window is active",
+            Self::AdditionBudget => "that would exceed the scale-out budget",
+            Self::RemovalBudget => "that would exceed the scale-in budget",
+        }
+    }
+}
+
+impl StrategyRule {
+    /// Why the strategy chose its size; `None` if the measurements already say so.
+    pub(super) const fn clause(self) -> Option<&'static str> {
+        Some(match self {
+            Self::Threshold(ThresholdRule::Cooldown)
+            | Self::Nomad(NomadRule::Cooldown)
+            | Self::Wpa(WpaRule::ForbiddenWindow)
+            | Self::StepScaling(StepScalingRule::Cooldown) => COOLDOWN,
+            Self::Quorate(QuorateRule::MissingData)
+            | Self::Threshold(ThresholdRule::MissingData)
+            | Self::Hpa(HpaRule::IncompleteMetric)
+            | Self::Nomad(NomadRule::FailedCheck)
+            | Self::Wpa(WpaRule::MissingData) => MISSING,
+            Self::Hpa(HpaRule::Minimum)
+            | Self::Wpa(WpaRule::MinReplicas)
+            | Self::StepScaling(StepScalingRule::MinSize) => MINIMUM,
+            Self::Hpa(HpaRule::Maximum)
+            | Self::Wpa(WpaRule::MaxReplicas)
+            | Self::StepScaling(StepScalingRule::MaxSize) => MAXIMUM,
+            Self::Hpa(HpaRule::ScaleUpLimit)
+            | Self::Kpa(KpaRule::MaxScaleUpRate)
+            | Self::Wpa(WpaRule::ScaleUpLimit) => UP_RATE,
+            Self::Hpa(HpaRule::ScaleDownLimit)
+            | Self::Kpa(KpaRule::MaxScaleDownRate)
+            | Self::Wpa(WpaRule::ScaleDownLimit) => DOWN_RATE,
+            Self::Quorate(QuorateRule::Hold)
+            | Self::Hpa(HpaRule::ScaleDownWindow)
+            | Self::Kpa(KpaRule::ScaleDownDelay) => RECENT_NEED,
+            Self::Quorate(QuorateRule::Season) => "the load was higher at this time yesterday",
+            Self::Quorate(QuorateRule::Panic) => "the service level was missed recently",
+            Self::Quorate(QuorateRule::Backlog) => "queued work must be cleared",
+            Self::Quorate(QuorateRule::OneNode) => "one node always stays",
+            Self::Quorate(QuorateRule::Hysteresis) => "fewer nodes would leave too little margin",
+            Self::Hpa(HpaRule::Tolerance) => "the difference is within the tolerance",
+            Self::Hpa(HpaRule::ScaleUpWindow) => "fewer nodes were enough recently",
+            Self::Kpa(KpaRule::PanicWindow) => "panic mode follows the recent load",
+            Self::Kpa(KpaRule::Panic) => "panic mode removes no nodes",
+            Self::Kpa(KpaRule::ActivationScale) => "the activation scale is the minimum",
+            Self::Kpa(KpaRule::ScaleToZero) => "an idle fleet scales to zero after a delay",
+            Self::Wpa(WpaRule::Convergence) => "the fleet converges to a watermark",
+            Self::Wpa(WpaRule::Delay) => "the scaling delay has not passed",
+            Self::Wpa(WpaRule::FromZero) => "the fleet is empty",
+            Self::StepScaling(StepScalingRule::InProgress) => "a change is already in progress",
+            Self::StepScaling(StepScalingRule::WarmingUp) => "nodes are still warming up",
+            Self::Size(SizeDoubt::Surplus) => "more nodes are running than were requested",
+            Self::Size(SizeDoubt::Replaced) => "nodes are being replaced",
+            Self::Size(SizeDoubt::Missing) => "some requested nodes are missing",
+            _ => return None,
+        })
+    }
+}

@@ -1,0 +1,74 @@
+// The Scaling tab, and the timeline for each subject.
+import { AxeBuilder } from "@axe-core/playwright";
+import { expect } from "@playwright/test";
+import { test } from "./lab.mjs";
+import { BOTH } from "./tags.mjs";
+
+const decisionOf = (page) => page.getByRole("region", { name: "Decision" });
+const trackOf = (page) => page.getByRole("slider", { name: "Simulated time" });
+
+/** Opens a preset by its link, paused at a time in seconds. */
+async function visit(lab, preset, title, seconds) {
+  await lab.choose(preset);
+  await expect(lab.page).toHaveTitle(title);
+  await lab.pause();
+  await lab.page.evaluate((t) => (location.hash = `${location.hash.replace(/&t=[\d.]+/, "")}&t=${t}`), seconds);
+}
+
+test("the first flash crowd pauses at its scale-out, with the whole reason in view", BOTH, async ({ lab, page }) => {
+  await page.setViewportSize({ width: 1366, height: 650 });
+  await lab.choose("flash-crowd");
+  const decision = decisionOf(page);
+  const pauses = decision.getByRole("switch", { name: "Pause at each decision" });
+  await expect(pauses).toBeChecked();
+  await expect(decision.getByRole("heading", { name: "Decision at 1:30.000" })).toBeVisible({ timeout: 60_000 });
+  await expect(page.getByRole("button", { name: "Run", exact: true })).toBeVisible();
+  const reason = decision.getByText(/^CPU is at 100%, above the 80% limit: adding 3 nodes/);
+  await expect(reason).toBeInViewport({ ratio: 1 });
+  await expect(decision.getByText("What would change it")).toBeInViewport({ ratio: 1 });
+  await expect(decision).toContainText("Proposed");
+  await expect(page.getByRole("listitem").filter({ hasText: "Proposals" })).toContainText("80%");
+  expect((await new AxeBuilder({ page }).include(".panel").include(".timeline").analyze()).violations).toEqual([]);
+
+  await pauses.uncheck();
+  await lab.ensureRunning();
+  await expect(decision).toContainText("Latest evaluation");
+  await lab.pause();
+  await expect(reason).toBeVisible();
+  await expect(trackOf(page)).toHaveAttribute("aria-valuetext", /8 nodes$/);
+  await decision.getByRole("button", { name: "Show why" }).click();
+  await expect(decision).toContainText("keeping 8 nodes");
+});
+
+test("a decision that was not carried out says so in the tab, the chart and the timeline", async ({ lab, page }) => {
+  await visit(lab, "diurnal", /Two days/, 280);
+  await expect(lab.time).toContainText("4:40.000", { timeout: 60_000 });
+  const decision = decisionOf(page);
+  await expect(decision).toContainText(/Not carried out.*previous order was still in progress/);
+  await expect(page.getByRole("tabpanel")).toContainText("11→10 at 4:30.000 was not carried out");
+  await decision.getByRole("button", { name: "Previous decision" }).click();
+  await expect(decision).toContainText("(12 to 11)");
+  await trackOf(page).press("<");
+  await expect(lab.time).toContainText("4:30.000");
+  await expect(trackOf(page)).toHaveAccessibleDescription(/^4:30\.000: Not carried out/);
+});
+
+test("an impossible fleet is refused in plain words", async ({ lab, page }) => {
+  await lab.pause();
+  await lab.tab("Scaling");
+  const least = page.getByRole("spinbutton", { name: "Minimum nodes" });
+  await least.fill("2");
+  await least.press("Enter");
+  await expect(page.getByText("The minimum must be at least 5 nodes").first()).toBeVisible();
+  await expect(least).toHaveValue("5");
+});
+
+test("the timeline follows the subject", async ({ lab, page }) => {
+  const legend = page.getByRole("note", { name: "Timeline legend" });
+  await expect(legend).toContainText("split vote");
+  await visit(lab, "three-carts", /carts/, 15);
+  await expect(trackOf(page)).toHaveAttribute("aria-valuetext", /^0:15\.000 .* the replicas differ$/);
+  await expect(legend).toHaveText(/^merge/);
+  await lab.tab("Scaling");
+  await expect(legend).toContainText("not carried out");
+});

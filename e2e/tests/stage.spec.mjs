@@ -1,0 +1,76 @@
+// The stage follows the subject: copies of the set, tombstones, and gauges.
+import { expect } from "@playwright/test";
+import { scenario } from "../fleet.mjs";
+import { keepText, linesOn } from "./boxes.mjs";
+import { test } from "./lab.mjs";
+import { BOTH } from "./tags.mjs";
+
+const edit = (seconds, what, node, element) => ({ at: seconds * 1e6, do: what, node, element });
+
+/** n3 is cut off from 3 s to 8 s. It adds milk again, while the others remove milk and bread. */
+const CARTS = scenario(3, 3, {
+  workload: { set_operations_per_second_milli: 0 },
+  actions: [
+    edit(1, "add", 1, "milk"),
+    edit(1, "add", 2, "bread"),
+    { at: 3e6, do: "isolate", node: 3 },
+    edit(4, "remove", 1, "milk"),
+    edit(4.2, "remove", 2, "bread"),
+    edit(4.4, "add", 3, "milk"),
+    { at: 8e6, do: "heal" },
+  ],
+});
+
+const stage = (page) => page.getByRole("region", { name: "Stage", exact: true });
+const summary = (page) => page.getByRole("note", { name: "Summary of the stage" });
+
+/** All text on the stage's canvases. */
+async function drawn(page) {
+  const lines = await Promise.all((await stage(page).locator("canvas").all()).map(linesOn));
+  return lines.flat().map(({ text }) => text).join("|");
+}
+
+/** Opens a link to a moment of the current run, at 1×. */
+async function visit(page, seconds, panel) {
+  await page.goto(`${page.url().split("&")[0]}&t=${seconds}&speed=4&panel=${panel}`);
+}
+
+test.beforeEach(({ page }) => keepText(page));
+
+test("replicas show their copies and tombstones, and then converge", BOTH, async ({ lab, page }) => {
+  const before = page.url().split("&")[0];
+  await lab.give("carts.json", CARTS);
+  await expect(lab.nodes).toHaveCount(3);
+  await expect.poll(() => page.url().split("&")[0]).not.toBe(before);
+  await visit(page, 7.5, "sets");
+  await expect(summary(page)).toHaveText("The 3 replicas hold 2 different copies of the set");
+  await expect(lab.node("n3")).toHaveAccessibleName(/copy: B; elements: bread, milk$/);
+  await expect.poll(() => drawn(page)).toMatch(/both sides still accept edits.*B\|bread\|milk/);
+  expect(await drawn(page)).not.toMatch(/commit/);
+
+  await lab.tab("Tombstones");
+  await expect(summary(page)).toHaveText("Tombstone of bread: on 2 of 3 nodes, waiting for n3");
+  await lab.node("n3").click();
+  await expect(page.getByRole("region", { name: "Selection" })).toContainText("not received: bread, milk");
+
+  await visit(page, 9.8, "sets");
+  await expect(summary(page)).toHaveText("All 3 replicas agree");
+  await expect.poll(() => drawn(page)).toMatch(/concurrent add.*\+milk/);
+  await stage(page).getByRole("button", { name: "Table" }).click();
+  await expect(stage(page).getByRole("row", { name: /^n1 A milk bread \+milk from/ })).toBeVisible();
+});
+
+test("nodes show gauges under Scaling, and term and commit under Elections", async ({ lab, page }) => {
+  await page.setViewportSize({ width: 1366, height: 650 });
+  await lab.give("seven.json", scenario(7, 7));
+  await expect(lab.nodes).toHaveCount(7);
+  await lab.tab("Scaling");
+  await lab.ensureRunning();
+  await lab.faster(4);
+  await expect(summary(page)).toHaveText(/^Mean of 7 ready nodes: CPU [1-9]/);
+  await expect(lab.node("n7")).toHaveAccessibleName(/CPU: \d+\s?%; own queue: 0/);
+  await lab.pause();
+  await lab.tab("Raft");
+  await expect.poll(() => drawn(page)).toMatch(/commit \d/);
+  expect(await drawn(page)).not.toMatch(/queue/);
+});

@@ -1,0 +1,77 @@
+// The Tombstones tab: the life of a tombstone, the comparison with the classic OR-Set, and the settings.
+import { AxeBuilder } from "@axe-core/playwright";
+import { expect } from "@playwright/test";
+import { test } from "./lab.mjs";
+import { BOTH } from "./tags.mjs";
+
+/** Opens the preset and returns a function that shows it, paused, at a number of seconds. */
+async function openPreset(lab) {
+  const { page } = lab;
+  await lab.choose("tombstones");
+  await expect(page.getByRole("tab", { selected: true })).toHaveText("Tombstones");
+  return pauseForVisits(lab);
+}
+
+/** Pauses the current run and returns a function that shows it at a number of seconds. */
+async function pauseForVisits(lab) {
+  const { page } = lab;
+  await lab.pause();
+  const [scenario] = new URL(page.url()).hash.split("&");
+  return (seconds) => page.goto(`/${scenario}&t=${seconds}&panel=tombstones`);
+}
+
+const life = (page, element) =>
+  page.getByRole("list", { name: "Recent tombstones" }).getByRole("listitem").filter({ hasText: element });
+const bothSets = (page) => page.getByRole("table", { name: "Elements in both sets" });
+const resurrected = (page) => bothSets(page).getByRole("cell", { name: "milk came back" });
+
+test("a tombstone is created, spreads, becomes safe and is pruned", BOTH, async ({ lab, page }) => {
+  const visit = await openPreset(lab);
+  await visit(3.1);
+  await expect(life(page, "bread")).toContainText("on 1 of 3 nodes, waiting for n2 and n3");
+  await visit(5.9);
+  await expect(life(page, "bread")).toContainText("safe to prune");
+  await page.getByRole("button", { name: "Prune now" }).click();
+  await expect(life(page, "bread")).toContainText(/pruned once safe: \d+ bytes freed on 3 nodes/);
+  await visit(12);
+  await expect(life(page, "milk")).toContainText("on 2 of 3 nodes, waiting for n3");
+  await expect(page.getByRole("tabpanel")).toContainText("None can be pruned yet: n3 has not confirmed");
+});
+
+test("a long partition resurrects milk in the classic set, unless the age limit is longer", async ({ lab, page }) => {
+  const visit = await openPreset(lab);
+  await visit(25);
+  await expect(resurrected(page)).toHaveCount(3);
+  await expect(bothSets(page).getByRole("cell", { name: "eggs", exact: true })).toHaveCount(3);
+  await expect(life(page, "milk")).toContainText("pruned by age");
+
+  const limit = page.getByRole("spinbutton", { name: "Age limit" });
+  await limit.fill("30");
+  expect((await new AxeBuilder({ page }).include("#tabpanel").analyze()).violations).toEqual([]);
+  await limit.press("Enter");
+  await expect(life(page, "milk")).toContainText("pruned once safe");
+  await expect(resurrected(page)).toHaveCount(0);
+  await page.reload();
+  await expect(limit).toHaveValue("30");
+
+  await page.getByRole("button", { name: "Run a long partition" }).click();
+  await expect(life(page, "milk")).toContainText("waiting for n3");
+  await lab.faster(3);
+  await expect(resurrected(page)).toHaveCount(3);
+});
+
+// The whole churn is in the engine's tests.
+test("in a churn the tombstones pile up only where they are not pruned", async ({ lab, page }) => {
+  await openPreset(lab);
+  await page.getByRole("button", { name: "Run thousands of removals" }).click();
+  await expect(page.getByRole("combobox", { name: "Scenario" })).toContainText("Thousands of removals");
+  const visit = await pauseForVisits(lab);
+  await visit(9.001);
+  await expect(lab.time).toHaveText(/9\.001/, { timeout: 60_000 });
+  await expect(page.getByText(/^\d{3} removals so far/)).toBeVisible();
+  await expect(page.getByRole("img", { name: /^Tombstones over time. Peaks: Never pruned [\d,]{3}/ })).toBeVisible();
+  const tombstones = (name) =>
+    page.getByRole("table", { name: "Current cost" }).getByRole("row", { name }).getByRole("cell").first();
+  await expect(tombstones(/^Never pruned/)).toHaveText(/^[\d,]{3,}$/);
+  await expect(tombstones(/^Quorate/)).toHaveText(/^\d{1,2}$/);
+});

@@ -1,0 +1,244 @@
+//! The cluster builder: turns the entries of the settings form into a scenario, and runs seeds of it.
+//!
+//! The form has no state of its own. It is a function of the current scenario and the user's entries, so an automatic
+//! adjustment disappears together with the entry that caused it. An entry is never adjusted: two entries that
+//! contradict each other are an error.
+
+mod draft;
+mod settings;
+pub mod sweep;
+#[cfg(test)]
+mod tests;
+mod unit;
+
+use quorate::Micros;
+use quorate_sim::{Scenario, ScenarioError};
+
+use crate::format;
+use crate::protocol::builder::{Field, Form};
+use draft::Draft;
+use settings::{
+    BASE_LOAD, CLIENT_TIMEOUT, ELECTION_TIMEOUT, HEARTBEAT, LOAD_PATTERN, MAX_LATENCY, MAX_NODES,
+    MIN_LATENCY, MIN_NODES, PEAK_LOAD, POLICY, RUN_LENGTH, TIME_PER_SEED, VOTERS, find,
+};
+use unit::MS;
+
+/// The name of an edited scenario.
+const NAME: &str = "Your cluster";
+
+/// Pairs of settings of which the first may not exceed the second.
+const ORDERED: [(&str, &str); 6] = [
+    (VOTERS, MIN_NODES),
+    (VOTERS, MAX_NODES),
+    (MIN_NODES, MAX_NODES),
+    (MIN_LATENCY, MAX_LATENCY),
+    (BASE_LOAD, PEAK_LOAD),
+    (TIME_PER_SEED, RUN_LENGTH),
+];
+
+/// The default ratio of the election timeout to the heartbeat interval.
+const HEARTBEATS_PER_TIMEOUT: u64 = 6;
+
+/// A timeout that the form chooses is a multiple of this.
+const TIMEOUT_STEP: Micros = Micros::from_millis(50);
+
+/// A form, and what it describes.
+#[derive(Debug)]
+pub(crate) struct Built {
+    pub form: Form,
+    /// `None` if the form has an error.
+    pub scenario: Option<Scenario>,
+    pub time_per_seed: Micros,
+}
+
+/// Applies the user's entries to a scenario, and adjusts the settings that depend on them.
+pub(crate) fn build(base: &Scenario, entries: &[(&str, String)]) -> Built {
+    let mut editor = Editor {
+        draft: Draft::of(base),
+        entered: Vec::new(),
+        adjusted: Vec::new(),
+        errors: Vec::new(),
+        notes: Vec::new(),
+    };
+    editor.enter(entries);
+    for (low, high) in ORDERED {
+        editor.keep_ordered(low, high);
+    }
+    editor.leave_room_to_scale();
+    editor.fit_heartbeat();
+    editor.fit_timeouts(base);
+    let result = editor.finish(base);
+    let form = Form {
+        fields: editor.fields(),
+        notes: editor.notes,
+        error: result.as_ref().err().cloned(),
+        seeds: editor.draft.seeds,
+        ..Form::default()
+    };
+    Built {
+        form,
+        scenario: result.ok(),
+        time_per_seed: editor.draft.time_per_seed,
+    }
+}
+
+/// A draft, and what has happened to its settings, by label.
+struct Editor {
+    draft: Draft,
+    entered: Vec<&'static str>,
+    adjusted: Vec<&'static str>,
+    errors: Vec<(&'static str, String)>,
+    notes: Vec<String>,
+}
+
+impl Editor {
+    fn enter(&mut self, entries: &[(&str, String)]) {
+        for (_, setting) in settings::all() {
+            let entry = entries.iter().find(|entry| entry.0 == setting.label);
+            let Some((_, text)) = entry.filter(|_| setting.applies(&self.draft)) else {
+                continue;
+            };
+            self.entered.push(setting.label);
+            match setting.parse(&self.draft, text) {
+                Ok(value) => (setting.set)(&mut self.draft, value),
+                Err(error) => self.errors.push((setting.label, error)),
+            }
+        }
+    }
+
+    fn value(&self, label: &str) -> u64 {
+        (find(label).get)(&self.draft)
+    }
+
+    fn is_entered(&self, label: &str) -> bool {
+        self.entered.contains(&label)
+    }
+
+    fn has_error(&self, label: &str) -> bool {
+        self.errors.iter().any(|error| error.0 == label)
+    }
+
+    /// Changes a setting and notes why. Returns false, and changes nothing, if the user has entered it.
+    fn adjust(&mut self, label: &'static str, value: u64, reason: &str) -> bool {
+        if self.is_entered(label) {
+            return false;
+        }
+        let (setting, old) = (find(label), self.value(label));
+        let verb = if value > old { "raised" } else { "lowered" };
+        let (old, new) = (setting.unit.number(old), setting.unit.quantity(value));
+        let note = format!("{label} {verb} from {old} to {new} {reason}.");
+        self.notes.push(note);
+        self.adjusted.push(label);
+        (setting.set)(&mut self.draft, value);
+        true
+    }
+
+    /// Reports that `label` contradicts the entry for `other`.
+    fn reject(&mut self, label: &'static str, relation: &str, other: &str) {
+        let limit = find(other).unit.quantity(self.value(other));
+        let error = format!("{label} must be {relation} {other} ({limit}).");
+        self.errors.push((label, error));
+    }
+
+    fn keep_ordered(&mut self, low: &'static str, high: &'static str) {
+        let (low_value, high_value) = (self.value(low), self.value(high));
+        let is_skipped = |label| self.has_error(label) || !find(label).applies(&self.draft);
+        if low_value <= high_value || is_skipped(low) || is_skipped(high) {
+            return;
+        }
+        if !self.adjust(high, low_value, &format!("to match {low}"))
+            && !self.adjust(low, high_value, &format!("to match {high}"))
+        {
+            self.reject(high, "at least", low);
+        }
+    }
+
+    /// A new policy or a varying load has no effect on a fleet of fixed size.
+    fn leave_room_to_scale(&mut self) {
+        let is_wanted =
+            self.is_entered(POLICY) || self.is_entered(LOAD_PATTERN) && self.draft.has_peak();
+        let size = self.value(MIN_NODES);
+        if is_wanted && size == self.value(MAX_NODES) && size <= 50 {
+            self.adjust(MAX_NODES, 2 * size, "so that the fleet can grow");
+        }
+    }
+
+    fn fit_heartbeat(&mut self) {
+        let (heartbeat, timeout) = (self.value(HEARTBEAT), self.value(ELECTION_TIMEOUT));
+        if heartbeat < timeout || self.has_error(HEARTBEAT) || self.has_error(ELECTION_TIMEOUT) {
+            return;
+        }
+        let reason = "so that heartbeats arrive in time";
+        if !self.adjust(ELECTION_TIMEOUT, heartbeat * HEARTBEATS_PER_TIMEOUT, reason)
+            && !self.adjust(HEARTBEAT, timeout / HEARTBEATS_PER_TIMEOUT, reason)
+        {
+            self.reject(HEARTBEAT, "less than", ELECTION_TIMEOUT);
+        }
+    }
+
+    /// Leaves time for two round trips with their disk writes. A shorter timeout is allowed, with a warning.
+    fn fit_timeouts(&mut self, base: &Scenario) {
+        let Scenario { network, disk, .. } = &self.draft.scenario;
+        let is_slower = network.latency_max > base.network.latency_max;
+        let round_trip = 2 * (network.latency_max + disk.sync_max).0;
+        let enough = (2 * round_trip + self.value(HEARTBEAT)).next_multiple_of(TIMEOUT_STEP.0);
+        for label in [ELECTION_TIMEOUT, CLIENT_TIMEOUT] {
+            if is_slower && self.value(label) < enough {
+                self.adjust(label, enough, "to allow for the latency");
+            }
+        }
+        if self.value(ELECTION_TIMEOUT) < round_trip {
+            self.notes.push(format!(
+                "Elections may fail: a round trip takes up to {}, longer than the election timeout.",
+                MS.quantity(round_trip)
+            ));
+        }
+    }
+
+    fn finish(&mut self, base: &Scenario) -> Result<Scenario, String> {
+        if let Some((_, error)) = self.errors.first() {
+            return Err(error.clone());
+        }
+        let Some(mut scenario) = self.draft.finish() else {
+            let error = format!("{MIN_NODES} costs more than the policy's cost limit allows.");
+            self.errors.push((MIN_NODES, error.clone()));
+            return Err(error);
+        };
+        let mut actions = std::mem::take(&mut scenario.actions);
+        let before = actions.len();
+        actions.retain(|timed| scenario.check_action(&timed.action).is_ok());
+        if actions.len() < before {
+            let dropped = format::count(before - actions.len(), "action", "actions");
+            let note = format!(
+                "Removed {dropped} from the script for nodes or voters that no longer exist."
+            );
+            self.notes.push(note);
+        }
+        scenario.actions = actions;
+        if scenario != *base {
+            scenario.name = NAME.into();
+        }
+        match scenario.check() {
+            Ok(()) => Ok(scenario),
+            Err(ScenarioError::Setting { what, .. }) => Err(format!("A setting {what}.")),
+            Err(error) => Err(format::sentence(&error.to_string())),
+        }
+    }
+
+    fn fields(&self) -> Vec<Field> {
+        let field = |(group, setting): (&'static str, &settings::Setting)| {
+            let error = self.errors.iter().find(|error| error.0 == setting.label);
+            Field {
+                group,
+                label: setting.label,
+                unit: setting.unit.name,
+                choices: setting.choices(&self.draft),
+                text: setting.text(&self.draft),
+                is_hidden: !setting.applies(&self.draft),
+                is_adjusted: self.adjusted.contains(&setting.label),
+                error: error.map(|error| error.1.clone()),
+            }
+        };
+        settings::all().map(field).collect()
+    }
+}

@@ -1,0 +1,176 @@
+//! Messages of the Tombstones tab.
+
+use quorate::crdt::Dot;
+use quorate::{Micros, NodeId};
+use quorate_sim::{wire_enum, wire_struct};
+
+/// A run that the tab can open.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Experiment {
+    /// The current run up to the current moment, with other settings.
+    Settings(Settings),
+    /// Thousands of removals within a minute.
+    Churn,
+    /// A partition that outlasts the age limit.
+    LongPartition,
+}
+
+/// The pruning settings that the user can change.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Settings {
+    /// The time between prunings. Zero disables periodic pruning.
+    pub interval: Micros,
+    /// The age at which both our set and the classic set prune a tombstone.
+    pub age_limit: Micros,
+    /// The most tombstones that a node keeps.
+    pub max_tombstones: u32,
+}
+
+/// What the tab shows beyond the snapshot.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Report {
+    /// The settings of the run.
+    pub settings: Settings,
+    /// How many removals there have been.
+    pub removals: u64,
+    /// The tombstones of some of them, newest first.
+    pub lives: Vec<Life>,
+    /// The node with the most tombstones, unless no node has any.
+    pub fullest: Option<Backlog>,
+    /// Measurements from the start of the run. The last is of the current moment.
+    pub samples: Vec<Sample>,
+    /// The removed elements that the classic set holds again, for each node that has any.
+    pub resurrected: Vec<(NodeId, Vec<String>)>,
+}
+
+/// The tombstone of one removal.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Life {
+    /// The removed element.
+    pub element: String,
+    /// The dot of the removal.
+    pub dot: Dot,
+    /// When the element was removed.
+    pub created: Micros,
+    /// The nodes that hold the tombstone.
+    pub holders: Vec<NodeId>,
+    /// Set once a node has pruned it.
+    pub pruned: Option<Pruned>,
+}
+
+/// The sums of the kernel's prune reports that included a tombstone.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Pruned {
+    /// Why the first node pruned it.
+    pub reason: Reason,
+    /// The number of reports, one for each node.
+    pub nodes: usize,
+    /// The tombstones that they pruned. More than `nodes` means that it went in a batch.
+    pub tombstones: usize,
+    /// The bytes that they freed.
+    pub bytes: usize,
+}
+
+/// The condition of the pruning rule that held.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Reason {
+    /// Every node had confirmed the tombstone.
+    Stable,
+    /// It had reached the age limit.
+    Age,
+    /// Its node held too many.
+    Count,
+}
+
+/// The tombstones of one node.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Backlog {
+    /// The node.
+    pub node: NodeId,
+    /// How many it holds, including those that overwrites have left.
+    pub held: usize,
+    /// How many meet the pruning rule now.
+    pub prunable: usize,
+}
+
+/// The cost of each kind of set at one moment, on the node where it is highest.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Sample {
+    /// The moment.
+    pub at: Micros,
+    /// Our set, had it kept every tombstone.
+    pub never_pruned: Cost,
+    /// The classic OR-Set, unless it has grown too large to follow.
+    pub classic: Option<Cost>,
+    /// Our set.
+    pub ours: Cost,
+}
+
+/// What a replica keeps beside its elements.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Cost {
+    /// The number of tombstones.
+    pub tombstones: u64,
+    /// The bytes of all metadata.
+    pub bytes: u64,
+}
+
+impl Cost {
+    /// The larger number of tombstones, and the larger number of bytes.
+    #[must_use]
+    pub fn max(self, other: Self) -> Self {
+        Self {
+            tombstones: self.tombstones.max(other.tombstones),
+            bytes: self.bytes.max(other.bytes),
+        }
+    }
+}
+
+wire_enum!(Experiment {
+    0 Settings(settings),
+    1 Churn,
+    2 LongPartition,
+});
+wire_struct!(Settings {
+    interval,
+    age_limit,
+    max_tombstones
+});
+wire_struct!(Report {
+    settings,
+    removals,
+    lives,
+    fullest,
+    samples,
+    resurrected
+});
+wire_struct!(Life {
+    element,
+    dot,
+    created,
+    holders,
+    pruned
+});
+wire_struct!(Pruned {
+    reason,
+    nodes,
+    tombstones,
+    bytes
+});
+wire_enum!(Reason {
+    0 Stable,
+    1 Age,
+    2 Count,
+});
+wire_struct!(Backlog {
+    node,
+    held,
+    prunable
+});
+wire_struct!(Sample {
+    at,
+    never_pruned,
+    classic,
+    ours
+});
+wire_struct!(Cost { tombstones, bytes });

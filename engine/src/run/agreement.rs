@@ -1,0 +1,78 @@
+//! Which replicas hold the same set, and when they converged.
+
+use std::collections::BTreeMap;
+
+use quorate::NodeId;
+use quorate::crdt::Dot;
+use quorate_sim::{Lab, ProcessState, Snapshot};
+
+use crate::{format, tombstone};
+
+/// The running replicas, grouped by the set that they hold, largest group first.
+#[derive(Debug)]
+pub(super) struct Agreement {
+    groups: Vec<Vec<NodeId>>,
+    is_any_down: bool,
+}
+
+impl Agreement {
+    /// Compares live dots: a dot belongs to one add, so equal dots mean equal elements.
+    pub(super) fn of(snapshot: &Snapshot) -> Self {
+        let mut by_dots: BTreeMap<Vec<&[Dot]>, Vec<NodeId>> = BTreeMap::new();
+        for replica in &snapshot.sets.replicas {
+            let dots = replica.elements.iter().map(|element| &element.dots[..]);
+            by_dots
+                .entry(dots.collect())
+                .or_default()
+                .push(replica.node);
+        }
+        let mut groups: Vec<_> = by_dots.into_values().collect();
+        groups.sort_by_key(|group| (std::cmp::Reverse(group.len()), group[0]));
+        let mut nodes = snapshot.nodes.iter();
+        Self {
+            groups,
+            is_any_down: nodes.any(|node| node.process == ProcessState::Crashed),
+        }
+    }
+
+    /// Whether there are several replicas, and all hold the same set.
+    pub(super) fn is_converged(&self) -> bool {
+        matches!(&self.groups[..], [all] if all.len() > 1)
+    }
+
+    /// Whether every replica is running, and some hold different sets.
+    pub(super) const fn is_pending(&self) -> bool {
+        self.groups.len() > 1 && !self.is_any_down
+    }
+
+    /// One sentence, without its full stop.
+    pub(super) fn describe(&self, lab: &Lab) -> String {
+        let count: usize = self.groups.iter().map(Vec::len).sum();
+        let running = if self.is_any_down { "running " } else { "" };
+        let all = match count {
+            0 => return "No replica is running".into(),
+            1 => return "Only one replica is running".into(),
+            2 => format!("Both {running}replicas"),
+            _ => format!("All {count} {running}replicas"),
+        };
+        let changed_at = lab.world().set_activity().and_then(|it| it.changed_at);
+        match (&self.groups[..], changed_at) {
+            ([_], Some(at)) => format!("{all} converged at {}", format::moment(at, lab.end())),
+            ([_], None) => format!("{all} are empty"),
+            (groups, _) if groups.len() == count => format!("{all} differ"),
+            (groups, _) => {
+                let (most, others) = (&groups[0], groups[1..].concat());
+                let agree = match most.len() {
+                    2 => tombstone::names(most),
+                    many => format!("{many} replicas"),
+                };
+                let verb = if others.len() == 1 {
+                    "differs"
+                } else {
+                    "differ"
+                };
+                format!("{agree} agree; {} {verb}", tombstone::names(&others))
+            }
+        }
+    }
+}

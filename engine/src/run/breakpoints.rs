@@ -1,0 +1,113 @@
+//! The events and the time at which a run pauses by itself.
+
+use quorate::Micros;
+use quorate_sim::{Lab, MarkKind, Progress};
+
+/// Where a running run pauses. A seek ignores them.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Breakpoints {
+    /// It pauses right after each event that leaves a mark of one of these kinds.
+    pub(super) marks: Vec<MarkKind>,
+    /// It pauses when it reaches this time.
+    pub(super) time: Option<Micros>,
+    /// It does not pause when an invariant is violated.
+    pub(super) skips_violations: bool,
+    /// It pauses once, right after the next merge of this kind.
+    pub(super) merge: Option<MergeBreakpoint>,
+}
+
+/// The merge at which a run pauses once.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum MergeBreakpoint {
+    /// Any merge that concerns the set.
+    Any,
+    /// A merge that decides between an add and a concurrent removal.
+    Conflict,
+}
+
+impl Breakpoints {
+    /// Does what [`Lab::advance`] does, but returns `None` if it stops at a breakpoint.
+    pub(super) fn advance(&self, lab: &mut Lab, until: Micros, events: u64) -> Option<Progress> {
+        let time = self.time.filter(|time| lab.now() < *time && *time <= until);
+        let until = time.unwrap_or(until);
+        let progress = if self.marks.is_empty() && self.merge.is_none() {
+            lab.advance(until, events)
+        } else {
+            self.advance_to_mark(lab, until, events)?
+        };
+        if progress == Progress::Violated && self.skips_violations {
+            return self.advance(lab, until, events);
+        }
+        (time.is_none() || progress != Progress::Reached).then_some(progress)
+    }
+
+    fn advance_to_mark(&self, lab: &mut Lab, until: Micros, events: u64) -> Option<Progress> {
+        for _ in 0..events {
+            let before = lab.events();
+            let progress = lab.advance(until, 1);
+            let marks = lab.history().marks();
+            let later = &marks[marks.partition_point(|mark| mark.event <= before)..];
+            let mut new = later.iter().take_while(|mark| mark.event <= lab.events());
+            if progress != Progress::Violated && new.any(|mark| self.is_hit(lab, mark.kind)) {
+                return None;
+            }
+            if progress != Progress::Paused {
+                return Some(progress);
+            }
+        }
+        Some(Progress::Paused)
+    }
+
+    /// Whether the run pauses at a mark that its latest event has left.
+    fn is_hit(&self, lab: &Lab, kind: MarkKind) -> bool {
+        let merge = lab.world().set_activity().and_then(|it| it.merge.as_ref());
+        let is_awaited = match self.merge.filter(|_| kind == MarkKind::Merge) {
+            Some(MergeBreakpoint::Any) => true,
+            Some(MergeBreakpoint::Conflict) => merge.is_some_and(|it| it.conflict().is_some()),
+            None => false,
+        };
+        is_awaited || self.marks.contains(&kind)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use quorate_sim::Scenario;
+
+    use super::*;
+
+    const END: Micros = Micros::from_secs(3);
+
+    fn lab() -> Lab {
+        Lab::new(Scenario::quiet("", 3), None).unwrap()
+    }
+
+    #[test]
+    fn a_run_pauses_at_the_event_of_a_mark_and_then_continues() {
+        let breakpoints = Breakpoints {
+            marks: vec![MarkKind::Election],
+            ..Breakpoints::default()
+        };
+        let mut lab = lab();
+        assert_eq!(breakpoints.advance(&mut lab, END, u64::MAX), None);
+        let mut marks = lab.history().marks().iter();
+        let election = marks.find(|mark| mark.kind == MarkKind::Election).unwrap();
+        assert_eq!(election.event, lab.events());
+        let progress = breakpoints.advance(&mut lab, END, u64::MAX);
+        assert_eq!(progress, Some(Progress::Reached));
+    }
+
+    #[test]
+    fn a_run_pauses_at_a_time_and_then_continues() {
+        let time = Micros::from_millis(1_234);
+        let breakpoints = Breakpoints {
+            time: Some(time),
+            ..Breakpoints::default()
+        };
+        let mut lab = lab();
+        assert_eq!(breakpoints.advance(&mut lab, END, u64::MAX), None);
+        assert_eq!(lab.now(), time);
+        let progress = breakpoints.advance(&mut lab, END, u64::MAX);
+        assert_eq!(progress, Some(Progress::Reached));
+    }
+}

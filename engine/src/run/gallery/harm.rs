@@ -1,0 +1,345 @@
+//! Finds what a user would notice: a wrong set, a wrong answer, an outage, a fleet out of control.
+//!
+//! Nothing here knows which bug is injected. A harm is a symptom in the state of the run that lasts long enough.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use quorate::{Micros, NodeId};
+use quorate_sim::observer::Invariant;
+use quorate_sim::{
+    Action, DecisionView, Focus, Lab, Operation, Performed, ProcessState, Progress, Reply, Snapshot,
+};
+
+use crate::format;
+
+/// A run is examined about this many times.
+const SAMPLES: u64 = 400;
+/// Changes of the fleet that are closer than this come too fast. The runs of the gallery have a cooldown of 20 s.
+const SOON: Micros = Micros::from_secs(15);
+const SYNCED: &str = "although all replicas have synced";
+
+/// A kind of harm.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Harm {
+    /// A deleted element is present.
+    Undeleted,
+    /// An added element is missing.
+    AddLost,
+    /// Replicas that have seen the same updates hold different sets.
+    Diverged,
+    /// A read misses a write that was confirmed before it began.
+    OldValueRead,
+    /// A write gets no answer.
+    Unanswered,
+    /// Two nodes win the same term.
+    TwoLeaders,
+    /// No node leads.
+    NoLeader,
+    /// The target of a leadership transfer does not take over.
+    TransferFailed,
+    /// A restarted node stays down.
+    RestartFailed,
+    /// The autoscaler orders more nodes than the maximum.
+    OverMaximum,
+    /// Several scaling orders follow each other within seconds.
+    OrdersPileUp,
+    /// The fleet shrinks right after it has grown.
+    Flapping,
+    /// The invariant with this name is violated. It must be one that users rely on directly.
+    Violates(&'static str),
+    /// No harm is known, so the run ends at the first violated invariant.
+    Caught,
+}
+
+/// A harm that has occurred.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Finding {
+    pub(super) at: Micros,
+    pub(super) sentence: String,
+}
+
+/// The deleted elements that each node has stopped serving at some time.
+type Gone = BTreeSet<(NodeId, String)>;
+
+impl Harm {
+    /// Advances a run until the harm occurs, or until the given time.
+    pub(super) fn find(self, lab: &mut Lab, until: Micros) -> Option<Finding> {
+        let step = Micros(lab.end().0 / SAMPLES + 1);
+        let (mut gone, mut since) = (Gone::new(), None);
+        while lab.now() < until {
+            let next = until.min(lab.now() + step);
+            while lab.advance(next, u64::MAX) == Progress::Violated && self != Self::Caught {}
+            let (at, snapshot) = (lab.now(), lab.snapshot(&Focus::default()));
+            match self.symptom(lab, &snapshot, &mut gone) {
+                Some(sentence) if at.since(*since.get_or_insert(at)) >= self.patience() => {
+                    return Some(Finding { at, sentence });
+                }
+                Some(_) => {}
+                None => since = None,
+            }
+        }
+        None
+    }
+
+    /// How long the symptom must last. A healthy cluster may show it for a shorter time.
+    const fn patience(self) -> Micros {
+        Micros::from_secs(match self {
+            Self::Undeleted | Self::AddLost | Self::Diverged | Self::RestartFailed => 1,
+            Self::TransferFailed => 3,
+            Self::Unanswered | Self::NoLeader => 5,
+            _ => 0,
+        })
+    }
+
+    fn symptom(self, lab: &Lab, snapshot: &Snapshot, gone: &mut Gone) -> Option<String> {
+        let waited = format::setting(self.patience());
+        let leader = snapshot.leader;
+        match self {
+            Self::Undeleted => undeleted(lab, snapshot, gone).filter(|_| is_synced(snapshot)),
+            Self::AddLost => lost_add(lab, snapshot).filter(|_| is_synced(snapshot)),
+            Self::Diverged => diverged(snapshot).filter(|_| is_synced(snapshot)),
+            Self::OldValueRead => old_value_read(lab),
+            Self::Unanswered => {
+                let (key, value) = unanswered(lab)?;
+                Some(format!(
+                    "The write k{key} = {value} has had no answer for {waited}, and {} is still the leader.",
+                    leader?
+                ))
+            }
+            Self::TwoLeaders => two_leaders(lab),
+            Self::NoLeader => {
+                let last = lab.history().leaders().last()?.term;
+                let terms = snapshot.nodes.iter().filter_map(|it| it.raft.as_ref());
+                let term = terms.map(|raft| raft.term).max()?;
+                leader.is_none().then(|| {
+                    format!("There has been no leader for {waited}, while the term rose from {last} to {term}.")
+                })
+            }
+            Self::TransferFailed => {
+                let target = actions(lab).rev().find_map(|action| match action {
+                    Action::Transfer { node } => Some(*node),
+                    _ => None,
+                })?;
+                let leader = leader.filter(|leader| *leader != target)?;
+                Some(format!(
+                    "Leadership was transferred to {target} {waited} ago, but {leader} is still the leader."
+                ))
+            }
+            Self::RestartFailed => failed_restart(lab, snapshot),
+            Self::OverMaximum => {
+                let size = orders(snapshot).last()?.decision.target;
+                let most = snapshot.scaling.bounds.1;
+                (size > most).then(|| {
+                    format!("The autoscaler ordered {size} nodes, but the maximum is {most}.")
+                })
+            }
+            Self::OrdersPileUp => piled_up(snapshot),
+            Self::Flapping => flapping(snapshot),
+            Self::Violates(name) => {
+                let row = snapshot.invariants.iter().find(|row| row.name == name)?;
+                let witness = row.witness.as_ref()?.replace(".000 s", " s");
+                Some(format::sentence(&witness) + ".")
+            }
+            Self::Caught => {
+                let mut rows = snapshot.invariants.iter();
+                let row = rows.find(|row| row.witness.is_some())?;
+                let (title, witness) = (Invariant::title_of(row.name), row.witness.as_ref()?);
+                Some(format!("The invariant “{title}” caught it: {witness}."))
+            }
+        }
+    }
+}
+
+/// The actions so far, oldest first.
+fn actions(lab: &Lab) -> impl DoubleEndedIterator<Item = &Action> {
+    let all = &lab.scenario().actions;
+    let done = &all[..all.partition_point(|timed| timed.at <= lab.now())];
+    done.iter().map(|timed| &timed.action)
+}
+
+/// Whether every node runs, is connected and has seen the same updates. No later message can change a set then.
+fn is_synced(snapshot: &Snapshot) -> bool {
+    let replicas = &snapshot.sets.replicas;
+    let mut pairs = replicas.windows(2);
+    snapshot.links.is_empty()
+        && replicas.len() == snapshot.nodes.len()
+        && pairs.all(|pair| pair[0].context == pair[1].context)
+}
+
+/// The last edit of each element: whether it was an add, and at which node.
+fn last_edits(lab: &Lab) -> BTreeMap<&str, (bool, NodeId)> {
+    let mut edits = BTreeMap::new();
+    for action in actions(lab) {
+        if let Action::Add { node, element } | Action::Remove { node, element } = action {
+            let is_add = matches!(action, Action::Add { .. });
+            edits.insert(element.as_str(), (is_add, *node));
+        }
+    }
+    edits
+}
+
+fn elements(snapshot: &Snapshot, node: NodeId) -> impl Iterator<Item = &str> {
+    let replicas = snapshot.sets.replicas.iter();
+    let own = replicas.filter(move |replica| replica.node == node);
+    own.flat_map(|replica| &replica.elements)
+        .map(|element| element.name.as_str())
+}
+
+/// A node's set as text: `bread, milk`.
+pub(super) fn set_of(snapshot: &Snapshot, node: NodeId) -> String {
+    let names: BTreeSet<&str> = elements(snapshot, node).collect();
+    if names.is_empty() {
+        return "(empty)".into();
+    }
+    Vec::from_iter(names).join(", ")
+}
+
+/// The nodes that serve an element, and those that do not.
+fn holders(snapshot: &Snapshot, element: &str) -> (Vec<NodeId>, Vec<NodeId>) {
+    let nodes = snapshot.nodes.iter().map(|node| node.id);
+    nodes.partition(|node| elements(snapshot, *node).any(|name| name == element))
+}
+
+fn undeleted(lab: &Lab, snapshot: &Snapshot, gone: &mut Gone) -> Option<String> {
+    let mut deletes = last_edits(lab).into_iter().filter(|(_, edit)| !edit.0);
+    deletes.find_map(|(element, (_, at))| {
+        let (have, lack) = holders(snapshot, element);
+        gone.extend(lack.into_iter().map(|node| (node, element.into())));
+        let was_gone = |node: &NodeId| gone.contains(&(*node, element.into()));
+        let state = if have.iter().any(was_gone) {
+            "back"
+        } else {
+            "still"
+        };
+        let nodes = list(&have)?;
+        Some(format!(
+            "“{element}” was deleted at {at}, but it is {state} on {nodes}, {SYNCED}."
+        ))
+    })
+}
+
+fn lost_add(lab: &Lab, snapshot: &Snapshot) -> Option<String> {
+    let mut adds = last_edits(lab).into_iter().filter(|(_, edit)| edit.0);
+    adds.find_map(|(element, (_, at))| {
+        let nodes = list(&holders(snapshot, element).1)?;
+        Some(format!(
+            "“{element}” was added at {at}, but it is missing from {nodes}, {SYNCED}."
+        ))
+    })
+}
+
+fn diverged(snapshot: &Snapshot) -> Option<String> {
+    let sets = snapshot.sets.replicas.iter();
+    let mut sets = sets.map(|replica| (replica.node, set_of(snapshot, replica.node)));
+    let (first, its) = sets.next()?;
+    let (other, theirs) = sets.find(|(_, set)| *set != its)?;
+    Some(format!(
+        "{first} has “{its}” and {other} has “{theirs}”, {SYNCED}."
+    ))
+}
+
+/// Scripts have one client, whose operations do not overlap, so a read must return the last confirmed write.
+fn old_value_read(lab: &Lab) -> Option<String> {
+    let mut confirmed = BTreeMap::new();
+    let mut operations = lab.world().operations().iter();
+    operations.find_map(|done| match (done.operation, done.outcome?.0) {
+        (Operation::Put { key, value }, _) => {
+            confirmed.insert(key, value);
+            None
+        }
+        (Operation::Get { key }, Reply::Value(read)) => {
+            let written = confirmed.get(&key).filter(|it| Some(**it) != read)?;
+            let read = read.map_or("nothing".into(), |it| format!("the older value {it}"));
+            Some(format!(
+                "The write k{key} = {written} was confirmed to the client, but a later read returned {read}."
+            ))
+        }
+        _ => None,
+    })
+}
+
+/// The key and the value of the oldest write that is waiting for an answer.
+fn unanswered(lab: &Lab) -> Option<(u32, u64)> {
+    let is_write = |done: &&Performed| matches!(done.operation, Operation::Put { .. });
+    let answered = lab.world().operations().iter().filter(is_write).count();
+    let mut writes = actions(lab).filter_map(|action| match action {
+        Action::Put { key, value, .. } => Some((*key, *value)),
+        _ => None,
+    });
+    writes.nth(answered)
+}
+
+fn two_leaders(lab: &Lab) -> Option<String> {
+    let mut winners = BTreeMap::new();
+    lab.history().leaders().iter().find_map(|leader| {
+        let (second, term) = (leader.node, leader.term);
+        let first = winners.insert(term, second).filter(|it| *it != second)?;
+        Some(format!(
+            "{first} and {second} were both elected leader of term {term}."
+        ))
+    })
+}
+
+fn failed_restart(lab: &Lab, snapshot: &Snapshot) -> Option<String> {
+    let mut nodes = snapshot.nodes.iter();
+    let node = nodes.find(|it| it.process == ProcessState::Crashed)?.id;
+    let last = actions(lab).rfind(|action| action.node() == Some(node))?;
+    (*last == Action::Restart { node })
+        .then(|| format!("{node} was restarted, but it cannot start from what is on its disk."))
+}
+
+/// The recent sizes of the fleet, booting nodes included, each with the time at which it began.
+pub(super) fn fleet_sizes(snapshot: &Snapshot) -> Vec<(Micros, u32)> {
+    let points = snapshot.scaling.points.iter();
+    let mut sizes: Vec<_> = points.map(|it| (it.at, it.ready + it.starting)).collect();
+    // The samples are up to a second old.
+    let staying = snapshot
+        .nodes
+        .iter()
+        .filter(|it| it.process != ProcessState::Draining);
+    sizes.push((snapshot.now, staying.map(|_| 1).sum()));
+    sizes.dedup_by_key(|(_, size)| *size);
+    sizes
+}
+
+/// The recent decisions that led to an order, oldest first.
+pub(super) fn orders(snapshot: &Snapshot) -> Vec<&DecisionView> {
+    let decisions = snapshot.scaling.decisions.iter();
+    decisions
+        .filter(|it| it.index.is_some() && it.decision.target != it.decision.current)
+        .collect()
+}
+
+fn piled_up(snapshot: &Snapshot) -> Option<String> {
+    let [.., first, _, third] = orders(snapshot)[..] else {
+        return None;
+    };
+    let (from, to) = (first.decision.current, third.decision.target);
+    let span = third.at.since(first.at);
+    (span < SOON).then(|| {
+        let span = format::age(span);
+        format!("The autoscaler gave three orders in {span}, which take the fleet from {from} to {to} nodes.")
+    })
+}
+
+fn flapping(snapshot: &Snapshot) -> Option<String> {
+    let [.., (_, before), (grown_at, peak), (shrunk_at, after)] = fleet_sizes(snapshot)[..] else {
+        return None;
+    };
+    let span = shrunk_at.since(grown_at);
+    (before < peak && after < peak && span < SOON).then(|| {
+        let span = format::age(span);
+        format!(
+            "The fleet grew from {before} to {peak} nodes, and shrank to {after} only {span} later."
+        )
+    })
+}
+
+/// `n1, n2 and n3`, or `None` if there are no nodes.
+fn list(nodes: &[NodeId]) -> Option<String> {
+    let names: Vec<String> = nodes.iter().map(ToString::to_string).collect();
+    Some(match names.split_last()? {
+        (last, []) => last.clone(),
+        (last, others) => format!("{} and {last}", others.join(", ")),
+    })
+}

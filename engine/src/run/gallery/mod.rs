@@ -1,0 +1,149 @@
+//! The gallery of bugs: runs in which every node has an injected bug, played until a user would notice.
+//!
+//! - `cards`: each bug with its title, its run and the harm to expect. `scripts` has the runs written by hand.
+//! - `harm`: finds the harm in the state of a run.
+//! - `trial`: keeps the same run without the bug beside the visible one. `table` compares the two.
+
+mod cards;
+mod harm;
+mod scripts;
+mod table;
+mod trial;
+
+use quorate::Micros;
+use quorate_sim::{Mutant, Scenario};
+
+pub(super) use cards::bugs;
+pub(super) use trial::Trial;
+
+use super::Engine;
+use super::driver::Mode;
+use crate::notice::Notice;
+use crate::part::{MISSING, Part, REMEDY};
+use crate::speed::Speed;
+use crate::tab::Tab;
+use cards::Card;
+
+/// A card plays for at most this much wall time before it reaches the harm.
+const PLAYS_FOR: Micros = Micros::from_secs(9);
+
+impl Engine {
+    /// Replays the current scenario without its bug.
+    pub(super) fn remove_bug(&mut self) {
+        self.play_to_harm(self.driver.lab().scenario().clone(), Mutant::NONE);
+    }
+
+    /// Opens the card of the bug with this name, as soon as the scripts are loaded.
+    pub(super) fn inject_bug(&mut self, name: String) {
+        self.wanted_bug = Some(name);
+        Part::Extras.fetch();
+        self.open_wanted_bug();
+    }
+
+    /// Opens the card that was asked for, unless its script is still being loaded.
+    pub(super) fn open_wanted_bug(&mut self) {
+        if Part::Extras.is_coming() {
+            return self.notify(Notice::busy("Loading the bug.", ""));
+        }
+        let wanted = self.wanted_bug.take();
+        if !Part::Extras.is_here() {
+            return self.notify(Notice::error(MISSING, REMEDY));
+        }
+        if let Some(card) = wanted.as_deref().and_then(Card::of_bug) {
+            self.play_to_harm(card.scenario(card.seed), card.mutant());
+        }
+    }
+
+    /// Opens a run and plays it. The run of a card starts shortly before its harm.
+    fn play_to_harm(&mut self, scenario: Scenario, mutant: Mutant) {
+        if !self.open(scenario, mutant) {
+            return;
+        }
+        self.refresh_trial();
+        if let Some((from, to)) = self.trial.as_ref().and_then(Trial::run_up) {
+            self.driver.set_speed(Speed::to_show(to - from, PLAYS_FOR));
+            self.driver.seek(from);
+            self.news.tab = Some(Tab::Bugs);
+        }
+        self.driver.set_mode(Mode::Running);
+    }
+
+    /// Starts the trial again if the scenario has changed, and has the run pause at the harm.
+    #[inline(never)]
+    pub(super) fn refresh_trial(&mut self) {
+        let scenario = self.driver.lab().scenario();
+        if self.trial.as_ref().is_some_and(|it| it.is_of(scenario)) {
+            return;
+        }
+        self.trial = Trial::new(scenario, self.mutant);
+        if let Some(trial) = &self.trial {
+            self.driver.breakpoints.time = trial.harm_at();
+            self.driver.breakpoints.skips_violations = trial.skips_violations();
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use quorate::NodeId;
+    use quorate_sim::Action;
+
+    use super::*;
+    use crate::protocol::bugs::Comparison;
+    use crate::protocol::{Cadence, Link, Reply, Request, RunSource};
+
+    const CASSANDRA: &str = "forgetting_raises_floor";
+
+    /// Sends a request, and lets the run go on until it pauses.
+    fn settle(engine: &mut Engine, request: Request) -> Comparison {
+        let mut reply: Reply = engine.answer(request, &|| 0.0);
+        let mut wall_ms = 0.0;
+        while reply.running || reply.seeking.is_some() {
+            wall_ms += 1_000.0;
+            let cadence = Cadence::Background;
+            reply = engine.answer(Request::Turn { cadence, wall_ms }, &|| 0.0);
+        }
+        engine.picture().comparison.expect("the run of a card")
+    }
+
+    fn differences(comparison: &Comparison) -> Vec<[&str; 3]> {
+        let rows = comparison.rows.iter().filter(|row| row.with != row.without);
+        rows.map(|row| [&*row.label, &*row.with, &*row.without])
+            .collect()
+    }
+
+    #[test]
+    fn a_card_pauses_at_the_harm_also_after_a_rewind_and_from_a_link() {
+        let mut engine = Engine::default();
+        let first = settle(&mut engine, Request::Open(RunSource::Bug(CASSANDRA.into())));
+        assert_eq!(first.harm_at, Some(engine.driver.lab().now()));
+        assert_eq!(differences(&first), [["n3", "bread, milk", "bread"]]);
+
+        let rewound = settle(&mut engine, Request::Seek(Micros::from_millis(1_900)));
+        assert!(rewound.harm.is_none() && differences(&rewound).is_empty());
+        assert_eq!(settle(&mut engine, Request::Run), first);
+
+        let link = Link {
+            scenario: engine.run.address.clone(),
+            at: None,
+            speed: Some(Speed::REAL_TIME),
+            rule: engine.run.broken.clone(),
+            load: None,
+        };
+        let request = Request::Open(RunSource::Link(link));
+        assert_eq!(settle(&mut Engine::default(), request), first);
+
+        assert_eq!(settle(&mut engine, Request::RemoveBug), first);
+        assert!(!engine.driver.lab().world().is_violated());
+    }
+
+    #[test]
+    fn an_action_changes_both_runs_and_can_prevent_the_harm() {
+        let mut engine = Engine::default();
+        let first = settle(&mut engine, Request::Open(RunSource::Bug(CASSANDRA.into())));
+        settle(&mut engine, Request::Seek(Micros::from_millis(2_500)));
+        let restart = Action::Restart { node: NodeId(3) };
+        assert_eq!(settle(&mut engine, Request::Act(restart)).harm_at, None);
+        assert_eq!(settle(&mut engine, Request::Undo).harm_at, first.harm_at);
+    }
+}

@@ -1,0 +1,148 @@
+//! The user's view of a run, as one column of the comparison.
+
+use std::collections::BTreeMap;
+
+use quorate::NodeId;
+use quorate::raft::Role;
+use quorate_sim::gallery::stored_value;
+use quorate_sim::{Lab, NodeView, Operation, ProcessState, Reply, Snapshot};
+
+use super::cards::Card;
+use super::harm::{self, Harm};
+use super::scripts::KEY;
+use crate::protocol::bugs::Row;
+use crate::subject::Subject;
+
+/// In a larger cluster, nodes in the same state share a row.
+const MOST_NODE_ROWS: usize = 5;
+/// How many of the latest fleet sizes are listed.
+const SIZES: usize = 6;
+const NONE: &str = "none yet";
+
+/// The state of one run: first that of the whole cluster, then that of each node.
+#[derive(Debug, Default)]
+pub(super) struct Column {
+    cluster: Vec<(&'static str, String)>,
+    nodes: BTreeMap<NodeId, String>,
+}
+
+/// Describes the part of a run in which the card's harm shows.
+pub(super) fn column(card: &Card, lab: &Lab, snapshot: &Snapshot) -> Column {
+    let has_client = matches!(card.harm, Harm::OldValueRead | Harm::Unanswered);
+    let describe = |node: &NodeView| match node.process {
+        ProcessState::Crashed => "down".into(),
+        ProcessState::Starting { .. } => "booting".into(),
+        ProcessState::Draining => "draining".into(),
+        _ if card.subject.shows_sets() => harm::set_of(snapshot, node.id),
+        _ if card.subject == Subject::Scaling => backlog(node, lab),
+        _ if has_client => {
+            let stored = value(stored_value(lab.world(), node.id, KEY));
+            format!("{}, {stored}", role(node))
+        }
+        _ => role(node),
+    };
+    let cluster = match card.subject {
+        Subject::Scaling => fleet(snapshot),
+        _ if has_client => client(lab),
+        _ => Vec::new(),
+    };
+    let nodes = snapshot.nodes.iter().map(|node| (node.id, describe(node)));
+    Column {
+        cluster,
+        nodes: nodes.collect(),
+    }
+}
+
+/// Puts two columns side by side.
+pub(super) fn rows(with: &Column, without: &Column) -> Vec<Row> {
+    let cluster = with.cluster.iter().zip(&without.cluster);
+    let cluster = cluster.map(|((label, with), (_, without))| Row {
+        label: (*label).into(),
+        with: with.clone(),
+        without: without.clone(),
+    });
+    let mut ids: Vec<&NodeId> = with.nodes.keys().collect();
+    ids.extend(
+        without
+            .nodes
+            .keys()
+            .filter(|id| !with.nodes.contains_key(id)),
+    );
+    let mut nodes: Vec<Row> = Vec::new();
+    for id in &ids {
+        let cell = |column: &Column| column.nodes.get(id).map_or("off", |it| it).to_owned();
+        let (with, without) = (cell(with), cell(without));
+        let is_same = |row: &&mut Row| row.with == with && row.without == without;
+        match nodes.iter_mut().find(is_same) {
+            Some(row) if ids.len() > MOST_NODE_ROWS => row.label = format!("{} {id}", row.label),
+            _ => nodes.push(Row {
+                label: id.to_string(),
+                with,
+                without,
+            }),
+        }
+    }
+    cluster.chain(nodes).collect()
+}
+
+fn role(node: &NodeView) -> String {
+    let Some(raft) = &node.raft else {
+        return "worker".into();
+    };
+    let role = match raft.role {
+        Role::Leader => "leader",
+        Role::Follower => "follower",
+        _ => "candidate",
+    };
+    format!("{role} in term {}", raft.term)
+}
+
+/// Whether a node of the fleet keeps up with the log.
+fn backlog(node: &NodeView, lab: &Lab) -> String {
+    /// A node that lacks fewer entries than this is only waiting for the next message.
+    const IN_FLIGHT: u64 = 10;
+    let committed = node.raft.as_ref().map(|raft| raft.commit_index);
+    match committed.map(|index| lab.world().commit_index().saturating_sub(index)) {
+        Some(lag) if lag > IN_FLIGHT => format!("serving, {lag} log entries behind"),
+        Some(_) => "serving".into(),
+        None => "serving, without the log".into(),
+    }
+}
+
+fn value(value: Option<u64>) -> String {
+    match value {
+        Some(value) => format!("k{KEY} = {value}"),
+        None => format!("no k{KEY}"),
+    }
+}
+
+/// The last answers that the scripted client got.
+fn client(lab: &Lab) -> Vec<(&'static str, String)> {
+    let (mut written, mut read) = (NONE.to_owned(), NONE.to_owned());
+    for done in lab.world().operations().iter() {
+        match (done.operation, done.outcome) {
+            (
+                Operation::Put {
+                    key: KEY,
+                    value: it,
+                },
+                Some(_),
+            ) => written = value(Some(it)),
+            (Operation::Get { key: KEY }, Some((Reply::Value(it), _))) => read = value(it),
+            _ => {}
+        }
+    }
+    vec![("Last confirmed write", written), ("Last read", read)]
+}
+
+fn fleet(snapshot: &Snapshot) -> Vec<(&'static str, String)> {
+    let sizes = harm::fleet_sizes(snapshot);
+    let latest = sizes[sizes.len().saturating_sub(SIZES)..].iter();
+    let latest: Vec<String> = latest.map(|(_, size)| size.to_string()).collect();
+    let order = harm::orders(snapshot).pop().map(|it| &it.decision);
+    let order = order.map(|it| format!("from {} to {} nodes", it.current, it.target));
+    vec![
+        ("Fleet size", latest.join(" → ")),
+        ("Last order", order.unwrap_or(NONE.into())),
+    ]
+}

@@ -1,0 +1,111 @@
+//! The run of a card, with and without its bug.
+//!
+//! Runs are deterministic, so the harm is found in advance, in a hidden run. The visible run then only
+//! has to pause at that time, however the user gets there.
+
+use quorate::Micros;
+use quorate_sim::{Focus, Lab, Mutant, Scenario};
+
+use super::cards::Card;
+use super::harm::{Finding, Harm};
+use super::table;
+use crate::protocol::bugs::Comparison;
+use crate::run::driver::COPIES;
+use crate::story::{self, Step};
+use crate::subject::Subject;
+
+/// A card's run that the user has made longer or larger than this is an ordinary run: a trial would take too long.
+const LONGEST: Micros = Micros::from_secs(900);
+const MOST_NODES: u32 = 16;
+
+/// The counterpart of the visible run, and the harm that the bug does.
+#[derive(Debug)]
+pub(in crate::run) struct Trial {
+    card: &'static Card,
+    /// The same scenario without the bug, or with it if the visible run has none.
+    twin: Lab,
+    is_bug_visible: bool,
+    finding: Option<Finding>,
+    steps: Vec<Step>,
+}
+
+impl Trial {
+    /// Returns `None` unless the scenario is that of a card, with the card's bug or with none.
+    pub(super) fn new(scenario: &Scenario, visible: Mutant) -> Option<Self> {
+        let card = Card::of_run(&scenario.name)?;
+        let is_bug_visible = visible == card.mutant();
+        let is_small = scenario.until <= LONGEST && scenario.fleet_bounds().1 <= MOST_NODES;
+        if !is_small || !is_bug_visible && visible != Mutant::NONE {
+            return None;
+        }
+        let lab = |mutant| Lab::with_mutant(scenario.clone(), None, COPIES, mutant).ok();
+        let (mut with, mut without) = (lab(card.mutant())?, lab(Mutant::NONE)?);
+        let finding = card.harm.find(&mut with, scenario.until);
+        // What also happens without the bug is the effect of the user's own actions.
+        let finding = finding.filter(|found| card.harm.find(&mut without, found.at).is_none());
+        let steps = finding
+            .as_ref()
+            .map(|found| story::before(with.history(), found.at, card.subject));
+        Some(Self {
+            card,
+            twin: if is_bug_visible { without } else { with },
+            is_bug_visible,
+            finding,
+            steps: steps.unwrap_or_default(),
+        })
+    }
+
+    /// Whether the trial is still that of this scenario.
+    pub(super) fn is_of(&self, scenario: &Scenario) -> bool {
+        self.twin.scenario() == scenario
+    }
+
+    /// Whether the run must continue past violated invariants to reach the harm.
+    pub(super) fn skips_violations(&self) -> bool {
+        self.card.harm != Harm::Caught
+    }
+
+    /// When the harm occurs.
+    pub(super) fn harm_at(&self) -> Option<Micros> {
+        self.finding.as_ref().map(|found| found.at)
+    }
+
+    /// The stretch of time that leads up to the harm.
+    pub(super) fn run_up(&self) -> Option<(Micros, Micros)> {
+        let length = Micros::from_secs(match self.card.subject {
+            Subject::Merges | Subject::Tombstones => 8,
+            Subject::Elections => 7,
+            Subject::Scaling => 40,
+        });
+        self.harm_at().map(|at| (at.since(length), at))
+    }
+
+    /// Brings the twin to the time of the visible run, and compares the two. At the moment of the harm, the harm
+    /// replaces the caption.
+    #[inline(never)]
+    pub(in crate::run) fn compare(&mut self, visible: &Lab, caption: &mut String) -> Comparison {
+        let now = visible.now();
+        self.twin.seek(now);
+        self.twin.continue_seek(u64::MAX);
+        let mut runs = [visible, &self.twin];
+        if !self.is_bug_visible {
+            runs.reverse();
+        }
+        let [with, without] = runs.map(|lab| {
+            let snapshot = lab.snapshot(&Focus::default());
+            table::column(self.card, lab, &snapshot)
+        });
+        let reached = self.finding.as_ref().filter(|found| found.at <= now);
+        if let Some(found) = reached.filter(|found| found.at == now && self.is_bug_visible) {
+            caption.clone_from(&found.sentence);
+        }
+        let steps = self.steps.iter().take_while(|(at, _)| *at <= now);
+        Comparison {
+            bug: self.card.bug,
+            rows: table::rows(&with, &without),
+            harm_at: self.harm_at(),
+            harm: reached.map(|found| found.sentence.clone()),
+            steps: steps.cloned().collect(),
+        }
+    }
+}

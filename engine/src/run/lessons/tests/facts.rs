@@ -1,0 +1,360 @@
+//! The statements of each lesson, paired with the conditions under which they are true.
+
+use quorate::raft::Role;
+use quorate::{Micros, NodeId};
+use quorate_sim::{
+    Action, FlightKind, Focus, Lab, LaneRole, Mark, MarkKind, MessageTrace, NodeView, ProcessState,
+    RaftView, ReplicaView, Safety, Snapshot,
+};
+
+use crate::protocol::Picture;
+use crate::run::lessons::script::{MILK, N1, N2, N3, N4, N5, add, all_hold, remove};
+
+/// A phrase of a lesson, and whether it is true now.
+pub(super) type Fact = (&'static str, bool);
+
+pub(super) struct Facts {
+    /// The phrases of the question. They must be true when the lesson opens.
+    pub(super) given: Vec<Fact>,
+    /// The phrases of the verdict. They must all be true at the key moment, and no earlier.
+    pub(super) shown: Vec<Fact>,
+}
+
+pub(super) fn of(slug: &str, picture: &Picture, lab: &Lab) -> Facts {
+    let snapshot = &lab.snapshot(&Focus::default());
+    let run = &Run {
+        picture,
+        snapshot,
+        lab,
+    };
+    match slug {
+        "concurrent-adds" => concurrent_adds(run),
+        "add-wins" => add_wins(run),
+        "late-delta" => late_delta(run),
+        "tombstone-life" => tombstone_life(run),
+        "delayed-pruning" => delayed_pruning(run),
+        "resurrection" => resurrection(run),
+        "split-vote" => split_vote(run),
+        "no-majority" => no_majority(run),
+        "log-repair" => log_repair(run),
+        "start-up" => start_up(run),
+        "cooldown" => cooldown(run),
+        "order-survives" => order_survives(run),
+        _ => panic!("the lesson {slug} has no checks"),
+    }
+}
+
+/// Pairs phrases with conditions, for the question and for the verdict.
+macro_rules! facts {
+    (given { $($given:literal => $holds:expr,)+ } shown { $($shown:literal => $is_shown:expr,)+ }) => {
+        Facts { given: vec![$(($given, $holds)),+], shown: vec![$(($shown, $is_shown)),+] }
+    };
+}
+
+fn concurrent_adds(run: &Run<'_>) -> Facts {
+    facts! {
+        given {
+            "n3 is cut off" => run.is_cut_off(&[N3]),
+            "n1 added milk, and then n3 added tea" => run.did(&[add(N1, MILK), add(N3, "tea")]),
+        }
+        shown {
+            "All 3 replicas hold milk and tea" => run.holders(MILK) == [N1, N2, N3] && run.holders("tea").len() == 3,
+        }
+    }
+}
+
+fn add_wins(run: &Run<'_>) -> Facts {
+    let dots = |node| run.replica(node).elements.iter().flat_map(|it| &it.dots);
+    let adders = |node| dots(node).map(|dot| dot.replica.node).collect::<Vec<_>>();
+    facts! {
+        given {
+            "While cut off, n3 added milk again" => run.is_cut_off(&[N3]) && adders(N3) == [N3],
+            "Later, n1 removed milk" => run.did(&[add(N3, MILK), remove(N1, MILK)]) && run.holders(MILK) == [N3],
+        }
+        shown {
+            "n1 had not seen n3's add" => adders(N1) == [N3],
+            "milk stays on all 3 replicas" => run.holders(MILK) == [N1, N2, N3],
+        }
+    }
+}
+
+fn late_delta(run: &Run<'_>) -> Facts {
+    let history = run.lab.history();
+    let is_late = |message: &&MessageTrace| {
+        (message.from, message.to, message.kind) == (N1, N3, FlightKind::SetDelta)
+            && message.arrives.since(message.sent) > Micros::from_secs(1)
+            && !message.lost
+    };
+    let mut messages = history.messages_between(Micros::ZERO, run.lab.end());
+    let arrives = messages.find(is_late).expect("a delta is late").arrives;
+    let mut merges = run.marks(MarkKind::Merge);
+    facts! {
+        given {
+            "n1 added milk" => run.did(&[add(N1, MILK)]),
+            "its delta to n3 is delayed" => run.snapshot.now < arrives,
+            "n3 has learned of both the add and a later removal" => run.with_tombstone().contains(&N3),
+        }
+        shown {
+            "The delta has arrived" => run.snapshot.now >= arrives,
+            "n3 still has no milk" => run.holders(MILK).is_empty(),
+            "Its version vector already covers that add" => run.replica(N3).context == run.replica(N1).context,
+            "it ignores the delta" => merges.all(|merge| merge.at < arrives),
+        }
+    }
+}
+
+fn tombstone_life(run: &Run<'_>) -> Facts {
+    let sets = &run.snapshot.sets;
+    let is_on_disk = |replica: &ReplicaView| replica.durable == run.replica(N1).context;
+    let pruners = run.marks(MarkKind::Prune).filter_map(|mark| mark.node);
+    facts! {
+        given {
+            "Removing milk" => all_hold(run.snapshot, &["bread", MILK]),
+        }
+        shown {
+            "Once every node has confirmed it" => run.snapshot.now < sets.stability_threshold,
+            "All 3 nodes confirmed" => sets.replicas.iter().filter(|it| is_on_disk(it)).count() == 3,
+            "each node pruned its copy" => pruners.count() == 3 && run.with_tombstone().is_empty(),
+        }
+    }
+}
+
+fn delayed_pruning(run: &Run<'_>) -> Facts {
+    let tombstone = &run.replica(N1).tombstones[0];
+    let is_old = tombstone.age >= Micros::from_secs(5);
+    facts! {
+        given {
+            "n3 is cut off" => run.is_cut_off(&[N3]),
+            "n1 has just removed milk" => run.with_tombstone() == [N1],
+            "every second" => run.lab.scenario().sets.prune.interval == Micros::from_secs(1),
+            "after 5 s" => !is_old,
+        }
+        shown {
+            "Still on n1 and n2" => is_old && run.with_tombstone() == [N1, N2],
+            "n3 has not confirmed the tombstone" => !run.replica(N3).context.contains(tombstone.dot),
+            "keep it until n3 confirms it" => !tombstone.stable && run.marks(MarkKind::Prune).count() == 0,
+            "the age limit of 1 min" => run.snapshot.sets.stability_threshold == Micros::from_secs(60),
+        }
+    }
+}
+
+fn resurrection(run: &Run<'_>) -> Facts {
+    let classic = &run.picture.classic;
+    let has_milk = |(_, elements): &&(NodeId, Vec<String>)| elements.iter().any(|it| it == MILK);
+    let classic_holders = classic.iter().filter(has_milk).count();
+    facts! {
+        given {
+            "n3 is cut off and still has milk" => run.is_cut_off(&[N3]) && run.holders(MILK) == [N3],
+            "The others removed it" => classic_holders == 1,
+            "pruned the tombstone" => run.with_tombstone().is_empty() && run.marks(MarkKind::Prune).count() == 2,
+            "the age limit of 4 s" => run.snapshot.sets.stability_threshold == Micros::from_secs(4),
+        }
+        shown {
+            "The classic OR-Set took n3's milk for a new add" => classic_holders > 1,
+            "milk is gone from all 3 replicas" => run.holders(MILK).is_empty() && run.snapshot.sets.replicas.len() == 3,
+        }
+    }
+}
+
+fn split_vote(run: &Run<'_>) -> Facts {
+    let rafts = run.snapshot.nodes.iter().flat_map(|node| &node.raft);
+    let is_tied = |it: &&RaftView| (it.role, it.term, it.votes) == (Role::Candidate, 1, Some(2));
+    let terms: Vec<u64> = run
+        .lab
+        .history()
+        .leaders()
+        .iter()
+        .map(|it| it.term)
+        .collect();
+    facts! {
+        given {
+            "a cluster of 4 nodes" => run.snapshot.log.voters.len() == 4,
+            "two candidates have 2 votes each in term 1" => rafts.filter(is_tied).count() == 2,
+        }
+        shown {
+            "term 1 had none" => run.marks(MarkKind::SplitVote).count() == 1,
+            "won term 2" => terms == [2],
+        }
+    }
+}
+
+fn no_majority(run: &Run<'_>) -> Facts {
+    let history = run.lab.history();
+    let ended = history.leaders()[0].to;
+    let has_waited = ended.is_some_and(|at| run.snapshot.now >= at + Micros::from_secs(2));
+    let has_tried = |node| run.raft(node).role == Role::PreCandidate;
+    facts! {
+        given {
+            "n4 and n5 are down" => run.in_state(ProcessState::Crashed) == [N4, N5],
+            "n1 leads the remaining nodes. If n1 crashes" => run.snapshot.leader == Some(N1),
+        }
+        shown {
+            "After 2 s of trying" => has_waited && (has_tried(N2) || has_tried(N3)),
+            "there is no leader" => run.snapshot.leader.is_none() && history.leaders().len() == 1,
+            "3 of all 5 voters" => run.snapshot.log.voters.len() == 5,
+            "only n2 and n3 are up" => run.in_state(ProcessState::Running) == [N2, N3],
+        }
+    }
+}
+
+fn log_repair(run: &Run<'_>) -> Facts {
+    let history = run.lab.history();
+    let cell = |node| run.raft(node).tail.iter().find(|cell| cell.index == 6);
+    let terms = [N1, N2].map(|node| cell(node).map(|cell| cell.term));
+    let is_pending = |node| cell(node).is_some_and(|cell| cell.safety == Safety::Durable);
+    let heal = run.lab.scenario().actions.last().unwrap();
+    let write = Action::Put {
+        node: N1,
+        key: 2,
+        value: 1,
+    };
+    let mut rows = history.events().filter(|row| row.kind != "action");
+    facts! {
+        given {
+            "The leader, n1" => run.snapshot.leader == Some(N1),
+            "cut off with n2" => run.is_cut_off(&[N1, N2]),
+            "both have stored one more write" => run.did(&[write]) && is_pending(N1) && is_pending(N2),
+            "heal in a second" => heal.action == Action::Heal && heal.at == run.snapshot.now + Micros::from_secs(1),
+        }
+        shown {
+            "The majority elected a new leader" => run.snapshot.leader.is_some_and(|node| node >= N3),
+            "n1 and n2 replaced entry 6 with one from term 2" => terms == [Some(2); 2],
+            "It was never committed, so its client was never told" => rows.all(|row| !row.text.contains("k2")),
+        }
+    }
+}
+
+fn start_up(run: &Run<'_>) -> Facts {
+    let nodes = run.snapshot.nodes.iter();
+    let serving = nodes.filter(|node| node.cpu_permille > 0).count();
+    let ordered = run.marks(MarkKind::ScaleOut).next().map(|mark| mark.at);
+    let startup = run.booted(N4).zip(ordered).map(|(up, at)| up.since(at));
+    let points = run.snapshot.scaling.points.iter();
+    let waiting = points.filter(|point| point.starting > 0);
+    let queues: Vec<u64> = waiting.map(|point| point.queue_per_node).collect();
+    facts! {
+        given {
+            "330 requests/s" => run.snapshot.scaling.rate_milli == 330_000,
+            "3 nodes can serve only 300" => serving == 3 && run.lab.scenario().service.capacity_per_node == 100,
+            "When will more nodes" => ordered.is_none(),
+        }
+        shown {
+            "The leader ordered 2 nodes" => run.changes() == [(3, 5)] && serving == 5,
+            "they took 20 s to start" => startup.is_some_and(|it| it.as_secs() == 20),
+            "the queues grew all that time" => queues.is_sorted() && queues.first() < queues.last(),
+        }
+    }
+}
+
+fn cooldown(run: &Run<'_>) -> Facts {
+    let scaling = &run.snapshot.scaling;
+    let at = |kind| run.marks(kind).next().map(|mark| mark.at);
+    let changes = at(MarkKind::ScaleIn).zip(at(MarkKind::ScaleOut));
+    let waited = changes.map(|(down, up)| down.since(up).as_secs());
+    let is_idle = |node: &NodeView| node.cpu_permille < 300;
+    let latest_first = scaling.decisions.iter().rev();
+    let mut holds = latest_first.skip(1).map(|it| it.decision.to_string());
+    facts! {
+        given {
+            "grown to 5 nodes" => run.in_state(ProcessState::Running).len() == 5,
+            "CPU is below" => run.snapshot.nodes.iter().all(is_idle),
+            "the lower limit of 30%" => scaling.cpu_thresholds.is_some_and(|(_, down)| down == 300),
+        }
+        shown {
+            "After a cooldown" => holds.next().is_some_and(|reason| reason.contains("cooldown")),
+            "changes nothing for 60 s after a change" => waited.is_some_and(|secs| (60..=75).contains(&secs)),
+            "removing 1 node" => run.changes() == [(3, 5), (5, 4)],
+        }
+    }
+}
+
+fn order_survives(run: &Run<'_>) -> Facts {
+    let nodes = &run.snapshot.nodes;
+    let is_starting = |node: &&NodeView| matches!(node.process, ProcessState::Starting { .. });
+    let starting: Vec<NodeId> = nodes.iter().filter(is_starting).map(|it| it.id).collect();
+    let decisions = &run.snapshot.scaling.decisions;
+    let order = decisions.iter().find_map(|it| it.index);
+    let successor = run.snapshot.leader.filter(|node| *node != N1);
+    let has_order = |node| order.is_some_and(|index| run.raft(node).commit_index >= index);
+    facts! {
+        given {
+            "The leader, n1" => run.snapshot.leader == Some(N1),
+            "It has ordered n4 and n5, which are still starting" => starting == [N4, N5],
+            "if n1 crashes now" => run.in_state(ProcessState::Crashed).is_empty(),
+        }
+        shown {
+            "n4 and n5 are serving" => nodes[3..].iter().all(|node| node.cpu_permille > 0),
+            "no other node was ordered" => nodes.len() == 5 && run.changes() == [(3, 5)],
+            "the new leader knew about it" => successor.is_some_and(has_order),
+        }
+    }
+}
+
+/// A run at one moment.
+struct Run<'a> {
+    picture: &'a Picture,
+    snapshot: &'a Snapshot,
+    lab: &'a Lab,
+}
+
+impl Run<'_> {
+    fn is_cut_off(&self, minority: &[NodeId]) -> bool {
+        let side = self.snapshot.sides.get(1);
+        side.is_some_and(|side| side == minority)
+    }
+
+    /// Whether these actions have happened, in this order.
+    fn did(&self, actions: &[Action]) -> bool {
+        let script = self.lab.scenario().actions.iter();
+        let mut past = script.filter(|timed| timed.at <= self.snapshot.now);
+        let mut actions = actions.iter();
+        actions.all(|action| past.any(|timed| timed.action == *action))
+    }
+
+    fn marks(&self, kind: MarkKind) -> impl Iterator<Item = &Mark> {
+        let marks = self.lab.history().marks().iter();
+        marks.filter(move |mark| mark.kind == kind)
+    }
+
+    fn replica(&self, node: NodeId) -> &ReplicaView {
+        let mut replicas = self.snapshot.sets.replicas.iter();
+        replicas.find(|replica| replica.node == node).unwrap()
+    }
+
+    fn replicas_where(&self, test: impl Fn(&ReplicaView) -> bool) -> Vec<NodeId> {
+        let replicas = self.snapshot.sets.replicas.iter();
+        replicas.filter(|it| test(it)).map(|it| it.node).collect()
+    }
+
+    fn holders(&self, element: &str) -> Vec<NodeId> {
+        self.replicas_where(|replica| replica.elements.iter().any(|it| it.name == element))
+    }
+
+    /// The nodes that have a tombstone for milk.
+    fn with_tombstone(&self) -> Vec<NodeId> {
+        self.replicas_where(|replica| replica.tombstones.iter().any(|it| it.name == MILK))
+    }
+
+    fn raft(&self, node: NodeId) -> &RaftView {
+        let view = self.snapshot.nodes.iter().find(|view| view.id == node);
+        view.and_then(|view| view.raft.as_ref()).unwrap()
+    }
+
+    fn in_state(&self, state: ProcessState) -> Vec<NodeId> {
+        let nodes = self.snapshot.nodes.iter();
+        let matching = nodes.filter(|node| node.process == state);
+        matching.map(|node| node.id).collect()
+    }
+
+    fn booted(&self, node: NodeId) -> Option<Micros> {
+        let mut spans = self.lab.history().roles(node).iter();
+        spans.find(|it| it.role != LaneRole::Off).map(|it| it.from)
+    }
+
+    /// The fleet size before and after each decision that changed it.
+    fn changes(&self) -> Vec<(u32, u32)> {
+        let decisions = self.snapshot.scaling.decisions.iter();
+        let sizes = decisions.map(|it| (it.decision.current, it.decision.target));
+        sizes.filter(|(from, to)| from != to).collect()
+    }
+}

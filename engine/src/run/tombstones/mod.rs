@@ -1,0 +1,137 @@
+//! Follows the tombstones of a run: the life of each, and what they cost over time.
+//!
+//! The [`Tracker`] is part of the simulated world, so checkpoints restore it with everything else. It does little work
+//! for each write. The report is built only while tombstones are the subject.
+
+mod experiments;
+mod lives;
+#[cfg(test)]
+mod tests;
+
+use std::sync::Arc;
+
+use quorate::Micros;
+use quorate::crdt::{Record, Replica};
+use quorate_sim::watch::{Change, Cluster, SetWatcher};
+use quorate_sim::{Lab, PruneSpec};
+
+use super::classic::{Classic, Elements};
+use crate::protocol::tombstones::{Backlog, Cost, Report, Sample, Settings};
+
+use lives::Lives;
+
+/// When there are this many samples, every other one is dropped.
+const MOST_SAMPLES: usize = 240;
+
+/// Everything that is known about the tombstones of a run up to now.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Tracker {
+    lives: Lives,
+    classic: Classic,
+    /// All tombstones that were ever created.
+    created: Cost,
+    samples: Vec<Sample>,
+    /// How often the samples were thinned. Each time doubles their spacing, which starts at one second.
+    thinnings: u32,
+}
+
+impl SetWatcher for Tracker {
+    fn replica_changed(&mut self, change: &Change<'_>) {
+        let event = change.effects.event.as_ref();
+        if event.is_some_and(|event| !event.kills.is_empty()) {
+            let journal = change.replica.store().size().journal;
+            self.created.tombstones += 1;
+            self.created.bytes += journal.saturating_sub(change.journal_before) as u64;
+        }
+        self.lives.follow(change);
+        self.classic.mirror(change);
+    }
+
+    fn inspect(&mut self, cluster: Cluster<'_>) {
+        self.classic.regroup(cluster);
+        let period = |at: Micros| at.as_secs() >> self.thinnings;
+        let last = self.samples.last().map(|sample| period(sample.at));
+        if last == Some(period(cluster.now())) {
+            return;
+        }
+        let sample = self.measure(cluster);
+        self.classic.drop_if_too_large(sample.classic);
+        self.samples.push(sample);
+        if self.samples.len() == MOST_SAMPLES {
+            self.samples = self.samples.iter().step_by(2).copied().collect();
+            self.thinnings += 1;
+        }
+    }
+
+    fn duplicate(&self) -> Box<dyn SetWatcher> {
+        Box::new(self.clone())
+    }
+
+    fn footprint(&self) -> usize {
+        size_of_val(self.samples.as_slice()) + self.classic.footprint()
+    }
+}
+
+impl Tracker {
+    fn measure(&self, cluster: Cluster<'_>) -> Sample {
+        let (mut ours, mut never_pruned) = (Cost::default(), self.created);
+        for (_, replica) in cluster.replicas() {
+            let size = replica.store().size();
+            ours = ours.max(Cost {
+                tombstones: replica.store().journal_len() as u64,
+                bytes: size.metadata() as u64,
+            });
+            let other_metadata = (size.metadata() - size.journal) as u64;
+            never_pruned.bytes = never_pruned.bytes.max(self.created.bytes + other_metadata);
+        }
+        Sample {
+            at: cluster.now(),
+            never_pruned,
+            classic: self.classic.cost(cluster),
+            ours,
+        }
+    }
+}
+
+/// The report of the current moment, and the elements of the classic set. Not inlined, because `web/later.txt` names
+/// it.
+#[inline(never)]
+pub(super) fn report(lab: &Lab) -> Option<(Arc<Report>, Elements)> {
+    let cluster = Cluster(lab.world());
+    let tracker: &Tracker = cluster.watcher()?;
+    let prune = &lab.scenario().sets.prune;
+    let (elements, resurrected) = tracker.classic.elements(cluster);
+    let mut samples = tracker.samples.clone();
+    samples.push(tracker.measure(cluster));
+    let report = Report {
+        settings: Settings {
+            interval: prune.interval,
+            age_limit: prune.stability_threshold,
+            max_tombstones: prune.max_tombstones,
+        },
+        removals: tracker.lives.removals(),
+        lives: tracker.lives.newest_first(cluster),
+        fullest: fullest(cluster, prune),
+        samples,
+        resurrected,
+    };
+    Some((Arc::new(report), elements))
+}
+
+/// The backlog of the first node among those with the most tombstones.
+fn fullest(cluster: Cluster<'_>, prune: &PruneSpec) -> Option<Backlog> {
+    let count = |replica: &Replica| replica.store().journal_len();
+    let held = cluster.replicas().map(|(_, it)| count(it)).max()?;
+    let mut replicas = cluster.replicas();
+    let (node, replica) = replicas.find(|(_, it)| held > 0 && count(it) == held)?;
+    let (store, frontier) = (replica.store(), replica.acks().frontier(replica.table()));
+    let stays = |record: &&Record| {
+        !frontier.contains(record.dot) && cluster.now().since(record.at) < prune.stability_threshold
+    };
+    let staying = store.journal().filter(stays).count();
+    Some(Backlog {
+        node,
+        held,
+        prunable: held - staying.min(prune.max_tombstones as usize),
+    })
+}

@@ -1,0 +1,123 @@
+//! The stages of a tombstone and the pruning rule, in the words that the whole page uses.
+
+use std::fmt;
+
+use quorate::NodeId;
+use quorate::crdt::Dot;
+use quorate_sim::{ProcessState, SetsView, Snapshot};
+
+use crate::format;
+
+/// How far a tombstone has come. `Display` gives its text.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Status {
+    /// The stage.
+    pub stage: Stage,
+    /// The nodes that have received the removal, including those that have pruned its tombstone since.
+    pub have: Vec<NodeId>,
+    /// The nodes that have not received it, and those that are down.
+    pub waiting_for: Vec<NodeId>,
+}
+
+/// A stage in the life of a tombstone that some node still holds.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Stage {
+    /// Only the node that removed the element has it.
+    Created,
+    /// Several nodes have it, but not all have confirmed that.
+    Spreading,
+    /// Every active replica has confirmed that it is on disk.
+    Safe,
+}
+
+impl Status {
+    /// The status of the tombstone with this dot. Takes time linear in the number of nodes.
+    pub fn of(snapshot: &Snapshot, dot: Dot) -> Self {
+        let sets = &snapshot.sets;
+        let (mut have, mut waiting_for) = (Vec::new(), Vec::new());
+        for replica in &sets.replicas {
+            if replica.context.contains(dot) {
+                have.push(replica.node);
+            } else {
+                waiting_for.push(replica.node);
+            }
+        }
+        // A crashed node has no replica in the snapshot, but the others still wait for it.
+        let nodes = snapshot.nodes.iter();
+        let crashed = nodes.filter(|node| node.process == ProcessState::Crashed);
+        waiting_for.extend(crashed.map(|node| node.id));
+        let stage = match have.len() {
+            _ if sets.frontier.contains(dot) => Stage::Safe,
+            0 | 1 => Stage::Created,
+            _ => Stage::Spreading,
+        };
+        Self {
+            stage,
+            have,
+            waiting_for,
+        }
+    }
+}
+
+impl fmt::Display for Status {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if self.stage == Stage::Safe {
+            return f.write_str("safe to prune");
+        }
+        let nodes = format::count(self.have.len() + self.waiting_for.len(), "node", "nodes");
+        write!(f, "on {} of {nodes}, waiting for ", self.have.len())?;
+        match self.waiting_for.as_slice() {
+            [] => f.write_str("confirmation"),
+            nodes => f.write_str(&names(nodes)),
+        }
+    }
+}
+
+/// A short list of nodes: `n3`, `n2 and n3`, `n2 and 7 others`.
+pub fn names(nodes: &[NodeId]) -> String {
+    match nodes {
+        [] => String::from("no node"),
+        [only] => only.to_string(),
+        [first, second] => format!("{first} and {second}"),
+        [first, others @ ..] => format!("{first} and {} others", others.len()),
+    }
+}
+
+/// The pruning rule with the current settings, in one sentence.
+pub fn rule(sets: &SetsView) -> String {
+    format!(
+        "A tombstone is pruned when any one of these is true: every node has confirmed it, it is {} old, \
+         or its node holds {} newer ones.",
+        format::setting(sets.stability_threshold),
+        format::thousands(sets.max_tombstones as u64),
+    )
+}
+
+/// Why pruning is safe, even before every node has the tombstone.
+pub const WHY_SAFE: &str = "Removed elements cannot come back, because each node's version vector records the adds it has seen.";
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn text(stage: Stage, have: u64, of: u64) -> String {
+        let status = Status {
+            stage,
+            have: (1..=have).map(NodeId).collect(),
+            waiting_for: (have + 1..=of).map(NodeId).collect(),
+        };
+        status.to_string()
+    }
+
+    #[test]
+    fn the_text_stays_short_with_many_nodes() {
+        let spreading = |have, of| text(Stage::Spreading, have, of);
+        assert_eq!(spreading(2, 3), "on 2 of 3 nodes, waiting for n3");
+        assert_eq!(spreading(3, 3), "on 3 of 3 nodes, waiting for confirmation");
+        assert_eq!(
+            spreading(2, 50),
+            "on 2 of 50 nodes, waiting for n3 and 47 others"
+        );
+        assert_eq!(text(Stage::Safe, 3, 3), "safe to prune");
+    }
+}

@@ -1,0 +1,159 @@
+//! The timeline's data on scaling and sets: the size of the fleet, the decisions that were not carried
+//! out, and whether the replicas agree.
+
+use quorate::Micros;
+
+use super::History;
+use crate::notice::NoticeKind;
+use crate::wire_struct;
+use crate::world::World;
+
+/// Each list keeps at least this many items.
+const KEPT: usize = 10_000;
+
+/// A value that holds from one moment until the next sample.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Sample {
+    /// When the value changed.
+    pub at: Micros,
+    /// The new value.
+    pub value: usize,
+    event: u64,
+}
+
+/// A decision to resize the fleet that was not carried out.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct FailedDecision {
+    /// When it was made.
+    pub decided_at: Micros,
+    /// When it was dropped or abandoned.
+    pub failed_at: Micros,
+    /// Why it was not carried out.
+    pub reason: String,
+    event: u64,
+}
+
+/// The lists, each in the order of events.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct Trends {
+    fleet_sizes: Vec<Sample>,
+    distinct_sets: Vec<Sample>,
+    failed_decisions: Vec<FailedDecision>,
+}
+
+wire_struct!(Sample { at, value, event });
+wire_struct!(FailedDecision {
+    decided_at,
+    failed_at,
+    reason,
+    event
+});
+wire_struct!(Trends {
+    fleet_sizes,
+    distinct_sets,
+    failed_decisions
+});
+
+impl Trends {
+    /// Forgets everything after an event.
+    pub(super) fn truncate(&mut self, event: u64) {
+        self.fleet_sizes.retain(|it| it.event <= event);
+        self.distinct_sets.retain(|it| it.event <= event);
+        self.failed_decisions.retain(|it| it.event <= event);
+    }
+
+    /// The items from an event on.
+    pub(super) fn since(&self, event: u64) -> Self {
+        fn tail<T: Clone>(items: &[T], is_before: impl Fn(&T) -> bool) -> Vec<T> {
+            items[items.partition_point(is_before)..].to_vec()
+        }
+        let is_before = |sample: &Sample| sample.event < event;
+        Self {
+            fleet_sizes: tail(&self.fleet_sizes, is_before),
+            distinct_sets: tail(&self.distinct_sets, is_before),
+            failed_decisions: tail(&self.failed_decisions, |it| it.event < event),
+        }
+    }
+
+    /// Appends later items.
+    pub(super) fn extend(&mut self, later: Self) {
+        append(&mut self.fleet_sizes, later.fleet_sizes);
+        append(&mut self.distinct_sets, later.distinct_sets);
+        append(&mut self.failed_decisions, later.failed_decisions);
+    }
+}
+
+/// Appends items, and drops the oldest ones when the list has twice what it keeps.
+fn append<T>(items: &mut Vec<T>, later: impl IntoIterator<Item = T>) {
+    items.extend(later);
+    if items.len() >= 2 * KEPT {
+        items.drain(..items.len() - KEPT);
+    }
+}
+
+impl History {
+    /// The size of the fleet, including nodes that are starting, draining or down: the last ten thousand changes
+    /// at least.
+    pub fn fleet_sizes(&self) -> &[Sample] {
+        &self.trends.fleet_sizes
+    }
+
+    /// How many different states of the sets the running nodes hold: the last ten thousand changes at least. The
+    /// replicas agree while it is 1.
+    pub fn distinct_sets(&self) -> &[Sample] {
+        &self.trends.distinct_sets
+    }
+
+    /// The decisions to resize the fleet that were not carried out, in the order in which they failed.
+    pub fn failed_decisions(&self) -> &[FailedDecision] {
+        &self.trends.failed_decisions
+    }
+
+    /// Samples the world after a new event. It reads only what the notices of that event may have changed.
+    pub(crate) fn record_trends(&mut self, world: &World) {
+        use NoticeKind::{Acted, Decided, Impossible, Merged, Ordered, Ready, SetChanged, Stopped};
+        let (at, event) = (world.now(), world.events());
+        if event <= self.last_event {
+            return;
+        }
+        let (trends, is_first) = (&mut self.trends, self.last_event == 0);
+        let has = |is_wanted: fn(&NoticeKind) -> bool| {
+            is_first || world.notices().iter().any(|it| is_wanted(&it.kind))
+        };
+        let sample = |samples: &mut Vec<Sample>, value| {
+            if samples.last().is_none_or(|last| last.value != value) {
+                append(samples, [Sample { at, value, event }]);
+            }
+        };
+        if has(|kind| matches!(kind, Ordered | Stopped)) {
+            sample(&mut trends.fleet_sizes, world.nodes.fleet_size());
+        }
+        if has(|kind| {
+            matches!(
+                kind,
+                SetChanged { .. } | Merged { .. } | Acted { .. } | Ready | Stopped
+            )
+        }) {
+            sample(&mut trends.distinct_sets, world.agreement().distinct_sets);
+        }
+        if has(|kind| matches!(kind, Decided { .. } | Impossible { .. })) {
+            for decision in world.orders().decisions().filter(|it| it.since == at) {
+                let (decided_at, failed) = (decision.view.at, &mut trends.failed_decisions);
+                let mut recent = failed.iter().rev().take_while(|it| it.failed_at == at);
+                if let Some(reason) = decision.outcome.failure()
+                    && !recent.any(|it| it.decided_at == decided_at)
+                {
+                    let failure = FailedDecision {
+                        decided_at,
+                        failed_at: at,
+                        reason: reason.to_owned(),
+                        event,
+                    };
+                    append(failed, [failure]);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,79 @@
+//! New settings for one link or one node's disks: only what changes is named.
+
+use quorate::{Micros, NodeId};
+use serde::{Deserialize, Serialize};
+
+#[cfg(feature = "schema")]
+use crate::scenario::restrictions;
+use crate::scenario::{DiskSpec, NetworkSpec};
+
+/// A change of some settings: who they are of, how a change is made that changes nothing yet, and the settings.
+macro_rules! change {
+    (
+        $(#[$about:meta])* $change:ident of $settings:ident
+        $(#[$new:meta])* $make:ident { $($(#[$end:meta])* $id:ident,)* }
+        $($setting:ident: $type:ty,)*
+    ) => {
+        $(#[$about])*
+        #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+        #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+        #[cfg_attr(feature = "schema", schemars(transform = restrictions::settings_of::<$settings>))]
+        #[serde(deny_unknown_fields)]
+        pub struct $change {
+            $($(#[$end])* pub $id: NodeId,)*
+            $(
+                #[doc = concat!("See [`", stringify!($settings), "::", stringify!($setting), "`].")]
+                #[serde(default, skip_serializing_if = "Option::is_none")]
+                pub $setting: Option<$type>,
+            )*
+        }
+
+        impl $change {
+            $(#[$new])*
+            pub const fn $make($($id: NodeId),*) -> Self {
+                Self { $($id,)* $($setting: None,)* }
+            }
+
+            /// The settings after the change where these are now.
+            pub(crate) fn applied_to(&self, now: &$settings) -> $settings {
+                $settings { $($setting: self.$setting.unwrap_or(now.$setting),)* }
+            }
+        }
+    };
+}
+
+change! {
+    /// New settings for one direction of a link. Omitted settings keep their current values.
+    LinkChange of NetworkSpec
+    /// Creates an empty change for the link from `from` to `to`.
+    between {
+        /// The sending node or client.
+        #[cfg_attr(feature = "schema", schemars(transform = restrictions::link_end))]
+        from,
+        /// The receiving node or client.
+        #[cfg_attr(feature = "schema", schemars(transform = restrictions::link_end))]
+        to,
+    }
+    latency_min: Micros,
+    latency_max: Micros,
+    tail_permille: u32,
+    tail_mean: Micros,
+    loss_permille: u32,
+    duplicate_permille: u32,
+    overtake_permille: u32,
+    bytes_per_second: u64,
+}
+
+change! {
+    /// New settings for one node's disks. Omitted settings keep their current values.
+    DiskChange of DiskSpec
+    /// Creates an empty change for the disks of `node`.
+    of {
+        /// The node.
+        node,
+    }
+    sync_min: Micros,
+    sync_max: Micros,
+    torn_permille: u32,
+    lying_permille: u32,
+}

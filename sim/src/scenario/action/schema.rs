@@ -1,0 +1,35 @@
+//! The JSON Schema of an action and its time, which stand in one object.
+
+use std::borrow::Cow;
+
+use quorate::Micros;
+use schemars::{JsonSchema, Schema, SchemaGenerator};
+use serde_json::Value;
+
+use super::{Action, TimedAction};
+
+impl JsonSchema for TimedAction {
+    fn schema_name() -> Cow<'static, str> {
+        "TimedAction".into()
+    }
+
+    /// An action, and beside its fields when it happens.
+    fn json_schema(generator: &mut SchemaGenerator) -> Schema {
+        let mut schema = Action::json_schema(generator);
+        let mut at = generator.subschema_for::<Micros>();
+        at.insert(
+            "description".into(),
+            "When the action happens, in microseconds of simulated time.".into(),
+        );
+        let Some(Value::Array(actions)) = schema.get_mut("oneOf") else {
+            panic!("an action is one of several");
+        };
+        for action in actions {
+            action["properties"]["at"] = at.clone().to_value();
+            if let Some(required) = action["required"].as_array_mut() {
+                required.insert(0, "at".into());
+            }
+        }
+        schema
+    }
+}

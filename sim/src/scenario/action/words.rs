@@ -1,0 +1,178 @@
+//! Actions in words.
+
+use core::fmt;
+
+use quorate::{Micros, NodeId};
+
+use super::{Action, DiskChange, LinkChange};
+
+impl fmt::Display for Action {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Crash { node } => write!(f, "{node} crashes"),
+            Self::Restart { node } => write!(f, "{node} restarts"),
+            Self::RestartEmpty { node } => write!(f, "{node} restarts with empty disks"),
+            Self::Pause { node } => write!(f, "{node} is paused"),
+            Self::Resume { node } => write!(f, "{node} resumes"),
+            Self::Isolate { node } => write!(f, "{node} is isolated"),
+            Self::Partition { groups } => {
+                f.write_str("partition")?;
+                for (i, group) in groups.iter().enumerate() {
+                    f.write_str(if i == 0 { " " } else { " | " })?;
+                    list(f, group)?;
+                }
+                Ok(())
+            }
+            Self::Cut { a, b } => write!(f, "{a}–{b} is cut"),
+            Self::CutOneWay { from, to } => {
+                f.write_str("messages are blocked from ")?;
+                list(f, from)?;
+                f.write_str(" to ")?;
+                list(f, to)
+            }
+            Self::Mend { a, b } => write!(f, "{a}–{b} is restored"),
+            Self::Lossy { a, b, permille } => write!(f, "{a}–{b} loses {}", Percent(*permille)),
+            Self::Link(change) => write!(f, "{change}"),
+            Self::Heal => f.write_str("the network heals"),
+            Self::Disk(change) => write!(f, "{change}"),
+            Self::MendDisk { node } => write!(f, "the disks of {node} are back to normal"),
+            Self::LoseDisk { node } => write!(f, "{node} loses its disks"),
+            Self::Drift { node, ppm } => write!(f, "the clock of {node} drifts by {ppm} ppm"),
+            Self::Jump { node, by } => {
+                let sign = if *by < 0 { "back " } else { "" };
+                let span = Micros(by.unsigned_abs());
+                write!(f, "the clock of {node} jumps {sign}by {span} s")
+            }
+            Self::Campaign { node } => write!(f, "{node} starts an election"),
+            Self::Transfer { node } => write!(f, "leadership is transferred to {node}"),
+            Self::Put { node, key, value } => write!(f, "put k{key} = {value} through {node}"),
+            Self::Get { node, key } => write!(f, "get k{key} through {node}"),
+            Self::Add { node, element } => write!(f, "add {element} at {node}"),
+            Self::Remove { node, element } => write!(f, "remove {element} at {node}"),
+            Self::Prune { node } => write!(f, "{node} prunes"),
+        }
+    }
+}
+
+impl fmt::Display for LinkChange {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} to {}:", self.from, self.to)?;
+        let mut said = Said(false);
+        said.span(f, "min latency", self.latency_min)?;
+        said.span(f, "max latency", self.latency_max)?;
+        said.share(f, "delayed", self.tail_permille)?;
+        said.span(f, "mean delay", self.tail_mean)?;
+        said.share(f, "lost", self.loss_permille)?;
+        said.share(f, "duplicated", self.duplicate_permille)?;
+        said.share(f, "reordered", self.overtake_permille)?;
+        if let Some(rate) = self.bytes_per_second {
+            said.comma(f)?;
+            write!(f, " {rate} B/s")?;
+        }
+        said.nothing(f)
+    }
+}
+
+impl fmt::Display for DiskChange {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "disks of {}:", self.node)?;
+        let mut said = Said(false);
+        said.span(f, "min sync", self.sync_min)?;
+        said.span(f, "max sync", self.sync_max)?;
+        said.share(f, "torn writes", self.torn_permille)?;
+        said.share(f, "skipped syncs", self.lying_permille)?;
+        said.nothing(f)
+    }
+}
+
+/// Whether anything was said in a list.
+struct Said(bool);
+
+impl Said {
+    fn comma(&mut self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let first = !std::mem::replace(&mut self.0, true);
+        f.write_str(if first { "" } else { "," })
+    }
+
+    fn span(
+        &mut self,
+        f: &mut fmt::Formatter<'_>,
+        name: &str,
+        span: Option<Micros>,
+    ) -> fmt::Result {
+        let Some(Micros(span)) = span else {
+            return Ok(());
+        };
+        self.comma(f)?;
+        write!(f, " {name} {}.{:03} ms", span / 1_000, span % 1_000)
+    }
+
+    fn share(
+        &mut self,
+        f: &mut fmt::Formatter<'_>,
+        name: &str,
+        permille: Option<u32>,
+    ) -> fmt::Result {
+        let Some(permille) = permille else {
+            return Ok(());
+        };
+        self.comma(f)?;
+        write!(f, " {} {name}", Percent(permille))
+    }
+
+    fn nothing(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(if self.0 { "" } else { " unchanged" })
+    }
+}
+
+/// Thousandths as a percentage: `100%`, `2.5%`.
+struct Percent(u32);
+
+impl fmt::Display for Percent {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match (self.0 / 10, self.0 % 10) {
+            (whole, 0) => write!(f, "{whole}%"),
+            (whole, tenths) => write!(f, "{whole}.{tenths}%"),
+        }
+    }
+}
+
+/// Up to so many names are all written.
+const SHORT_LIST: usize = 12;
+
+/// `n1 n2 n3`, and of a fleet `n1 n5…n50`.
+fn list(f: &mut fmt::Formatter<'_>, nodes: &[NodeId]) -> fmt::Result {
+    let is_long = nodes.len() > SHORT_LIST;
+    let runs = nodes.chunk_by(|a, b| is_long && a.0.checked_add(1) == Some(b.0));
+    for (at, run) in runs.enumerate() {
+        f.write_str(if at == 0 { "" } else { " " })?;
+        match run {
+            [first, second] => write!(f, "{first} {second}")?,
+            [first, .., last] => write!(f, "{first}…{last}")?,
+            [only] => write!(f, "{only}")?,
+            [] => {}
+        }
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn partition(first: impl Iterator<Item = u64>, second: &[u64]) -> String {
+        let second = second.iter().copied().map(NodeId).collect();
+        let groups = vec![first.map(NodeId).collect(), second];
+        Action::Partition { groups }.to_string()
+    }
+
+    #[test]
+    fn a_partition_of_a_fleet_fits_a_line() {
+        let fleet = [1, 3, 4].into_iter().chain(8..=50);
+        assert_eq!(
+            partition(fleet, &[5, 6, 7]),
+            "partition n1 n3 n4 n8…n50 | n5 n6 n7"
+        );
+        assert_eq!(partition(3..=5, &[1, 2]), "partition n3 n4 n5 | n1 n2");
+    }
+}

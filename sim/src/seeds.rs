@@ -1,0 +1,309 @@
+//! Runs one scenario with many seeds, and summarizes violations, time without a leader and time to converge.
+//!
+//! [`measure`] runs one seed. A [`Summary`] collects measurements in any order, so you can spread the seeds over
+//! threads. To run many different scenarios instead, use [`fuzz`](crate::fuzz).
+//!
+//! ```
+//! use quorate::Micros;
+//! use quorate_sim::seeds::{Summary, measure};
+//! use quorate_sim::{Mutant, Scenario};
+//!
+//! let mut summary = Summary::default();
+//! for seed in 1..=5 {
+//!     let until = Micros::from_secs(10);
+//!     let scenario = Scenario { seed, until, ..Scenario::quiet("Three nodes", 3) };
+//!     summary.add(measure(scenario, None, Mutant::NONE)?);
+//! }
+//! assert!(summary.violations().is_empty());
+//! assert!(summary.time_without_leader().is_some_and(|time| time.worst < Micros::from_secs(2)));
+//! # Ok::<(), quorate_sim::ScenarioError>(())
+//! ```
+
+use std::sync::Arc;
+
+use quorate::Micros;
+use quorate_replay::load::Trace;
+
+use crate::fault_model::Verdict;
+use crate::mutant::Mutant;
+use crate::notice::Recording;
+use crate::scenario::{Scenario, ScenarioError};
+use crate::wire_struct;
+use crate::world::World;
+
+/// The result of running one seed.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Measurement {
+    /// The seed.
+    pub seed: u64,
+    /// The violation or expected loss that ended the run early, if any.
+    pub finding: Option<Finding>,
+    /// The total time in which no running, unpaused node had the leader role. It includes the first election.
+    pub time_without_leader: Micros,
+    /// The longest period without a leader.
+    pub longest_without_leader: Period,
+    /// The longest period in which the running replicas held different sets. Its length is the time to converge.
+    pub longest_divergence: Period,
+}
+
+/// A broken invariant.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Finding {
+    /// The invariant's [name](crate::observer::Invariant::name).
+    pub invariant: &'static str,
+    /// How it broke.
+    pub witness: String,
+    /// For an expected loss, the fault outside the fault model that explains it. `None` for a violation.
+    pub cause: Option<String>,
+    /// When it broke.
+    pub at: Micros,
+}
+
+/// A period of simulated time.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Period {
+    /// Its start.
+    pub from: Micros,
+    /// Its end, or the end of the run.
+    pub to: Micros,
+    /// The time of the last event within it. Run the seed up to this time to see the cluster at its worst.
+    pub last_event: Micros,
+    /// Whether the run ended first.
+    pub is_unfinished: bool,
+}
+
+wire_struct!(Measurement {
+    seed,
+    finding,
+    time_without_leader,
+    longest_without_leader,
+    longest_divergence
+});
+wire_struct!(Finding {
+    invariant,
+    witness,
+    cause,
+    at
+});
+wire_struct!(Period {
+    from,
+    to,
+    last_event,
+    is_unfinished
+});
+
+impl Period {
+    /// Its length.
+    pub fn length(self) -> Micros {
+        self.to.since(self.from)
+    }
+}
+
+/// Runs the scenario with its seed, to its end or to the first broken invariant.
+pub fn measure(
+    scenario: Scenario,
+    trace: Option<&Arc<Trace>>,
+    mutant: Mutant,
+) -> Result<Measurement, ScenarioError> {
+    let (seed, until) = (scenario.seed, scenario.until);
+    let mut world = World::with_mutant(scenario, trace, Recording::Off, mutant)?;
+    world.keep_operations(0);
+    let (mut leaderless, mut divergent) = (Stopwatch::default(), Stopwatch::default());
+    loop {
+        leaderless.observe(world.now(), !has_leader(&world));
+        divergent.observe(world.now(), sets_differ(&world));
+        if world.is_violated() || !world.step() {
+            break;
+        }
+    }
+    let finding = finding(&world);
+    let end = finding.as_ref().map_or(until, |finding| finding.at);
+    leaderless.stop(end, true);
+    divergent.stop(end, true);
+    Ok(Measurement {
+        seed,
+        finding,
+        time_without_leader: leaderless.total,
+        longest_without_leader: leaderless.longest,
+        longest_divergence: divergent.longest,
+    })
+}
+
+fn has_leader(world: &World) -> bool {
+    let mut nodes = world.nodes.iter();
+    nodes.any(|node| node.leads() && node.can_step())
+}
+
+fn sets_differ(world: &World) -> bool {
+    let replicas = world.nodes.iter().filter_map(|node| node.replica.as_ref());
+    let mut hashes = replicas.map(|replica| replica.store().live_hash());
+    let first = hashes.next();
+    hashes.any(|hash| Some(hash) != first)
+}
+
+fn finding(world: &World) -> Option<Finding> {
+    let (invariant, witness, cause) = match world.verdict() {
+        Verdict::Clean => return None,
+        Verdict::Violated { invariant, witness } => (invariant, witness, None),
+        Verdict::ExpectedLoss {
+            breach,
+            invariant,
+            witness,
+        } => (invariant, witness, Some(breach.to_string())),
+    };
+    Some(Finding {
+        invariant: invariant.name(),
+        witness,
+        cause,
+        at: world.now(),
+    })
+}
+
+/// Times the periods in which a condition holds.
+#[derive(Default)]
+struct Stopwatch {
+    started: Option<Micros>,
+    /// The time of the latest event, and the last earlier time that had an event.
+    now: Micros,
+    before: Micros,
+    total: Micros,
+    longest: Period,
+}
+
+impl Stopwatch {
+    fn observe(&mut self, now: Micros, holds: bool) {
+        if now > self.now {
+            (self.before, self.now) = (self.now, now);
+        }
+        if holds {
+            self.started.get_or_insert(now);
+        } else {
+            self.stop(now, false);
+        }
+    }
+
+    fn stop(&mut self, to: Micros, is_unfinished: bool) {
+        let Some(from) = self.started.take() else {
+            return;
+        };
+        let period = Period {
+            from,
+            to,
+            last_event: if is_unfinished { self.now } else { self.before },
+            is_unfinished,
+        };
+        self.total = self.total + period.length();
+        if period.length() > self.longest.length() {
+            self.longest = period;
+        }
+    }
+}
+
+/// The results of many seeds. The order in which you add them makes no difference.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Summary {
+    /// Sorted by seed.
+    measurements: Vec<Measurement>,
+}
+
+/// The seeds in which one invariant broke.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Failures {
+    /// How many there are.
+    pub count: usize,
+    /// The seed in which it broke earliest.
+    pub seed: u64,
+    /// The finding of that seed.
+    pub finding: Finding,
+}
+
+/// The median and the maximum of a time over all seeds.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Statistic {
+    /// The median. For an even number of seeds, it is the lower of the two middle values.
+    pub median: Micros,
+    /// The maximum.
+    pub worst: Micros,
+    /// The lowest seed that reached the maximum.
+    pub seed: u64,
+    /// The longest period in that seed's run.
+    pub period: Period,
+}
+
+impl Summary {
+    /// Adds the result of one seed.
+    pub fn add(&mut self, measurement: Measurement) {
+        let all = &mut self.measurements;
+        let place = all.partition_point(|other| other.seed < measurement.seed);
+        all.insert(place, measurement);
+    }
+
+    /// The results so far, sorted by seed.
+    pub fn measurements(&self) -> &[Measurement] {
+        &self.measurements
+    }
+
+    /// The invariants that broke within the fault model, which indicates a bug.
+    pub fn violations(&self) -> Vec<Failures> {
+        self.failures(false)
+    }
+
+    /// The invariants that broke after a fault outside the fault model.
+    pub fn expected_losses(&self) -> Vec<Failures> {
+        self.failures(true)
+    }
+
+    /// Each run's total time without a leader. `None` if the summary is empty.
+    pub fn time_without_leader(&self) -> Option<Statistic> {
+        self.statistic(|run| (run.time_without_leader, run.longest_without_leader))
+    }
+
+    /// Each run's longest time to converge. `None` if the summary is empty.
+    pub fn time_to_converge(&self) -> Option<Statistic> {
+        self.statistic(|run| (run.longest_divergence.length(), run.longest_divergence))
+    }
+
+    fn failures(&self, are_expected: bool) -> Vec<Failures> {
+        let mut groups: Vec<Failures> = Vec::new();
+        for Measurement { seed, finding, .. } in &self.measurements {
+            let finding = finding.as_ref();
+            let Some(finding) = finding.filter(|it| it.cause.is_some() == are_expected) else {
+                continue;
+            };
+            let is_same = |group: &&mut Failures| group.finding.invariant == finding.invariant;
+            match groups.iter_mut().find(is_same) {
+                Some(group) => {
+                    group.count += 1;
+                    if finding.at < group.finding.at {
+                        (group.seed, group.finding) = (*seed, finding.clone());
+                    }
+                }
+                None => groups.push(Failures {
+                    count: 1,
+                    seed: *seed,
+                    finding: finding.clone(),
+                }),
+            }
+        }
+        groups
+    }
+
+    fn statistic(&self, read: fn(&Measurement) -> (Micros, Period)) -> Option<Statistic> {
+        let runs = self.measurements.iter();
+        let mut times: Vec<Micros> = runs.clone().map(|run| read(run).0).collect();
+        times.sort_unstable();
+        let run = runs.rev().max_by_key(|run| read(run).0)?;
+        let (worst, period) = read(run);
+        Some(Statistic {
+            median: times[(times.len() - 1) / 2],
+            worst,
+            seed: run.seed,
+            period,
+        })
+    }
+}

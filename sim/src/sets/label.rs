@@ -1,0 +1,53 @@
+//! Short descriptions of what a delta carries: `+milk −bread and 3 more`.
+
+use std::collections::BTreeMap;
+
+use quorate::crdt::{Delta, PathRef};
+
+use crate::values::{counter_path, element_of, set_path};
+
+/// How many elements a label names.
+const MOST_NAMES: usize = 2;
+/// How many characters of an element a label shows.
+const LONGEST_NAME: usize = 16;
+
+/// The net effect of a delta on the set. If it has none, the other value that it updates.
+#[inline(never)]
+pub(crate) fn of_delta(delta: &Delta) -> String {
+    let removed = delta.records.iter().map(|record| (&record.path, false));
+    let added = delta.live.iter().map(|event| (&event.path, true));
+    // An add that supersedes another has a record too, so the adds come last and overwrite it.
+    let mut paths: BTreeMap<PathRef<'_>, bool> = BTreeMap::new();
+    for (path, is_added) in removed.chain(added) {
+        paths.insert(path.as_ref(), is_added);
+    }
+    let (set, counter) = (set_path(), counter_path());
+    let other = match paths.keys().next() {
+        Some(path) if path.is_under(counter.as_ref()) => "counter update",
+        Some(_) => "note update",
+        None => "empty delta",
+    };
+    paths.retain(|path, _| path.is_under(set.as_ref()));
+    if paths.is_empty() {
+        return other.into();
+    }
+    let changes = paths
+        .iter()
+        .map(|(path, added)| (element_of(*path), *added));
+    of_changes(changes, paths.len())
+}
+
+/// Names the first of `count` changes, each an element and whether it is added, and counts the rest.
+pub(super) fn of_changes(changes: impl Iterator<Item = (String, bool)>, count: usize) -> String {
+    let signed = |(mut name, is_added): (String, bool)| {
+        if let Some((end, _)) = name.char_indices().nth(LONGEST_NAME) {
+            name.replace_range(end.., "…");
+        }
+        format!("{}{name}", if is_added { '+' } else { '−' })
+    };
+    let names: Vec<String> = changes.take(MOST_NAMES).map(signed).collect();
+    match count.saturating_sub(names.len()) {
+        0 => names.join(" "),
+        more => format!("{} and {more} more", names.join(" ")),
+    }
+}

@@ -1,0 +1,155 @@
+//! One merge as data: local state + received updates = result, and the rule that applied to each element.
+
+use quorate::crdt::{Dot, VersionVector};
+use quorate::{Micros, NodeId};
+
+use super::label;
+
+/// A merge that brought at least one add or removal. Of a large set it lists only a few elements, contested ones first.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Merge {
+    /// When it happened.
+    pub at: Micros,
+    /// The number of the event in which it happened.
+    pub event: u64,
+    /// The node that merged.
+    pub node: NodeId,
+    /// The node that sent the message.
+    pub from: NodeId,
+    /// Whether the message was a full state instead of a delta.
+    pub is_full_state: bool,
+    /// Whether a live element or one of its dots changed.
+    pub changes_elements: bool,
+    /// The replica before the merge.
+    pub local: Operand,
+    /// The message, with any buffered deltas that it unblocked.
+    pub received: Operand,
+    /// The replica after the merge.
+    pub result: Operand,
+    /// What happened to the affected elements, most informative first. Never empty.
+    pub outcomes: Vec<Outcome>,
+    /// How many elements were affected, including those that `outcomes` omits.
+    pub affected: usize,
+}
+
+/// An input or the result of a merge.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Operand {
+    /// Live elements and tombstones, sorted by name.
+    pub items: Vec<Item>,
+    /// How many elements `items` omits.
+    pub omitted: usize,
+    /// The events that it covers.
+    pub version: VersionVector,
+}
+
+/// A live element or a tombstone.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Item {
+    /// The element.
+    pub element: String,
+    /// The adds that keep it alive, or the removal.
+    pub dots: Vec<Dot>,
+    /// Whether it is a tombstone.
+    pub is_tombstone: bool,
+}
+
+/// What a merge did to one element.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Outcome {
+    /// The element.
+    pub element: String,
+    /// The rule that applied.
+    pub rule: Rule,
+    /// The add that the rule is about: the one that is live, or else the one that was removed.
+    pub add: Dot,
+}
+
+/// The cases of merging an add-wins set.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Rule {
+    /// The add was concurrent with a removal, so the element is in the set.
+    AddWins {
+        /// The removal.
+        removal: Dot,
+        /// An earlier add, which the removal had seen.
+        removed: Dot,
+    },
+    /// The message lists the add as live, but the replica had already removed it.
+    StaysRemoved,
+    /// Two adds were concurrent, and the element keeps both dots.
+    BothAdded {
+        /// The other add.
+        other: Dot,
+    },
+    /// A removal had seen every add of the element.
+    Removed {
+        /// The removal, unless the sender had already pruned its tombstone.
+        removal: Option<Dot>,
+    },
+    /// The add is new to the replica, and so is the element.
+    Added,
+    /// The element was present and remains so, but its dots changed.
+    Renewed,
+    /// A removal arrived for an element that the replica did not hold.
+    AlreadyAbsent {
+        /// The removal.
+        removal: Dot,
+    },
+}
+
+impl Rule {
+    /// Whether the replicas had made conflicting edits.
+    pub const fn is_conflict(self) -> bool {
+        matches!(self, Self::AddWins { .. })
+    }
+
+    /// How much a reader learns from it.
+    pub(super) const fn weight(self) -> u8 {
+        match self {
+            Self::AddWins { .. } => 5,
+            Self::StaysRemoved => 4,
+            Self::BothAdded { .. } => 3,
+            Self::Removed { .. } => 2,
+            Self::Added => 1,
+            Self::Renewed | Self::AlreadyAbsent { .. } => 0,
+        }
+    }
+}
+
+impl Merge {
+    /// An element that one replica removed while another added it, if the merge decided such a conflict.
+    pub fn conflict(&self) -> Option<&str> {
+        let first = self.outcomes.first();
+        let conflict = first.filter(|outcome| outcome.rule.is_conflict())?;
+        Some(&conflict.element)
+    }
+
+    /// What was merged: `+milk −bread from n3`, or `the full state of n3 (+milk)`.
+    pub fn summary(&self) -> String {
+        let is_added = |element: &str| {
+            let mut items = self.received.items.iter();
+            items.any(|item| item.element == element && !item.is_tombstone)
+        };
+        let changes = self
+            .outcomes
+            .iter()
+            .map(|Outcome { element, .. }| (element.clone(), is_added(element)));
+        let (changes, from) = (label::of_changes(changes, self.affected), self.from);
+        if self.is_full_state {
+            format!("the full state of {from} ({changes})")
+        } else {
+            format!("{changes} from {from}")
+        }
+    }
+
+    /// Orders merges by how much a reader learns from them.
+    pub(super) fn weight(&self) -> (Option<u8>, usize) {
+        let first = self.outcomes.first();
+        (first.map(|outcome| outcome.rule.weight()), self.affected)
+    }
+}

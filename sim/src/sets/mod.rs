@@ -1,0 +1,143 @@
+//! The latest edits, merges and prunes of the replicated set, for display.
+//!
+//! [`SetActivity`] is part of a recorded [`World`](crate::World), so every checkpoint has its own copy and a rewind
+//! restores it. Its size is bounded, and it never influences the run.
+
+pub(crate) mod label;
+mod merge;
+mod observe;
+
+use std::sync::Arc;
+
+use quorate::crdt::{Effects, Store};
+use quorate::{Micros, NodeId};
+
+pub use merge::{Item, Merge, Operand, Outcome, Rule};
+pub(crate) use observe::Before;
+
+use crate::values::{element_of, set_path};
+
+/// A merge is not replaced as the featured one by a less informative merge that follows within this time.
+const BURST: Micros = Micros::from_secs(1);
+
+/// Describing a merge takes time linear in the set. Above this many adds and tombstones, merges are sampled.
+const LARGE_SET: usize = 200;
+/// The least time between two described merges of a large set.
+const SAMPLE_INTERVAL: Micros = Micros::from_millis(200);
+
+/// What happened to the set most recently.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct SetActivity {
+    /// The latest add or removal by a user.
+    pub edit: Option<Edit>,
+    /// The latest removal by a user.
+    pub removal: Option<Edit>,
+    /// The latest merge that brought an add or a removal. In a large set, up to 200 ms of later ones are skipped.
+    pub merge: Option<Arc<Merge>>,
+    /// The most informative merge of the latest burst. A conflict ranks above a removal, and a removal above an add.
+    pub featured_merge: Option<Arc<Merge>>,
+    /// The latest prune that dropped a tombstone.
+    pub prune: Option<Prune>,
+    /// When an edit or a merge last changed the live elements of a replica.
+    pub changed_at: Option<Micros>,
+}
+
+/// An add or a removal by a user.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Edit {
+    /// When it was made.
+    pub at: Micros,
+    /// The node where it was made.
+    pub node: NodeId,
+    /// The element.
+    pub element: String,
+    /// Whether the element was removed.
+    pub is_removal: bool,
+}
+
+/// The total of all prunes at one instant.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Prune {
+    /// When they ran.
+    pub at: Micros,
+    /// How many replicas pruned.
+    pub replicas: usize,
+    /// How many tombstones they dropped.
+    pub tombstones: usize,
+    /// How many bytes that freed.
+    pub bytes: usize,
+}
+
+/// Where and when a replica took a step.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Step {
+    pub(crate) at: Micros,
+    pub(crate) event: u64,
+    pub(crate) node: NodeId,
+}
+
+impl SetActivity {
+    /// Whether a merge into `store` is to be described now.
+    pub(crate) fn wants_merge(&self, now: Micros, store: &Store) -> bool {
+        let is_due = |last: &Arc<Merge>| now.since(last.at) >= SAMPLE_INTERVAL;
+        store.live_len() + store.journal_len() <= LARGE_SET
+            || self.merge.as_ref().is_none_or(is_due)
+    }
+
+    /// Takes note of a replica's step, which left `store` behind. `before` is present if it received updates.
+    pub(crate) fn note(
+        &mut self,
+        step: Step,
+        before: Option<Before>,
+        store: &Store,
+        effects: &Effects,
+    ) {
+        let event = effects.event.as_ref();
+        if let Some(event) = event.filter(|event| event.path.is_under(&set_path())) {
+            self.note_edit(Edit {
+                at: step.at,
+                node: step.node,
+                element: element_of(event.path.as_ref()),
+                is_removal: event.payload.is_none(),
+            });
+        }
+        if let Some(merge) = before.and_then(|before| before.compare(step, store, effects)) {
+            self.note_merge(Arc::new(merge));
+        }
+        let pruned = effects.pruned.as_ref();
+        if let Some(report) = pruned.filter(|report| report.tags_removed > 0) {
+            let same_instant = self.prune.filter(|prune| prune.at == step.at);
+            let total = same_instant.unwrap_or_default();
+            self.prune = Some(Prune {
+                at: step.at,
+                replicas: total.replicas + 1,
+                tombstones: total.tombstones + report.tags_removed,
+                bytes: total.bytes + report.bytes_before - report.bytes_after,
+            });
+        }
+    }
+
+    fn note_edit(&mut self, edit: Edit) {
+        self.changed_at = Some(edit.at);
+        if edit.is_removal {
+            self.removal = Some(edit.clone());
+        }
+        self.edit = Some(edit);
+    }
+
+    fn note_merge(&mut self, merge: Arc<Merge>) {
+        if merge.changes_elements {
+            self.changed_at = Some(merge.at);
+        }
+        let stays = self.featured_merge.as_ref().is_some_and(|featured| {
+            merge.at.since(featured.at) < BURST && featured.weight() > merge.weight()
+        });
+        if !stays {
+            self.featured_merge = Some(Arc::clone(&merge));
+        }
+        self.merge = Some(merge);
+    }
+}

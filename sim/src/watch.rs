@@ -1,0 +1,103 @@
+//! Lets a viewer keep its own state about the replicated sets inside a run.
+//!
+//! The watcher is copied with every checkpoint, so its state is right after a seek or an undo. It only reads, so it
+//! cannot change the run.
+
+use std::any::Any;
+use std::fmt::Debug;
+use std::panic::{RefUnwindSafe, UnwindSafe};
+
+use quorate::crdt::{Effects, Replica};
+use quorate::{Micros, NodeId};
+
+use crate::scenario::PruneSpec;
+use crate::values::set_path;
+use crate::world::World;
+
+/// Follows the replicas of a run. Install one with [`Lab::watch_sets`](crate::Lab::watch_sets).
+pub trait SetWatcher: Any + Debug + Send + Sync + UnwindSafe + RefUnwindSafe {
+    /// Called after a replica has written, merged or pruned.
+    fn replica_changed(&mut self, change: &Change<'_>);
+
+    /// Called once a simulated second, and after every action and fault.
+    fn inspect(&mut self, cluster: Cluster<'_>);
+
+    /// Returns a copy for a checkpoint.
+    fn duplicate(&self) -> Box<dyn SetWatcher>;
+
+    /// Estimates the bytes that a copy takes.
+    fn footprint(&self) -> usize;
+}
+
+impl Clone for Box<dyn SetWatcher> {
+    fn clone(&self) -> Self {
+        self.duplicate()
+    }
+}
+
+/// One step that changed a replica.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Change<'a> {
+    /// The simulated time.
+    pub now: Micros,
+    /// The replica's node.
+    pub node: NodeId,
+    /// The replica after the step.
+    pub replica: &'a Replica,
+    /// What the kernel reported.
+    pub effects: &'a Effects,
+    /// The bytes of its tombstones before the step.
+    pub journal_before: usize,
+    /// The pruning settings.
+    pub settings: &'a PruneSpec,
+}
+
+impl Change<'_> {
+    /// The element that the step added or removed, if it was a local write to the set.
+    pub fn element(&self) -> Option<String> {
+        let path = &self.effects.event.as_ref()?.path;
+        let name = path.last().filter(|_| path.is_under(&set_path()))?;
+        Some(String::from_utf8_lossy(&name).into_owned())
+    }
+}
+
+/// A read-only view of the replicas and the links between them.
+#[derive(Clone, Copy, Debug)]
+pub struct Cluster<'a>(pub &'a World);
+
+impl<'a> Cluster<'a> {
+    /// The simulated time.
+    pub fn now(self) -> Micros {
+        self.0.now()
+    }
+
+    /// The replicas of the nodes that are up, in the order of their nodes.
+    pub fn replicas(self) -> impl Iterator<Item = (NodeId, &'a Replica)> {
+        let nodes = self.0.nodes.iter();
+        nodes.filter_map(|node| Some((node.id, node.replica.as_ref()?)))
+    }
+
+    /// Whether both nodes run and their link is cut in neither direction.
+    pub fn are_connected(self, a: NodeId, b: NodeId) -> bool {
+        let can_send =
+            |from, to| self.0.node(from).can_step() && !self.0.env.network.is_cut(from, to);
+        can_send(a, b) && can_send(b, a)
+    }
+
+    /// The installed watcher, if it has this type.
+    pub fn watcher<T: SetWatcher>(self) -> Option<&'a T> {
+        let watcher: &dyn Any = self.0.env.watcher.as_deref()?;
+        watcher.downcast_ref()
+    }
+}
+
+impl World {
+    /// Shows the cluster to the watcher, if there is one.
+    pub(crate) fn show_to_watcher(&mut self) {
+        if let Some(mut watcher) = self.env.watcher.take() {
+            watcher.inspect(Cluster(self));
+            self.env.watcher = Some(watcher);
+        }
+    }
+}
