@@ -55,6 +55,12 @@ enum Command {
     /// Run random scenarios in parallel and shrink the ones that fail.
     #[command(after_help = "Example:\n  quorate fuzz --seeds 0..100 --out campaign")]
     Fuzz(fuzz::FuzzArguments),
+    /// Merge the result folders of fuzz shards into one campaign.
+    #[command(after_help = "Example:\n  \
+        quorate fuzz --seeds 0..100 --shard 1/2 --out shards/1\n  \
+        quorate fuzz --seeds 0..100 --shard 2/2 --out shards/2\n  \
+        quorate fuzz-merge shards/1 shards/2 --out campaign")]
+    FuzzMerge(fuzz::MergeArguments),
     /// Minimize a failing scenario and list the events that lead to the failure.
     #[command(after_help = "Example:\n  quorate shrink failure.json --out small.json")]
     Shrink(shrink::ShrinkArguments),
@@ -93,6 +99,7 @@ fn main() -> ExitCode {
     let outcome = match Arguments::parse().command {
         Command::Run(arguments) => run::run(&arguments),
         Command::Fuzz(arguments) => fuzz::run(&arguments),
+        Command::FuzzMerge(arguments) => fuzz::merge(&arguments),
         Command::Shrink(arguments) => shrink::run(&arguments),
         Command::Mutants(arguments) => mutants::run(&arguments),
         Command::Scale(arguments) => scale::run(&arguments),

@@ -4,14 +4,18 @@ use std::fs::{self, File, TryLockError};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-use quorate_sim::fuzz::{Campaign, Coverage, Model, Signature};
+use quorate_sim::fuzz::{Campaign, Coverage, Model, RunRecord, Signature};
 use quorate_sim::{Mutant, Scenario};
 
+use super::journal::{self, BUILD, Journal};
+use super::plan::Plan;
 use crate::atomic;
 use crate::failure::Failure;
 
 /// The file that says what is done.
-const STATE: &str = "campaign.json";
+pub(super) const STATE: &str = "campaign.json";
+/// The file that says which seeds and which shard were last requested.
+pub(super) const PLAN: &str = "campaign-plan.json";
 /// The file that says which rare situations were reached. Release 0.1.0 did not write it.
 const COVERAGE: &str = "coverage.json";
 /// The file that is locked while a campaign is at work.
@@ -24,6 +28,7 @@ const INTERVAL: Duration = Duration::from_secs(2);
 pub(super) struct Folder {
     path: PathBuf,
     written: Instant,
+    journal: Journal,
     _lock: File,
 }
 
@@ -39,11 +44,29 @@ impl Folder {
                 "another `quorate fuzz` is using this folder; wait for it or use another folder";
             return Err(Failure::State(path.into(), what.into()));
         }
+        let is_new = !path.join(STATE).try_exists().map_err(fail)?;
         Ok(Self {
             path: path.into(),
             written: Instant::now(),
+            journal: Journal::open(path, is_new)?,
             _lock: lock,
         })
+    }
+
+    /// Whether a campaign was started here.
+    pub(super) fn has_campaign(&self) -> bool {
+        self.path.join(STATE).exists()
+    }
+
+    /// Tells the user early that a merge would refuse this folder.
+    pub(super) fn warn_of_other_build(&self) {
+        if let Some(build) = journal::other_build(&self.path) {
+            eprintln!(
+                "note: {}: build {build} started this campaign, so this build ({BUILD}) cannot merge it; \
+                 to merge, run the shard in a new folder",
+                self.path.display()
+            );
+        }
     }
 
     /// The campaign that is there, or a new one.
@@ -79,7 +102,7 @@ impl Folder {
     /// The situations that the campaign has reached so far.
     pub(super) fn coverage(&self) -> Result<Coverage, Failure> {
         let path = self.path.join(COVERAGE);
-        if !path.exists() || !self.path.join(STATE).exists() {
+        if !path.exists() || !self.has_campaign() {
             return Ok(Coverage::default());
         }
         let json =
@@ -105,6 +128,17 @@ impl Folder {
                 .ok()
         });
         read.collect()
+    }
+
+    /// Writes which seeds were requested.
+    pub(super) fn write_plan(&self, plan: Plan) -> Result<(), Failure> {
+        let json = serde_json::to_string_pretty(&plan).expect("plain data has a JSON form");
+        atomic::write(&self.path.join(PLAN), &json)
+    }
+
+    /// Appends a run to the journal. It counts as done after the next [`write`](Self::write).
+    pub(super) fn append(&mut self, run: &RunRecord) -> Result<(), Failure> {
+        self.journal.append(run)
     }
 
     /// Writes the scenario of a failure.
@@ -137,13 +171,14 @@ impl Folder {
         self.write(campaign, coverage)
     }
 
-    /// Writes the progress. Coverage comes first: after a crash in between, seeds run again but count once.
+    /// Writes the progress. The campaign comes last: after a crash in between, seeds run again but count once.
     pub(super) fn write(
         &mut self,
         campaign: &Campaign,
         coverage: &Coverage,
     ) -> Result<(), Failure> {
         self.written = Instant::now();
+        self.journal.sync()?;
         let json = serde_json::to_string_pretty(coverage).expect("plain data has a JSON form");
         atomic::write(&self.path.join(COVERAGE), &json)?;
         self.write_campaign(campaign)

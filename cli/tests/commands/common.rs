@@ -66,3 +66,10 @@ pub(crate) fn file(name: &str, content: &str) -> String {
     fs::write(&path, content).unwrap();
     path.to_str().unwrap().into()
 }
+
+/// The path of a folder that does not exist yet.
+pub(crate) fn folder(name: &str) -> String {
+    let path = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join(name);
+    let _ = fs::remove_dir_all(&path);
+    path.to_str().unwrap().into()
+}

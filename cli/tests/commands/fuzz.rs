@@ -3,16 +3,10 @@
 use std::fs;
 use std::path::PathBuf;
 
-use crate::common::{json, quorate, refusal};
+use crate::common::{folder, json, quorate, refusal};
 use quorate::Micros;
 use quorate_sim::fuzz::{Campaign, Model, Outcome, Violation};
 use quorate_sim::{Scenario, presets};
-
-fn folder(name: &str) -> String {
-    let path = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join(name);
-    let _ = fs::remove_dir_all(&path);
-    path.to_str().unwrap().into()
-}
 
 #[test]
 fn a_campaign_is_summed_up_the_same_with_any_number_of_threads() {

@@ -5,10 +5,12 @@
     reason = "the helpers of tests may panic like the tests"
 )]
 
+mod build_id;
 mod common;
 mod decide;
 mod export;
 mod fuzz;
+mod fuzz_merge;
 mod lincheck;
 mod manual;
 mod package;

@@ -8,10 +8,12 @@ use std::collections::BTreeMap;
 use quorate::Micros;
 use serde::{Deserialize, Serialize};
 
-use super::outcome::{ExpectedLoss, Outcome, Signature, Violation};
+use super::outcome::{Outcome, Signature, Violation};
 use super::ranges::Ranges;
+use super::record::RunRecord;
 use super::swarm::Model;
 use crate::fault_model::Assumption;
+use crate::situation::Situations;
 
 /// What was found so far, and which seeds it took. It is the file from which a campaign goes on.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -107,16 +109,22 @@ impl Campaign {
 
     /// Takes in the outcome of a seed. One that was done changes nothing.
     pub fn record(&mut self, seed: u64, outcome: &Outcome) -> News {
+        self.add(&RunRecord::new(seed, outcome, Situations::default()))
+    }
+
+    /// Like [`record`](Self::record), for a stored run.
+    pub fn add(&mut self, run: &RunRecord) -> News {
+        let seed = run.seed;
         if self.done.contains(seed) {
             return News::Nothing;
         }
         self.done.insert(seed);
-        self.events += outcome.events;
-        self.simulated = self.simulated + outcome.simulated;
-        if let Some(loss) = &outcome.loss {
-            self.record_loss(seed, loss);
+        self.events += run.events;
+        self.simulated = self.simulated + run.simulated;
+        if let Some((assumption, invariant)) = &run.loss {
+            self.record_loss(seed, *assumption, invariant);
         }
-        let Some(violation) = &outcome.violation else {
+        let Some(violation) = &run.violation else {
             return News::Nothing;
         };
         self.record_failure(seed, violation)
@@ -165,13 +173,12 @@ impl Campaign {
     }
 
     /// Counts a loss that was to be expected. The tallies are kept in order.
-    fn record_loss(&mut self, seed: u64, loss: &ExpectedLoss) {
+    fn record_loss(&mut self, seed: u64, assumption: Assumption, invariant: &str) {
         self.lost += 1;
-        let (assumption, invariant) = (loss.breach.assumption, &loss.violation.invariant);
         let key = |tally: &LossTally| (tally.assumption, tally.invariant.clone());
         let place = self
             .losses
-            .binary_search_by_key(&(assumption, invariant.clone()), key);
+            .binary_search_by_key(&(assumption, invariant.into()), key);
         match place {
             Ok(known) => {
                 let tally = &mut self.losses[known];
@@ -181,7 +188,7 @@ impl Campaign {
             Err(place) => {
                 let tally = LossTally {
                     assumption,
-                    invariant: invariant.clone(),
+                    invariant: invariant.into(),
                     seed,
                     runs: 1,
                 };
@@ -208,6 +215,7 @@ mod tests {
 
     use super::*;
     use crate::fault_model::{Breach, Loss};
+    use crate::fuzz::ExpectedLoss;
 
     fn outcome(witness: Option<&str>) -> Outcome {
         Outcome {

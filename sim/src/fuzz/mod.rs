@@ -15,6 +15,7 @@
 //!   the run reached, and [`Coverage`] counts them for a campaign.
 //! - [`Peace`]: the end of a run, in which all must come right again.
 //! - [`Campaign`]: many outcomes become a few distinct [`Failure`]s.
+//! - [`RunRecord`]: the stored result of one seed, from which campaigns are merged.
 
 mod campaign;
 mod coverage;
@@ -24,6 +25,7 @@ mod outcome;
 mod outside;
 mod peace;
 mod ranges;
+mod record;
 mod swarm;
 
 pub use campaign::{Campaign, Failure, LossTally, News};
@@ -36,4 +38,5 @@ pub use outcome::{ExpectedLoss, Outcome, Signature, Violation, explore, run, run
 pub use outside::OutsideFault;
 pub use peace::Peace;
 pub use ranges::Ranges;
+pub use record::RunRecord;
 pub use swarm::{Model, swarm, swarm_of};

@@ -1,6 +1,7 @@
 //! Which seeds are done: a set of numbers that has few gaps, as ranges.
 
 use std::fmt;
+use std::ops::RangeInclusive;
 
 use serde::{Deserialize, Serialize};
 
@@ -27,6 +28,11 @@ impl Ranges {
     /// Whether none is.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
+    }
+
+    /// The ranges of consecutive seeds, in ascending order.
+    pub fn spans(&self) -> impl Iterator<Item = RangeInclusive<u64>> {
+        self.0.iter().map(|&(first, last)| first..=last)
     }
 
     /// Puts a seed in.
