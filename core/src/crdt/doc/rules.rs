@@ -26,6 +26,16 @@ pub enum DocRule {
     IndicesAreSequential,
     /// A link that can lose messages compares versions and repeats unanswered requests.
     LinksRetry,
+    /// A server ignores the updates of a read-only client.
+    ReadersCannotWrite,
+    /// An append to a shared log that conflicted or failed does not count as stored.
+    OnlyCommitsCount,
+    /// A process reads the rows that others appended before its own.
+    NoRowIsSkipped,
+    /// Two processes cannot append one replica's events concurrently.
+    AuthorsConflict,
+    /// A process appends again what a shared log has lost in a failover.
+    LostRowsAreAppendedAgain,
 }
 
 impl DocRule {
@@ -41,6 +51,11 @@ impl DocRule {
         Self::UndoneContainerReturns,
         Self::IndicesAreSequential,
         Self::LinksRetry,
+        Self::ReadersCannotWrite,
+        Self::OnlyCommitsCount,
+        Self::NoRowIsSkipped,
+        Self::AuthorsConflict,
+        Self::LostRowsAreAppendedAgain,
     ];
 }
 

@@ -30,6 +30,12 @@ pub enum SyncError {
     /// Repeated sync requests did not make the two sides equal.
     #[error("the two sides still differ after repeated sync requests; reconnect")]
     Stuck,
+    /// A client sent a server more presence than it accepts.
+    #[error("the presence state exceeds 1 MiB; keep large data in the document")]
+    PresenceTooLarge,
+    /// A [shared log](super::shared) has a gap.
+    #[error("a row of the log is missing")]
+    MissingRow,
     /// A log cannot be read.
     #[error("the log is damaged at byte {offset}, or a newer version wrote it: {cause}")]
     Log {

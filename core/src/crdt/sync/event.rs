@@ -67,6 +67,14 @@ pub enum Event {
         /// Whether it is on the other side's disk. Peers and servers of version 0.1.0 do not say so.
         is_stored: bool,
     },
+    /// Takes the place of [`Confirmed`](Self::Confirmed) if the other side lacks edits, and ignores them because the
+    /// link is [read-only](super::LinkOptions::is_read_only). This side has everything that the other side has.
+    Declined {
+        /// The link.
+        link: LinkId,
+        /// The revision of this document.
+        revision: u64,
+    },
 }
 
 /// Where an update or a participant came from.

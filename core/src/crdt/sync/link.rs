@@ -5,7 +5,9 @@ use alloc::vec::Vec;
 
 use super::error::SyncError;
 use super::event::{Event, LinkId, Origin, Source};
-use super::message::{HELLO, OFFER, OFFER_WITHOUT_STREAM, PRESENCE, PROBE, UPDATE, weight};
+use super::message::{
+    DECLINED, HELLO, OFFER, OFFER_WITHOUT_STREAM, PRESENCE, PROBE, STORED, UPDATE, weight,
+};
 use super::outbox::{CHUNK_BYTES, Outbox};
 use super::stream::Stream;
 use crate::crdt::doc::{Doc, DocRule};
@@ -48,6 +50,9 @@ pub struct LinkOptions {
     /// Updates that would grow the document beyond this size are refused. The size counts keys, values and 32 bytes
     /// for each value. There is no limit by default.
     pub document_bytes: Option<usize>,
+    /// For a [`Role::Server`]: ignores the client's updates. The client still receives updates and shares its
+    /// presence. It is not disconnected for sending one, because a merge can make any replica write a repair.
+    pub is_read_only: bool,
 }
 
 impl LinkOptions {
@@ -57,6 +62,7 @@ impl LinkOptions {
             role,
             origin: Origin::REMOTE,
             document_bytes: None,
+            is_read_only: false,
         }
     }
 }
@@ -254,7 +260,7 @@ impl Link {
     /// Asks for a sync if the other side's version has something that has not arrived, or is equal with different
     /// contents. Returns whether all is well.
     pub(super) fn compare(&mut self, doc: &Doc, theirs: &Greeting) -> Result<bool, SyncError> {
-        let is_well = doc.context().covers(&theirs.context)
+        let is_well = (self.options.is_read_only || doc.context().covers(&theirs.context))
             && (*doc.context() != theirs.context || doc.store().is_told_by(theirs));
         if !is_well {
             self.request_missing(doc)?;
@@ -262,27 +268,31 @@ impl Link {
         Ok(is_well)
     }
 
-    /// Handles a version that replies to a probe.
+    /// Handles a version that replies to a probe, in a message of this kind.
     pub(super) fn settle_probe(
         &mut self,
         doc: &Doc,
         theirs: &Greeting,
-        is_stored: bool,
+        kind: u8,
     ) -> Result<Option<Event>, SyncError> {
         let probe = self.probe.take();
         let (true, Some((revision, version))) = (self.compare(doc, theirs)?, probe) else {
             return Ok(None);
         };
-        if !theirs.context.covers(&version) {
+        if kind != DECLINED && !theirs.context.covers(&version) {
             return self.request_missing(doc).map(|()| None);
         }
         (self.requests, self.patience) = (0, 1);
         let wanted = self.wanted;
         self.wanted = wanted.filter(|wanted| *wanted > revision);
-        Ok(wanted.map(|_| Event::Confirmed {
-            link: self.id,
-            revision,
-            is_stored,
+        let link = self.id;
+        Ok(wanted.map(|_| match kind {
+            DECLINED => Event::Declined { link, revision },
+            _ => Event::Confirmed {
+                link,
+                revision,
+                is_stored: kind == STORED,
+            },
         }))
     }
 

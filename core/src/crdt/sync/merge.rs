@@ -1,5 +1,6 @@
 //! Merging updates in any order, and answering versions.
 
+use alloc::vec;
 use alloc::vec::Vec;
 
 use super::event::Source;
@@ -117,7 +118,7 @@ impl SyncedDoc {
         Ok(())
     }
 
-    fn join(&mut self, update: &Update) -> Result<(), SyncError> {
+    pub(super) fn join(&mut self, update: &Update) -> Result<(), SyncError> {
         self.give_way(update.news().context());
         match update {
             Update::Answer(answer) => self.doc.accept(answer)?,
@@ -140,6 +141,37 @@ impl SyncedDoc {
                 self.doc.join(news)?
             }
         };
+        Ok(())
+    }
+
+    /// Refuses a full state that would remove an event without a new tombstone for it, which only a reused replica
+    /// ID can cause. A server could neither store nor relay that change.
+    pub(super) fn check_tombstones(&self, update: &Update) -> Result<(), SyncError> {
+        let store = self.doc.store();
+        let News::Full(full) = update.news() else {
+            return Ok(());
+        };
+        if store.table().is_managed() || !store.context().covers(&full.floor) {
+            return Ok(());
+        }
+        let removed = store.not_listed(full, store.table());
+        let mut is_explained = vec![false; removed.len()];
+        for record in full
+            .records
+            .iter()
+            .filter(|record| !store.context().contains(record.dot))
+        {
+            for index in record
+                .kills
+                .iter()
+                .flat_map(|dot| removed.binary_search(dot))
+            {
+                is_explained[index] = true;
+            }
+        }
+        if is_explained.contains(&false) {
+            return Err(AnswerError::Clash { dot: None }.into());
+        }
         Ok(())
     }
 

@@ -30,6 +30,11 @@ pub(super) const STORED: u8 = 11;
 /// An update in the stream encoding. The low two bits are flags.
 pub(super) const STREAM: u8 = 12;
 pub(super) const LAST_STREAM: u8 = STREAM + 3;
+/// A version in reply to [`PROBE`], from a side that lacks some of the prober's events and does not accept them.
+pub(super) const DECLINED: u8 = 16;
+
+/// The longest presence message that a server accepts, and the most presence that waits on a link.
+pub(super) const PRESENCE_BYTES: usize = 1 << 20;
 
 /// An empty presence list with white space after it, which version 0.1.0 accepts and does not pass on.
 pub(super) const OFFER: &[u8] = b"[] ";

@@ -54,6 +54,7 @@ mod pending;
 mod presence;
 mod protocol;
 pub mod records;
+pub mod shared;
 mod storage;
 mod stream;
 
@@ -227,6 +228,11 @@ impl SyncedDoc {
     /// replica that lacks a pruned one is sent the whole document.
     pub fn keep_tombstones(&mut self, count: usize) {
         self.tombstones = count;
+    }
+
+    /// The approximate size in bytes of the contents, the tombstones and the participants.
+    pub fn size(&self) -> usize {
+        self.doc.store().size().total() + self.presence.size()
     }
 
     fn watch(&mut self) {

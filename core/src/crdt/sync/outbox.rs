@@ -7,7 +7,7 @@ use alloc::collections::VecDeque;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use super::message::{CHUNK, LAST_CHUNK, PRESENCE, UPDATE, encode_update, weight};
+use super::message::{CHUNK, LAST_CHUNK, PRESENCE, PRESENCE_BYTES, UPDATE, encode_update, weight};
 use super::stream::Stream;
 use crate::crdt::doc::Doc;
 use crate::crdt::{Delta, VersionVector};
@@ -26,6 +26,8 @@ pub(super) struct Outbox {
     sent: usize,
     /// The version after which updates were left out.
     lag: Option<VersionVector>,
+    /// The size of the presence messages in the queue.
+    presence_bytes: usize,
     stream: Stream,
     /// What the other side understands.
     pub(super) uses_stream: bool,
@@ -47,6 +49,11 @@ impl Outbox {
         self.queue.is_empty() && self.lag.is_none()
     }
 
+    /// The size of the encoded messages that wait.
+    pub(super) fn size(&self) -> usize {
+        self.queue.iter().map(|entry| entry.content.len()).sum()
+    }
+
     /// Whether the other side has stopped reading while it keeps asking.
     pub(super) fn is_overrun(&self) -> bool {
         self.queue.len() > 2 * MOST_MESSAGES
@@ -59,7 +66,7 @@ impl Outbox {
     }
 
     pub(super) fn push_presence(&mut self, content: &[u8]) {
-        if self.queue.len() < MOST_MESSAGES {
+        if self.queue.len() < MOST_MESSAGES && self.presence_bytes < PRESENCE_BYTES {
             self.push_at(0, PRESENCE, content.to_vec(), None);
         }
     }
@@ -118,6 +125,9 @@ impl Outbox {
             }
             [&[LAST_CHUNK], rest].concat()
         };
+        if first.kind == PRESENCE {
+            self.presence_bytes -= first.content.len();
+        }
         self.sent = 0;
         self.queue.pop_front();
         Some(message)
@@ -131,6 +141,9 @@ impl Outbox {
     }
 
     fn push_at(&mut self, revision: u64, kind: u8, content: Vec<u8>, delta: Option<Arc<Delta>>) {
+        if kind == PRESENCE {
+            self.presence_bytes += content.len();
+        }
         self.queue.push_back(Entry {
             revision,
             kind,

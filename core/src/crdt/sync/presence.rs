@@ -75,6 +75,13 @@ impl Presence {
         close(list)
     }
 
+    pub(super) fn size(&self) -> usize {
+        let size = |it: &Participant| {
+            size_of::<Participant>() + it.id.len() + it.state.as_ref().map_or(0, String::len)
+        };
+        self.all.iter().map(size).sum()
+    }
+
     /// Makes the next announcement win over a departure that others remember.
     pub(super) fn advance(&mut self) {
         self.all[0].clock += 1;
@@ -117,7 +124,8 @@ impl SyncedDoc {
 
     /// Merges the bytes of an [`Event::Presence`] that you carried yourself.
     pub fn apply_presence(&mut self, bytes: &[u8], origin: Origin) -> Result<(), SyncError> {
-        self.merge_presence(bytes, origin.into(), false).map(drop)
+        let leads = self.links.iter().any(|link| link.options.role.leads());
+        self.merge_presence(bytes, origin.into(), leads).map(drop)
     }
 
     /// Reports everyone as gone whom [`apply_presence`](Self::apply_presence) brought with this origin.

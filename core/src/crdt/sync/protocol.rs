@@ -8,8 +8,8 @@ use core::mem;
 
 use super::link::{Awaits, Link, Peer};
 use super::message::{
-    ALL, ASK_ALL, CHUNK, HELLO, LAST_CHUNK, LAST_STREAM, OFFER, OFFER_WITHOUT_STREAM, PRESENCE,
-    PROBE, REPORT, STORED, STREAM, UPDATE, Update, VERSION,
+    ALL, ASK_ALL, CHUNK, DECLINED, HELLO, LAST_CHUNK, LAST_STREAM, OFFER, OFFER_WITHOUT_STREAM,
+    PRESENCE, PRESENCE_BYTES, PROBE, REPORT, STORED, STREAM, UPDATE, Update, VERSION,
 };
 use super::{Event, LinkId, LinkOptions, Role, SyncError, SyncedDoc};
 use crate::Micros;
@@ -93,6 +93,12 @@ impl SyncedDoc {
     pub fn is_drained(&self, link: LinkId) -> bool {
         self.link_index(link)
             .is_none_or(|index| self.links[index].outbox.is_empty())
+    }
+
+    /// How many bytes a link holds: messages that wait to be sent, and the chunks of one that is arriving.
+    pub fn buffered_bytes(&self, link: LinkId) -> usize {
+        let link = self.link_index(link).map(|index| &self.links[index]);
+        link.map_or(0, |link| link.outbox.size() + link.chunks.len())
     }
 
     /// Handles a message from the other side of a link. After an error, close the connection.
@@ -190,24 +196,18 @@ impl SyncedDoc {
                     link.is_offered = true;
                 }
             }
+            PRESENCE if role == Role::Server && content.len() > PRESENCE_BYTES => {
+                return Err(SyncError::PresenceTooLarge);
+            }
             PRESENCE => {
                 let source = link.source();
                 if let Some(departures) = self.merge_presence(content, source, role.leads())? {
                     self.links[index].outbox.push_presence(&departures);
                 }
             }
-            PROBE => {
-                link.compare(doc, &Greeting::decode(content)?)?;
-                let is_stored = role == Role::Server && !self.writers.is_empty();
-                link.outbox.push(
-                    doc,
-                    if is_stored { STORED } else { REPORT },
-                    doc.greeting().encode(),
-                );
-            }
-            REPORT | STORED => {
-                let confirmed =
-                    link.settle_probe(doc, &Greeting::decode(content)?, kind == STORED)?;
+            PROBE => self.on_probe(index, content)?,
+            REPORT | STORED | DECLINED => {
+                let confirmed = link.settle_probe(doc, &Greeting::decode(content)?, kind)?;
                 self.events.extend(confirmed);
             }
             _ => return Err(SyncError::UnknownMessage(kind)),
@@ -250,8 +250,25 @@ impl SyncedDoc {
             // It may reply to another member's request.
             (Role::Broadcast, _) if link.wanted.is_none() => {}
             (_, Peer::Current) => drop(link.compare(doc, &theirs)?),
-            _ => self.events.extend(link.settle_probe(doc, &theirs, false)?),
+            _ => self
+                .events
+                .extend(link.settle_probe(doc, &theirs, VERSION)?),
         }
+        Ok(())
+    }
+
+    fn on_probe(&mut self, index: usize, version: &[u8]) -> Result<(), SyncError> {
+        let theirs = Greeting::decode(version)?;
+        let (doc, link) = (&self.doc, &mut self.links[index]);
+        link.compare(doc, &theirs)?;
+        let kind = if link.options.is_read_only && !doc.context().covers(&theirs.context) {
+            DECLINED
+        } else if link.options.role == Role::Server && !self.writers.is_empty() {
+            STORED
+        } else {
+            REPORT
+        };
+        link.outbox.push(doc, kind, doc.greeting().encode());
         Ok(())
     }
 
@@ -261,6 +278,9 @@ impl SyncedDoc {
             link.awaits = Awaits::Nothing;
         }
         let (options, source, revision) = (link.options, link.source(), self.doc.revision());
+        if options.is_read_only && self.doc.keeps(DocRule::ReadersCannotWrite) {
+            return Ok(());
+        }
         if let Some(limit) = options.document_bytes {
             self.check_size(&update, limit)?;
         }
@@ -269,7 +289,9 @@ impl SyncedDoc {
         }
         // A server keeps no early updates, which would escape its limits. Its sync request fetches them.
         let merged = if options.role == Role::Server {
-            self.merge(now, &update, source).map(|()| true)
+            self.check_tombstones(&update)
+                .and_then(|()| self.merge(now, &update, source))
+                .map(|()| true)
         } else {
             self.merge_or_park(now, update, source)
         };

@@ -212,6 +212,19 @@ impl SyncedDoc {
         writer.map_or(0, |writer| writer.stored)
     }
 
+    /// Whether every edit is durable in every store.
+    pub fn is_stored(&self) -> bool {
+        let mut writers = self.writers.iter();
+        writers.all(|writer| writer.stored >= self.doc.revision())
+    }
+
+    /// Reports the durable revision of a store that plans its own writes.
+    pub(super) fn set_stored(&mut self, store: StoreId, revision: u64) {
+        if let Some(writer) = self.writer(store) {
+            writer.stored = revision;
+        }
+    }
+
     fn writer(&mut self, store: StoreId) -> Option<&mut Writer> {
         self.writers.iter_mut().find(|writer| writer.id == store)
     }

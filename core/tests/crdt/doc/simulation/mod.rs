@@ -3,10 +3,13 @@
 //! It drives [`SyncedDoc`](quorate::crdt::sync::SyncedDoc), the code that the npm package runs. Users edit, move,
 //! delete, undo, redo and reload. Messages are lost, repeated and reordered, connections stall and break, clocks are
 //! wrong, processes crash between any two steps, and disks fill up, tear writes and flip bits. Then the faults stop.
+//! A second topology, in [`cluster`], has several servers on one database.
 //!
 //! `DOCUMENT_SEEDS=0..100000` selects other seeds; add `--release` for that many. With a single seed, a
 //! violation comes with the list of edits.
 
+mod cluster;
+mod database;
 mod mirror;
 mod network;
 mod oracle;
@@ -14,10 +17,42 @@ mod storage;
 mod users;
 mod world;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
+
+use quorate::crdt::doc::DocRule;
+use quorate::crdt::sync::SyncedDoc;
 
 use super::test;
+use cluster::Cluster;
+use oracle::{Oracle, Verdict};
 use world::World;
+
+/// The verdict of a run, its edits, and the situations that it reached.
+type Outcome = (Verdict, Oracle, BTreeSet<&'static str>);
+type Topology = fn(u64, Option<DocRule>) -> Outcome;
+
+fn one_server(seed: u64, mutant: Option<DocRule>) -> Outcome {
+    let mut world = World::new(seed, mutant);
+    (world.run(), world.oracle, world.reached)
+}
+
+fn many_servers(seed: u64, mutant: Option<DocRule>) -> Outcome {
+    let mut cluster = Cluster::new(seed, mutant);
+    (cluster.run(), cluster.oracle, cluster.reached)
+}
+
+fn new_doc(seed: u64, mutant: Option<DocRule>) -> SyncedDoc {
+    match mutant {
+        #[cfg(feature = "mutants")]
+        Some(rule) => {
+            let mut doc = SyncedDoc::new(seed);
+            let origin = quorate::crdt::sync::Origin::NONE;
+            doc.transact(quorate::Micros::ZERO, origin, |doc| doc.break_rule(rule));
+            doc
+        }
+        _ => SyncedDoc::new(seed),
+    }
+}
 
 fn seeds() -> std::ops::Range<u64> {
     let Ok(range) = std::env::var("DOCUMENT_SEEDS") else {
@@ -32,21 +67,38 @@ fn seeds() -> std::ops::Range<u64> {
 }
 
 #[test]
-fn no_seed_violates_a_property() {
+fn no_seed_violates_a_property_with_one_server() {
+    sweep(one_server, &world::SITUATIONS);
+}
+
+#[test]
+fn no_seed_violates_a_property_with_many_servers() {
+    sweep(many_servers, &cluster::SITUATIONS);
+}
+
+/// In these runs, a client with a reused ID sends a full state that lacks a stored event and its tombstone.
+#[test]
+fn a_full_state_cannot_make_a_server_differ_from_its_log() {
+    for seed in [826, 2154] {
+        many_servers(seed, None).0.expect("no violation");
+    }
+}
+
+fn sweep(topology: Topology, expected: &[&str]) {
     let mut reached: BTreeMap<&str, u64> = BTreeMap::new();
     let mut violations = Vec::new();
     for seed in seeds() {
-        let mut world = World::new(seed, None);
-        if let Err(violation) = world.run() {
+        let (verdict, oracle, situations) = topology(seed, None);
+        if let Err(violation) = verdict {
             if seeds().count() == 1 {
-                println!("{}", world.story());
+                println!("{}", oracle.story());
             }
             violations.push(format!(
                 "seed {seed}: {:?}: {}",
                 violation.property, violation.details
             ));
         }
-        for situation in world.reached {
+        for situation in situations {
             *reached.entry(situation).or_default() += 1;
         }
     }
@@ -58,7 +110,7 @@ fn no_seed_violates_a_property() {
         violations.len()
     );
     if seeds().count() >= 300 {
-        for situation in world::SITUATIONS {
+        for situation in expected {
             assert!(
                 reached.contains_key(situation),
                 "no seed reached: {situation}"
@@ -71,7 +123,6 @@ fn no_seed_violates_a_property() {
 #[test]
 fn every_mutant_violates_its_property() {
     use oracle::Property;
-    use quorate::crdt::doc::DocRule;
 
     let mut survivors = Vec::new();
     for &rule in DocRule::ALL {
@@ -80,11 +131,20 @@ fn every_mutant_violates_its_property() {
             DocRule::UndoIsLocal | DocRule::UndoKeepsOthersEdits => Property::OwnUndo,
             DocRule::IndicesAreSequential => Property::ChangeEvents,
             DocRule::LinksRetry => Property::Liveness,
+            DocRule::ReadersCannotWrite => Property::Access,
             _ => Property::Durability,
         };
+        let topology: Topology = match rule {
+            DocRule::ReadersCannotWrite
+            | DocRule::OnlyCommitsCount
+            | DocRule::NoRowIsSkipped
+            | DocRule::AuthorsConflict
+            | DocRule::LostRowsAreAppendedAgain => many_servers,
+            _ => one_server,
+        };
         let kills = |&seed: &u64| {
-            World::new(seed, Some(rule))
-                .run()
+            topology(seed, Some(rule))
+                .0
                 .is_err_and(|found| found.property == property)
         };
         match (0..1_000).find(kills) {

@@ -21,6 +21,8 @@ pub(super) enum Property {
     ChangeEvents,
     /// Once the faults stop, all replicas become equal and every confirmation arrives.
     Liveness,
+    /// Only the edits of a read-only client are declined, and none of them is stored.
+    Access,
 }
 
 #[derive(Debug)]
@@ -29,7 +31,7 @@ pub(super) struct Violation {
     pub(super) details: String,
 }
 
-pub(super) type Verdict = Result<(), Violation>;
+pub(super) type Verdict<T = ()> = Result<T, Violation>;
 
 impl Property {
     pub(super) fn require(self, holds: bool, details: impl FnOnce() -> String) -> Verdict {

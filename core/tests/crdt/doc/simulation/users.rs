@@ -1,9 +1,12 @@
 //! Random edits of a document.
 
+use std::collections::BTreeSet;
+
 use quorate::crdt::doc::{Doc, DocError, Held, Key, Place, Shape};
+use quorate::crdt::{Dot, Replicated};
 use quorate::{Micros, Random};
 
-use super::oracle::{Action, FIRST_VALUE};
+use super::oracle::{Action, Edit, FIRST_VALUE};
 
 /// A container, and the address by which the oracle knows it.
 #[derive(Clone)]
@@ -64,7 +67,25 @@ impl Users {
         }
     }
 
-    pub(super) fn edit(&mut self, doc: &mut Doc, now: Micros) -> Done {
+    /// Makes an edit within the open step, and returns it if the oracle follows it.
+    pub(super) fn edit(&mut self, doc: &mut Doc, now: Micros, session: usize) -> Option<Edit> {
+        let (seen, revision) = (doc.context().clone(), doc.revision());
+        // An edit is refused where a value is in the way.
+        let (action, address) = self.try_edit(doc, now).ok()??;
+        let replica = doc.store().replica();
+        (doc.revision() > revision).then(|| Edit {
+            action,
+            address,
+            session,
+            time: now,
+            dot: Dot::new(replica, doc.context().get(replica)),
+            seen,
+            revision: doc.revision(),
+            saved_in: BTreeSet::new(),
+        })
+    }
+
+    fn try_edit(&mut self, doc: &mut Doc, now: Micros) -> Done {
         let board = ["x", "y"][self.random.index(2)];
         let boards = Container::top("boards", Shape::Map);
         let cards = boards

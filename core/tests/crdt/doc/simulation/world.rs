@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 
 use super::mirror;
 use super::network::{Channel, Medium, Member};
-use super::oracle::{Edit, Oracle, Property, Verdict, Violation};
+use super::oracle::{Oracle, Property, Verdict, Violation};
 use super::storage::Store;
 use super::users::Users;
 
@@ -47,10 +47,6 @@ struct Process {
 
 pub(super) struct World {
     random: Random,
-    #[cfg_attr(
-        not(feature = "mutants"),
-        expect(dead_code, reason = "only mutants break rules")
-    )]
     mutant: Option<DocRule>,
     time: Micros,
     /// By device. Device 0 is the server; the tabs of device `d` are the processes `2d - 1` and `2d`.
@@ -64,7 +60,7 @@ pub(super) struct World {
     has_peer: bool,
     sessions: usize,
     users: Users,
-    oracle: Oracle,
+    pub(super) oracle: Oracle,
     pub(super) reached: BTreeSet<&'static str>,
 }
 
@@ -119,11 +115,6 @@ impl World {
             self.observe()?;
         }
         self.recover()
-    }
-
-    /// What the users did, for a failing seed.
-    pub(super) fn story(&self) -> String {
-        self.oracle.story()
     }
 
     fn step(&mut self, process: usize) -> Verdict {
@@ -237,11 +228,7 @@ impl World {
     }
 
     fn start(&mut self, process: usize) -> Verdict {
-        let mut doc = SyncedDoc::new(self.random.next_u64());
-        #[cfg(feature = "mutants")]
-        if let Some(rule) = self.mutant {
-            doc.transact(self.time, Origin::NONE, |doc| doc.break_rule(rule));
-        }
+        let mut doc = super::new_doc(self.random.next_u64(), self.mutant);
         doc.subscribe(false, true);
         if self.oracle.prunes {
             doc.keep_tombstones(self.random.index(8));
@@ -373,24 +360,8 @@ impl World {
         let now = self.now(index);
         for _ in 0..[1, 1, 1, 3][self.random.index(4)] {
             let process = self.processes[index].as_mut().expect("it runs");
-            let doc = process.doc.begin();
-            let (seen, revision) = (doc.context().clone(), doc.revision());
-            // An edit is refused where a value is in the way.
-            if let Ok(Some((action, address))) = self.users.edit(doc, now)
-                && doc.revision() > revision
-            {
-                let replica = doc.store().replica();
-                self.oracle.edits.push(Edit {
-                    action,
-                    address,
-                    session: process.session,
-                    time: now,
-                    dot: Dot::new(replica, doc.context().get(replica)),
-                    seen,
-                    revision: doc.revision(),
-                    saved_in: BTreeSet::new(),
-                });
-            }
+            let edit = self.users.edit(process.doc.begin(), now, process.session);
+            self.oracle.edits.extend(edit);
         }
         if self.random.chance(100) {
             // An application may merge an update in the middle of its own step.

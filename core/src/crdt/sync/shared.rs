@@ -1,0 +1,329 @@
+//! One document in a database that several server processes share.
+//!
+//! The database keeps the document as a log of numbered rows, each of which is an update. Every process has its own
+//! [`SyncedDoc`] and a [`SharedLog`], which decides what to read and what to append. No process is special and none
+//! holds a lock between requests, so any of them may pause or crash at any time.
+//!
+//! To create a document, store its [`full_update`](SyncedDoc::full_update) as row 1. After that, the database must
+//! perform each [`Request`] atomically. Three rules keep the log correct:
+//!
+//! - A row holds everything that its process has beyond the rows that it has read, so no row depends on a later one.
+//! - Updates commute, so an append need not follow the latest row, and a busy process cannot starve the others. It
+//!   conflicts only with unread rows of the same [authors](Append::authors). This keeps two events with one ID out of
+//!   the log if a replica ID is used twice.
+//! - A [`Cursor`] includes a random stamp. A database that loses rows in a failover reuses their numbers, but not
+//!   their stamps. The process then reads the whole log, and appends what is missing.
+
+use alloc::vec::Vec;
+use core::mem;
+
+use super::message::{Update, encode_update};
+use super::{Origin, StoreId, StoreLayout, SyncError, SyncedDoc};
+use crate::Micros;
+use crate::crdt::doc::DocRule;
+use crate::crdt::{AnswerError, News, Record, ReplicaId, Replicated, VersionVector};
+
+/// The approximate cost of a row in the database, apart from its update.
+const ROW_OVERHEAD: usize = 128;
+
+/// Identifies a row. The default matches no row.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Cursor {
+    /// Rows are numbered from 1, without gaps.
+    pub number: u64,
+    /// A random number below 2⁵³.
+    pub stamp: u64,
+}
+
+/// A row of the log.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Row {
+    /// Its position.
+    pub cursor: Cursor,
+    /// Its update.
+    pub bytes: Vec<u8>,
+}
+
+/// What to ask of the database.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Request {
+    /// Reply with [`Reply::Tail`] if this row exists, and with [`Reply::Whole`] if not.
+    Read(Cursor),
+    /// Reply with [`Reply::Appended`] or [`Reply::Retry`].
+    Append(Append),
+}
+
+/// A row to add at the end of the log, provided that the row `after` exists and no later row shares an author.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Append {
+    /// The last row that the process has read.
+    pub after: Cursor,
+    /// The stamp of the new row.
+    pub stamp: u64,
+    /// Hashes, below 2³¹, of the replica IDs whose events the row adds. Store them with it.
+    pub authors: Vec<u32>,
+    /// The update.
+    pub bytes: Vec<u8>,
+    /// If present, it replaces the bytes of the row `after`, and all earlier rows are deleted, in the same
+    /// transaction. Processes that are up to date never have to read it.
+    pub snapshot: Option<Vec<u8>>,
+}
+
+/// The outcome of a [`Request`].
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Reply {
+    /// The rows after the cursor, in order.
+    Tail(Vec<Row>),
+    /// All rows, in order.
+    Whole(Vec<Row>),
+    /// The row is committed under this number.
+    Appended(u64),
+    /// The append conflicted, or the request failed. A failed append may have been committed, or may be later.
+    Retry,
+}
+
+/// One process's view of a shared log. Pass the same document to every call.
+///
+/// ```
+/// use quorate::Micros;
+/// use quorate::crdt::doc::{Place, Shape};
+/// use quorate::crdt::sync::shared::{Cursor, Reply, Request, Row, SharedLog};
+/// use quorate::crdt::sync::{Origin, SyncedDoc};
+///
+/// let (mut doc, now) = (SyncedDoc::new(1), Micros(1));
+/// let first = Row { cursor: Cursor { number: 1, stamp: 7 }, bytes: doc.full_update() };
+///
+/// let mut log = SharedLog::attach(&mut doc);
+/// assert_eq!(log.next_request(&mut doc), Some(Request::Read(Cursor::default())));
+/// log.finish(&mut doc, now, Reply::Whole(vec![first]), Origin::REMOTE)?;
+///
+/// let tags = Place::new("tags", Shape::Set).expect("a valid name");
+/// doc.transact(now, Origin::NONE, |doc| doc.add(now, &tags, "urgent"))?;
+/// assert!(matches!(log.next_request(&mut doc), Some(Request::Append(_))));
+/// log.finish(&mut doc, now, Reply::Appended(2), Origin::REMOTE)?;
+/// assert_eq!(doc.stored_revision(log.store()), doc.doc().revision());
+/// # Ok::<(), Box<dyn std::error::Error>>(())
+/// ```
+#[derive(Debug)]
+pub struct SharedLog {
+    store: StoreId,
+    cursor: Cursor,
+    /// The events in the rows up to the cursor.
+    version: VersionVector,
+    state: State,
+    wants_refresh: bool,
+    slack: usize,
+}
+
+#[derive(Debug)]
+enum State {
+    /// The cursor was at the end of the log when the last request was performed.
+    Current,
+    Behind,
+    Reading,
+    Appending {
+        stamp: u64,
+        revision: u64,
+        version: VersionVector,
+    },
+    Broken,
+}
+
+impl SharedLog {
+    /// Adds a store to a document. From now on, its server links send only what is committed to the log.
+    pub fn attach(doc: &mut SyncedDoc) -> Self {
+        Self {
+            store: doc.attach_store(StoreLayout::Records),
+            cursor: Cursor::default(),
+            version: VersionVector::new(),
+            state: State::Behind,
+            wants_refresh: false,
+            slack: 64 << 10,
+        }
+    }
+
+    /// Sets how often the log is compacted: on average, when it has grown by the document's size plus `bytes`. The
+    /// default is 64 KiB.
+    pub fn set_slack(&mut self, bytes: usize) {
+        self.slack = bytes;
+    }
+
+    /// The ID to pass to [`SyncedDoc::stored_revision`].
+    pub fn store(&self) -> StoreId {
+        self.store
+    }
+
+    /// The row up to which the document has every row.
+    pub fn cursor(&self) -> Cursor {
+        self.cursor
+    }
+
+    /// Whether no request is in flight, and the document has every row that was committed before the last one.
+    pub fn is_current(&self) -> bool {
+        matches!(self.state, State::Current)
+    }
+
+    /// Asks for new rows. Call it when another process announces one. Announcements can be lost, so also compare the
+    /// last row with the [`cursor`](Self::cursor) periodically.
+    pub fn refresh(&mut self) {
+        self.wants_refresh = true;
+    }
+
+    /// The next request, unless one is in flight. Report its outcome with [`finish`](Self::finish).
+    pub fn next_request(&mut self, doc: &mut SyncedDoc) -> Option<Request> {
+        let is_stored = self.release_if_stored(doc);
+        let request = match self.state {
+            // The number of the new row shows whether there is anything to read.
+            State::Current if !is_stored => Request::Append(self.start_append(doc)),
+            State::Current if !self.wants_refresh => return None,
+            State::Current | State::Behind => {
+                self.state = State::Reading;
+                Request::Read(self.cursor)
+            }
+            _ => return None,
+        };
+        self.wants_refresh = false;
+        Some(request)
+    }
+
+    /// Reports the outcome of the request in flight. New rows are merged as one step with this origin.
+    ///
+    /// After an error, the document sends no more updates to clients. Disconnect them and discard it. If the error
+    /// [is a reused ID](SyncError::is_reused_id), the log is intact, and the clients reconcile when they reconnect.
+    /// Otherwise a row is damaged or too new. It must not be skipped, because the next compaction would erase it.
+    pub fn finish(
+        &mut self,
+        doc: &mut SyncedDoc,
+        now: Micros,
+        reply: Reply,
+        origin: Origin,
+    ) -> Result<(), SyncError> {
+        match (mem::replace(&mut self.state, State::Behind), reply) {
+            (State::Broken, _) => self.state = State::Broken,
+            (State::Reading, Reply::Tail(rows)) => return self.read(doc, now, &rows, origin),
+            (State::Reading, Reply::Whole(rows)) => {
+                if doc.doc.keeps(DocRule::LostRowsAreAppendedAgain) {
+                    self.version = VersionVector::new();
+                }
+                self.cursor = Cursor::default();
+                return self.read(doc, now, &rows, origin);
+            }
+            (
+                State::Appending {
+                    stamp,
+                    revision,
+                    version,
+                },
+                Reply::Appended(number),
+            ) => {
+                doc.set_stored(self.store, revision);
+                if number == self.cursor.number + 1 || !doc.doc.keeps(DocRule::NoRowIsSkipped) {
+                    (self.cursor, self.version) = (Cursor { number, stamp }, version);
+                    self.state = State::Current;
+                }
+            }
+            (State::Appending { revision, .. }, _) if !doc.doc.keeps(DocRule::OnlyCommitsCount) => {
+                doc.set_stored(self.store, revision);
+            }
+            _ => {}
+        }
+        Ok(())
+    }
+
+    /// Releases the waiting messages if the rows read so far hold every event, and returns whether they do.
+    fn release_if_stored(&self, doc: &mut SyncedDoc) -> bool {
+        let is_stored = self.is_current() && self.version.covers(doc.doc.context());
+        if is_stored {
+            doc.set_stored(self.store, doc.doc.revision());
+        }
+        is_stored
+    }
+
+    fn start_append(&mut self, synced: &mut SyncedDoc) -> Append {
+        let SyncedDoc { doc, random, .. } = synced;
+        let bytes = encode_update(&doc.update_since(&self.version));
+        let mut authors = Vec::new();
+        if doc.keeps(DocRule::AuthorsConflict) {
+            let new = doc.context().beyond(&self.version);
+            authors.extend(new.map(|(replica, _)| author(replica)));
+        }
+        // Each append compacts with a probability in proportion to its size, so processes need no shared counter.
+        let interval = doc.store().size().total().saturating_add(self.slack);
+        let compacts = random.index(interval.max(1)) < bytes.len() + ROW_OVERHEAD;
+        let stamp = random.next_u64() >> 11;
+        self.state = State::Appending {
+            stamp,
+            revision: doc.revision(),
+            version: doc.context().clone(),
+        };
+        Append {
+            after: self.cursor,
+            stamp,
+            authors,
+            bytes,
+            snapshot: compacts.then(|| synced.full_update()),
+        }
+    }
+
+    fn read(
+        &mut self,
+        doc: &mut SyncedDoc,
+        now: Micros,
+        rows: &[Row],
+        origin: Origin,
+    ) -> Result<(), SyncError> {
+        let mut merged = rows.iter().try_for_each(|row| self.merge(doc, row));
+        if self.cursor.number == 0 {
+            merged = merged.and(Err(SyncError::MissingRow));
+        }
+        if merged.is_err() {
+            self.state = State::Broken;
+            doc.invalidate_store(self.store);
+            return merged;
+        }
+        self.state = State::Current;
+        self.release_if_stored(doc);
+        doc.end_step(now, origin.into());
+        Ok(())
+    }
+
+    fn merge(&mut self, doc: &mut SyncedDoc, row: &Row) -> Result<(), SyncError> {
+        let news = News::decode(&row.bytes)?;
+        let is_next = self.cursor.number == 0 || row.cursor.number == self.cursor.number + 1;
+        if !is_next || matches!(&news, News::Delta(delta) if !self.version.covers(&delta.since)) {
+            return Err(SyncError::MissingRow);
+        }
+        if !self.has_equal_tombstones(doc, &news) {
+            return Err(AnswerError::Clash { dot: None }.into());
+        }
+        self.version.join(news.context());
+        self.cursor = row.cursor;
+        let update = Update::Plain(news);
+        doc.check_tombstones(&update)?;
+        doc.join(&update)
+    }
+
+    /// Compares the tombstones among the events that arrived both in a row and from a client. Merging compares the
+    /// live events.
+    fn has_equal_tombstones(&self, doc: &SyncedDoc, row: &News) -> bool {
+        let store = doc.doc.store();
+        let (records, pruned) = match row {
+            News::Delta(delta) => (&delta.records, &delta.since),
+            News::Full(full) => (&full.records, &full.floor),
+        };
+        let add = |sum: u64, record: &Record| {
+            let has = |version: &&VersionVector| version.contains(record.dot);
+            let is_shared = [store.context(), row.context()].iter().all(has)
+                && ![&self.version, store.floor(), pruned].iter().any(has);
+            sum.wrapping_add(if is_shared { record.at.0 } else { 0 })
+        };
+        records.iter().fold(0, add) == store.records_beyond(&self.version).fold(0, add)
+    }
+}
+
+/// Part of the stored format. A collision only causes a retry.
+fn author(replica: ReplicaId) -> u32 {
+    let mixed = replica.node.0.rotate_left(32) ^ replica.incarnation;
+    (mixed.wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 33) as u32
+}

@@ -1,0 +1,76 @@
+//! The database that a cluster of servers shares.
+
+use quorate::NodeId;
+use quorate::crdt::doc::Doc;
+use quorate::crdt::sync::SyncedDoc;
+use quorate::crdt::sync::shared::{Append, Cursor, Reply, Request, Row};
+use quorate::crdt::{News, ReplicaId, Replicated};
+
+use super::oracle::{Property, Violation};
+
+/// The rows of one document, each with its authors.
+#[derive(Clone)]
+pub(super) struct Database(Vec<(Row, Vec<u32>)>);
+
+impl Database {
+    pub(super) fn new() -> Self {
+        let cursor = Cursor {
+            number: 1,
+            stamp: 1,
+        };
+        let bytes = SyncedDoc::new(0).full_update();
+        Self(vec![(Row { cursor, bytes }, Vec::new())])
+    }
+
+    pub(super) fn head(&self) -> Cursor {
+        self.0.last().expect("never empty").0.cursor
+    }
+
+    pub(super) fn perform(&mut self, request: &Request) -> Reply {
+        match request {
+            Request::Read(cursor) => {
+                let rows = self.0.iter().map(|(row, _)| row);
+                match self.find(*cursor) {
+                    Some(index) => Reply::Tail(rows.skip(index + 1).cloned().collect()),
+                    None => Reply::Whole(rows.cloned().collect()),
+                }
+            }
+            Request::Append(append) => self.append(append).map_or(Reply::Retry, Reply::Appended),
+        }
+    }
+
+    /// Merges the rows, without the code under test.
+    pub(super) fn document(&self) -> Result<Doc, Violation> {
+        let mut doc = Doc::new(ReplicaId::first(NodeId(1 << 30)));
+        for (row, _) in &self.0 {
+            let joined = doc.join(&News::decode(&row.bytes).expect("an update"));
+            Property::Durability.require(joined.is_ok(), || {
+                format!("row {} does not fit: {joined:?}", row.cursor.number)
+            })?;
+        }
+        Ok(doc)
+    }
+
+    fn find(&self, cursor: Cursor) -> Option<usize> {
+        self.0.iter().position(|(row, _)| row.cursor == cursor)
+    }
+
+    fn append(&mut self, append: &Append) -> Option<u64> {
+        let after = self.find(append.after)?;
+        let mut unread = self.0[after + 1..].iter().flat_map(|(_, authors)| authors);
+        if unread.any(|author| append.authors.contains(author)) {
+            return None;
+        }
+        let cursor = Cursor {
+            number: self.head().number + 1,
+            stamp: append.stamp,
+        };
+        let bytes = append.bytes.clone();
+        self.0.push((Row { cursor, bytes }, append.authors.clone()));
+        if let Some(snapshot) = &append.snapshot {
+            self.0[after].0.bytes.clone_from(snapshot);
+            self.0.drain(..after);
+        }
+        Some(cursor.number)
+    }
+}
