@@ -150,9 +150,8 @@ impl Suite {
             Self::Page => page::tools(profile),
             Self::Install | Self::RustPeer => &[Tool::Node],
             Self::Compat => &[Tool::Node, Tool::Python],
-            Self::Consumers | Self::Bundlers | Self::Manual | Self::E2e => {
-                &[Tool::Node, Tool::Browser]
-            }
+            Self::Consumers | Self::Manual => &[Tool::Node, Tool::Browser, Tool::Postgres],
+            Self::Bundlers | Self::E2e => &[Tool::Node, Tool::Browser],
         }
     }
 

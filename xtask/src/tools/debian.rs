@@ -1,12 +1,12 @@
 //! What comes from the distribution: the browser and its driver, a pair of one version that is kept
-//! up to date together, valgrind and Python. What is missing is installed by one `apt-get`, as root or through
+//! up to date together, valgrind, Python and PostgreSQL. What is missing is installed by one `apt-get`, as root or through
 //! a `sudo` that asks for no password, never with a prompt; a system without `apt-get` is left alone.
 
 use std::collections::BTreeSet;
 use std::env;
 use std::process::Command;
 
-use super::{Tool, browser, python, valgrind};
+use super::{Tool, browser, postgres, python, valgrind};
 use crate::error::Error;
 use crate::process;
 
@@ -39,6 +39,9 @@ fn missing_packages(wanted: &BTreeSet<Tool>) -> Vec<&'static str> {
     let is_wanted = wanted.contains(&Tool::BrowserDriver) && is_unset("CHROMEDRIVER");
     if is_wanted && browser::check_driver().is_err() {
         packages.push("chromium-driver");
+    }
+    if wanted.contains(&Tool::Postgres) && postgres::find().is_err() {
+        packages.push(postgres::PACKAGE);
     }
     for (tool, name) in [
         (Tool::Valgrind, valgrind::NAME),

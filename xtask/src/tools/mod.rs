@@ -11,6 +11,7 @@ mod cargo_tool;
 mod conda;
 mod debian;
 mod node;
+mod postgres;
 mod python;
 mod rust_target;
 mod valgrind;
@@ -57,6 +58,8 @@ pub(crate) enum Tool {
     Valgrind,
     /// Python 3. Only the suite `compat` asks for it.
     Python,
+    /// The PostgreSQL server, for the tests of the document server.
+    Postgres,
 }
 
 impl Tool {
@@ -74,6 +77,7 @@ const MINIMAL: &[Tool] = &[
     Tool::BrowserDriver,
     Tool::WasmBindgen,
     Tool::Trunk,
+    Tool::Postgres,
 ];
 
 /// What release builds and `wasm-pack test` need in addition.
@@ -177,6 +181,7 @@ impl Toolbox {
             Tool::Trunk => self.add_directory(cargo_tool::trunk().ensure()),
             Tool::Valgrind => valgrind::check(),
             Tool::Python => python::check(),
+            Tool::Postgres => self.add_directory(postgres::find()),
         }
     }
 
