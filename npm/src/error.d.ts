@@ -32,7 +32,7 @@ export type QuorateErrorCode =
  * exhaustive tables of `QuorateErrorCode` still compile.
  */
 export type LaterErrorCode =
-  /** The container belongs to a list item that was deleted. */
+  /** The container belongs to a list item that was deleted, or the document was deleted from the server. */
   | "deleted"
   /** The name or key already holds a value or another type of container. Delete it first. */
   | "occupied"
@@ -40,6 +40,12 @@ export type LaterErrorCode =
   | "directory-in-use"
   /** The server rejected the token or the path. */
   | "refused"
+  /** The server ignores this client's edits. */
+  | "read-only"
+  /** The token has expired. The client tries again if `token` is a function. */
+  | "token-expired"
+  /** The client kept sending faster than the server allows. It tries again. */
+  | "rate-limited"
   /** A message or a document exceeds a limit of the server. */
   | "too-large"
   /** A server cannot store the document at the moment. The client tries again. */
@@ -48,7 +54,7 @@ export type LaterErrorCode =
   | "sync-stuck"
   /** A server cannot serve this client at the moment. The client tries again. */
   | "unavailable"
-  /** The server is too old to acknowledge edits. */
+  /** The server is too old to acknowledge edits, or to use the schema in its database. */
   | "unsupported"
   /** The autoscaling policy is invalid. */
   | "bad-policy"

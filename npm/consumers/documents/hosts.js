@@ -47,13 +47,14 @@ export class Recorder {
   }
 }
 
-/** Starts a server that closes with the test. Its warnings are in `warnings`. */
+/** Starts a server that closes with the test. Its warnings are in `warnings`, and its access log in `events`. */
 export async function serve(t, options = {}) {
-  const dir = options.dir ?? (await scratch(t));
-  const warnings = new Recorder();
-  const server = await serveDocuments({ token: TOKEN, port: 0, warn: warnings.add, ...options, dir });
+  const dir = options.postgres ? undefined : (options.dir ?? (await scratch(t)));
+  const token = options.authorize ? undefined : TOKEN;
+  const [warnings, events] = [new Recorder(), new Recorder()];
+  const server = await serveDocuments({ token, port: 0, warn: warnings.add, onEvent: events.add, ...options, dir });
   defer(t, () => server.close().catch(() => {}));
-  return Object.assign(server, { dir, warnings });
+  return Object.assign(server, { dir, warnings, events });
 }
 
 /** Connects a client that closes with the test. */
@@ -73,6 +74,33 @@ export function visit(t, { port }, path, { doc = new Doc(), ...options } = {}) {
   return { doc, connection, statuses, errors };
 }
 
+/** Connects a client, and resolves with it when it is in sync. */
+export async function enter(...parameters) {
+  const client = visit(...parameters);
+  await client.connection.synced;
+  return client;
+}
+
+/** Sets a key of the map `m`, and resolves when the server has stored it. */
+export function save({ doc, connection }, key, value = true) {
+  doc.map("m").set(key, value);
+  return connection.saved;
+}
+
+/** The contents of a document on a server. */
+export async function contentsOf(server, name) {
+  const { doc, release } = await server.open(name);
+  const contents = doc.toJSON();
+  await release();
+  return contents;
+}
+
+export async function namesOf(server, options) {
+  const names = [];
+  for await (const name of server.list(options)) names.push(name);
+  return names;
+}
+
 /** Opens a plain WebSocket. `closed` resolves with the close code. */
 export async function dial(t, { port }, path, options) {
   const socket = new WebSocket(`ws://127.0.0.1:${port}${path}`, options).on("error", () => {});
@@ -89,6 +117,7 @@ export function until(doc, condition) {
   return new Promise((resolve) => {
     const check = () => condition() && resolve();
     doc.on("update", check);
+    doc.presence.on(check);
     check();
   });
 }

@@ -9,14 +9,21 @@ import { unpack } from "./values.js";
 /** @typedef {import("../quorate.js").DocState} DocState */
 
 /**
+ * What the other side of a link did with the edits. It says `received` if it cannot promise that they are stored,
+ * and `declined` if the link is read-only.
+ *
+ * @typedef {"stored" | "received" | "declined"} Confirmation
+ */
+
+/**
  * @typedef {object} LinkHooks
  * @property {() => void} flush
  * @property {() => void} heard
- * @property {(revision: number, isStored: boolean) => void} confirmed
+ * @property {(revision: number, outcome: Confirmation) => void} confirmed
  */
 
 /** The kinds of `DocState.event`. The one that is left is a confirmation without storage. */
-const [UPDATE, CHANGE, REPEAT, PRESENCE, HISTORY, HEARD, STORED] = [0, 1, 2, 3, 4, 5, 7];
+const [UPDATE, CHANGE, REPEAT, PRESENCE, HISTORY, HEARD, STORED, DECLINED] = [0, 1, 2, 3, 4, 5, 7, 8];
 /** `TICK` in the crate. */
 const TICK_MS = 5_000;
 
@@ -186,7 +193,7 @@ export class Session {
   #dispatch(data) {
     const { listeners, origins } = this;
     const event = this.state.event();
-    const [kind, id] = [event % 8, Math.floor(event / 8)];
+    const [kind, id] = [event % 16, Math.floor(event / 16)];
     if (kind === UPDATE) tell(listeners.update, data, origins.get(id));
     else if (kind === CHANGE) tell(listeners.change, unpack(data), origins.get(id));
     else if (kind === REPEAT || kind === PRESENCE) {
@@ -194,7 +201,7 @@ export class Session {
       if (kind === PRESENCE) tell(listeners.presence);
     } else if (kind === HISTORY) tell(listeners.history, id);
     else if (kind === HEARD) guarded(() => this.#links.get(id)?.heard());
-    else this.#links.get(id)?.confirmed(data, kind === STORED);
+    else this.#links.get(id)?.confirmed(data, kind === STORED ? "stored" : kind === DECLINED ? "declined" : "received");
   }
 }
 

@@ -1,57 +1,84 @@
 // One client of the document server: admits it to a document, and connects its socket to the sync protocol.
 
-import { QuorateError } from "../error.js";
+import { randomUUID } from "node:crypto";
+
 import { messageOf } from "../sync/failures.js";
 import { Link } from "../sync/link.js";
-import { CLOSE, IDS, REFUSED } from "../sync/wire.js";
+import { CLOSE, IDS, READ_ONLY, REFUSED, RENEW, TOKEN } from "../sync/wire.js";
+import { selects } from "./access.js";
+import { STORAGE_FAILED, closeForProtocol, closeForStorage } from "./closes.js";
+import { Permit } from "./permit.js";
 
 /**
  * What all clients of a server share.
  *
  * @typedef {object} Context
  * @property {import("./rooms.js").Rooms} rooms
- * @property {(token: string, name: string) => boolean | Promise<boolean>} isAllowed
- * @property {number | undefined} documentBytes
+ * @property {import("./budget.js").Budget} budget
+ * @property {{ option: string, check: ReturnType<typeof import("./access.js").authorizerOf> }} authorizer
+ * @property {Required<import("./options.js").Limits>} limits
+ * @property {import("./metrics.js").Metrics} [metrics]
+ * @property {(event: import("./options.js").ServerEvent) => void} report
  * @property {(text: string) => void} warn
  */
 
+/** @typedef {import("./options.js").ClientInfo} ClientInfo */
+
 const TOKEN_MS = 15_000;
-const STORAGE_FAILED = "the server cannot store the document at the moment; see the server's log";
 
 export class Client {
   #socket;
+  /** The name of the document, quoted for messages. */
   #name;
   #prefix;
   #context;
+  #permit;
+  /** Complete once the token is accepted. @type {Partial<ClientInfo> & { id: string, name: string }} */
+  #info;
   #tokenTimer;
   /** The messages that arrive between the token and admission. @type {[Buffer, boolean][] | undefined} */
   #early;
+  /** The revocations that arrive while the token is checked. @type {import("./access.js").Selector[]} */
+  #revocations = [];
   /** @type {import("./rooms.js").Lease | undefined} */
   #lease;
   /** @type {Link | undefined} */
   #link;
+  /** @type {ReturnType<import("./budget.js").Budget["add"]> | undefined} */
+  #memory;
   /** Resolves when no replica ID is on its way to this client. */
   #lending = Promise.resolve();
+  #isFinishing = false;
   #isRefused = false;
   #isGone = false;
 
   /**
    * @param {import("./socket.js").Socket} socket
-   * @param {{ name: string, prefix?: string }} route
+   * @param {{ name: string, prefix?: string, address?: string, headers: import("node:http").IncomingHttpHeaders }} request
    * @param {Context} context
    */
-  constructor(socket, { name, prefix }, context) {
+  constructor(socket, { name, prefix, address, headers }, context) {
+    const { authorizer, warn } = context;
     this.#socket = socket;
-    this.#name = name;
+    this.#name = JSON.stringify(name);
     this.#prefix = prefix;
     this.#context = context;
+    this.#info = { id: randomUUID(), name, address };
+    this.#permit = new Permit({
+      authorize: (token) => authorizer.check({ token, name, headers }),
+      askForToken: () => socket.sendText(RENEW),
+      refuse: (code, reason) => this.#refuse(code, reason),
+      failed: (problem) => {
+        const advice = "The client will retry. To refuse it permanently, deny access instead of throwing.";
+        warn(`options.${authorizer.option} threw for ${this.#name}: ${problem}. ${advice}`);
+      },
+    });
     this.#tokenTimer = setTimeout(() => this.#refuse(CLOSE.noToken, "no token arrived in time"), TOKEN_MS);
     socket.listen({
       message: (message, isBinary) => this.#receive(message, isBinary),
       drained: () => this.#guard(() => this.#link?.flush()),
-      oversized: () => {
-        if (this.#link) this.#warnOfDisconnect("it sent a message above limits.messageBytes");
-      },
+      oversized: () => this.#link && this.#expel(CLOSE.messageTooLarge, "it sent a message above limits.messageBytes"),
+      flooded: () => this.#expel(CLOSE.rateLimited, "the client sends too fast; see limits.messagesPerSecond"),
       closed: () => {
         this.#isGone = true;
         void this.#leave();
@@ -59,11 +86,32 @@ export class Client {
     });
   }
 
-  /** Drops the connection at once, and resolves when the client no longer uses the document's store. */
-  async terminate() {
-    this.#isRefused = true;
-    this.#socket.terminate();
-    void this.#leave();
+  /** Who the client is, while it is admitted. */
+  get info() {
+    return this.#link && /** @type {ClientInfo} */ (this.#info);
+  }
+
+  /**
+   * Disconnects the client if it is selected.
+   *
+   * @param {import("./access.js").Selector} selector
+   */
+  revoke(selector) {
+    if (selects(selector, this.#info)) this.#refuse(CLOSE.reconnect, "the server disconnected this client");
+    else if (this.#early && !this.#info.access) this.#revocations.push(selector);
+  }
+
+  /** Disconnects the client if its token no longer gives it the same access. */
+  review() {
+    if (this.#info.access) void this.#permit.review();
+    else if (this.#early) this.revoke({ id: this.#info.id });
+  }
+
+  /** Acknowledges what has arrived, and closes the connection. Resolves when the client no longer uses the store. */
+  async finish() {
+    this.#isFinishing = true;
+    if (this.#lease) await this.#lease.store.saved.catch(() => {});
+    this.#refuse(CLOSE.shuttingDown, "the server is shutting down");
     await this.#lending;
   }
 
@@ -72,9 +120,11 @@ export class Client {
    * @param {boolean} isBinary
    */
   #receive(message, isBinary) {
-    if (this.#isRefused) return;
+    if (this.#isRefused || this.#isFinishing) return;
     if (this.#link) {
-      this.#guard(() => (isBinary ? this.#link?.receive(message) : this.#receiveText(`${message}`)));
+      if (!isBinary) return this.#receiveText(`${message}`);
+      this.#context.metrics?.received(message.length);
+      this.#guard(() => this.#link?.receive(message));
     } else if (this.#early) {
       this.#early.push([message, isBinary]);
     } else {
@@ -87,92 +137,85 @@ export class Client {
 
   /** @param {string} token */
   async #admit(token) {
-    if (!(await this.#authenticate(token)) || this.#isRefused) return;
-    const lease = await this.#enter();
+    const grant = await this.#permit.open(token);
+    if (!grant) return;
+    const access = grant.access === "write" ? "write" : "read";
+    this.#info = Object.freeze({ ...this.#info, user: grant.user, access });
+    for (const selector of this.#revocations.splice(0)) this.revoke(selector);
+    const lease = !this.#isRefused && (await this.#enter());
     if (!lease) return;
     if (lease.isWritable()) await this.#checkPrefix(lease.store);
-    if (!lease.isWritable()) this.#refuse(CLOSE.storageFailed, STORAGE_FAILED);
+    if (!lease.isWritable()) this.#refuse(...STORAGE_FAILED);
     this.#lease = lease;
     // The edits of a client that has closed its socket in the meantime still count.
     if (!this.#isRefused) this.#guard(() => this.#start(lease.doc));
     if (this.#isRefused || this.#isGone) await this.#leave();
   }
 
-  /** @param {string} token */
-  async #authenticate(token) {
-    try {
-      if (await this.#context.isAllowed(token, this.#name)) return true;
-      this.#refuse(REFUSED, "the token is wrong");
-    } catch (error) {
-      const advice = "Return false to refuse a client permanently.";
-      this.#context.warn(
-        `options.token threw for ${JSON.stringify(this.#name)}: ${messageOf(error)}. ${advice}`,
-      );
-      this.#refuse(CLOSE.serverError, "the server could not check the token; see the server's log");
-    }
-    return false;
-  }
-
   async #enter() {
-    try {
-      return await this.#context.rooms.enter(this.#name, () =>
-        this.#refuse(CLOSE.storageFailed, STORAGE_FAILED),
-      );
-    } catch (error) {
-      const code = error instanceof QuorateError ? `${error.code}` : undefined;
-      if (code === "directory-in-use")
-        this.#refuse(CLOSE.serverError, "another process has the document open");
-      else if (code !== "bad-bytes") this.#refuse(CLOSE.storageFailed, STORAGE_FAILED);
-      else
-        this.#refuse(CLOSE.storageFailed, "the stored document is damaged or too new; see the server's log");
-      return undefined;
+    const { rooms, limits } = this.#context;
+    if (rooms.size >= limits.documents && !rooms.has(this.#info.name)) {
+      return this.#refuse(CLOSE.overloaded, "too many documents are open; see limits.documents");
     }
+    const fail = (/** @type {unknown} */ error) => this.#refuse(...closeForStorage(error));
+    return rooms.enter(this.#info.name, fail).catch(fail);
   }
 
   /**
    * Refuses the client if its path shares only the last segment with the path that the document belongs to.
    *
-   * @param {import("./rooms.js").Store} store
+   * @param {import("./storage.js").Store} store
    */
   async #checkPrefix(store) {
     if (this.#prefix === undefined || this.#isRefused) return;
-    const name = JSON.stringify(this.#name);
     try {
       const recorded = await store.recordPrefix(this.#prefix);
       if (recorded === this.#prefix) return;
       this.#context.warn(
-        `a client asked for ${name} below ${this.#prefix} and was refused, because the document belongs below ` +
+        `a client asked for ${this.#name} below ${this.#prefix} and was refused, because the document belongs below ` +
           `${recorded}. Set options.basePath to name documents by their whole path. If the document has moved, ` +
-          'delete the file "prefix" in its directory while it is closed.',
+          'delete its file "prefix", or clear that column in PostgreSQL, while it is closed.',
       );
-      this.#refuse(
-        REFUSED,
-        "another path already uses this name; set basePath on the server to keep them apart",
-      );
+      this.#refuse(REFUSED, "another path already uses this name; set basePath on the server to keep them apart");
     } catch (error) {
-      this.#context.warn(`cannot record the path of ${name} (${messageOf(error)}). Check the disk.`);
-      this.#refuse(CLOSE.storageFailed, STORAGE_FAILED);
+      this.#context.warn(`cannot record the path of ${this.#name} (${messageOf(error)}). Check the storage.`);
+      this.#refuse(...STORAGE_FAILED);
     }
   }
 
   /** @param {import("../doc/doc.js").Doc} doc */
   #start(doc) {
-    this.#link = new Link(doc, {
+    const { limits, budget, metrics, report } = this.#context;
+    const isReadOnly = this.#info.access !== "write";
+    const link = new Link(doc, {
       role: "server",
-      documentBytes: this.#context.documentBytes,
-      send: (message) => this.#socket.send(message),
+      origin: this.#info,
+      isReadOnly,
+      documentBytes: Math.floor(limits.documentBytes),
+      send: (message) => {
+        metrics?.sent(message.length);
+        this.#socket.send(message);
+      },
       isReady: () => this.#socket.isReady(),
+      onFlushed: () => this.#memory?.update(),
     });
-    this.#link.start();
-    this.#socket.sendText(IDS);
+    this.#link = link;
+    this.#memory = budget.add(doc, {
+      bufferedBytes: () => link.bufferedBytes,
+      shed: () => this.#expel(CLOSE.overloaded, "the server has no room for this document now; see limits.totalBytes"),
+    });
+    report({ type: "connected", ...this.#info });
+    link.start();
+    this.#socket.sendText(isReadOnly ? READ_ONLY : IDS);
     this.#socket.admit();
     for (const [message, isBinary] of this.#early?.splice(0) ?? []) this.#receive(message, isBinary);
   }
 
-  /** @param {string} text A request for a replica ID, or the last event of the client's own session. */
+  /** @param {string} text A new token, a request for a replica ID, or the last event of the client's own session. */
   #receiveText(text) {
+    if (text.startsWith(TOKEN)) return void this.#permit.renew(text.slice(TOKEN.length));
     const ids = this.#lease?.store.ids;
-    if (!ids) return;
+    if (!ids || this.#info.access !== "write") return;
     if (text !== IDS) return void ids.give(text);
     this.#lending = this.#lending.then(async () => {
       const last = this.#socket.isOpen ? await ids.take() : undefined;
@@ -189,29 +232,22 @@ export class Client {
     try {
       step();
     } catch (error) {
-      const [code, reason] = this.#closeFor(error);
-      if (code !== CLOSE.storageFailed) this.#warnOfDisconnect(reason);
-      this.#refuse(code, reason);
+      const close = closeForProtocol(error);
+      // The rooms warn of failing storage.
+      if (close === STORAGE_FAILED) this.#refuse(...close);
+      else this.#expel(...close);
     }
   }
 
   /**
-   * @param {unknown} error
-   * @returns {[number, string]}
+   * Disconnects the client for a reason that the operator should know.
+   *
+   * @param {number} code
+   * @param {string} reason
    */
-  #closeFor(error) {
-    if (!(error instanceof QuorateError)) return [CLOSE.serverError, messageOf(error)];
-    if (error.is("storage-failed")) return [CLOSE.storageFailed, STORAGE_FAILED];
-    if (error.is("sync-stuck")) return [CLOSE.syncStuck, error.message];
-    if (!error.is("too-large")) return [CLOSE.unreadable, error.message];
-    const limit = this.#context.documentBytes;
-    if (limit === undefined) return [CLOSE.documentTooLarge, error.message];
-    return [CLOSE.documentTooLarge, `the document would exceed ${limit} bytes; see limits.documentBytes`];
-  }
-
-  /** @param {string} reason */
-  #warnOfDisconnect(reason) {
-    this.#context.warn(`a client of ${JSON.stringify(this.#name)} was disconnected: ${reason}`);
+  #expel(code, reason) {
+    if (!this.#isRefused) this.#context.warn(`a client of ${this.#name} was disconnected: ${reason}`);
+    this.#refuse(code, reason);
   }
 
   /**
@@ -222,14 +258,19 @@ export class Client {
     if (this.#isRefused) return;
     this.#isRefused = true;
     this.#socket.close(code, reason);
-    void this.#leave();
+    if (!this.#link && !this.#isGone) this.#context.report({ type: "refused", ...this.#info, code, reason });
+    void this.#leave({ code, reason });
   }
 
-  async #leave() {
+  /** @param {{ code: number, reason: string }} [close] */
+  async #leave(close) {
     const [link, lease] = [this.#link, this.#lease];
-    this.#link = this.#lease = undefined;
+    this.#memory?.remove();
+    this.#link = this.#lease = this.#memory = undefined;
     clearTimeout(this.#tokenTimer);
+    this.#permit.close();
     this.#guard(() => link?.close());
+    if (link) this.#context.report({ type: "disconnected", ...this.#info, ...close });
     await this.#lending;
     // The rooms warn of edits that cannot be stored.
     await lease?.release().catch(() => {});

@@ -29,6 +29,19 @@ export async function directoryOf(root, name) {
   return join(root, (await isSpelledExactly(root, name)) ? name : escaped);
 }
 
+/**
+ * The name of the document in a directory, unless the directory's name was cut or is not an encoded name.
+ *
+ * @param {string} directory
+ */
+export function nameOf(directory) {
+  try {
+    return directory.includes("~") ? undefined : decodeURIComponent(directory);
+  } catch {
+    return undefined;
+  }
+}
+
 /** @param {string} name */
 function encode(name) {
   const bytes = Buffer.from(name).toString("latin1");
@@ -57,7 +70,7 @@ async function isSpelledExactly(root, name) {
  * @param {string} root
  * @param {string} name
  */
-async function exists(root, name) {
+export async function exists(root, name) {
   try {
     await lstat(join(root, name));
     return true;

@@ -1,81 +1,79 @@
 // `quorate/server`: a WebSocket server that stores documents and relays their changes.
 
-import { createHash, timingSafeEqual } from "node:crypto";
 import { once } from "node:events";
 import { createServer as createPlainServer } from "node:http";
 import { createServer as createSecureServer } from "node:https";
 import { WebSocketServer } from "ws";
 
-import { QuorateError } from "../error.js";
 import { init } from "../node.js";
 import { messageOf, notify } from "../sync/failures.js";
-import { CLOSE, REFUSED } from "../sync/wire.js";
+import { CHUNK_BYTES, CLOSE, REFUSED } from "../sync/wire.js";
+import { authorizerOf } from "./access.js";
+import { Budget } from "./budget.js";
 import { Client } from "./client.js";
-import { directoryStorage } from "./directory-storage.js";
-import { Router, pathOf, problemOfName } from "./names.js";
+import { Endpoints, requireUpgrade } from "./endpoints.js";
+import { createMetrics } from "./metrics.js";
+import { Router, checkName, pathOf } from "./names.js";
+import { openStorage } from "./open-storage.js";
+import { checkOptions, checkSelector, withDefaults } from "./options.js";
 import { Rooms } from "./rooms.js";
 import { BEAT_MS, Socket } from "./socket.js";
 import { shareUpgrades } from "./upgrades.js";
 
-/**
- * @typedef {object} Limits
- * @property {number} [messageBytes] The largest WebSocket message: 16 MiB by default, and never less than 32,800
- *   bytes. Current clients send larger updates in chunks of that size.
- * @property {number} [messagesPerSecond] For each client: 500 by default. Faster messages wait.
- * @property {number} [clients] How many clients may be connected: 1,000 by default.
- * @property {number} [documentBytes] Clients cannot make a document larger than this: 64 MiB by default.
- */
-
-/**
- * @typedef {object} ServerOptions
- * @property {string} dir Where the documents are stored, each in its own directory.
- * @property {string | ((token: string, name: string) => boolean | Promise<boolean>)} token The secret that clients
- *   must send, of at least 16 characters; or a function that decides whether a token may open a document.
- * @property {string} [basePath] Serves only the paths below this one, such as `/sync`, and uses the whole remaining
- *   path as the document's name. Without it, the name is the last segment of the path.
- * @property {string} [host] `127.0.0.1` by default, which other machines cannot reach.
- * @property {number} [port] 8080 by default. With 0, the system picks one.
- * @property {{ cert: string | Buffer, key: string | Buffer }} [tls] For `wss:`.
- * @property {import("node:http").Server} [server] Your own HTTP server, instead of `host`, `port` and `tls`.
- * @property {boolean} [noServer] Listens nowhere. You pass requests to `handleUpgrade`.
- * @property {Limits} [limits]
- * @property {(text: string) => void} [warn] Receives messages for the operator. `process.emitWarning` by default.
- */
-
+/** @typedef {import("./access.js").Access} Access */
+/** @typedef {import("./access.js").AccessRequest} AccessRequest */
+/** @typedef {import("./access.js").Authorize} Authorize */
+/** @typedef {import("./access.js").Grant} Grant */
+/** @typedef {import("./access.js").Selector} Selector */
+/** @typedef {import("./options.js").ClientInfo} ClientInfo */
+/** @typedef {import("./options.js").Limits} Limits */
+/** @typedef {import("./options.js").PostgresOptions} PostgresOptions */
+/** @typedef {import("./options.js").ServeOptions} ServeOptions */
+/** @typedef {import("./options.js").ServerEvent} ServerEvent */
+/** @typedef {ServeOptions & Required<Pick<ServeOptions, "dir" | "token">>} ServerOptions With a directory and a token. */
 /** @typedef {{ doc: import("../doc/doc.js").Doc, log: import("../sync/log.js").Log }} Room */
 /** @typedef {DocumentServer} Server */
-
-const SHORTEST_TOKEN = 16;
-/** The largest message of a client that sends in chunks. */
-const CHUNK_BYTES = (32 << 10) + 32;
 
 /**
  * Starts a server for documents.
  *
- * @param {ServerOptions} options
+ * @param {ServeOptions} options
  * @returns {Promise<Server>}
  */
 export async function serveDocuments(options) {
   checkOptions(options);
   await init();
   const { host = "127.0.0.1", port = 8080, tls } = options;
-  if (options.server || options.noServer) return new DocumentServer(options, undefined);
-  const http = tls ? createSecureServer(tls, requireUpgrade) : createPlainServer(requireUpgrade);
-  await once(http.listen(port, host), "listening");
-  return new DocumentServer(options, http);
+  const warn = (/** @type {string} */ text) => notify(options.warn ?? emitWarning, text);
+  const storage = await openStorage(options, warn);
+  let metrics, ownHttp;
+  try {
+    if (options.metrics) metrics = await createMetrics(options.metrics);
+    if (!options.server && !options.noServer) {
+      ownHttp = tls ? createSecureServer(tls) : createPlainServer();
+      await once(ownHttp.listen(port, host), "listening");
+    }
+    return new DocumentServer(options, { storage, metrics, ownHttp, warn });
+  } catch (error) {
+    metrics?.close();
+    await storage.close();
+    throw error;
+  }
 }
 
 class DocumentServer {
   #http;
   #ownHttp;
+  #storage;
+  #endpoints;
   #router;
-  #limits;
   /** @type {import("./client.js").Context} */
   #context;
   #upgrader;
-  /** Every connection, with its client unless it was refused at once. @type {Map<Socket, Client | undefined>} */
-  #sockets = new Map();
-  #clients = 0;
+  /** Every connection, including those that were refused at once. @type {Set<Socket>} */
+  #sockets = new Set();
+  /** @type {Set<Client>} */
+  #clients = new Set();
   /** @type {WeakSet<object>} */
   #upgraded = new WeakSet();
   #beat;
@@ -84,45 +82,67 @@ class DocumentServer {
   #closed;
 
   /**
-   * @param {ServerOptions} options
-   * @param {import("node:http").Server | undefined} ownHttp The HTTP server, if it was created for this server.
+   * @param {ServeOptions} options
+   * @param {object} parts
+   * @param {import("./storage.js").Storage} parts.storage
+   * @param {import("./metrics.js").Metrics} [parts.metrics]
+   * @param {import("node:http").Server} [parts.ownHttp] The HTTP server, if it was created for this server.
+   * @param {(text: string) => void} parts.warn
    */
-  constructor({ dir, token, basePath, server, limits, warn: userWarn = emitWarning }, ownHttp) {
-    const warn = (/** @type {string} */ text) => notify(userWarn, text);
-    const { messageBytes = 16 << 20, documentBytes = 64 << 20 } = limits ?? {};
-    const { messagesPerSecond = 500, clients = 1_000 } = limits ?? {};
+  constructor(options, { storage, metrics, ownHttp, warn }) {
+    const { server, onCreate, onEvent } = options;
+    const limits = withDefaults(options.limits);
+    const rooms = new Rooms(storage, { warn, onCreate, onStored: metrics?.stored });
+    const budget = new Budget(limits.totalBytes);
+    const report = (/** @type {ServerEvent} */ event) => {
+      metrics?.count(event);
+      if (onEvent) notify(onEvent, event);
+    };
+    const authorizer = { option: options.authorize ? "authorize" : "token", check: authorizerOf(options) };
+    this.#context = { rooms, budget, authorizer, limits, metrics, report, warn };
     this.#http = ownHttp ?? server;
     this.#ownHttp = ownHttp;
-    this.#router = new Router(basePath);
-    this.#limits = { messagesPerSecond, clients };
-    this.#context = {
-      rooms: new Rooms(directoryStorage(dir), warn),
-      isAllowed: typeof token === "function" ? token : comparerOf(token),
-      documentBytes: documentBytes < 2 ** 32 ? Math.floor(documentBytes) : undefined,
-      warn,
-    };
+    this.#storage = storage;
+    this.#endpoints = new Endpoints(storage, metrics, warn);
+    this.#router = new Router(options.basePath);
     this.#upgrader = new WebSocketServer({
       noServer: true,
       clientTracking: false,
-      // Zero means no limit.
-      maxPayload: messageBytes && Math.max(messageBytes, CHUNK_BYTES),
+      // Zero means no limit. A chunk has a short header.
+      maxPayload: limits.messageBytes && Math.max(limits.messageBytes, CHUNK_BYTES + 32),
       perMessageDeflate: false,
     });
-    this.#beat = setInterval(() => {
-      for (const socket of this.#sockets.keys()) socket.beat();
-    }, BEAT_MS).unref();
+    this.#beat = setInterval(() => this.#sockets.forEach((socket) => socket.beat()), BEAT_MS).unref();
+    metrics?.watch({
+      clients: () => this.#clients.size,
+      documents: () => rooms.size,
+      failingDocuments: () => rooms.failing,
+      bytes: () => budget.bytes,
+    });
+    storage.peers?.listen({
+      disconnect: (selector) => this.#revoke(checkSelector(selector)),
+      missed: () => this.#clients.forEach((client) => client.review()),
+    });
     const accept = this.handleUpgrade.bind(this);
     this.#stopSharing = server && shareUpgrades(server, this.#router, accept, warn);
     ownHttp?.on("upgrade", accept);
-    ownHttp?.on("error", (error) =>
-      warn(`the HTTP server failed to accept a connection: ${messageOf(error)}`),
-    );
+    ownHttp?.on("request", (request, response) => this.handleRequest(request, response) || requireUpgrade(response));
+    ownHttp?.on("error", (error) => warn(`the HTTP server failed to accept a connection: ${messageOf(error)}`));
   }
 
   /** The port that the server listens on. */
   get port() {
     const address = this.#http?.address();
     return address && typeof address === "object" ? address.port : undefined;
+  }
+
+  /**
+   * The clients that this process serves.
+   *
+   * @returns {ClientInfo[]}
+   */
+  get clients() {
+    return [...this.#clients].flatMap((client) => client.info ?? []);
   }
 
   /**
@@ -137,35 +157,75 @@ class DocumentServer {
     this.#upgraded.add(socket);
     // After `close`, the upgrader answers with 503.
     this.#upgrader.handleUpgrade(request, socket, head, (webSocket) => {
-      const wrapped = new Socket(webSocket, socket, this.#limits.messagesPerSecond);
-      const client = this.#welcome(wrapped, request.url ?? "");
-      this.#sockets.set(wrapped, client);
-      if (client) this.#clients++;
+      const wrapped = new Socket(webSocket, socket, this.#context.limits.messagesPerSecond);
+      const client = this.#welcome(wrapped, request);
+      this.#sockets.add(wrapped);
+      if (client) this.#clients.add(client);
       webSocket.on("close", () => {
         this.#sockets.delete(wrapped);
-        if (client) this.#clients--;
+        if (client) this.#clients.delete(client);
       });
     });
   }
 
   /**
-   * Opens a document on the server itself. It stays open until you call `release`, which resolves when your edits
-   * are stored and rejects with `storage-failed` if a write fails first.
+   * Answers `/healthz` and `/metrics` for your own HTTP server. Returns `false` for other paths.
    *
-   * @param {string} name
-   * @returns {Promise<{ doc: import("../doc/doc.js").Doc, release: () => Promise<void> }>}
+   * @param {import("node:http").IncomingMessage} request
+   * @param {import("node:http").ServerResponse} response
    */
-  async open(name) {
-    const problem =
-      typeof name === "string" ? problemOfName(name.normalize("NFC")) : "a name must be a string";
-    if (problem) throw new QuorateError("bad-argument", `cannot open ${JSON.stringify(name)}: ${problem}`);
-    const { doc, release } = await this.#context.rooms.enter(name.normalize("NFC"));
-    return { doc, release };
+  handleRequest(request, response) {
+    return this.#endpoints.handle(request, response);
   }
 
   /**
-   * Disconnects all clients, and resolves when everything is stored. Rejects with `storage-failed` if edits could
-   * not be written; the server is closed in that case too. An HTTP server that you passed in keeps running.
+   * Opens a document on the server itself. It stays open until you call `release`, which resolves when your edits
+   * are stored and rejects with `storage-failed` if a write fails first. `signal` aborts if this copy stops being
+   * stored, as when the document is deleted. `release` then rejects with the same reason.
+   *
+   * @param {string} name
+   * @returns {Promise<{ doc: import("../doc/doc.js").Doc, release: () => Promise<void>, signal: AbortSignal }>}
+   */
+  async open(name) {
+    const { doc, release, signal } = await this.#context.rooms.enter(checkName(name));
+    return { doc, release, signal };
+  }
+
+  /**
+   * The names of the stored documents, in UTF-8 byte order.
+   *
+   * @param {{ prefix?: string }} [options]
+   * @returns {AsyncIterable<string>}
+   */
+  list({ prefix = "" } = {}) {
+    return this.#storage.list(prefix.normalize("NFC"));
+  }
+
+  /**
+   * Deletes a document, and disconnects its clients in all processes. Resolves with whether it existed. A client that
+   * connects later creates it again from its own copy, unless you deny it access.
+   *
+   * @param {string} name
+   * @returns {Promise<boolean>}
+   */
+  async delete(name) {
+    return this.#context.rooms.delete(checkName(name));
+  }
+
+  /**
+   * Disconnects the selected clients in all processes. They reconnect, and their access is checked again. To keep
+   * them out, make `authorize` deny them first.
+   *
+   * @param {Selector} selector
+   */
+  async disconnect(selector) {
+    this.#revoke(checkSelector(selector));
+    await this.#storage.peers?.disconnect(selector);
+  }
+
+  /**
+   * Stores and acknowledges the edits that have arrived, and disconnects all clients. Rejects with `storage-failed` if
+   * edits could not be written; the server is closed in that case too. An HTTP server that you passed in keeps running.
    */
   async close() {
     await (this.#closed ??= this.#close());
@@ -173,73 +233,49 @@ class DocumentServer {
 
   async #close() {
     clearInterval(this.#beat);
+    this.#endpoints.isClosing = true;
     this.#stopSharing?.();
     this.#upgrader.close();
     const http = this.#ownHttp;
     const stopped = http && new Promise((resolve) => http.close(resolve));
     http?.closeAllConnections();
-    await Promise.all([...this.#sockets].map(([socket, client]) => (client ?? socket).terminate()));
+    await Promise.all([...this.#clients].map((client) => client.finish()));
+    const ended = [...this.#sockets].map((socket) => socket.end());
     try {
       await this.#context.rooms.close();
     } finally {
-      await stopped;
+      this.#context.metrics?.close();
+      await Promise.all([this.#storage.close(), stopped, ...ended]);
     }
+  }
+
+  /** @param {Selector} selector */
+  #revoke(selector) {
+    for (const client of this.#clients) client.revoke(selector);
   }
 
   /**
    * @param {Socket} socket
-   * @param {string} url
+   * @param {import("node:http").IncomingMessage} request
    */
-  #welcome(socket, url) {
+  #welcome(socket, { url = "", headers, socket: connection }) {
+    const address = connection?.remoteAddress;
+    const refuse = (/** @type {number} */ code, /** @type {string} */ reason) => {
+      socket.close(code, reason);
+      this.#context.report({ type: "refused", address, code, reason });
+    };
     const route = this.#router.route(url);
     if ("problem" in route) {
       const path = pathOf(url);
       const shown = path.length > 36 ? `${path.slice(0, 33)}...` : path;
-      socket.close(REFUSED, `there is no document at ${shown}: ${route.problem}`);
-    } else if (this.#clients >= this.#limits.clients) {
-      socket.close(CLOSE.tooManyClients, "there are too many clients; see limits.clients");
+      refuse(REFUSED, `there is no document at ${shown}: ${route.problem}`);
+    } else if (this.#clients.size >= this.#context.limits.clients) {
+      refuse(CLOSE.overloaded, "there are too many clients; see limits.clients");
     } else {
-      return new Client(socket, route, this.#context);
+      return new Client(socket, { ...route, headers, address }, this.#context);
     }
     return undefined;
   }
-}
-
-/** @param {ServerOptions} options */
-function checkOptions({ dir, token, basePath, server, noServer, limits }) {
-  const require = (/** @type {unknown} */ condition, /** @type {string} */ message) => {
-    if (!condition) throw new QuorateError("bad-argument", message);
-  };
-  require(typeof dir === "string" && dir !== "", "options.dir must name a directory for the documents");
-  const isSecret = typeof token === "string" && token.length >= SHORTEST_TOKEN;
-  require(isSecret ||
-    typeof token === "function", "options.token must have at least 16 characters, or be a function");
-  const isPath = typeof basePath === "string" && /^\/[^?#]*$/.test(basePath);
-  require(isPath || basePath === undefined, 'options.basePath must be a path such as "/sync" or "/"');
-  require(!(server && noServer), "pass either options.server or options.noServer, not both");
-  const size = limits?.documentBytes ?? 1;
-  require(typeof size === "number" && size >= 1, "options.limits.documentBytes must be a positive number");
-}
-
-/**
- * Compares tokens in a time that reveals nothing about the secret.
- *
- * @param {string} secret
- */
-function comparerOf(secret) {
-  const digest = (/** @type {string} */ text) => createHash("sha256").update(text).digest();
-  const expected = digest(secret);
-  return (/** @type {string} */ token) => timingSafeEqual(digest(token), expected);
-}
-
-/** @type {import("node:http").RequestListener} */
-function requireUpgrade(_request, response) {
-  response.writeHead(426, {
-    "content-type": "text/plain",
-    upgrade: "websocket",
-    connection: "upgrade, close",
-  });
-  response.end("This is a Quorate document server. Connect with a WebSocket.\n");
 }
 
 /** @param {string} text */

@@ -1,5 +1,7 @@
 // The names of documents, and how the path of a request leads to one.
 
+import { QuorateError } from "../error.js";
+
 const LONGEST_NAME_BYTES = 1_024;
 
 /**
@@ -10,11 +12,22 @@ const LONGEST_NAME_BYTES = 1_024;
  */
 
 /**
+ * Returns a name in NFC, or throws if it is not valid.
+ *
+ * @param {string} name
+ */
+export function checkName(name) {
+  const problem = typeof name === "string" ? problemOfName(name.normalize("NFC")) : "a name must be a string";
+  if (problem) throw new QuorateError("bad-argument", `${JSON.stringify(name)} is not a document name: ${problem}`);
+  return name.normalize("NFC");
+}
+
+/**
  * Says why a text cannot be the name of a document, if it cannot.
  *
  * @param {string} name
  */
-export function problemOfName(name) {
+function problemOfName(name) {
   if (Buffer.byteLength(name) > LONGEST_NAME_BYTES) return `a name has at most ${LONGEST_NAME_BYTES} bytes`;
   if (/[\p{Cc}\p{Cs}]/u.test(name)) return "a name cannot contain control characters or lone surrogates";
   const isInvalid = (/** @type {string} */ segment) => ["", ".", ".."].includes(segment);

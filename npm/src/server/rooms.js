@@ -1,27 +1,17 @@
 // The documents that a server has open. A document stays open while it has users or edits that are not yet stored.
 
+import { sessionOf } from "../doc/session.js";
 import { QuorateError } from "../error.js";
 import { Doc } from "../node.js";
-import { messageOf } from "../sync/failures.js";
+import { causedBy, messageOf } from "../sync/failures.js";
+
+/** @typedef {import("./storage.js").Store} Store */
 
 /**
- * Where a server keeps its documents.
- *
- * @typedef {object} Storage
- * @property {(name: string, doc: Doc, onError: (error: unknown) => void) => Promise<Store>} open Loads a document and
- *   stores its changes through a `Writer`. A failed write is passed to `onError` and retried until `close`.
- */
-
-/**
- * The storage of one open document.
- *
- * @typedef {object} Store
- * @property {Promise<void>} saved Resolves when every edit so far is durable, and rejects if a write fails first.
- * @property {{ take(): Promise<string | undefined>, give(last: string): Promise<void> }} ids The replica IDs of ended
- *   sessions. Neither method rejects.
- * @property {(prefix: string) => Promise<string>} recordPrefix Records a path prefix durably unless the document has
- *   one, and returns the recorded prefix.
- * @property {() => Promise<void>} close
+ * @typedef {object} RoomHooks
+ * @property {(text: string) => void} warn
+ * @property {import("./options.js").ServeOptions["onCreate"]} [onCreate]
+ * @property {(seconds: number) => void} [onStored] Receives the time that an edit took to become durable.
  */
 
 /**
@@ -30,6 +20,7 @@ import { messageOf } from "../sync/failures.js";
  * @typedef {object} Lease
  * @property {Doc} doc
  * @property {Store} store
+ * @property {AbortSignal} signal Aborts when the room ends.
  * @property {() => boolean} isWritable False after a failed write until one succeeds, and after the server closed.
  * @property {() => Promise<void>} release Resolves when the edits so far are stored. Further calls have no effect.
  */
@@ -39,66 +30,123 @@ import { messageOf } from "../sync/failures.js";
  * @property {string} name
  * @property {Doc} doc
  * @property {Promise<Store>} store
- * @property {Set<{ onFailure: () => void }>} users
+ * @property {Set<{ onFailure?: (error: unknown) => void }>} users
+ * @property {AbortController} ending
  * @property {boolean} isFailing
  * @property {Promise<void>} [closed]
  */
 
 export class Rooms {
   #storage;
+  #hooks;
   #warn;
   /** The latest room of each name, until it has closed. @type {Map<string, Room>} */
   #rooms = new Map();
+  /** The latest deletion of each name, until it has ended. @type {Map<string, Promise<boolean>>} */
+  #deletions = new Map();
   #isClosed = false;
 
   /**
-   * @param {Storage} storage
-   * @param {(text: string) => void} warn
+   * @param {import("./storage.js").Storage} storage
+   * @param {RoomHooks} hooks
    */
-  constructor(storage, warn) {
+  constructor(storage, hooks) {
     this.#storage = storage;
-    this.#warn = warn;
+    this.#hooks = hooks;
+    this.#warn = hooks.warn;
+  }
+
+  get size() {
+    return this.#rooms.size;
+  }
+
+  /** How many documents cannot be stored at the moment. */
+  get failing() {
+    return [...this.#rooms.values()].filter((room) => room.isFailing).length;
+  }
+
+  /** @param {string} name */
+  has(name) {
+    return this.#rooms.has(name);
   }
 
   /**
-   * Opens a document, or joins it if it is open.
+   * Opens a document, or joins it if it is open. It then has every edit that any process has acknowledged.
    *
    * @param {string} name
-   * @param {() => void} [onFailure] Called after each failed write.
+   * @param {(error: unknown) => void} [onFailure] Called after each failed write, and when the room ends.
    * @returns {Promise<Lease>}
    */
   async enter(name, onFailure = () => {}) {
-    if (this.#isClosed) {
-      throw new QuorateError("closed", `cannot open ${JSON.stringify(name)}, because the server is closed`);
-    }
+    this.#checkOpen(name);
     const latest = this.#rooms.get(name);
     const room = latest && !latest.closed ? latest : this.#create(name, latest?.closed);
-    const user = { onFailure };
+    const { signal } = room.ending;
+    /** @type {{ onFailure?: typeof onFailure }} */
+    const user = {};
     room.users.add(user);
     const store = await room.store;
     /** @type {Promise<void> | undefined} */
     let released;
     const leave = async () => {
       try {
+        signal.throwIfAborted();
         await store.saved;
       } finally {
         room.users.delete(user);
         await this.#closeIfIdle(room);
       }
     };
+    try {
+      if (room === latest) await store.refresh();
+      signal.throwIfAborted();
+    } catch (error) {
+      leave().catch(() => {});
+      // The copy was out of date: another process may have deleted the document and created it again.
+      if (signal.aborted && room === latest && !this.#deletions.has(name)) return this.enter(name, onFailure);
+      throw error;
+    }
+    user.onFailure = onFailure;
     return {
       doc: room.doc,
       store,
+      signal,
       isWritable: () => !room.isFailing && !room.closed,
       release: () => (released ??= leave()),
     };
+  }
+
+  /**
+   * Ends a document's room and deletes the document. Those who open it in the meantime get a new one afterwards.
+   *
+   * @param {string} name
+   */
+  async delete(name) {
+    this.#checkOpen(name);
+    const room = this.#rooms.get(name);
+    if (room) this.#end(room, new QuorateError("deleted", "the document was deleted"));
+    const earlier = Promise.allSettled([room?.closed, this.#deletions.get(name)]);
+    const deletion = earlier.then(() => this.#storage.delete(name));
+    this.#deletions.set(name, deletion);
+    try {
+      return await deletion;
+    } finally {
+      if (this.#deletions.get(name) === deletion) this.#deletions.delete(name);
+    }
   }
 
   /** Closes every document, whether it has users or not. Rejects afterwards if edits could not be stored. */
   async close() {
     this.#isClosed = true;
     const outcomes = await Promise.allSettled([...this.#rooms.values()].map((room) => this.#close(room)));
+    await Promise.allSettled(this.#deletions.values());
     for (const outcome of outcomes) if (outcome.status === "rejected") throw outcome.reason;
+  }
+
+  /** @param {string} name */
+  #checkOpen(name) {
+    if (!this.#isClosed) return;
+    throw new QuorateError("closed", `cannot use ${JSON.stringify(name)}, because the server is closed`);
   }
 
   /**
@@ -107,10 +155,24 @@ export class Rooms {
    */
   #create(name, previous) {
     const doc = new Doc();
-    const open = async () => {
-      await previous?.catch(() => {});
+    const { onCreate, onStored } = this.#hooks;
+    const fill = async (/** @type {Doc} */ initial) => {
       try {
-        return await this.#storage.open(name, doc, (error) => this.#failed(room, error));
+        await onCreate?.(initial, name);
+      } catch (cause) {
+        throw causedBy("unavailable", `options.onCreate threw: ${messageOf(cause)}`, cause);
+      }
+    };
+    const open = async () => {
+      await Promise.allSettled([previous, this.#deletions.get(name)]);
+      try {
+        const store = await this.#storage.open(name, doc, {
+          fill: onCreate && fill,
+          onError: (error) => this.#failed(room, error),
+          onEnd: (error) => this.#end(room, error),
+        });
+        if (onStored) timeWrites(doc, store, onStored);
+        return store;
       } catch (error) {
         this.#forget(room);
         this.#warn(`cannot open the document ${JSON.stringify(name)}: ${messageOf(error)}`);
@@ -119,7 +181,7 @@ export class Rooms {
       }
     };
     /** @type {Room} */
-    const room = { name, doc, store: open(), users: new Set(), isFailing: false };
+    const room = { name, doc, store: open(), users: new Set(), ending: new AbortController(), isFailing: false };
     this.#rooms.set(name, room);
     return room;
   }
@@ -131,11 +193,11 @@ export class Rooms {
   #failed(room, error) {
     const name = JSON.stringify(room.name);
     if (!room.isFailing) {
-      const next = "Its clients are refused until a write succeeds. Check the disk and its free space.";
+      const next = "Its clients are refused until a write succeeds. Check the storage and its free space.";
       this.#warn(`cannot store the document ${name} (${messageOf(error)}). ${next}`);
     }
     room.isFailing = true;
-    for (const { onFailure } of [...room.users]) onFailure();
+    for (const { onFailure } of [...room.users]) onFailure?.(error);
     const recover = async () => {
       await (
         await room.store
@@ -148,9 +210,25 @@ export class Rooms {
     recover().catch(() => {});
   }
 
+  /**
+   * Discards an open copy, with the edits that are not yet stored. No client has been told of those.
+   *
+   * @param {Room} room
+   * @param {Error} error
+   */
+  #end(room, error) {
+    if (!(error instanceof QuorateError && error.is("deleted"))) {
+      this.#warn(`closed the document ${JSON.stringify(room.name)}: ${error.message}`);
+    }
+    this.#close(room).catch(() => {});
+    room.ending.abort(error);
+    for (const { onFailure } of [...room.users]) onFailure?.(error);
+    this.#closeIfIdle(room).catch(() => {});
+  }
+
   /** @param {Room} room */
   async #closeIfIdle(room) {
-    if (room.users.size > 0 || room.isFailing) return;
+    if (room.users.size > 0 || (room.isFailing && !room.ending.signal.aborted)) return;
     try {
       await this.#close(room);
     } finally {
@@ -177,4 +255,23 @@ export class Rooms {
   #forget(room) {
     if (this.#rooms.get(room.name) === room) this.#rooms.delete(room.name);
   }
+}
+
+/**
+ * Measures one edit at a time.
+ *
+ * @param {Doc} doc
+ * @param {Store} store
+ * @param {(seconds: number) => void} onStored
+ */
+function timeWrites(doc, store, onStored) {
+  const session = sessionOf(doc);
+  let isTiming = false;
+  session.attachStore(() => {
+    if (isTiming || session.state.isStored()) return;
+    isTiming = true;
+    const start = performance.now();
+    const measured = store.saved.then(() => onStored((performance.now() - start) / 1_000));
+    void measured.catch(() => {}).then(() => (isTiming = false));
+  });
 }

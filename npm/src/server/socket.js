@@ -1,10 +1,15 @@
 // The server's end of a WebSocket, with flow control in both directions and detection of dead connections.
 
+import { once } from "node:events";
+
+import { CHUNK_BYTES } from "../sync/wire.js";
+
 /**
  * @typedef {object} SocketEvents
  * @property {(message: Buffer, isBinary: boolean) => void} message
  * @property {() => void} drained `isReady` returned `false`, and would now return `true`.
  * @property {() => void} oversized A message was above the limit. The socket is closing.
+ * @property {() => void} flooded The client has been over the rate limit for `FLOOD_SECONDS`.
  * @property {() => void} closed
  */
 
@@ -21,6 +26,10 @@ const BUFFER_BYTES = 256 << 10;
 const PING_BYTES = 64 << 10;
 /** How much a client may send while it is not admitted, which includes its token. */
 const UNADMITTED_BYTES = 256 << 10;
+/** A shorter burst of messages only has to wait. */
+const FLOOD_SECONDS = 30;
+/** How long a server that shuts down waits for the close handshake. */
+const CLOSE_MS = 1_000;
 /** The limit of the WebSocket protocol. */
 const REASON_BYTES = 123;
 
@@ -36,6 +45,8 @@ export class Socket {
   #bytesSincePing = 0;
   #isBlocked = false;
   #messagesThisSecond = 0;
+  /** How many seconds in a row have exceeded the rate limit. */
+  #floodSeconds = 0;
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   #second;
 
@@ -54,7 +65,7 @@ export class Socket {
       }
     });
     socket.on("message", (message, isBinary) => {
-      if (this.#state === "admitted") this.#limitRate();
+      if (this.#state === "admitted") this.#limitRate(/** @type {Buffer} */ (message));
       this.#events?.message(/** @type {Buffer} */ (message), isBinary);
     });
     // The socket closes after every error.
@@ -132,6 +143,12 @@ export class Socket {
     this.#socket.resume();
   }
 
+  /** Resolves when the close handshake is complete, or drops the connection if that takes too long. */
+  async end() {
+    const deadline = AbortSignal.timeout(CLOSE_MS);
+    await once(this.#socket, "close", { signal: deadline }).catch(() => this.terminate());
+  }
+
   terminate() {
     this.#socket.terminate();
   }
@@ -145,12 +162,19 @@ export class Socket {
     if (this.#isBlocked && this.isReady()) this.#events?.drained();
   };
 
-  #limitRate() {
-    this.#second ??= setTimeout(() => {
-      this.#second = undefined;
-      this.#messagesThisSecond = 0;
-      this.#socket.resume();
-    }, 1_000);
-    if (++this.#messagesThisSecond >= this.#messagesPerSecond) this.#socket.pause();
+  /** @param {Buffer} message */
+  #limitRate(message) {
+    // A large upload would start over after a disconnect, so its chunks only wait.
+    if (message.length >= CHUNK_BYTES) this.#floodSeconds = 0;
+    this.#second ??= setTimeout(this.#endSecond, 1_000);
+    if (++this.#messagesThisSecond >= this.#messagesPerSecond && this.isOpen) this.#socket.pause();
   }
+
+  #endSecond = () => {
+    this.#floodSeconds = this.#messagesThisSecond > this.#messagesPerSecond ? this.#floodSeconds + 1 : 0;
+    this.#messagesThisSecond = 0;
+    this.#second = this.#floodSeconds > 0 ? setTimeout(this.#endSecond, 1_000) : undefined;
+    if (this.#floodSeconds >= FLOOD_SECONDS) this.#events?.flooded();
+    this.#socket.resume();
+  };
 }

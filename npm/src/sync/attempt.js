@@ -3,12 +3,12 @@
 import { QuorateError } from "../error.js";
 import { causedBy, messageOf } from "./failures.js";
 import { Link } from "./link.js";
-import { CLOSE, REFUSED } from "./wire.js";
+import { CLOSE, REFUSED, RENEW, TOKEN } from "./wire.js";
 
 /**
  * @typedef {object} AttemptEvents
  * @property {() => void} opened
- * @property {(isStored: boolean) => void} synced Both sides were equal for the first time.
+ * @property {(outcome: import("../doc/session.js").Confirmation) => void} synced Both sides were equal for the first time.
  * @property {(text: string) => void} text
  * @property {(error: QuorateError | undefined, isFinal: boolean) => void} closed The last event. With `isFinal`,
  *   another attempt would end the same way.
@@ -36,6 +36,8 @@ const CLOSE_ERRORS = {
     "the document is too large. Raise limits.documentBytes on the server.",
   ],
   [CLOSE.storageFailed]: ["storage-failed", "the server cannot store the document"],
+  [CLOSE.tokenExpired]: ["token-expired", "the token has expired"],
+  [CLOSE.rateLimited]: ["rate-limited", "this client sends too fast"],
   [CLOSE.syncStuck]: ["sync-stuck", "the sync makes no progress"],
 };
 /** A normal close, a server that shuts down, no code, and a network failure. */
@@ -52,6 +54,8 @@ export class Attempt {
   #deadline;
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   #poll;
+  /** Absent if the token is fixed. @type {(() => string | Promise<string>) | undefined} */
+  #newToken;
   #isHeard = false;
   #isClosing = false;
   #isOver = false;
@@ -83,6 +87,7 @@ export class Attempt {
     if (this.#isOver) return;
     this.#giveUpAfter(CONNECT_MS, "the connection did not open");
     if (typeof token !== "function") return this.#dial(WebSocket, token);
+    this.#newToken = token;
     fetchToken(token).then(
       (text) => this.#dial(WebSocket, text),
       (cause) =>
@@ -123,7 +128,7 @@ export class Attempt {
     socket.onmessage = (/** @type {MessageEvent} */ { data }) => this.#guard(() => this.#receive(data));
     socket.onclose = (/** @type {CloseEvent} */ { code, reason }) => {
       const error = this.#isClosing ? undefined : this.#closeError(code, reason);
-      this.#finish(error, code === REFUSED);
+      this.#finish(error, code === REFUSED || (code === CLOSE.tokenExpired && !this.#newToken));
     };
     // Some implementations fire no `close` after a failure to connect.
     socket.onerror = () => {
@@ -150,15 +155,25 @@ export class Attempt {
   #receive(data) {
     this.#expectMessage();
     if (!this.link) return;
-    if (typeof data === "string") this.#events.text(data);
+    if (data === RENEW) this.#renew();
+    else if (typeof data === "string") this.#events.text(data);
     else if (data.byteLength > 0) this.link.receive(new Uint8Array(data));
+  }
+
+  /** After a failure the server asks again. If the token expires first, the next attempt reports the failure. */
+  #renew() {
+    if (!this.#newToken) return;
+    fetchToken(this.#newToken).then(
+      (token) => this.sendText(TOKEN + token),
+      () => {},
+    );
   }
 
   #heard() {
     if (this.#isHeard) return;
     this.#isHeard = true;
     this.link?.confirm().then(
-      (isStored) => this.link && this.#guard(() => this.#events.synced(isStored)),
+      (outcome) => this.link && this.#guard(() => this.#events.synced(outcome)),
       () => {},
     );
   }

@@ -95,14 +95,7 @@ export class DirectoryLog {
 
   /** @param {Uint8Array} bytes */
   async #load(bytes) {
-    let intact;
-    try {
-      intact = this.#writer.loadLog(bytes);
-    } catch (error) {
-      throw error instanceof QuorateError && error.is("bad-bytes")
-        ? damaged(this.#directory.path, error)
-        : error;
-    }
+    const intact = loadJournal(this.#writer, this.#directory.path, bytes);
     const torn = bytes.subarray(intact);
     if (torn.some((byte) => byte !== 0)) {
       const earlier = (await this.#directory.read(TORN_FILE)) ?? new Uint8Array();
@@ -166,6 +159,21 @@ export class DirectoryLog {
       await this.ids.close();
       await this.#directory.close();
     }
+  }
+}
+
+/**
+ * Like `Writer.loadLog`, with an error that says how to recover the directory.
+ *
+ * @param {Writer} writer
+ * @param {string} dir
+ * @param {Uint8Array} bytes
+ */
+export function loadJournal(writer, dir, bytes) {
+  try {
+    return writer.loadLog(bytes);
+  } catch (error) {
+    throw error instanceof QuorateError && error.is("bad-bytes") ? damaged(dir, error) : error;
   }
 }
 

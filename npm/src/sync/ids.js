@@ -13,7 +13,7 @@ import { LAST_EVENT } from "./wire.js";
 /** @typedef {import("../disk/directory.js").Directory} Directory */
 
 export const IDS_FILE = "ids";
-const MOST_IDS = 1_000;
+export const MOST_IDS = 1_000;
 
 export class Ids {
   #directory;

@@ -5,6 +5,7 @@ import { bytesOf } from "../doc/values.js";
 import { QuorateError } from "../error.js";
 
 /** @typedef {import("../types.js").Bytes} Bytes */
+/** @typedef {import("../doc/session.js").Confirmation} Confirmation */
 
 /**
  * The side of a connection that a link is.
@@ -22,8 +23,10 @@ import { QuorateError } from "../error.js";
  * @property {(message: Bytes) => void} send
  * @property {() => boolean} [isReady] Whether the transport takes another message now. While it does not, messages
  *   wait and updates are merged. Call `flush` when it is ready again.
+ * @property {() => void} [onFlushed] Called after `flush`, which can change `bufferedBytes` in either direction.
  * @property {() => void} [onHeard] Called when the other side's version has arrived and was answered.
  * @property {number} [documentBytes] Updates that would make the document larger are refused with `too-large`.
+ * @property {boolean} [isReadOnly] For a server: ignores the client's updates.
  * @property {unknown} [origin] What listeners are told about updates from this link. The link itself by default.
  */
 
@@ -35,7 +38,7 @@ export class Link {
   #id;
   #options;
   #isSending = false;
-  /** @type {{ revision: number, resolve: (isStored: boolean) => void, reject: (error: unknown) => void }[]} */
+  /** @type {{ revision: number, resolve: (outcome: Confirmation) => void, reject: (error: unknown) => void }[]} */
   #confirmations = [];
   /** @type {(() => void) | undefined} */
   #detach;
@@ -50,11 +53,11 @@ export class Link {
     const limit = options.documentBytes && Math.min(options.documentBytes, 2 ** 32 - 1);
     this.#session = session;
     this.#options = options;
-    this.#id = session.state.connect(ROLES.indexOf(options.role), origin.tag, limit);
+    this.#id = session.state.connect(ROLES.indexOf(options.role), origin.tag, limit, options.isReadOnly ?? false);
     const detach = session.attachLink(this.#id, {
       flush: () => this.flush(),
       heard: () => options.onHeard?.(),
-      confirmed: (revision, isStored) => this.#confirmed(revision, isStored),
+      confirmed: (revision, outcome) => this.#confirmed(revision, outcome),
     });
     this.#detach = () => {
       detach();
@@ -66,6 +69,11 @@ export class Link {
   /** Whether every message so far was passed to `send`. */
   get isDrained() {
     return !this.#isOpen || this.#session.state.isDrained(this.#id);
+  }
+
+  /** The size of the messages that wait, and of the one that is arriving in chunks. */
+  get bufferedBytes() {
+    return this.#isOpen ? this.#session.state.bufferedBytes(this.#id) : 0;
   }
 
   /** Sends a sync request: when the connection opens, and after every interruption. */
@@ -84,10 +92,10 @@ export class Link {
   }
 
   /**
-   * Resolves when the other side has every edit made so far: with `true` if it has stored them, and with `false` if
-   * it cannot say so (a peer, or a server of version 0.1.0). Rejects with `closed` if the link closes first.
+   * Resolves when the other side has answered for every edit made so far. Peers and servers of version 0.1.0 never
+   * say `stored`. Rejects with `closed` if the link closes first.
    *
-   * @returns {Promise<boolean>}
+   * @returns {Promise<Confirmation>}
    */
   confirm() {
     return new Promise((resolve, reject) => {
@@ -116,6 +124,7 @@ export class Link {
     } finally {
       this.#isSending = false;
     }
+    this.#options.onFlushed?.();
   }
 
   /** Tells the other side that this participant has left, as on `pagehide`. `start` announces it again. */
@@ -137,11 +146,11 @@ export class Link {
 
   /**
    * @param {number} revision
-   * @param {boolean} isStored
+   * @param {Confirmation} outcome
    */
-  #confirmed(revision, isStored) {
+  #confirmed(revision, outcome) {
     const later = this.#confirmations.findIndex((waiting) => waiting.revision > revision);
-    for (const { resolve } of this.#confirmations.splice(0, later < 0 ? Infinity : later)) resolve(isStored);
+    for (const { resolve } of this.#confirmations.splice(0, later < 0 ? Infinity : later)) resolve(outcome);
   }
 }
 

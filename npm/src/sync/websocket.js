@@ -5,7 +5,7 @@ import { QuorateError } from "../error.js";
 import { Attempt } from "./attempt.js";
 import { Backoff } from "./backoff.js";
 import { handled, notify } from "./failures.js";
-import { IDS, LAST_EVENT } from "./wire.js";
+import { IDS, LAST_EVENT, READ_ONLY } from "./wire.js";
 
 export { IDS, REFUSED } from "./wire.js";
 
@@ -15,12 +15,13 @@ export { IDS, REFUSED } from "./wire.js";
 /**
  * @typedef {object} ConnectOptions
  * @property {string | (() => string | Promise<string>)} [token] The access token. A function is called
- *   before each attempt to connect.
+ *   before each attempt to connect, and when the server asks for a new token.
  * @property {(status: Status, error?: QuorateError) => void} [onStatus] `closed` comes with an error if the reason
  *   is known.
  * @property {any} [WebSocket] Another implementation. Before Node 22, pass the class from the package `ws`.
  */
 
+/** @typedef {import("../doc/session.js").Confirmation} Confirmation */
 /** @typedef {{ resolve: (value: undefined) => void, reject: (error: unknown) => void }} Waiter */
 
 /** The pauses start short again only after a connection has stayed in sync for this long. */
@@ -65,6 +66,7 @@ class ServerConnection {
   #unsaved = new Set();
   /** What the current attempt has shown. */
   #server = { isSynced: false, acknowledges: false, lendsIds: false };
+  #isReadOnly = false;
   #hasAskedForId = false;
   /** A replica ID that was lent before the document had everything written under it. @type {string | undefined} */
   #lentId;
@@ -94,7 +96,7 @@ class ServerConnection {
 
   /**
    * Resolves when every edit made so far is on the server's disk, however many reconnects that takes. Rejects like
-   * `synced`, and with `unsupported` if the server is too old to acknowledge edits.
+   * `synced`, with `read-only` if the server ignores the edits, and with `unsupported` if it is too old to acknowledge them.
    *
    * @returns {Promise<void>}
    */
@@ -107,6 +109,11 @@ class ServerConnection {
         if (this.#server.isSynced) this.#confirm([waiter]);
       }),
     );
+  }
+
+  /** Whether the server ignores this client's edits. It is known once `synced` resolves, and can change on a reconnect. */
+  get isReadOnly() {
+    return this.#isReadOnly;
   }
 
   /** Sends the edits that are still waiting, closes the connection, and does not connect again. */
@@ -143,7 +150,7 @@ class ServerConnection {
     const { token, onStatus, WebSocket } = this.#options;
     const attempt = new Attempt(this.#doc, this.#url, this, {
       opened: () => notify(onStatus, "open"),
-      synced: (isStored) => this.#synced(isStored),
+      synced: (outcome) => this.#synced(outcome),
       text: (text) => this.#receiveText(text),
       closed: (error, isFinal) => this.#closed(error, isFinal),
     });
@@ -158,10 +165,10 @@ class ServerConnection {
     this.#open();
   }
 
-  /** @param {boolean} isStored */
-  #synced(isStored) {
+  /** @param {Confirmation} outcome */
+  #synced(outcome) {
     this.#server.isSynced = true;
-    this.#server.acknowledges = isStored;
+    this.#server.acknowledges = outcome !== "received";
     this.#stableTimer = setTimeout(() => this.#backoff.reset(), STABLE_MS);
     this.#takeOver();
     this.#firstSync?.resolve(undefined);
@@ -174,23 +181,25 @@ class ServerConnection {
    * @param {Waiter[]} waiters
    */
   #confirm(waiters) {
-    if (!this.#server.acknowledges) return this.#settle(waiters, false);
+    if (!this.#server.acknowledges) return this.#settle(waiters, "received");
     this.#attempt?.link?.confirm().then(
-      (isStored) => this.#settle(waiters, isStored),
+      (outcome) => this.#settle(waiters, outcome),
       () => {},
     );
   }
 
   /**
    * @param {Waiter[]} waiters
-   * @param {boolean} isStored
+   * @param {Confirmation} outcome
    */
-  #settle(waiters, isStored) {
-    const message = `the server at ${this.#url} does not acknowledge edits. Upgrade it to use \`saved\`.`;
+  #settle(waiters, outcome) {
+    const declined = `this client may only read ${this.#url}. Its edits stay local until it has write access.`;
+    const unsupported = `the server at ${this.#url} does not acknowledge edits. Upgrade it to use \`saved\`.`;
     for (const waiter of waiters) {
       this.#unsaved.delete(waiter);
-      if (isStored) waiter.resolve(undefined);
-      else waiter.reject(new QuorateError("unsupported", message));
+      if (outcome === "stored") waiter.resolve(undefined);
+      else if (outcome === "declined") waiter.reject(new QuorateError("read-only", declined));
+      else waiter.reject(new QuorateError("unsupported", unsupported));
     }
   }
 
@@ -227,6 +236,7 @@ class ServerConnection {
 
   /** @param {string} text */
   #receiveText(text) {
+    if (text === IDS || text === READ_ONLY) this.#isReadOnly = text === READ_ONLY;
     if (text === IDS) {
       this.#server.lendsIds = true;
       this.#askForId();

@@ -1,7 +1,7 @@
 // What a WebSocket client and the document server agree on, besides the sync protocol.
 //
 // The first message of a client is its token. After that, binary messages belong to the sync protocol, an empty one
-// is a heartbeat of the server, and text messages lend replica IDs.
+// is a heartbeat of the server, and text messages lend replica IDs and renew tokens.
 
 /** The close code with which a server refuses a client for good. A client retries after every other code. */
 export const REFUSED = 4401;
@@ -9,17 +9,31 @@ export const REFUSED = 4401;
 /** A server sends this text if it lends the replica IDs of ended sessions. A client sends it to ask for one. */
 export const IDS = "ids";
 
+/** A server sends this text instead of `IDS` to a client whose edits it ignores. */
+export const READ_ONLY = "read-only";
+
+/** A server asks for a new token with `RENEW`. The client answers with `TOKEN` followed by the token. */
+export const RENEW = "renew";
+export const TOKEN = "token ";
+
+/** Longer updates travel in chunks of this size. */
+export const CHUNK_BYTES = 32 << 10;
+
 /** The last event of an ended session, such as `n5~12·17`. Sending it passes the replica ID on. */
 export const LAST_EVENT = /^n\d{1,20}(~\d{1,20})?·\d{1,16}$/;
 
 /** The close codes after which a client tries again. */
 export const CLOSE = {
+  shuttingDown: 1001,
   unreadable: 1008,
   messageTooLarge: 1009,
   serverError: 1011,
-  tooManyClients: 1013,
+  reconnect: 1012,
+  overloaded: 1013,
+  tokenExpired: 4403,
   noToken: 4408,
   syncStuck: 4409,
   documentTooLarge: 4413,
+  rateLimited: 4429,
   storageFailed: 4507,
 };

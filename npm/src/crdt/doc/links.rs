@@ -20,10 +20,17 @@ const ROLES: [Role; 5] = [
 #[wasm_bindgen]
 impl DocState {
     /// Adds a link, and returns its ID.
-    pub fn connect(&mut self, role: usize, origin: u32, document_bytes: Option<usize>) -> u32 {
+    pub fn connect(
+        &mut self,
+        role: usize,
+        origin: u32,
+        document_bytes: Option<usize>,
+        is_read_only: bool,
+    ) -> u32 {
         let mut options = LinkOptions::new(ROLES.get(role).copied().unwrap_or(Role::Peer));
         options.origin = Origin(origin);
         options.document_bytes = document_bytes;
+        options.is_read_only = is_read_only;
         self.synced.connect(options).0
     }
 
@@ -63,6 +70,12 @@ impl DocState {
     #[wasm_bindgen(js_name = isDrained)]
     pub fn is_drained(&self, link: u32) -> bool {
         self.synced.is_drained(LinkId(link))
+    }
+
+    /// How many bytes a link holds.
+    #[wasm_bindgen(js_name = bufferedBytes)]
+    pub fn buffered_bytes(&self, link: u32) -> usize {
+        self.synced.buffered_bytes(LinkId(link))
     }
 
     /// To be called every five seconds.

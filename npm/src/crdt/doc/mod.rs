@@ -9,11 +9,13 @@ mod containers;
 mod history;
 mod json;
 mod links;
+mod shared;
 mod stores;
 
 use js_sys::Uint8Array;
 use quorate::codec::{Frame, Kind};
 use quorate::crdt::doc::{Doc, Place};
+use quorate::crdt::sync::shared::SharedLog;
 use quorate::crdt::sync::{Event, Origin, SyncedDoc};
 use quorate::crdt::{ReplicaId, Replicated};
 use quorate::{Micros, NodeId};
@@ -31,6 +33,7 @@ use crate::error::QuorateError;
 #[derive(Debug)]
 pub struct DocState {
     synced: SyncedDoc,
+    shared: Option<SharedLog>,
     /// Added to the time, so that the events of two documents differ even within one millisecond.
     offset: Micros,
     /// The time of the last edit.
@@ -117,13 +120,14 @@ impl DocState {
                 revision,
                 is_stored,
             } => (6 + u8::from(is_stored), link.0, number(revision).into()),
+            Event::Declined { link, revision } => (8, link.0, number(revision).into()),
             _ => return self.next_event(),
         };
-        self.event = f64::from(id) * 8.0 + f64::from(kind);
+        self.event = f64::from(id) * 16.0 + f64::from(kind);
         data
     }
 
-    /// The kind of the last event, plus eight times its origin or ID. `doc/session.js` names the kinds.
+    /// The kind of the last event, plus 16 times its origin or ID. `doc/session.js` names the kinds.
     pub fn event(&self) -> f64 {
         self.event
     }
@@ -132,6 +136,11 @@ impl DocState {
     #[wasm_bindgen(getter)]
     pub fn revision(&self) -> f64 {
         number(self.doc().revision())
+    }
+
+    /// The approximate size in bytes.
+    pub fn footprint(&self) -> usize {
+        self.synced.size()
     }
 
     /// The replica that writes here.
@@ -201,6 +210,7 @@ impl DocState {
         let offset = Draw::new().offset();
         Self {
             synced,
+            shared: None,
             offset,
             edited_at: clock() + offset,
             loaded: None,
@@ -235,7 +245,10 @@ fn to_js(bytes: &[u8]) -> JsValue {
     Uint8Array::from(bytes).into()
 }
 
-#[expect(clippy::cast_precision_loss, reason = "no document has 2^53 revisions")]
-fn number(revision: u64) -> f64 {
-    revision as f64
+#[expect(
+    clippy::cast_precision_loss,
+    reason = "revisions and cursors are below 2^53"
+)]
+fn number(integer: u64) -> f64 {
+    integer as f64
 }

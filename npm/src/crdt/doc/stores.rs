@@ -92,6 +92,12 @@ impl DocState {
         number(self.synced.stored_revision(StoreId(store)))
     }
 
+    /// Whether every store has every edit.
+    #[wasm_bindgen(js_name = isStored)]
+    pub fn is_stored(&self) -> bool {
+        self.synced.is_stored()
+    }
+
     /// Merges records into as few as possible.
     #[wasm_bindgen(js_name = compactRecords)]
     pub fn compact_records(records: &Array) -> Result<Array, QuorateError> {

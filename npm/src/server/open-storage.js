@@ -1,0 +1,14 @@
+// Chooses the storage that the options name.
+
+import { directoryStorage } from "./directory-storage.js";
+import { postgresStorage } from "./postgres/index.js";
+
+/**
+ * @param {Pick<import("./options.js").ServeOptions, "dir" | "postgres">} options One of the two is set.
+ * @param {(text: string) => void} warn
+ * @returns {Promise<import("./storage.js").Storage>}
+ */
+export async function openStorage({ dir, postgres }, warn) {
+  if (!postgres) return directoryStorage(`${dir}`, warn);
+  return postgresStorage(typeof postgres === "string" ? { connectionString: postgres } : postgres, warn);
+}

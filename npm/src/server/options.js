@@ -1,0 +1,132 @@
+// The options of `serveDocuments`, and their validation.
+
+import { QuorateError } from "../error.js";
+import { SHORTEST_TOKEN } from "./access.js";
+
+/**
+ * Each limit applies to one process.
+ *
+ * @typedef {object} Limits
+ * @property {number} [messageBytes] The largest WebSocket message: 16 MiB by default, and never less than 32,800
+ *   bytes. Current clients send larger updates in chunks of that size.
+ * @property {number} [messagesPerSecond] For each client: 500 by default. Faster messages wait, and a client that
+ *   stays too fast for 30 seconds is disconnected.
+ * @property {number} [clients] How many clients may be connected: 1,000 by default.
+ * @property {number} [documents] Clients cannot open another document while this many are open: 10,000 by default.
+ * @property {number} [documentBytes] Clients cannot make a document larger than this: 64 MiB by default.
+ * @property {number} [totalBytes] The size of all documents that have clients, with the transfers in progress: 1 GiB
+ *   by default. Beyond it, the clients of the largest are disconnected.
+ */
+
+/**
+ * Further fields, such as `ssl` and `max`, are passed to the `Pool` of the package `pg`.
+ *
+ * - `schema` holds the tables: `quorate` by default.
+ * - `listen` is a direct URL of the database, if `connectionString` leads to a pooler in transaction mode.
+ *
+ * @typedef {{ connectionString?: string, schema?: string, listen?: string, [option: string]: unknown }} PostgresOptions
+ */
+
+/**
+ * A connected client. It is also the origin of that client's changes to a document from `server.open`.
+ *
+ * @typedef {object} ClientInfo
+ * @property {string} id Identifies the connection.
+ * @property {string} name The document.
+ * @property {"read" | "write"} access
+ * @property {string} [user]
+ * @property {string} [address] Behind a proxy, the proxy's address.
+ */
+
+/**
+ * A client was admitted, has left after that, or was not admitted. `code` and `reason` are present if the server closed
+ * the connection.
+ *
+ * @typedef {Partial<ClientInfo> & { type: "connected" | "disconnected" | "refused", code?: number, reason?: string }}
+ *   ServerEvent
+ */
+
+/**
+ * Pass either `dir` or `postgres`, and either `token` or `authorize`.
+ *
+ * @typedef {object} ServeOptions
+ * @property {string} [dir] Where the documents are stored, each in its own directory.
+ * @property {string | PostgresOptions} [postgres] The URL of a database, which any number of servers can share.
+ * @property {string | ((token: string, name: string) => boolean | Promise<boolean>)} [token] The secret that clients
+ *   must send, of at least 16 characters; or a function that decides whether a token may read and write a document.
+ * @property {import("./access.js").Authorize} [authorize] Decides a client's access to a document.
+ * @property {(doc: import("../doc/doc.js").Doc<any>, name: string) => unknown} [onCreate] Fills a new document, and
+ *   may return a promise. The edits of exactly one call are stored, before any client sees the document.
+ * @property {string} [basePath] Serves only the paths below this one, such as `/sync`, and uses the whole remaining
+ *   path as the document's name. Without it, the name is the last segment of the path.
+ * @property {string} [host] `127.0.0.1` by default, which other machines cannot reach.
+ * @property {number} [port] 8080 by default. With 0, the system picks one.
+ * @property {{ cert: string | Buffer, key: string | Buffer }} [tls] For `wss:`.
+ * @property {import("node:http").Server} [server] Your own HTTP server, instead of `host`, `port` and `tls`.
+ * @property {boolean} [noServer] Listens nowhere. You pass requests to `handleUpgrade`.
+ * @property {Limits} [limits]
+ * @property {boolean | object} [metrics] Serves `/metrics`. Pass `true`, or your own registry of `prom-client`.
+ * @property {(event: ServerEvent) => void} [onEvent] Receives the access log.
+ * @property {(text: string) => void} [warn] Receives messages for the operator. `process.emitWarning` by default.
+ */
+
+/** @type {Required<Limits>} */
+export const DEFAULT_LIMITS = {
+  messageBytes: 16 << 20,
+  messagesPerSecond: 500,
+  clients: 1_000,
+  documents: 10_000,
+  documentBytes: 64 << 20,
+  totalBytes: 1 << 30,
+};
+
+/**
+ * @param {Limits | undefined} limits
+ * @returns {Required<Limits>}
+ */
+export function withDefaults(limits) {
+  const given = Object.entries(limits ?? {}).filter(([, value]) => value !== undefined);
+  return { ...DEFAULT_LIMITS, ...Object.fromEntries(given) };
+}
+
+/** @param {ServeOptions} options */
+export function checkOptions(options) {
+  const { dir, postgres, token, authorize, basePath, server, noServer, limits } = options;
+  const hasStorage = postgres || (typeof dir === "string" && dir !== "");
+  expect(hasStorage, "options.dir must name a directory for the documents, or options.postgres a database");
+  expect(!(dir && postgres), "pass either options.dir or options.postgres, not both");
+  const hasToken = typeof token === "function" || (typeof token === "string" && token.length >= SHORTEST_TOKEN);
+  expect(hasToken || authorize, "options.token must have at least 16 characters, or be a function");
+  expect(!(token && authorize), "pass either options.token or options.authorize, not both");
+  const isPath = typeof basePath === "string" && /^\/[^?#]*$/.test(basePath);
+  expect(isPath || basePath === undefined, 'options.basePath must be a path such as "/sync" or "/"');
+  expect(!(server && noServer), "pass either options.server or options.noServer, not both");
+  for (const hook of /** @type {const} */ (["authorize", "onCreate", "onEvent"])) {
+    expect(["function", "undefined"].includes(typeof options[hook]), `options.${hook} must be a function`);
+  }
+  for (const name of /** @type {const} */ (["documentBytes", "documents", "totalBytes"])) {
+    const limit = limits?.[name] ?? 1;
+    expect(typeof limit === "number" && limit >= 1, `options.limits.${name} must be a positive number`);
+  }
+}
+
+/**
+ * A field that is `undefined` is an error, because ignoring it would disconnect more clients than intended.
+ *
+ * @param {import("./access.js").Selector} selector
+ * @returns {import("./access.js").Selector}
+ */
+export function checkSelector(selector) {
+  const fields = Object.entries(selector ?? {});
+  const isValid = fields.every(([field, value]) => ["user", "name", "id"].includes(field) && typeof value === "string");
+  expect(isValid && fields.length > 0, "disconnect takes an object with one or more of the strings user, name and id");
+  return { ...selector, name: selector.name?.normalize("NFC") };
+}
+
+/**
+ * @param {unknown} condition
+ * @param {string} message
+ */
+function expect(condition, message) {
+  if (!condition) throw new QuorateError("bad-argument", message);
+}

@@ -1,0 +1,159 @@
+// Messages between the processes on one database, over LISTEN and NOTIFY. They can be lost.
+//
+// NOTIFY takes a lock of the whole database server until its transaction commits. It therefore never shares a
+// transaction with a write, and messages travel in batches.
+
+import { randomBytes } from "node:crypto";
+
+import { Backoff } from "../../sync/backoff.js";
+import { databaseError } from "./tables.js";
+
+/** @typedef {[kind: string, subject: string, data?: string]} Message */
+
+/**
+ * @typedef {object} BusEvents
+ * @property {(message: Message) => void} message From another process.
+ * @property {(error: unknown) => void} interrupted
+ * @property {() => void} resumed
+ */
+
+/** The pause after a batch, during which the next one gathers. */
+const GATHER_MS = 20;
+/** A connection that only listens would never notice that it is dead. */
+const PROBE_MS = 5_000;
+/** A payload must be shorter than 8,000 bytes. */
+const PART_LENGTH = 7_900;
+/** Messages are dropped while this much is waiting. */
+const MOST_QUEUED = 4 << 20;
+
+export class Bus {
+  #pool;
+  #newClient;
+  #channel;
+  #events;
+  #sender = randomBytes(6).toString("hex");
+  #backoff = new Backoff(100, 2_000);
+  /** @type {import("pg").Client | undefined} */
+  #listener;
+  /** @type {ReturnType<typeof setInterval> | undefined} */
+  #probe;
+  /** @type {Message[]} */
+  #queue = [];
+  #queuedLength = 0;
+  /** @type {Promise<void> | undefined} */
+  #sending;
+  /** The parts of the batch that is arriving. Those of one transaction arrive together and in order. */
+  #arriving = "";
+  #isClosed = false;
+
+  /**
+   * @param {import("pg").Pool} pool
+   * @param {() => import("pg").Client} newClient
+   * @param {string} channel
+   * @param {BusEvents} events
+   */
+  constructor(pool, newClient, channel, events) {
+    this.#pool = pool;
+    this.#newClient = newClient;
+    this.#channel = channel;
+    this.#events = events;
+  }
+
+  /** Starts listening. Once that has succeeded, the bus reconnects by itself. */
+  async listen() {
+    const client = this.#newClient();
+    const lose = (/** @type {unknown} */ error) => {
+      if (this.#listener !== client) return;
+      this.#hangUp();
+      this.#events.interrupted(error);
+      this.#reconnect();
+    };
+    client.on("error", lose).on("notification", ({ payload = "" }) => this.#receive(payload));
+    try {
+      await client.connect();
+      await client.query(`LISTEN "${this.#channel}"`);
+    } catch (error) {
+      client.end().catch(() => {});
+      throw error;
+    }
+    this.#listener = client;
+    this.#probe = setInterval(() => client.query("SELECT").catch(lose), PROBE_MS);
+    if (this.#isClosed) this.#hangUp();
+  }
+
+  /**
+   * Sends a message with the next batch.
+   *
+   * @param {Message} message
+   */
+  post(...message) {
+    if (this.#isClosed || this.#queuedLength > MOST_QUEUED) return;
+    this.#queue.push(message);
+    this.#queuedLength += message[1].length + (message[2]?.length ?? 0);
+    this.#sending ??= this.#sendQueue();
+  }
+
+  /**
+   * Resolves when the database has accepted the messages.
+   *
+   * @param {Message[]} messages
+   */
+  async send(messages) {
+    const text = Buffer.from(JSON.stringify(messages)).toString("base64");
+    const count = Math.ceil(text.length / PART_LENGTH);
+    const parts = Array.from({ length: count }, (_, index) => {
+      return `${this.#sender} ${index} ${count} ${text.slice(index * PART_LENGTH, (index + 1) * PART_LENGTH)}`;
+    });
+    try {
+      await this.#pool.query("SELECT pg_notify($1, part) FROM unnest($2::text[]) AS part", [this.#channel, parts]);
+    } catch (cause) {
+      throw databaseError(cause);
+    }
+  }
+
+  /** Sends what is waiting, and stops listening. */
+  async close() {
+    this.#isClosed = true;
+    this.#backoff.cancel();
+    this.#hangUp();
+    await this.#sending;
+  }
+
+  async #sendQueue() {
+    while (this.#queue.length > 0) {
+      this.#queuedLength = 0;
+      // Polling makes up for a lost announcement, and participants repeat their presence.
+      await this.send(this.#queue.splice(0)).catch(() => {});
+      await new Promise((resolve) => setTimeout(resolve, GATHER_MS));
+    }
+    this.#sending = undefined;
+  }
+
+  /** @param {string} payload */
+  #receive(payload) {
+    const [sender, index, count, part = ""] = payload.split(" ");
+    if (sender === this.#sender) return;
+    this.#arriving = index === "0" ? part : this.#arriving + part;
+    if (Number(index) + 1 !== Number(count)) return;
+    try {
+      for (const message of JSON.parse(`${Buffer.from(this.#arriving, "base64")}`)) this.#events.message(message);
+    } catch {
+      // Any user of the database can notify on this channel.
+    }
+  }
+
+  #reconnect() {
+    if (this.#isClosed) return;
+    const resume = () => {
+      this.#backoff.reset();
+      if (!this.#isClosed) this.#events.resumed();
+    };
+    this.#backoff.schedule(() => this.listen().then(resume, () => this.#reconnect()));
+  }
+
+  #hangUp() {
+    clearInterval(this.#probe);
+    this.#listener?.end().catch(() => {});
+    this.#listener = undefined;
+  }
+}

@@ -1,0 +1,180 @@
+// The server's storage in PostgreSQL, which any number of processes can share.
+
+import { setTimeout as sleep } from "node:timers/promises";
+
+import { QuorateError } from "../../error.js";
+import { causedBy, messageOf } from "../../sync/failures.js";
+import { importOptional } from "../optional.js";
+import { withTemporaryDoc } from "../temporary.js";
+import { Bus } from "./bus.js";
+import { readOnce } from "./log.js";
+import { migrate } from "./schema.js";
+import { PostgresStore } from "./store.js";
+import { Tables, databaseError } from "./tables.js";
+
+/** @typedef {import("../storage.js").Storage} Storage */
+/** @typedef {import("../options.js").PostgresOptions} PostgresOptions */
+
+/** How often the open documents are compared with the database, in case an announcement was lost. */
+const POLL_MS = 1_000;
+/** How often a process looks for a document that another one is filling. */
+const CLAIM_POLL_MS = 50;
+
+/**
+ * The timeouts are the client's. If the database cancelled a commit that waits for a standby, the row would be visible
+ * without being replicated.
+ */
+const POOL_DEFAULTS = {
+  fallback_application_name: "quorate",
+  connectionTimeoutMillis: 10_000,
+  query_timeout: 30_000,
+  keepAlive: true,
+};
+
+/**
+ * @param {PostgresOptions} options
+ * @param {(text: string) => void} warn
+ * @returns {Promise<Storage>}
+ */
+export async function postgresStorage(options, warn) {
+  const storage = new PostgresStorage(await importOptional("pg", "storage in PostgreSQL"), options, warn);
+  try {
+    await storage.start();
+    return storage;
+  } catch (error) {
+    await storage.close();
+    if (error instanceof QuorateError) throw error;
+    const advice = "Check the connection URL, and that its user may create the schema.";
+    throw causedBy("storage-failed", `cannot use ${databaseError(error).message}. ${advice}`, error);
+  }
+}
+
+class PostgresStorage {
+  #pool;
+  #schema;
+  #tables;
+  #bus;
+  /** The open documents by ID. @type {Map<string, PostgresStore>} */
+  #stores = new Map();
+  /** @type {ReturnType<typeof setInterval> | undefined} */
+  #timer;
+  #isPolling = false;
+  /** @type {import("../storage.js").PeerEvents | undefined} */
+  #peerEvents;
+
+  /** @type {import("../storage.js").Peers} */
+  peers = {
+    disconnect: (selector) => this.#bus.send([["disconnect", JSON.stringify(selector)]]),
+    listen: (events) => void (this.#peerEvents = events),
+  };
+
+  /**
+   * @param {typeof import("pg")} pg
+   * @param {PostgresOptions} options
+   * @param {(text: string) => void} warn
+   */
+  constructor(pg, { schema = "quorate", listen, ...connection }, warn) {
+    if (!/^[a-z_][a-z0-9_]{0,62}$/.test(schema)) {
+      const advice = "Use up to 63 lower-case letters, digits and underscores.";
+      throw new QuorateError("bad-argument", `${JSON.stringify(schema)} is not a valid schema name. ${advice}`);
+    }
+    const config = { ...POOL_DEFAULTS, ...connection };
+    const newListener = () => new pg.Client({ ...config, ...(listen && { connectionString: listen }) });
+    // The pool replaces an idle connection that fails.
+    this.#pool = new pg.Pool(config).on("error", () => {});
+    this.#schema = `"${schema}"`;
+    this.#tables = new Tables(this.#pool, this.#schema);
+    this.#bus = new Bus(this.#pool, newListener, schema, {
+      message: ([kind, subject, data]) => {
+        if (kind === "disconnect") this.#peerEvents?.disconnect(JSON.parse(subject));
+        else this.#stores.get(subject)?.receive(kind, data);
+      },
+      interrupted: (error) => warn(`lost the connection to PostgreSQL (${messageOf(error)}). Reconnecting.`),
+      resumed: () => {
+        warn("reconnected to PostgreSQL");
+        for (const id of this.#stores.keys()) this.#bus.post("opened", id);
+        this.#peerEvents?.missed();
+      },
+    });
+  }
+
+  async start() {
+    await migrate(this.#pool, this.#schema);
+    await this.#bus.listen();
+    this.#timer = setInterval(() => this.#poll(), POLL_MS);
+  }
+
+  /** @type {Storage["open"]} */
+  async open(name, doc, hooks) {
+    const entry = await this.#findOrCreate(name, hooks.fill);
+    const onClose = () => void this.#stores.delete(entry.id);
+    const store = new PostgresStore(doc, entry, { tables: this.#tables, bus: this.#bus }, { ...hooks, onClose });
+    this.#stores.set(entry.id, store);
+    await store.load();
+    return store;
+  }
+
+  /** @type {Storage["read"]} */
+  async read(name, doc) {
+    const entry = await this.#tables.find(name);
+    return entry && (await readOnce(doc, this.#tables, entry.id)) ? { prefix: entry.prefix ?? undefined } : undefined;
+  }
+
+  /** @type {Storage["list"]} */
+  list(prefix) {
+    return this.#tables.names(prefix);
+  }
+
+  /** @type {Storage["delete"]} */
+  async delete(name) {
+    const id = await this.#tables.delete(name);
+    if (id) this.#bus.post("changed", id);
+    return id !== null;
+  }
+
+  check() {
+    return this.#tables.checkWritable();
+  }
+
+  async close() {
+    clearInterval(this.#timer);
+    await this.#bus.close();
+    await this.#pool.end();
+  }
+
+  /**
+   * @param {string} name
+   * @param {import("../storage.js").StoreHooks["fill"]} fill
+   */
+  async #findOrCreate(name, fill) {
+    for (;;) {
+      const entry = await this.#tables.find(name);
+      if (entry) return entry;
+      if (fill && !(await this.#tables.claim(name))) {
+        await sleep(CLAIM_POLL_MS);
+        continue;
+      }
+      try {
+        await withTemporaryDoc(async (doc) => {
+          await fill?.(doc);
+          await this.#tables.create(name, /** @type {Uint8Array} */ (doc.deltaSince()));
+        });
+      } catch (error) {
+        if (fill) await this.#tables.dropClaim(name).catch(() => {});
+        throw error;
+      }
+    }
+  }
+
+  async #poll() {
+    if (this.#isPolling) return;
+    const idle = new Map();
+    for (const [id, { stamp }] of this.#stores) if (stamp !== undefined) idle.set(id, stamp);
+    if (idle.size === 0) return;
+    this.#isPolling = true;
+    // The bus reports an outage, and the next poll tries again.
+    const changed = await this.#tables.changed([...idle.keys()], [...idle.values()]).catch(() => []);
+    this.#isPolling = false;
+    for (const id of changed) void this.#stores.get(id)?.refresh();
+  }
+}

@@ -1,0 +1,130 @@
+// The tables and functions in PostgreSQL, and their versions. `docs/reference/formats/documents.md` describes them.
+
+import { QuorateError } from "../../error.js";
+
+/**
+ * The statements that lead to each version, starting with 1. Released entries never change.
+ *
+ * @type {((schema: string) => string)[]}
+ */
+const MIGRATIONS = [
+  (schema) => `
+    CREATE TABLE ${schema}.schema_version (version integer PRIMARY KEY);
+
+    CREATE TABLE ${schema}.documents (
+      id uuid PRIMARY KEY DEFAULT gen_random_uuid(),
+      name text COLLATE "C" UNIQUE,
+      prefix text,
+      head bigint NOT NULL DEFAULT 0,
+      stamp bigint NOT NULL DEFAULT 0,
+      changed_at timestamptz NOT NULL DEFAULT now()
+    ) WITH (fillfactor = 50);
+
+    CREATE TABLE ${schema}.updates (
+      document uuid REFERENCES ${schema}.documents ON DELETE CASCADE,
+      number bigint,
+      stamp bigint NOT NULL,
+      authors integer[] NOT NULL,
+      bytes bytea NOT NULL,
+      PRIMARY KEY (document, number)
+    );
+
+    CREATE TABLE ${schema}.free_ids (
+      document uuid REFERENCES ${schema}.documents ON DELETE CASCADE,
+      last_event text,
+      given_at timestamptz NOT NULL DEFAULT now(),
+      database_start timestamptz NOT NULL DEFAULT pg_postmaster_start_time(),
+      PRIMARY KEY (document, last_event)
+    );
+
+    -- Whatever the session's default is, a commit must be durable before it returns.
+    CREATE FUNCTION ${schema}.require_durability() RETURNS trigger LANGUAGE plpgsql AS $$
+    BEGIN
+      IF current_setting('synchronous_commit') = 'off' THEN
+        PERFORM set_config('synchronous_commit', 'on', true);
+      END IF;
+      RETURN NULL;
+    END $$;
+    CREATE TRIGGER durable BEFORE INSERT OR UPDATE ON ${schema}.documents
+      EXECUTE FUNCTION ${schema}.require_durability();
+    CREATE TRIGGER durable BEFORE DELETE ON ${schema}.free_ids
+      EXECUTE FUNCTION ${schema}.require_durability();
+
+    -- Returns the number of the new row, or NULL after a conflict. The checks are statements of their own, so they
+    -- see the appends that committed while this one waited for the document's row.
+    CREATE FUNCTION ${schema}.append_update(
+      doc uuid, after_number bigint, after_stamp bigint,
+      new_stamp bigint, new_authors integer[], new_bytes bytea, new_snapshot bytea
+    ) RETURNS bigint LANGUAGE plpgsql AS $$
+    DECLARE
+      new_number bigint;
+    BEGIN
+      SELECT head + 1 INTO new_number FROM ${schema}.documents WHERE id = doc FOR NO KEY UPDATE;
+      IF NOT EXISTS (
+        SELECT FROM ${schema}.updates WHERE document = doc AND number = after_number AND stamp = after_stamp
+      ) OR EXISTS (
+        SELECT FROM ${schema}.updates WHERE document = doc AND number > after_number AND authors && new_authors
+      ) THEN
+        RETURN NULL;
+      END IF;
+      UPDATE ${schema}.documents SET head = new_number, stamp = new_stamp, changed_at = now() WHERE id = doc;
+      INSERT INTO ${schema}.updates VALUES (doc, new_number, new_stamp, new_authors, new_bytes);
+      IF new_snapshot IS NOT NULL THEN
+        UPDATE ${schema}.updates SET bytes = new_snapshot WHERE document = doc AND number = after_number;
+        DELETE FROM ${schema}.updates WHERE document = doc AND number < after_number;
+      END IF;
+      RETURN new_number;
+    END $$;
+
+    -- The ID stays for a day, so that a process can tell a deleted document from one that a failover lost.
+    CREATE FUNCTION ${schema}.delete_document(doc_name text) RETURNS uuid LANGUAGE plpgsql AS $$
+    DECLARE
+      doc uuid;
+    BEGIN
+      UPDATE ${schema}.documents SET name = NULL, prefix = NULL, changed_at = now()
+        WHERE name = doc_name AND head > 0 RETURNING id INTO doc;
+      DELETE FROM ${schema}.updates WHERE document = doc;
+      DELETE FROM ${schema}.free_ids WHERE document = doc;
+      DELETE FROM ${schema}.documents WHERE name IS NULL AND changed_at < now() - interval '1 day';
+      RETURN doc;
+    END $$;`,
+];
+
+/**
+ * Creates or upgrades the schema. A schema that is current needs no privilege to create anything.
+ *
+ * @param {import("pg").Pool} pool
+ * @param {string} schema A quoted identifier.
+ */
+export async function migrate(pool, schema) {
+  for (let state = await inspect(pool, schema); state.version < MIGRATIONS.length;) {
+    const { version, hasSchema } = state;
+    // The statements of one message are one transaction.
+    const failure = await pool
+      .query(
+        `${hasSchema ? "" : `CREATE SCHEMA ${schema};`}
+        ${MIGRATIONS[version]?.(schema)}
+        INSERT INTO ${schema}.schema_version VALUES (${version + 1})`,
+      )
+      .catch((error) => error);
+    state = await inspect(pool, schema);
+    // Of processes that start together, all but one fail here, and then find the work done.
+    if (state.version === version) throw failure;
+  }
+}
+
+/**
+ * @param {import("pg").Pool} pool
+ * @param {string} schema
+ */
+async function inspect(pool, schema) {
+  const table = `${schema}.schema_version`;
+  const names = "SELECT to_regnamespace($1) AS namespace, to_regclass($2) AS relation";
+  const [{ namespace, relation }] = (await pool.query(names, [schema, table])).rows;
+  const version = relation ? Number((await pool.query(`SELECT max(version) FROM ${table}`)).rows[0].max) : 0;
+  if (version > MIGRATIONS.length) {
+    const what = `the schema ${schema} has version ${version}, and this release supports up to ${MIGRATIONS.length}`;
+    throw new QuorateError("unsupported", `${what}. Upgrade Quorate.`);
+  }
+  return { version, hasSchema: namespace !== null };
+}

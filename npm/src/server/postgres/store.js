@@ -1,0 +1,135 @@
+// One open document in PostgreSQL: its log, its reusable replica IDs, and its presence in other processes.
+
+import { sessionOf } from "../../doc/session.js";
+import { LAST_EVENT } from "../../sync/wire.js";
+import { PostgresLog } from "./log.js";
+
+export class PostgresStore {
+  #doc;
+  #entry;
+  #tables;
+  #bus;
+  #log;
+  #stopRelaying;
+  #onClose;
+  /** @type {"loading" | "open" | "ended"} */
+  #state = "loading";
+  /** Resolves when the IDs given so far are stored or dropped. */
+  #given = Promise.resolve();
+  /** @type {Promise<void> | undefined} */
+  #closed;
+
+  /**
+   * @param {import("../storage.js").Doc} doc
+   * @param {import("./tables.js").Entry} entry
+   * @param {{ tables: import("./tables.js").Tables, bus: import("./bus.js").Bus }} database
+   * @param {import("../storage.js").StoreHooks & { onClose: () => void }} hooks
+   */
+  constructor(doc, entry, { tables, bus }, { onError, onEnd, onClose }) {
+    this.#doc = doc;
+    this.#entry = entry;
+    this.#tables = tables;
+    this.#bus = bus;
+    this.#onClose = onClose;
+    this.#log = new PostgresLog(doc, tables, entry.id, {
+      onAppend: () => bus.post("changed", entry.id),
+      onError: (error) => this.#state === "open" && onError(error),
+      onEnd: (error) => {
+        const wasOpen = this.#state === "open";
+        this.#state = "ended";
+        if (wasOpen) onEnd(error);
+      },
+    });
+    this.#stopRelaying = sessionOf(doc).listen(
+      "relay",
+      (/** @type {Uint8Array} */ bytes, /** @type {unknown} */ origin) => origin !== bus && this.#postPresence(bytes),
+    );
+  }
+
+  async load() {
+    try {
+      await this.#log.refresh();
+    } catch (error) {
+      this.#stop();
+      throw error;
+    }
+    this.#state = "open";
+    this.#bus.post("opened", this.#entry.id);
+  }
+
+  get stamp() {
+    return this.#log.stamp;
+  }
+
+  get saved() {
+    return this.#closed ?? this.#log.saved;
+  }
+
+  refresh() {
+    return this.#log.refresh();
+  }
+
+  /** A lost ID only costs a few bytes in the document, so errors are not reported. */
+  ids = {
+    take: async () => {
+      try {
+        await this.#given;
+        const last = await this.#tables.takeId(this.#entry.id);
+        // The client can use the ID only with every event under it.
+        if (last) await this.refresh();
+        return last;
+      } catch {
+        return undefined;
+      }
+    },
+    give: async (/** @type {string} */ last) => {
+      if (!LAST_EVENT.test(last)) return;
+      const stored = Promise.all([this.#given, this.#log.saved]);
+      await (this.#given = stored.then(() => this.#tables.giveId(this.#entry.id, last)).catch(() => {}));
+    },
+  };
+
+  /** @param {string} prefix */
+  async recordPrefix(prefix) {
+    return (this.#entry.prefix ??= await this.#tables.recordPrefix(this.#entry.id, prefix));
+  }
+
+  /**
+   * Handles a message of another process about this document.
+   *
+   * @param {string} kind
+   * @param {string} [data]
+   */
+  receive(kind, data = "") {
+    const session = sessionOf(this.#doc);
+    if (kind === "changed") void this.refresh();
+    if (kind === "opened") this.#postPresence(session.state.participants());
+    if (kind === "presence") session.run((state, tag) => state.applyPresence(Buffer.from(data), tag), false, this.#bus);
+  }
+
+  close() {
+    return (this.#closed ??= this.#close());
+  }
+
+  async #close() {
+    try {
+      if (this.#state === "ended") return;
+      await this.#log.saved;
+      const last = this.#doc.handOver();
+      await (last ? this.ids.give(last) : this.#given);
+    } finally {
+      this.#stop();
+    }
+  }
+
+  #stop() {
+    this.#log.stop();
+    this.#stopRelaying();
+    this.#onClose();
+  }
+
+  /** @param {Uint8Array | undefined} bytes */
+  #postPresence(bytes) {
+    if (bytes) this.#bus.post("presence", this.#entry.id, `${Buffer.from(bytes)}`);
+  }
+}

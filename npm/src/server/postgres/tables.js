@@ -1,0 +1,217 @@
+// The statements that read and write documents. Each is a transaction of its own, so a process that pauses between
+// two of them holds no lock.
+
+import { randomInt } from "node:crypto";
+
+import { causedBy, messageOf } from "../../sync/failures.js";
+import { MOST_IDS } from "../../sync/ids.js";
+
+/** @typedef {{ id: string, prefix: string | null }} Entry */
+/** @typedef {[number: number, stamp: number, bytes: Uint8Array]} Row */
+
+/** After this long, a process that claimed a new document is presumed dead. */
+const CLAIM_SECONDS = 10;
+const PAGE_NAMES = 1_000;
+
+export class Tables {
+  #pool;
+  #schema;
+
+  /**
+   * @param {import("pg").Pool} pool
+   * @param {string} schema A quoted identifier.
+   */
+  constructor(pool, schema) {
+    this.#pool = pool;
+    this.#schema = schema;
+  }
+
+  /**
+   * @param {string} name
+   * @returns {Promise<Entry | undefined>}
+   */
+  async find(name) {
+    const text = `SELECT id, prefix FROM ${this.#schema}.documents WHERE name = $1 AND head > 0`;
+    return (await this.#query(text, [name]))[0];
+  }
+
+  /**
+   * Resolves with whether this process should fill a new document. A claim only avoids duplicate work.
+   *
+   * @param {string} name
+   */
+  async claim(name) {
+    const text = `
+      INSERT INTO ${this.#schema}.documents AS d (name) VALUES ($1)
+      ON CONFLICT (name) DO UPDATE SET changed_at = now()
+        WHERE d.head = 0 AND d.changed_at < now() - interval '${CLAIM_SECONDS} seconds'
+      RETURNING id`;
+    return (await this.#query(text, [name])).length > 0;
+  }
+
+  /** @param {string} name */
+  async dropClaim(name) {
+    await this.#query(`DELETE FROM ${this.#schema}.documents WHERE name = $1 AND head = 0`, [name]);
+  }
+
+  /**
+   * Stores the first row of a document, unless it has one.
+   *
+   * @param {string} name
+   * @param {Uint8Array} bytes
+   */
+  async create(name, bytes) {
+    const text = `
+      WITH created AS (
+        INSERT INTO ${this.#schema}.documents AS d (name, head, stamp) VALUES ($1, 1, $2)
+        ON CONFLICT (name) DO UPDATE SET head = 1, stamp = $2, changed_at = now() WHERE d.head = 0
+        RETURNING id
+      )
+      INSERT INTO ${this.#schema}.updates SELECT id, 1, $2, '{}', $3 FROM created`;
+    await this.#query(text, [name, randomInt(2 ** 47), bytes]);
+  }
+
+  /**
+   * The rows after a cursor, or all rows if the cursor's row is gone.
+   *
+   * @param {string} id
+   * @param {number[]} cursor
+   * @returns {Promise<{ rows: Row[], isWhole: boolean } | "deleted" | "lost" | "truncated">}
+   */
+  async read(id, cursor) {
+    const text = `
+      SELECT d.name IS NULL AS deleted, c.number IS NULL AS whole, d.head, u.number, u.stamp, u.bytes
+      FROM ${this.#schema}.documents d
+      LEFT JOIN ${this.#schema}.updates c ON c.document = $1 AND c.number = $2 AND c.stamp = $3
+      LEFT JOIN LATERAL (
+        SELECT * FROM ${this.#schema}.updates WHERE document = $1 AND number > coalesce(c.number, 0) ORDER BY number
+      ) u ON true
+      WHERE d.id = $1 AND d.head > 0 ORDER BY u.number`;
+    const found = await this.#query(text, [id, ...cursor]);
+    if (found.length === 0) return "lost";
+    if (found[0].deleted) return "deleted";
+    if (Number(found.at(-1).number ?? cursor[0]) !== Number(found[0].head)) return "truncated";
+    return {
+      rows: found.filter((row) => row.bytes).map((row) => [Number(row.number), Number(row.stamp), row.bytes]),
+      isWhole: found[0].whole,
+    };
+  }
+
+  /**
+   * @param {string} id
+   * @param {unknown[]} fields From `DocState.nextRequest`.
+   * @returns {Promise<number | null>} The number of the new row, or `null` after a conflict.
+   */
+  async append(id, fields) {
+    const text = `SELECT ${this.#schema}.append_update($1, $2, $3, $4, $5, $6, $7) AS number`;
+    const [{ number }] = await this.#query(text, [id, ...fields]);
+    return number === null ? null : Number(number);
+  }
+
+  /**
+   * The documents that are gone, or whose last row has another stamp.
+   *
+   * @param {string[]} ids
+   * @param {number[]} stamps
+   * @returns {Promise<string[]>}
+   */
+  async changed(ids, stamps) {
+    const text = `
+      SELECT o.id FROM unnest($1::uuid[], $2::bigint[]) AS o (id, stamp)
+      LEFT JOIN ${this.#schema}.documents d USING (id) WHERE d.name IS NULL OR d.stamp <> o.stamp`;
+    return (await this.#query(text, [`{${ids}}`, `{${stamps}}`])).map((row) => row.id);
+  }
+
+  /**
+   * @param {string} id
+   * @param {string} prefix
+   * @returns {Promise<string>}
+   */
+  async recordPrefix(id, prefix) {
+    const text = `UPDATE ${this.#schema}.documents SET prefix = coalesce(prefix, $2) WHERE id = $1 RETURNING prefix`;
+    return (await this.#query(text, [id, prefix]))[0]?.prefix ?? prefix;
+  }
+
+  /**
+   * A backup or a standby may hold IDs that have been lent since. An ID is therefore lent only by the same run of the
+   * database that received it.
+   *
+   * @param {string} id
+   * @returns {Promise<string | undefined>}
+   */
+  async takeId(id) {
+    const text = `
+      DELETE FROM ${this.#schema}.free_ids WHERE document = $1 AND (
+        database_start <> pg_postmaster_start_time() OR last_event = (
+          SELECT last_event FROM ${this.#schema}.free_ids
+          WHERE document = $1 AND database_start = pg_postmaster_start_time()
+          ORDER BY given_at LIMIT 1 FOR UPDATE SKIP LOCKED
+        )
+      ) RETURNING last_event, database_start = pg_postmaster_start_time() AS usable`;
+    return (await this.#query(text, [id])).find((row) => row.usable)?.last_event;
+  }
+
+  /**
+   * Never retry this: the first attempt may have succeeded, and the ID may have been lent.
+   *
+   * @param {string} id
+   * @param {string} last
+   */
+  async giveId(id, last) {
+    const text = `
+      INSERT INTO ${this.#schema}.free_ids (document, last_event) SELECT $1, $2
+      WHERE (SELECT count(*) FROM ${this.#schema}.free_ids WHERE document = $1) < ${MOST_IDS}
+      ON CONFLICT DO NOTHING`;
+    await this.#query(text, [id, last]);
+  }
+
+  /**
+   * @param {string} prefix
+   * @returns {AsyncGenerator<string>}
+   */
+  async *names(prefix) {
+    const text = `
+      SELECT name FROM ${this.#schema}.documents WHERE name > $1 AND name LIKE $2 AND head > 0
+      ORDER BY name LIMIT ${PAGE_NAMES}`;
+    const pattern = `${prefix.replace(/[\\%_]/g, "\\$&")}%`;
+    for (let last = ""; last !== undefined;) {
+      const page = await this.#query(text, [last, pattern]);
+      for (const { name } of page) yield name;
+      last = page[PAGE_NAMES - 1]?.name;
+    }
+  }
+
+  /**
+   * @param {string} name
+   * @returns {Promise<string | null>} The document's ID, if it existed.
+   */
+  async delete(name) {
+    return (await this.#query(`SELECT ${this.#schema}.delete_document($1) AS id`, [name]))[0].id;
+  }
+
+  /** Changes nothing, but fails on a standby. */
+  async checkWritable() {
+    await this.#query(`UPDATE ${this.#schema}.documents SET head = head WHERE false`, []);
+  }
+
+  /**
+   * The pool discards a connection whose query fails, so the next attempt can reach a new primary.
+   *
+   * @param {string} text
+   * @param {unknown[]} values
+   */
+  async #query(text, values) {
+    try {
+      return (await this.#pool.query(text, values)).rows;
+    } catch (cause) {
+      throw databaseError(cause);
+    }
+  }
+}
+
+/** @param {unknown} cause */
+export function databaseError(cause) {
+  // A host name with several addresses fails with one error for each.
+  const first = cause instanceof AggregateError ? cause.errors[0] : cause;
+  return causedBy("storage-failed", `PostgreSQL: ${messageOf(first)}`, cause);
+}

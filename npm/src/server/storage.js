@@ -1,0 +1,58 @@
+// The interface between the server and its storage. `directory-storage.js` and `postgres/` implement it, and
+// `npm/consumers/documents/test/storage.test.js` holds both to it.
+
+/** @typedef {import("../doc/doc.js").Doc<any>} Doc */
+
+/**
+ * Where a server keeps its documents. Names are valid and in NFC.
+ *
+ * @typedef {object} Storage
+ * @property {(name: string, doc: Doc, hooks: StoreHooks) => Promise<Store>} open Loads a document into `doc`, and
+ *   stores its changes from then on. A document that does not exist is created. Until a change is durable, the server
+ *   links of `doc` send nothing that reveals it.
+ * @property {(name: string, doc: Doc) => Promise<{ prefix?: string } | undefined>} read Loads a document without
+ *   changing the storage, even if a server has it open. Resolves with `undefined` if it does not exist.
+ * @property {(prefix: string) => AsyncIterable<string>} list The names that start with `prefix`, in UTF-8 byte order.
+ * @property {(name: string) => Promise<boolean>} delete Resolves with whether the document existed. This process must
+ *   not have it open.
+ * @property {() => Promise<void>} check Rejects if the storage cannot take writes.
+ * @property {() => Promise<void>} close Call it after all stores have closed.
+ * @property {Peers} [peers] Present if other processes can use the storage at the same time.
+ */
+
+/**
+ * @typedef {object} StoreHooks
+ * @property {(doc: Doc) => Promise<void>} [fill] Writes the first contents into a temporary document. The stored
+ *   document is created with all of them or not at all.
+ * @property {(error: unknown) => void} onError A write has failed. It is retried until `close`.
+ * @property {(error: Error) => void} onEnd The open copy can no longer be stored. Close the store.
+ */
+
+/**
+ * The storage of one open document.
+ *
+ * @typedef {object} Store
+ * @property {Promise<void>} saved Resolves when every edit so far is durable, and rejects if a write fails first.
+ * @property {() => Promise<void>} refresh Resolves when the document has everything that was durable at the call.
+ * @property {{ take(): Promise<string | undefined>, give(last: string): Promise<void> }} ids The replica IDs of ended
+ *   sessions. Each is lent at most once. Neither method rejects.
+ * @property {(prefix: string) => Promise<string>} recordPrefix Records a path prefix durably unless the document has
+ *   one, and returns the recorded prefix.
+ * @property {() => Promise<void>} close Rejects if edits remain unstored.
+ */
+
+/**
+ * Passes revocations between processes.
+ *
+ * @typedef {object} Peers
+ * @property {(selector: import("./access.js").Selector) => Promise<void>} disconnect
+ * @property {(events: PeerEvents) => void} listen
+ */
+
+/**
+ * @typedef {object} PeerEvents
+ * @property {(selector: import("./access.js").Selector) => void} disconnect Another process has called `disconnect`.
+ * @property {() => void} missed Such calls may have been missed during an interruption, which is now over.
+ */
+
+export {};
