@@ -85,15 +85,17 @@ fn kernel_without_std(workspace: &Workspace) -> Result<(), Error> {
     Ok(())
 }
 
-/// The scripts of the npm package. Their types are checked where it is built.
+/// The scripts of the npm package, the benchmarks and the browser tests. The package's build checks its types.
 fn lint_scripts(workspace: &Workspace, tools: &Toolbox) -> Result<(), Error> {
     let directory = workspace.path("npm");
     tools.install_locked(&directory)?;
     process::run(
         tools
-            .command("npx")
-            .args(["--no-install", "eslint", "--max-warnings", "0", "."])
-            .current_dir(&directory),
+            .command("node")
+            .args(["npm/node_modules/eslint/bin/eslint.js", "--max-warnings=0"])
+            .args(["--config=npm/eslint.config.js", "--ignore-pattern=bench/target"])
+            .args(["npm", "bench", "e2e"])
+            .current_dir(workspace.root()),
     )
 }
 
