@@ -9,6 +9,8 @@ import { delimiter, dirname, join } from "node:path";
 import { runInBrowser } from "./browser.js";
 import { firstMissing } from "./page.js";
 
+const { Postgres } = await import(`${process.env.QUORATE_ROOT}/npm/consumers/documents/postgres.js`);
+
 /** Ends a sample that hangs, so that the other pages still run. */
 const TIMEOUT = 120_000;
 
@@ -17,6 +19,7 @@ export async function runSteps(steps, build) {
   const path = await mkdtemp(join(tmpdir(), "quorate-manual-"));
   const folder = { path, build, jobs: [] };
   try {
+    if (steps.some(({ text }) => text.includes("DATABASE_URL"))) folder.database = await Postgres.create();
     await symlink(new URL("node_modules", import.meta.url), join(path, "node_modules"));
     await writeFile(join(path, "package.json"), '{ "type": "module" }');
     for (const step of steps) {
@@ -26,6 +29,7 @@ export async function runSteps(steps, build) {
     }
   } finally {
     await Promise.all(folder.jobs.map((job) => stop(job, "SIGKILL")));
+    await folder.database?.remove();
     await rm(path, { recursive: true, force: true });
   }
 }
@@ -65,8 +69,8 @@ async function save(folder, name, text) {
   await writeFile(file, text);
 }
 
-function start({ path, build }, command) {
-  const env = { ...process.env, PATH: `${build.programs}${delimiter}${process.env.PATH}` };
+function start({ path, build, database }, command) {
+  const env = { ...process.env, PATH: `${build.programs}${delimiter}${process.env.PATH}`, DATABASE_URL: database?.url };
   delete env.NODE_TEST_CONTEXT;
   const options = { cwd: path, env, detached: true, stdio: ["ignore", "pipe", "ignore"] };
   const child = spawn("bash", ["-c", `exec 2>&1\n${command}`], options);
