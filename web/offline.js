@@ -1,15 +1,14 @@
 // Lets the page open without a network once it was there. Whatever the network has comes first, so a new version
 // is shown as soon as there is one.
 
-const CACHE = "quorate";
-
 self.addEventListener("install", () => self.skipWaiting());
 self.addEventListener("activate", (event) => event.waitUntil(self.clients.claim()));
 
-// The page tells what it is made of. What belongs to an older version goes.
+// Each page lists its files, and has its own cache. The files of older versions are deleted.
 self.addEventListener("message", (event) => {
+  const name = /\/workbench(\.html)?$/.test(new URL(event.source.url).pathname) ? "quorate-workbench" : "quorate";
   // Without a network it has what was kept before.
-  event.waitUntil(keep(new Set(event.data)).catch(() => {}));
+  event.waitUntil(keep(name, new Set(event.data)).catch(() => {}));
 });
 
 self.addEventListener("fetch", (event) => {
@@ -17,9 +16,12 @@ self.addEventListener("fetch", (event) => {
   if (method === "GET" && new URL(url).origin === location.origin) event.respondWith(answer(event.request));
 });
 
-/** @param {Set<string>} addresses */
-async function keep(addresses) {
-  const cache = await caches.open(CACHE);
+/**
+ * @param {string} name
+ * @param {Set<string>} addresses
+ */
+async function keep(name, addresses) {
+  const cache = await caches.open(name);
   // The browser has just loaded most of them, so nothing travels twice. One by one: the last are those that the page
   // has not asked for, which must not slow down what it waits for.
   for (const address of addresses) {
@@ -32,13 +34,11 @@ async function keep(addresses) {
 
 /** @param {Request} request */
 async function answer(request) {
-  // The engine has one name in all versions. An old one must not answer a new page.
-  const isEngine = new URL(request.url).pathname.includes("/quorate-engine");
-  try {
-    return await (isEngine ? fetch(request.url, { cache: "no-cache" }) : fetch(request));
-  } catch (reason) {
-    const kept = await caches.match(request, { ignoreSearch: true });
-    if (kept) return kept;
-    throw reason;
-  }
+  const url = new URL(request.url);
+  // These files have the same name in every version, so the HTTP cache could mix two versions.
+  const isUnversioned = /\/quorate-engine[^/]*$|workbench[^/]*\.(js|wasm)$|\.css$/.test(url.pathname);
+  const response = await (isUnversioned ? fetch(url, { cache: "no-cache" }) : fetch(request)).catch(() => undefined);
+  if (response && response.status < 500) return response;
+  url.pathname = url.pathname.replace(/\/index\.html$/, "/");
+  return (await caches.match(url, { ignoreSearch: true, ignoreVary: true })) ?? response ?? Response.error();
 }

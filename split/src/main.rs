@@ -32,6 +32,9 @@ use survey::Survey;
 /// The paths of what is later.
 const LATER: &str = include_str!("../../web/later.txt");
 
+/// The module that stays whole, because its first result needs nearly all of it.
+const WORKBENCH: &str = "quorate-workbench";
+
 /// Names a folder for what tells how to change `web/later.txt`: the functions of each first part.
 const REPORTS: &str = "QUORATE_SPLIT_REPORTS";
 
@@ -67,7 +70,9 @@ fn cut_all(folder: &Path) -> Result<(), String> {
             .map_err(|error| of_file(folder, &error.into()))?
             .path();
         let name = path.file_name().and_then(OsStr::to_str);
-        if let Some(name) = name.and_then(|name| name.strip_suffix(Part::First.ending())) {
+        if let Some(name) = name.and_then(|name| name.strip_suffix(Part::First.ending()))
+            && name != WORKBENCH
+        {
             cut(&path, name, &mut functions).map_err(|error| of_file(&path, &error))?;
         }
     }

@@ -3,14 +3,23 @@
 use leptos::ev;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
+use wasm_bindgen::prelude::wasm_bindgen;
 use wasm_bindgen::{JsCast, JsValue};
-use web_sys::{DragEvent, File, HtmlInputElement};
+use web_sys::{DragEvent, File, FileList, HtmlInputElement};
 
 use crate::keep;
+use crate::notice::Offer;
 use crate::state::LabState;
 
 /// The id of the hidden file input, so that any button can open its dialog.
 const INPUT_ID: &str = "file-input";
+
+#[wasm_bindgen]
+extern "C" {
+    /// Opens policies and traces in the workbench, and passes any other file to the file input. See `web/handover.js`.
+    #[wasm_bindgen(js_name = quorateRouteDrop)]
+    fn route_drop(files: &FileList, awaits_trace: bool);
+}
 
 /// The hidden file input and the veil shown while a file hovers over the page.
 #[component]
@@ -38,8 +47,13 @@ pub fn FileDoor() -> impl IntoView {
         }
         event.prevent_default();
         hovering.set(false);
-        if let Some(file) = dropped_file(&event) {
-            take(state, file);
+        if let Some(files) = event.data_transfer().and_then(|transfer| transfer.files()) {
+            let awaits_trace = state.notice.with(|notice| {
+                notice
+                    .as_ref()
+                    .is_some_and(|it| matches!(it.offers[..], [Offer::ChooseFile]))
+            });
+            route_drop(&files, awaits_trace);
         }
     });
     let chosen = move |event: web_sys::Event| {
@@ -62,7 +76,7 @@ pub fn FileDoor() -> impl IntoView {
         <div class="veil" hidden=move || !hovering.get()>
             <p>
                 <b>"Drop the file here."</b>
-                " Open a scenario (JSON), or replay a traffic trace at 60 times its recorded speed."
+                " Open a scenario (JSON), or compare traffic and policies in the workbench."
             </p>
         </div>
     }
@@ -86,11 +100,7 @@ pub fn choose() {
 }
 
 /// Whether what hovers over the page is a file, and not a piece of its own text.
-fn carries_file(event: &DragEvent) -> bool {
+pub fn carries_file(event: &DragEvent) -> bool {
     let types = event.data_transfer().map(|transfer| transfer.types());
     types.is_some_and(|types| types.includes(&JsValue::from_str("Files"), 0))
-}
-
-fn dropped_file(event: &DragEvent) -> Option<File> {
-    event.data_transfer()?.files()?.get(0)
 }

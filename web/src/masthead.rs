@@ -48,6 +48,7 @@ pub fn Masthead(
             </nav>
             <p class="about">{about}</p>
             <div class="end">
+                <a class="btn" href="workbench.html">"Workbench"</a>
                 <SaveMenu />
                 <button
                     class="btn ghost icon"
@@ -74,7 +75,7 @@ pub fn Masthead(
 
 /// Five nodes on a ring, three of them in agreement.
 #[component]
-fn Emblem() -> impl IntoView {
+pub fn Emblem() -> impl IntoView {
     view! {
         <svg class="emblem" viewBox="0 0 24 24" aria-hidden="true" focusable="false">
             <circle class="ring" cx="12" cy="12" r="8" />

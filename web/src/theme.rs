@@ -52,8 +52,14 @@ impl Theme {
     }
 }
 
-/// Switches to the other theme and remembers it.
+/// Switches to the other theme, and redraws the canvases.
 pub fn toggle(state: LabState) {
+    switch();
+    bump(state);
+}
+
+/// Switches to the other theme and remembers it.
+pub fn switch() {
     let theme = Theme::current().other();
     if let Some(root) = document().document_element() {
         // Setting an attribute with a constant, valid name cannot fail.
@@ -63,7 +69,6 @@ pub fn toggle(state: LabState) {
     if let Ok(Some(storage)) = window().local_storage() {
         let _ = storage.set_item(STORAGE_KEY, theme.name());
     }
-    bump(state);
 }
 
 /// Follows the system's theme and the root font size as long as the page lives.

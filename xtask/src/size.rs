@@ -22,7 +22,18 @@ const PREVIEW: &str = "laboratory.webp";
 
 /// Whether a file is a part of a program that the first picture does not wait for.
 fn is_later(name: &str) -> bool {
-    name.ends_with("_rest.wasm") || name.ends_with("_extras.wasm")
+    let endings = [
+        "_rest.wasm",
+        "_extras.wasm",
+        "after-start.js",
+        "handover.js",
+    ];
+    endings.iter().any(|ending| name.ends_with(ending))
+}
+
+/// Whether only the workbench loads a file. The laboratory's styles are inline.
+fn is_workbench(name: &str) -> bool {
+    name.contains("workbench") || Path::new(name).extension() == Some(OsStr::new("css"))
 }
 
 /// What compresses as a server does.
@@ -47,7 +58,7 @@ enum Part {
     Named(fn(&str) -> bool),
 }
 
-const BUDGETS: [Budget; 7] = [
+const BUDGETS: [Budget; 8] = [
     Budget {
         what: "npm package, documents (wasm and scripts)",
         directory: "npm/dist",
@@ -88,7 +99,7 @@ const BUDGETS: [Budget; 7] = [
     Budget {
         what: "page, until its first picture",
         directory: "dist",
-        part: Part::Named(|name| !is_later(name) && name != PREVIEW),
+        part: Part::Named(|name| !is_later(name) && !is_workbench(name) && name != PREVIEW),
         // A quarter of it is what Leptos makes of the page.
         bytes: 800_000,
     },
@@ -99,6 +110,13 @@ const BUDGETS: [Budget; 7] = [
         // The running kernel, seven autoscaling strategies, the mutants, the readers of load traces, the views of sets
         // and scaling, lessons, and the settings form.
         bytes: 840_000,
+    },
+    Budget {
+        what: "Scaling workbench",
+        directory: "dist",
+        part: Part::Named(is_workbench),
+        // One module serves as its page and as its worker.
+        bytes: 900_000,
     },
 ];
 

@@ -10,7 +10,7 @@ const SLICE: u64 = 4 << 20;
 
 /// The bytes of a file of the browser. Only workers may read like this.
 #[derive(Debug)]
-pub(super) struct GivenFile {
+pub struct GivenFile {
     blob: Blob,
     reader: FileReaderSync,
     length: u64,
@@ -21,7 +21,8 @@ pub(super) struct GivenFile {
 }
 
 impl GivenFile {
-    pub(super) fn new(blob: Blob) -> io::Result<Self> {
+    /// Opens a file at its first byte.
+    pub fn new(blob: Blob) -> io::Result<Self> {
         Ok(Self {
             reader: FileReaderSync::new().map_err(|_| unreadable())?,
             #[expect(
@@ -37,7 +38,8 @@ impl GivenFile {
         })
     }
 
-    pub(super) const fn length(&self) -> u64 {
+    /// The size in bytes.
+    pub const fn length(&self) -> u64 {
         self.length
     }
 

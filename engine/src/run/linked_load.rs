@@ -19,7 +19,7 @@ const LEVEL: u8 = 10;
 
 /// The text for a link; nothing if it would be too long. Not inlined, since `web/later.txt` names it.
 #[inline(never)]
-pub(super) fn write(trace: &Trace) -> Option<String> {
+pub fn write(trace: &Trace) -> Option<String> {
     if trace.rows().len() > MOST_ROWS {
         return None;
     }

@@ -9,13 +9,13 @@ mod building;
 mod classic;
 mod decisions;
 mod driver;
-mod file;
+pub mod file;
 pub mod first_look;
 mod futures;
 #[cfg(feature = "mutants")]
 mod gallery;
 mod lessons;
-mod linked_load;
+pub mod linked_load;
 mod load;
 mod merges;
 mod opening;

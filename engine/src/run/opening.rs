@@ -338,10 +338,18 @@ impl Engine {
         let preset = presets::all()
             .into_iter()
             .find(|preset| preset.scenario.name == scenario.name);
-        let trace = self.trace.clone();
         let spec = load::wanted_trace(scenario);
-        let curve = LoadCurve::build(&scenario.load, trace.filter(|_| spec.is_some()));
         let moment = |part: u64| Micros(scenario.until.0 / CURVE * part);
+        let curve = match (spec, &self.trace) {
+            (Some(spec), Some(trace)) => load::peaks(trace, spec, scenario.until, CURVE),
+            _ => LoadCurve::build(&scenario.load, None)
+                .map(|curve| {
+                    (0..=CURVE)
+                        .map(|part| curve.rate_at(moment(part)))
+                        .collect()
+                })
+                .unwrap_or_default(),
+        };
         self.run = Run {
             number: self.run.number + 1,
             name: scenario.name.clone(),
@@ -360,14 +368,7 @@ impl Engine {
                 from: spec.from.clone(),
                 speed: spec.speed,
             }),
-            curve: curve.map_or_else(
-                |_| Vec::new(),
-                |curve| {
-                    (0..=CURVE)
-                        .map(|part| curve.rate_at(moment(part)))
-                        .collect()
-                },
-            ),
+            curve,
             ..Run::default()
         };
         self.news.of_run = true;

@@ -21,6 +21,7 @@ mod moments;
 mod recording;
 mod run;
 mod series;
+mod timeline;
 
 pub use contender::Contender;
 pub use data::{Comparison, DemandSeries, OracleRow, PolicyRun, ScoreRow, Series, TraceFacts};
@@ -30,3 +31,4 @@ pub use figures::Figures;
 pub use moments::{Breach, Moment, Moments, Words};
 pub use recording::Recording;
 pub use run::{Comparing, ComparisonOptions, Progress, compare};
+pub use timeline::{Supply, Timeline};

@@ -23,6 +23,8 @@ mod sections;
 mod table;
 mod text;
 
+use quorate::Micros;
+
 use super::comparison::Comparison;
 use super::sweep::Sweep;
 
@@ -47,4 +49,24 @@ impl Report<'_> {
     pub fn to_svg(&self) -> String {
         picture::svg(self)
     }
+}
+
+/// The marks of a value axis: round numbers from zero to at least `largest`, in at most `steps` steps.
+pub fn value_marks(largest: u64, steps: u64) -> Vec<u64> {
+    axis::Axis::from_zero(largest, steps).marks().collect()
+}
+
+/// At most `most` marks of a time axis that begins at `start`, such as `1998-04-30T21:30:00`. Each mark is a position
+/// on an axis of the given `length`, with its label.
+pub fn time_marks(start: &str, duration: Micros, most: u64, length: u64) -> Vec<(u64, String)> {
+    let marks = calendar::Calendar::beginning(start).marks(duration, most);
+    marks
+        .into_iter()
+        .map(|mark| (mark.place.of(length), mark.label))
+        .collect()
+}
+
+/// A duration as a report prints it: `45 s`, `1 h 30 min`, `88 d 6 h`.
+pub fn duration_text(duration: Micros) -> String {
+    number::Span(duration).to_string()
 }

@@ -7,3 +7,4 @@
 mod comparison;
 mod page;
 mod support;
+mod timeline;

@@ -127,6 +127,10 @@ fn TraceForm() -> impl IntoView {
                     />
                     <span>"times as fast as recorded"</span>
                 </label>
+                <p class="sub" hidden=kept_speed == 1>
+                    "Start-up times and cooldowns are not sped up. To judge a policy, use the "
+                    <a href="workbench.html">"workbench"</a> "."
+                </p>
             </div>
         })
     };

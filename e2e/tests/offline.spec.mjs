@@ -1,0 +1,26 @@
+// Both pages open from the service worker's copies when the host fails.
+import { expect, test } from "@playwright/test";
+import { DIST, serve } from "../serve.mjs";
+import { Lab } from "./lab.mjs";
+import { BOTH } from "./tags.mjs";
+import { Workbench } from "./workbench.mjs";
+
+test("index.html and the workbench open when the host answers 503 or drops connections", BOTH, async ({ page }) => {
+  const server = await serve(DIST, 0);
+  try {
+    const [origin, lab, bench] = [`http://127.0.0.1:${server.address().port}`, new Lab(page), new Workbench(page)];
+    await bench.open(origin);
+    await expect.poll(() => page.evaluate(() => caches.match("quorate-workbench_bg.wasm").then(Boolean))).toBe(true);
+    await page.goto(origin);
+    await lab.keptForOffline();
+    for (const fail of [(_, response) => response.writeHead(503).end(), (request) => request.destroy()]) {
+      server.removeAllListeners("request").on("request", fail);
+      await page.goto(`${origin}/index.html`);
+      await expect(lab.nodes).toHaveCount(5);
+      await bench.open(origin);
+    }
+  } finally {
+    server.close();
+    server.closeAllConnections();
+  }
+});

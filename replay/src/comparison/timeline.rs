@@ -1,0 +1,143 @@
+//! One policy's replay at full resolution, for a viewer that zooms in and asks about single decisions.
+
+use quorate::autoscale::{Decision, decide};
+
+use super::super::arithmetic::product;
+use super::super::{Model, PolicyScaler, Replay, Scaler, Tick};
+use super::contender::{Contender, scaler};
+use super::{ComparisonError, OracleRow, ScoreRow};
+use crate::load::Trace;
+
+/// The number of ticks between two checkpoints.
+const CHECKPOINT_TICKS: usize = 8_192;
+
+/// A replay with one tick per row of a trace. It keeps two bytes per tick, and checkpoints from which it can explain
+/// any decision in constant time.
+///
+/// It does not borrow the trace. Pass the same trace to every method.
+#[derive(Clone, Debug)]
+pub struct Timeline {
+    model: Model,
+    replay: Replay,
+    scaler: PolicyScaler,
+    checkpoints: Vec<(Replay, PolicyScaler)>,
+    supply: Vec<Supply>,
+    largest_fleet: u32,
+}
+
+/// The fleet in one tick.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Supply(u16);
+
+impl Supply {
+    fn new(ready: u32, is_overloaded: bool) -> Self {
+        let packed = u16::try_from(ready << 1 | u32::from(is_overloaded));
+        Self(packed.expect("a model has at most 10,000 nodes"))
+    }
+
+    /// The number of ready nodes.
+    #[inline]
+    pub fn ready(self) -> u32 {
+        u32::from(self.0 >> 1)
+    }
+
+    /// Whether fewer nodes were ready than needed.
+    #[inline]
+    pub const fn is_overloaded(self) -> bool {
+        self.0 & 1 == 1
+    }
+}
+
+impl Timeline {
+    /// A replay before its first tick.
+    pub fn new(
+        trace: &Trace,
+        model: Model,
+        contender: &Contender,
+    ) -> Result<Self, ComparisonError> {
+        Ok(Self {
+            model,
+            replay: Replay::new(model, trace.peak_milli(), trace.step())?,
+            scaler: scaler(contender, trace.step())?,
+            checkpoints: Vec::new(),
+            supply: Vec::with_capacity(trace.rows().len()),
+            largest_fleet: 0,
+        })
+    }
+
+    /// Plays the next few thousand ticks. Returns `false` if none were left.
+    pub fn advance(&mut self, trace: &Trace) -> bool {
+        let Some(rows) = trace.rows()[self.supply.len()..]
+            .chunks(CHECKPOINT_TICKS)
+            .next()
+        else {
+            return false;
+        };
+        self.checkpoints
+            .push((self.replay.clone(), self.scaler.clone()));
+        let mut recorder = FromFn(|tick: &Tick| {
+            let needed = self.model.demanded(tick.load, tick.node_capacity);
+            self.supply
+                .push(Supply::new(tick.ready, tick.ready < needed));
+            self.largest_fleet = self.largest_fleet.max(tick.ready);
+            self.scaler.decide(tick)
+        });
+        for row in rows {
+            self.replay.step(row.count_milli, &mut recorder);
+        }
+        true
+    }
+
+    /// The fleet in each tick that has been played.
+    pub fn supply(&self) -> &[Supply] {
+        &self.supply
+    }
+
+    /// The fewest nodes that serve a row's count within the service level.
+    pub fn needed(&self, trace: &Trace, count_milli: u64) -> u32 {
+        let load = product(count_milli, self.model.peak_nodes);
+        self.model.demanded(load, trace.peak_milli().max(1))
+    }
+
+    /// The policy's score so far.
+    pub fn score(&self) -> ScoreRow {
+        ScoreRow::new(&self.replay.score(), self.largest_fleet)
+    }
+
+    /// The oracle's score, once all ticks have been played.
+    pub fn oracle(&self, trace: &Trace) -> OracleRow {
+        OracleRow::new(&self.replay.score(), self.needed(trace, trace.peak_milli()))
+    }
+
+    /// The decision in a tick, or `None` if that tick has not been played.
+    pub fn decision(&self, trace: &Trace, tick: usize) -> Option<Decision> {
+        let (mut replay, mut scaler) = self.checkpoints.get(tick / CHECKPOINT_TICKS)?.clone();
+        let rows = trace.rows().get(tick - tick % CHECKPOINT_TICKS..=tick)?;
+        let (last, earlier) = rows.split_last()?;
+        for row in earlier {
+            replay.step(row.count_milli, &mut scaler);
+        }
+        let (mut state, mut decision) = (scaler.state().clone(), None);
+        let mut explainer = FromFn(|tick: &Tick| {
+            let target = scaler.decide(tick);
+            decision = Some(decide(
+                scaler.policy(),
+                &mut state,
+                scaler.observation(),
+                tick.at,
+            ));
+            target
+        });
+        replay.step(last.count_milli, &mut explainer);
+        decision
+    }
+}
+
+/// A closure as a scaler.
+struct FromFn<F>(F);
+
+impl<F: FnMut(&Tick) -> u32> Scaler for FromFn<F> {
+    fn decide(&mut self, tick: &Tick) -> u32 {
+        self.0(tick)
+    }
+}

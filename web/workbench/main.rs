@@ -1,0 +1,31 @@
+//! The Scaling workbench: replays a user's traffic under several autoscaling policies.
+//!
+//! One WebAssembly module runs twice. The [`page`] owns the [`settings`] and draws. The [`worker`] owns the
+//! recording and computes. They exchange the messages of [`protocol`].
+
+#![allow(
+    unreachable_pub,
+    reason = "`#[component]` generates public types beside private functions"
+)]
+#![allow(
+    clippy::cast_precision_loss,
+    clippy::cast_possible_truncation,
+    clippy::cast_sign_loss,
+    reason = "scores are integers; floats are only for sliders, coordinates and display"
+)]
+
+mod page;
+mod parameters;
+mod protocol;
+mod samples;
+mod settings;
+mod text;
+mod worker;
+
+fn main() {
+    if web_sys::window().is_some() {
+        page::start();
+    } else {
+        worker::start();
+    }
+}

@@ -1,0 +1,315 @@
+//! The chart of fleets over demand, with zooming and the selection of a moment.
+
+use leptos::html::Div;
+use leptos::prelude::*;
+use quorate_web::icon::IconName;
+use quorate_web::width;
+use web_sys::{KeyboardEvent, MouseEvent, PointerEvent, WheelEvent};
+
+use super::controls::{button, icon_button, mark, policy_name};
+use super::state::{State, send};
+use crate::protocol::{Chart, Column, EXTENT, Request};
+use crate::text;
+
+/// A drag over a smaller share of the width is a click.
+const MIN_DRAG: f64 = 0.01;
+const REM_PER_TIME_MARK: f64 = 4.0;
+
+pub fn card(state: State) -> impl IntoView {
+    let next_overload = move || {
+        let policy = state.settings.read_untracked().candidate.clone();
+        send(&Request::NextOverload {
+            after: state.tick.get_untracked(),
+            policy,
+        });
+    };
+    let zoom_at_selection = move |factor| zoom(state, factor, selection(state).unwrap_or(0.5));
+    let times = move || {
+        let marks = state.chart.read().time_marks.clone();
+        marks
+            .into_iter()
+            .map(|(x, label)| mark("left", x as f64 / EXTENT, label))
+            .collect_view()
+    };
+    let values = move |label: fn(&Chart, u64) -> String| {
+        let chart = state.chart.read();
+        chart
+            .node_marks
+            .iter()
+            .map(|&nodes| mark("bottom", height(&chart, nodes), label(&chart, nodes)))
+            .collect_view()
+    };
+    let limit = move || state.settings.read().model.slo_utilization / 10;
+    let nodes = move || values(|_, nodes| nodes.to_string());
+    let rates = move || values(|chart, nodes| text::rate(nodes as f64 * chart.rate_per_node));
+    view! {
+        <section class="card chart" aria-label="Fleet and demand">
+            <header>
+                <h2>"Fleet and demand"</h2>
+                <span class="sub">{move || state.chart.read().caption.clone()}</span>
+                <div class="end">
+                    {button(IconName::Search, "Next overload", next_overload)}
+                    <div class="group">
+                        {icon_button(IconName::Prev, "Earlier", move || pan(state, -0.5))}
+                        {icon_button(IconName::Minus, "Zoom out", move || zoom_at_selection(2.0))}
+                        {icon_button(IconName::Fit, "Show the whole recording", move || state.show(0.0, f64::MAX))}
+                        {icon_button(IconName::Plus, "Zoom in", move || zoom_at_selection(0.5))}
+                        {icon_button(IconName::Next, "Later", move || pan(state, 0.5))}
+                    </div>
+                </div>
+            </header>
+            <div class="frame">
+                <div class="axis y" aria-hidden="true"><b>"nodes"</b>{nodes}</div>
+                {move || drawing(state)}
+                <div class="axis y right" aria-hidden="true"><b>"requests/s"</b>{rates}</div>
+                <div class="axis x" aria-hidden="true">{times}</div>
+                {move || strips(state)}
+                {overlay(state)}
+            </div>
+            <p class="legend">
+                <span><i class="key demand"></i>"Nodes needed"</span>
+                <span><i class="key ready"></i>"Nodes ready"</span>
+                <span><i class="key overload"></i>"Overloaded: above "{limit}"% utilization"</span>
+                <span class="end">"Click a moment to see each decision. Drag to zoom."</span>
+            </p>
+        </section>
+    }
+}
+
+fn height(chart: &Chart, nodes: u64) -> f64 {
+    nodes as f64 / chart.node_marks.last().copied().unwrap_or(1) as f64
+}
+
+fn drawing(state: State) -> impl IntoView {
+    let chart = state.chart.read();
+    let horizontal = chart
+        .node_marks
+        .iter()
+        .map(|&it| format!("M0 {}H{EXTENT}", height(&chart, it) * EXTENT));
+    let vertical = chart
+        .time_marks
+        .iter()
+        .map(|(x, _)| format!("M{x} 0V{EXTENT}"));
+    let grid: String = horizontal.chain(vertical).collect();
+    let lines = chart
+        .lines
+        .iter()
+        .rev()
+        .map(|line| view! { <path class=state.style(&line.name) d=line.fleet.clone() /> });
+    view! {
+        <svg class="plot" viewBox=format!("0 0 {EXTENT} {EXTENT}") preserveAspectRatio="none" aria-hidden="true">
+            <path class="grid" d=grid />
+            <path class="demand" d=chart.demand.clone() />
+            {lines.collect_view()}
+        </svg>
+    }
+}
+
+/// One strip per policy, which marks its overload.
+fn strips(state: State) -> impl IntoView {
+    let chart = state.chart.read();
+    let strips = chart.lines.iter().map(|line| {
+        view! {
+            <div class="strip">
+                {policy_name(state, &line.name)}
+                <svg viewBox=format!("0 0 {EXTENT} {EXTENT}") preserveAspectRatio="none" aria-hidden="true">
+                    <path d=line.overload.clone() />
+                </svg>
+                <span class="sub">{text::minutes(line.overloaded)}" min"<span class="sr">" overloaded"</span></span>
+            </div>
+        }
+    });
+    strips.collect_view()
+}
+
+/// Requests the chart whenever it is out of date. At most one request is in flight, so a fast wheel builds no backlog.
+fn keep_current(state: State, element: NodeRef<Div>) {
+    let width = width::observed(move || element.get().map(Into::into));
+    let time_marks = Memo::new(move |_| ((width.get() / REM_PER_TIME_MARK) as u64).max(5));
+    let requested = StoredValue::new(None);
+    let request = move || {
+        let range = state.range.get_untracked();
+        requested.set_value(Some(range));
+        send(&Request::Chart {
+            range,
+            time_marks: time_marks.get_untracked(),
+        });
+    };
+    Effect::new(move || {
+        state.scores.track();
+        let _ = time_marks.get();
+        request();
+    });
+    Effect::new(move || {
+        let drawn = state.chart.read().range;
+        if state.range.get() != drawn && requested.get_value() == Some(drawn) {
+            request();
+        }
+    });
+}
+
+/// The layer that handles the pointer and the keyboard. Positions run from 0 to 1.
+fn overlay(state: State) -> impl IntoView {
+    let element = NodeRef::<Div>::new();
+    keep_current(state, element);
+    let (pointer, anchor) = (RwSignal::new(None::<f64>), RwSignal::new(None::<f64>));
+    let position = move |event: &MouseEvent| {
+        let bounds = element
+            .get_untracked()
+            .map(|it| it.get_bounding_client_rect());
+        bounds.map_or(0.0, |it| {
+            ((f64::from(event.client_x()) - it.left()) / it.width()).clamp(0.0, 1.0)
+        })
+    };
+    let press = move |event: PointerEvent| {
+        if let (0, Some(element)) = (event.button(), element.get_untracked()) {
+            // Without capture, a drag still works inside the chart.
+            let _ = element.set_pointer_capture(event.pointer_id());
+            anchor.set(Some(position(&event)));
+        }
+    };
+    let release = move |event: PointerEvent| {
+        let (Some(from), to) = (anchor.write().take(), position(&event)) else {
+            return;
+        };
+        let chart = state.chart.read_untracked();
+        if (to - from).abs() < MIN_DRAG {
+            state.tick.set(column_at(&chart, to).map(|it| it.tick));
+        } else {
+            state.show(
+                chart.range.at(from.min(to)),
+                (to - from).abs() * chart.range.length as f64,
+            );
+        }
+    };
+    let wheel = move |event: WheelEvent| {
+        if event.ctrl_key() || event.meta_key() {
+            event.prevent_default();
+            zoom(state, (event.delta_y() / 200.0).exp(), position(&event));
+        } else if event.shift_key() || event.delta_x().abs() > event.delta_y().abs() {
+            event.prevent_default();
+            pan(state, (event.delta_x() + event.delta_y()) / 1_000.0);
+        }
+    };
+    let band = |class: &'static str, from: f64, to: f64| {
+        let style = format!(
+            "left:{}%;width:{}%",
+            from.min(to) * 100.0,
+            (to - from).abs() * 100.0
+        );
+        view! { <div class=class style=style></div> }
+    };
+    view! {
+        <div
+            class="overlay"
+            node_ref=element
+            tabindex="0"
+            role="slider"
+            aria-label="Moment in the recording"
+            aria-valuenow=move || format!("{:.1}", selection(state).unwrap_or(0.0) * 100.0)
+            aria-valuetext=move || state.moment.read().as_ref().map_or("None selected".into(), |it| it.time.clone())
+            on:pointerdown=press
+            on:pointerup=release
+            on:pointermove=move |event| pointer.set(Some(position(&event)))
+            on:pointerleave=move |_| pointer.set(None)
+            on:pointercancel=move |_| anchor.set(None)
+            on:wheel=wheel
+            on:keydown=move |event| key(state, &event)
+        >
+            {move || selection(state).map(|at| band("cursor", at, at))}
+            {move || pointer.get().map(|at| band("brush", anchor.get().unwrap_or(at), at))}
+            {move || pointer.get().and_then(|at| tooltip(state, at))}
+        </div>
+    }
+}
+
+fn tooltip(state: State, position: f64) -> Option<impl IntoView> {
+    let chart = state.chart.read();
+    let column = column_at(&chart, position)?;
+    let rows = chart.lines.iter().zip(&column.ready).map(|(line, &ready)| {
+        let is_short = ready < column.needed;
+        view! { {policy_name(state, &line.name)}<b class:u-bad=is_short>{is_short.then_some("only ")}{ready}</b> }
+    });
+    let (edge, distance) = if position < 0.5 {
+        ("left", position)
+    } else {
+        ("right", 1.0 - position)
+    };
+    Some(view! {
+        <div class="tooltip" style=format!("{edge}:{}%", distance * 100.0)>
+            <b>{column.time.clone()}</b><span>{text::rate(column.rate)}"/s"</span>
+            <span>"Nodes needed"</span><b>{column.needed}</b>
+            {rows.collect_view()}
+        </div>
+    })
+}
+
+fn key(state: State, event: &KeyboardEvent) {
+    if event.ctrl_key() || event.meta_key() || event.alt_key() {
+        return;
+    }
+    let (chart, current) = (state.chart.read_untracked(), state.tick.get_untracked());
+    let ticks = chart.columns.iter().map(|it| it.tick);
+    let later = |columns| {
+        ticks
+            .clone()
+            .filter(|&it| Some(it) > current)
+            .take(columns)
+            .max()
+    };
+    let earlier = |columns| {
+        ticks
+            .clone()
+            .rev()
+            .filter(|&it| Some(it) < current)
+            .take(columns)
+            .min()
+    };
+    let select = |tick: Option<usize>| state.tick.set(tick.or(current));
+    match event.key().as_str() {
+        "ArrowRight" | "ArrowUp" => select(later(1)),
+        "ArrowLeft" | "ArrowDown" => select(earlier(1)),
+        "PageUp" => select(later(30)),
+        "PageDown" => select(earlier(30)),
+        "Home" => select(ticks.clone().min()),
+        "End" => select(ticks.clone().max()),
+        "+" | "=" => zoom(state, 0.5, selection(state).unwrap_or(0.5)),
+        "-" => zoom(state, 2.0, selection(state).unwrap_or(0.5)),
+        "Escape" => state.tick.set(None),
+        _ => return,
+    }
+    event.prevent_default();
+}
+
+fn column_at(chart: &Chart, position: f64) -> Option<&Column> {
+    chart.columns.get(
+        chart
+            .columns
+            .partition_point(|it| it.left <= position)
+            .saturating_sub(1),
+    )
+}
+
+/// The position of the selected moment, if it is in view.
+fn selection(state: State) -> Option<f64> {
+    let position = state
+        .chart
+        .read()
+        .range
+        .position(state.moment.read().as_ref()?.at);
+    (0.0..=1.0).contains(&position).then_some(position)
+}
+
+/// Multiplies the length of the range, and keeps the time at `position` in place.
+fn zoom(state: State, factor: f64, position: f64) {
+    let range = state.range.get_untracked();
+    state.show(
+        range.at(position * (1.0 - factor)),
+        range.length as f64 * factor,
+    );
+}
+
+fn pan(state: State, widths: f64) {
+    let range = state.range.get_untracked();
+    state.show(range.at(widths), range.length as f64);
+}

@@ -1,0 +1,144 @@
+//! Buttons, fields and labels that several cards use.
+
+use leptos::prelude::*;
+use quorate_web::icon::{Icon, IconName};
+use web_sys::{Event, HtmlInputElement};
+
+use super::state::State;
+use crate::parameters::Scale;
+
+/// The largest number that a field accepts.
+const MAX_INPUT: f64 = 1e12;
+
+pub fn button(icon: IconName, label: &str, action: impl Fn() + Send + Sync + 'static) -> AnyView {
+    any_button(Some(icon), label.into(), Box::new(action))
+}
+
+pub fn text_button(label: &str, action: impl Fn() + Send + Sync + 'static) -> AnyView {
+    any_button(None, label.into(), Box::new(action))
+}
+
+/// Not generic, so that its view is compiled once.
+fn any_button(
+    icon: Option<IconName>,
+    label: String,
+    action: Box<dyn Fn() + Send + Sync>,
+) -> AnyView {
+    let icon = icon.map(|name| view! { <Icon name /> });
+    view! { <button class="btn small" type="button" on:click=move |_| action()>{icon}{label}</button> }.into_any()
+}
+
+pub fn icon_button(name: IconName, label: &'static str, action: impl Fn() + 'static) -> AnyView {
+    view! {
+        <button class="btn small icon" type="button" aria-label=label title=label on:click=move |_| action()>
+            <Icon name />
+        </button>
+    }
+    .into_any()
+}
+
+/// A labelled number with a slider.
+pub fn slider(label: &str, scale: Scale, value: Memo<f64>, set: Callback<f64>) -> AnyView {
+    let filled = move || {
+        format!(
+            "--p:{}%",
+            (value.get() - scale.min) / (scale.max - scale.min) * 100.0
+        )
+    };
+    view! {
+        <div class="slider">
+            {number(label, scale.unit, value, set)}
+            <input
+                class="range"
+                type="range"
+                aria-label=label.to_owned()
+                min=scale.min.to_string()
+                max=scale.max.to_string()
+                step=scale.step.to_string()
+                style=filled
+                prop:value=move || value.get()
+                on:input:target=move |event| set.run(event.target().value_as_number())
+            />
+        </div>
+    }
+    .into_any()
+}
+
+/// A labelled number. After an edit it shows the value that took effect.
+pub fn number(label: &str, unit: &'static str, value: Memo<f64>, set: Callback<f64>) -> AnyView {
+    let change = move |event: Event| {
+        let input: HtmlInputElement = event_target(&event);
+        if (0.0..=MAX_INPUT).contains(&input.value_as_number()) {
+            set.run(input.value_as_number());
+        }
+        input.set_value_as_number(value.get_untracked());
+    };
+    view! {
+        <label class="number">
+            <span>{label.to_owned()}</span>
+            <input class="input num" type="number" min="0" step="any" prop:value=move || value.get() on:change=change />
+            <span class="sub">{unit}</span>
+        </label>
+    }
+    .into_any()
+}
+
+/// A labelled menu. Each option is a value and its text.
+pub fn select(
+    label: &'static str,
+    options: Memo<Vec<(String, String)>>,
+    value: Signal<String>,
+    set: Callback<String>,
+) -> AnyView {
+    let option = move |(own, text): (String, String)| {
+        let key = own.clone();
+        view! { <option value=key prop:selected=move || value.get() == own>{text}</option> }
+    };
+    view! {
+        <label class="field">
+            <span>{label}</span>
+            <select class="select small" on:change:target=move |event| set.run(event.target().value())>
+                <For each=move || options.get() key=Clone::clone children=option />
+            </select>
+        </label>
+    }
+    .into_any()
+}
+
+/// A policy's name, after a sample of its line.
+pub fn policy_name(state: State, name: &str) -> AnyView {
+    let key = name.to_owned();
+    view! {
+        <span class="name">
+            <svg viewBox="0 0 24 8" aria-hidden="true"><path class=move || state.style(&key) d="M0 4H24" /></svg>
+            <b>{name.to_owned()}</b>
+        </span>
+    }
+    .into_any()
+}
+
+/// Text in which backticks enclose code.
+pub fn with_code(text: &str) -> AnyView {
+    let parts = text
+        .split('`')
+        .map(str::to_owned)
+        .enumerate()
+        .map(|(index, part)| match index % 2 {
+            0 => part.into_any(),
+            _ => view! { <code>{part}</code> }.into_any(),
+        });
+    parts.collect_view().into_any()
+}
+
+pub fn notes(notes: &[String]) -> AnyView {
+    let items = notes
+        .iter()
+        .map(|note| view! { <li>{with_code(note)}</li> })
+        .collect_view();
+    view! { <ul class="notes" hidden=notes.is_empty()>{items}</ul> }.into_any()
+}
+
+/// A label on an axis, at a position from 0 to 1 from the given edge.
+pub fn mark(edge: &str, position: f64, label: String) -> AnyView {
+    view! { <span style=format!("{edge}:{}%", position * 100.0)>{label}</span> }.into_any()
+}

@@ -1,0 +1,100 @@
+//! The list of policies, each with its settings.
+
+use leptos::prelude::*;
+use quorate_web::icon::IconName;
+
+use super::controls::{button, notes, policy_name, slider};
+use super::state::State;
+use crate::parameters::Parameter;
+use crate::settings::{Entry, Origin};
+
+pub fn list(state: State) -> impl IntoView {
+    let entries = move || {
+        let mut entries = state.settings.read().policies.clone();
+        entries.sort_by_key(|it| it.origin == Origin::BuiltIn);
+        entries
+    };
+    view! {
+        <section class="card policies" aria-label="Policies">
+            <header><h2>"Policies"</h2></header>
+            <For each=entries key=|it| (it.name.clone(), it.original.to_string()) children=move |it| item(state, it) />
+        </section>
+    }
+}
+
+fn item(state: State, entry: Entry) -> impl IntoView {
+    let name = StoredValue::new(entry.name.clone());
+    let holds = |test: fn(&Entry) -> bool| {
+        state.setting(move |it| it.entry(&name.read_value()).is_some_and(test))
+    };
+    let (is_enabled, is_edited) = (holds(|it| it.is_enabled), holds(Entry::is_edited));
+    let toggle = move |_| state.edit_policy(&name.get_value(), |it| it.is_enabled = !it.is_enabled);
+    let is_open = RwSignal::new(false);
+    let remarks = entry.notes.clone();
+    let main = Parameter::all(&entry.original)
+        .into_iter()
+        .next()
+        .filter(|_| entry.origin != Origin::Sweep);
+    let description = state.setting(move |settings| {
+        let entry = settings.entry(&name.read_value())?;
+        let ignored =
+            (!entry.ignored.is_empty()).then(|| format!("Ignoring {}", entry.ignored.join(", ")));
+        let parts = [
+            Some(entry.description.clone()),
+            main.as_ref().map(|it| it.describe(&entry.policy)),
+            ignored,
+        ];
+        Some(parts.into_iter().flatten().collect::<Vec<_>>().join(" · "))
+    });
+    view! {
+        <div class="policy" role="group" aria-label=name.get_value()>
+            <div class="row">
+                <label>
+                    <input type="checkbox" prop:checked=move || is_enabled.get() on:change=toggle />
+                    {policy_name(state, &name.get_value())}
+                </label>
+                <span class="badge" hidden=move || !is_edited.get()>"edited"</span>
+                <button
+                    class="btn small ghost end"
+                    type="button"
+                    aria-expanded=move || is_open.get().to_string()
+                    on:click=move |_| is_open.update(|it| *it = !*it)
+                >
+                    "Settings"
+                </button>
+            </div>
+            <p class="sub">{move || description.get()}</p>
+            {notes(&remarks)}
+            {move || is_open.get().then(|| editor(state, &entry))}
+        </div>
+    }
+}
+
+fn editor(state: State, entry: &Entry) -> AnyView {
+    let name = StoredValue::new(entry.name.clone());
+    let sliders = Parameter::all(&entry.original)
+        .into_iter()
+        .map(|parameter| {
+            let (read, write) = (parameter.clone(), parameter.clone());
+            let value = state.setting(move |it| {
+                it.entry(&name.read_value())
+                    .map_or(0.0, |it| read.get(&it.policy))
+            });
+            let set = move |value| {
+                state.edit_policy(&name.get_value(), |it| write.set(&mut it.policy, value));
+            };
+            slider(&parameter.label, parameter.scale, value, Callback::new(set))
+        });
+    let reset = move || state.edit_policy(&name.get_value(), Entry::reset);
+    let remove = move || state.edit(|it| it.policies.retain(|it| it.name != *name.read_value()));
+    view! {
+        <div class="editor">
+            {sliders.collect_view()}
+            <div class="row">
+                {button(IconName::Undo, "Reset", reset)}
+                {(entry.origin != Origin::BuiltIn).then(|| button(IconName::Cross, "Remove", remove))}
+            </div>
+        </div>
+    }
+    .into_any()
+}

@@ -1,0 +1,163 @@
+//! Reduces a range of the results to SVG paths. Each column shows its maximum, so no peak is lost.
+
+use std::fmt::Write as _;
+
+use quorate::Micros;
+use quorate_sim::load::Trace;
+use quorate_sim::replay::report::{time_marks, value_marks};
+
+use super::results::{Results, Run};
+use crate::protocol::{Chart, Column, EXTENT, Line, Range};
+use crate::text;
+
+const COLUMNS: u64 = 720;
+
+/// The ticks of one column, and its edges from 0 to 1.
+struct Bucket {
+    ticks: std::ops::Range<usize>,
+    left: f64,
+    right: f64,
+}
+
+pub fn draw(results: &Results, range: Range, most_time_marks: u64) -> Chart {
+    let (recording, trace) = (&results.recording, &results.recording.trace);
+    let buckets = buckets(trace, range);
+    let columns: Vec<_> = buckets
+        .iter()
+        .map(|bucket| column(results, bucket))
+        .collect();
+    let demand: Vec<_> = columns.iter().map(|column| column.needed).collect();
+    let fleets: Vec<_> = results
+        .runs
+        .iter()
+        .map(|run| fleet(run, &buckets))
+        .collect();
+    let largest = fleets
+        .iter()
+        .flatten()
+        .chain(&demand)
+        .max()
+        .copied()
+        .unwrap_or(1);
+    let node_marks = value_marks(largest.into(), 7);
+    let top = node_marks.last().copied().unwrap_or(1) as f64;
+    let lines = results.runs.iter().zip(&fleets).map(|(run, fleet)| {
+        let (overload, ticks) = overload(run, &buckets);
+        Line {
+            name: run.entry.name.clone(),
+            fleet: staircases(&buckets, fleet, top)
+                .map(|(_, path)| path)
+                .collect(),
+            overload,
+            overloaded: Micros(trace.step().0 * ticks),
+        }
+    });
+    let areas =
+        staircases(&buckets, &demand, top).map(|(left, path)| path + &format!("V{EXTENT}H{left}Z"));
+    let caption = match buckets.first().zip(buckets.last()) {
+        Some((first, last)) => format!(
+            "{} to {}, peak {} requests/s",
+            recording.time(first.ticks.start),
+            recording.time(last.ticks.end - 1),
+            text::rate(columns.iter().map(|column| column.rate).fold(0.0, f64::max))
+        ),
+        None => "The recording has no rows in this range".into(),
+    };
+    let start = trace.date_time(Micros(range.from)).to_string();
+    Chart {
+        range,
+        caption,
+        time_marks: time_marks(&start, Micros(range.length), most_time_marks, EXTENT as u64),
+        node_marks,
+        rate_per_node: results.capacity() * f64::from(results.model.slo_utilization) / 1e3,
+        demand: areas.collect(),
+        lines: lines.collect(),
+        columns,
+    }
+}
+
+fn buckets(trace: &Trace, range: Range) -> Vec<Bucket> {
+    let (rows, step) = (trace.rows(), trace.step());
+    let rows = &rows[..rows.partition_point(|row| row.offset.0 < range.from + range.length)];
+    let width = Micros((range.length / COLUMNS).max(1));
+    let mut first = rows.partition_point(|row| (row.offset + step).0 <= range.from);
+    let mut buckets = Vec::new();
+    while let Some(start) = rows.get(first).map(|row| row.offset) {
+        let end = rows.partition_point(|row| row.offset < start + width);
+        buckets.push(Bucket {
+            ticks: first..end,
+            left: range.position(start).max(0.0),
+            right: range.position(rows[end - 1].offset + step).min(1.0),
+        });
+        first = end;
+    }
+    buckets
+}
+
+fn column(results: &Results, bucket: &Bucket) -> Column {
+    let (recording, rows) = (&results.recording, results.recording.trace.rows());
+    let tick = bucket
+        .ticks
+        .clone()
+        .max_by_key(|&tick| rows[tick].count_milli)
+        .expect("a bucket has a tick");
+    Column {
+        left: bucket.left,
+        tick,
+        time: recording.time(tick),
+        rate: recording.rate(rows[tick].count_milli),
+        needed: results.needed(rows[tick].count_milli),
+        ready: results
+            .runs
+            .iter()
+            .map(|run| run.timeline.supply()[tick].ready())
+            .collect(),
+    }
+}
+
+fn fleet(run: &Run, buckets: &[Bucket]) -> Vec<u32> {
+    let largest = |bucket: &Bucket| {
+        run.timeline.supply()[bucket.ticks.clone()]
+            .iter()
+            .map(|it| it.ready())
+            .max()
+    };
+    buckets.iter().filter_map(largest).collect()
+}
+
+/// A bar for each column with overload, and the number of overloaded ticks. A bar's height grows with their share.
+fn overload(run: &Run, buckets: &[Bucket]) -> (String, u64) {
+    let (mut path, mut total) = (String::new(), 0);
+    for bucket in buckets {
+        let supply = &run.timeline.supply()[bucket.ticks.clone()];
+        let ticks = supply.iter().filter(|it| it.is_overloaded()).count();
+        if ticks > 0 {
+            let (left, right) = (coordinate(bucket.left), coordinate(bucket.right));
+            let top = coordinate(0.7 * (1.0 - ticks as f64 / supply.len() as f64));
+            let _ = write!(path, "M{left} {top}H{right}V{EXTENT}H{left}Z");
+            total += ticks as u64;
+        }
+    }
+    (path, total)
+}
+
+/// One path, with its left edge, for each stretch of the recording without a visible gap.
+fn staircases(buckets: &[Bucket], values: &[u32], top: f64) -> impl Iterator<Item = (u32, String)> {
+    let mut heights = values
+        .iter()
+        .map(move |&value| coordinate(1.0 - f64::from(value) / top))
+        .peekable();
+    let stretches = buckets.chunk_by(|a, b| b.left - a.right < 1.0 / COLUMNS as f64);
+    stretches.map(move |stretch| {
+        let left = coordinate(stretch[0].left);
+        let mut path = format!("M{left} {}", heights.peek().unwrap_or(&0));
+        for (bucket, y) in stretch.iter().zip(&mut heights) {
+            let _ = write!(path, "V{y}H{}", coordinate(bucket.right));
+        }
+        (left, path)
+    })
+}
+
+fn coordinate(position: f64) -> u32 {
+    (position * EXTENT).round() as u32
+}

@@ -1,0 +1,105 @@
+//! A link that replays one moment on the laboratory's cluster, with the traffic at its recorded speed.
+
+use std::error::Error;
+use std::fmt::Write as _;
+
+use quorate::Micros;
+use quorate::autoscale::{Bounds, Policy};
+use quorate_engine::run::linked_load;
+use quorate_engine::speed::Speed;
+use quorate_engine::tab::Tab;
+use quorate_sim::Scenario;
+use quorate_sim::load::{LoadSpec, Trace, TraceSpec};
+use quorate_sim::replay::Model;
+use quorate_sim::replay::comparison::{Contender, Timeline};
+use quorate_web::moment::Moment;
+
+use super::files::Recording;
+
+/// The run starts this long before the moment, to elect a leader and collect metrics.
+const LEAD_IN: Micros = Micros::from_secs(60);
+const LENGTH: Micros = Micros::from_secs(1_800);
+const STEP: Micros = Micros::from_secs(5);
+const MAX_NODES: u32 = 100;
+
+/// A simulated node's capacity is an integer. Rounding a capacity below this would change the utilization.
+const MIN_CAPACITY: f64 = 20.0;
+
+/// The policy and the nodes to simulate.
+pub struct Cluster<'a> {
+    pub contender: &'a Contender,
+    pub timeline: &'a Timeline,
+    pub model: Model,
+    /// In requests per second and node.
+    pub capacity: f64,
+}
+
+impl Cluster<'_> {
+    pub fn link(&self, recording: &Recording, tick: usize) -> Result<String, Box<dyn Error>> {
+        let (trace, Contender { name, policy }) = (&recording.trace, self.contender);
+        let ready = self.timeline.supply()[tick].ready();
+        if ready > MAX_NODES {
+            return Err(format!(
+                "it simulates at most {MAX_NODES} nodes, and {name} has {ready} here"
+            )
+            .into());
+        }
+        let at = trace.rows()[tick].offset;
+        let from = at - LEAD_IN.min(at);
+        let factor = 10_f64.powf((MIN_CAPACITY / self.capacity).log10().ceil().max(0.0));
+        let excerpt = excerpt(recording, from, factor)?;
+
+        // A simulated cluster starts at its minimum size.
+        let max_nodes = self
+            .model
+            .bounds
+            .clamp(policy.bounds().max_nodes())
+            .clamp(ready, MAX_NODES);
+        let guards = policy
+            .guards()
+            .with_bounds(Bounds::new(ready, max_nodes)?)?;
+        let mut scenario = Scenario::quiet("From the workbench", ready.min(3));
+        scenario.autoscale = Policy::with_interval(
+            policy.strategy().clone(),
+            guards,
+            policy.evaluation_interval(),
+        )?;
+        scenario.until = excerpt.duration();
+        scenario.load = LoadSpec::Trace(TraceSpec::of(&excerpt));
+        scenario.service.capacity_per_node = (self.capacity * factor).round() as u32;
+        scenario.service.startup = self.model.start_up;
+        scenario.check()?;
+
+        let time = recording.time(tick);
+        let mut caption =
+            format!("{name} at {time}. Its fleet size then, {ready}, is the minimum of this run.");
+        if factor > 1.0 {
+            write!(caption, " Rates are multiplied by {factor}.")?;
+        }
+        let moment = Moment {
+            at: Some(at - from),
+            speed: Some(Speed::to_show(LENGTH, Micros::from_secs(180))),
+            tab: Some(Tab::Scaling),
+            caption,
+            load: linked_load::write(&excerpt),
+            ..Moment::default()
+        };
+        Ok(format!("./#{}{}", scenario.to_fragment(), moment.write()))
+    }
+}
+
+/// A part of the recording that fits in a link, with its rates multiplied by `factor`.
+fn excerpt(recording: &Recording, from: Micros, factor: f64) -> Result<Trace, Box<dyn Error>> {
+    let (trace, rows) = (&recording.trace, recording.trace.rows());
+    let steps = (LENGTH.min(trace.duration() - from).0 / STEP.0 + 1).max(2);
+    let mut csv = String::from("time,count\n");
+    for at in (0..steps).map(|step| from + Micros(step * STEP.0)) {
+        let row = rows[rows.partition_point(|row| row.offset <= at) - 1];
+        let count = recording.rate(row.count_milli) * factor * STEP.as_secs() as f64;
+        writeln!(csv, "{},{count:.0}", trace.date_time(at))?;
+    }
+    Ok(Trace::parse(
+        &format!("{} (excerpt)", trace.name()),
+        csv.as_bytes(),
+    )?)
+}
