@@ -340,3 +340,34 @@ fn a_policy_must_be_named() {
     refusal(&["decide"]);
     assert!(refusal(&["decide", "--policy", "none"]).contains("no such file or strategy"));
 }
+
+#[test]
+fn hpa_does_not_wake_a_fleet_that_someone_else_scaled_to_zero() {
+    let policy = r#"{"strategy": {"kind": "hpa", "downscale_stabilization_micros": 0,
+        "metrics": [{"type": "fleet_average", "name": "jobs", "target": 1000}]},
+        "guards": {"bounds": {"min_nodes": 0, "max_nodes": 9}}}"#;
+    let policy = file("wakes-for-jobs.json", policy);
+    // Ordered nodes, jobs, and the expected target.
+    let steps = [
+        (0, 2, 2),
+        (2, 2, 2),
+        (0, 2, 0),
+        (0, 2, 0),
+        (1, 2, 2),
+        (2, 0, 0),
+        (0, 0, 0),
+        (0, 3, 3),
+    ];
+    let lines = steps.iter().zip(1..).map(|((ordered, jobs, _), minute)| {
+        let metrics = serde_json::json!({"jobs": {"fresh": jobs * 1000}});
+        let at = minute * 60_000_000;
+        format!(r#"{{"at_micros": {at}, "ordered": {ordered}, "nodes": [], "metrics": {metrics}}}"#)
+    });
+    let input = lines.collect::<Vec<_>>().join("\n");
+    let ran = quorate_with(&["decide", "--policy", &policy], &input);
+    let target = |line| serde_json::from_str::<serde_json::Value>(line).unwrap()["target"].take();
+    let targets: Vec<_> = ran.stdout.lines().map(target).collect();
+    assert_eq!(targets, steps.map(|(_, _, target)| target));
+    let ran = quorate_with(&["decide", "--policy", &policy, "--explain"], &input);
+    assert!(ran.stdout.contains("jobs is at 3 with no nodes"));
+}

@@ -65,6 +65,7 @@ fn propose<T>(
         observation
     };
     let fleet = Fleet::of(observation);
+    let was_stopped = observation.ordered() == Some(0) && state.expects_nodes();
     let size = Size::of(&mut state.ordered, observation, &fleet, now);
     let current = size.current;
     let last_action = state.last_action();
@@ -78,6 +79,7 @@ fn propose<T>(
             now,
             interval: policy.evaluation_interval(),
             last_action,
+            was_stopped,
             rules: policy.rules(),
         },
     );

@@ -59,6 +59,11 @@ impl Ordered {
         }
     }
 
+    /// Whether nodes were ordered, and the last decision did not ask to remove them all.
+    pub(super) fn expects_nodes(&self) -> bool {
+        self.nodes > 0 && self.asked != Some(0)
+    }
+
     /// Whether as many nodes as are there were ordered since, without a report.
     fn is_outdated(&self, fleet: &Fleet, since: Micros, now: Micros) -> bool {
         let seen = fleet.size();

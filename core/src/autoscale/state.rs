@@ -66,6 +66,15 @@ impl State {
         self.last_evaluation
     }
 
+    /// Whether the fleet had nodes, and no decision or reported change has removed them all.
+    pub(super) fn expects_nodes(&self) -> bool {
+        // The first observation after a scale-up from zero may still show the old size.
+        let is_waking = self
+            .last_action
+            .is_some_and(|change| change.from == 0 && self.last_evaluation <= Some(change.at));
+        !is_waking && self.ordered.is_some_and(|ordered| ordered.expects_nodes())
+    }
+
     /// An order was taken back: the size is what is seen next.
     pub(super) const fn forget_order(&mut self) {
         self.ordered = None;

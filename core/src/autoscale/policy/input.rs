@@ -21,6 +21,8 @@ pub(in crate::autoscale) struct Input<'a> {
     pub(in crate::autoscale) interval: Micros,
     /// The last decision that was carried out.
     pub(in crate::autoscale) last_action: Option<Executed>,
+    /// Someone else has scaled the fleet to zero since the last evaluation.
+    pub(in crate::autoscale) was_stopped: bool,
     /// The rules that are kept: all of them, outside of tests.
     pub(in crate::autoscale) rules: Rules,
 }

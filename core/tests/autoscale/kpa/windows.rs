@@ -91,10 +91,10 @@ fn values_of_one_bucket_add_up_and_late_ones_find_theirs() {
 }
 
 #[test]
-fn averages_have_six_digits_and_are_rounded_down() {
+fn averages_are_rounded_to_six_decimals() {
     let mut window = window(3, Aggregation::Linear);
     record(&mut window, [(100, 1.0), (101, 0.0), (102, 1.0)]);
-    assert_average(&window, 102, 0.666_666);
+    assert_average(&window, 102, 0.666_667);
 }
 
 #[test]

@@ -6,10 +6,11 @@
 
 use alloc::vec::Vec;
 
+use super::condition::ScalingActive;
 use super::limit::ReplicaBounds;
 use super::pod::{ConditionStatus, Phase, Pod, PodClass, Readiness, ResourceName, Sample, StartUp};
 use super::proposal::{
-    MetricError, Proposal, propose_average, propose_average_of_total, propose_total,
+    MetricError, Proposal, Usage, propose_average, propose_average_of_total, propose_total,
     propose_utilization,
 };
 use super::reconcile::{HpaState, Selector, Target, begin, conclude};
@@ -39,6 +40,9 @@ impl Hpa {
             },
             selector: Selector::Valid,
         };
+        if input.was_stopped {
+            state.conditions.scaling_active = Some(ScalingActive::ScalingDisabled);
+        }
         let mut metrics = Vec::new();
         let course = begin(state, target, input.now).unwrap_or_else(|| {
             let all = self.settings().metrics.iter();
@@ -116,8 +120,14 @@ impl Hpa {
                 (PodCounts::default(), proposal)
             }
             HpaMetric::FleetAverage { ref name, target } => {
-                let proposal = fleet_total(input, name)
-                    .and_then(|total| propose_average_of_total(total, target, current, tolerance));
+                let proposal = fleet_total(input, name).and_then(|total| {
+                    let mut proposal = propose_average_of_total(total, target, current, tolerance)?;
+                    if current == 0 {
+                        // An empty fleet has no average.
+                        proposal.usage = Usage::Total(total);
+                    }
+                    Ok(proposal)
+                });
                 (PodCounts::default(), proposal)
             }
         }
@@ -271,6 +281,7 @@ mod tests {
             now,
             interval: Micros::from_secs(15),
             last_action: None,
+            was_stopped: false,
             rules: crate::autoscale::rules::Rules::default(),
         };
         hpa.evaluate(state, &input)

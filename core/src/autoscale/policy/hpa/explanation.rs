@@ -165,6 +165,13 @@ impl fmt::Display for MetricRecord {
             Outcome::Proposed { usage, .. } => match usage {
                 Usage::Utilization { percent, .. } => (i64::from(percent), 1_000, "%"),
                 Usage::Average(average) => (average, 1, " per node"),
+                Usage::Total(total) if matches!(self.metric, HpaMetric::FleetAverage { .. }) => {
+                    let (total, target) = (Milli(total), Milli(target));
+                    return write!(
+                        f,
+                        " is at {total} with no nodes, and the target is {target} per node"
+                    );
+                }
                 Usage::Total(total) => (total, 1, ""),
             },
         };

@@ -157,6 +157,10 @@ impl HpaState {
     /// The change `from` to `to` was carried out at `now`.
     pub fn written(&mut self, behavior: Option<&Behavior>, from: i32, to: i32, now: Micros) {
         self.conditions.able_to_scale = Some(AbleToScale::SucceededRescale { to });
+        if self.is_disabled() {
+            // The report of its own change may arrive after the observation that shows it.
+            self.conditions.scaling_active = None;
+        }
         if to > from {
             let rules = behavior.map(|behavior| &behavior.scale_up);
             self.events.up.store(rules, to.saturating_sub(from), now);
@@ -174,6 +178,10 @@ impl HpaState {
     /// The current size could not be had, so there is nothing to reconcile.
     pub const fn scale_unavailable(&mut self) {
         self.conditions.able_to_scale = Some(AbleToScale::FailedGetScale);
+    }
+
+    fn is_disabled(&self) -> bool {
+        self.conditions.scaling_active == Some(ScalingActive::ScalingDisabled)
     }
 }
 
@@ -204,7 +212,7 @@ impl Reconciliation {
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum Course {
-    /// Switched off: no replicas, and a minimum above zero.
+    /// Switched off: someone else scaled the workload to zero.
     Disabled,
     /// Above the maximum: brought down to it.
     AboveMaximum {
@@ -311,7 +319,8 @@ pub(super) fn begin(state: &mut HpaState, target: Target, now: Micros) -> Option
             at: now,
         }])
     });
-    if current == 0 && bounds.min != 0 {
+    // Kubernetes does not wake a workload that someone else scaled to zero (KEP-2021).
+    if current == 0 && (bounds.min != 0 || state.is_disabled()) {
         state.conditions.scaling_active = Some(ScalingActive::ScalingDisabled);
         return Some(Course::Disabled);
     }

@@ -9,7 +9,7 @@
 use alloc::vec;
 use alloc::vec::Vec;
 
-use libm::floor;
+use libm::round;
 
 use super::NotFinite;
 use crate::Micros;
@@ -161,7 +161,7 @@ impl AverageWindow {
         let total = outdated.fold(self.total, |total, value| total - value);
         let inside = (self.buckets() - silent).min(last - first + 1);
         let digits = 1_000_000.0;
-        floor(total / real(inside) * digits) / digits
+        round(total / real(inside) * digits) / digits
     }
 
     /// The newest bucket with `share`, each older one with `1 - share` of the weight of the next.
