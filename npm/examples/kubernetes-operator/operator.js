@@ -21,6 +21,8 @@ const { values: options } = parseArgs({
     prometheus: { type: "string", default: env.PROMETHEUS_URL ?? "http://127.0.0.1:9090" },
     // One series per pod: its processor time in thousandths of what it requests.
     query: { type: "string", default: env.QUERY },
+    // One series per pod: the age of its newest sample in seconds. Without it, results of --query count as fresh.
+    "age-query": { type: "string", default: env.AGE_QUERY },
     // The name of a strategy, or a file with a policy.
     policy: { type: "string", default: env.POLICY ?? "quorate" },
     memory: { type: "string", default: env.MEMORY_FILE ?? "autoscaler.json" },
@@ -37,15 +39,31 @@ const [interval, timeout] = ["interval", "timeout"].map((name) => {
   return milliseconds;
 });
 
-const pods = `namespace="${namespace}",pod=~"${deployment}-[a-z0-9]+-[a-z0-9]+"`;
+// Pods are selected by owner, because the names of other workloads can start with the Deployment's name.
+const scope = `namespace="${namespace}"`;
+const pods = `(kube_pod_owner{${scope},owner_kind="ReplicaSet"} and on (owner_name) label_replace(
+  kube_replicaset_owner{${scope},owner_kind="Deployment",owner_name="${deployment}"},
+  "owner_name", "$1", "replicaset", "(.+)"))`;
+const samples = `container_cpu_usage_seconds_total{${scope},container!=""}`;
+const used = `max by (pod, container) (rate(${samples}[2m]))`;
+// Native sidecars are init containers. A container counts if it has both a request and recent samples.
+const requested = `max by (pod, container) (kube_pod_container_resource_requests{${scope},resource="cpu"}
+  or kube_pod_init_container_resource_requests{${scope},resource="cpu"})`;
 const query =
   options.query ??
-  `1000 * sum by (pod) (rate(container_cpu_usage_seconds_total{${pods},container!=""}[2m]))
-    / sum by (pod) (kube_pod_container_resource_requests{${pods},resource="cpu"})`;
-const scaleUrl = new URL(
-  `/apis/apps/v1/namespaces/${namespace}/deployments/${deployment}/scale`,
-  options.kubernetes,
-);
+  `1000 * sum by (pod) (${used} and ${requested}) / sum by (pod) (${requested} and ${used}) and on (pod) ${pods}`;
+// A result carries the time of its evaluation, so the age of the samples takes a second query.
+const ageQuery =
+  options["age-query"] ??
+  (options.query ? undefined : `time() - max by (pod) (timestamp(${samples})) and on (pod) ${pods}`);
+const scaleUrl = endpoint(options.kubernetes, `apis/apps/v1/namespaces/${namespace}/deployments/${deployment}/scale`);
+
+/** Appends `path` to an address, which may have a path of its own. */
+function endpoint(address, path) {
+  const url = new URL(address);
+  url.pathname = `${url.pathname.replace(/\/$/, "")}/${path}`;
+  return url;
+}
 
 async function readPolicy(name) {
   return /[./]/.test(name) ? JSON.parse(await readFile(name, "utf8")) : name;
@@ -83,16 +101,23 @@ async function kubernetes(method, scale) {
   return answer;
 }
 
-/** The pods, as far as Prometheus knows them. A pod without a number has no reading, which is not zero. */
-async function readPods(count) {
-  const url = new URL("/api/v1/query", options.prometheus);
-  url.searchParams.set("query", query);
+/** Runs an instant query, and returns a `[pod, number]` pair for each series. */
+async function prometheus(expression) {
+  const url = endpoint(options.prometheus, "api/v1/query");
+  url.searchParams.set("query", expression);
   const { data } = await request(url);
   if (data?.resultType !== "vector") throw new Error(`${url.host} did not return an instant vector`);
-  const nodes = data.result.map(({ value: [seconds, text] }) => {
-    const value = Math.round(parseFloat(text));
-    if (!Number.isSafeInteger(value)) return {};
-    const age = Math.round(Date.now() - seconds * 1000) * 1000;
+  return data.result.map(({ metric, value: [, text] }) => [metric.pod, parseFloat(text)]);
+}
+
+/** The pods, as far as Prometheus knows them. A pod without a number has no reading, which is not zero. */
+async function readPods(count) {
+  const usage = await prometheus(query);
+  const ages = ageQuery && new Map(await prometheus(ageQuery));
+  const nodes = usage.map(([pod, number]) => {
+    const value = Math.round(number);
+    const age = ages ? Math.round(ages.get(pod) * 1e6) : 0;
+    if (!Number.isSafeInteger(value) || !Number.isSafeInteger(age)) return {};
     return { cpu: age > Math.max(60e6, 2000 * interval) ? { stale: { value, age } } : value };
   });
   const unknown = count - nodes.length;

@@ -82,6 +82,12 @@ const pods = (...values) => {
   return [200, { status: "success", data: { resultType: "vector", result } }];
 };
 
+/** A Prometheus whose samples are `age()` seconds old. */
+const servePrometheus = (t, answer, age = () => 5) =>
+  serve(t, (request) =>
+    request.searchParams.get("query").includes("timestamp(") ? pods(...Array(7).fill(age())) : answer(request),
+  );
+
 /** Starts the operator; `line` waits for the next line of it that matches. */
 async function operate(t, { kubernetes, prometheus, memory, policy = "threshold" }, ...more) {
   const folder = await mkdtemp(join(tmpdir(), "quorate-operator-"));
@@ -129,7 +135,7 @@ test("it says what it would do, and does it only when it is told to", HANGS, asy
   const deployment = new Deployment(4);
   const kubernetes = await serve(t, deployment.answer);
   let query;
-  const prometheus = await serve(t, ({ pathname, searchParams }) => {
+  const prometheus = await servePrometheus(t, ({ pathname, searchParams }) => {
     query = searchParams.get("query");
     return pathname === "/api/v1/query" ? pods(930, 910, 900, 940) : [404, ""];
   });
@@ -138,7 +144,7 @@ test("it says what it would do, and does it only when it is told to", HANGS, asy
   await dry.line(/^dry run: --apply would scale from 4 to/);
   await dry.stop();
   assert.deepEqual([deployment.replicas, deployment.puts], [4, 0]);
-  assert.match(query, /container_cpu_usage_seconds_total\{namespace="default",pod=~"web-/);
+  assert.match(query, /kube_replicaset_owner\{namespace="default",owner_kind="Deployment",owner_name="web"\}/);
 
   const applied = await operate(t, { kubernetes, prometheus }, "--apply");
   await applied.line(/^scaled from 4 to/);
@@ -156,11 +162,9 @@ test("it says what it would do, and does it only when it is told to", HANGS, asy
 test("answers that are missing, wrong or old remove no node, and it goes on", HANGS, async (t) => {
   const deployment = new Deployment(6);
   const kubernetes = await serve(t, deployment.answer);
-  const old = () => {
-    const [status, answer] = pods(10, 10, 10, 10, 10, 10);
-    for (const { value } of answer.data.result) value[0] -= 3600;
-    return [status, answer];
-  };
+  // The age follows the values, so that a round never sees the values of one case with the age of the next.
+  let age;
+  const old = () => pods(10, 10, 10, 10, 10, 10);
   const answers = [
     [() => [500, "out of memory"], /^round failed: 127\.0\.0\.1:\d+ returned HTTP 500: out of memory/],
     [() => [200, "<html>"], /^round failed: .*JSON/],
@@ -174,7 +178,11 @@ test("answers that are missing, wrong or old remove no node, and it goes on", HA
     [old, /^ {2}Samples: 6 nodes, 6 ready; .*stale values on 6/],
   ];
   let answer = answers[0][0];
-  const prometheus = await serve(t, () => answer());
+  const respond = () => {
+    age = answer === old ? 90 : 5;
+    return answer();
+  };
+  const prometheus = await servePrometheus(t, respond, () => age);
   const { line } = await operate(t, { kubernetes, prometheus }, "--apply");
   for (const [next, expected] of answers) {
     answer = next;
@@ -183,6 +191,16 @@ test("answers that are missing, wrong or old remove no node, and it goes on", HA
   assert.deepEqual([deployment.replicas, deployment.puts], [6, 0]);
   answer = () => pods(950, 950, 950, 950, 950, 950);
   await line(/^scaled from 6 to/);
+});
+
+test("addresses keep their paths", HANGS, async (t) => {
+  const deployment = new Deployment(2);
+  const proxy = await serve(t, ({ pathname }) => {
+    if (pathname === `/clusters/a${SCALE}`) return deployment.answer({ pathname: SCALE });
+    return pathname === "/metrics/api/v1/query" ? pods(50, 50) : [404, ""];
+  });
+  const { line } = await operate(t, { kubernetes: `${proxy}/clusters/a/`, prometheus: `${proxy}/metrics` });
+  assert.match(await line(/Samples|round failed/), /Samples: 2 nodes/);
 });
 
 test("a server that never answers is given up, and asked again", HANGS, async (t) => {
@@ -198,7 +216,7 @@ test("an order whose answer is lost is not given twice", HANGS, async (t) => {
     const answer = deployment.answer(request);
     return request.method === "PUT" ? HANGS_UP : answer;
   });
-  const prometheus = await serve(t, () => pods(950, 950, 950, 950));
+  const prometheus = await servePrometheus(t, () => pods(950, 950, 950, 950));
   const { line } = await operate(t, { kubernetes, prometheus }, "--apply");
   await line(/^requested \d+ replicas, outcome unknown/);
   await line(/because the cooldown/);
@@ -209,7 +227,7 @@ test("faults of Kubernetes and a second operator", HANGS, async (t) => {
   const deployment = new Deployment(4);
   let fault = () => [500, "etcd is away"];
   const kubernetes = await serve(t, (request) => fault(request) ?? deployment.answer(request));
-  const prometheus = await serve(t, () => pods(950, 950, 950, 950));
+  const prometheus = await servePrometheus(t, () => pods(950, 950, 950, 950));
   const { line } = await operate(t, { kubernetes, prometheus }, "--apply");
   await line(/^round failed: .* returned HTTP 500: etcd is away/);
   fault = () => [200, { kind: "Status" }];
