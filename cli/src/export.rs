@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 use clap::{Args, ValueEnum};
-use quorate_replay::cloud::hpa::{self, Identity, Manifest, NodeSize};
+use quorate_replay::cloud::hpa::{self, Identity, NodeSize};
 use quorate_replay::cloud::{Exported, Quantity, ec2, vmss};
 
 use crate::failure::Failure;
@@ -15,7 +15,7 @@ use crate::policy::{self, Named};
 /// Which policy, for which cloud.
 #[derive(Debug, Args)]
 pub(crate) struct ExportArguments {
-    /// A strategy name, a policy file (JSON) or a Kubernetes manifest. `FILE#NAME` selects one of several
+    /// A strategy name, a policy file (JSON) or a manifest. `FILE#NAME` selects one of several
     /// autoscalers.
     #[arg(long, value_name = "NAME|FILE")]
     policy: String,
@@ -87,16 +87,14 @@ pub(crate) fn export(arguments: &ExportArguments) -> Result<ExitCode, Failure> {
 
 /// The policy for what its manifest scales, where the options do not say otherwise.
 fn for_kubernetes(arguments: &ExportArguments, named: &Named, size: NodeSize) -> Exported {
-    let manifest = named.manifest.as_ref();
-    let own = manifest.map(|manifest| manifest.identity.clone());
-    let mut identity = own.unwrap_or_else(|| Identity::deployment("web"));
+    let own = named.manifest.clone();
+    let (mut identity, sources) = own.unwrap_or_else(|| (Identity::deployment("web"), Vec::new()));
     if let Some(name) = &arguments.name {
         (identity.name, identity.target_name) = (name.clone(), name.clone());
     }
     if arguments.namespace.is_some() {
         identity.namespace.clone_from(&arguments.namespace);
     }
-    let sources = manifest.map_or_else(Vec::new, Manifest::sources);
     hpa::export_back(&named.policy, identity, &sources, size)
 }
 
@@ -109,7 +107,7 @@ fn say(notes: &[impl Display]) {
 /// Which manifest.
 #[derive(Debug, Args)]
 pub(crate) struct ImportArguments {
-    /// A Kubernetes Horizontal Pod Autoscaler or a KEDA `ScaledObject`, in YAML or JSON.
+    /// An autoscaler of Kubernetes, KEDA, Knative, Datadog, Nomad or AWS, in YAML, JSON or HCL.
     manifest: PathBuf,
     /// The autoscaler to import if the file has several: NAME or NAMESPACE/NAME.
     #[arg(long)]

@@ -87,7 +87,7 @@ enum Command {
         after_help = "Example:\n  quorate export --policy hpa --to hpa --name shop > hpa.yaml"
     )]
     Export(export::ExportArguments),
-    /// Convert a Kubernetes or KEDA manifest to a policy.
+    /// Convert a Kubernetes, KEDA, Knative, Datadog, Nomad or AWS autoscaler to a policy.
     #[command(after_help = "Example:\n  quorate import hpa.yaml > policy.json")]
     Import(export::ImportArguments),
     /// Check whether a history of client operations is linearizable.

@@ -4,8 +4,8 @@ use std::path::Path;
 use std::{fs, io};
 
 use quorate::autoscale::{Guards, Policy, Strategy};
-use quorate_replay::cloud::CloudFault;
-use quorate_replay::cloud::hpa::{Manifest, NodeSize};
+use quorate_replay::cloud::hpa::{Identity, MetricSource, NodeSize};
+use quorate_replay::cloud::{self, CloudFault};
 use quorate_replay::load::decoded;
 
 use crate::failure::Failure;
@@ -18,12 +18,12 @@ pub(crate) struct Named {
     pub(crate) policy: Policy,
     /// What of the file is not in the policy.
     pub(crate) notes: Vec<String>,
-    /// What the policy was read from, if it was a manifest.
-    pub(crate) manifest: Option<Manifest>,
+    /// The target and the metric sources, if the policy came from a manifest.
+    pub(crate) manifest: Option<(Identity, Vec<MetricSource>)>,
 }
 
 /// The policy that `text` names: a strategy with its default settings within the default bounds, or
-/// a file with a policy (JSON) or a manifest of Kubernetes (YAML), where `FILE#NAME` is one of several
+/// a file with a policy (JSON) or a manifest, where `FILE#NAME` is one of several
 /// autoscalers. `size` is what a node has where a manifest counts cores and bytes.
 pub(crate) fn find(text: &str, size: NodeSize) -> Result<Named, Failure> {
     if let Some(strategy) = Strategy::of_kind(text) {
@@ -43,9 +43,7 @@ pub(crate) fn find(text: &str, size: NodeSize) -> Result<Named, Failure> {
     let stem = path.file_stem().map(|stem| stem.to_string_lossy());
     let own = chosen.and_then(|chosen| chosen.rsplit('/').next());
     let name = own.map_or_else(|| stem.unwrap_or_default().into(), str::to_owned);
-    // `kubectl get hpa -o json` is JSON, too; no policy has an `apiVersion`.
-    let is_policy = content.trim_start().starts_with('{') && !content.contains("\"apiVersion\"");
-    if is_policy {
+    if !cloud::is_manifest(&content) {
         let policy = serde_json::from_str(&content)
             .map_err(|error| Failure::Policy(path.into(), crate::input::json_error(&error)))?;
         return Ok(of(name, policy));
@@ -80,15 +78,9 @@ pub(crate) fn of_manifest(
     size: NodeSize,
     option: impl Fn(&str) -> String,
 ) -> Result<Named, Failure> {
-    let parsed = match chosen {
-        Some(name) => Manifest::parse_named(content, name),
-        None => Manifest::parse(content),
-    };
-    let imported =
-        parsed.and_then(|(manifest, notes)| Ok((manifest.import(size, notes)?, manifest)));
-    let (imported, manifest) = imported.map_err(|error| match error.fault {
+    let found = cloud::read(content, chosen, size).map_err(|error| match error.fault {
         CloudFault::SeveralAutoscalers(_) => {
-            let names = Manifest::names(content).unwrap_or_default();
+            let names = cloud::names(content).unwrap_or_default();
             let options: Vec<_> = names.iter().map(|name| option(name)).collect();
             Failure::Policy(
                 path.into(),
@@ -97,13 +89,11 @@ pub(crate) fn of_manifest(
         }
         _ => Failure::Manifest(path.into(), error),
     })?;
-    let policy = imported
-        .policy()
-        .map_err(|error| Failure::Policy(path.into(), error.to_string()))?;
+    let is_named = !found.identity.name.is_empty();
     Ok(Named {
-        name: manifest.identity.name.clone(),
-        policy,
-        notes: imported.notes.iter().map(ToString::to_string).collect(),
-        manifest: Some(manifest),
+        name: found.identity.name.clone(),
+        policy: found.policy,
+        notes: found.notes.iter().map(ToString::to_string).collect(),
+        manifest: is_named.then_some((found.identity, found.sources)),
     })
 }

@@ -67,4 +67,4 @@ pub use quorate_scaler::QuorateScaler;
 pub use run::{Replay, replay};
 pub use scaler::{Scaler, Tick};
 pub use score::{Elasticity, Score, Share};
-pub use unmeasured::{MEASURED, unmeasured};
+pub use unmeasured::{MEASURED, reads_metric, unmeasured};

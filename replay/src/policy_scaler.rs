@@ -15,17 +15,20 @@ use quorate::autoscale::{
 use quorate::{Micros, NodeId};
 
 use super::arithmetic::scaled;
-use super::{Scaler, Tick};
+use super::{Scaler, Tick, reads_metric};
 
 /// What the fleet as a whole reports, in alphabetical order: work that waits (milli-nodes),
 /// requests that arrived or still wait, requests that arrived (thousandths), work that was done
 /// (milli-nodes).
 pub(super) const FLEET_METRICS: [&str; 4] = [BACKLOG, "concurrency", "requests", SERVED];
 
+/// Requests per second. It costs a division on every tick, so only a policy that reads it gets it.
+pub(super) const RPS: &str = "rps";
+
 /// A [`Policy`] whose decisions are carried out at once.
 ///
 /// Every ready node reports its processor and its share of the queue; the fleet reports `served`
-/// and `backlog` in milli-nodes, and `requests` and `concurrency` in thousandths of a request.
+/// and `backlog` in milli-nodes, and `requests`, `rps` and `concurrency` in thousandths of a request.
 #[derive(Clone, Debug)]
 pub struct PolicyScaler {
     policy: Policy,
@@ -41,7 +44,8 @@ impl PolicyScaler {
         let (strategy, guards) = (policy.strategy().clone(), policy.guards().clone());
         let policy = Policy::with_interval(strategy, guards, interval)?;
         let mut metrics = BTreeMap::new();
-        for name in FLEET_METRICS {
+        let rps = reads_metric(&policy, RPS).then_some(RPS);
+        for name in FLEET_METRICS.into_iter().chain(rps) {
             let name = MetricName::new(name);
             let name = name.expect("the names of a replay are short and of plain letters");
             metrics.insert(name, Metric::Absent);
@@ -84,7 +88,18 @@ impl PolicyScaler {
                 sample.node = NodeId(u64::from(tick.ready));
                 sample.count = tick.starting();
             }
-            for (metric, value) in metrics.values_mut().zip(fleet_metrics(tick)) {
+            let totals = fleet_metrics(tick);
+            let with_rps;
+            let values: &[i64] = if metrics.len() == totals.len() {
+                &totals
+            } else {
+                let [backlog, concurrency, requests, served] = totals;
+                let interval = self.policy.evaluation_interval();
+                let rps = signed(scaled(requests.unsigned_abs(), 1_000_000, interval.0));
+                with_rps = [backlog, concurrency, requests, rps, served];
+                &with_rps
+            };
+            for (metric, &value) in metrics.values_mut().zip(values) {
                 *metric = Metric::Fresh(value);
             }
         });

@@ -6,10 +6,10 @@
 use quorate::autoscale::hpa::HpaMetric;
 use quorate::autoscale::{MetricName, Policy, Signal, Strategy};
 
-use super::policy_scaler::FLEET_METRICS;
+use super::policy_scaler::{FLEET_METRICS, RPS};
 
 /// What a replay measures, in words.
-pub const MEASURED: &str = "cpu, memory and queue per node, and requests, concurrency, served and backlog for the \
+pub const MEASURED: &str = "cpu, memory and queue per node, and requests, rps, concurrency, served and backlog for the \
      fleet";
 
 /// The metrics that `policy` asks for and a [`PolicyScaler`](super::PolicyScaler) does not report.
@@ -31,6 +31,7 @@ pub fn unmeasured(policy: &Policy) -> Vec<MetricName> {
     let mut missing = Vec::new();
     for signal in signals(policy.strategy()) {
         let name = match signal {
+            Signal::Fleet(name) if name.as_str() == RPS => continue,
             Signal::Fleet(name) if !FLEET_METRICS.contains(&name.as_str()) => name,
             Signal::Node(name) => name,
             _ => continue,
@@ -40,6 +41,13 @@ pub fn unmeasured(policy: &Policy) -> Vec<MetricName> {
         }
     }
     missing
+}
+
+/// Whether `policy` reads the fleet metric called `name`.
+pub fn reads_metric(policy: &Policy, name: &str) -> bool {
+    signals(policy.strategy())
+        .iter()
+        .any(|signal| matches!(signal, Signal::Fleet(own) if own.as_str() == name))
 }
 
 /// What a strategy looks at, where its settings say so.

@@ -25,7 +25,7 @@ use line::Line;
 /// Which policy decides, and what becomes of bad lines.
 #[derive(Debug, Args)]
 pub(crate) struct DecideArguments {
-    /// A strategy name, a policy file (JSON) or a Kubernetes manifest.
+    /// A strategy name, a policy file (JSON) or a manifest.
     #[arg(long, value_name = "NAME|FILE")]
     policy: String,
     /// Explain each decision step by step instead of printing JSON.

@@ -15,7 +15,7 @@ use quorate_replay::comparison::{Comparison, ComparisonOptions, Contender, Recor
 use quorate_replay::load::{Opened, ReadReport, Refinement, Trace};
 use quorate_replay::report::Report;
 use quorate_replay::sweep::{Sweep, sweep};
-use quorate_replay::{MEASURED, unmeasured};
+use quorate_replay::{MEASURED, reads_metric, unmeasured};
 
 use crate::failure::Failure;
 use crate::policy::{self, Named};
@@ -44,6 +44,7 @@ pub(crate) fn run(arguments: &ScaleArguments) -> Result<ExitCode, Failure> {
     let refinement = arguments.refinement();
     let recording = Recording::new(trace, refinement).map_err(Failure::Ticks)?;
     let comparison = compare_all(arguments, &recording, &contenders)?;
+    note_mismatches(&comparison);
     let outcome = Outcome {
         trace,
         opened: &opened,
@@ -82,6 +83,34 @@ fn contenders(arguments: &ScaleArguments) -> Result<Vec<Contender>, Failure> {
         contenders.push(Contender { name, policy });
     }
     Ok(contenders)
+}
+
+/// Warns about policies whose absolute numbers may not fit the scaled load.
+fn note_mismatches(comparison: &Comparison) {
+    let model = &comparison.model;
+    let needed = comparison.demand.max.iter().copied().max().unwrap_or(0);
+    let per_node = comparison.peak_milli / u64::from(model.peak_nodes).max(1);
+    for run in &comparison.policies {
+        let (name, max) = (&run.name, run.policy.bounds().max_nodes());
+        if max < needed {
+            eprintln!(
+                "note: {name}: the policy's maximum is {max}, but the load is scaled to need {needed} \
+                 nodes at its peak; set --peak-nodes to match your fleet"
+            );
+        }
+        if ["requests", "concurrency"]
+            .iter()
+            .any(|metric| reads_metric(&run.policy, metric))
+        {
+            eprintln!(
+                "note: {name}: a replay counts requests and concurrency per tick, and one node serves \
+                 {}.{} requests in a tick of {} s; check that the policy's target fits",
+                per_node / 1_000,
+                per_node % 1_000 / 100,
+                comparison.interval
+            );
+        }
+    }
 }
 
 fn compare_all(

@@ -97,12 +97,21 @@ impl Outcome<'_> {
         )?;
         writeln!(
             f,
-            "fleet   peak load fills {} nodes, SLO {} % utilization, start-up {} s, {}\n",
+            "fleet   peak load fills {} nodes, SLO {} % utilization, start-up {} s, {}",
             model.peak_nodes,
             model.slo_utilization / 10,
             seconds(model.start_up),
             model.bounds
-        )
+        )?;
+        for run in &comparison.policies {
+            let own = run.policy.bounds();
+            if own.min_nodes() > model.bounds.min_nodes()
+                || own.max_nodes() < model.bounds.max_nodes()
+            {
+                writeln!(f, "        {} is limited to {own}", run.name)?;
+            }
+        }
+        writeln!(f)
     }
 }
 

@@ -166,3 +166,32 @@ fn bad_input_is_refused_with_its_place() {
     refusal(&["export", "--policy", "hpa"]);
     refusal(&["export", "--policy", "hpa", "--to", "mars"]);
 }
+
+#[test]
+fn an_imported_service_is_replayed_on_requests_per_second() {
+    let rows: Vec<_> = (0..120)
+        .map(|minute| format!("{},6000", 1_750_000_000 + 60 * minute))
+        .collect();
+    let trace = file(
+        "hundred-rps.csv",
+        &format!("time,requests\n{}\n", rows.join("\n")),
+    );
+    let service = "apiVersion: serving.knative.dev/v1
+kind: Revision
+metadata:
+  annotations:
+    autoscaling.knative.dev/metric: rps
+    autoscaling.knative.dev/target: 15
+    autoscaling.knative.dev/max-scale: 30
+";
+    let ran = quorate(&["scale", &trace, "--policy", &file("by-rps.yaml", service)]);
+    assert!(ran.stdout.contains("by-rps is limited to 0 to 30 nodes"));
+    assert!(ran.stderr.contains("need 50 nodes"), "{}", ran.stderr);
+    // 100 requests per second at 70% of 15 take 10 nodes, for two hours.
+    let row = ran.stdout.lines().find(|line| line.starts_with("by-rps"));
+    let hours = row.unwrap().split_whitespace().nth(2).unwrap();
+    assert!(
+        (19.0..23.0).contains(&hours.parse::<f64>().unwrap()),
+        "{hours}"
+    );
+}

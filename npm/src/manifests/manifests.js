@@ -9,7 +9,7 @@ import { Module } from "../module.js";
 export const module = new Module(load);
 
 /**
- * Converts a Kubernetes HorizontalPodAutoscaler or a KEDA ScaledObject, in YAML or JSON, to a policy.
+ * Converts an autoscaler of Kubernetes, KEDA, Knative, Datadog, Nomad or AWS, in YAML, JSON or HCL, to a policy.
  *
  * @param {string} text
  * @param {import("./manifest-types.js").ReadOptions} [options]

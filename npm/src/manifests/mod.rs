@@ -5,7 +5,7 @@ use quorate::Micros;
 use quorate_replay::cloud::hpa::{
     self, Identity, MetricIdentifier, MetricSource, NodeSize, ObjectReference,
 };
-use quorate_replay::cloud::{CloudFault, Exported, Note, Quantity, ec2, vmss};
+use quorate_replay::cloud::{self, CloudFault, Exported, Note, Quantity, ec2, vmss};
 use serde::Serialize;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
@@ -60,8 +60,8 @@ struct Written {
     notes: Vec<Note>,
 }
 
-/// Reads a `HorizontalPodAutoscaler` of Kubernetes, YAML or JSON, as a policy. What of it has no equivalent
-/// is in `notes`.
+/// Reads an autoscaler of Kubernetes, KEDA, Knative, Datadog, Nomad or AWS as a policy. Settings without an
+/// equivalent are in `notes`.
 #[wasm_bindgen(js_name = readManifest, unchecked_return_type = "Manifest")]
 pub fn read_manifest(
     #[wasm_bindgen(unchecked_param_type = "string")] text: &JsValue,
@@ -75,30 +75,20 @@ pub fn read_manifest(
         let name = optional_text(&fields.get("name")?, "options.name")?;
         (node_size(&fields)?, name)
     };
-    let refuse = |what: String| QuorateError::new(Code::BadManifest, what);
-    let parsed = match &name {
-        Some(name) => hpa::Manifest::parse_named(&text, name),
-        None => hpa::Manifest::parse(&text),
-    };
-    let imported =
-        parsed.and_then(|(manifest, notes)| Ok((manifest.import(size, notes)?, manifest)));
-    let (imported, manifest) = imported.map_err(|error| {
+    let found = cloud::read(&text, name.as_deref(), size).map_err(|error| {
         let place = error.place;
         let what = match error.fault {
             CloudFault::SeveralAutoscalers(_) => {
-                let names = hpa::Manifest::names(&text).unwrap_or_default().join(", ");
+                let names = cloud::names(&text).unwrap_or_default().join(", ");
                 format!("{error}; set `name` to one of {names}")
             }
             _ => error.to_string(),
         };
-        refuse(what).at(place.line, place.column)
+        QuorateError::new(Code::BadManifest, what).at(place.line, place.column)
     })?;
-    let policy = imported
-        .policy()
-        .map_err(|error| refuse(error.to_string()))?;
-    let identity = &imported.identity;
+    let identity = &found.identity;
     plain(&Manifest {
-        policy: &policy,
+        policy: &found.policy,
         name: &identity.name,
         namespace: identity.namespace.as_deref(),
         target: Target {
@@ -106,12 +96,8 @@ pub fn read_manifest(
             kind: &identity.target_kind,
             name: &identity.target_name,
         },
-        sources: manifest
-            .metrics
-            .iter()
-            .map(|metric| source(&metric.source))
-            .collect(),
-        notes: &imported.notes,
+        sources: found.sources.iter().map(source).collect(),
+        notes: &found.notes,
     })
 }
 

@@ -26,7 +26,7 @@ pub enum CloudFault {
     #[error("the file contains no HorizontalPodAutoscaler or KEDA ScaledObject")]
     NoAutoscaler,
     /// More than one document is an autoscaler, and it was not said which is meant.
-    #[error("the file contains {0} HorizontalPodAutoscalers; only one can be read at a time")]
+    #[error("the file contains {0} autoscalers; only one can be read at a time")]
     SeveralAutoscalers(usize),
     /// The field must be there.
     #[error("this field is required")]
@@ -77,6 +77,19 @@ pub enum CloudFault {
 }
 
 impl CloudError {
+    /// An error that concerns no particular field.
+    pub(super) const fn at(place: Place, fault: CloudFault) -> Self {
+        Self {
+            place,
+            path: String::new(),
+            fault,
+        }
+    }
+
+    pub(super) fn saying(place: Place, message: &dyn fmt::Display) -> Self {
+        Self::at(place, CloudFault::Policy(message.to_string()))
+    }
+
     pub(super) fn new(path: &str, node: &Node, fault: CloudFault) -> Self {
         Self {
             place: node.place,

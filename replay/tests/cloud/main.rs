@@ -4,6 +4,7 @@
     reason = "a test that cannot be set up has failed"
 )]
 
+mod imports;
 mod limits;
 mod manifest;
 mod older;

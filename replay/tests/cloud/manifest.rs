@@ -288,7 +288,7 @@ fn files_without_exactly_one_autoscaler_are_refused() {
     );
     assert!(refusal("kind: Service").contains("contains no HorizontalPodAutoscaler"));
     let two = format!("{FULL}---\n{FULL}");
-    assert!(refusal(&two).contains("contains 2 HorizontalPodAutoscalers"));
+    assert!(refusal(&two).contains("contains 2 autoscalers"));
 }
 
 /// A few lines that would expand to gigabytes, and a tower of brackets.

@@ -186,10 +186,12 @@ fn a_scaled_object_is_the_autoscaler_that_keda_makes() {
     let paths: Vec<_> = notes.iter().map(|note| note.path.as_str()).collect();
     assert_eq!(paths, ["spec.pollingInterval", "metadata.name"]);
 
-    let kafka = SCALED_OBJECT.replace("type: cpu", "type: kafka");
-    let said = refusal(&kafka);
+    let external = SCALED_OBJECT
+        .replace("type: cpu", "type: external")
+        .replace("value: '60'", "scalerAddress: scaler");
+    let said = refusal(&external);
     assert!(
-        said.starts_with("line 12, column 11: spec.triggers[0].type: "),
+        said.starts_with("line 12, column 5: spec.triggers[0]: "),
         "{said}"
     );
     assert!(

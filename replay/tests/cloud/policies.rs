@@ -193,6 +193,16 @@ fn thresholds_are_step_policies() {
     );
 }
 
+#[test]
+fn a_cooldown_does_not_delay_the_first_scale_out_on_ec2() {
+    let (document, notes) = ec2(&policy(
+        r#"{"strategy": {"kind": "threshold", "cooldown_micros": 600000000}}"#,
+    ));
+    assert_eq!(document["MetricAlarms"][0]["EvaluationPeriods"], 1);
+    assert_eq!(document["MetricAlarms"][3]["EvaluationPeriods"], 10);
+    assert!(notes[0].message.contains("ignore cooldowns"), "{notes:?}");
+}
+
 /// The copy of EC2 goes back as it came.
 #[test]
 fn step_policies_are_exported_as_they_are() {

@@ -19,7 +19,7 @@ use self::document::{
     Dimension, Document, Group, MetricAlarm, MetricQuery, MetricStat, PublishedMetric,
     StepAdjustment, StepPolicy,
 };
-use super::sketch::{Band, Ladder, Signal, Sketch, Source, Unit};
+use super::sketch::{Band, Ladder, MINUTE, Signal, Sketch, Source, Unit};
 use super::{Exported, Note, guards};
 
 /// The namespace under which metrics are looked for that are not Amazon's own.
@@ -50,7 +50,12 @@ pub fn export(policy: &Policy, group: &str, warm_up: Micros) -> Exported {
         let mut sketch = Sketch::of(policy);
         let mut notes = std::mem::take(&mut sketch.notes);
         writer.document.auto_scaling_group.default_cooldown = sketch.down_pause.as_secs();
-        writer.additions(&sketch);
+        note_cooldowns(&sketch, &mut notes);
+        let delay = match policy.strategy() {
+            Strategy::Wpa(wpa) => wpa.settings().patience.upscale_delay,
+            _ => Micros::ZERO,
+        };
+        writer.additions(&sketch, delay);
         writer.removals(&sketch, &mut notes);
         notes
     };
@@ -62,6 +67,21 @@ pub fn export(policy: &Policy, group: &str, warm_up: Micros) -> Exported {
     ));
     let text = serde_json::to_string_pretty(&writer.document).expect("plain data has a JSON form");
     Exported { text, notes }
+}
+
+/// Notes that the cooldowns are lost, in place of the sketch's note on how they are kept.
+fn note_cooldowns(sketch: &Sketch, notes: &mut Vec<Note>) {
+    if sketch.up_pause.max(sketch.down_pause) <= MINUTE {
+        return;
+    }
+    notes.retain(|note| note.path != "strategy.cooldown_micros");
+    let message = format!(
+        "step policies ignore cooldowns, and an alarm repeats its action every minute: only the \
+         instance warm-up spaces scale-outs, and after {} min of low load the group can shrink \
+         every minute",
+        minutes(sketch.down_pause)
+    );
+    notes.push(Note::new("DefaultCooldown", message));
 }
 
 /// Of a metric, in seconds.
@@ -154,7 +174,8 @@ impl Writer<'_> {
     }
 
     /// One policy and one alarm per signal: whichever is high adds nodes, the largest answer wins.
-    fn additions(&mut self, sketch: &Sketch) {
+    /// The alarm waits only for `delay`, because a cooldown must not postpone the first addition.
+    fn additions(&mut self, sketch: &Sketch, delay: Micros) {
         for signal in &sketch.signals {
             let Some(ladder) = &signal.up else { continue };
             let name = self.unused(format!("{}-{}-out", self.group, signal.source.name()));
@@ -170,7 +191,7 @@ impl Writer<'_> {
                 alarm_name: name,
                 comparison_operator: "GreaterThanOrEqualToThreshold",
                 threshold: unit.value(ladder.threshold),
-                evaluation_periods: minutes(sketch.up_pause),
+                evaluation_periods: minutes(delay),
                 treat_missing_data: "missing",
                 metrics: vec![self.query(&signal.source, true)],
             };

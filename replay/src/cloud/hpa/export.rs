@@ -31,7 +31,8 @@ pub(super) fn manifest(
     flags(settings, &mut notes);
     let bounds = guards.bounds();
     if bounds.min_nodes() == 0 {
-        let words = "0 needs the feature gate HPAScaleToZero and an Object or External metric";
+        let words = "0 needs an Object or External metric, and before Kubernetes 1.37 the feature \
+                     gate HPAScaleToZero";
         notes.push(Note::new("guards.bounds.min_nodes", words));
     }
     if behavior_has_tolerance(settings) {

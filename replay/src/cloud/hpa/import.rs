@@ -11,7 +11,7 @@ use super::manifest::{
     SelectPolicy,
 };
 use super::{Imported, NodeSize};
-use crate::cloud::{CloudError, CloudFault, Note, Place, Quantity};
+use crate::cloud::{CloudError, CloudFault, Note, Place};
 
 /// The policy that `manifest` describes, `notes` so far included.
 pub(super) fn policy(
@@ -129,26 +129,13 @@ fn of_resource(
             target_percent: i32::try_from(percent).unwrap_or(i32::MAX),
         },
         MetricTarget::AverageValue(value) | MetricTarget::Value(value) => {
-            let whole = size.of(resource);
-            notes.push(Note::new(
-                format!("{path}.target.averageValue"),
-                format!(
-                    "{value} is read as a share of a node with {whole} of {}",
-                    resource.as_str()
-                ),
-            ));
+            let path = format!("{path}.target.averageValue");
             HpaMetric::ResourceAverage {
                 resource,
-                target: share(value, whole),
+                target: size.share(resource, value, &path, notes),
             }
         }
     }
-}
-
-/// `value` per mille of `whole`, at least one.
-fn share(value: Quantity, whole: Quantity) -> i64 {
-    let share = i128::from(value.milli) * 1_000 / i128::from(whole.milli.max(1));
-    i64::try_from(share).unwrap_or(i64::MAX).max(1)
 }
 
 fn of_fleet(name: MetricName, target: MetricTarget) -> HpaMetric {

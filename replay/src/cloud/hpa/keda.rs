@@ -1,18 +1,12 @@
-//! The `ScaledObject` of KEDA, as far as KEDA leaves the work to Kubernetes.
+//! Converts a KEDA `ScaledObject` to the autoscaler that KEDA generates from it.
 //!
-//! KEDA makes an autoscaler out of it. CPU and memory are metrics of Kubernetes there; what other triggers
-//! measure, under which name and with which target, is known to KEDA alone, and stands in the autoscaler.
-//!
-//! Source: `ScaledObject` spec and the CPU and memory scalers in the documentation of KEDA.
+//! Source: the `ScaledObject` specification and the scalers in KEDA's documentation.
 
-use super::manifest::{Identity, Manifest, MetricSource, MetricSpec, MetricTarget};
-use super::read::{MAX_INT32, behavior, leave, positive};
-use crate::cloud::error::{CloudError, CloudFault};
-use crate::cloud::note::Note;
-use crate::cloud::yaml::{Fields, Node, as_text};
-
-/// What is said of fields that KEDA keeps to itself.
-const OWN: &str = "ignored: it configures KEDA, not the autoscaler";
+use super::manifest::{Behavior, Identity, Manifest, MetricSource, MetricSpec, SelectPolicy};
+use super::read::{MAX_INT32, behavior, positive};
+use super::triggers::{self, OWN};
+use crate::cloud::yaml::{Fields, Node};
+use crate::cloud::{CloudError, Note};
 
 /// The most replicas of a `ScaledObject` that does not say.
 const USUAL_MAX: u32 = 100;
@@ -25,7 +19,11 @@ pub(super) fn manifest(object: &Node, notes: &mut Vec<Note>) -> Result<Manifest,
     let mut metadata = fields.mapping("metadata")?;
     let (object, namespace) = (metadata.text("name")?, metadata.optional_text("namespace")?);
     let mut spec = fields.mapping("spec")?;
-    let (name, behavior) = advanced(&mut spec, notes)?;
+    let Advanced {
+        name,
+        behavior,
+        composite,
+    } = advanced(&mut spec, notes)?;
     let name = name.unwrap_or_else(|| format!("keda-hpa-{object}"));
     let mut target = spec.mapping("scaleTargetRef")?;
     let or = |given: Option<String>, usual: &str| given.unwrap_or_else(|| usual.to_owned());
@@ -36,16 +34,22 @@ pub(super) fn manifest(object: &Node, notes: &mut Vec<Note>) -> Result<Manifest,
         name,
         namespace,
     };
-    leave(target, notes, OWN);
-    let metrics = spec.list("triggers")?.into_iter();
-    let metrics = metrics
-        .map(|trigger| self::trigger(trigger, &identity, notes))
-        .collect::<Result<_, _>>()?;
-    let min_replicas = spec.optional_integer("minReplicaCount", 0, MAX_INT32)?;
-    // Neither CPU nor memory could wake a fleet of none, so KEDA keeps one.
-    let min_replicas = min_replicas.unwrap_or(1).max(1);
+    target.leave(notes, OWN);
+    let metrics = triggers::metrics(&mut spec, composite, &identity, notes)?;
+    // Neither CPU nor memory can wake an empty fleet, so KEDA then keeps one replica.
+    let can_wake = metrics
+        .iter()
+        .any(|metric| matches!(metric.source, MetricSource::External { .. }));
+    let min_replicas = spec
+        .count("minReplicaCount")?
+        .unwrap_or(0)
+        .max(u32::from(!can_wake));
+    if min_replicas == 0 {
+        let message = "the policy scales to zero after its stabilization window, not after KEDA's cooldownPeriod";
+        notes.push(Note::new("spec.minReplicaCount", message));
+    }
     let max_replicas = spec.optional_integer("maxReplicaCount", min_replicas, MAX_INT32)?;
-    leave(spec, notes, OWN);
+    spec.leave(notes, OWN);
     notes.push(Note::new(
         "metadata.name",
         format!(
@@ -54,77 +58,95 @@ pub(super) fn manifest(object: &Node, notes: &mut Vec<Note>) -> Result<Manifest,
             identity.name
         ),
     ));
-    Ok(Manifest {
+    let mut manifest = Manifest {
         identity,
         min_replicas,
         max_replicas: max_replicas.unwrap_or_else(|| USUAL_MAX.max(min_replicas)),
         metrics,
         behavior,
-    })
+    };
+    if let Some(annotations) = metadata.optional_mapping("annotations")? {
+        pause(annotations, &mut manifest, notes)?;
+    }
+    Ok(manifest)
 }
 
-/// The name and the behavior that the autoscaler is to have.
-fn advanced(
-    spec: &mut Fields<'_>,
+/// Applies the annotations that pause scaling.
+fn pause(
+    mut annotations: Fields<'_>,
+    manifest: &mut Manifest,
     notes: &mut Vec<Note>,
-) -> Result<(Option<String>, Option<super::Behavior>), CloudError> {
-    let Some(mut advanced) = spec.optional_mapping("advanced")? else {
-        return Ok((None, None));
+) -> Result<(), CloudError> {
+    let mut note = |path: String, effect: &str| {
+        notes.push(Note::new(
+            path,
+            format!("the policy {effect}; remove the annotation to lift the pause"),
+        ));
     };
-    let mut own = (None, None);
-    if let Some(mut config) = advanced.optional_mapping("horizontalPodAutoscalerConfig")? {
-        own = (config.optional_text("name")?, behavior(&mut config, notes)?);
-        leave(config, notes, OWN);
-    }
-    leave(advanced, notes, OWN);
-    Ok(own)
-}
-
-fn trigger(
-    mut trigger: Fields<'_>,
-    identity: &Identity,
-    notes: &mut Vec<Note>,
-) -> Result<MetricSpec, CloudError> {
-    let node = trigger.require("type")?;
-    let kind = as_text(&trigger.path("type"), node)?;
-    if !matches!(kind, "cpu" | "memory") {
-        return Err(trigger.error("type", node, measured_by_keda(kind, identity)));
-    }
-    let mut metadata = trigger.mapping("metadata")?;
-    // Before version 2.6 the type stood in the metadata.
-    let older = metadata.take("type");
-    let node = match trigger.take("metricType").or(older) {
-        Some(node) => node,
-        None => trigger.require("metricType")?,
-    };
-    let target = match as_text(&trigger.path("metricType"), node)? {
-        "Utilization" => MetricTarget::Utilization(metadata.integer("value", 1, MAX_INT32)?),
-        "AverageValue" => MetricTarget::AverageValue(positive(&mut metadata, "value", notes)?),
-        other => {
-            let fault = CloudFault::NotOneOf {
-                found: other.to_owned(),
-                allowed: "Utilization, AverageValue",
-            };
-            return Err(trigger.error("metricType", node, fault));
+    for (name, stops_up, stops_down, effect) in [
+        ("paused", true, true, "never scales"),
+        ("paused-scale-out", true, false, "never adds nodes"),
+        ("paused-scale-in", false, true, "never removes nodes"),
+    ] {
+        let name = format!("autoscaling.keda.sh/{name}");
+        if annotations.flag(&name)? != Some(true) {
+            continue;
         }
-    };
-    let name = kind.to_owned();
-    let source = match metadata.optional_text("containerName")? {
-        Some(container) => MetricSource::ContainerResource { name, container },
-        None => MetricSource::Resource { name },
-    };
-    leave(metadata, notes, OWN);
-    leave(trigger, notes, OWN);
-    Ok(MetricSpec { source, target })
+        let behavior = manifest.behavior.get_or_insert_default();
+        for (stops, rules) in [
+            (stops_up, &mut behavior.scale_up),
+            (stops_down, &mut behavior.scale_down),
+        ] {
+            if stops {
+                rules.get_or_insert_default().select_policy = Some(SelectPolicy::Disabled);
+            }
+        }
+        note(annotations.path(&name), effect);
+    }
+    let name = "autoscaling.keda.sh/paused-replicas";
+    match annotations.count(name)? {
+        Some(0) => note(
+            annotations.path(name),
+            "scales, although KEDA holds the workload at zero",
+        ),
+        Some(count) => {
+            (manifest.min_replicas, manifest.max_replicas) = (count, count);
+            note(
+                annotations.path(name),
+                &format!("holds the fleet at {count}"),
+            );
+        }
+        None => {}
+    }
+    Ok(())
 }
 
-/// Why a trigger is not read, and what is read in its place.
-fn measured_by_keda(kind: &str, identity: &Identity) -> CloudFault {
-    let name = &identity.name;
-    let namespace = identity.namespace.as_ref();
-    let namespace = namespace.map_or_else(String::new, |namespace| format!(" -n {namespace}"));
-    CloudFault::Policy(format!(
-        "only cpu and memory triggers can be imported, not `{kind}`; import the autoscaler \
-         that KEDA generates instead: kubectl get hpa {name}{namespace} -o yaml"
-    ))
+/// The settings in `spec.advanced` that shape the autoscaler.
+#[derive(Default)]
+struct Advanced {
+    name: Option<String>,
+    behavior: Option<Behavior>,
+    /// The metric that the formula in `scalingModifiers` computes.
+    composite: Option<MetricSpec>,
+}
+
+fn advanced(spec: &mut Fields<'_>, notes: &mut Vec<Note>) -> Result<Advanced, CloudError> {
+    let mut advanced = Advanced::default();
+    let Some(mut fields) = spec.optional_mapping("advanced")? else {
+        return Ok(advanced);
+    };
+    if let Some(mut config) = fields.optional_mapping("horizontalPodAutoscalerConfig")? {
+        advanced.name = config.optional_text("name")?;
+        advanced.behavior = behavior(&mut config, notes)?;
+        config.leave(notes, OWN);
+    }
+    if let Some(mut modifiers) = fields.optional_mapping("scalingModifiers")?
+        && modifiers.take("formula").is_some()
+    {
+        let target = positive(&mut modifiers, "target", notes)?;
+        let name = "composite-metric".to_owned();
+        advanced.composite = Some(triggers::external(modifiers, name, target, notes)?);
+    }
+    fields.leave(notes, OWN);
+    Ok(advanced)
 }

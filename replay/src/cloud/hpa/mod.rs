@@ -1,5 +1,5 @@
 //! The `HorizontalPodAutoscaler` of Kubernetes, in and out: every version of `autoscaling` is read,
-//! and what KEDA describes as far as Kubernetes measures it; `autoscaling/v2` is written.
+//! and so is KEDA's `ScaledObject`; `autoscaling/v2` is written.
 //!
 //! Between YAML and the policy stands a [`Manifest`]: what the document says, checked as Kubernetes
 //! checks it, and nothing that it does not say. [`import`] makes the policy of it that copies
@@ -9,7 +9,6 @@
 //! not, a note says so. One difference runs through everything: Kubernetes measures cores and
 //! bytes, a policy measures shares of a node; [`NodeSize`] says how much a node is.
 
-mod choose;
 mod export;
 mod import;
 mod keda;
@@ -18,6 +17,7 @@ mod names;
 mod nearest;
 mod older;
 mod read;
+mod triggers;
 mod write;
 
 pub use manifest::{
@@ -28,6 +28,7 @@ pub use manifest::{
 use quorate::autoscale::hpa::{Hpa, HpaSettings, ResourceName};
 use quorate::autoscale::{Bounds, Guards, Policy, PolicyError, Strategy};
 
+use super::choose::{self, Candidate, Format};
 use super::sketch::Sketch;
 use super::{CloudError, Exported, Note, Quantity};
 
@@ -45,7 +46,15 @@ impl Manifest {
 
     /// The names of all autoscalers of a file, as [`Manifest::parse_named`] takes them.
     pub fn names(text: &str) -> Result<Vec<String>, CloudError> {
-        choose::names(text)
+        Ok(choose::names(&candidates(text)?.0))
+    }
+
+    /// Reads a `HorizontalPodAutoscaler` or a `ScaledObject`.
+    pub(super) fn of(candidate: &Candidate, notes: &mut Vec<Note>) -> Result<Self, CloudError> {
+        match candidate.format {
+            Format::Keda => keda::manifest(&candidate.node, notes),
+            _ => read::object(candidate.node.clone(), notes),
+        }
     }
 
     /// Where its metrics come from, for [`export_back`].
@@ -67,12 +76,21 @@ impl Manifest {
 
 /// Reads the autoscaler that `chosen` names, or the only one, of a file that may hold other objects, too.
 fn parse(text: &str, chosen: Option<&str>) -> Result<(Manifest, Vec<Note>), CloudError> {
-    let (object, mut notes) = choose::one(text, chosen)?;
-    let manifest = match choose::kind(&object) {
-        Some(choose::SCALED_OBJECT) => keda::manifest(&object, &mut notes)?,
-        _ => read::object(object, &mut notes)?,
-    };
-    Ok((manifest, notes))
+    let (candidates, mut notes) = candidates(text)?;
+    let candidate = choose::one(&candidates, chosen, &mut notes)?;
+    Ok((Manifest::of(candidate, &mut notes)?, notes))
+}
+
+/// The autoscalers of a file, and a note on every other object.
+fn candidates(text: &str) -> Result<(Vec<Candidate>, Vec<Note>), CloudError> {
+    let (mut candidates, mut notes) = (Vec::new(), Vec::new());
+    for object in choose::objects(text)? {
+        match Candidate::of(&object) {
+            Some(candidate) if candidate.format.is_hpa() => candidates.push(candidate),
+            _ => notes.push(choose::skipped(&object)),
+        }
+    }
+    Ok((candidates, notes))
 }
 
 /// What a node has: what a pod requests, where one pod is one node.
@@ -95,6 +113,21 @@ impl Default for NodeSize {
 }
 
 impl NodeSize {
+    /// `value` in thousandths of a node, and at least 1. The conversion is noted at `path`.
+    pub(super) fn share(
+        self,
+        resource: ResourceName,
+        value: Quantity,
+        path: &str,
+        notes: &mut Vec<Note>,
+    ) -> i64 {
+        let (whole, name) = (self.of(resource), resource.as_str());
+        let message = format!("{value} is read as a share of a node with {whole} of {name}");
+        notes.push(Note::new(path, message));
+        let share = i128::from(value.milli) * 1_000 / i128::from(whole.milli.max(1));
+        i64::try_from(share).unwrap_or(i64::MAX).max(1)
+    }
+
     const fn of(self, resource: ResourceName) -> Quantity {
         match resource {
             ResourceName::Cpu => self.cpu,

@@ -30,12 +30,12 @@ pub(super) fn object(mut node: Node, notes: &mut Vec<Note>) -> Result<Manifest, 
     let mut metadata = fields.mapping("metadata")?;
     let name = metadata.text("name")?;
     let namespace = metadata.optional_text("namespace")?;
-    leave(metadata, notes, "ignored: a policy does not use it");
+    metadata.leave(notes, "ignored: a policy does not use it");
     let mut spec = fields.mapping("spec")?;
     let identity = target(&mut spec, name, namespace, notes)?;
     let manifest = self::spec(&mut spec, identity, notes)?;
-    leave(spec, notes, UNKNOWN);
-    leave(fields, notes, "ignored: a policy does not use it");
+    spec.leave(notes, UNKNOWN);
+    fields.leave(notes, "ignored: a policy does not use it");
     Ok(manifest)
 }
 
@@ -67,7 +67,7 @@ fn target(
         target_kind: target.text("kind")?,
         target_name: target.text("name")?,
     };
-    leave(target, notes, UNKNOWN);
+    target.leave(notes, UNKNOWN);
     Ok(identity)
 }
 
@@ -108,7 +108,7 @@ pub(super) fn behavior(
         scale_up: rules(&mut fields, "scaleUp", notes)?,
         scale_down: rules(&mut fields, "scaleDown", notes)?,
     };
-    leave(fields, notes, UNKNOWN);
+    fields.leave(notes, UNKNOWN);
     Ok(Some(behavior))
 }
 
@@ -150,8 +150,8 @@ fn metric(mut fields: Fields<'_>, notes: &mut Vec<Note>) -> Result<MetricSpec, C
         },
     };
     let target = metric_target(&mut body, &source, notes)?;
-    leave(body, notes, UNKNOWN);
-    leave(fields, notes, "ignored: it belongs to another metric type");
+    body.leave(notes, UNKNOWN);
+    fields.leave(notes, "ignored: it belongs to another metric type");
     Ok(MetricSpec { source, target })
 }
 
@@ -180,7 +180,7 @@ fn identifier(
     let mut metric = body.mapping("metric")?;
     let name = metric.text("name")?;
     let selector = "ignored: a policy selects metrics by name only";
-    leave(metric, notes, selector);
+    metric.leave(notes, selector);
     Ok(MetricIdentifier { name })
 }
 
@@ -194,7 +194,7 @@ fn object_reference(
         kind: object.text("kind")?,
         name: object.text("name")?,
     };
-    leave(object, notes, UNKNOWN);
+    object.leave(notes, UNKNOWN);
     Ok(reference)
 }
 
@@ -234,7 +234,7 @@ fn metric_target(
         "averageValue" => MetricTarget::AverageValue(positive(&mut target, field, notes)?),
         _ => MetricTarget::Value(positive(&mut target, field, notes)?),
     };
-    leave(target, notes, "ignored: it belongs to another target type");
+    target.leave(notes, "ignored: it belongs to another target type");
     Ok(result)
 }
 
@@ -291,7 +291,7 @@ fn rules(
         select_policy: select_policy(&mut fields)?,
         policies: policies(&mut fields, notes)?,
     };
-    leave(fields, notes, UNKNOWN);
+    fields.leave(notes, UNKNOWN);
     Ok(Some(rules))
 }
 
@@ -371,13 +371,6 @@ fn policy(mut fields: Fields<'_>, notes: &mut Vec<Note>) -> Result<ScalingPolicy
         value: fields.integer("value", 1, MAX_INT32)?,
         period_seconds: fields.integer("periodSeconds", 1, MAX_PERIOD_SECONDS)?,
     };
-    leave(fields, notes, UNKNOWN);
+    fields.leave(notes, UNKNOWN);
     Ok(policy)
-}
-
-/// Notes what was not taken.
-pub(super) fn leave(fields: Fields<'_>, notes: &mut Vec<Note>, message: &str) {
-    for (path, line) in fields.rest() {
-        notes.push(Note::new(path, format!("line {line}: {message}")));
-    }
 }

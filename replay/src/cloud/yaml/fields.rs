@@ -1,6 +1,11 @@
 //! Taking a mapping apart, field by field, with the path to say.
 
+use std::fmt::Display;
+
+use quorate::autoscale::MetricName;
+
 use super::{Node, Value};
+use crate::cloud::Note;
 use crate::cloud::error::{CloudError, CloudFault};
 
 /// The fields of one mapping that were not taken yet.
@@ -99,9 +104,18 @@ impl<'a> Fields<'a> {
         least: u32,
         most: u32,
     ) -> Result<u32, CloudError> {
-        let node = self.node;
-        self.optional_integer(name, least, most)?
-            .ok_or_else(|| CloudError::new(&self.path(name), node, CloudFault::Missing))
+        self.required(name, |fields, name| {
+            fields.optional_integer(name, least, most)
+        })
+    }
+
+    /// Reads a field that must be there with a reader of optional fields.
+    pub(in crate::cloud) fn required<T>(
+        &mut self,
+        name: &str,
+        read: impl FnOnce(&mut Self, &str) -> Result<Option<T>, CloudError>,
+    ) -> Result<T, CloudError> {
+        read(self, name)?.ok_or_else(|| self.error(name, self.node, CloudFault::Missing))
     }
 
     /// A mapping that must be there.
@@ -140,6 +154,35 @@ impl<'a> Fields<'a> {
     /// An error about the field `name` at `node`.
     pub(in crate::cloud) fn error(&self, name: &str, node: &Node, fault: CloudFault) -> CloudError {
         CloudError::new(&self.path(name), node, fault)
+    }
+
+    /// An error about the whole mapping.
+    pub(in crate::cloud) fn refuse(&self, message: &dyn Display) -> CloudError {
+        CloudError::new(
+            &self.path,
+            self.node,
+            CloudFault::Policy(message.to_string()),
+        )
+    }
+
+    /// Validates a metric name that this mapping gives.
+    pub(in crate::cloud) fn metric_name(&self, name: &str) -> Result<MetricName, CloudError> {
+        MetricName::new(name).map_err(|error| self.refuse(&error))
+    }
+
+    /// A note about the whole mapping.
+    pub(in crate::cloud) fn note(&self, message: &str) -> Note {
+        Note::new(
+            &self.path,
+            format!("line {}: {message}", self.node.place.line),
+        )
+    }
+
+    /// Notes every field that was not taken.
+    pub(in crate::cloud) fn leave(self, notes: &mut Vec<Note>, message: &str) {
+        for (path, line) in self.rest() {
+            notes.push(Note::new(path, format!("line {line}: {message}")));
+        }
     }
 
     /// The paths of what was not taken, with the line of each.

@@ -9,11 +9,12 @@
 //! gigabytes.
 
 mod fields;
+mod scalars;
 mod tree;
 mod writer;
 
 pub(super) use fields::{Fields, as_text};
-pub(super) use tree::documents;
+pub(super) use tree::{MAX_BYTES, MAX_DEPTH, documents};
 pub(super) use writer::Writer;
 
 use std::fmt;
@@ -25,6 +26,10 @@ pub struct Place {
     pub line: usize,
     /// The column, in characters.
     pub column: usize,
+}
+
+impl Place {
+    pub(super) const START: Self = Self { line: 1, column: 1 };
 }
 
 impl fmt::Display for Place {
@@ -75,6 +80,51 @@ impl Node {
         };
         let (_, node) = fields.iter_mut().find(|(known, _)| known == name)?;
         Some(node)
+    }
+
+    /// The value that a path of field names leads to.
+    pub(super) fn at(&self, path: &[&str]) -> Option<&Self> {
+        path.iter().try_fold(self, |node, name| node.field(name))
+    }
+
+    /// The scalar at `path`.
+    pub(super) fn text_at(&self, path: &[&str]) -> Option<&str> {
+        match &self.at(path)?.value {
+            Value::Scalar(text) => Some(text),
+            _ => None,
+        }
+    }
+
+    /// The items of the list at `path`, if there is one.
+    pub(super) fn items_at(&self, path: &[&str]) -> &[Self] {
+        match self.at(path).map(|node| &node.value) {
+            Some(Value::Sequence(items)) => items,
+            _ => &[],
+        }
+    }
+
+    /// The fields of the mapping at `path`, if there is one.
+    pub(super) fn entries_at(&self, path: &[&str]) -> &[(String, Self)] {
+        match self.at(path).map(|node| &node.value) {
+            Some(Value::Mapping(fields)) => fields,
+            _ => &[],
+        }
+    }
+
+    /// Replaces every value for which `resolve` returns a text.
+    pub(super) fn substitute<'a>(&mut self, resolve: &dyn Fn(&Self) -> Option<&'a str>) {
+        // No scaling setting is this long, and many copies of a long text could exhaust memory.
+        if let Some(text) = resolve(self).filter(|text| text.len() <= 256) {
+            *self = Self::text(self.place, text);
+        } else if let Value::Mapping(fields) = &mut self.value {
+            for (_, node) in fields {
+                node.substitute(resolve);
+            }
+        } else {
+            for node in self.items_mut() {
+                node.substitute(resolve);
+            }
+        }
     }
 
     /// Takes the field `name` out of a mapping.
@@ -132,7 +182,7 @@ pub(super) enum Value {
     Scalar(String),
     /// A list.
     Sequence(Vec<Node>),
-    /// Names and values, in the order of the file, no name twice.
+    /// Names and values, in the order of the file. Only HCL repeats a name.
     Mapping(Vec<(String, Node)>),
 }
 

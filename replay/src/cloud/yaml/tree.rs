@@ -6,8 +6,8 @@ use saphyr_parser::{Event, Marker, Parser, ScalarStyle};
 
 use super::{Node, Place, Value, YamlFault};
 
-const MAX_BYTES: usize = 1 << 20;
-const MAX_DEPTH: usize = 64;
+pub(in crate::cloud) const MAX_BYTES: usize = 1 << 20;
+pub(in crate::cloud) const MAX_DEPTH: usize = 64;
 const MAX_NODES: usize = 20_000;
 
 /// The documents of a file, those that are empty left out.
@@ -78,11 +78,21 @@ struct Builder {
 impl Builder {
     fn take(&mut self, event: Event<'_>, place: Place) -> Result<(), YamlFault> {
         match event {
-            Event::Scalar(text, style, anchor, _) => {
-                let node = Node {
+            Event::Scalar(text, style, anchor, tag) => {
+                let mut node = Node {
                     place,
                     value: scalar(&text, style),
                 };
+                // `!Ref Name` is CloudFormation's short form of `{Ref: Name}`.
+                if let Some(tag) = tag
+                    && matches!(
+                        tag.suffix.as_str(),
+                        "Ref" | "Sub" | "GetAtt" | "ImportValue"
+                    )
+                {
+                    let argument = std::mem::replace(&mut node, Node::mapping(place));
+                    node.put(&tag.suffix, argument);
+                }
                 self.count(1)?;
                 self.close(node, anchor)
             }
