@@ -27,7 +27,7 @@ function observe(file) {
   const progress = new Set();
   addEventListener("change", () => (start = performance.now()), true);
   new PerformanceObserver((tasks) => {
-    for (const { startTime, duration } of tasks.getEntries()) if (startTime >= start) longest = Math.max(longest, duration);
+    for (const task of tasks.getEntries()) if (task.startTime >= start) longest = Math.max(longest, task.duration);
   }).observe({ type: "longtask" });
   const elapsed = () => Math.round(performance.now() - start);
   const text = (selector) => document.querySelector(selector)?.textContent;

@@ -28,7 +28,7 @@ export async function takeOver() {
 async function kindOf(file) {
   const text = await file.slice(0, 1 << 20).text().catch(() => "");
   if (/^\s*\{/.test(text) && /"(voters|seed)"\s*:/.test(text)) return "scenario";
-  return /\.ya?ml$/i.test(file.name) || /"(strategy|apiVersion)"\s*:/.test(text) ? "policy" : "trace";
+  return /\.(ya?ml|hcl|nomad)$/i.test(file.name) || /"(strategy|apiVersion)"\s*:/.test(text) ? "policy" : "trace";
 }
 
 async function handOver(files) {

@@ -1,6 +1,6 @@
 // An operator's steps through the Scaling workbench.
 import { execFileSync } from "node:child_process";
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { basename } from "node:path";
 import { fileURLToPath } from "node:url";
 import { AxeBuilder } from "@axe-core/playwright";
@@ -10,7 +10,9 @@ import { Lab } from "./lab.mjs";
 import { BOTH } from "./tags.mjs";
 import { drop, shared, Workbench, WORLD_CUP } from "./workbench.mjs";
 
-const CLI = process.env.QUORATE ?? fileURLToPath(new URL("../../target/debug/quorate", import.meta.url));
+/** The command line's scores. To record them again, set `QUORATE_RECORD_WITH` to the path of `quorate`. */
+const SCORES = new URL("workbench-scores.json", import.meta.url);
+const FLASH_DAY = fileURLToPath(new URL("../../replay/data/flash_day.csv", import.meta.url));
 
 const MANIFEST = `
 apiVersion: autoscaling/v1
@@ -62,28 +64,35 @@ test("an operator compares a manifest, inspects an overload and runs it on the c
   await expect(popup.getByRole("tabpanel")).toContainText("week.csv (excerpt)");
 });
 
-test("the scores of public traces equal those of the command that the page shows", async ({ bench }) => {
-  test.skip(![CLI, WORLD_CUP].every(existsSync), "needs the command line and the public traces");
-  const manifest = shared("samples/manifests/v1.yaml");
-  for (const trace of [shared("traces/nab_elb_request_count_8c0756.csv"), WORLD_CUP]) {
-    await bench.set("Start-up time", trace === WORLD_CUP ? 120 : 400);
-    await bench.input.setInputFiles([manifest, trace]);
-    await bench.settled(basename(trace));
-    const [, ...words] = (await bench.card("How the replay works").getByRole("code").textContent()).split(" ");
-    const located = words.map((word) => [trace, manifest].find((path) => basename(path) === word) ?? word);
-    const { policies } = JSON.parse(execFileSync(CLI, [...located, "--json"], { stdio: "pipe" }));
-    expect(policies).toHaveLength(6);
-    expect(await bench.scores()).toMatchObject(
-      policies.map((policy) => ({
-        minutes: policy.under_provisioned_min,
-        hours: Math.round(policy.node_hours * 10) / 10,
-        cost: Math.round(policy.billed_node_hours * 0.1 * 100) / 100,
-        flaps: policy.flips,
-        largest: policy.largest_fleet,
-      })),
-    );
+test("the scores equal those of the command that the page shows", BOTH, async ({ bench }) => {
+  const expected = JSON.parse(readFileSync(SCORES, "utf8"));
+  const cases = [
+    [400, FLASH_DAY],
+    [700, shared("traces/nab_elb_request_count_8c0756.csv"), shared("samples/manifests/v1.yaml")],
+    [120, WORLD_CUP, shared("samples/manifests/v1.yaml")],
+  ];
+  for (const [startUp, ...files] of existsSync(WORLD_CUP) ? cases : cases.slice(0, 1)) {
+    await bench.set("Start-up time", startUp);
+    await bench.input.setInputFiles(files.toReversed());
+    await bench.settled(basename(files[0]));
+    const command = await bench.card("How the replay works").getByRole("code").textContent();
+    if (process.env.QUORATE_RECORD_WITH) {
+      expected[command] = scoresOf(process.env.QUORATE_RECORD_WITH, command, files);
+      writeFileSync(SCORES, `${JSON.stringify(expected, null, 2)}\n`);
+    }
+    expect((await bench.scores()).map((it) => Object.values(it).slice(1).join(" "))).toEqual(expected[command]);
   }
 });
+
+/** Runs a command, and rounds its scores as the table does. */
+function scoresOf(program, command, files) {
+  const [, ...words] = command.split(" ").map((word) => files.find((path) => basename(path) === word) ?? word);
+  const { policies } = JSON.parse(execFileSync(program, [...words, "--json"], { stdio: "pipe" }));
+  return policies.map((it) => {
+    const [hours, cost] = [Math.round(it.node_hours * 10) / 10, Math.round(it.billed_node_hours * 0.1 * 100) / 100];
+    return [it.under_provisioned_min, hours, cost, it.flips, it.largest_fleet].join(" ");
+  });
+}
 
 test("a policy with a metric that the recording lacks gets no verdict until that is ignored", async ({ bench, page }) => {
   const metrics = [

@@ -15,6 +15,7 @@
 mod cut;
 mod error;
 mod part;
+mod styles;
 mod survey;
 
 use std::collections::hash_map::DefaultHasher;
@@ -76,6 +77,10 @@ fn cut_all(folder: &Path) -> Result<(), String> {
             cut(&path, name, &mut functions).map_err(|error| of_file(&path, &error))?;
         }
     }
+    let page = folder.join("index.html");
+    fs::read_to_string(&page)
+        .and_then(|text| fs::write(&page, styles::without_comments(&text)))
+        .map_err(|error| of_file(&page, &error.into()))?;
     let unmatched = part::unmatched(LATER, &functions);
     if unmatched.is_empty() {
         return Ok(());

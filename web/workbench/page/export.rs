@@ -26,7 +26,11 @@ pub fn card(state: State) -> impl IntoView {
     });
     let choice = move |(own, label): (Format, &'static str)| {
         let is_chosen = move || (format.get() == own).to_string();
-        view! { <button class="btn small" type="button" aria-pressed=is_chosen on:click=move |_| format.set(own)>{label}</button> }
+        view! {
+            <button class="btn small" type="button" aria-pressed=is_chosen on:click=move |_| format.set(own)>
+                {label}
+            </button>
+        }
     };
     // The comments repeat the notes, which are listed below.
     let preview = move || {

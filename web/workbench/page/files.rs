@@ -112,5 +112,14 @@ pub fn problems(state: State) -> impl IntoView {
             </div>
         }
     };
-    view! { <div class="problems">{move || state.problems.get().into_iter().enumerate().map(callout).collect_view()}</div> }
+    let callouts = move || {
+        state
+            .problems
+            .get()
+            .into_iter()
+            .enumerate()
+            .map(callout)
+            .collect_view()
+    };
+    view! { <div class="problems">{callouts}</div> }
 }
