@@ -7,7 +7,8 @@ use std::sync::Arc;
 
 use clap::{Args, ValueEnum};
 use quorate_replay::load::{
-    BadRows, Choice, Choices, DateOrder, DecimalSign, Meaning, OpenError, Opened, ReadReport, Trace,
+    BadRows, Choice, Choices, DateOrder, DecimalSign, Meaning, OpenError, Opened, ReadReport,
+    TimeUnit, Trace,
 };
 
 use crate::failure::Failure;
@@ -41,6 +42,9 @@ pub(crate) struct LoadArguments {
     /// The decimal separator of ambiguous numbers such as 1.234.
     #[arg(long, value_enum)]
     decimal: Option<Decimal>,
+    /// The unit of times that are plain numbers, such as 0, 1, 2.
+    #[arg(long, value_enum, value_name = "UNIT")]
+    times: Option<Unit>,
     /// Report invalid rows and skip them instead of stopping.
     #[arg(long)]
     keep_going: bool,
@@ -73,6 +77,16 @@ enum Dates {
 enum Decimal {
     Point,
     Comma,
+}
+
+#[derive(Clone, Copy, Debug, ValueEnum)]
+enum Unit {
+    Microseconds,
+    Milliseconds,
+    Seconds,
+    Minutes,
+    Hours,
+    Days,
 }
 
 /// What is said while a long file is read.
@@ -109,6 +123,14 @@ impl LoadArguments {
             Decimal::Point => DecimalSign::Point,
             Decimal::Comma => DecimalSign::Comma,
         });
+        let times = self.times.map(|unit| match unit {
+            Unit::Microseconds => TimeUnit::Microseconds,
+            Unit::Milliseconds => TimeUnit::Milliseconds,
+            Unit::Seconds => TimeUnit::Seconds,
+            Unit::Minutes => TimeUnit::Minutes,
+            Unit::Hours => TimeUnit::Hours,
+            Unit::Days => TimeUnit::Days,
+        });
         let series = self.series.iter().map(|text| {
             let (label, value) = text.split_once('=').ok_or_else(|| {
                 Failure::Options(format!("--series {text}: expected LABEL=VALUE"))
@@ -124,6 +146,7 @@ impl LoadArguments {
             self.sum.then_some(Choice::Sum),
             dates.map(Choice::Dates),
             decimal.map(Choice::Decimal),
+            times.map(Choice::Times),
         ];
         let mut said = said.into_iter().flatten().map(Ok).chain(series);
         said.try_fold(choices, |choices, choice| Ok(choices.with(choice?)))

@@ -9,19 +9,19 @@ use std::io::Cursor;
 use js_sys::JSON;
 use quorate_replay::load::{
     Answer, Choice, Choices, DateOrder, DecimalSign, Meaning, OpenError, Question, ReadOptions,
-    Trace, TraceError,
+    TimeUnit, Trace, TraceError,
 };
 
 use crate::argument::{self, Fields, shown};
 use crate::error::{Code, QuorateError};
 
 /// The fields of a trace.
-pub(crate) const FIELDS: [&str; 8] = [
-    "name", "bytes", "column", "numbers", "series", "sum", "dates", "decimal",
+pub(crate) const FIELDS: [&str; 9] = [
+    "name", "bytes", "column", "numbers", "series", "sum", "dates", "decimal", "times",
 ];
 
 /// Choices that are one of a few words: the field, the word, and what it says.
-const WORDS: [(&str, &str, Choice); 9] = [
+const WORDS: [(&str, &str, Choice); 15] = [
     ("numbers", "counts", Choice::Numbers(Meaning::Counts)),
     ("numbers", "rates", Choice::Numbers(Meaning::Rates)),
     ("numbers", "increases", Choice::Numbers(Meaning::Increases)),
@@ -31,6 +31,20 @@ const WORDS: [(&str, &str, Choice); 9] = [
     ("dates", "year-first", Choice::Dates(DateOrder::YearFirst)),
     ("decimal", "point", Choice::Decimal(DecimalSign::Point)),
     ("decimal", "comma", Choice::Decimal(DecimalSign::Comma)),
+    (
+        "times",
+        "microseconds",
+        Choice::Times(TimeUnit::Microseconds),
+    ),
+    (
+        "times",
+        "milliseconds",
+        Choice::Times(TimeUnit::Milliseconds),
+    ),
+    ("times", "seconds", Choice::Times(TimeUnit::Seconds)),
+    ("times", "minutes", Choice::Times(TimeUnit::Minutes)),
+    ("times", "hours", Choice::Times(TimeUnit::Hours)),
+    ("times", "days", Choice::Times(TimeUnit::Days)),
 ];
 
 /// Reads the trace that has these fields.
@@ -56,6 +70,8 @@ pub(crate) fn trace(fields: &Fields<'_>) -> Result<Trace, QuorateError> {
 
 /// These choices, and those in the fields.
 fn said(fields: &Fields<'_>, mut choices: Choices) -> Result<Choices, QuorateError> {
+    // A replay returns no notes, so a doubt has to be a question.
+    choices.strict = true;
     let column = fields.get("column")?;
     if !column.is_undefined() {
         choices = choices.with(Choice::Column(argument::text(&column, "trace.column")?));
@@ -71,7 +87,7 @@ fn said(fields: &Fields<'_>, mut choices: Choices) -> Result<Choices, QuorateErr
     if argument::optional_flag(&fields.get("sum")?, "trace.sum")? {
         choices = choices.with(Choice::Sum);
     }
-    for field in ["numbers", "dates", "decimal"] {
+    for field in ["numbers", "dates", "decimal", "times"] {
         let value = fields.get(field)?;
         if value.is_undefined() {
             continue;

@@ -89,6 +89,8 @@ export interface TraceFile {
   dates?: "day-first" | "month-first" | "year-first";
   /** The decimal separator. */
   decimal?: "point" | "comma";
+  /** The unit of times that are plain numbers, such as 0, 1, 2. */
+  times?: "microseconds" | "milliseconds" | "seconds" | "minutes" | "hours" | "days";
 }
 
 /** The fleet of a replay. */

@@ -23,7 +23,7 @@ mod trace;
 pub use curve::{LoadCurve, LoadError, MAX_REQUESTS_PER_SECOND, TraceLoad};
 pub use file::{
     Answer, Choice, Choices, DateOrder, DecimalSign, Form, Meaning, OpenError, Opened, Question,
-    decoded,
+    TimeUnit, decoded,
 };
 pub use spec::{LoadSpec, TraceSpec};
 pub use synthetic::{Diurnal, FlashCrowd};

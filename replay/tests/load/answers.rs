@@ -5,6 +5,8 @@ use std::io::Cursor;
 use quorate::Micros;
 use quorate_replay::load::{Choices, Trace};
 
+use crate::support::{assert_noted, opened};
+
 /// Thousandths of requests in the hours from 2025-06-16 08:00 on.
 fn read(text: &str) -> Vec<u64> {
     let opened = Trace::open(
@@ -32,7 +34,7 @@ fn counts_in_every_system() {
         r#"{"MetricDataResults": [{"Id": "m1", "Label": "RequestCount", "StatusCode": "Complete",
             "Timestamps": ["2025-06-16T10:00:00+00:00", "2025-06-16T09:00:00+00:00", "2025-06-16T08:00:00+00:00"],
             "Values": [7.0, 5.0, 3.0]}]}"#,
-        r#"{"status": "ok", "series": [{"metric": "shop.requests", "tag_set": ["env:prod"], "interval": 3600,
+        r#"{"status": "ok", "values": [], "series": [{"metric": "shop.requests", "tag_set": ["env:prod"], "interval": 3600,
             "pointlist": [[1750060800000.0, 3.0], [1750064400000.0, 5.0], [1750068000000.0, 7.0]]}]}"#,
         r#"{"data": {"type": "timeseries_response", "attributes": {"series": [{"group_tags": ["env:prod"]}],
             "times": [1750060800000, 1750064400000, 1750068000000], "values": [[3, 5, 7]]}}}"#,
@@ -45,6 +47,15 @@ fn counts_in_every_system() {
             {"interval": {"startTime": "2025-06-16T10:00:00Z", "endTime": "2025-06-16T11:00:00Z"}, "value": {"int64Value": "7"}},
             {"interval": {"startTime": "2025-06-16T09:00:00Z", "endTime": "2025-06-16T10:00:00Z"}, "value": {"int64Value": "5"}},
             {"interval": {"startTime": "2025-06-16T08:00:00Z", "endTime": "2025-06-16T09:00:00Z"}, "value": {"int64Value": "3"}}]}]}"#,
+        r#"{"value": [{"timeseries": [{"data": [{"timeStamp": "2025-06-16T08:00:00Z", "total": null, "average": 3},
+            {"timeStamp": "2025-06-16T09:00:00Z", "average": 5}, {"timeStamp": "2025-06-16T10:00:00Z", "average": 7}]}]}]}"#,
+        r#"{"timeSeries": [{"metric": {}, "metricKind": "CUMULATIVE", "points": [
+            {"interval": {"startTime": "2025-06-01T00:00:00Z", "endTime": "2025-06-16T11:00:00Z"}, "value": {"int64Value": "25"}},
+            {"interval": {"startTime": "2025-06-01T00:00:00Z", "endTime": "2025-06-16T10:00:00Z"}, "value": {"int64Value": "18"}},
+            {"interval": {"startTime": "2025-06-01T00:00:00Z", "endTime": "2025-06-16T09:00:00Z"}, "value": {"int64Value": "13"}},
+            {"interval": {"startTime": "2025-06-01T00:00:00Z", "endTime": "2025-06-16T08:00:00Z"}, "value": {"int64Value": "10"}}]}]}"#,
+        r#"{"status": "ok", "data": {"rows": [{"time": "2025061608", "views": 3}, {"time": "2025061609", "views": 5},
+            {"time": "2025061610", "views": 7}]}}"#,
         r#"{"results": [{"statement_id": 0, "series": [{"name": "requests", "columns": ["time", "sum"],
             "values": [["2025-06-16T08:00:00Z", 3], ["2025-06-16T09:00:00Z", 5], ["2025-06-16T10:00:00Z", 7]]}]}]}"#,
         r#"{"took": 3, "aggregations": {"by_hour": {"buckets": [{"key_as_string": "2025-06-16T08:00:00.000Z",
@@ -66,7 +77,7 @@ fn counts_in_every_system() {
 
 #[test]
 fn a_panel_of_grafana_shows_rates() {
-    let frame = r#"{"schema": {"refId": "A", "fields": [{"name": "Time", "type": "time"},
+    let frame = r#"{"schema": {"meta": {"custom": {"resultType": "matrix"}}, "fields": [{"name": "Time", "type": "time"},
         {"name": "Value", "type": "number", "labels": {"job": "shop"}, "config": {"unit": "reqps"}}]},
         "data": {"values": [[1750060800000, 1750064400000, 1750068000000], [3, 5, 7]]}}"#;
     for text in [
@@ -105,4 +116,22 @@ fn requests_of_k6_are_counted() {
         .map(|row| row.count_milli)
         .collect();
     assert_eq!(counts, [2_000, 0, 1_000]);
+}
+
+#[test]
+fn an_incomplete_response_gets_a_note() {
+    let first =
+        r#"{"Id": "a", "StatusCode": "PartialData", "Timestamps": [0, 60], "Values": [1, 2]}"#;
+    let last = r#"{"Id": "a", "StatusCode": "Complete", "Timestamps": [120], "Values": [3]}"#;
+    for text in [
+        &*format!(r#"{{"MetricDataResults": [{first}]}}"#),
+        r#"{"nextPageToken": "x", "rows": [{"time": 0, "hits": 1}, {"time": 60, "hits": 2}]}"#,
+        r#"{"warnings": ["store down"], "data": {"resultType": "matrix", "result": [{"values": [[0, "1"], [60, "2"]]}]}}"#,
+    ] {
+        assert_noted(&opened(text), "incomplete");
+    }
+    let joined = opened(&format!(
+        r#"{{"MetricDataResults": [{first}, {last}], "NextToken": null}}"#
+    ));
+    assert_eq!((joined.form.rows, joined.notes), (3, vec![]));
 }

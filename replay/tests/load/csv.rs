@@ -225,8 +225,9 @@ fn limits_hold() {
 proptest! {
     #[test]
     fn what_is_written_is_read(
-        rows in prop::collection::vec((1..1_000_000u64, 0..1_000_000_000u64), 2..50),
-        start in 0..4_000_000_000u64,
+        rows in prop::collection::vec((1..4u64, 0..1_000_000_000u64), 2..50),
+        step in 1..300_000u64,
+        start in 100_000_000..1_900_000_000u64,
     ) {
         use std::fmt::Write as _;
 
@@ -237,7 +238,7 @@ proptest! {
             let (whole, milli) = (count / 1_000, count % 1_000);
             writeln!(text, "{},{whole}.{milli:03}", start + offset).unwrap();
             offsets.push(offset);
-            offset += distance;
+            offset += distance * step;
         }
         let trace = parse(&text);
         prop_assert_eq!(trace.rows().len(), rows.len());

@@ -1,28 +1,16 @@
 //! Files as people have them: the same twelve hours, written in many ways.
 
 use std::fmt::Write as _;
-use std::io::Cursor;
 
 use quorate::Micros;
-use quorate_replay::load::{
-    Choice, Choices, DateOrder, DecimalSign, Meaning, OpenError, Opened, Question, Trace,
-};
+use quorate_replay::load::{Choice, Choices, DateOrder, DecimalSign, Meaning, OpenError, Trace};
+
+use crate::support::{ask, open};
 
 /// Requests from 2025-06-16 08:00 on, hour by hour.
 const HOURS: [u64; 12] = [
     329, 517, 830, 1_251, 1_592, 1_703, 1_751, 1_505, 1_266, 880, 539, 361,
 ];
-
-fn open(bytes: &[u8], choices: &Choices) -> Result<Opened, OpenError> {
-    Trace::open("load", Cursor::new(bytes), choices, &mut |_| {})
-}
-
-fn ask(text: &str) -> Question {
-    match open(text.as_bytes(), &Choices::default()) {
-        Err(OpenError::Unclear(question)) => question,
-        other => panic!("{other:?} for {text}"),
-    }
-}
 
 /// The counts of the rows, after a look at everything that all files have in common.
 fn counts(bytes: &[u8], choices: &Choices) -> Vec<u64> {
@@ -386,7 +374,29 @@ fn json_beside_the_rules() {
 
 #[test]
 fn what_is_no_table_is_refused_with_advice() {
-    let cases: [(&[u8], &str); 4] = [
+    let cases: [(&[u8], &str); 11] = [
+        (
+            b"<?xml version=\"1.0\"?>\n<testResults>",
+            "JMeter result in XML",
+        ),
+        (b"up =>\n1 @[1750060800]\n", "-o json"),
+        (br#"{"metrics": {"http_reqs": {"count": 9}}}"#, "k6 summary"),
+        (
+            b"app,1,2,3,4,5,6\na,2,0,1,1,4,2\nb,3,1,0,0,2,2\n",
+            "transpose",
+        ),
+        (
+            b"Name,Request Count,Failure Count\n/a,5,0\n/b,7,0\n",
+            "no column holds times",
+        ),
+        (
+            b"{\"time\":0,\"hits\":1}\n\n\n{\"time\":0,\"hits\":2}",
+            "line 4, ",
+        ),
+        (
+            b"[\n\n\n{\"time\":0,\"hits\":1},{\"time\":0,\"hits\":2}]",
+            "line 4, ",
+        ),
         (b"PK\x03\x04\x14\0", "save the sheet as CSV"),
         (b"\x1f\x8b\x08\0", "gunzip"),
         (

@@ -8,7 +8,10 @@ mod answers;
 mod csv;
 mod curves;
 mod files;
+mod logs;
+mod plausibility;
 mod prometheus;
+mod support;
 mod ticks;
 #[cfg(feature = "traces")]
 mod traces;

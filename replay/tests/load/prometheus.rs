@@ -160,8 +160,8 @@ fn what_is_wrong_is_said_with_its_line() {
         ("[]", "the file contains no series"),
         (
             "{\"a\": 1}",
-            "line 1: unrecognized JSON: a Prometheus range query response has `data`, or `result` and \
-             `resultType`",
+            "line 1: found no time series in this JSON; check that the query returned data, or convert it to a \
+             list of objects with a time and a number",
         ),
         (
             "{\"status\": \"success\",\n\"data\": {\"resultType\": \"vector\", \"result\": []}}",

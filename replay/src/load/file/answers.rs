@@ -47,6 +47,15 @@ pub(super) fn of(value: &Value) -> Option<Found<'_>> {
         .find_map(|form| form(value).filter(is_one))
 }
 
+/// Whether a response declares its series to be cumulative counters.
+pub(super) fn has_counters(value: &Value) -> bool {
+    is_cumulative(&value.get("timeSeries").unwrap_or(value)[0])
+}
+
+fn is_cumulative(series: &Value) -> bool {
+    series["metricKind"] == "CUMULATIVE"
+}
+
 impl Found<'_> {
     /// The load: the one series, the one that was chosen, or the sum.
     pub(super) fn read(&self, choices: &Choices) -> Result<Content, OpenError> {
@@ -116,9 +125,7 @@ fn point(time: &Value, value: &Value) -> Result<Option<Point>, FieldFault> {
     }
     let text = plain(time);
     let form = match fixed_point(&text, 0) {
-        Ok(0..100_000_000_000) => TimeForm::Since1970(0),
-        Ok(100_000_000_000..100_000_000_000_000) => TimeForm::Since1970(3),
-        Ok(_) => TimeForm::Since1970(9),
+        Ok(_) => TimeForm::unix(&text),
         Err(_) => TimeForm::Text(DateOrder::DayFirst),
     };
     let time = form
@@ -187,8 +194,11 @@ fn grafana(value: &Value) -> Option<Found<'_>> {
         let fields = list(&frame["schema"], "fields");
         let columns = list(&frame["data"], "values");
         let is_time = |field: &&Value| text(field, "type") == "time";
-        let time = fields.iter().position(|field| is_time(&field))?;
-        let times = columns.get(time)?.as_array()?;
+        let time = fields.iter().position(|field| is_time(&field));
+        // A query without results leaves an empty frame.
+        let Some(times) = time.and_then(|time| columns.get(time)?.as_array()) else {
+            continue;
+        };
         for (field, column) in fields
             .iter()
             .zip(columns)
@@ -243,7 +253,7 @@ fn cloudwatch_statistics(value: &Value) -> Option<Found<'_>> {
     let points = value.get("Datapoints")?.as_array()?;
     let first = points.first()?;
     let names = ["Sum", "SampleCount", "Average", "Maximum", "Minimum"];
-    let name = names.into_iter().find(|name| first.get(name).is_some())?;
+    let name = names.into_iter().find(|name| !first[name].is_null())?;
     let values = points
         .iter()
         .map(|point| Some((point.get("Timestamp")?, point.get(name)?)));
@@ -274,9 +284,21 @@ fn cloudwatch_data(value: &Value) -> Option<Found<'_>> {
             points: times.iter().zip(values).collect(),
         })
     });
+    // A series has one result on each page.
+    let mut joined: Vec<Series> = Vec::new();
+    for page in series {
+        let page = page?;
+        match joined
+            .iter_mut()
+            .find(|series| series.labels == page.labels)
+        {
+            Some(series) => series.points.extend(page.points),
+            None => joined.push(page),
+        }
+    }
     Some(Found {
         system: "CloudWatch",
-        series: series.collect::<Option<_>>()?,
+        series: joined,
         seconds: None,
     })
 }
@@ -351,7 +373,7 @@ fn azure(value: &Value) -> Option<Found<'_>> {
             let points = part.get("data")?.as_array()?;
             let name = names
                 .into_iter()
-                .find(|name| points.iter().any(|point| point.get(name).is_some()));
+                .find(|name| points.iter().any(|point| !point[name].is_null()));
             let value = |point| {
                 name.and_then(|name| Value::get(point, name))
                     .unwrap_or(&Value::Null)
@@ -394,12 +416,15 @@ fn google(value: &Value) -> Option<Found<'_>> {
         let points = series.get("points")?.as_array()?.iter().map(|point| {
             let interval = point.get("interval")?;
             let value = point.get("value")?.as_object()?.values().next()?;
-            Some((
-                interval
-                    .get("startTime")
-                    .or_else(|| interval.get("endTime"))?,
-                value,
-            ))
+            // All points of a counter start when the counter did.
+            let start = interval.get("startTime").filter(|_| !is_cumulative(series));
+            // A distribution counts its samples.
+            let value = if value.is_object() {
+                &value["count"]
+            } else {
+                value
+            };
+            Some((start.or_else(|| interval.get("endTime"))?, value))
         });
         Some(Series {
             name: named(&text(&series["metric"], "type"), &mut labels),

@@ -2,6 +2,8 @@
 
 use std::fmt;
 
+use quorate::Micros;
+
 use crate::load::trace::{BadRows, Combine, Limits, ReadOptions, SeriesChoice, TraceError};
 
 /// How a file is read. Whatever is left out is found in the file, or asked for by a [`Question`].
@@ -22,6 +24,11 @@ pub struct Choices {
     pub dates: Option<DateOrder>,
     /// What stands before the decimals of `1.234` or `1,234`.
     pub decimal: Option<DecimalSign>,
+    /// The unit of times that are plain numbers.
+    pub times: Option<TimeUnit>,
+    /// Whether an implausible reading, such as a latency taken as the load, is a [`Question`] instead of a note.
+    /// True by default, and false when converted from [`ReadOptions`].
+    pub strict: bool,
     /// Takes the first column of several, as versions did that had no question for it.
     pub(crate) takes_first: bool,
 }
@@ -40,6 +47,8 @@ impl Default for Choices {
             series: SeriesChoice::default(),
             dates: None,
             decimal: None,
+            times: None,
+            strict: true,
             takes_first: false,
         }
     }
@@ -52,6 +61,7 @@ impl From<&ReadOptions> for Choices {
             bad_rows: options.bad_rows,
             numbers: options.numbers.map(Into::into),
             series: options.series.clone(),
+            strict: false,
             takes_first: true,
             ..Self::default()
         }
@@ -68,6 +78,7 @@ impl Choices {
             Choice::Sum => self.series.combine = Combine::Sum,
             Choice::Dates(order) => self.dates = Some(order),
             Choice::Decimal(sign) => self.decimal = Some(sign),
+            Choice::Times(unit) => self.times = Some(unit),
             Choice::Numbers(meaning) => self.numbers = Some(meaning),
         }
         self
@@ -123,6 +134,59 @@ pub enum DecimalSign {
     Comma,
 }
 
+/// The unit of times that are plain numbers, counted from 1970 or from the start of the recording.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum TimeUnit {
+    /// Microseconds.
+    Microseconds,
+    /// Milliseconds.
+    Milliseconds,
+    /// Seconds.
+    Seconds,
+    /// Minutes.
+    Minutes,
+    /// Hours.
+    Hours,
+    /// Days of 24 hours.
+    Days,
+}
+
+impl TimeUnit {
+    pub(super) const ALL: [Self; 6] = [
+        Self::Microseconds,
+        Self::Milliseconds,
+        Self::Seconds,
+        Self::Minutes,
+        Self::Hours,
+        Self::Days,
+    ];
+
+    /// The length of `count` units.
+    pub(super) fn times(self, count: u64) -> Micros {
+        Micros(count.saturating_mul(match self {
+            Self::Microseconds => 1,
+            Self::Milliseconds => 1_000,
+            Self::Seconds => 1_000_000,
+            Self::Minutes => 60_000_000,
+            Self::Hours => 3_600_000_000,
+            Self::Days => 86_400_000_000,
+        }))
+    }
+
+    /// The unit's name, followed by its other spellings.
+    pub(super) fn names(self) -> &'static [&'static str] {
+        match self {
+            Self::Microseconds => &["microseconds", "micros", "usec", "us"],
+            Self::Milliseconds => &["milliseconds", "millis", "msec", "ms"],
+            Self::Seconds => &["seconds", "second", "secs", "sec", "s"],
+            Self::Minutes => &["minutes", "minute", "mins", "min"],
+            Self::Hours => &["hours", "hour", "hrs", "hr", "h"],
+            Self::Days => &["days", "day"],
+        }
+    }
+}
+
 /// One thing that is said about a file. Its text is the option of the command line.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
@@ -144,6 +208,8 @@ pub enum Choice {
     Decimal(DecimalSign),
     /// The numbers are these.
     Numbers(Meaning),
+    /// Times that are plain numbers have this unit.
+    Times(TimeUnit),
 }
 
 impl fmt::Display for Choice {
@@ -153,6 +219,7 @@ impl fmt::Display for Choice {
             Self::Series { label, value } => {
                 write!(f, "--series {}", quoted(&format!("{label}={value}")))
             }
+            Self::Times(unit) => write!(f, "--times {}", unit.names()[0]),
             Self::Sum => f.write_str("--sum"),
             Self::Dates(DateOrder::DayFirst) => f.write_str("--dates day-first"),
             Self::Dates(DateOrder::MonthFirst) => f.write_str("--dates month-first"),
@@ -184,6 +251,15 @@ pub struct Answer {
     pub choice: Choice,
     /// What it means: `5 June 2025`.
     pub means: String,
+}
+
+impl Answer {
+    pub(super) fn events() -> Self {
+        Self {
+            choice: Choice::Numbers(Meaning::Events),
+            means: "count each row as one request".into(),
+        }
+    }
 }
 
 /// The file can be read in more than one way.

@@ -22,6 +22,11 @@ impl Events {
         *count = count.saturating_add(milli);
     }
 
+    /// How many requests were counted.
+    pub(super) fn len(&self) -> u64 {
+        self.seconds.values().sum::<u64>() / 1_000
+    }
+
     /// The requests by second, minute or hour, whichever is enough for the length of the log. A step without
     /// any has a row, too: nothing came in.
     pub(super) fn into_content(self, choices: &Choices) -> Result<Content, TraceError> {
@@ -55,15 +60,6 @@ impl Events {
         }
         Ok(content)
     }
-}
-
-/// The time of a line in the log of a web server: `… [16/Jun/2025:08:00:00 +0000] "GET / HTTP/1.1" …`.
-pub(super) fn time_in_log(line: &str) -> Option<(Clock, Instant)> {
-    let (_, rest) = line.split_once('[')?;
-    let (time, rest) = rest.split_once(']')?;
-    let form = super::time::TimeForm::Text(super::choices::DateOrder::DayFirst);
-    form.read(time, None)
-        .filter(|_| rest.trim_start().starts_with('"'))
 }
 
 /// How long a step of a log with this content is; for words only.

@@ -1,15 +1,17 @@
 //! Files in JSON: an answer, a list of objects, or an object a line.
 
-use std::io::Cursor;
-
 use serde_json::Value;
 
-use super::choices::{Choices, OpenError};
+use super::choices::{Choices, Meaning, OpenError};
 use super::lenient::put_right;
+use super::objects::Objects;
+use super::outline::{Outline, syntax_error};
 use super::source::{Source, line_end};
-use super::{Found, answers, objects, prometheus, table};
-use crate::load::trace::{LineHash, TraceError};
+use super::{Found, Origin, answers, partial, prometheus, refused, text};
+use crate::load::trace::{BadRows, LineHash, ReadReport, TraceError};
 
+/// A list of rows may be wrapped in this many objects.
+const MOST_WRAPPERS: usize = 3;
 /// As a tree, a file takes many times its size.
 const MOST_BYTES: usize = 64 << 20;
 
@@ -17,7 +19,7 @@ const MOST_BYTES: usize = 64 << 20;
 pub(super) fn is_json(head: &[u8]) -> bool {
     let mut head = head.to_vec();
     put_right(&mut head);
-    matches!(head.trim_ascii_start().first(), Some(b'{' | b'['))
+    text::starts_json(&head)
 }
 
 /// Reads whichever it is.
@@ -41,41 +43,98 @@ pub(super) fn find(
             .count() as u64,
         what: "the text is not UTF-8".into(),
     })?;
-    let value = if bytes.len() <= MOST_BYTES && !prometheus::is_answer(text) {
-        serde_json::from_str::<Value>(text).ok()
-    } else {
-        None
-    };
-    if let Some(found) = value.as_ref().and_then(answers::of) {
-        return Ok(Found {
-            content: found.read(choices)?,
-            times: "its data points".into(),
-            load: format!("the {} response", found.system),
-            seconds: found.seconds,
-            name: String::new(),
-            identity: String::new(),
-            hash,
-        });
-    }
-    if let Some(Value::Array(objects)) = value
-        && let Some(rows) = objects::table(objects.into_iter())
-    {
-        let found = of_rows(rows, choices, progress)?;
-        return Ok(Found { hash, ..found });
-    }
-    let content = prometheus::read(text, choices)?;
-    Ok(Found {
-        load: format!(
+    let outline = Outline::parse(text).map_err(|error| syntax_error(&error, 1))?;
+    let notes = partial::notes(&outline.metadata());
+    if prometheus::is_answer(&outline) {
+        let content = prometheus::read(text, choices)?;
+        let load = format!(
             "the Prometheus series {}",
             content.report.series.join(" + ")
-        ),
-        times: "its samples".into(),
-        seconds: Some(1),
+        );
+        return Ok(Found {
+            seconds: Some(1),
+            name: content.report.series.first().cloned().unwrap_or_default(),
+            notes,
+            ..Found::new(content, "its samples".into(), load, hash)
+        });
+    }
+    if !outline.is_flat() {
+        if text.len() > MOST_BYTES {
+            return Err(refused(
+                "the JSON response exceeds 64 MiB; convert it to CSV, or to one object per line",
+            ));
+        }
+        let value = serde_json::from_str(text).map_err(|error| syntax_error(&error, 1))?;
+        if let Some(response) = answers::of(&value) {
+            return of_response(&value, &response, choices, hash);
+        }
+        if value["metrics"].get("http_reqs").is_some() {
+            return Err(refused(
+                "this is a k6 summary, which has no times; run k6 with `--out csv=results.csv`",
+            ));
+        }
+    }
+    let mut found = of_list(text, outline, choices, progress)?;
+    found.notes.extend(notes);
+    Ok(Found { hash, ..found })
+}
+
+/// Reads the response of a monitoring system.
+fn of_response(
+    value: &Value,
+    response: &answers::Found<'_>,
+    choices: &Choices,
+    hash: LineHash,
+) -> Result<Found, OpenError> {
+    let mut choices = choices.clone();
+    let origin = if answers::has_counters(value) {
+        choices.numbers.get_or_insert(Meaning::Increases);
+        Origin::Counter
+    } else {
+        Origin::Other
+    };
+    let content = response.read(&choices)?;
+    let load = format!("the {} response", response.system);
+    Ok(Found {
+        seconds: response.seconds,
         name: content.report.series.first().cloned().unwrap_or_default(),
-        content,
-        identity: String::new(),
-        hash,
+        origin,
+        notes: partial::notes(value),
+        ..Found::new(content, "its data points".into(), load, hash)
     })
+}
+
+/// Reads the list of objects that `text` is, or holds.
+fn of_list(
+    text: &str,
+    outline: Outline<'_>,
+    choices: &Choices,
+    progress: &mut dyn FnMut(u64),
+) -> Result<Found, OpenError> {
+    let (path, rows) = outline.into_rows(MOST_WRAPPERS).unwrap_or_default();
+    let mut objects = Objects::default();
+    let (mut line, mut done) = (1, 0);
+    for (count, row) in rows.into_iter().enumerate() {
+        let start = row.get().as_ptr().addr() - text.as_ptr().addr();
+        line += memchr::memchr_iter(b'\n', &text.as_bytes()[done..start]).count() as u64;
+        done = start;
+        let object = serde_json::from_str(row.get()).map_err(|error| syntax_error(&error, line))?;
+        objects.push(line, object);
+        if count.is_multiple_of(1_024) {
+            progress(done as u64);
+        }
+    }
+    if objects.is_empty() {
+        return Err(refused(
+            "found no time series in this JSON; check that the query returned data, or convert it to a list of \
+             objects with a time and a number",
+        ));
+    }
+    let mut found = objects.read(choices)?;
+    if !path.is_empty() {
+        found.load = format!("{} in `{path}`", found.load);
+    }
+    Ok(found)
 }
 
 /// Whether the first line is an object of its own, and another one follows.
@@ -97,40 +156,26 @@ fn by_line(
     choices: &Choices,
     progress: &mut dyn FnMut(u64),
 ) -> Result<Found, OpenError> {
-    let mut objects = Vec::new();
-    let mut broken = None;
+    let mut objects = Objects::default();
+    let mut broken = ReadReport::default();
+    let stops = choices.bad_rows == BadRows::Refuse;
     let mut json = Vec::new();
     let hash = source.lines(progress, &mut |line, bytes| {
         json.clear();
         json.extend_from_slice(bytes);
         put_right(&mut json);
-        if json.trim_ascii().is_empty() || broken.is_some() {
+        if json.trim_ascii().is_empty() || stops && broken.skipped > 0 {
             return;
         }
-        match serde_json::from_slice(&json) {
-            Ok(object) if objects::is_row(&object) => objects.push(object),
-            Ok(_) => {}
-            Err(error) => {
-                let what = format!("invalid JSON: {error}");
-                broken = Some(TraceError::Json { line, what });
-            }
+        match serde_json::from_slice(json.trim_ascii()) {
+            Ok(object) => objects.push(line, object),
+            Err(error) => broken.skip(syntax_error(&error, line)),
         }
     })?;
-    if let Some(error) = broken {
+    if stops && let Some(error) = broken.first_skipped.pop() {
         return Err(error.into());
     }
-    let rows = objects::table(objects.into_iter());
-    let rows = rows.ok_or_else(|| super::refused("the JSON objects need a time and a number"))?;
-    let found = of_rows(rows, choices, &mut |_| {})?;
+    let mut found = objects.read(choices)?;
+    super::series::add(&mut found.content.report, broken);
     Ok(Found { hash, ..found })
-}
-
-fn of_rows(
-    rows: Vec<u8>,
-    choices: &Choices,
-    progress: &mut dyn FnMut(u64),
-) -> Result<Found, OpenError> {
-    let mut source = Source::new(Cursor::new(rows), usize::MAX)?;
-    let head = source.head()?;
-    table(&mut source, &head, choices, progress)
 }

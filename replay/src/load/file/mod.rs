@@ -9,15 +9,20 @@
 mod cell;
 mod choices;
 mod events;
+mod foreign;
 mod form;
 mod layout;
+mod log;
 mod moment;
 mod names;
 mod number;
+mod plausibility;
 mod record;
 mod sample;
 mod series;
 mod source;
+mod spacing;
+mod stamp;
 mod table;
 mod text;
 mod time;
@@ -32,18 +37,24 @@ mod lenient;
 #[cfg(feature = "all-traces")]
 mod objects;
 #[cfg(feature = "all-traces")]
+mod outline;
+#[cfg(feature = "all-traces")]
+mod partial;
+#[cfg(feature = "all-traces")]
 mod prometheus;
 
-pub use choices::{Answer, Choice, Choices, DateOrder, DecimalSign, Meaning, OpenError, Question};
+pub use choices::{
+    Answer, Choice, Choices, DateOrder, DecimalSign, Meaning, OpenError, Question, TimeUnit,
+};
 pub use form::Form;
 pub use text::decoded;
 
 use std::io::{Read, Seek};
 
-use events::{Events, time_in_log};
 use layout::{Layout, Load};
 use sample::Sample;
 use source::Source;
+use spacing::Spacing;
 use time::TimeForm;
 use writing::Writing;
 
@@ -76,6 +87,60 @@ struct Found {
     /// What of the choice belongs to the identity of the trace.
     identity: String,
     hash: LineHash,
+    origin: Origin,
+    /// The name of the time column, if it counts from the start in a unit that was assumed.
+    without_unit: Option<String>,
+    notes: Vec<String>,
+}
+
+/// Where the values come from, as far as that decides how they can be read.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Origin {
+    /// Rows, which could also be counted.
+    Table,
+    /// A series that the file declares to be a cumulative counter.
+    Counter,
+    Other,
+}
+
+impl Found {
+    fn new(content: Content, times: String, load: String, hash: LineHash) -> Self {
+        Self {
+            content,
+            times,
+            load,
+            seconds: None,
+            name: String::new(),
+            identity: String::new(),
+            hash,
+            origin: Origin::Other,
+            without_unit: None,
+            notes: Vec::new(),
+        }
+    }
+
+    /// What the file says that its values are.
+    fn meaning(&self) -> Meaning {
+        match self.seconds {
+            _ if self.origin == Origin::Counter => Meaning::Increases,
+            Some(_) => Meaning::Rates,
+            None => Meaning::Counts,
+        }
+    }
+
+    /// The choices that belong to the hash of the trace.
+    fn selection(&self, numbers: Meaning, choices: &Choices) -> String {
+        let numbers = match numbers {
+            Meaning::Increases => "increases",
+            Meaning::Counts | Meaning::Rates if numbers != self.meaning() => "other numbers",
+            _ => "",
+        };
+        let unit = choices.times.filter(|&unit| unit != TimeUnit::Seconds);
+        choices.series.identity()
+            + &self.identity
+            + numbers
+            + unit.map_or("", |unit| unit.names()[0])
+    }
 }
 
 impl Trace {
@@ -83,7 +148,7 @@ impl Trace {
     ///
     /// Tables, with any separator, decimal sign and way to write times; answers in JSON of Prometheus, Grafana,
     /// CloudWatch, Datadog, Azure Monitor, Google Cloud Monitoring, `InfluxDB`, Elasticsearch and Graphite; JSON
-    /// objects, one a line; results of k6, Locust and `JMeter`; access logs of nginx and Apache.
+    /// objects, one a line; results of k6, Locust and `JMeter`; any log with a timestamp on each line.
     pub fn open(
         name: &str,
         source: impl Read + Seek,
@@ -92,15 +157,16 @@ impl Trace {
     ) -> Result<Opened, OpenError> {
         let mut source = Source::new(source, choices.limits.bytes)?;
         let head = source.head()?;
-        if let Some(what) = text::refusal(&head) {
+        if let Some(what) = foreign::of_head(&head) {
             return Err(refused(what));
         }
-        let mut notes = Vec::new();
+        let mut found = find(&mut source, &head, choices, progress)?;
         if str::from_utf8(&head).is_err_and(|error| error.error_len().is_some()) {
-            notes.push("the text is not UTF-8, and was read as Windows-1252".into());
+            found
+                .notes
+                .push("the text is not UTF-8, and was read as Windows-1252".into());
         }
-        let found = find(&mut source, &head, choices, progress)?;
-        finish(name, found, choices, notes)
+        finish(name, found, choices)
     }
 }
 
@@ -122,62 +188,13 @@ fn find(
         return json::find(source, choices, progress);
     }
     #[cfg(not(feature = "all-traces"))]
-    if matches!(head.trim_ascii_start().first(), Some(b'{' | b'[')) {
+    if text::starts_json(head) {
         return Err(refused("this build cannot read JSON traces; use CSV"));
-    }
-    let text = String::from_utf8_lossy(head);
-    let lines: Vec<&str> = text
-        .lines()
-        .filter(|line| !line.is_empty())
-        .take(20)
-        .collect();
-    let of_log = lines
-        .iter()
-        .filter(|line| time_in_log(line).is_some())
-        .count();
-    if of_log > 0 && 2 * of_log >= lines.len() {
-        return log(source, choices, progress);
     }
     table(source, head, choices, progress)
 }
 
-/// The lines of a web server's log.
-fn log(
-    source: &mut Source,
-    choices: &Choices,
-    progress: &mut dyn FnMut(u64),
-) -> Result<Found, OpenError> {
-    let mut events = Events::default();
-    let mut report = ReadReport::default();
-    let hash = source.lines(progress, &mut |number, line| {
-        let line = text::text(line);
-        match time_in_log(&line) {
-            Some(time) => events.count(time, 1_000),
-            None if line.is_empty() => {}
-            // Other programs write into such logs, too.
-            None => report.skip(TraceError::Json {
-                line: number,
-                what: "not a request: no timestamp in brackets".into(),
-            }),
-        }
-    })?;
-    let mut content = events.into_content(choices)?;
-    content.report = report;
-    Ok(Found {
-        load: format!(
-            "log lines, grouped by {}",
-            form::span(events::step(&content))
-        ),
-        times: "the log timestamps".into(),
-        content,
-        seconds: None,
-        name: String::new(),
-        identity: String::new(),
-        hash,
-    })
-}
-
-/// The rows of a table.
+/// The rows of a table or, if the text turns out to be a log, its lines.
 fn table(
     source: &mut Source,
     head: &[u8],
@@ -185,6 +202,12 @@ fn table(
     progress: &mut dyn FnMut(u64),
 ) -> Result<Found, OpenError> {
     let sample = Sample::of(head, source.is_whole(head));
+    if let Some(advice) = foreign::of_table(&sample) {
+        return Err(refused(advice));
+    }
+    if let Some(stamp) = log::detect(head, &sample, choices) {
+        return log::read(source, stamp, choices, progress);
+    }
     let Some(layout) = Layout::of(&sample, choices)? else {
         return Err(source.located(without_rows(&sample)));
     };
@@ -201,14 +224,29 @@ fn table(
         Load::Columns(columns) => columns.first().and_then(|&column| layout.name(column)),
         Load::Events(_) => None,
     };
+    let mut notes = Vec::new();
+    if layout.load == Load::Events(None) && choices.numbers.is_none() {
+        notes.push(
+            "each row was counted as one request. To replay a column instead, use --column".into(),
+        );
+    }
+    if writing.form == TimeForm::Digits {
+        notes.push("the times were read as digits of year, month, day and time. For Unix time, use --times".into());
+    }
+    let first_second = content
+        .start
+        .map_or(0, |(_, start)| start.0.unsigned_abs() / 1_000_000);
+    let lacks_unit =
+        writing.form == TimeForm::Since1970(0) && first_second < time::FIRST_UNIX_SECOND;
+    let load = layout.words(&content);
     Ok(Found {
-        times: layout.times(),
-        load: layout.words(&content),
         seconds: layout.seconds,
         identity: layout.identity(),
         name: name.unwrap_or_default().to_owned(),
-        content,
-        hash,
+        origin: Origin::Table,
+        without_unit: lacks_unit.then(|| layout.name(layout.time).unwrap_or_default().to_owned()),
+        notes,
+        ..Found::new(content, layout.times(), load, hash)
     })
 }
 
@@ -230,7 +268,10 @@ fn without_rows(sample: &Sample) -> TraceError {
         [_, second, ..] => {
             let cells = sample.records[second].iter().map(|cell| &*cell.text);
             let cells = super::trace::cut(&cells.collect::<Vec<_>>().join(", "));
-            let what = format!("no row has both a time and a number; this row is `{cells}`");
+            let what = format!(
+                "no row has both a time and a number; this row is `{cells}`. \
+                 To count the lines of a log, use --numbers events"
+            );
             TraceError::Json {
                 line: sample.places[second],
                 what,
@@ -239,48 +280,52 @@ fn without_rows(sample: &Sample) -> TraceError {
     }
 }
 
-fn finish(
-    name: &str,
-    found: Found,
-    choices: &Choices,
-    mut notes: Vec<String>,
-) -> Result<Opened, OpenError> {
+/// Checks the values that were found, and turns them into one value per step.
+fn regularize(found: &mut Found, numbers: Meaning, choices: &Choices) -> Result<(), Question> {
+    let spacing = Spacing::of(&found.content.rows);
+    match plausibility::of_values(found, spacing, choices) {
+        Some(question) if choices.strict => return Err(question),
+        doubt => found.notes.extend(doubt.map(|question| question.what)),
+    }
     let Found {
-        mut content,
-        mut identity,
+        content,
+        notes,
+        name,
         ..
     } = found;
-    let said = found.seconds.map_or(Meaning::Counts, |_| Meaning::Rates);
-    let numbers = choices.numbers.unwrap_or(said);
-    let is_counter = names::is_counter(&found.name) && content.only_grows();
-    let seconds = match numbers {
-        Meaning::Rates => Some(found.seconds.unwrap_or(1)),
-        Meaning::Increases => {
-            content.take_increases();
-            None
-        }
-        Meaning::Counts | Meaning::Events => None,
-    };
-    if is_counter && choices.numbers.is_none() {
+    if let Spacing::Jittered(median) = spacing {
+        let step = form::span(spacing::align(content, median));
         notes.push(format!(
-            "`{}` looks like a cumulative counter, so the load never falls. Query `rate({}[5m])` \
+            "the timestamps have jitter, and were aligned to a step of {step}"
+        ));
+    }
+    if numbers == Meaning::Increases {
+        content.take_increases(!matches!(spacing, Spacing::Irregular(_)));
+    } else if choices.numbers.is_none() && names::is_counter(name) && content.only_grows() {
+        notes.push(format!(
+            "`{name}` looks like a cumulative counter, so the load never falls. Query `rate({name}[5m])` \
              instead, or use {}",
-            found.name,
-            found.name,
             Choice::Numbers(Meaning::Increases)
         ));
     }
-    identity.insert_str(0, &choices.series.identity());
-    if numbers != said && numbers != Meaning::Events {
-        identity.push_str(if numbers == Meaning::Increases {
-            "increases"
-        } else {
-            "other numbers"
-        });
+    if let Spacing::Irregular(shortest) = spacing
+        && choices.strict
+    {
+        let step = form::span(spacing::group(content, shortest, numbers == Meaning::Rates));
+        notes.push(format!(
+            "the rows have no regular step, and were grouped by {step}"
+        ));
     }
-    let zone = content.start.map(|(clock, _)| clock);
-    let hash = found.hash.finish(&identity);
-    let reading = Trace::of(name, content, seconds, hash)?;
+    Ok(())
+}
+
+fn finish(name: &str, mut found: Found, choices: &Choices) -> Result<Opened, OpenError> {
+    let numbers = choices.numbers.unwrap_or(found.meaning());
+    regularize(&mut found, numbers, choices)?;
+    let seconds = (numbers == Meaning::Rates).then_some(found.seconds.unwrap_or(1));
+    let zone = found.content.start.map(|(clock, _)| clock);
+    let selection = found.selection(numbers, choices);
+    let reading = Trace::of(name, found.content, seconds, found.hash.finish(&selection))?;
     let form = Form {
         times: found.times,
         load: found.load,
@@ -291,12 +336,17 @@ fn finish(
         start: reading.trace.start(),
         zone: zone.map_or("", form::zone),
     };
-    Ok(Opened {
+    let mut opened = Opened {
         trace: reading.trace,
         report: reading.report,
         form,
-        notes,
-    })
+        notes: found.notes,
+    };
+    if let Some(column) = found.without_unit {
+        plausibility::of_unit(&column, &mut opened, choices)?;
+    }
+    plausibility::annotate(&mut opened, choices);
+    Ok(opened)
 }
 
 /// A date, with a time or without, as people type it; `None` if it can be read in two ways.

@@ -1,5 +1,7 @@
 //! What the names of columns say.
 
+use super::choices::TimeUnit;
+
 /// Names of columns with a time, in small letters; the first ones win.
 const TIMES: [&str; 9] = [
     "period",
@@ -24,7 +26,7 @@ const LOADS: [&str; 7] = [
 ];
 /// What a column with the load may have in its name, and what it has not.
 const OF_LOAD: [&str; 9] = [
-    "request",
+    "requests",
     "req/",
     "hits",
     "invocation",
@@ -82,16 +84,88 @@ pub(super) fn is_time(name: &str) -> bool {
 
 /// How surely a column with this name has the load; less is surer, `None` is no hint.
 pub(super) fn rank_of_load(name: &str) -> Option<usize> {
+    let is_counted = counts_requests(name);
     let name = name.to_ascii_lowercase();
     let has = |words: &[&str]| words.iter().any(|word| name.contains(word));
     let known = LOADS.iter().position(|known| *known == name);
     // Names such as `Requests/s` and `http_requests` come after those that say nothing else.
-    known.or_else(|| (has(&OF_LOAD) && !has(&NOT_OF_LOAD)).then_some(LOADS.len()))
+    known.or_else(|| (is_counted && !has(&NOT_OF_LOAD)).then_some(LOADS.len()))
 }
 
-/// Whether the name is one of those that say nothing but that they are the load.
-pub(super) fn has_load(name: &str) -> bool {
-    rank_of_load(name).is_some_and(|rank| rank < LOADS.len())
+/// Whether the name is that of a number of requests, unlike `request_id`, `requested_scale` or `cpu_requests`.
+pub(super) fn counts_requests(name: &str) -> bool {
+    let lower = name.to_ascii_lowercase();
+    let amounts = [
+        "count", "cnt", "rate", "per", "s", "sec", "num", "number", "volume", "total", "sum",
+    ];
+    let is_amount = has_word(name, &["request", "req"]) && has_word(name, &amounts);
+    let is_named = LOADS.contains(&&*lower)
+        || lower.ends_with("request")
+        || OF_LOAD.iter().any(|word| lower.contains(word));
+    (is_amount || is_named) && !has_word(name, &["cpu", "memory"]) && other_quantity(name).is_none()
+}
+
+/// What a column measures, if its name says that it is not a load.
+pub(super) fn other_quantity(name: &str) -> Option<&'static str> {
+    let has = |words: &[&str]| has_word(name, words);
+    let is_duration = has(&[
+        "latency",
+        "duration",
+        "elapsed",
+        "ms",
+        "rtt",
+        "ttfb",
+        "responsetime",
+    ]) || has(&["time"]) && has(&["response", "request", "taken", "processing"]);
+    // The count of a latency histogram is a number of requests.
+    if is_duration && !has(&["count", "hits", "cpu"]) {
+        Some("a response time")
+    } else if has(&["replicas"]) {
+        Some("a fleet size")
+    } else {
+        let is_status = words(name)
+            .last()
+            .is_some_and(|word| word == "status" || word == "code");
+        (is_status && !has(&["by"])).then_some("a status code")
+    }
+}
+
+/// Whether the name is that of something that a log records about each request.
+pub(super) fn describes_request(name: &str) -> bool {
+    let words = [
+        "bytes", "size", "length", "tokens", "id", "pid", "port", "level",
+    ];
+    other_quantity(name).is_some() || has_word(name, &words)
+}
+
+/// The unit in the name of a time column, such as `minute` or `timestamp_ms`.
+pub(super) fn unit_of_time(name: &str) -> Option<TimeUnit> {
+    TimeUnit::ALL
+        .into_iter()
+        .find(|unit| has_word(name, unit.names()))
+}
+
+fn has_word(name: &str, wanted: &[&str]) -> bool {
+    words(name)
+        .iter()
+        .any(|word| wanted.contains(&word.as_str()))
+}
+
+/// The words of a name in lower case, split at punctuation and in `camelCase`.
+fn words(name: &str) -> Vec<String> {
+    let mut words: Vec<String> = Vec::new();
+    let mut previous = ' ';
+    for next in name.chars() {
+        let continues = previous.is_alphabetic()
+            && !(previous.is_ascii_lowercase() && next.is_ascii_uppercase());
+        match words.last_mut() {
+            _ if !next.is_alphanumeric() => {}
+            Some(word) if continues => word.push(next.to_ascii_lowercase()),
+            _ => words.push(next.to_ascii_lowercase().into()),
+        }
+        previous = next;
+    }
+    words
 }
 
 /// Whether the name is that of a column that numbers rows.
@@ -131,6 +205,16 @@ pub(super) fn is_end(cell: &str) -> bool {
         "total", "sum", "average", "avg", "mean", "gesamt", "mittel", "rows", "end of",
     ];
     cell.is_empty() || words.iter().any(|word| cell.contains(word))
+}
+
+/// Whether a cell starts an annotation row of `InfluxDB`.
+pub(super) fn is_annotation(cell: &str) -> bool {
+    matches!(cell, "#group" | "#datatype" | "#default")
+}
+
+/// Whether a cell starts a line about the table, such as `#Date:` in a W3C log. Such lines may recur between rows.
+pub(super) fn is_directive(cell: &str) -> bool {
+    is_annotation(cell) || cell.starts_with('#') && cell.ends_with(':')
 }
 
 /// Whether a cell is the fence around a table in a Markdown file.

@@ -147,8 +147,10 @@ pub(super) fn whole(cell: &[u8]) -> Option<u64> {
         byte.is_ascii_digit()
             .then(|| 10 * number + u64::from(byte - b'0'))
     };
-    let is_short = (1..=12).contains(&cell.len());
-    let number = cell.iter().try_fold(0, digit).filter(|_| is_short)?;
+    if !(1..=12).contains(&cell.len()) {
+        return None;
+    }
+    let number = cell.iter().try_fold(0, digit)?;
     Some(1_000 * number)
 }
 

@@ -16,12 +16,12 @@ use serde_json::value::RawValue;
 
 use super::choices::{Choices, OpenError};
 use super::number::is_absent;
+use super::outline::{Outline, syntax_error};
 use super::series;
 use super::time::TimeForm;
 use crate::load::trace::{Content, FieldFault, TraceError, count_milli, cut};
 
-/// The answer, or its `data`. Whatever else is in it, such as `warnings`, is none of a trace's
-/// business.
+/// The response, or its `data`.
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
 struct Answer<'a> {
@@ -42,10 +42,19 @@ struct Series<'a> {
     values: Vec<&'a RawValue>,
 }
 
-/// Whether a text has the names of such an answer, so that it need not be read as a tree.
-pub(super) fn is_answer(text: &str) -> bool {
-    let has = |name: &str| text.contains(name);
-    has("\"resultType\"") || has("\"metric\"") && has("\"values\"") && !has("\"schema\"")
+/// Whether a document has the structure of such a response.
+pub(super) fn is_answer(outline: &Outline) -> bool {
+    match outline {
+        Outline::List(series) => series
+            .first()
+            .is_none_or(|first| Outline::of(first).has("values")),
+        Outline::Object(fields) => {
+            let has_result = |data: &&RawValue| Outline::of(data).has("resultType");
+            outline.has("resultType")
+                || outline.has("errorType")
+                || fields.get("data").is_some_and(has_result)
+        }
+    }
 }
 
 /// Reads the series that `choices` name.
@@ -115,11 +124,7 @@ impl<'a> File<'a> {
                 "the result is a {}, not a matrix; use a range query",
                 cut(other)
             ),
-            _ => {
-                "unrecognized JSON: a Prometheus range query response has `data`, or `result` and \
-                  `resultType`"
-                    .into()
-            }
+            _ => "the Prometheus response has no `result`".into(),
         };
         Err(TraceError::Json {
             line: self.line(text),
@@ -129,18 +134,7 @@ impl<'a> File<'a> {
 
     /// A part of the file as a `T`.
     fn part<T: Deserialize<'a>>(self, part: &'a str) -> Result<T, TraceError> {
-        serde_json::from_str(part).map_err(|error| {
-            // The parser counts from the beginning of the part, and a line of the part from one.
-            let below = (error.line() as u64).saturating_sub(1);
-            let words = error.to_string();
-            let what = words
-                .rsplit_once(" at line ")
-                .map_or(&*words, |(what, _)| what);
-            TraceError::Json {
-                line: self.line(part) + below,
-                what: what.to_owned(),
-            }
-        })
+        serde_json::from_str(part).map_err(|error| syntax_error(&error, self.line(part)))
     }
 
     /// The samples of a series as rows.

@@ -31,7 +31,7 @@ impl Sample {
         };
         let mut best = Self::split(head, is_whole, candidates[0]);
         let mut most = best.rows().count();
-        for &separator in &candidates[1..] {
+        for &separator in candidates[1..].iter().filter(|sign| head.contains(sign)) {
             let sample = Self::split(head, is_whole, separator);
             let rows = sample.rows().count();
             // Of equals the first is taken.
@@ -105,12 +105,33 @@ impl Sample {
         counts.iter().rposition(|&count| count == most)
     }
 
+    /// Whether a record has the name of a time where the next row has a time. Such a record is a header even if
+    /// its other cells, such as `2xx` or `99%`, could be numbers.
+    fn names_times(&self, at: usize) -> bool {
+        let record = &self.records[at];
+        let is_above_time = |(cell, below): (&Cell, &Cell)| {
+            let is_named = names::is_time(&cell.text) || names::unit_of_time(&cell.text).is_some();
+            cell.is_word() && is_named && !below.is_word() && !below.is_absent
+        };
+        let row = self.records[at + 1..]
+            .iter()
+            .take(3)
+            .find(|row| self.is_row(row));
+        !record.iter().any(|cell| cell.is_date || cell.is_clock)
+            && row.is_some_and(|row| record.iter().zip(row).any(is_above_time))
+    }
+
     /// How many records stand above the rows, and the names of the columns if one of these has them.
     pub(super) fn header(&self, width: usize) -> (usize, Option<Vec<String>>) {
-        let mut best: Option<((usize, usize), usize, &[Cell])> = None;
+        let mut best: Option<(_, usize, &[Cell])> = None;
         for (at, record) in self.records.iter().enumerate() {
-            if record.len() == width && self.is_row(record) {
+            let names_times = record.len() == width && self.names_times(at);
+            if record.len() == width && self.is_row(record) && !names_times {
                 break;
+            }
+            // InfluxDB lists the types of the columns above their names.
+            if names::is_annotation(&record[0].text) {
+                continue;
             }
             // `#Fields: date time cs-method …` in the logs of some servers.
             let is_marked = record
@@ -123,8 +144,9 @@ impl Sample {
                 known += usize::from(names::is_time(text) || names::rank_of_load(text).is_some());
             }
             let is_name = |cell: &Cell| !cell.is_number && !cell.is_date && !cell.is_clock;
-            let is_header = cells.len() <= width && filled > 1 && cells.iter().all(is_name);
-            let rank = (known, filled);
+            let are_names = cells.iter().all(is_name);
+            let is_header = cells.len() <= width && filled > 1 && (are_names || names_times);
+            let rank = (known, are_names, filled);
             // Of equals the first: what stands below it are units.
             if is_header && best.is_none_or(|(best, ..)| rank > best) {
                 best = Some((rank, at, cells));

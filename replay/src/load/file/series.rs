@@ -1,6 +1,7 @@
 //! One load out of several series: the one that was chosen, or their sum.
 
-use super::choices::{Answer, Choice, Choices, OpenError, Question};
+use super::choices::{Answer, Choice, Choices, Meaning, OpenError, Question};
+use super::spacing::Spacing;
 use crate::load::trace::{
     Combine, Content, FieldFault, Instant, MAX_COUNT_MILLI, ReadReport, Sums, TraceError,
 };
@@ -71,8 +72,14 @@ pub(super) fn sum(several: Vec<Content>, choices: &Choices) -> Result<Content, T
     let mut report = ReadReport::default();
     let mut clock = None;
     let count = several.len();
+    // Counters restart one by one, which their sum would hide.
+    let are_counters =
+        choices.numbers == Some(Meaning::Increases) && choices.series.combine == Combine::Sum;
     for content in several {
-        let content = content.ascending();
+        let mut content = content.ascending();
+        if are_counters {
+            content.take_increases(!matches!(Spacing::of(&content.rows), Spacing::Irregular(_)));
+        }
         add(&mut report, content.report);
         let Some((kind, start)) = content.start else {
             continue;
@@ -107,10 +114,12 @@ pub(super) fn sum(several: Vec<Content>, choices: &Choices) -> Result<Content, T
     let is_partial = |&&series: &&u64| series < count as u64;
     report.partial += parts.values().filter(is_partial).count() as u64;
     rows.report = report;
+    rows.has_increases = are_counters;
     Ok(rows)
 }
 
-fn add(report: &mut ReadReport, of_one: ReadReport) {
+/// Adds the rows that one report left out to another.
+pub(super) fn add(report: &mut ReadReport, of_one: ReadReport) {
     report.repeats += of_one.repeats;
     report.absent += of_one.absent;
     let unlisted = of_one.skipped - of_one.first_skipped.len() as u64;

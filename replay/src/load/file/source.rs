@@ -9,7 +9,7 @@ use crate::load::trace::{LineHash, TraceError};
 /// So much of a file tells what it is.
 const HEAD: u64 = 256 << 10;
 /// So much of a file is held in memory where that cannot be avoided.
-const MOST_HELD: u64 = 1 << 30;
+pub(super) const MOST_HELD: u64 = 1 << 30;
 
 trait File: Read + Seek {}
 impl<T: Read + Seek> File for T {}

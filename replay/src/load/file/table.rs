@@ -115,8 +115,13 @@ struct Rows<'a> {
 
 impl Rows<'_> {
     fn take(&mut self, record: &Record) -> Result<(), OpenError> {
+        if record[0].starts_with(b"#") && names::is_directive(&text(&record[0])) {
+            return Ok(());
+        }
         match self.row(record) {
             Ok(()) => Ok(()),
+            // Files that were joined repeat their header.
+            Err(_) if self.is_header(record) => Ok(()),
             Err(error) => match self.choices.bad_rows {
                 BadRows::Skip if !matches!(error, TraceError::TooManyRows { .. }) => {
                     // In the order of the file, in which their lines are found.
@@ -129,6 +134,11 @@ impl Rows<'_> {
                 _ => Err(error.into()),
             },
         }
+    }
+
+    fn is_header(&self, record: &Record) -> bool {
+        let names = self.layout.header.iter().flatten();
+        record.iter().map(text).eq(names.map(String::as_str))
     }
 
     fn row(&mut self, record: &Record) -> Result<(), TraceError> {
@@ -154,7 +164,10 @@ impl Rows<'_> {
         }
         let Some(moment) = self.time(record) else {
             let cell = text(&record[self.layout.time]);
-            let has_begun = self.has_begun || self.value(record).is_ok_and(|value| value.is_some());
+            // A row of units has no digits.
+            let has_digits = record.iter().flatten().any(u8::is_ascii_digit);
+            let has_begun = self.has_begun
+                || has_digits && self.value(record).is_ok_and(|value| value.is_some());
             if record.iter().all(is_blank) || !has_begun {
                 return Ok(());
             }

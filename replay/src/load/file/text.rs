@@ -74,19 +74,15 @@ pub(super) fn text(cell: &[u8]) -> Cow<'_, str> {
     }
 }
 
-/// Why a file that is no text cannot be read, and what to do.
-pub(super) fn refusal(head: &[u8]) -> Option<&'static str> {
-    Some(match head {
-        [b'P', b'K', 3 | 5, ..] => {
-            "this is a workbook or a ZIP archive; save the sheet as CSV (File > Save As > CSV UTF-8)"
-        }
-        [0xd0, 0xcf, 0x11, 0xe0, ..] => {
-            "this is an XLS workbook; save the sheet as CSV (File > Save As)"
-        }
-        [0x1f, 0x8b, ..] => "this file is compressed; unpack it with gunzip",
-        [b'P', b'A', b'R', b'1', ..] => "this is a Parquet file; convert it to CSV",
-        _ => return None,
-    })
+/// Whether a text starts like JSON, and not like a log line with a time or a level in brackets.
+pub(super) fn starts_json(head: &[u8]) -> bool {
+    match head.trim_ascii_start() {
+        [b'[', rest @ ..] => matches!(
+            rest.trim_ascii_start(),
+            [] | [b'{' | b'[' | b']' | b'"', ..]
+        ),
+        other => other.starts_with(b"{"),
+    }
 }
 
 #[cfg(test)]

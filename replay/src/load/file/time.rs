@@ -1,11 +1,18 @@
 //! How the times of a column are written, found once for all of its cells.
 
+use std::ops::Range;
+
 use jiff::Timestamp;
 
-use super::choices::{Answer, Choice, DateOrder, Question};
+use super::choices::{Answer, Choice, DateOrder, Question, TimeUnit};
 use super::moment::{self, Moment};
+use super::names;
 use crate::load::trace::{Clock, Instant, fixed_point, usual_date};
 
+/// The years in which a recording is plausible.
+pub(super) const YEARS: Range<i16> = 1990..2100;
+/// Smaller numbers count from the start of the recording: as Unix time they would lie before 1974.
+pub(super) const FIRST_UNIX_SECOND: u64 = 100_000_000;
 const DAY: i64 = 86_400_000_000;
 /// From the day 0 of spreadsheets, 1899-12-30, to 1970-01-01.
 const SPREADSHEET_DAYS: i64 = 25_569;
@@ -21,9 +28,23 @@ pub(super) enum TimeForm {
     Since1970(u8),
     /// Days as a spreadsheet counts them.
     Days,
+    /// A count of this unit.
+    Elapsed(TimeUnit),
+    /// `2025061608` or `202506160800`.
+    Digits,
 }
 
 impl TimeForm {
+    /// Unix time in the unit that the size of this number suggests.
+    pub(super) fn unix(cell: &str) -> Self {
+        Self::Since1970(match fixed_point(cell, 0) {
+            Err(_) | Ok(0..100_000_000_000) => 0,
+            Ok(100_000_000_000..100_000_000_000_000) => 3,
+            Ok(100_000_000_000_000..100_000_000_000_000_000) => 6,
+            Ok(_) => 9,
+        })
+    }
+
     /// Reads the time of a row; the second cell is its time of day, if that has a column of its own.
     pub(super) fn read(self, cell: &str, clock: Option<&str>) -> Option<(Clock, Instant)> {
         match self {
@@ -72,6 +93,19 @@ impl TimeForm {
                 Timestamp::from_microsecond(micros).ok()?;
                 Some((Clock::Epoch, Instant(micros)))
             }
+            Self::Elapsed(unit) => {
+                let length = unit.times(1).0;
+                let places = length.ilog10().min(6);
+                let parts = fixed_point(cell, u8::try_from(places).ok()?).ok()?;
+                let micros = i64::try_from(parts.checked_mul(length / 10_u64.pow(places))?).ok()?;
+                Timestamp::from_microsecond(micros).ok()?;
+                Some((Clock::Epoch, Instant(micros)))
+            }
+            Self::Digits => Self::Text(DateOrder::YearFirst)
+                .read(&format!("{cell:0<14}"), None)
+                .filter(|(_, time)| {
+                    matches!(cell.len(), 10 | 12) && YEARS.contains(&time.date_time().year())
+                }),
             Self::Days => {
                 // Spreadsheets show a few decimals of a day, which is enough for the nearest second.
                 let billionths =
@@ -95,12 +129,33 @@ pub(super) fn form_of_numbers(name: &str, cells: &[&str]) -> TimeForm {
     if are_days(name, cells) {
         return TimeForm::Days;
     }
-    match cells.iter().find_map(|cell| fixed_point(cell, 0).ok()) {
-        None | Some(0..100_000_000_000) => TimeForm::Since1970(0),
-        Some(100_000_000_000..100_000_000_000_000) => TimeForm::Since1970(3),
-        Some(100_000_000_000_000..100_000_000_000_000_000) => TimeForm::Since1970(6),
-        Some(_) => TimeForm::Since1970(9),
+    // One damaged date must not turn all the others into Unix time.
+    let dates = cells
+        .iter()
+        .filter(|cell| TimeForm::Digits.read(cell, None).is_some());
+    if 10 * dates.count() > 9 * cells.len() {
+        return TimeForm::Digits;
     }
+    let first = cells
+        .iter()
+        .find_map(|&cell| Some((cell, fixed_point(cell, 0).ok()?)));
+    let (cell, number) = first.unwrap_or_default();
+    match names::unit_of_time(name) {
+        // A column `minute` often holds the Unix time at which each minute starts.
+        Some(unit)
+            if number < FIRST_UNIX_SECOND
+                || unit.times(1).as_secs() == 0 && !is_unix_time(cell) =>
+        {
+            TimeForm::Elapsed(unit)
+        }
+        _ => TimeForm::unix(cell),
+    }
+}
+
+/// Whether a number is recognizable as Unix time without a name: from 2001 to 2033, in seconds or a finer unit.
+pub(super) fn is_unix_time(text: &str) -> bool {
+    let digits = text.bytes().take_while(u8::is_ascii_digit).count();
+    text.starts_with('1') && matches!(digits, 10 | 13 | 16 | 19) && fixed_point(text, 0).is_ok()
 }
 
 /// Whether these are days of a spreadsheet, from 1954 to 2119. As seconds, all of them would lie in the first

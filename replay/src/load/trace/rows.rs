@@ -21,6 +21,8 @@ pub(in crate::load) struct Content {
     pub(in crate::load) report: ReadReport,
     /// The newest row comes first: offsets count backwards until [`Content::ascending`] turns them.
     pub(in crate::load) is_descending: bool,
+    /// The values of a counter have been replaced by its increases.
+    pub(in crate::load) has_increases: bool,
     limits: Limits,
     #[cfg_attr(
         not(feature = "all-traces"),
@@ -36,6 +38,7 @@ impl Content {
             start: None,
             report: ReadReport::default(),
             is_descending: false,
+            has_increases: false,
             limits,
             bad_rows,
         }
@@ -66,18 +69,25 @@ impl Content {
         self.rows.len() > 2 && counts().is_sorted() && counts().next() < counts().next_back()
     }
 
-    /// Puts what is added until the next row in the place of each; a counter that falls began anew.
-    pub(in crate::load) fn take_increases(&mut self) {
-        let next: Vec<u64> = self
-            .rows
-            .iter()
-            .skip(1)
-            .map(|row| row.count_milli)
-            .collect();
-        self.rows.pop();
-        for (row, next) in self.rows.iter_mut().zip(next) {
-            row.count_milli = next.checked_sub(row.count_milli).unwrap_or(next);
+    /// Replaces the values of a counter by its increases until the next row. A counter that falls has restarted.
+    /// If the rows have a step, a row before a gap gets only its own share of the increase.
+    pub(in crate::load) fn take_increases(&mut self, has_step: bool) {
+        if std::mem::replace(&mut self.has_increases, true) {
+            return;
         }
+        let step = super::most_common_distance(&self.rows).0;
+        for at in 1..self.rows.len() {
+            let next = self.rows[at];
+            let row = &mut self.rows[at - 1];
+            let increase = next.count_milli.checked_sub(row.count_milli);
+            let steps = if has_step {
+                (next.offset - row.offset).0 / step
+            } else {
+                1
+            };
+            row.count_milli = increase.unwrap_or(next.count_milli) / steps.max(1);
+        }
+        self.rows.pop();
     }
 
     /// Takes one row at a time that was written as `text`.

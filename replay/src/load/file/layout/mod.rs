@@ -4,16 +4,15 @@
 //! is shows in its cells; its name decides only where the cells leave a choice. Where the name leaves one,
 //! too, the user is asked: a load from the wrong column looks like any other load.
 
+mod requests;
+
 use super::cell::Cell;
-use super::choices::{Answer, Choice, Choices, DateOrder, DecimalSign, Meaning, Question};
+use super::choices::{Answer, Choice, Choices, DateOrder, DecimalSign, OpenError, Question};
 use super::names;
 use super::number::{self, seconds_of_rate};
 use super::sample::Sample;
-use super::time::{TimeForm, form_of_numbers};
-use crate::load::trace::{Combine, Content, SeriesChoice};
-
-/// The metric of k6 that counts requests.
-const REQUESTS_OF_K6: &str = "http_reqs";
+use super::time::{TimeForm, form_of_numbers, is_unix_time};
+use crate::load::trace::{Combine, Content, SeriesChoice, fixed_point};
 
 /// What each row adds to the load.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -50,7 +49,7 @@ pub(super) struct Layout {
 
 impl Layout {
     /// The layout of the table that begins so; `None` if it has no row with a time and a number.
-    pub(super) fn of(sample: &Sample, choices: &Choices) -> Result<Option<Self>, Question> {
+    pub(super) fn of(sample: &Sample, choices: &Choices) -> Result<Option<Self>, OpenError> {
         let Some(width) = sample.width() else {
             return Ok(None);
         };
@@ -67,12 +66,18 @@ impl Layout {
         };
         let (time, clock) = draft.time(choices);
         let numbers = draft.numbers(time, clock);
-        let load = match draft.log(choices) {
-            Some(log) => log,
+        if draft.lacks_times(time) {
+            return Err(super::refused(
+                "no column holds times, so this may be a summary; export one row per time step or per request",
+            ));
+        }
+        let form = draft.form(time, clock, choices);
+        let labels = draft.labels(time, clock, &numbers);
+        let are_arrivals = draft.are_arrivals(time, clock, form, &labels);
+        let load = match draft.requests(&numbers, are_arrivals, choices)? {
+            Some(requests) => requests,
             None => draft.load(&numbers, choices)?,
         };
-        let form = draft.form(time, clock);
-        let labels = draft.labels(time, clock, &numbers);
         let units = sample
             .records
             .get(skipped)
@@ -198,6 +203,9 @@ impl Draft<'_> {
 
     /// The column with the times, and that with the times of day if there are two.
     fn time(&self, choices: &Choices) -> (usize, Option<usize>) {
+        // Unix time says more than a date alone, or a time of day alone.
+        let unix = self.best(|cell| is_unix_time(&cell.text));
+        let named_unix = unix.filter(|&column| names::is_time(self.name(column)));
         if let Some(date) = self.best(|cell| cell.is_date) {
             if self.cells(date).any(|cell| cell.is_clock) {
                 return (date, None);
@@ -207,27 +215,49 @@ impl Draft<'_> {
             let is_hours = |column| {
                 names::is_hour(self.name(column)) && self.is(column, |cell| cell.is_number)
             };
+            let clock = self.first(&is_clock).or_else(|| self.first(&is_hours));
             return (
-                date,
-                self.first(&is_clock).or_else(|| self.first(&is_hours)),
+                named_unix.filter(|_| clock.is_none()).unwrap_or(date),
+                clock,
             );
         }
         if let Some(clock) = self.best(|cell| cell.is_clock) {
-            return (clock, None);
+            return (named_unix.unwrap_or(clock), None);
         }
         // Numbers alone: the column that is named so, or the first that is not named as the load.
         let wanted = choices.column.as_deref().and_then(|name| self.find(name));
         let free = self
             .columns(&|column| Some(column) != wanted && self.is(column, |cell| cell.is_number));
         let name = |column: &&usize| self.name(**column);
-        let named = free.iter().filter(|column| names::is_time(name(column)));
+        let is_time =
+            |name: &str| names::is_time(name) && !name.to_ascii_lowercase().contains("response");
+        let named = free.iter().filter(|column| is_time(name(column)));
         let named = named.min_by_key(|column| names::rank_of_time(name(column)));
         let first = || (free.iter()).find(|column| names::rank_of_load(name(column)).is_none());
         (named.or_else(first).copied().unwrap_or(0), None)
     }
 
+    /// Whether the column was taken for the times only for want of a better one, and its numbers are in no order.
+    fn lacks_times(&self, time: usize) -> bool {
+        let name = self.name(time);
+        let is_named =
+            names::is_time(name) || names::unit_of_time(name).is_some() || name.len() < 2;
+        let is_time = |cell: &Cell| cell.is_date || cell.is_clock || is_unix_time(&cell.text);
+        if is_named || self.is(time, is_time) {
+            return false;
+        }
+        let mut distinct: Vec<_> = self
+            .cells(time)
+            .map(|cell| fixed_point(&cell.text, 6).ok())
+            .collect();
+        distinct.dedup();
+        let rises = distinct.windows(2).filter(|pair| pair[0] < pair[1]).count();
+        let falls = distinct.len().saturating_sub(1 + rises);
+        self.rows.len() > 1 && 2 * rises.min(falls) >= rises.max(falls)
+    }
+
     /// How the times are written, where no question of days and months is left.
-    fn form(&self, time: usize, clock: Option<usize>) -> Option<TimeForm> {
+    fn form(&self, time: usize, clock: Option<usize>, choices: &Choices) -> Option<TimeForm> {
         if self.is(time, |cell| cell.is_date) {
             return None;
         }
@@ -236,7 +266,10 @@ impl Draft<'_> {
         }
         let numbers = self.cells(time).filter(|cell| cell.is_number);
         let cells: Vec<&str> = numbers.map(|cell| &*cell.text).collect();
-        Some(form_of_numbers(self.name(time), &cells))
+        Some(choices.times.map_or_else(
+            || form_of_numbers(self.name(time), &cells),
+            TimeForm::Elapsed,
+        ))
     }
 
     /// The columns that may be the load.
@@ -264,34 +297,6 @@ impl Draft<'_> {
         self.first(&|column| self.name(column) == wanted)
             .or_else(|| self.first(&|column| self.name(column).eq_ignore_ascii_case(wanted)))
             .or_else(number)
-    }
-
-    /// The load if the table is a log, in which every row is a request.
-    fn log(&self, choices: &Choices) -> Option<Load> {
-        let is_meant = matches!(choices.numbers, None | Some(Meaning::Events));
-        if choices.column.is_some() || !is_meant {
-            return None;
-        }
-        // Every request is a row for each of the metrics of k6.
-        let metric = self.first(&|column| {
-            self.name(column).starts_with("metric")
-                && self.cells(column).any(|cell| cell.text == REQUESTS_OF_K6)
-        });
-        if let Some(column) = metric {
-            return Some(Load::Events(Some((column, REQUESTS_OF_K6))));
-        }
-        let has = |words: &[&str]| {
-            let has = |column| {
-                let name = self.name(column).to_ascii_lowercase();
-                words.iter().any(|word| name.contains(word))
-            };
-            self.first(&has).is_some()
-        };
-        let is_counted = || self.first(&|column| names::has_load(self.name(column)));
-        let is_log = has(&["elapsed"]) && has(&["label"])
-            || has(&["status"]) && has(&["method", "uri", "url", "path", "request"]);
-        let is_log = choices.numbers.is_some() || is_log && is_counted().is_none();
-        is_log.then_some(Load::Events(None))
     }
 
     /// The column that was taken before there were questions about it.
@@ -333,7 +338,14 @@ impl Draft<'_> {
                 });
         }
         let SeriesChoice { labels, combine } = &choices.series;
-        if choices.takes_first && *combine == Combine::Single && labels.is_empty() {
+        // Load generators list their users before their request rate.
+        let is_rate = |&column: &usize| {
+            names::counts_requests(self.name(column))
+                && seconds_of_rate(self.name(column)).is_some()
+        };
+        let knows_better = choices.strict && numbers.iter().position(is_rate) > Some(0);
+        if choices.takes_first && !knows_better && *combine == Combine::Single && labels.is_empty()
+        {
             return Ok(self.earlier(numbers));
         }
         let has = |column: usize| {

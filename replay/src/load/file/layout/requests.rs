@@ -1,0 +1,113 @@
+//! Tells a table with one row per request from one with one row per time step.
+
+use super::{Draft, Load};
+use crate::load::file::cell::Cell;
+use crate::load::file::choices::{Answer, Choices, DateOrder, Meaning, Question};
+use crate::load::file::names;
+use crate::load::file::spacing::{self, FEWEST_INTERVALS};
+use crate::load::file::time::TimeForm;
+use crate::load::trace::SeriesChoice;
+
+/// The metric of k6 that counts requests.
+const REQUESTS_OF_K6: &str = "http_reqs";
+
+impl Draft<'_> {
+    /// The load if every row is a request. `numbers` are the numeric columns.
+    pub(super) fn requests(
+        &self,
+        numbers: &[usize],
+        are_arrivals: bool,
+        choices: &Choices,
+    ) -> Result<Option<Load>, Question> {
+        let is_chosen = choices.numbers == Some(Meaning::Events);
+        if !is_chosen && (choices.column.is_some() || choices.numbers.is_some()) {
+            return Ok(None);
+        }
+        // k6 writes one row per request and metric.
+        let metric = self.first(&|column| {
+            self.name(column).starts_with("metric")
+                && self.cells(column).any(|cell| cell.text == REQUESTS_OF_K6)
+        });
+        if is_chosen || metric.is_some() {
+            return Ok(Some(Load::Events(
+                metric.map(|column| (column, REQUESTS_OF_K6)),
+            )));
+        }
+        let is_count =
+            |&column: &usize| names::counts_requests(self.name(column)) && !self.is_serial(column);
+        if numbers.iter().any(is_count) {
+            return Ok(None);
+        }
+        let has = |words: &[&str]| {
+            let has = |column| {
+                let name = self.name(column).to_ascii_lowercase();
+                words.iter().any(|word| name.contains(word))
+            };
+            self.first(&has).is_some()
+        };
+        let is_log = has(&["elapsed"]) && has(&["label"])
+            || has(&["status"]) && has(&["method", "uri", "url", "path", "request"]);
+        let are_arrivals = are_arrivals && choices.series == SeriesChoice::default();
+        let is_detail = |&column: &usize| names::describes_request(self.name(column));
+        if is_log || are_arrivals && numbers.iter().all(is_detail) {
+            return Ok(Some(Load::Events(None)));
+        }
+        if are_arrivals && choices.strict {
+            let what = "the rows have no regular step, so each may be one request";
+            let mut question = self.question(what.into(), numbers, false);
+            question.answers.insert(0, Answer::events());
+            return Err(question);
+        }
+        Ok(None)
+    }
+
+    /// Whether the times look like those of single requests.
+    pub(super) fn are_arrivals(
+        &self,
+        time: usize,
+        clock: Option<usize>,
+        form: Option<TimeForm>,
+        labels: &[usize],
+    ) -> bool {
+        let read = |row: &[Cell]| {
+            let clock = clock.map(|clock| &*row[clock].text);
+            let read = |order| {
+                form.unwrap_or(TimeForm::Text(order))
+                    .read(&row[time].text, clock)
+            };
+            DateOrder::ALL
+                .into_iter()
+                .find_map(read)
+                .map(|(_, time)| time)
+        };
+        let (mut all, mut first_series) = (Vec::new(), Vec::new());
+        for row in self.rows {
+            let time = read(row);
+            all.extend(time);
+            if labels
+                .iter()
+                .all(|&label| row[label].text == self.rows[0][label].text)
+            {
+                first_series.extend(time);
+            }
+        }
+        // Several series share their times, but each of them keeps to a step.
+        let is_series =
+            first_series.len() > FEWEST_INTERVALS && !spacing::are_arrivals(&first_series);
+        !is_series && spacing::are_arrivals(&all)
+    }
+
+    /// Whether a column numbers the rows, though perhaps not quite in order.
+    fn is_serial(&self, column: usize) -> bool {
+        let mut numbers: Vec<u64> = self
+            .cells(column)
+            .filter_map(|cell| cell.text.parse().ok())
+            .collect();
+        numbers.sort_unstable();
+        let successors = numbers
+            .windows(2)
+            .filter(|pair| pair[1] - pair[0] == 1)
+            .count();
+        4 * successors > 3 * self.rows.len()
+    }
+}
