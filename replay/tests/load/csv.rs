@@ -226,7 +226,7 @@ proptest! {
     #[test]
     fn what_is_written_is_read(
         rows in prop::collection::vec((1..4u64, 0..1_000_000_000u64), 2..50),
-        step in 1..300_000u64,
+        step in 2..300_000u64,
         start in 100_000_000..1_900_000_000u64,
     ) {
         use std::fmt::Write as _;

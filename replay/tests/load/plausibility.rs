@@ -142,3 +142,22 @@ fn neither_a_gap_nor_a_restart_makes_a_counter_spike() {
         [15, 15]
     );
 }
+
+#[test]
+fn totals_by_label_are_not_counted_as_requests() {
+    let paths = table("time,path,status,n", 12, |n| {
+        format!("{},/a,200,7", START + 60 * n)
+    });
+    assert_eq!(requests(&answered(&paths, "--column n")), [7; 12]);
+    let hosts = table("", 24, |n| format!("{},web-{},eu,7", START + n / 2, n % 2));
+    assert_eq!(requests(&answered(&hosts, "--sum")), [14; 12]);
+}
+
+#[test]
+fn the_first_column_is_not_always_the_time() {
+    let indexed = table(",minute,hits", 5, |n| format!("{n},{n},7"));
+    let swapped = table("load,when", 5, |n| format!("{},{}", n % 2, START + 60 * n));
+    for text in [indexed, swapped] {
+        assert_eq!(opened(&text).trace.step(), MINUTE, "{text}");
+    }
+}

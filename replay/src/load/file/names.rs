@@ -79,7 +79,24 @@ pub(super) fn rank_of_time(name: &str) -> usize {
 
 /// Whether the name is that of a time.
 pub(super) fn is_time(name: &str) -> bool {
-    rank_of_time(name) <= TIMES.len()
+    rank_of_time(name) <= TIMES.len() && !is_outcome(name)
+}
+
+/// Whether the name is that of something that a load test measures, such as `Response Time` or `Failure Count`.
+pub(super) fn is_outcome(name: &str) -> bool {
+    has_word(
+        name,
+        &["response", "latency", "failure", "failures", "errors"],
+    )
+}
+
+/// Whether the whole name says that the column counts time from the start.
+pub(super) fn is_offset(name: &str) -> bool {
+    let name = name.to_ascii_lowercase();
+    name == "offset"
+        || TimeUnit::ALL
+            .iter()
+            .any(|unit| unit.names()[..2].contains(&&*name))
 }
 
 /// How surely a column with this name has the load; less is surer, `None` is no hint.

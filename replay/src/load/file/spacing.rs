@@ -53,8 +53,15 @@ impl Spacing {
 pub(super) fn are_arrivals(times: &[Instant]) -> bool {
     let first = times.iter().min().map_or(0, |time| time.0);
     let mut offsets = sorted(times.iter().map(|time| time.0.abs_diff(first)));
+    // Series that share their times put the same number of rows at each. The last time may be cut off.
+    let crowds: Vec<usize> = offsets.chunk_by(u64::eq).map(<[u64]>::len).collect();
+    let are_series = crowds.len() > 3
+        && crowds[..crowds.len() - 1]
+            .iter()
+            .all(|&crowd| crowd == crowds[0]);
     offsets.dedup();
-    let is_crowded = times.len() > FEWEST_INTERVALS
+    let is_crowded = !are_series
+        && times.len() > FEWEST_INTERVALS
         && 4 * offsets.len() <= 3 * times.len()
         && offsets.last() < Some(&(3 * SECOND * offsets.len() as u64));
     let row = |&offset: &u64| Row {
@@ -117,7 +124,7 @@ pub(super) fn group(content: &mut Content, shortest: u64, are_rates: bool) -> Mi
 
 /// The roundest step that fits the mean of the intervals near `median`.
 fn round_step(rows: &[Row], median: u64) -> u64 {
-    let near = intervals(rows).filter(|&span| is_near(span, median));
+    let near = intervals(rows).filter(|&span| rounded(span, median) == median);
     let (sum, count) = near.fold((0, 0), |(sum, count), span| (sum + span, count + 1));
     let mean = sum / count;
     // A step that is too long would push the last rows past their time.
@@ -149,7 +156,9 @@ fn sorted(spans: impl Iterator<Item = u64>) -> Vec<u64> {
 }
 
 fn is_near(span: u64, median: u64) -> bool {
-    span.abs_diff(median) <= median / 5
+    // Timestamps in whole seconds turn any jitter into a full second.
+    let off = span.abs_diff(median);
+    off <= median / 5 || off == SECOND && median >= 3 * SECOND
 }
 
 fn rounded(span: u64, unit: u64) -> u64 {

@@ -229,15 +229,20 @@ impl Draft<'_> {
         let free = self
             .columns(&|column| Some(column) != wanted && self.is(column, |cell| cell.is_number));
         let name = |column: &&usize| self.name(**column);
-        let is_time =
-            |name: &str| names::is_time(name) && !name.to_ascii_lowercase().contains("response");
-        let named = free.iter().filter(|column| is_time(name(column)));
+        let named = free.iter().filter(|column| names::is_time(name(column)));
         let named = named.min_by_key(|column| names::rank_of_time(name(column)));
         let first = || (free.iter()).find(|column| names::rank_of_load(name(column)).is_none());
-        (named.or_else(first).copied().unwrap_or(0), None)
+        let time = named.or_else(first).copied().unwrap_or(0);
+        let is_index = self.header.is_some() && names::is_numbering(self.name(time));
+        let offset = free.iter().find(|column| names::is_offset(name(column)));
+        let better = offset
+            .copied()
+            .or(unix)
+            .filter(|_| is_index || self.lacks_times(time));
+        (better.unwrap_or(time), None)
     }
 
-    /// Whether the column was taken for the times only for want of a better one, and its numbers are in no order.
+    /// Whether the column was taken for the times only for want of a better one, though its name or its order says otherwise.
     fn lacks_times(&self, time: usize) -> bool {
         let name = self.name(time);
         let is_named =
@@ -253,7 +258,7 @@ impl Draft<'_> {
         distinct.dedup();
         let rises = distinct.windows(2).filter(|pair| pair[0] < pair[1]).count();
         let falls = distinct.len().saturating_sub(1 + rises);
-        self.rows.len() > 1 && 2 * rises.min(falls) >= rises.max(falls)
+        names::is_outcome(name) || self.rows.len() > 1 && 2 * rises.min(falls) >= rises.max(falls)
     }
 
     /// How the times are written, where no question of days and months is left.
@@ -377,7 +382,11 @@ impl Draft<'_> {
         if first.len() == 1 {
             return Ok(Load::Columns(first));
         }
-        Err(self.question("several columns have numbers".into(), &fitting, true))
+        let mut question = self.question("several columns have numbers".into(), &fitting, true);
+        if self.describe_requests(&fitting) {
+            question.answers.push(Answer::events());
+        }
+        Err(question)
     }
 
     fn question(&self, what: String, columns: &[usize], can_add: bool) -> Question {

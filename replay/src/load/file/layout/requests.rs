@@ -35,9 +35,6 @@ impl Draft<'_> {
         }
         let is_count =
             |&column: &usize| names::counts_requests(self.name(column)) && !self.is_serial(column);
-        if numbers.iter().any(is_count) {
-            return Ok(None);
-        }
         let has = |words: &[&str]| {
             let has = |column| {
                 let name = self.name(column).to_ascii_lowercase();
@@ -45,20 +42,40 @@ impl Draft<'_> {
             };
             self.first(&has).is_some()
         };
-        let is_log = has(&["elapsed"]) && has(&["label"])
-            || has(&["status"]) && has(&["method", "uri", "url", "path", "request"]);
+        let is_jmeter = has(&["elapsed"]) && has(&["label"]);
+        let is_log =
+            is_jmeter || has(&["status"]) && has(&["method", "uri", "url", "path", "request"]);
         let are_arrivals = are_arrivals && choices.series == SeriesChoice::default();
-        let is_detail = |&column: &usize| names::describes_request(self.name(column));
-        if is_log || are_arrivals && numbers.iter().all(is_detail) {
+        let has_details = self.describe_requests(numbers);
+        let (is_likely, is_certain) = if numbers.iter().any(is_count) {
+            (is_log && are_arrivals, false)
+        } else if is_log {
+            // Totals by path and status have the columns of a log, but keep to a step.
+            let has_step = !are_arrivals && self.rows.len() > FEWEST_INTERVALS;
+            (
+                true,
+                is_jmeter || has_details || !has_step || !choices.strict,
+            )
+        } else {
+            (are_arrivals, are_arrivals && has_details)
+        };
+        if is_certain {
             return Ok(Some(Load::Events(None)));
         }
-        if are_arrivals && choices.strict {
-            let what = "the rows have no regular step, so each may be one request";
+        if is_likely && choices.strict {
+            let what = "each row may be one request, or hold the load in a column";
             let mut question = self.question(what.into(), numbers, false);
             question.answers.insert(0, Answer::events());
             return Err(question);
         }
         Ok(None)
+    }
+
+    /// Whether all these columns are named like details of a single request.
+    pub(super) fn describe_requests(&self, columns: &[usize]) -> bool {
+        columns
+            .iter()
+            .all(|&column| names::describes_request(self.name(column)))
     }
 
     /// Whether the times look like those of single requests.
