@@ -107,7 +107,7 @@ fn note_mismatches(comparison: &Comparison) {
                  {}.{} requests in a tick of {} s; check that the policy's target fits",
                 per_node / 1_000,
                 per_node % 1_000 / 100,
-                comparison.interval
+                json::seconds(comparison.interval)
             );
         }
     }

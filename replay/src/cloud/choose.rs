@@ -2,6 +2,8 @@
 //!
 //! A file may hold several documents, and a document a list, as `kubectl get hpa -A -o yaml` prints it.
 
+use std::rc::Rc;
+
 use super::yaml::{self, Node, Place, Value};
 use super::{CloudError, CloudFault, Note};
 
@@ -10,7 +12,8 @@ pub(super) struct Candidate {
     pub(super) format: Format,
     /// The name, after its namespace or job if it has one: `shop/pay`.
     pub(super) name: String,
-    pub(super) node: Node,
+    /// The groups of a template share the whole template.
+    pub(super) node: Rc<Node>,
 }
 
 /// The formats that can be imported.
@@ -64,7 +67,7 @@ impl Candidate {
         Some(Self {
             format,
             name,
-            node: object.clone(),
+            node: Rc::new(object.clone()),
         })
     }
 
@@ -96,6 +99,20 @@ pub(super) fn skipped(object: &Node) -> Note {
         object.text_at(&["kind"]).unwrap_or("document"),
         format!("{}: skipped, because it is not an autoscaler", object.place),
     )
+}
+
+/// Puts the kind before the name of a Kubernetes object that an autoscaler in another format would hide.
+pub(super) fn disambiguate(candidates: &mut [Candidate]) {
+    for index in 0..candidates.len() {
+        let Candidate { format, name, node } = &candidates[index];
+        let clashes = |other: &Candidate| other.name == *name && other.format != *format;
+        if let Some(kind) = node.text_at(&["kind"])
+            && !format.is_hpa()
+            && candidates.iter().any(clashes)
+        {
+            candidates[index].name = format!("{kind}/{name}");
+        }
+    }
 }
 
 pub(super) fn names(candidates: &[Candidate]) -> Vec<String> {

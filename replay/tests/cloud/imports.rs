@@ -277,7 +277,13 @@ fn policies_are_told_from_load_traces() {
     for text in [KNATIVE, NOMAD, STACK, r#"{"strategy": {"kind": "hpa"}}"#] {
         assert_eq!(count(text), Some(1), "{text}");
     }
-    let both = format!("{WATERMARKS}---\n{KEDA}");
+    let both = format!("{WATERMARKS}---\n{KEDA}").replace("search", "mail");
+    let second = cloud::read(
+        &both,
+        Some("WatermarkPodAutoscaler/mail"),
+        NodeSize::default(),
+    );
+    assert_eq!(second.unwrap().identity.target_name, "index");
     assert_eq!(count(&both), Some(2));
     assert_eq!(read(&both).unwrap().format, "KEDA ScaledObject");
     assert_eq!(count(r#"{"strategy": {"#), Some(0));

@@ -53,7 +53,7 @@ impl Manifest {
     pub(super) fn of(candidate: &Candidate, notes: &mut Vec<Note>) -> Result<Self, CloudError> {
         match candidate.format {
             Format::Keda => keda::manifest(&candidate.node, notes),
-            _ => read::object(candidate.node.clone(), notes),
+            _ => read::object(candidate.node.as_ref().clone(), notes),
         }
     }
 

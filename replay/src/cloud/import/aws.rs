@@ -29,7 +29,7 @@ pub(super) fn candidate(document: &Node) -> Option<Candidate> {
     Some(Candidate {
         format: Format::Ec2,
         name: name.to_owned(),
-        node: document.clone(),
+        node: document.clone().into(),
     })
 }
 

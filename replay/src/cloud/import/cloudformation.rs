@@ -1,5 +1,7 @@
 //! Finds the scaled groups of a `CloudFormation` template, with their policies and alarms.
 
+use std::rc::Rc;
+
 use quorate::autoscale::Policy;
 
 use super::aws::{self, Rule};
@@ -12,6 +14,7 @@ pub(super) fn candidates(mut template: Node) -> Vec<Candidate> {
     if let Some(parameters) = template.take("Parameters") {
         template.substitute(&|node| parameters.text_at(&[reference(node)?, "Default"]));
     }
+    let template = Rc::new(template);
     let groups =
         resources(&template, "::AutoScalingGroup").chain(resources(&template, "::ScalableTarget"));
     groups
@@ -19,7 +22,7 @@ pub(super) fn candidates(mut template: Node) -> Vec<Candidate> {
         .map(|(id, _)| Candidate {
             format: Format::CloudFormation,
             name: id.to_owned(),
-            node: template.clone(),
+            node: Rc::clone(&template),
         })
         .collect()
 }

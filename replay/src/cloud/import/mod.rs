@@ -145,6 +145,7 @@ impl File {
         if file.candidates.is_empty() {
             return Err(detect::no_autoscaler(text));
         }
+        choose::disambiguate(&mut file.candidates);
         Ok(file)
     }
 

@@ -15,31 +15,27 @@ use crate::cloud::{CloudError, Note};
 /// The `scaling` blocks of a file, named `job/group` or by their label.
 pub(super) fn candidates(file: &Node) -> Vec<Candidate> {
     let mut found = Vec::new();
-    collect(file, "", &mut found);
-    for candidate in &mut found {
-        candidate
-            .node
-            .substitute(&|node| variable(file, node.text_at(&[])?));
-    }
+    collect(file, file, "", &mut found);
     found
 }
 
 /// Skips tasks, whose `scaling` blocks size resources instead of counts.
-fn collect(parent: &Node, prefix: &str, found: &mut Vec<Candidate>) {
+fn collect(file: &Node, parent: &Node, prefix: &str, found: &mut Vec<Candidate>) {
     for (kind, block) in parent.entries_at(&[]) {
         let name = format!("{prefix}/{}", block.text_at(&[LABEL]).unwrap_or_default());
         let name = name.trim_matches('/');
         match kind.as_str() {
-            "job" | "group" => collect(block, name, found),
+            "job" | "group" => collect(file, block, name, found),
             "scaling" => {
                 let mut node = block.clone();
                 if let (None, Some(count)) = (node.field("min"), parent.field("count")) {
                     node.put("min", count.clone());
                 }
+                node.substitute(&|value| variable(file, value.text_at(&[])?));
                 found.push(Candidate {
                     format: Format::Nomad,
                     name: name.to_owned(),
-                    node,
+                    node: node.into(),
                 });
             }
             _ => {}
