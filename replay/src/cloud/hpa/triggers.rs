@@ -39,7 +39,7 @@ pub(super) fn metrics(
             "cpu" | "memory" => metrics.push(resource(trigger, kind, notes)?),
             _ if composite.is_some() => {}
             "cron" => {
-                notes.push(trigger.note("ignored: a policy has no equivalent of a cron trigger"))
+                notes.push(trigger.note("ignored: a policy has no equivalent of a cron trigger"));
             }
             _ => {
                 let Some(target) = target(&mut trigger, &kind, notes)? else {

@@ -89,7 +89,7 @@ pub(super) fn policy(
         match of_ec2.or(of_service) {
             Some(target) => targets.push(target),
             None if rule.alarms.is_empty() => {
-                notes.push(rule.policy.note("ignored: no alarm in the file invokes it"))
+                notes.push(rule.policy.note("ignored: no alarm in the file invokes it"));
             }
             None => steps.push(rule),
         }
