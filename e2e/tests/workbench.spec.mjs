@@ -60,7 +60,7 @@ test("an operator compares a manifest, inspects an overload and runs it on the c
   const link = page.getByRole("link", { name: "Run this on the cluster" });
   const [popup] = await Promise.all([page.context().waitForEvent("page"), link.click()]);
   await expect(popup.getByText(/^Quorate at 2025-06-02 10:01/)).toBeVisible();
-  await expect(new Lab(popup).time).toContainText("1:00.000");
+  await expect(new Lab(popup).time).toContainText("2:45.000");
   await expect(popup.getByRole("tabpanel")).toContainText("week.csv (excerpt)");
 });
 
@@ -93,6 +93,16 @@ function scoresOf(program, command, files) {
     return [it.under_provisioned_min, hours, cost, it.flips, it.largest_fleet].join(" ");
   });
 }
+
+test("the laboratory opens with the whole fleet ready", async ({ bench, page }) => {
+  await bench.chart.press("PageUp");
+  const ready = await bench.card("Decisions").getByText(/^\d+ ready$/).first().textContent();
+  await page.goto(await page.getByRole("link", { name: "Run this on the cluster" }).getAttribute("href"));
+  const lab = new Lab(page);
+  await expect(lab.time).toContainText("2:45.000");
+  await expect(lab.nodes).toHaveCount(parseInt(ready));
+  await expect(lab.nodes.last()).not.toHaveAccessibleName(/boot|start/i);
+});
 
 test("a policy with a metric that the recording lacks gets no verdict until that is ignored", async ({ bench, page }) => {
   const metrics = [

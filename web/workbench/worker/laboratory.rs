@@ -2,6 +2,7 @@
 
 use std::error::Error;
 use std::fmt::Write as _;
+use std::time::Duration;
 
 use quorate::Micros;
 use quorate::autoscale::{Bounds, Policy};
@@ -16,8 +17,10 @@ use quorate_web::moment::Moment;
 
 use super::files::Recording;
 
-/// The run starts this long before the moment, to elect a leader and collect metrics.
-const LEAD_IN: Micros = Micros::from_secs(60);
+/// The time for an election, and for booted nodes to join.
+const SETTLING: Micros = Micros::from_secs(20);
+/// The traffic starts this long before the moment, so that the nodes have reported it by then.
+const LEAD_IN: Micros = Micros::from_secs(10);
 const LENGTH: Micros = Micros::from_secs(1_800);
 const STEP: Micros = Micros::from_secs(5);
 const MAX_NODES: u32 = 100;
@@ -47,9 +50,11 @@ impl Cluster<'_> {
         let at = trace.rows()[tick].offset;
         let from = at - LEAD_IN.min(at);
         let factor = 10_f64.powf((MIN_CAPACITY / self.capacity).log10().ceil().max(0.0));
-        let excerpt = excerpt(recording, from, factor)?;
 
-        // A simulated cluster starts at its minimum size.
+        // A simulated cluster starts with its voters only. It grows to its minimum size before the traffic begins.
+        let boot = policy.evaluation_interval() + self.model.start_up + SETTLING;
+        let idle_steps = boot.0.div_ceil(STEP.0);
+        let excerpt = excerpt(recording, from, idle_steps, factor)?;
         let max_nodes = self
             .model
             .bounds
@@ -71,13 +76,14 @@ impl Cluster<'_> {
         scenario.check()?;
 
         let time = recording.time(tick);
-        let mut caption =
-            format!("{name} at {time}. Its fleet size then, {ready}, is the minimum of this run.");
+        let mut caption = format!(
+            "{name} at {time}. The fleet booted to {ready} without traffic, and keeps that minimum."
+        );
         if factor > 1.0 {
-            write!(caption, " Rates are multiplied by {factor}.")?;
+            write!(caption, " Rates are ×{factor}.")?;
         }
         let moment = Moment {
-            at: Some(at - from),
+            at: Some(Micros(idle_steps * STEP.0) + (at - from)),
             speed: Some(Speed::to_show(LENGTH, Micros::from_secs(180))),
             tab: Some(Tab::Scaling),
             caption,
@@ -88,11 +94,22 @@ impl Cluster<'_> {
     }
 }
 
-/// A part of the recording that fits in a link, with its rates multiplied by `factor`.
-fn excerpt(recording: &Recording, from: Micros, factor: f64) -> Result<Trace, Box<dyn Error>> {
+/// A part of the recording that fits in a link, after some idle steps and with its rates multiplied by `factor`.
+fn excerpt(
+    recording: &Recording,
+    from: Micros,
+    idle_steps: u64,
+    factor: f64,
+) -> Result<Trace, Box<dyn Error>> {
     let (trace, rows) = (&recording.trace, recording.trace.rows());
     let steps = (LENGTH.min(trace.duration() - from).0 / STEP.0 + 1).max(2);
     let mut csv = String::from("time,count\n");
+    for step in (1..=idle_steps).rev() {
+        let time = trace
+            .date_time(from)
+            .saturating_sub(Duration::from_micros(step * STEP.0));
+        writeln!(csv, "{time},0")?;
+    }
     for at in (0..steps).map(|step| from + Micros(step * STEP.0)) {
         let row = rows[rows.partition_point(|row| row.offset <= at) - 1];
         let count = recording.rate(row.count_milli) * factor * STEP.as_secs() as f64;
