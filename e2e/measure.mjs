@@ -68,10 +68,10 @@ async function frames(nodes, speed, panel = "Raft", section = undefined) {
     return { work: window.quorateFrames.toSorted((a, b) => a - b), count, long: window.longTasks.length };
   }, SECONDS);
   const reached = (((await simulated(page)) - from) * 1_000) / (performance.now() - began);
-  const times = [0.5, 0.95].map((share) => percentile(work, share).toFixed(1)).join(" / ");
+  const times = [0.5, 0.95].map((share) => percentile(work, share).toFixed(1)).join("/");
   const rate = Math.round(count / SECONDS);
-  const what = `${nodes}, ${speed} ×, ${panel}${section ? ` at ${section}` : ""}`;
-  console.log(`| ${what} | ${times} ms | ${long} | ${rate} | ${Math.round(reached)} × |`);
+  const what = `${nodes}, ${speed}×, ${panel}${section ? ` at ${section}` : ""}`;
+  console.log(`| ${what} | ${times} ms | ${long} | ${rate} | ${Math.round(reached)}× |`);
   await page.close();
 }
 
@@ -123,12 +123,14 @@ async function firstPicture(megabits, slowdown) {
 await firstPicture(20, 1);
 await firstPicture(9, 4);
 
+console.log("\n| nodes, speed, tab | frame, p50/p95 | tasks over 50 ms | frames/s | speed reached |");
+console.log("|---|---:|---:|---:|---:|");
 for (const nodes of [5, 50]) {
   for (const speed of [1, 10, 100]) await frames(nodes, speed);
 }
 await frames(50, 10, "Sets");
 await frames(50, 10, "Tombstones");
-await frames(50, 10, "Tombstones", "Saved changes");
+for (const section of ["Cost over time", "Saved changes"]) await frames(50, 10, "Tombstones", section);
 for (const panel of ["Scaling", "Invariants", "Events"]) await frames(50, 10, panel);
 
 if (shots) {

@@ -64,7 +64,7 @@ async function fiftyNodes() {
   const { page, click, press, save } = await open("50 nodes at 10 ×", scenario(7, 50, { until: 3_000e6 }));
   await page.getByRole("slider", { name: "Speed" }).fill(TEN_TIMES);
   await expect(page.getByRole("group", { name: "Nodes" }).getByRole("button")).toHaveCount(50, { timeout: 60_000 });
-  for (const tab of ["Sets", "Scaling", "Invariants", "Events", "Lessons", "Raft"]) {
+  for (const tab of ["Sets", "Tombstones", "Scaling", "Invariants", "Events", "Lessons", "Bugs", "Raft"]) {
     await click("tab", tab);
     await press("t");
   }
