@@ -45,7 +45,7 @@ pub(super) fn beaten_by(comparison: &Comparison, keys: &[Key], run: &PolicyRun) 
         .map(|(_, key)| key.letter.to_string())
         .collect();
     if letters.is_empty() {
-        return String::from("nobody");
+        return String::from("none");
     }
     letters.join(", ")
 }

@@ -87,7 +87,7 @@ impl Consensus {
     pub fn check_transferred(&self, ledger: &mut Ledger, to: NodeId) {
         let leader = self.leader();
         let broken = (leader != Some(to)).then(|| {
-            let now = leader.map_or_else(|| "nobody".into(), |leader| leader.to_string());
+            let now = leader.map_or_else(|| "no node".into(), |leader| leader.to_string());
             Finding::of(
                 to,
                 format!("leadership was transferred to {to}, but {now} leads"),
