@@ -46,8 +46,12 @@ test("Figure 8 loses a confirmed write, and the gallery lists every other bug", 
 
   await page.getByRole("button", { name: "All bugs" }).press("Enter");
   await expect(page.getByRole("tabpanel")).toBeFocused();
+  const famous = page.getByRole("list", { name: "Found in real systems" });
+  for (const name of [/^Deleted rows/, /^Figure 8/]) {
+    await expect(famous.getByRole("button", { name })).toBeInViewport({ ratio: 1 });
+  }
   for (const name of ["Merges", "Tombstones", "Elections", "Scaling"]) {
-    await expect(page.getByRole("list", { name }).getByRole("button").nth(4)).toBeAttached();
+    await expect(page.getByRole("list", { name }).getByRole("button").nth(2)).toBeAttached();
   }
   expect(await findings(page)).toEqual([]);
   const caught = page.getByRole("list", { name: "Caught before any harm" });

@@ -30,7 +30,7 @@ async function openWith(page, text) {
 async function faultsOfStage(page) {
   const stage = page.getByRole("region", { name: "Stage" });
   const nodes = await boxesOf(stage.getByRole("group", { name: "Nodes" }).getByRole("button"));
-  const key = await boxesOf(stage.getByRole("note", { name: "Key of the stage" }));
+  const key = await boxesOf(stage.getByRole("note", { name: "Stage legend" }));
   const canvas = stage.locator("canvas").first();
   const [edge] = await boxesOf(canvas);
   // The last canvas has the messages, which pass over everything.

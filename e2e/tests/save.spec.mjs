@@ -64,5 +64,5 @@ test("a stage that is shown as a table has no picture, and the page says so", as
   await lab.leaderName();
   await page.getByRole("region", { name: "Stage" }).getByRole("button", { name: "Table" }).click();
   await page.getByRole("combobox", { name: "Save" }).selectOption({ label: "Stage (SVG)" });
-  await expect(page.getByRole("alert")).toContainText("The stage is not drawn.");
+  await expect(page.getByRole("alert")).toContainText("The stage cannot be saved while it shows a table.");
 });

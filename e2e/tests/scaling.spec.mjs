@@ -30,6 +30,9 @@ test("the first flash crowd pauses at its scale-out, with the whole reason in vi
   await expect(page.getByRole("listitem").filter({ hasText: "Proposals" })).toContainText("80%");
   expect((await new AxeBuilder({ page }).include(".panel").include(".timeline").analyze()).violations).toEqual([]);
 
+  await lab.tab("Raft");
+  await expect(page.getByRole("region", { name: "Stage" })).toContainText("Paused at a scaling decision");
+  await lab.tab("Scaling");
   await pauses.uncheck();
   await lab.ensureRunning();
   await expect(decision).toContainText("Latest evaluation");

@@ -49,7 +49,7 @@ impl Connection {
             };
             let began_ms = now_ms();
             let message = from_bytes(&bytes.to_vec()).unwrap_or_else(|error| {
-                panic!("the page and its engine are of two versions: {error}")
+                panic!("the page and its engine have different versions: {error}")
             });
             let read_ms = now_ms() - began_ms;
             if bytes.length() < LARGE && waiting.get() == 0 {

@@ -29,8 +29,8 @@ struct Picture {
 pub fn save(state: LabState, file: String) {
     let (part, kind) = file.split_once('.').unwrap_or_default();
     let Some(picture) = Picture::of(part) else {
-        let title = format!("The {part} is not drawn.");
-        let notice = Notice::error(title, "Switch Table off, and save again.");
+        let title = format!("The {part} cannot be saved while it shows a table.");
+        let notice = Notice::error(title, "Turn off Table, then save again.");
         return state.notice.set(Some(notice));
     };
     if kind == "svg" {
@@ -42,7 +42,10 @@ pub fn save(state: LabState, file: String) {
     }
     let take = move |png: Option<Blob>| {
         let Some(png) = png else {
-            let notice = Notice::error("The browser has made no PNG.", "Save it as SVG.");
+            let notice = Notice::error(
+                "The browser could not create a PNG.",
+                "Save the image as SVG instead.",
+            );
             return state.notice.set(Some(notice));
         };
         download::blob(&file, &png);

@@ -132,7 +132,7 @@ static GROUPS: [(&str, &[Setting]); 8] = [
     ]),
     ("Tombstone pruning", &[
         number!("Pruning interval", SECONDS, OffOr(100 * MILLI, 24 * HOUR), scenario.sets.prune.interval),
-        number!("Maximum age", SECONDS, Range(0, 168 * HOUR), scenario.sets.prune.stability_threshold),
+        number!("Age limit", SECONDS, Range(0, 168 * HOUR), scenario.sets.prune.stability_threshold),
         number!("Maximum tombstones", COUNT, Range(0, 1_000_000), scenario.sets.prune.max_tombstones),
     ]),
     ("Workload (a rate of 0 = off)", &[

@@ -39,7 +39,7 @@ pub fn start() {
             Some(file) => read(&mut engine, file),
             None => match from_bytes(&Uint8Array::new(&data).to_vec()) {
                 Ok(request) => engine.answer(request, &now_ms),
-                Err(error) => panic!("the page and its engine are of two versions: {error}"),
+                Err(error) => panic!("the page and its engine have different versions: {error}"),
             },
         };
         send(&Message::Reply(Box::new(reply)));

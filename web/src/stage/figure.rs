@@ -147,6 +147,11 @@ impl<'a> Cluster<'a> {
             })
         };
         let raft = node.raft.as_ref()?;
+        // Only an injected bug or a faulty disk makes a node commit a conflicting entry. Raft never repairs that.
+        let is_lost = |cell: &CellView| cell.conflicting && cell.safety == Safety::Committed;
+        if raft.tail.iter().any(is_lost) {
+            return bad("lost a committed entry".into());
+        }
         let doomed = raft.tail.iter().filter(|cell| cell.conflicting).count();
         if doomed > 0 {
             // Only the end of the log is shown here; there may be more before it.
@@ -277,6 +282,7 @@ pub(super) const fn safety_word(safety: Safety) -> &'static str {
 
 #[cfg(test)]
 pub(super) mod tests {
+    use quorate::raft::EntryKind;
     use quorate_sim::{Focus, Lab, presets};
 
     use super::*;
@@ -311,6 +317,25 @@ pub(super) mod tests {
                 .unwrap()
                 .starts_with("log on disk up to")
         );
+    }
+
+    #[test]
+    fn a_conflicting_entry_is_overwritten_only_if_it_is_not_committed() {
+        let mut snapshot = fresh();
+        for (safety, expected) in [
+            (Safety::Durable, "1 entry will be overwritten"),
+            (Safety::Committed, "lost a committed entry"),
+        ] {
+            let cell = |index| CellView {
+                index,
+                term: 1,
+                kind: EntryKind::Command,
+                safety,
+                conflicting: index == 2,
+            };
+            raft(&mut snapshot, 0).tail = vec![cell(1), cell(2)];
+            assert_eq!(remark(&snapshot, 0).unwrap(), expected);
+        }
     }
 
     #[test]

@@ -102,5 +102,5 @@ pub(super) fn Key(subject: Memo<Subject>) -> impl IntoView {
         };
         entries.iter().map(entry).collect_view()
     };
-    view! { <div class="key" role="note" aria-label="Key of the stage">{entries}</div> }
+    view! { <div class="key" role="note" aria-label="Stage legend">{entries}</div> }
 }

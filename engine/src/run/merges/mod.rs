@@ -115,11 +115,11 @@ fn explain(merge: &Merge, outcome: &Outcome) -> (String, String) {
     let (Merge { node, from, .. }, Outcome { element, add, .. }) = (merge, outcome);
     let adder = add.replica.node;
     let (verdict, reason) = match outcome.rule {
-        Rule::AddWins { removal, removed } => (
+        Rule::AddWins { removal, .. } => (
             "survives",
             format!(
-                "{}'s removal {removal} cancels the add {removed}, but had not seen {adder}'s add {add}. \
-                 A concurrent add wins.",
+                "{} removed it ({removal}) without having seen {adder}'s add ({add}). \
+                 A removal cancels only the adds it has seen.",
                 removal.replica.node
             ),
         ),
@@ -136,7 +136,7 @@ fn explain(merge: &Merge, outcome: &Outcome) -> (String, String) {
         } => (
             "is removed",
             format!(
-                "{}'s removal {removal} had seen the add {add}.",
+                "{} removed it ({removal}) after seeing {adder}'s add ({add}).",
                 removal.replica.node
             ),
         ),
@@ -146,10 +146,15 @@ fn explain(merge: &Merge, outcome: &Outcome) -> (String, String) {
                 "{from} has seen the add {add}, according to its version vector, but no longer holds it."
             ),
         ),
-        Rule::Added => ("is added", format!("{adder}'s add {add} is new to {node}.")),
+        Rule::Added => (
+            "is added",
+            format!("{adder}'s add ({add}) is new to {node}."),
+        ),
         Rule::Renewed => (
             "stays",
-            format!("Its earlier add was superseded, and {adder}'s add {add} keeps it in the set."),
+            format!(
+                "Its earlier add was superseded, and {adder}'s add ({add}) keeps it in the set."
+            ),
         ),
         Rule::AlreadyAbsent { removal } => (
             "stays absent",

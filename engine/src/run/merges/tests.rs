@@ -118,7 +118,7 @@ fn the_three_carts_pause_at_the_merge_that_milk_survives() {
     assert_eq!(merge.rules[0].0, "milk survives.");
     assert_eq!(
         merge.rules[0].1,
-        "n1's removal n1·2 cancels the add n1·1, but had not seen n3's add n3·2. A concurrent add wins."
+        "n1 removed it (n1·2) without having seen n3's add (n3·2). A removal cancels only the adds it has seen."
     );
     assert!(picture.snapshot.status.starts_with("Paused at a merge"));
 }

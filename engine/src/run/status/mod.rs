@@ -23,12 +23,26 @@ pub(super) fn caption(driver: &Driver, snapshot: &Snapshot, subject: Subject) ->
     {
         return text;
     }
+    if subject != Subject::Scaling && is_paused_at_decision(driver) {
+        return "Paused at a scaling decision. The Scaling tab gives its reason.".into();
+    }
     match subject {
         Subject::Merges => sets::merges(lab, snapshot),
         Subject::Tombstones => sets::tombstones(lab, snapshot),
         Subject::Elections => elections::caption(lab, snapshot),
         Subject::Scaling => scaling::caption(lab, snapshot),
     }
+}
+
+/// Whether the switch "Pause at each decision" has stopped the run.
+fn is_paused_at_decision(driver: &Driver) -> bool {
+    let lab = driver.lab();
+    let mut current = past_marks(lab).take_while(|mark| mark.event == lab.events());
+    driver.mode() == Mode::Paused
+        && current.any(|mark| {
+            matches!(mark.kind, MarkKind::ScaleOut | MarkKind::ScaleIn)
+                && driver.breakpoints.marks.contains(&mark.kind)
+        })
 }
 
 /// The marks up to now, newest first.
@@ -139,6 +153,15 @@ mod tests {
         assert!(
             pruned.starts_with("3 nodes pruned ") && pruned.contains(" bytes at 0:25.000"),
             "{pruned}"
+        );
+    }
+
+    #[test]
+    fn one_removal_counts_as_one_tombstone_on_each_node() {
+        let text = said(&lab_at("tombstones", 6_200), sets::tombstones);
+        assert!(
+            text.starts_with("3 nodes pruned 1 tombstone each"),
+            "{text}"
         );
     }
 

@@ -89,10 +89,15 @@ fn edited(lab: &Lab, edit: &Edit) -> String {
 }
 
 fn pruned(lab: &Lab, prune: Prune) -> String {
+    // One removal leaves a tombstone on every node. Their sum would read as several removals.
+    let tombstones = match (prune.replicas, prune.tombstones) {
+        (1, count) => format::count(count, "tombstone", "tombstones"),
+        (nodes, count) if nodes == count => "1 tombstone each".into(),
+        (_, count) => format::count(count, "tombstone", "tombstones") + " in total",
+    };
     format!(
-        "{} pruned {} and freed {} bytes at {}.",
+        "{} pruned {tombstones} and freed {} bytes at {}.",
         format::count(prune.replicas, "node", "nodes"),
-        format::count(prune.tombstones, "tombstone", "tombstones"),
         format::thousands(prune.bytes as u64),
         format::moment(prune.at, lab.end())
     )

@@ -1,4 +1,4 @@
-//! The cards of the gallery, grouped by subject.
+//! The cards of the gallery: first the bugs that real systems had, then the others by subject.
 
 use leptos::prelude::*;
 
@@ -14,12 +14,20 @@ pub(super) fn view(state: LabState) -> AnyView {
     let bugs = state.of_run(|run| run.bugs.clone());
     let groups = move || {
         let bugs = bugs.read();
+        let is_famous = |bug: &Bug| bug.title.is_some() && bug.precedent.is_some();
         let cards = Subject::ALL.map(|subject| {
-            let is_member = |bug: &Bug| bug.title.is_some() && bug.subject == subject;
+            let is_member =
+                |bug: &Bug| bug.title.is_some() && !is_famous(bug) && bug.subject == subject;
             group(state, (subject.title(), "bug-cards"), &bugs, &is_member)
         });
         let heading = ("Caught before any harm", "bug-list");
         (
+            group(
+                state,
+                ("Found in real systems", "bug-cards"),
+                &bugs,
+                &is_famous,
+            ),
             cards,
             group(state, heading, &bugs, &|bug| bug.title.is_none()),
         )

@@ -172,7 +172,10 @@ fn card(state: LabState, opened: OpenLesson, catalogue: &[Listing]) -> AnyView {
     let heading = NodeRef::<H2>::new();
     heading.on_load(|heading| {
         let _ = heading.focus();
-        window().scroll_to_with_x_and_y(0.0, 0.0);
+        // On a phone, the masthead must scroll away so that the whole stage fits above the card.
+        if let Ok(Some(controls)) = document().query_selector(".runbar") {
+            controls.scroll_into_view();
+        }
     });
     view! {
         <header>

@@ -174,6 +174,9 @@ impl Square {
 /// Where an entry comes from, and what its safety means, in a run that lasts until `end`.
 pub(super) fn origin(entry: &CellView, leaders: &[LeaderTerm], end: Micros) -> String {
     let why = match entry.safety {
+        Safety::Committed if entry.conflicting => {
+            "A different entry was committed at this index earlier, and this node has lost it."
+        }
         _ if entry.conflicting => {
             "A different entry is committed at this index and will replace this one."
         }

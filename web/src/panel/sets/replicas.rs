@@ -14,7 +14,7 @@ use crate::notice::Notice;
 use crate::protocol::merges::Merges;
 use crate::seen::Seen;
 use crate::state::LabState;
-use crate::turns;
+use crate::{tombstone, turns};
 
 /// The rows that are made in one turn.
 const ROWS_AT_ONCE: usize = 5;
@@ -22,9 +22,8 @@ const ROWS_AT_ONCE: usize = 5;
 const LONGEST_ELEMENT: usize = 40;
 
 const KEY: &str = "The set is a CRDT: each replica accepts edits on its own, and merging always leads to the same \
-                   result. A crossed-out element is a tombstone, the record of a removal. A dot such as n3·2 \
-                   identifies an edit: the second one made on n3. A version vector counts the edits seen from \
-                   each replica.";
+                   result. A dot such as n3·2 identifies an edit: the second one made on n3. A version vector \
+                   counts the edits seen from each replica.";
 
 /// The replicas and what they hold.
 #[component]
@@ -42,11 +41,12 @@ pub(super) fn Replicas(details: Memo<Merges>) -> impl IntoView {
     let nodes = move || nodes.get().into_iter().take(made.get());
     let agreement = Memo::new(move |_| details.read().agreement.clone());
     let is_converged = Memo::new(move |_| details.read().is_converged);
+    let rule = state.view(|snapshot| tombstone::rule(&snapshot.sets));
     view! {
         <section class="sect copies">
             <header>
                 <h2>"CRDT replicas"</h2>
-                <span class="sub">"Crossed out: a tombstone, safe to prune once all nodes have it"</span>
+                <span class="sub">"Crossed out: a tombstone, the record of a removal"</span>
                 <div class="end">
                     <span class="badge" class:ok=is_converged>{agreement}</span>
                 </div>
@@ -56,6 +56,9 @@ pub(super) fn Replicas(details: Memo<Merges>) -> impl IntoView {
                     <ReplicaRow node />
                 </For>
             </div>
+            <p class="sub sets-key">
+                "A replica keeps a tombstone so that it can send the removal to nodes that missed it. " {rule}
+            </p>
             <p class="sub sets-key">{KEY}</p>
         </section>
     }

@@ -46,7 +46,7 @@ pub(super) fn Lives() -> impl IntoView {
                 {move || rows.get().into_iter().map(Row::view).collect_view()}
             </ul>
             <p class="sub">
-                "Each removal or overwrite leaves a record, its tombstone. " {rule}
+                "Each removal or overwrite leaves a record, called a tombstone. " {rule}
                 " Early pruning is safe too, but a node that missed the removal then needs a full state."
             </p>
         </section>
@@ -139,7 +139,7 @@ fn summary(report: &Report, snapshot: &Snapshot) -> String {
             _ => "All have been pruned.".into(),
         };
     };
-    let held = format::thousands(held as u64);
+    let held = format::count(held, "tombstone", "tombstones");
     if prunable > 0 {
         let prunable = format::thousands(prunable as u64);
         return format!("{node} holds {held}, of which {prunable} can be pruned now.");

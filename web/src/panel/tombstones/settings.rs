@@ -25,13 +25,13 @@ const FIELDS: [Field; 3] = [
         text: |settings| seconds(settings.age_limit),
     },
     Field {
-        label: "Prune every (s; 0 is never)",
+        label: "Pruning interval (s, 0 = off)",
         step: "0.1",
         max: "86400",
         text: |settings| seconds(settings.interval),
     },
     Field {
-        label: "Most tombstones per node",
+        label: "Maximum tombstones per node",
         step: "1",
         max: "1000000",
         text: |settings| settings.max_tombstones.to_string(),

@@ -88,7 +88,11 @@ pub(super) fn descriptions(state: LabState) -> Vec<(NodeId, String)> {
 fn report_in(state: LabState, space: Space) -> Report {
     let snapshot = state.reading.read();
     let recent = || {
-        let span = state.speed.get().simulated(LINGER);
+        let mut span = state.speed.get().simulated(LINGER);
+        if !state.running.get() {
+            // At 10×, a paused stage would otherwise show deltas from 20 s ago beside the current one.
+            span = span.min(LINGER);
+        }
         state.with_history(|history| Recent::new(history, &snapshot, span))
     };
     match state.subject.get() {

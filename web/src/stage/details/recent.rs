@@ -80,7 +80,19 @@ impl Delivery {
 
     /// Whether its label names `element` as added.
     pub(super) fn adds(&self, element: &str) -> bool {
-        let mut changes = self.label.split(' ');
-        changes.any(|change| change.strip_prefix('+') == Some(element))
+        // An element may contain spaces, so its name ends only where the next part of the label begins.
+        let is_end = |rest: &str| {
+            rest.is_empty()
+                || [" +", " −", " and "]
+                    .iter()
+                    .any(|next| rest.starts_with(next))
+        };
+        let added = self
+            .label
+            .match_indices('+')
+            .map(|(at, _)| &self.label[at + 1..]);
+        added
+            .filter_map(|rest| rest.strip_prefix(element))
+            .any(is_end)
     }
 }

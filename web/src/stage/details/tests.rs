@@ -198,3 +198,10 @@ fn a_booting_node_reports_its_progress() {
         format!("status: booting, {}", crate::format::percent(250))
     );
 }
+
+#[test]
+fn an_added_element_may_contain_spaces() {
+    let delivery = Delivery::parse(NodeId(1), "merges +oat milk −tea from n2").unwrap();
+    let added = ["oat milk", "oat", "milk", "tea"].map(|element| delivery.adds(element));
+    assert_eq!(added, [true, false, false, false]);
+}
