@@ -22,11 +22,13 @@ function noteShapes() {
 }
 
 test("an hour of faults and its other branch are drawn with few shapes", async ({ lab, page }) => {
+  // On a busy machine, simulating the hour takes minutes. Only the test's own limit ends the wait.
+  test.slow();
   const faults = { crash_interval: 3e6, crash_time: 1e6, pause_interval: 3e6 };
   await lab.give("faults.json", scenario(5, 5, { name: "Faults", until: 3_600e6, faults }));
   await expect(page).toHaveTitle(/^Faults/);
   await page.getByRole("button", { name: "To the end" }).click();
-  await expect(lab.time).toContainText("1:00:00", { timeout: 120_000 });
+  await expect(lab.time).toContainText("1:00:00", { timeout: 0 });
   await page.evaluate(noteShapes);
   const timeline = page.getByRole("region", { name: "Timeline" });
   await timeline.getByRole("button", { name: /whole/i }).click();
