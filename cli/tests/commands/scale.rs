@@ -135,7 +135,8 @@ fn bad_rows_end_the_run_or_are_reported() {
     assert_eq!(ran.code, Some(0));
     assert_eq!(
         ran.stderr,
-        "skipped: line 5: expected 2 fields as on the first line, found 1\n\
+        "note: 3 of 7 steps of 1 min have no row. The longest gap lasts 4 min\n\
+         skipped: line 5: expected 2 fields as on the first line, found 1\n\
          skipped: line 6, column 2 (requests): `many` is not a number\n"
     );
     let value: serde_json::Value = serde_json::from_str(&ran.stdout).unwrap();

@@ -53,7 +53,7 @@ impl Stamp {
 
 /// Where the words of a line are.
 pub(super) fn words(line: &str) -> impl Iterator<Item = Range<usize>> {
-    let is_delimiter = |byte: &u8| matches!(byte, 0..=b' ' | b'"' | b'\'' | b'(' | b')' | b',' | b';'..=b'>' | b'[' | b']' | b'|');
+    let is_delimiter = |byte: &u8| *byte <= b' ' || b"\"'(),;<=>[]|".contains(byte);
     let mut next = 0;
     line.as_bytes().split(is_delimiter).filter_map(move |word| {
         let mut range = next..next + word.len();

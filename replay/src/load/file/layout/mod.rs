@@ -242,7 +242,7 @@ impl Draft<'_> {
         (better.unwrap_or(time), None)
     }
 
-    /// Whether the column was taken for the times only for want of a better one, though its name or its order says otherwise.
+    /// Whether a column's name or the order of its numbers shows that it holds no times.
     fn lacks_times(&self, time: usize) -> bool {
         let name = self.name(time);
         let is_named =
