@@ -2,6 +2,8 @@
 
 import { createHash, timingSafeEqual } from "node:crypto";
 
+import { withinDeadline } from "./deadline.js";
+
 /** @typedef {"none" | "read" | "write"} Access */
 
 /**
@@ -39,7 +41,7 @@ export const SHORTEST_TOKEN = 16;
  * @returns {(request: AccessRequest) => Promise<CheckedGrant>}
  */
 export function authorizerOf({ authorize, token: secret = "" }) {
-  if (authorize) return async (request) => checkGrant(await authorize(request));
+  if (authorize) return async (request) => checkGrant(await withinDeadline(authorize(request)));
   const isAllowed = typeof secret === "function" ? secret : comparerOf(secret);
   return async ({ token, name }) => checkGrant((await isAllowed(token, name)) ? "write" : "none");
 }

@@ -4,6 +4,7 @@ import { sessionOf } from "../doc/session.js";
 import { QuorateError } from "../error.js";
 import { Doc } from "../node.js";
 import { causedBy, messageOf } from "../sync/failures.js";
+import { withinDeadline } from "./deadline.js";
 
 /** @typedef {import("./storage.js").Store} Store */
 
@@ -158,9 +159,9 @@ export class Rooms {
     const { onCreate, onStored } = this.#hooks;
     const fill = async (/** @type {Doc} */ initial) => {
       try {
-        await onCreate?.(initial, name);
+        await withinDeadline(onCreate?.(initial, name));
       } catch (cause) {
-        throw causedBy("unavailable", `options.onCreate threw: ${messageOf(cause)}`, cause);
+        throw causedBy("unavailable", `options.onCreate failed: ${messageOf(cause)}`, cause);
       }
     };
     const open = async () => {

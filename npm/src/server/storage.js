@@ -52,7 +52,7 @@
 /**
  * @typedef {object} PeerEvents
  * @property {(selector: import("./access.js").Selector) => void} disconnect Another process has called `disconnect`.
- * @property {() => void} missed Such calls may have been missed during an interruption, which is now over.
+ * @property {() => void} missed Such calls may have been missed.
  */
 
 export {};

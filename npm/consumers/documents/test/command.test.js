@@ -61,13 +61,15 @@ test("it takes hooks from a module", async (t) => {
 test("bad settings end it with status 2 and an explanation", async () => {
   const cases = [
     [[], /QUORATE_TOKEN/],
+    [[], /QUORATE_POSTGRES has no value/, { QUORATE_POSTGRES: "" }],
+    [["export", "--postgres", "postgres:/ada:secret@127.0.0.1"], /must have the form/],
     [["--prot", "1"], /--prot/],
     [["--postgres", ""], /--postgres is empty/],
     [["--token", TOKEN, "--max-total-bytes", "lots"], /--max-total-bytes must be a size/],
     [["export", "--dir", "missing"], /no directory "missing"/],
   ];
-  for (const [args, message] of cases) {
-    const { status, stderr } = await run(args);
+  for (const [args, message, env] of cases) {
+    const { status, stderr } = await run(args, env);
     assert.match(stderr, message);
     assert.equal(status, 2);
   }

@@ -6,7 +6,7 @@ import { before, test } from "node:test";
 
 import { Doc, init } from "quorate";
 
-import { TOKEN, dial, enter, save, serve, visit } from "../hosts.js";
+import { Recorder, TOKEN, contentsOf, dial, enter, save, serve, visit } from "../hosts.js";
 
 before(() => init());
 
@@ -78,4 +78,15 @@ test("oversized presence is refused", async (t) => {
   assert.match((await client.errors.find()).message, /presence state exceeds/);
   await assertUnharmed(bystander);
   assert.equal(bystander.doc.presence.all.size, 0);
+});
+
+test("an onCreate that never settles does not block its document", async (t) => {
+  t.mock.timers.enable({ apis: ["setTimeout"] });
+  const calls = new Recorder();
+  const server = await serve(t, { onCreate: () => calls.all.length > 0 || new Promise(calls.add) });
+  const opened = server.open("trip");
+  await calls.find();
+  t.mock.timers.tick(30_000);
+  await assert.rejects(opened, /within 30 s/);
+  assert.deepEqual(await contentsOf(server, "trip"), {});
 });

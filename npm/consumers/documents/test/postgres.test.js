@@ -2,10 +2,12 @@
 
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
 
 import pg from "pg";
 import { Doc, init } from "quorate";
 
+import { run } from "../command.js";
 import { Recorder, contentsOf, defer, enter, namesOf, save, serve, until, visit } from "../hosts.js";
 import { Postgres } from "../postgres.js";
 import { proxy } from "../proxy.js";
@@ -172,6 +174,7 @@ test("after a failover to a standby that lags, open documents are stored again, 
 
   port = standby.port;
   route.cut();
+  await servers[0].warnings.find((text) => /reconnected/.test(text));
   await Promise.all([save(ada, "map"), save(bob, "map")]);
   const fresh = await serve(t, { postgres });
   for (const name of ["trip", "new"]) assert.deepEqual(await contentsOf(fresh, name), { m: { map: true, tent: true } });
@@ -221,4 +224,39 @@ test("the health check fails while the database is away", async (t) => {
   assert.equal(await status(), 503);
   port = database.port;
   while ((await status()) !== 200);
+});
+
+test("while a commit waits for a standby, the health check fails and no further commits pile up", async (t) => {
+  const server = await serve(t, { postgres: database.newSchema() });
+  const ada = await enter(t, server, "/trip");
+  const repair = () => database.configure("synchronous_standby_names", "");
+  defer(t, repair);
+  await database.configure("synchronous_standby_names", "absent");
+  for (let edit = 0; !server.warnings.all.some((text) => /synchronous standby/.test(text)); edit++) {
+    ada.doc.map("m").set("edit", edit);
+    await Promise.all([fetch(`http://127.0.0.1:${server.port}/healthz`), sleep(200)]);
+  }
+  await assert.rejects(server.open("other"), /synchronous standby/);
+  await repair();
+  await ada.connection.saved;
+});
+
+test("a server whose LISTEN receives nothing says so, and still notices a revocation", async (t) => {
+  t.mock.timers.enable({ apis: ["setInterval"] });
+  let access = "write";
+  const postgres = { ...database.newSchema(), listen: database.url.replace(/postgres$/, "template1") };
+  const server = await serve(t, { postgres, authorize: () => access });
+  const bob = await enter(t, server, "/trip");
+  access = "none";
+  while (server.warnings.all.length === 0) {
+    t.mock.timers.tick(5_000);
+    await Promise.allSettled([sleep(50), bob.connection.saved]);
+  }
+  assert.match(server.warnings.all[0], /LISTEN receives nothing/);
+  await bob.errors.find(({ code }) => code === "refused");
+});
+
+test("an export from a mistyped schema fails, and creates nothing", async () => {
+  const { status } = await run(["export", "--postgres", database.url, "--postgres-schema", "typo"]);
+  assert.deepEqual([status, await database.sql("SELECT to_regnamespace('typo')")], [2, ""]);
 });

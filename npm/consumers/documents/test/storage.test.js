@@ -86,7 +86,7 @@ testEach("onCreate fills a document once, and one that throws leaves nothing", a
     if (++calls === 1) throw new Error("no template");
   }
   const server = await start({ onCreate });
-  await assert.rejects(server.open("trip"), /onCreate threw: no template/);
+  await assert.rejects(server.open("trip"), /onCreate failed: no template/);
   assert.deepEqual(await namesOf(server), []);
   const clients = await Promise.all([enter(t, server, "/trip"), enter(t, server, "/trip")]);
   for (const { doc } of clients) assert.deepEqual(doc.toJSON(), { todos: ["trip"] });

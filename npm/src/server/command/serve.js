@@ -6,6 +6,7 @@ import { pathToFileURL } from "node:url";
 
 import { messageOf } from "../../sync/failures.js";
 import { SHORTEST_TOKEN, comparerOf } from "../access.js";
+import { directoryStorage } from "../directory-storage.js";
 import { importOptional } from "../optional.js";
 import { numberOf, storageOf, usage } from "./settings.js";
 
@@ -24,6 +25,13 @@ export async function serve(settings) {
   const seconds = numberOf(settings, "shutdown-seconds") ?? 25;
   const hooks = await loadHooks(settings.hooks);
   const options = await optionsOf(settings, hooks);
+  if (options.dir) {
+    await directoryStorage(options.dir, () => {})
+      .check()
+      .catch((error) => {
+        throw usage(`cannot write to --dir ${options.dir} (${messageOf(error)})`);
+      });
+  }
   await importOptional("ws", "the server");
   const { serveDocuments } = await import("../index.js");
   const server = await serveDocuments({
@@ -40,9 +48,10 @@ export async function serve(settings) {
   log("info", "shutting down", { signal: await signal, clients: server.clients.length });
   const problem = await Promise.race([
     server.close().catch(messageOf),
-    sleep(seconds * 1_000, `the storage did not finish within ${seconds} s`),
+    sleep(seconds * 1_000, `no answer within ${seconds} s`),
   ]);
-  if (problem) log("error", `stopped with edits that were neither stored nor acknowledged: ${problem}`);
+  if (problem)
+    log("error", `stopped before the storage had finished, so unacknowledged edits may be missing: ${problem}`);
   else log("info", "stopped");
   return !problem;
 }

@@ -77,6 +77,12 @@ export function readSettings(args, env) {
   }
   // Kubernetes sets QUORATE_PORT to a URL if there is a Service named "quorate".
   if (!settings.port || settings.port.startsWith("tcp://")) settings.port = env.PORT || undefined;
+  const wantsPostgres = Object.keys({ ...values, ...env }).some((name) => /^(postgres-|QUORATE_POSTGRES)/.test(name));
+  if (!settings.dir && !settings.postgres && (wantsPostgres || env.QUORATE_DIR === "")) {
+    throw usage(
+      `${wantsPostgres ? "QUORATE_POSTGRES" : "QUORATE_DIR"} has no value. Set it, or pass --postgres or --dir`,
+    );
+  }
   if (command !== "import") {
     if (values.dir && !values.postgres) settings.postgres = undefined;
     if (values.postgres && !values.dir) settings.dir = undefined;

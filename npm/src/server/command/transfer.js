@@ -49,7 +49,7 @@ async function transfer(verb, from, to, prefix = "") {
     problems++;
     console.error(`quorate-server: ${text}`);
   };
-  const source = await openStorage(from, warn);
+  const source = await openStorage(from, warn, { isReadOnly: true });
   const target = to && (await openStorage(to, warn));
   const progress = setInterval(() => console.error(`${verb} ${count(copied, "document")} so far`), PROGRESS_MS);
   for await (const name of source.list(prefix.normalize("NFC"))) {
@@ -61,6 +61,7 @@ async function transfer(verb, from, to, prefix = "") {
     }).catch((error) => warn(`${JSON.stringify(name)} was not ${verb}: ${messageOf(error)}`));
   }
   clearInterval(progress);
+  if (copied + problems === 0) warn("found no documents. Check the source and --prefix.");
   await Promise.all([source.close(), target?.close()]);
   const advice = problems > 0 ? `, with ${count(problems, "problem")}. It is safe to run the command again.` : "";
   console.error(`${verb} ${count(copied, "document")}${advice}`);

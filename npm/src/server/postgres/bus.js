@@ -15,11 +15,12 @@ import { databaseError } from "./tables.js";
  * @property {(message: Message) => void} message From another process.
  * @property {(error: unknown) => void} interrupted
  * @property {() => void} resumed
+ * @property {() => void} deaf The connection works, but the last probe did not arrive on it.
  */
 
 /** The pause after a batch, during which the next one gathers. */
 const GATHER_MS = 20;
-/** A connection that only listens would never notice that it is dead. */
+/** A connection that only listens would never notice that it is dead, or that a pooler keeps messages from it. */
 const PROBE_MS = 5_000;
 /** A payload must be shorter than 8,000 bytes. */
 const PART_LENGTH = 7_900;
@@ -44,6 +45,9 @@ export class Bus {
   #sending;
   /** The parts of the batch that is arriving. Those of one transaction arrive together and in order. */
   #arriving = "";
+  /** @type {"idle" | "sending" | "sent"} */
+  #probeState = "idle";
+  #hasEcho = false;
   #isClosed = false;
 
   /**
@@ -77,7 +81,8 @@ export class Bus {
       throw error;
     }
     this.#listener = client;
-    this.#probe = setInterval(() => client.query("SELECT").catch(lose), PROBE_MS);
+    this.#probeState = "idle";
+    this.#probe = setInterval(() => this.#sendProbe(client).catch(lose), PROBE_MS);
     if (this.#isClosed) this.#hangUp();
   }
 
@@ -119,6 +124,20 @@ export class Bus {
     await this.#sending;
   }
 
+  /** @param {import("pg").Client} listener */
+  async #sendProbe(listener) {
+    if (this.#probeState === "sending") return;
+    const wasSent = this.#probeState === "sent";
+    this.#probeState = "sending";
+    await listener.query("SELECT");
+    if (wasSent && !this.#hasEcho) this.#events.deaf();
+    this.#hasEcho = false;
+    this.#probeState = await this.send([]).then(
+      () => /** @type {const} */ ("sent"),
+      () => /** @type {const} */ ("idle"),
+    );
+  }
+
   async #sendQueue() {
     while (this.#queue.length > 0) {
       this.#queuedLength = 0;
@@ -132,7 +151,7 @@ export class Bus {
   /** @param {string} payload */
   #receive(payload) {
     const [sender, index, count, part = ""] = payload.split(" ");
-    if (sender === this.#sender) return;
+    if (sender === this.#sender) return void (this.#hasEcho = true);
     this.#arriving = index === "0" ? part : this.#arriving + part;
     if (Number(index) + 1 !== Number(count)) return;
     try {

@@ -8,7 +8,7 @@ import { importOptional } from "../optional.js";
 import { withTemporaryDoc } from "../temporary.js";
 import { Bus } from "./bus.js";
 import { readOnce } from "./log.js";
-import { migrate } from "./schema.js";
+import { migrate, requireSchema } from "./schema.js";
 import { PostgresStore } from "./store.js";
 import { Tables, databaseError } from "./tables.js";
 
@@ -19,6 +19,9 @@ import { Tables, databaseError } from "./tables.js";
 const POLL_MS = 1_000;
 /** How often a process looks for a document that another one is filling. */
 const CLAIM_POLL_MS = 50;
+const DEAF =
+  "LISTEN receives nothing, so presence does not cross processes, and all clients are authorized again every 5 s. " +
+  "Set postgres.listen (--postgres-listen) to a direct URL of the same database.";
 
 /**
  * The timeouts are the client's. If the database cancelled a commit that waits for a standby, the row would be visible
@@ -34,19 +37,34 @@ const POOL_DEFAULTS = {
 /**
  * @param {PostgresOptions} options
  * @param {(text: string) => void} warn
+ * @param {boolean} isReadOnly
  * @returns {Promise<Storage>}
  */
-export async function postgresStorage(options, warn) {
+export async function postgresStorage(options, warn, isReadOnly) {
+  // `pg` would take a mistyped URL for the name of a database, and the error would show the password.
+  for (const url of [options.connectionString, options.listen]) {
+    if (url === undefined || /^(postgres(ql)?:\/\/|socket:|\/)/.test(url)) continue;
+    throw new QuorateError("bad-argument", "a database URL must have the form postgres://USER:PASSWORD@HOST/DATABASE");
+  }
   const storage = new PostgresStorage(await importOptional("pg", "storage in PostgreSQL"), options, warn);
   try {
-    await storage.start();
+    await storage.start(isReadOnly);
     return storage;
   } catch (error) {
     await storage.close();
-    if (error instanceof QuorateError) throw error;
-    const advice = "Check the connection URL, and that its user may create the schema.";
-    throw causedBy("storage-failed", `cannot use ${databaseError(error).message}. ${advice}`, error);
+    throw error;
   }
+}
+
+/**
+ * @param {string} advice
+ * @returns {(error: unknown) => never}
+ */
+function failWith(advice) {
+  return (error) => {
+    if (error instanceof QuorateError) throw error;
+    throw causedBy("storage-failed", `cannot use ${databaseError(error).message}. ${advice}`, error);
+  };
 }
 
 class PostgresStorage {
@@ -59,6 +77,7 @@ class PostgresStorage {
   /** @type {ReturnType<typeof setInterval> | undefined} */
   #timer;
   #isPolling = false;
+  #wasDeaf = false;
   /** @type {import("../storage.js").PeerEvents | undefined} */
   #peerEvents;
 
@@ -90,6 +109,11 @@ class PostgresStorage {
         else this.#stores.get(subject)?.receive(kind, data);
       },
       interrupted: (error) => warn(`lost the connection to PostgreSQL (${messageOf(error)}). Reconnecting.`),
+      deaf: () => {
+        if (!this.#wasDeaf) warn(DEAF);
+        this.#wasDeaf = true;
+        this.#peerEvents?.missed();
+      },
       resumed: () => {
         warn("reconnected to PostgreSQL");
         for (const id of this.#stores.keys()) this.#bus.post("opened", id);
@@ -98,9 +122,13 @@ class PostgresStorage {
     });
   }
 
-  async start() {
-    await migrate(this.#pool, this.#schema);
-    await this.#bus.listen();
+  /** @param {boolean} isReadOnly */
+  async start(isReadOnly) {
+    await this.#pool.query("SELECT").catch(failWith("Check the URL, and that the database is running."));
+    if (isReadOnly) return requireSchema(this.#pool, this.#schema).catch(failWith("Let the user read the schema."));
+    await migrate(this.#pool, this.#schema).catch(failWith("Grant the user CREATE on the database."));
+    await this.check();
+    await this.#bus.listen().catch(failWith("Check the URL for LISTEN."));
     this.#timer = setInterval(() => this.#poll(), POLL_MS);
   }
 

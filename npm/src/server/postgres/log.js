@@ -119,10 +119,12 @@ export class PostgresLog {
     while (!this.#hasEnded()) {
       const request = this.#nextRequest();
       if (!request) return;
+      const start = performance.now();
       try {
         await this.#perform(request);
       } catch (error) {
-        return this.#failed(error);
+        this.#failingSince ??= start;
+        return this.#failed(error, performance.now() - this.#failingSince);
       }
     }
   }
@@ -175,13 +177,15 @@ export class PostgresLog {
     this.#waiters = this.#waiters.filter(({ isDone, resolve }) => !isDone() || resolve());
   }
 
-  /** @param {unknown} error */
-  #failed(error) {
+  /**
+   * @param {unknown} error
+   * @param {number} ms How long requests have been failing.
+   */
+  #failed(error, ms) {
     this.#finish(null, false);
     if (this.#hasEnded()) return;
     this.#backoff.schedule(() => this.#run());
-    this.#failingSince ??= performance.now();
-    if (performance.now() - this.#failingSince < GRACE_MS) return;
+    if (ms < GRACE_MS) return;
     for (const { reject } of this.#waiters.splice(0)) reject(error);
     if (!this.#isStored()) this.#events.onError(error);
   }

@@ -55,7 +55,7 @@ const MIGRATIONS = [
     CREATE FUNCTION ${schema}.append_update(
       doc uuid, after_number bigint, after_stamp bigint,
       new_stamp bigint, new_authors integer[], new_bytes bytea, new_snapshot bytea
-    ) RETURNS bigint LANGUAGE plpgsql AS $$
+    ) RETURNS bigint LANGUAGE plpgsql SET lock_timeout = '10s' AS $$
     DECLARE
       new_number bigint;
     BEGIN
@@ -111,6 +111,18 @@ export async function migrate(pool, schema) {
     // Of processes that start together, all but one fail here, and then find the work done.
     if (state.version === version) throw failure;
   }
+}
+
+/**
+ * Rejects unless the schema exists and is current. Changes nothing.
+ *
+ * @param {import("pg").Pool} pool
+ * @param {string} schema A quoted identifier.
+ */
+export async function requireSchema(pool, schema) {
+  if ((await inspect(pool, schema)).version === MIGRATIONS.length) return;
+  const what = `no server of this release has used the schema ${schema} in this database`;
+  throw new QuorateError("bad-argument", `${what}. Check the URL and the schema's name.`);
 }
 
 /**

@@ -12,10 +12,17 @@ import { MOST_IDS } from "../../sync/ids.js";
 /** After this long, a process that claimed a new document is presumed dead. */
 const CLAIM_SECONDS = 10;
 const PAGE_NAMES = 1_000;
+const STUCK_COMMITS = `
+  SELECT FROM pg_stat_activity WHERE wait_event = 'SyncRep' AND query_start < now() - interval '5 seconds' LIMIT 1`;
 
 export class Tables {
   #pool;
   #schema;
+  /**
+   * A commit that waits for a standby keeps its database process even after the client has timed out. Further
+   * commits would use up all of the database's connections, so after a failure the next query checks for that first.
+   */
+  #mayBeStuck = false;
 
   /**
    * @param {import("pg").Pool} pool
@@ -189,8 +196,9 @@ export class Tables {
     return (await this.#query(`SELECT ${this.#schema}.delete_document($1) AS id`, [name]))[0].id;
   }
 
-  /** Changes nothing, but fails on a standby. */
+  /** Changes nothing, but fails on a standby, and while commits wait for one. */
   async checkWritable() {
+    this.#mayBeStuck = true;
     await this.#query(`UPDATE ${this.#schema}.documents SET head = head WHERE false`, []);
   }
 
@@ -202,8 +210,13 @@ export class Tables {
    */
   async #query(text, values) {
     try {
+      if (this.#mayBeStuck && (await this.#pool.query(STUCK_COMMITS)).rowCount) {
+        throw new Error("commits are waiting for a synchronous standby");
+      }
+      this.#mayBeStuck = false;
       return (await this.#pool.query(text, values)).rows;
     } catch (cause) {
+      this.#mayBeStuck = true;
       throw databaseError(cause);
     }
   }
