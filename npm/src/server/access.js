@@ -10,7 +10,7 @@ import { withinDeadline } from "./deadline.js";
  * @typedef {object} Grant
  * @property {Access} access
  * @property {string} [user] Identifies the client in logs, in `server.clients` and for `server.disconnect`.
- * @property {number | Date} [expiresAt] In milliseconds since 1970. Shortly before, the client is asked for a new token.
+ * @property {number | Date} [expiresAt] In milliseconds since 1970. The client is asked for a new token in time.
  */
 
 /**

@@ -22,6 +22,7 @@ import { Permit } from "./permit.js";
  * @property {(text: string) => void} warn
  */
 
+/** @typedef {import("node:http").IncomingHttpHeaders} Headers */
 /** @typedef {import("./options.js").ClientInfo} ClientInfo */
 
 const TOKEN_MS = 15_000;
@@ -54,7 +55,7 @@ export class Client {
 
   /**
    * @param {import("./socket.js").Socket} socket
-   * @param {{ name: string, prefix?: string, address?: string, headers: import("node:http").IncomingHttpHeaders }} request
+   * @param {{ name: string, prefix?: string, address?: string, headers: Headers }} request
    * @param {Context} context
    */
   constructor(socket, { name, prefix, address, headers }, context) {

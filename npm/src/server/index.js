@@ -30,7 +30,7 @@ import { shareUpgrades } from "./upgrades.js";
 /** @typedef {import("./options.js").PostgresOptions} PostgresOptions */
 /** @typedef {import("./options.js").ServeOptions} ServeOptions */
 /** @typedef {import("./options.js").ServerEvent} ServerEvent */
-/** @typedef {ServeOptions & Required<Pick<ServeOptions, "dir" | "token">>} ServerOptions With a directory and a token. */
+/** @typedef {ServeOptions & Required<Pick<ServeOptions, "dir" | "token">>} ServerOptions */
 /** @typedef {{ doc: import("../doc/doc.js").Doc, log: import("../sync/log.js").Log }} Room */
 /** @typedef {DocumentServer} Server */
 

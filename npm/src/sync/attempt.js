@@ -8,7 +8,7 @@ import { CLOSE, REFUSED, RENEW, TOKEN } from "./wire.js";
 /**
  * @typedef {object} AttemptEvents
  * @property {() => void} opened
- * @property {(outcome: import("../doc/session.js").Confirmation) => void} synced Both sides were equal for the first time.
+ * @property {(outcome: import("../doc/session.js").Confirmation) => void} synced The first sync is complete.
  * @property {(text: string) => void} text
  * @property {(error: QuorateError | undefined, isFinal: boolean) => void} closed The last event. With `isFinal`,
  *   another attempt would end the same way.

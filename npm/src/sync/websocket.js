@@ -96,7 +96,7 @@ class ServerConnection {
 
   /**
    * Resolves when every edit made so far is on the server's disk, however many reconnects that takes. Rejects like
-   * `synced`, with `read-only` if the server ignores the edits, and with `unsupported` if it is too old to acknowledge them.
+   * `synced`, with `read-only` if the server ignores the edits, and with `unsupported` if it cannot acknowledge them.
    *
    * @returns {Promise<void>}
    */
@@ -111,7 +111,7 @@ class ServerConnection {
     );
   }
 
-  /** Whether the server ignores this client's edits. It is known once `synced` resolves, and can change on a reconnect. */
+  /** Whether the server ignores this client's edits. It is set before `synced`, and again on each reconnect. */
   get isReadOnly() {
     return this.#isReadOnly;
   }

@@ -1,6 +1,6 @@
 //! What comes from the distribution: the browser and its driver, a pair of one version that is kept
-//! up to date together, valgrind, Python and PostgreSQL. What is missing is installed by one `apt-get`, as root or through
-//! a `sudo` that asks for no password, never with a prompt; a system without `apt-get` is left alone.
+//! up to date together, valgrind, Python and PostgreSQL. What is missing is installed by one `apt-get`, as root or
+//! through a `sudo` that asks for no password; a system without `apt-get` is left alone.
 
 use std::collections::BTreeSet;
 use std::env;
