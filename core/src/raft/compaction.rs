@@ -6,15 +6,49 @@
 use alloc::sync::Arc;
 
 use super::Raft;
+use super::entry::Entry;
 use super::error::StepError;
 use super::log::Log;
 use super::membership::{History, Standing};
 use super::message::Body;
+use super::progress::ProgressState;
 use super::rules::Rule;
 use super::snapshot::Snapshot;
 use crate::NodeId;
 
 impl Raft {
+    /// Suggests an index for [`Input::Compact`](super::Input::Compact).
+    ///
+    /// It keeps `trailing_bytes` of payload before the last snapshot, for members that fall behind
+    /// briefly. A leader keeps up to `max_bytes` for members that are catching up. Otherwise a member
+    /// on a slow link would need the next snapshot before it has received the current one.
+    pub fn compaction_index(&self, trailing_bytes: u64, max_bytes: u64) -> u64 {
+        let oldest = self.index_before_snapshot(max_bytes);
+        let members = self.membership().members().into_iter();
+        let needed = members.filter_map(|member| {
+            let progress = self.peer_progress(member)?;
+            match progress.state {
+                ProgressState::Snapshot => Some(progress.pending_snapshot),
+                ProgressState::Replicate => Some(progress.match_index),
+                ProgressState::Probe => None,
+            }
+        });
+        let affordable = needed.filter(|index| *index >= oldest);
+        affordable.fold(self.index_before_snapshot(trailing_bytes), u64::min)
+    }
+
+    /// The lowest index that at most `bytes` of payload separate from the last snapshot.
+    fn index_before_snapshot(&self, mut bytes: u64) -> u64 {
+        let mut index = self.snapshot.position.index;
+        while let Some(size) = self.log.entry(index).map(Entry::payload_bytes)
+            && size <= bytes
+        {
+            bytes -= size;
+            index -= 1;
+        }
+        index
+    }
+
     /// The state machine as of `index` is a durable snapshot.
     pub(super) fn snapshot_taken(&mut self, index: u64) {
         let Some(position) = self.log.position(index) else {

@@ -9,11 +9,12 @@
 //! segment, compacting drops whole ones, and an index is found by a division.
 
 use alloc::collections::VecDeque;
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::ops::Range;
 use core::{iter, mem};
 
-use super::entry::{Entries, Entry};
+use super::entry::{Entries, Entry, EntryKind};
 use super::error::ConfigError;
 
 /// How many entries a segment has.
@@ -281,6 +282,12 @@ impl Log {
         self.segments.drain(..segment_of(dropped));
         self.skipped = dropped % SEGMENT;
         self.boundary = boundary;
+        // The first segment keeps its slots, but must not keep their payloads, which can be large.
+        let first = self.segments.front_mut().unwrap_or(&mut self.tail);
+        let unused = Entry::new(0, 0, EntryKind::NoOp, Arc::default());
+        for entry in first.iter_mut().take(slot_of(dropped)) {
+            *entry = unused.clone();
+        }
     }
 
     /// The last index at or before `index` whose term is at most `term`, or the boundary if there

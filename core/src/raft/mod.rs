@@ -72,7 +72,7 @@
 //! ```
 //!
 //! `examples/raft_group.rs` runs three nodes with threads and files. To apply a retried command only
-//! once, use [`sessions`].
+//! once, use [`sessions`]. To detect state machines that diverge, use [`audit`].
 //!
 //! # Storage
 //!
@@ -80,6 +80,7 @@
 //! [`Input::Persisted`]. On startup, read the journal with [`Restored::replay`], truncate it to the
 //! length returned, and pass the result to [`Raft::new`]. If `replay` fails, the node may have lost a
 //! vote or an entry that it acknowledged. Leave the file unchanged and do not start the node.
+//! Append [`Raft::seal`] after each sync, so that `replay` also reports damage in the last write.
 //!
 //! # Membership changes
 //!
@@ -87,13 +88,15 @@
 //! change is complete when [`Raft::membership`] shows it on the leader. Until then, keep a majority of
 //! both the old and the new voters running. Add a node as a learner before you make it a voter, and do
 //! not remove a working voter while another is down. You can stop a removed node once it is not the
-//! leader and its [standing](Raft::standing) is [`Standing::Outsider`].
+//! leader and its [standing](Raft::standing) is [`Standing::Outsider`]. [`Raft::keeps_quorum`] tells
+//! you whether enough members respond for a change.
 //!
 //! # Replacing a node or a lost disk
 //!
 //! Never restart a voter with an empty disk. It has forgotten its votes and could vote twice in a
 //! term. The leader also assumes that it still has its log, so the node receives no entries and
-//! rejects heartbeats with [`StepError::CommitBeyondLog`]. Replace it as follows:
+//! rejects heartbeats with [`StepError::CommitBeyondLog`]. A [`roster`] keeps such a node out.
+//! Replace it as follows:
 //!
 //! 1. Keep the node stopped. The other voters must still form a majority.
 //! 2. Propose [`MemberChange::Remove`] with [`Input::ProposeMembership`], and wait until the node is
@@ -133,6 +136,7 @@
 )]
 
 mod applied;
+pub mod audit;
 mod compaction;
 mod config;
 mod door;
@@ -154,6 +158,7 @@ pub mod quorum;
 mod reads;
 mod receive;
 mod role;
+pub mod roster;
 mod rules;
 pub mod sessions;
 mod snapshot;

@@ -1,6 +1,6 @@
 //! The Raft kernel against the paper, against crashes, and against strangers.
 //!
-//! Everything runs on the cluster of `quorate-testkit`, whose checker looks at every step of every test, whatever
+//! Nearly everything runs on the cluster of `quorate-testkit`, whose checker looks at every step of every test, whatever
 //! the test is about. The scripts (`scripts`) also run in WebAssembly, where `test` is another attribute.
 
 #![allow(
@@ -14,7 +14,9 @@ mod changing;
 mod elections;
 mod faults;
 mod hostile;
+mod lost_disks;
 mod messages;
+mod operating;
 pub mod platforms;
 mod random;
 mod replication;

@@ -13,6 +13,7 @@ mod fields;
 mod journal;
 mod record;
 mod replay;
+mod rewrite;
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;

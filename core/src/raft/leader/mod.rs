@@ -5,6 +5,7 @@
 //! up to what is durable here.
 
 mod commit;
+mod health;
 mod leadership;
 mod members;
 mod reads;

@@ -51,7 +51,8 @@ pub struct Progress {
     /// When the member last answered in this term; at first, when the leader was elected or the
     /// member added.
     pub last_heard: Micros,
-    /// Whether it has answered since then, or was added since: it may be reachable.
+    /// Whether it has answered since then, or was added since: it may be reachable. This stays true
+    /// when the member fails; [`Raft::is_responsive`](super::Raft::is_responsive) does not.
     pub is_active: bool,
     /// The highest commit index it was told in this state.
     pub commit_sent: u64,

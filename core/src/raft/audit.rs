@@ -1,0 +1,164 @@
+//! Detects state machines that diverge although their logs are equal.
+//!
+//! Raft cannot see that one node applies a command differently, for example because it runs another
+//! version. To detect that, each node hashes something that must be equal everywhere, such as the
+//! result of an entry or the snapshot at an index, and sends the hashes to its peers. An [`Audit`]
+//! compares them. Use one for each kind of hash.
+
+use alloc::collections::VecDeque;
+use alloc::vec::Vec;
+
+use super::membership::Membership;
+use super::quorum::Tally;
+use crate::NodeId;
+
+/// A hash of what a state machine produced at a log index.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Digest {
+    /// The log index.
+    pub index: u64,
+    /// The hash.
+    pub hash: u64,
+}
+
+impl Digest {
+    /// Hashes `bytes` with XXH3-64.
+    pub fn of(index: u64, bytes: &[u8]) -> Self {
+        let hash = xxhash_rust::xxh3::xxh3_64_with_seed(bytes, 0);
+        Self { index, hash }
+    }
+}
+
+/// A difference between this node and a peer.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Divergence {
+    /// The index at which the hashes differ.
+    pub index: u64,
+    /// The peer.
+    pub peer: NodeId,
+    /// Whether a quorum of the voters agrees with the peer.
+    pub is_outvoted: bool,
+}
+
+/// The recent digests of all members, as one node has seen them.
+///
+/// ```
+/// use quorate::NodeId;
+/// use quorate::raft::Membership;
+/// use quorate::raft::audit::{Audit, Digest};
+///
+/// let group = Membership::of_voters([1, 2, 3].map(NodeId))?;
+/// let mut audit = Audit::new(NodeId(1), 100);
+/// audit.record(&group, NodeId(1), Digest::of(7, b"sold out"));
+///
+/// // One peer shows that there is a difference. The second shows which node is wrong.
+/// assert!(!audit.record(&group, NodeId(2), Digest::of(7, b"sold"))[0].is_outvoted);
+/// assert!(audit.record(&group, NodeId(3), Digest::of(7, b"sold"))[0].is_outvoted);
+/// # Ok::<(), Box<dyn std::error::Error>>(())
+/// ```
+#[derive(Clone, Debug)]
+pub struct Audit {
+    own: NodeId,
+    window: usize,
+    trails: Vec<Trail>,
+    is_outvoted: bool,
+}
+
+/// The recent digests of one node, by ascending index.
+#[derive(Clone, Debug)]
+struct Trail {
+    node: NodeId,
+    digests: VecDeque<Digest>,
+    is_reported: bool,
+}
+
+impl Audit {
+    /// Creates the audit of node `own`, which keeps the last `window` digests of each member.
+    pub fn new(own: NodeId, window: usize) -> Self {
+        Self {
+            own,
+            window,
+            trails: Vec::new(),
+            is_outvoted: false,
+        }
+    }
+
+    /// Records a digest of this node or a peer, and returns the differences that it reveals.
+    ///
+    /// Each peer is reported once, and so is the fact that this node is outvoted. A node's digest
+    /// replaces those from its index on, because a node applies entries again after a restart.
+    pub fn record(&mut self, group: &Membership, node: NodeId, digest: Digest) -> Vec<Divergence> {
+        self.insert(group, node, digest);
+        let (index, mut found) = (digest.index, Vec::new());
+        let Some(own) = self.hash(self.own, index) else {
+            return found;
+        };
+        // The sender comes first, so that a quorum which it completes is reported in its name.
+        let sender = self.trails.iter().position(|trail| trail.node == node);
+        for at in sender.into_iter().chain(0..self.trails.len()) {
+            let peer = self.trails[at].node;
+            let Some(other) = self.hash(peer, index).filter(|hash| *hash != own) else {
+                continue;
+            };
+            let agrees = |voter| self.hash(voter, index).map(|hash| hash == other);
+            let is_outvoted = group.is_voter(peer) && group.tally(agrees) == Tally::Won;
+            if !self.trails[at].is_reported || (is_outvoted && !self.is_outvoted) {
+                self.trails[at].is_reported = true;
+                self.is_outvoted |= is_outvoted;
+                found.push(Divergence {
+                    index,
+                    peer,
+                    is_outvoted,
+                });
+            }
+        }
+        found
+    }
+
+    /// This node's digests after `index`, to be sent to its peers.
+    pub fn digests_after(&self, index: u64) -> impl Iterator<Item = Digest> {
+        self.digests(self.own).into_iter().flat_map(move |digests| {
+            let first = digests.partition_point(|digest| digest.index <= index);
+            digests.range(first..).copied()
+        })
+    }
+
+    fn insert(&mut self, group: &Membership, node: NodeId, digest: Digest) {
+        let known = self.trails.iter().position(|trail| trail.node == node);
+        let at = known.unwrap_or_else(|| {
+            // Former members make room for new ones.
+            let (own, members) = (self.own, group.members());
+            self.trails
+                .retain(|trail| trail.node == own || members.contains(&trail.node));
+            self.trails.push(Trail {
+                node,
+                digests: VecDeque::new(),
+                is_reported: false,
+            });
+            self.trails.len() - 1
+        });
+        let digests = &mut self.trails[at].digests;
+        while digests
+            .back()
+            .is_some_and(|last| last.index >= digest.index)
+        {
+            digests.pop_back();
+        }
+        if digests.len() >= self.window {
+            digests.pop_front();
+        }
+        digests.push_back(digest);
+    }
+
+    fn digests(&self, node: NodeId) -> Option<&VecDeque<Digest>> {
+        let trail = self.trails.iter().find(|trail| trail.node == node)?;
+        Some(&trail.digests)
+    }
+
+    fn hash(&self, node: NodeId, index: u64) -> Option<u64> {
+        let digests = self.digests(node)?;
+        let at = digests.binary_search_by_key(&index, |digest| digest.index);
+        Some(digests[at.ok()?].hash)
+    }
+}
