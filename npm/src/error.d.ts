@@ -68,6 +68,12 @@ export type LaterErrorCode =
   | "timeout"
   /** The state machine's `apply` threw an error, whose message this one repeats. */
   | "command-refused"
+  /** The command was executed, but `apply` did not return a JSON value. */
+  | "bad-result"
+  /** The membership change would leave no majority among the voters that respond. It was not made. */
+  | "unsafe-change"
+  /** The node's state machine disagrees with a majority of the voters, and the node has stopped. */
+  | "diverged"
   /** The session was evicted. Read the state to learn whether its last command was executed. */
   | "session-expired"
   /** The node was removed from its group or has lost its disk, and has stopped. */

@@ -60,7 +60,7 @@ pub use error::{Code, QuorateError};
 #[cfg(feature = "manifests")]
 pub use manifests::{read_manifest, write_manifest};
 #[cfg(feature = "raft")]
-pub use raft::{Raft, Sessions};
+pub use raft::{NodeKernel, Raft, Sessions};
 #[cfg(feature = "simulation")]
 pub use simulation::Simulation;
 

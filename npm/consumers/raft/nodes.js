@@ -8,6 +8,9 @@ import { RaftNode } from "quorate/raft/node";
 
 import { freePorts } from "./group.js";
 
+/** What waits for something that never comes has failed. */
+export const LIMIT = { timeout: Number(process.env.LIM ?? 60_000) };
+
 export class Nodes {
   #open = new Set();
   #warnings = [];
@@ -82,4 +85,20 @@ export function counter() {
     snapshot: () => Buffer.from(`${count}`),
     restore: (state) => (count = Number(Buffer.from(state).toString())),
   };
+}
+
+/** Resolves when a condition holds. It is checked after each linearizable read on `node`. */
+export async function until(node, condition) {
+  while (!condition()) await node.read(() => {});
+}
+
+/** Imports a file of `RaftNode` that the package does not export. */
+export function internal(file) {
+  return import(new URL(`raft/node/${file}`, import.meta.resolve("quorate/raft.wasm")));
+}
+
+/** Returns a promise with its `resolve` function as a property. */
+export function signal() {
+  let resolve;
+  return Object.assign(new Promise((settle) => (resolve = settle)), { resolve });
 }

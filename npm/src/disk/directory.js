@@ -3,54 +3,39 @@
 // A file is replaced atomically: written under a temporary name, synced, renamed, and the directory synced. Only the
 // journal is appended to. Its reader recognizes a torn last write.
 
-import { createHash, randomBytes } from "node:crypto";
+import { randomBytes } from "node:crypto";
+import { closeSync, fsyncSync, openSync, renameSync, writeFileSync, writeSync } from "node:fs";
 import { mkdir, open, readFile, readdir, rename, rm, truncate } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 
-import { QuorateError } from "../error.js";
 import { lock } from "./lock.js";
 
-/**
- * A write to the journal. One that `replaces` holds everything that those before it had.
- *
- * @typedef {{ record: Uint8Array, replaces?: boolean, done: () => unknown }} Write
- */
+/** @typedef {Uint8Array | string | ((file: import("node:fs/promises").FileHandle) => Promise<void>)} Contents */
 
 export const JOURNAL = "journal";
-const SNAPSHOT = "snapshot-";
 /** Files that are not whole yet. */
 const BESIDE = "new-";
-const HASH_BYTES = 32;
 
 export class Directory {
   #path;
   #lock;
   /** @type {import("node:fs/promises").FileHandle | undefined} */
   #journal;
-  /** @type {Write[]} */
-  #writes = [];
-  /** @type {Promise<void> | undefined} */
-  #writing;
-  #fail;
   /** Files that are being replaced. @type {Set<Promise<void>>} */
   #replacing = new Set();
-  /** Bytes in the journal, with those that are being written. */
-  size = 0;
 
-  /** @param {string} path @param {import("./lock.js").Lock} held @param {(error: unknown) => void} fail */
-  constructor(path, held, fail) {
+  /** @param {string} path @param {import("./lock.js").Lock} held */
+  constructor(path, held) {
     this.#path = path;
     this.#lock = held;
-    this.#fail = fail;
   }
 
   /**
    * Takes a directory for this process, and creates it if there is none.
    *
    * @param {string} path
-   * @param {(error: unknown) => void} [fail] Called when a `write` fails. No later `write` is performed.
    */
-  static async open(path, fail = () => {}) {
+  static async open(path) {
     const absolute = resolve(path);
     await create(absolute);
     const held = await lock(absolute);
@@ -61,7 +46,7 @@ export class Directory {
       await held.release();
       throw error;
     }
-    return new Directory(absolute, held, fail);
+    return new Directory(absolute, held);
   }
 
   /** The absolute path. */
@@ -86,34 +71,26 @@ export class Directory {
     this.#journal = await open(path, "a");
     await this.#journal.sync();
     await sync(this.#path);
-    this.size = whole;
   }
 
   /**
-   * Writes to the journal. Records that arrive while a write is in flight share the next write and its fsync.
+   * Appends to the journal in the page cache, which is cheaper than a trip through the thread pool.
    *
-   * @param {Write} write `done` is called when it and all before it are durable.
+   * @param {Uint8Array} bytes
    */
-  write(write) {
-    this.size = write.replaces ? write.record.length : this.size + write.record.length;
-    this.#writes.push(write);
-    this.#writing ??= this.#writeAll().catch(this.#fail);
+  appendUnsynced(bytes) {
+    if (!this.#journal) throw new Error("the journal is not open");
+    for (let at = 0; at < bytes.length; ) at += writeSync(this.#journal.fd, bytes, at);
   }
 
-  async #writeAll() {
-    while (this.#writes.length > 0) {
-      const writes = this.#writes.splice(0);
-      const start = writes.findLastIndex((write) => write.replaces);
-      const bytes = Buffer.concat(writes.slice(Math.max(start, 0)).map((write) => write.record));
-      await (start < 0 ? this.appendJournal(bytes) : this.replaceJournal(bytes));
-      for (const write of writes) await write.done();
-    }
-    this.#writing = undefined;
+  /** Makes everything that was appended durable. */
+  syncJournal() {
+    return this.#journal?.datasync();
   }
 
   /**
-   * Appends to the journal durably, for a caller that orders its own writes instead of using `write`. After a
-   * failure the end of the journal is unknown, so the next write must replace it.
+   * Appends to the journal durably. After a failure the end of the journal is unknown, so the next write must
+   * replace it.
    *
    * @param {Uint8Array} bytes
    */
@@ -123,7 +100,7 @@ export class Directory {
   }
 
   /**
-   * Replaces the journal atomically and durably, for a caller that orders its own writes.
+   * Replaces the journal atomically and durably.
    *
    * @param {Uint8Array} bytes
    */
@@ -131,37 +108,6 @@ export class Directory {
     await this.replace(JOURNAL, bytes);
     await this.#journal?.close();
     this.#journal = await open(join(this.#path, JOURNAL), "a");
-  }
-
-  /**
-   * Keeps the state of a snapshot. It is durable afterwards.
-   *
-   * @param {number} index @param {Uint8Array} state
-   */
-  async writeSnapshot(index, state) {
-    const hash = createHash("sha256").update(state).digest();
-    await this.replace(SNAPSHOT + index, Buffer.concat([hash, state]));
-  }
-
-  /** The state of a snapshot. @param {number} index @returns {Promise<Uint8Array>} */
-  async readSnapshot(index) {
-    const bytes = await readFile(join(this.#path, SNAPSHOT + index));
-    const state = bytes.subarray(HASH_BYTES);
-    if (createHash("sha256").update(state).digest().equals(bytes.subarray(0, HASH_BYTES))) return state;
-    const file = join(this.#path, SNAPSHOT + index);
-    throw new QuorateError(
-      "bad-bytes",
-      `${file} is damaged: remove this node from its group, and add one with a new ID`,
-    );
-  }
-
-  /** Removes the snapshots before this one. @param {number} index */
-  async forgetSnapshots(index) {
-    const names = await readdir(this.#path);
-    const old = names.filter(
-      (name) => name.startsWith(SNAPSHOT) && Number(name.slice(SNAPSHOT.length)) < index,
-    );
-    await Promise.all(old.map((name) => rm(join(this.#path, name), { force: true })));
   }
 
   /** @param {string} name @returns {Promise<Buffer | undefined>} Nothing if there is no such file. */
@@ -177,7 +123,7 @@ export class Directory {
   /**
    * Puts a file in the place of another, as a whole. It is durable afterwards.
    *
-   * @param {string} name @param {Uint8Array | string} bytes
+   * @param {string} name @param {Contents} bytes The contents, or a function that writes them.
    */
   async replace(name, bytes) {
     const replaced = this.#replace(name, bytes);
@@ -185,13 +131,13 @@ export class Directory {
     await replaced.finally(() => this.#replacing.delete(replaced));
   }
 
-  /** @param {string} name @param {Uint8Array | string} bytes */
+  /** @param {string} name @param {Contents} bytes */
   async #replace(name, bytes) {
     const beside = join(this.#path, BESIDE + randomBytes(6).toString("hex"));
     const file = await open(beside, "wx");
     try {
       try {
-        await file.writeFile(bytes);
+        await (typeof bytes === "function" ? bytes(file) : file.writeFile(bytes));
         await file.sync();
       } finally {
         await file.close();
@@ -205,6 +151,15 @@ export class Directory {
     await sync(this.#path);
   }
 
+  /** Like `replace`, but blocks until the file is durable. @param {string} name @param {string} text */
+  replaceSync(name, text) {
+    const beside = join(this.#path, BESIDE + name);
+    writeFileSync(beside, text);
+    syncNow(beside, "r+");
+    renameSync(beside, join(this.#path, name));
+    syncNow(this.#path, "r");
+  }
+
   /** Removes a file durably, if it exists. @param {string} name */
   async remove(name) {
     await rm(join(this.#path, name), { force: true });
@@ -213,7 +168,7 @@ export class Directory {
 
   /** Waits for the writes in flight and releases the lock. */
   async close() {
-    await Promise.allSettled([this.#writing, ...this.#replacing]);
+    await Promise.allSettled(this.#replacing);
     try {
       await this.#journal?.close();
     } finally {
@@ -227,6 +182,16 @@ async function create(path) {
   const first = await mkdir(path, { recursive: true });
   if (first === undefined) return;
   for (let at = path; at.length >= first.length; at = dirname(at)) await sync(dirname(at));
+}
+
+/** Syncs a file or a directory, and blocks meanwhile. @param {string} path @param {string} flags */
+function syncNow(path, flags) {
+  const descriptor = openSync(path, flags);
+  try {
+    fsyncSync(descriptor);
+  } finally {
+    closeSync(descriptor);
+  }
 }
 
 /** Makes the names in a directory durable. @param {string} path */

@@ -4,7 +4,7 @@
 //! Messages and records are the kernel's own formats, so a host only moves bytes.
 //!
 //! - `config`: which member it is; `input`: what happens to it; `effects`: what its host has to do.
-//! - `journal`: what is on its disk; `status`: what it is at the moment.
+//! - `status`: what it is at the moment; `kernel`: the variant that `RaftNode` uses.
 //! - `sessions`: commands that are executed once.
 //! - `exact`: numbers that JavaScript has no exact form for; `refusal`: errors with their codes.
 
@@ -12,7 +12,7 @@ mod config;
 mod effects;
 mod exact;
 mod input;
-mod journal;
+mod kernel;
 mod refusal;
 mod sessions;
 mod status;
@@ -21,6 +21,7 @@ use quorate::{Micros, raft};
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
 
+pub use kernel::NodeKernel;
 pub use sessions::Sessions;
 
 use crate::argument;
@@ -141,18 +142,21 @@ impl Raft {
     /// replaces both the file and all pending writes.
     #[wasm_bindgen(unchecked_return_type = "Bytes")]
     pub fn journal(&self) -> Vec<u8> {
-        journal::written_anew(&self.member)
+        self.member.journal_after(0)
     }
 }
 
 /// A time, or the present one if it is left out.
 fn moment(now: &JsValue) -> Result<Micros, QuorateError> {
-    #[allow(
-        clippy::cast_possible_truncation,
-        clippy::cast_sign_loss,
-        reason = "it is not negative, and far below 2^53"
-    )]
-    let present = || (monotonic() * 1000.0) as u64;
     let now = argument::optional_whole(now, "now")?;
-    Ok(Micros(now.unwrap_or_else(present)))
+    Ok(now.map_or_else(present, Micros))
+}
+
+#[allow(
+    clippy::cast_possible_truncation,
+    clippy::cast_sign_loss,
+    reason = "it is not negative, and far below 2^53"
+)]
+fn present() -> Micros {
+    Micros((monotonic() * 1000.0) as u64)
 }

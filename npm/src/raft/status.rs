@@ -47,7 +47,7 @@ pub(super) fn of(raft: &Raft) -> Status<'_> {
         raft.progress(node).map(|progress| Peer {
             node,
             match_index: progress.match_index,
-            active: progress.is_active,
+            active: raft.is_responsive(node),
         })
     });
     Status {

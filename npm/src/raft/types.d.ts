@@ -119,7 +119,10 @@ export interface RaftStatus {
   quiesced: boolean;
   /** The applied membership. `outgoing` lists the old voters during joint consensus. */
   membership: { voters: number[]; outgoing: number[]; witnesses: number[]; learners: number[] };
-  /** How much of the log the others have on disk, if this member leads. */
+  /**
+   * How much of the log the others have on disk, if this member leads. `active` is false for a member that has been
+   * silent for an election timeout.
+   */
   progress: { node: number; matchIndex: number; active: boolean }[];
 }
 

@@ -11,10 +11,7 @@ import { RaftNode } from "quorate/raft/node";
 import { WebSocket } from "ws";
 
 import { cert, key } from "../certificate.js";
-import { Nodes, counter } from "../nodes.js";
-
-/** What waits for something that never comes has failed. */
-const LIMIT = { timeout: Number(process.env.LIM ?? 60_000) };
+import { LIMIT, Nodes, counter, until } from "../nodes.js";
 
 test("every node executes, reads, and refuses as the machine does", LIMIT, async (t) => {
   const { all } = await Nodes.start(t, 3);
@@ -39,6 +36,49 @@ test("a machine that takes its time is refused", async (t) => {
   const machine = { ...counter(), apply: async () => 1 };
   const { all } = await Nodes.start(t, 1, { machine });
   await assert.rejects(all[0].propose(1), { code: "command-refused", message: /must not be asynchronous/ });
+});
+
+test("a result that is not JSON does not pass for a refusal", LIMIT, async (t) => {
+  const cycle = {};
+  cycle.self = cycle;
+  const results = [1n, cycle, Promise.resolve()];
+  const { all } = await Nodes.start(t, 1, { machine: { ...counter(), apply: (at) => results[at] } });
+  for (const at of results.keys()) await assert.rejects(all[0].propose(at), { code: "bad-result" });
+});
+
+test("a timeout beyond the range of a timer waits", LIMIT, async (t) => {
+  const { all } = await Nodes.start(t, 1);
+  await Promise.all([Infinity, 2 ** 31 * 1000].map((timeout) => all[0].propose(1, { timeout })));
+  await assert.rejects(all[0].propose(1, { timeout: NaN }), { code: "bad-argument" });
+});
+
+test("a port in use is reported with the option to change", LIMIT, async (t) => {
+  const nodes = await Nodes.start(t, 1);
+  await assert.rejects(nodes.open(2, { port: nodes.all[0].port }), { code: "EADDRINUSE", message: /options.port/ });
+});
+
+test("a member that is down is not active", LIMIT, async (t) => {
+  const nodes = await Nodes.start(t, 1);
+  const [leader, learner] = [await nodes.leader(), await nodes.open(2)];
+  await leader.changeMembers({ learner: 2 });
+  await learner.propose(1);
+  await until(leader, () => leader.status().progress[0].active);
+  await learner.close();
+  await until(leader, () => !leader.status().progress[0].active);
+});
+
+test("a change that would lose the majority is refused, even right after the failure", LIMIT, async (t) => {
+  const nodes = await Nodes.start(t, 3);
+  await nodes.leader();
+  await nodes.all.pop().close();
+  const change = async (what) => {
+    const retry = (error) => (error.code.endsWith("-leader") ? change(what) : Promise.reject(error));
+    return (await nodes.leader()).changeMembers(what).catch(retry);
+  };
+  const unsafe = { code: "unsafe-change", message: /silent nodes: .*3/ };
+  await Promise.all([{ remove: 1 }, { remove: 2 }, { learner: 2 }].map((what) => assert.rejects(change(what), unsafe)));
+  await change({ remove: 3 });
+  assert.equal(await nodes.all[0].propose(1), 1);
 });
 
 test("a command that is sent again to another node is executed once", LIMIT, async (t) => {
@@ -110,6 +150,7 @@ test("a directory is used by one process, and by its own node", LIMIT, async (t)
 test("what a disk has lost is an error, and is not written over", LIMIT, async (t) => {
   const nodes = await Nodes.start(t, 1, { snapshotBytes: 500 });
   for (let count = 0; count < 20; count += 1) await nodes.all[0].propose(1);
+  await until(nodes.all[0], () => nodes.all[0].status().snapshotIndex > 0);
   await nodes.all[0].close();
   const snapshot = `snapshot-${nodes.all[0].status().snapshotIndex}`;
   for (const [name, message] of [["journal", /the record at byte 0/], [snapshot, /snapshot-\d+ is damaged/]]) {
@@ -209,6 +250,8 @@ test("options are checked", LIMIT, async () => {
     [{ peers: ["ws://b:7000"] }, /must be an object/],
     [{ peers: { 2: "ws://b:7000" }, tls: { cert, key } }, /must begin with wss:/],
     [{ machine: {} }, /method `apply`/],
+    [{ machine: { ...counter(), snapshotStream() {} } }, /method `restoreStream`/],
+    [{ divergence: true }, /warn, stop or ignore/],
     [{ prot: 7000 }, /no field `prot`/],
   ]) {
     await assert.rejects(RaftNode.open({ ...options, ...wrong }), { code: "bad-argument", message });

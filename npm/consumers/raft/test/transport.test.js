@@ -1,59 +1,115 @@
-// What goes between two nodes, without the nodes.
+// Links and snapshot transfers, without the nodes. The tests control the probes and the clock.
 
 import assert from "node:assert/strict";
+import { once } from "node:events";
+import { connect, createServer } from "node:net";
+import { buffer } from "node:stream/consumers";
 import { mock, test } from "node:test";
+import { setImmediate as turn } from "node:timers/promises";
 
-const { Transport } = await import(new URL("raft/node/transport.js", import.meta.resolve("quorate/raft.wasm")));
+import { LIMIT, internal, signal } from "../nodes.js";
 
-// The transport closes a connection that is silent for a few seconds, which happens on a busy machine.
+const [{ Transport }, { Transfer }, { Peers }, { BATCH, MESSAGE, PIECE, sendMessages, splitBatch }] = await Promise.all(
+  ["transport.js", "transfer.js", "peers.js", "frames.js"].map(internal),
+);
+
 mock.timers.enable({ apis: ["setInterval"] });
 
-/** One end, and a promise of the peer that it meets. */
-function end(t, id, host) {
-  let transport;
-  const met = new Promise((resolve) => {
-    const silent = { message() {}, snapshot() {}, lost() {}, excluded() {}, warn() {} };
-    const all = { ...silent, ...host, admit: (peer) => void resolve(peer.id) };
-    transport = new Transport({ id, disk: `${id}` }, "a secret", { host: "127.0.0.1", port: 0 }, all);
-  });
+/** Opens a transport. `link` resolves with its first connection. */
+async function end(t, id, peers) {
+  const link = signal();
+  const options = { secret: "a secret", host: "127.0.0.1", port: 0, peers, electionTimeout: 1, warn() {} };
+  const owner = { accept: (_, accepted) => void link.resolve(accepted), isConnected: () => false };
+  const transport = new Transport({ id, disk: `${id}` }, options, owner);
   t.after(() => transport.close());
-  return { transport, met };
+  await transport.open();
+  return { link, port: transport.port };
 }
 
-test("a later snapshot takes the place of one that is under way", { timeout: 60_000 }, async (t) => {
-  const state = (index) => Buffer.alloc(5 << 20, index);
-  const received = [];
-  let last;
-  const all = new Promise((resolve) => (last = resolve));
-  const snapshot = (_, { index, state: bytes }) => {
-    received.push([index, bytes.equals(state(index))]);
-    if (index === 9) last();
+/** Snapshot files in memory. Each has `count` pieces that are filled with its index. */
+function files(count, stored = []) {
+  const pieces = (index) => Array(count).fill(Buffer.alloc(32 << 10, index));
+  return {
+    read: (index, use) => use({ size: count << 15, verify() {}, pieces: () => pieces(index) }),
+    write: async (index, stream) => stored.push([index, (await buffer(stream)).equals(Buffer.concat(pieces(index)))]),
   };
-  const [one, two] = [end(t, 1), end(t, 2, { snapshot })];
-  await two.transport.open({});
-  await one.transport.open({ 2: `ws://127.0.0.1:${two.transport.port}` });
-  assert.deepEqual(await Promise.all([one.met, two.met]), [2, 1]);
-  const send = (index) => one.transport.sendSnapshot(2, { index, message: Buffer.from("m"), state: state(index) });
-  await Promise.all([send(7), send(8)]);
-  await send(9);
-  await all;
-  assert.deepEqual(received, [[8, true], [9, true]]);
+}
+
+test("a link stays open while single bytes arrive, and closes when none do", LIMIT, async (t) => {
+  const listener = await end(t, 1, {});
+  const relay = createServer().listen(0, "127.0.0.1");
+  t.after(() => relay.close());
+  await once(relay, "listening");
+  const accepted = once(relay, "connection");
+  const dialer = await end(t, 2, { 1: `ws://127.0.0.1:${relay.address().port}` });
+  const [[near], far] = [await accepted, connect(listener.port, "127.0.0.1")];
+  for (const socket of [near, far]) t.after(() => socket.destroy());
+  near.on("error", () => {}).setNoDelay().pipe(far).on("error", () => {}).pipe(near);
+  const [sender, receiver] = await Promise.all([listener.link, dialer.link]);
+  far.unpipe(near);
+  sender.send(MESSAGE, Buffer.alloc(100));
+  await once(far, "readable");
+  for (const byte of far.read().subarray(0, 20)) {
+    near.write(Buffer.of(byte));
+    await once(receiver.stream, "data");
+    receiver.probe(2);
+    assert.ok(receiver.isOpen);
+  }
+  const answered = receiver.ping();
+  mock.timers.tick(4_000);
+  assert.equal(await answered, false);
 });
 
-test("what a slow peer does not take is dropped", { timeout: 60_000 }, async (t) => {
-  const count = 40;
-  let [sent, received] = [0, 0];
-  let all;
-  const done = new Promise((resolve) => (all = resolve));
-  const [one, two] = [end(t, 1), end(t, 2, { message: () => (received += 1) === sent && all() })];
-  await two.transport.open({});
-  await one.transport.open({ 2: `ws://127.0.0.1:${two.transport.port}` });
-  await one.met;
-  // Nothing is read before this has ended.
-  const message = Buffer.alloc(1 << 20);
-  for (let at = 0; at < count; at += 1) if (one.transport.send(2, message)) sent += 1;
-  assert.ok(sent > 0 && sent < count, `${sent} were taken`);
-  await done;
-  assert.equal(one.transport.send(2, message), true);
-  assert.equal(one.transport.send(3, message), false);
+for (const [name, bytesPerMs, latency] of [["slow", 250, 1], ["distant", 20_000, 150]]) {
+  test(`a snapshot fills a ${name} link without delaying heartbeats by an election timeout`, async (t) => {
+    let [now, busyUntil, longestQueue, isDone] = [0, 0, 0, false];
+    t.mock.method(performance, "now", () => now);
+    const pongs = [];
+    const link = {
+      isOpen: true,
+      send(_, { length }) {
+        busyUntil = Math.max(busyUntil, now) + length / bytesPerMs;
+        longestQueue = Math.max(longestQueue, busyUntil - now);
+      },
+      ping: () => new Promise((resolve) => pongs.push({ at: busyUntil + latency, resolve })),
+    };
+    new Transfer(link, files(3_000), 100).send(1, Buffer.of()).then(() => (isDone = true));
+    for (await turn(); !isDone; await turn()) {
+      now = pongs[0].at;
+      pongs.shift().resolve(true);
+    }
+    assert.ok(longestQueue < 500, `a heartbeat would wait ${longestQueue} ms`);
+    assert.ok(now < (1.3 * (3_000 << 15)) / bytesPerMs, `the transfer took ${now} ms`);
+  });
+}
+
+test("a later snapshot cancels one that is in flight", LIMIT, async () => {
+  const [stored, messages, started] = [[], [], signal()];
+  const receiver = new Transfer({ pause() {}, resume() {} }, files(50, stored), 100);
+  const send = (type, bytes) => (type === PIECE ? receiver.receivePiece(bytes) : messages.push(receiver.receive(bytes)));
+  const sender = new Transfer({ isOpen: true, send, ping: () => (started.resolve(), turn(true)) }, files(50), 100);
+  await Promise.all([sender.send(7, Buffer.of(7)), started.then(() => sender.send(8, Buffer.of(8)))]);
+  assert.deepEqual(await Promise.all(messages), [undefined, Buffer.of(8)]);
+  assert.deepEqual(stored, [[8, true]]);
+});
+
+test("only a peer that announces batches is sent one", () => {
+  const [messages, frames] = [[Buffer.of(1), Buffer.of(2, 3)], []];
+  const send = (type, bytes) => frames.push([type, type === BATCH ? splitBatch(bytes) : bytes]);
+  for (const batches of [true, false]) sendMessages({ peer: { batches }, send }, messages);
+  assert.deepEqual(frames, [[BATCH, messages], [MESSAGE, messages[0]], [MESSAGE, messages[1]]]);
+});
+
+test("messages to a peer that does not read are dropped, and reported to the kernel", () => {
+  const inputs = [];
+  const peers = new Peers({}, {
+    kernel: { admit() {}, exclusion() {}, step: (input) => inputs.push(input) },
+    roster: { save() {}, disks: [] },
+    audit: { encode: () => [] },
+    clients: { connected() {} },
+  });
+  const link = { queued: 0, send: (_, { length }) => (link.queued += length) };
+  peers.accept({ id: 2, disk: "0".repeat(16) }, link);
+  for (let count = 0; count < 40; count += 1) peers.send([{ to: 2, bytes: { length: 1 << 20 } }]);
+  assert.deepEqual(inputs, Array(8).fill({ do: "unreachable", peer: 2 }));
 });

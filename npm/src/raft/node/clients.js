@@ -7,29 +7,36 @@
 import { randomBytes, randomInt } from "node:crypto";
 
 import { QuorateError } from "../../error.js";
+import { NodeKernel } from "../../quorate_raft.js";
 import { Sessions } from "../member.js";
 import { MARK_BYTES } from "./machine.js";
 
 /** The most bytes of commands in one call; a single command may have more. */
 const CALL_BYTES = 1 << 20;
+/** The longest wait before an entry is proposed again, in election timeouts. */
+const LONGEST_WAIT = 16;
+/** An entry waits one more election timeout for each multiple of this size, because it may still be in transit. */
+const BYTES_PER_WAIT = 64 << 10;
 /** Refusals that pass: what was refused is sent again. */
 const PASSING = ["no-leader", "not-leader", "busy", "action-refused"];
 
 /**
- * @typedef {import("../types.js").RaftInput} RaftInput
  * @typedef {import("../types.js").SessionOutcome} Outcome
  * @typedef {import("./requests.js").Request} Request
- * @typedef {{ entry: Uint8Array, isOld: boolean, resolve(outcome: Outcome): void }} Submitted
+ * @typedef {{ entry: Uint8Array, age: number, wait: number, resolve(outcome: Outcome): void }} Submitted
  * @typedef {Request & { command: string }} Proposal
  * @typedef {Request & { view: () => unknown }} Reader
  */
 
 export class Clients {
-  #step;
+  #kernel;
+  #schedule;
   #requests;
   /** @type {number | undefined} */
   #leader;
-  #leaderKnown = () => {};
+  #term = 0;
+  #sentInTerm = 0;
+  #mark = randomBytes(MARK_BYTES).readBigUInt64BE();
   /** Entries that were not applied here yet, by mark. @type {Map<string, Submitted>} */
   #submitted = new Map();
   /** @type {Proposal[]} */
@@ -44,12 +51,18 @@ export class Clients {
   #readers = [];
   /** Those whose read is being confirmed. @type {Reader[]} */
   #asking = [];
-  /** The name of the last read. It must be new in all lives of the node. */
+  /** The ID of the last read. It must be unique across restarts. */
   #read = randomInt(2 ** 48 - 1);
+  /** The first ID that was used for `#asking`. On a slow link, its answer can arrive after a retry. */
+  #firstRead = Infinity;
 
-  /** @param {(input: RaftInput) => void} step @param {import("./requests.js").Requests} requests */
-  constructor(step, requests) {
-    this.#step = step;
+  /**
+   * @param {import("./kernel.js").Kernel} kernel @param {() => void} schedule Requests a turn.
+   * @param {import("./requests.js").Requests} requests
+   */
+  constructor(kernel, schedule, requests) {
+    this.#kernel = kernel;
+    this.#schedule = schedule;
     this.#requests = requests;
   }
 
@@ -63,7 +76,7 @@ export class Clients {
   propose(command, timeout) {
     return this.#requests.add(timeout, (request) => {
       this.#proposals.push(Object.assign(request, { command }));
-      if (!this.#isServing) void this.#serve();
+      if (!this.#isServing) this.#schedule();
     }, (request) => this.#unanswered(request));
   }
 
@@ -74,10 +87,11 @@ export class Clients {
    * @returns {Promise<any>}
    */
   call(command, { session, sequence }, timeout) {
-    const payload = callPayload(session, sequence, [command]);
+    const acknowledged = Math.max(sequence - 1, 0);
+    const payload = Sessions.callPayload({ session, sequence, acknowledged, command: Buffer.from(`[${command}]`) });
     return this.#requests.add(timeout, async (request) => {
       request.isSent = true;
-      const outcome = await this.#submit(payload);
+      const outcome = await this.submit(payload);
       if ("reply" in outcome) return answer([request], outcome.reply);
       const why =
         "message" in outcome ? outcome.message : `command ${sequence} was already executed, and its reply is gone`;
@@ -89,7 +103,7 @@ export class Clients {
   openSession(timeout) {
     return this.#requests.add(timeout, async (request) => {
       request.isSent = true;
-      request.resolve(sessionOf(await this.#submit(Sessions.openPayload())));
+      request.resolve(sessionOf(await this.submit(Sessions.openPayload())));
     }, (request) => this.#unanswered(request));
   }
 
@@ -102,7 +116,7 @@ export class Clients {
   read(view, timeout) {
     return this.#requests.add(timeout, (request) => {
       this.#readers.push(Object.assign(request, { view }));
-      this.#ask();
+      this.#schedule();
     }, () => this.#notDone("timeout", "the read was not confirmed in time"));
   }
 
@@ -122,19 +136,28 @@ export class Clients {
     return new QuorateError(code, `${what}; the leader is ${this.#leader}`);
   }
 
+  /** Proposes the waiting commands, unless earlier ones are in flight. */
+  flushCommands() {
+    // Without a leader, commands stay here, so that a timeout can report that they were not sent.
+    if (!this.#isServing && this.#proposals.length > 0 && this.#leader !== undefined) void this.#serve();
+  }
+
+  /** Asks for confirmation of the waiting reads, unless earlier ones are in flight. */
+  flushReads() {
+    if (this.#asking.length > 0 || this.#readers.length === 0) return;
+    this.#asking = this.#readers.splice(0);
+    this.#firstRead = this.#read + 1;
+    this.#ask();
+  }
+
   async #serve() {
     this.#isServing = true;
-    // What is proposed together goes together.
-    await undefined;
-    while (this.#proposals.length > 0) {
-      // What is taken below is sent at once, or it could not be said later that it was not.
-      if (this.#leader === undefined) await new Promise((resolve) => (this.#leaderKnown = () => resolve(undefined)));
-      else if (this.#session === 0) {
-        this.#session = sessionOf(await this.#submit(Sessions.openPayload()));
-        this.#sequence = 0;
-      } else await this.#execute(this.#nextProposals());
-    }
+    if (this.#session === 0) {
+      this.#session = sessionOf(await this.submit(Sessions.openPayload()));
+      this.#sequence = 0;
+    } else await this.#execute(this.#nextProposals());
     this.#isServing = false;
+    if (this.#proposals.length > 0) this.#schedule();
   }
 
   #nextProposals() {
@@ -148,8 +171,8 @@ export class Clients {
     const jumps = this.#jumps;
     for (const proposal of proposals) proposal.isSent = true;
     this.#sequence += 1;
-    const commands = proposals.map(({ command }) => command);
-    const outcome = await this.#submit(callPayload(this.#session, this.#sequence, commands));
+    const commands = Buffer.from(`[${proposals.map(({ command }) => command).join()}]`);
+    const outcome = await this.submit(NodeKernel.callPayload(this.#session, this.#sequence, commands));
     if ("reply" in outcome) return answer(proposals, outcome.reply);
     // The session had to make room for others. If every entry was seen here, the call was not executed.
     this.#session = 0;
@@ -164,34 +187,40 @@ export class Clients {
    * @param {Uint8Array} payload
    * @returns {Promise<Outcome>}
    */
-  #submit(payload) {
-    const mark = randomBytes(MARK_BYTES);
-    const entry = Buffer.concat([mark, payload]);
+  submit(payload) {
+    const entry = Buffer.allocUnsafe(MARK_BYTES + payload.length);
+    this.#mark = BigInt.asUintN(64, this.#mark + 1n);
+    entry.writeBigUInt64BE(this.#mark);
+    entry.set(payload, MARK_BYTES);
     return new Promise((resolve) => {
-      this.#submitted.set(mark.toString("hex"), { entry, isOld: false, resolve });
-      this.#try({ do: "propose", payload: entry });
+      const submitted = { entry, age: 0, wait: 0, resolve };
+      this.#submitted.set(entry.toString("hex", 0, MARK_BYTES), submitted);
+      this.#send(submitted, 2);
     });
   }
 
-  async #ask() {
-    await undefined;
-    if (this.#asking.length > 0 || this.#readers.length === 0) return;
-    this.#asking = this.#readers;
-    this.#readers = [];
-    this.#askAgain();
+  /** @param {Submitted} submitted @param {number} wait After how many calls of `retry` it counts as lost. */
+  #send(submitted, wait) {
+    const isAccepted = this.#try(() => this.#kernel.propose(submitted.entry));
+    submitted.age = 0;
+    submitted.wait = isAccepted ? wait + Math.floor(submitted.entry.length / BYTES_PER_WAIT) : 1;
   }
 
-  #askAgain() {
+  #ask() {
+    if (this.#asking.length === 0) return;
     this.#read += 1;
-    this.#try({ do: "read", id: this.#read });
+    this.#try(() => this.#kernel.step({ do: "read", id: this.#read }));
   }
 
-  /** @param {RaftInput} input */
-  #try(input) {
+  /** Returns whether the kernel has accepted a step. @param {() => void} step */
+  #try(step) {
     try {
-      this.#step(input);
+      step();
+      this.#schedule();
+      return true;
     } catch (error) {
-      if (!(error instanceof QuorateError && PASSING.includes(error.code))) throw error;
+      if (error instanceof QuorateError && PASSING.includes(error.code)) return false;
+      throw error;
     }
   }
 
@@ -204,11 +233,12 @@ export class Clients {
   /** The state was taken over from another node. */
   jumped() {
     this.#jumps += 1;
+    this.#sendAll();
   }
 
   /** Reads that may be served now. @param {number[]} reads */
   confirmed(reads) {
-    if (!reads.includes(this.#read)) return;
+    if (!reads.some((id) => id >= this.#firstRead && id <= this.#read)) return;
     const readers = this.#asking;
     this.#asking = [];
     for (const reader of readers.filter((reader) => reader.isOpen)) {
@@ -218,32 +248,38 @@ export class Clients {
         reader.reject(error);
       }
     }
-    this.#ask();
+    if (this.#readers.length > 0) this.#schedule();
   }
 
-  /** Tells which node leads. What was sent to another leader is sent again. @param {number | undefined} leader */
-  led(leader) {
-    if (leader === this.#leader) return;
-    this.#leader = leader;
+  /** Sends everything again after an election. @param {number | undefined} leader @param {number} term */
+  led(leader, term) {
+    if (leader === this.#leader && term === this.#term) return;
+    [this.#leader, this.#term] = [leader, term];
     if (leader === undefined) return;
-    this.#leaderKnown();
-    this.sendAgain(true);
+    this.#schedule();
+    // A follower on a slow link loses its leader again and again, although no message is lost.
+    if (term !== this.#sentInTerm) this.#sendAll();
+    this.#sentInTerm = term;
   }
 
-  /** Sends again what may be lost: all, or what was there at the last call. @param {boolean} all */
-  sendAgain(all) {
-    if (this.#asking.length > 0) this.#askAgain();
-    for (const submitted of [...this.#submitted.values()]) {
-      if (all || submitted.isOld) this.#try({ do: "propose", payload: submitted.entry });
-      submitted.isOld = true;
+  /** Sends everything again over a new connection to the leader. @param {number} peer */
+  connected(peer) {
+    if (peer === (this.#leader ?? peer)) this.#sendAll();
+  }
+
+  /** Sends again what may be lost. The waits double, so that copies do not fill a slow link. */
+  retry() {
+    this.#ask();
+    for (const submitted of this.#submitted.values()) {
+      submitted.age += 1;
+      if (submitted.age >= submitted.wait) this.#send(submitted, Math.min(2 * submitted.wait, LONGEST_WAIT));
     }
   }
-}
 
-/** @param {number} session @param {number} sequence @param {string[]} commands */
-function callPayload(session, sequence, commands) {
-  const acknowledged = Math.max(sequence - 1, 0);
-  return Sessions.callPayload({ session, sequence, acknowledged, command: Buffer.from(`[${commands.join()}]`) });
+  #sendAll() {
+    this.#ask();
+    for (const submitted of this.#submitted.values()) this.#send(submitted, 2);
+  }
 }
 
 /** @param {Outcome} outcome */
@@ -253,10 +289,13 @@ function sessionOf(outcome) {
 
 /** Tells each request what `apply` returned or threw. @param {Request[]} requests @param {Uint8Array} reply */
 function answer(requests, reply) {
-  /** @type {{ value?: unknown, error?: string }[]} */
+  /** @type {import("./machine.js").Answer[]} */
   const answers = JSON.parse(Buffer.from(reply).toString());
-  answers.forEach(({ value, error }, at) => {
+  answers.forEach(({ value, error, executed }, at) => {
     if (error === undefined) requests[at]?.resolve(value);
-    else requests[at]?.reject(new QuorateError("command-refused", error));
+    else if (executed) {
+      const message = `the command was executed, but its result is not a JSON value: ${error}`;
+      requests[at]?.reject(new QuorateError("bad-result", message));
+    } else requests[at]?.reject(new QuorateError("command-refused", error));
   });
 }

@@ -1,75 +1,66 @@
-// A host of the consensus: whatever happens to a node goes into `step`, and what comes out is done here.
+// Connects the parts of a node, and carries out the kernel's effects once per turn of the event loop.
 //
-// `Directory` writes, `Transport` sends, `Replicated` applies, and `Clients` keeps what the program waits for.
-
-import { randomInt } from "node:crypto";
+// `Journal` writes, `Peers` sends and receives, `Applier` runs the state machine, and `Clients` tracks the requests.
 
 import { Directory } from "../../disk/directory.js";
-import { QuorateError } from "../../error.js";
-import { Raft } from "../member.js";
+import { Applier } from "./applier.js";
+import { Audit } from "./audit.js";
 import { Clients } from "./clients.js";
-import { Replicated } from "./machine.js";
-import { Peers } from "./peers.js";
-import { Requests } from "./requests.js";
+import { Journal } from "./journal.js";
+import { createKernel } from "./kernel.js";
+import { Pacer } from "./pacer.js";
+import { Peers, excluded } from "./peers.js";
+import { LONGEST_TIMER, Requests } from "./requests.js";
+import { RosterFile, diskId } from "./roster.js";
+import { SnapshotFiles } from "./snapshot-files.js";
 import { Transport } from "./transport.js";
 
-/** Refusals of a message that pass: its sender says it again. */
-const PASSING = ["no-leader", "busy", "action-refused"];
+/** How often new digests are sent, in milliseconds. */
+const DIGEST_INTERVAL = 200;
 
-/**
- * @typedef {import("../types.js").RaftInput} RaftInput
- * @typedef {import("../types.js").RaftEffects} RaftEffects
- * @typedef {ReturnType<typeof import("./options.js").checked<any, any>>} Options
- */
+/** @typedef {import("./options.js").Options} Options */
 
 export class Host {
-  #options;
   #directory;
+  #journal;
+  #pacer;
   #peers;
-  #raft;
-  #replicated;
   #transport;
-  /** What the program waits for. */
   requests = new Requests();
-  clients = new Clients((input) => this.step(input), this.requests);
-  /** Called after every step. @type {Set<() => void>} */
+  /** Called after every turn. @type {Set<() => void>} */
   watchers = new Set();
+  /** Confirmed reads that wait for a restore. @type {number[]} */
+  #reads = [];
+  #isScheduled = false;
   /** @type {NodeJS.Timeout | undefined} */
   #timer;
   #dueAt = Infinity;
-  #patrol;
-  #isClosed = false;
-  #hasSnapshotUnderWay = false;
-  /** The size of the journal at which a snapshot is due. */
-  #longest;
+  #intervals;
+  #stopping = new AbortController();
   /** @type {{ resolve(): void, reject(error: unknown): void }} */
   #end = { resolve() {}, reject() {} };
   /** @type {Promise<void>} */
   closed = new Promise((resolve, reject) => (this.#end = { resolve, reject }));
 
-  /** Starts with what the directory has. @param {Options} options */
+  /** Starts a node from its directory. @param {Options} options */
   static async open(options) {
-    const { id, peers, dir, join, electionTimeout, warn } = options;
-    /** @type {Host | undefined} */
+    const { id, dir, warn } = options;
+    const directory = await Directory.open(dir);
     let host;
-    const fail = (/** @type {unknown} */ error) => void host?.stop(error);
-    const directory = await Directory.open(dir, fail);
     try {
       const journal = await directory.readJournal();
-      const about = await Peers.open(directory, id, journal !== undefined, fail);
-      const voters = join ? [] : [id, ...Object.keys(peers).map(Number)];
-      const heartbeatInterval = Math.ceil(electionTimeout / 5);
-      const raft = new Raft({ id, voters, electionTimeout, heartbeatInterval, seed: randomInt(2 ** 32) }, journal);
-      const torn = (journal?.length ?? 0) - raft.journalBytes;
+      const roster = await RosterFile.open(directory, id, journal !== undefined);
+      const { kernel, intact } = createKernel(options, diskId(roster.disk), journal);
+      roster.restore(kernel, intact);
+      const torn = (journal?.length ?? 0) - intact;
       if (torn > 0) warn(`discarded ${torn} bytes in ${dir}: a crash interrupted the last write`);
-      await directory.continueJournal(raft.journalBytes);
-      await about.save();
-      const replicated = new Replicated(options.machine);
-      const { snapshotIndex } = raft.status();
-      if (snapshotIndex > 0) replicated.restore(snapshotIndex, await directory.readSnapshot(snapshotIndex));
-      host = new Host(options, directory, about, raft, replicated);
-      await host.#transport.open(peers);
-      host.step({ do: "tick" });
+      host = new Host(options, directory, roster, kernel);
+      await host.#journal.open(intact);
+      roster.save(kernel);
+      await host.applier.restore(kernel.status().snapshotIndex);
+      await host.#transport.open();
+      kernel.step({ do: "tick" });
+      host.#turn();
       return host;
     } catch (error) {
       await (host ? host.stop() : directory.close());
@@ -78,28 +69,34 @@ export class Host {
   }
 
   /**
-   * @param {Options} options @param {Directory} directory @param {Peers} peers @param {Raft} raft
-   * @param {Replicated<any, any>} replicated
+   * @param {Options} options @param {Directory} directory @param {RosterFile} roster
+   * @param {import("./kernel.js").Kernel} kernel
    */
-  constructor(options, directory, peers, raft, replicated) {
-    this.#options = options;
+  constructor(options, directory, roster, kernel) {
+    const schedule = () => this.schedule();
+    const fail = (/** @type {unknown} */ error) => void this.stop(error);
+    const persisted = (/** @type {number} */ io) => {
+      roster.markLog();
+      kernel.persisted(io);
+      schedule();
+    };
+    const [clients, audit] = [new Clients(kernel, schedule, this.requests), new Audit(options, kernel, fail)];
+    const files = new SnapshotFiles(directory);
+    const parts = { kernel, files, clients, audit, signal: this.#stopping.signal, schedule, fail };
+    this.kernel = kernel;
+    this.clients = clients;
+    this.audit = audit;
     this.#directory = directory;
-    this.#peers = peers;
-    this.#raft = raft;
-    this.#replicated = replicated;
-    this.#longest = directory.size + options.snapshotBytes;
-    this.#transport = new Transport(peers.greeting, options.secret, options, {
-      warn: options.warn,
-      admit: ({ id, disk }) => (peers.meet(id, disk), this.#refusal(id, disk)),
-      excluded: (reason) => void this.stop(new QuorateError("excluded", `${reason}: add a node with a new ID`)),
-      message: (from, message) => void this.#receive(from, message),
-      snapshot: (from, snapshot) => void this.#receiveSnapshot(from, snapshot),
-      lost: (peer) => {
-        this.#report({ do: "snapshot_sent", to: peer, arrived: false });
-        this.#report({ do: "unreachable", peer });
-      },
-    });
-    this.#patrol = setInterval(() => this.clients.sendAgain(false), options.electionTimeout / 1000);
+    this.#journal = new Journal(directory, kernel, { persisted, fail });
+    this.#pacer = new Pacer(kernel, this.#journal, schedule);
+    this.applier = new Applier(options, { ...parts, journal: this.#journal });
+    this.#peers = new Peers(options, { ...parts, roster, applier: this.applier });
+    this.#transport = new Transport({ id: options.id, disk: roster.disk }, options, this.#peers);
+    const retry = () => this.applier.isPaused || clients.retry();
+    this.#intervals = [
+      setInterval(retry, Math.min(options.electionTimeout / 1000, LONGEST_TIMER)),
+      setInterval(() => this.#peers.sendDigests(), DIGEST_INTERVAL),
+    ];
   }
 
   get port() {
@@ -107,182 +104,75 @@ export class Host {
   }
 
   status() {
-    return this.#raft.status();
+    const status = this.kernel.status();
+    for (const peer of status.progress) peer.active &&= this.#peers.isConnected(peer.node);
+    status.appliedIndex = Math.min(status.appliedIndex, this.applier.index);
+    return status;
   }
 
-  /**
-   * Has the consensus say what follows from an input, and does it. Throws if the input is refused; nothing has changed
-   * then.
-   *
-   * @param {RaftInput} input @param {Uint8Array} [state] That of a snapshot that a message brings.
-   */
-  step(input, state) {
-    if (this.#isClosed) return;
-    const effects = this.#raft.step(input);
-    try {
-      this.#carryOut(effects, state);
-    } catch (error) {
-      // What was left out cannot be made up for.
-      void this.stop(error);
-    }
+  /** Requests a turn. Call it after every step of the kernel. */
+  schedule() {
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
+    setImmediate(() => {
+      try {
+        this.#turn();
+      } catch (error) {
+        // The effects that were skipped cannot be recovered.
+        void this.stop(error);
+      }
+    });
   }
 
-  /** @param {RaftEffects} effects @param {Uint8Array} [state] */
-  #carryOut({ send, persist, committed, reads, role }, state) {
-    if (persist) this.#persist(persist, state);
-    for (const { to, bytes, snapshot } of send) {
-      if (snapshot !== undefined) void this.#sendSnapshot(to, bytes, snapshot);
-      else if (!this.#transport.send(to, bytes)) this.#report({ do: "unreachable", peer: to });
-    }
-    if (committed.length > 0) this.#apply(committed);
-    if (role || committed.some(({ payload }) => !payload)) this.#checkMembers();
-    if (reads.length > 0) this.clients.confirmed(reads);
-    this.clients.led(this.#raft.leader);
+  #turn() {
+    if (this.#stopping.signal.aborted) return;
+    const isHeld = this.#pacer.pace(() => this.clients.flushCommands());
+    this.clients.flushReads();
+    this.#isScheduled = false;
+    /** @type {import("./kernel.js").Turn} */
+    let turn;
+    // Applying entries has effects of its own, such as releasing reads.
+    do {
+      turn = this.kernel.takeTurn(isHeld);
+      this.#peers.saveRoster();
+      if (this.#stopping.signal.aborted) return;
+      this.#peers.send(turn.send);
+      if (!isHeld) this.#journal.flush();
+      this.#reads.push(...turn.reads);
+    } while (this.applier.advance(turn));
+    if (this.#reads.length > 0 && !this.applier.isRestoring) this.clients.confirmed(this.#reads.splice(0));
+    this.clients.led(turn.leader ?? undefined, turn.term);
     for (const look of [...this.watchers]) look();
-    this.#wake();
+    this.#wake(turn.deadline ?? Infinity);
+    const reason = this.kernel.exclusion();
+    // The request that removed this node is answered first.
+    if (reason) setImmediate(() => void this.stop(excluded(reason)));
   }
 
-  /** Sees to it that the next tick comes in time. */
-  #wake() {
-    const deadline = this.#raft.nextDeadline ?? Infinity;
-    if (deadline >= this.#dueAt || this.#isClosed) return;
+  /** Makes sure that the next tick comes in time. @param {number} deadline In microseconds. */
+  #wake(deadline) {
+    if (deadline >= this.#dueAt || this.#stopping.signal.aborted) return;
     clearTimeout(this.#timer);
     this.#dueAt = deadline;
     const tick = () => {
       this.#dueAt = Infinity;
-      this.step({ do: "tick" });
+      this.kernel.step({ do: "tick" });
+      this.schedule();
     };
-    // After the messages that have come: a busy process must not take its own delay for the silence of others.
-    const due = () => setImmediate(tick);
-    this.#timer = setTimeout(due, Math.max(deadline / 1000 - performance.now(), 0) + 1);
-  }
-
-  /** @param {NonNullable<RaftEffects["persist"]>} persist @param {Uint8Array} [state] That of its snapshot. */
-  #persist({ io, record, snapshot }, state) {
-    const done = () => {
-      if (snapshot !== undefined) {
-        this.#replicated.restore(snapshot, state);
-        this.clients.jumped();
-      }
-      this.step({ do: "persisted", io });
-    };
-    this.#directory.write({ record, done });
-  }
-
-  /** @param {RaftEffects["committed"]} committed */
-  #apply(committed) {
-    for (const { index, payload } of committed) {
-      const applied = this.#replicated.apply(index, payload);
-      if (applied) this.clients.applied(applied.mark, applied.outcome);
-    }
-    this.step({ do: "applied", index: this.#replicated.index });
-    if (this.#directory.size > this.#longest) void this.#takeSnapshot();
-  }
-
-  /** Writes the state to the disk, and the log without what led to it. */
-  async #takeSnapshot() {
-    if (this.#hasSnapshotUnderWay) return;
-    this.#hasSnapshotUnderWay = true;
-    try {
-      const { index } = this.#replicated;
-      const state = this.#replicated.snapshot();
-      await this.#directory.writeSnapshot(index, state);
-      // Another may have been taken over meanwhile.
-      const { snapshotIndex } = this.#raft.status();
-      if (this.#isClosed || index <= snapshotIndex) return;
-      this.step({ do: "snapshot_taken", index });
-      // What came since the snapshot before stays, for peers that are a little behind.
-      this.step({ do: "compact", index: snapshotIndex });
-      const done = () => this.#directory.forgetSnapshots(index);
-      this.#directory.write({ record: this.#raft.journal(), replaces: true, done });
-      this.#longest = this.#directory.size + Math.max(this.#options.snapshotBytes, state.length);
-    } catch (error) {
-      void this.stop(error);
-    } finally {
-      this.#hasSnapshotUnderWay = false;
-    }
-  }
-
-  /** Notes who has left the group. This node stops then, unless it still has to lead. */
-  #checkMembers() {
-    const { id, role, membership } = this.#raft.status();
-    const { voters, outgoing, learners } = membership;
-    this.#peers.changed([...voters, ...outgoing, ...learners]);
-    const objection = this.objection(id);
-    if (!objection || role === "leader") return;
-    // The request to remove it is answered first.
-    setImmediate(() => void this.stop(new QuorateError("excluded", objection)));
-  }
-
-  /** Why a node must not take part, if so. @param {number} id @param {string} [disk] */
-  objection(id, disk) {
-    return this.#peers.objection(id, disk);
-  }
-
-  /** Why nothing is taken from a peer, if so. @param {number} id @param {string} [disk] */
-  #refusal(id, disk) {
-    // A leader that was removed leads until the others have all it has.
-    return id === this.#raft.leader ? undefined : this.objection(id, disk);
-  }
-
-  /** Tells the consensus of a peer, which may have left the group. @param {RaftInput} input */
-  #report(input) {
-    try {
-      this.step(input);
-    } catch (error) {
-      if (!(error instanceof QuorateError)) throw error;
-    }
-  }
-
-  /** @param {number} from @param {Uint8Array} bytes @param {Uint8Array} [state] That of its snapshot. */
-  #receive(from, bytes, state) {
-    const refusal = this.#refusal(from);
-    if (refusal) return void this.#transport.exclude(from, refusal);
-    try {
-      this.step({ do: "receive", bytes }, state);
-    } catch (error) {
-      if (!(error instanceof QuorateError)) throw error;
-      if (!PASSING.includes(error.code)) this.#options.warn(`rejected a message from node ${from}: ${error.message}`);
-      // The peer would wait for the answer.
-      if (state) this.#transport.disconnect(from);
-    }
-  }
-
-  /**
-   * Keeps the state of a snapshot, and then says that it has come.
-   *
-   * @param {number} from @param {import("./transport.js").Snapshot} snapshot
-   */
-  async #receiveSnapshot(from, { index, message, state }) {
-    try {
-      if (index > 0) await this.#directory.writeSnapshot(index, state);
-      this.#receive(from, message, state);
-    } catch (error) {
-      void this.stop(error);
-    }
-  }
-
-  /** @param {number} to @param {Uint8Array} message @param {number} index */
-  async #sendSnapshot(to, message, index) {
-    try {
-      const state = index > 0 ? await this.#directory.readSnapshot(index) : new Uint8Array();
-      // Whether it has arrived, the peer's answer tells.
-      await this.#transport.sendSnapshot(to, { index, message, state });
-    } catch (error) {
-      // The peer is gone, or a later snapshot has taken the place of this one. Damage is another matter.
-      if (error instanceof QuorateError) this.#options.warn(error.message);
-      this.#report({ do: "snapshot_sent", to, arrived: false });
-    }
+    const delay = Math.min(Math.max(deadline / 1000 - performance.now(), 0) + 1, LONGEST_TIMER);
+    // Waiting messages come first: a busy process must not take its own delay for the silence of others.
+    this.#timer = setTimeout(() => setImmediate(tick), delay);
   }
 
   /** Ends the node. What was acknowledged is on its disk. @param {unknown} [error] Why, if nothing has asked for it. */
   async stop(error) {
-    if (this.#isClosed) return;
-    this.#isClosed = true;
+    if (this.#stopping.signal.aborted) return;
+    this.#stopping.abort();
     clearTimeout(this.#timer);
-    clearInterval(this.#patrol);
+    this.#intervals.forEach(clearInterval);
     this.requests.close(error);
-    await this.#transport.close();
+    this.#peers.sendDigests();
+    await Promise.all([this.#transport.close(), this.#journal.close(), this.applier.close()]);
     await this.#directory.close();
     if (error) this.#end.reject(error);
     else this.#end.resolve();

@@ -22,6 +22,15 @@ const COMMAND_BYTES = MOST_BYTES / 4;
  * @template Command, Result
  * @typedef {import("./machine.js").StateMachine<Command, Result>} StateMachine
  */
+/**
+ * @template Command, Result
+ * @typedef {import("./options.js").StreamingRaftNodeOptions<Command, Result>} StreamingRaftNodeOptions
+ */
+/**
+ * @template Command, Result
+ * @typedef {import("./machine.js").StreamingStateMachine<Command, Result>} StreamingStateMachine
+ */
+/** @typedef {import("./audit.js").Divergence} Divergence */
 
 /**
  * A complete Raft node for Node.js, with storage and networking. It replicates your state machine.
@@ -37,7 +46,7 @@ export class RaftNode {
    * Starts a node, and recovers its state from `options.dir`.
    *
    * @template Command, Result
-   * @param {RaftNodeOptions<Command, Result>} options
+   * @param {RaftNodeOptions<Command, Result> | StreamingRaftNodeOptions<Command, Result>} options
    * @returns {Promise<RaftNode<Command, Result>>}
    */
   static async open(options) {
@@ -46,15 +55,15 @@ export class RaftNode {
     return new RaftNode(await Host.open(all), all);
   }
 
-  /** @private @param {Host} host @param {import("./host.js").Options} options */
+  /** @private @param {Host} host @param {import("./options.js").Options} options */
   constructor(host, options) {
     this.#host = host;
     this.#options = options;
   }
 
   /**
-   * Resolves after `close()`. Rejects if the node stops by itself, after a disk failure or with the code `excluded`. If
-   * you do not handle the rejection, it ends the process.
+   * Resolves after `close()`. Rejects if the node stops by itself, after a disk failure or with the code `excluded` or
+   * `diverged`. If you do not handle the rejection, it ends the process.
    */
   get closed() {
     return this.#host.closed;
@@ -68,6 +77,23 @@ export class RaftNode {
   /** Returns the node's role, the leader, log indices and the membership. */
   status() {
     return this.#host.status();
+  }
+
+  /** Returns the differences between this node's state machine and its peers' that were found since it started. */
+  divergences() {
+    return structuredClone(this.#host.audit.found);
+  }
+
+  /**
+   * Makes all nodes take a snapshot at the same index and compare it. Resolves when this node's snapshot is durable.
+   *
+   * @param {{ timeout?: Micros }} [options] A minute by default.
+   * @returns {Promise<void>}
+   */
+  async checkpoint({ timeout = 60_000_000 } = {}) {
+    const { requests, applier } = this.#host;
+    const late = () => new QuorateError("timeout", "the checkpoint timed out: check `status()`, and try again");
+    return requests.add(timeout, ({ resolve, reject }) => applier.checkpoint().then(resolve, reject), late);
   }
 
   /**
@@ -113,7 +139,7 @@ export class RaftNode {
   /**
    * Changes one member, and resolves when the change is applied. Call it on the leader. `{ learner: 4 }` adds a
    * non-voting member, `{ voter: 4 }` adds a voter once it has caught up, and `{ remove: 4 }` removes a member
-   * permanently.
+   * permanently. It rejects with `unsafe-change` if the voters that respond would no longer be a majority.
    *
    * @param {MemberChange} change
    * @param {{ timeout?: Micros }} [options] A minute by default.

@@ -1,95 +1,102 @@
-// A connection whose ends know the same secret.
+// An authenticated connection between two nodes.
 //
-// Each end says who it is, with a random number. The secret and both greetings make a key, and every message
-// after them carries a code by that key and its number: so the secret is never sent, and no message is taken that
-// comes from elsewhere, was changed, or was heard before. It hides nothing; that is what TLS is for.
+// Each end sends a handshake with a random number. The secret and both handshakes make a key, and every frame carries
+// an HMAC of its number and its contents. The secret is never sent, and a frame cannot be forged, changed or replayed.
+// Frames are not encrypted; that is what TLS is for.
 
-import { createHmac, randomBytes, timingSafeEqual } from "node:crypto";
+import { createHmac, createSecretKey, randomBytes, timingSafeEqual } from "node:crypto";
 
-/** Of what is said here. */
 const VERSION = 1;
 const CODE_BYTES = 16;
-/** How long the other end may take to prove itself, in milliseconds. */
-const PATIENCE = 5_000;
 
 /**
- * What an end says of itself: its name, and its disk by a random name.
- *
- * @typedef {{ id: number, disk: string }} Greeting
+ * @typedef {{ id: number, disk: string }} Identity
+ * @typedef {{ frame(type: number, contents: Buffer): void, closed(): void }} Receiver
+ * @typedef {object} LinkEvents
+ * @property {(peer: Identity) => Receiver | undefined} open The peer has authenticated. Without a receiver, its frames
+ *   are dropped.
+ * @property {(reason: string) => void} refused
  */
 
 export class Link {
   #socket;
   #secret;
-  #greeting;
+  #handshake;
   #isDialer;
-  #key = Buffer.alloc(0);
+  /** @type {import("node:crypto").KeyObject | string} */
+  #key = "";
   #sent = 0;
   #received = 0;
-  #isSilent = false;
-  #timer;
+  /** @type {Receiver | undefined} */
+  #receiver;
+  /** The unanswered pings, by number. @type {Map<number, (isAnswered: boolean) => void>} */
+  #pings = new Map();
+  #lastPing = 0;
+  #bytesRead = 0;
+  #silentProbes = 0;
+  /** The connection under the WebSocket. @type {{ bytesRead: number } | undefined} */
+  stream;
+  /** @type {Identity & { batches: boolean } | undefined} */
+  peer;
 
   /**
    * @param {import("ws").WebSocket} socket
    * @param {boolean} isDialer Whether this end has opened the connection.
-   * @param {string} secret
-   * @param {Greeting} own
-   * @param {{ open(peer: Greeting): void, message(bytes: Buffer): void, refused(reason: string): void }} host
+   * @param {string} secret @param {Identity} own @param {LinkEvents} events
    */
-  constructor(socket, isDialer, secret, own, host) {
+  constructor(socket, isDialer, secret, own, events) {
     this.#socket = socket;
     this.#secret = secret;
     this.#isDialer = isDialer;
-    this.#greeting = JSON.stringify({ version: VERSION, ...own, random: randomBytes(16).toString("hex") });
-    this.#timer = setTimeout(() => socket.terminate(), PATIENCE);
-    socket.on("close", () => clearTimeout(this.#timer));
-    if (isDialer) socket.on("open", () => socket.send(this.#greeting));
-    else socket.send(this.#greeting);
-    socket.on("pong", () => (this.#isSilent = false));
+    const random = randomBytes(16).toString("hex");
+    this.#handshake = JSON.stringify({ version: VERSION, ...own, batches: true, random });
+    if (isDialer) socket.on("open", () => socket.send(this.#handshake));
+    else socket.send(this.#handshake);
+    socket.on("pong", (data) => this.#settlePings(Number(data.toString()), true));
+    socket.on("close", () => {
+      this.#settlePings(Infinity, false);
+      this.#receiver?.closed();
+    });
     socket.on("message", (data, isBinary) => {
+      if (!this.isOpen) return;
       const bytes = /** @type {Buffer} */ (data);
       try {
-        if (!isBinary) this.#greeted(bytes.toString());
-        else this.#take(bytes, host);
+        if (isBinary) this.#receive(bytes, events);
+        else this.#receiveHandshake(bytes.toString());
       } catch (error) {
-        host.refused(error instanceof Error ? error.message : String(error));
+        events.refused(error instanceof Error ? error.message : String(error));
         socket.terminate();
       }
     });
   }
 
-  /** @type {Greeting | undefined} */
-  peer;
-
-  /** @param {string} greeting */
-  #greeted(greeting) {
+  /** @param {string} handshake */
+  #receiveHandshake(handshake) {
     if (this.peer) throw new Error("the peer sent a second handshake");
-    const { version, id, disk } = JSON.parse(greeting);
+    const { version, id, disk, batches } = JSON.parse(handshake);
     if (version !== VERSION) throw new Error(`the peer uses protocol version ${version}, not ${VERSION}`);
     if (!Number.isSafeInteger(id) || typeof disk !== "string") throw new Error("the peer's handshake is invalid");
-    this.peer = { id, disk };
-    const both = this.#isDialer ? [this.#greeting, greeting] : [greeting, this.#greeting];
-    this.#key = createHmac("sha256", this.#secret).update(JSON.stringify(both)).digest();
-    this.send(Buffer.alloc(0));
+    this.peer = { id, disk, batches: batches === true };
+    const both = this.#isDialer ? [this.#handshake, handshake] : [handshake, this.#handshake];
+    this.#key = createSecretKey(createHmac("sha256", this.#secret).update(JSON.stringify(both)).digest());
+    this.#signAndSend(Buffer.alloc(CODE_BYTES));
   }
 
-  /** @param {Buffer} bytes @param {{ open(peer: Greeting): void, message(bytes: Buffer): void }} host */
-  #take(bytes, host) {
-    const content = bytes.subarray(CODE_BYTES);
-    const code = this.#code(!this.#isDialer, this.#received, content);
+  /** @param {Buffer} bytes @param {LinkEvents} events */
+  #receive(bytes, events) {
+    const code = this.#code(!this.#isDialer, this.#received, bytes);
     if (!this.peer || bytes.length < CODE_BYTES || !timingSafeEqual(code, bytes.subarray(0, CODE_BYTES))) {
       throw new Error("authentication failed; check that all nodes use the same secret");
     }
     this.#received += 1;
-    if (this.#received > 1) return host.message(content);
-    clearTimeout(this.#timer);
-    host.open(this.peer);
+    if (this.#received === 1) this.#receiver = events.open(this.peer);
+    else this.#receiver?.frame(bytes.readUInt8(CODE_BYTES), bytes.subarray(CODE_BYTES + 1));
   }
 
-  /** @param {boolean} byDialer @param {number} number @param {Uint8Array} content */
-  #code(byDialer, number, content) {
+  /** @param {boolean} byDialer @param {number} number @param {Buffer} frame */
+  #code(byDialer, number, frame) {
     const hmac = createHmac("sha256", this.#key).update(`${byDialer ? "dialer" : "listener"} ${number} `);
-    return hmac.update(content).digest().subarray(0, CODE_BYTES);
+    return hmac.update(frame.subarray(CODE_BYTES)).digest().subarray(0, CODE_BYTES);
   }
 
   /** Whether the other end knows the secret. */
@@ -97,30 +104,78 @@ export class Link {
     return this.#received > 0;
   }
 
+  get isOpen() {
+    return this.#socket.readyState === this.#socket.OPEN;
+  }
+
   /** Bytes that the network has not taken yet. */
   get queued() {
     return this.#socket.bufferedAmount;
   }
 
-  /**
-   * @param {Uint8Array} content
-   * @param {(error?: Error) => void} [done] Called when the network has taken it.
-   */
-  send(content, done) {
-    const code = this.#code(this.#isDialer, this.#sent, content);
-    this.#sent += 1;
-    this.#socket.send(Buffer.concat([code, content]), done);
+  /** Sends a copy of `contents`. @param {number} type @param {Uint8Array} contents */
+  send(type, contents) {
+    const frame = Buffer.allocUnsafe(CODE_BYTES + 1 + contents.length);
+    frame[CODE_BYTES] = type;
+    frame.set(contents, CODE_BYTES + 1);
+    this.#signAndSend(frame);
   }
 
-  /** Ends the connection if nothing has come since the last call: a network can break without a word. */
-  probe() {
-    if (this.#isSilent) return this.#socket.terminate();
-    this.#isSilent = true;
-    this.#socket.ping();
+  /** @param {Buffer} frame It starts with room for the code. */
+  #signAndSend(frame) {
+    frame.set(this.#code(this.#isDialer, this.#sent, frame));
+    this.#sent += 1;
+    this.#socket.send(frame);
+  }
+
+  /** Resolves with true when the peer has read all earlier frames, or with false if the link closes first. */
+  async ping() {
+    if (!this.isOpen) return false;
+    this.#lastPing += 1;
+    this.#socket.ping(`${this.#lastPing}`);
+    return new Promise((resolve) => this.#pings.set(this.#lastPing, resolve));
+  }
+
+  /** @param {number} last @param {boolean} isAnswered */
+  #settlePings(last, isAnswered) {
+    for (const [number, resolve] of this.#pings) {
+      if (!(number <= last)) break;
+      this.#pings.delete(number);
+      resolve(isAnswered);
+    }
+  }
+
+  /**
+   * Ends the connection after `limit` calls without an incoming byte, or without authentication. Any byte counts,
+   * because on a slow link a pong can wait behind a large frame.
+   *
+   * @param {number} limit
+   */
+  probe(limit) {
+    const bytesRead = this.stream?.bytesRead ?? 0;
+    const isAlive = this.isProven && (bytesRead > this.#bytesRead || this.#socket.isPaused);
+    this.#bytesRead = bytesRead;
+    this.#silentProbes = isAlive ? 0 : this.#silentProbes + 1;
+    if (this.#silentProbes >= limit) this.terminate();
+    else if (this.isOpen) this.#socket.ping();
+  }
+
+  /** Stops reading until `resume`. */
+  pause() {
+    this.#socket.pause();
+  }
+
+  resume() {
+    this.#socket.resume();
   }
 
   /** Ends the connection after what was sent. */
   close() {
     this.#socket.close();
+  }
+
+  /** Ends the connection at once. */
+  terminate() {
+    this.#socket.terminate();
   }
 }

@@ -18,7 +18,7 @@ import { refuse } from "./options.js";
  * @param {Host} host
  * @param {Request} request Told how it ends.
  * @param {MemberChange} change
- * @param {number} round How long the last of what a new voter lacks may take to reach it, in microseconds.
+ * @param {number} round The election timeout, in microseconds.
  */
 export async function changeMembers(host, request, change, round) {
   try {
@@ -26,16 +26,16 @@ export async function changeMembers(host, request, change, round) {
     if ("remove" in change) {
       const node = change.remove;
       const isGone = (/** @type {Membership} */ { voters, learners }) => ![...voters, ...learners].includes(node);
-      await apply(host, request, { remove: [node] }, isGone);
+      await apply(host, request, { remove: [node] }, isGone, round);
     } else if ("learner" in change) {
       const node = change.learner;
-      await apply(host, request, { learners: [node] }, ({ learners }) => learners.includes(node));
+      await apply(host, request, { learners: [node] }, ({ learners }) => learners.includes(node), round);
     } else {
       const node = change.voter;
       const isMember = (/** @type {Membership} */ { voters, learners }) => [...voters, ...learners].includes(node);
-      await apply(host, request, { learners: [node] }, isMember);
+      await apply(host, request, { learners: [node] }, isMember, round);
       await caughtUp(host, request, node, round);
-      await apply(host, request, { voters: [node] }, ({ voters }) => voters.includes(node));
+      await apply(host, request, { voters: [node] }, ({ voters }) => voters.includes(node), round);
     }
     request.resolve(undefined);
   } catch (error) {
@@ -54,7 +54,8 @@ export async function handOver(host, request) {
   const [next] = voters.sort((a, b) => b.matchIndex - a.matchIndex);
   try {
     if (role === "leader" && next) {
-      host.step({ do: "transfer", to: next.node });
+      host.kernel.step({ do: "transfer", to: next.node });
+      host.schedule();
       await until(host, request, () => ![undefined, id].includes(host.status().leader));
     }
     request.resolve(undefined);
@@ -66,30 +67,52 @@ export async function handOver(host, request) {
 /** @param {Host} host @param {MemberChange} change */
 function checkChange(host, change) {
   const [[kind, node] = ["", NaN], ...more] = Object.entries(change);
-  const isChange = ["voter", "learner", "remove"].includes(kind) && Number.isSafeInteger(node);
+  const isChange = ["voter", "learner", "remove"].includes(kind) && Number.isSafeInteger(node) && node >= 0;
   refuse(!isChange || more.length > 0, "the change must be { voter: id }, { learner: id } or { remove: id }");
-  const objection = kind !== "remove" && host.objection(node);
+  const objection = kind !== "remove" && host.kernel.exclusion(node);
   refuse(objection, `${objection}: add it with an empty directory and a new ID`);
 }
 
 /**
  * @param {Host} host @param {Request} request @param {import("../types.js").RaftMemberChange} change
- * @param {(membership: Membership) => boolean} isDone
+ * @param {(membership: Membership) => boolean} isDone @param {number} round
  */
-async function apply(host, request, change, isDone) {
+async function apply(host, request, change, isDone, round) {
   if (isDone(host.status().membership)) return;
+  let since = now();
   // The change before this one, and the first entry of a new leader, have to be applied first.
   await until(host, request, () => {
     requireLeader(host);
     try {
-      host.step({ do: "change_members", ...change });
-      return true;
+      if (host.kernel.changeSafely({ do: "change_members", ...change }, since)) return true;
     } catch (error) {
-      if (error instanceof QuorateError && error.is("busy")) return false;
-      throw error;
+      if (!(error instanceof QuorateError && error.is("busy"))) throw error;
+      since = now();
     }
+    if (now() - since > 2 * round) refuseIfSilent(host, change);
+    return false;
   });
+  host.schedule();
   await until(host, request, () => isDone(host.status().membership) || requireLeader(host));
+}
+
+/**
+ * Gives up a change that waits for voters that are down. If they are merely slow, it keeps waiting.
+ *
+ * @param {Host} host @param {import("../types.js").RaftMemberChange} change
+ */
+function refuseIfSilent(host, { voters = [], learners = [], remove = [] }) {
+  const { progress, membership } = host.status();
+  const needed = [...membership.voters, ...voters].filter((node) => ![...learners, ...remove].includes(node));
+  const silent = progress.filter(({ node, active }) => !active && needed.includes(node)).map(({ node }) => node);
+  if (2 * silent.length < needed.length) return;
+  const what = "the change would leave the group without a majority, so it was not made";
+  throw new QuorateError("unsafe-change", `${what}; first restart or remove the silent nodes: ${silent.join(", ")}`);
+}
+
+/** The time of the kernel, in microseconds. */
+function now() {
+  return performance.now() * 1000;
 }
 
 /**
@@ -110,7 +133,7 @@ async function caughtUp(host, request, node, round) {
 }
 
 /**
- * Resolves after the step that makes something true; never, if the request has ended before.
+ * Resolves after the turn that makes something true; never, if the request has ended before.
  *
  * @param {Host} host @param {Request} request @param {() => boolean} isTrue
  * @returns {Promise<void>}

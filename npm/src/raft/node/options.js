@@ -20,10 +20,19 @@ import { QuorateError } from "../../error.js";
  *   by default.
  * @property {import("../../types.js").Micros} [electionTimeout] How long a leader may be silent before an election:
  *   half a second by default. Use the same value on all nodes.
- * @property {number} [snapshotBytes] The log growth that triggers a snapshot: 16 MiB by default, and at least the size
- *   of the previous snapshot.
+ * @property {number} [snapshotBytes] The log growth that triggers a snapshot: 16 MiB by default, and at least a
+ *   quarter of the previous snapshot.
+ * @property {"warn" | "stop" | "ignore"} [divergence] What to do if results or snapshots differ between nodes: `warn`
+ *   by default. With `stop`, a node that disagrees with a majority stops with the code `diverged`.
  * @property {(text: string) => void} [warn] Receives messages for the operator. `process.emitWarning` by default.
  */
+/**
+ * @template Command, Result
+ * @typedef {Omit<RaftNodeOptions<Command, Result>, "machine"> & {
+ *   machine: import("./machine.js").StreamingStateMachine<Command, Result>
+ * }} StreamingRaftNodeOptions
+ */
+/** @typedef {ReturnType<typeof checked<any, any>>} Options */
 
 const DEFAULTS = {
   join: false,
@@ -33,6 +42,7 @@ const DEFAULTS = {
   timeout: 10_000_000,
   electionTimeout: 500_000,
   snapshotBytes: 16 << 20,
+  divergence: "warn",
   /** @param {string} text */
   warn: (text) => process.emitWarning(text, "QuorateWarning"),
 };
@@ -43,7 +53,7 @@ const SHORTEST_SECRET = 16;
  * The options with defaults for what is left out, or an error that says what is wrong.
  *
  * @template Command, Result
- * @param {RaftNodeOptions<Command, Result>} options
+ * @param {RaftNodeOptions<Command, Result> | StreamingRaftNodeOptions<Command, Result>} options
  */
 export function checked(options) {
   refuse(typeof options !== "object" || options === null, "options must be an object");
@@ -62,12 +72,15 @@ export function checked(options) {
     const scheme = all.tls ? /^wss:\/\// : /^wss?:\/\//;
     refuse(!scheme.test(url), `options.peers[${peer}] must begin with ${all.tls ? "" : "ws:// or "}wss://, not ${url}`);
   }
-  for (const method of /** @type {const} */ (["apply", "snapshot", "restore"])) {
-    refuse(typeof machine?.[method] !== "function", `options.machine must have a method \`${method}\``);
+  const methods = "snapshotStream" in Object(machine) ? ["snapshotStream", "restoreStream"] : ["snapshot", "restore"];
+  for (const method of ["apply", ...methods]) {
+    refuse(typeof Object(machine)[method] !== "function", `options.machine must have a method \`${method}\``);
   }
   for (const key of /** @type {const} */ (["port", "timeout", "electionTimeout", "snapshotBytes"])) {
+    if (key === "timeout" && all.timeout === Infinity) continue;
     refuse(!isWhole(all[key]), `options.${key} must be a whole number, not ${all[key]}`);
   }
+  refuse(!["warn", "stop", "ignore"].includes(all.divergence), "options.divergence must be warn, stop or ignore");
   return all;
 }
 

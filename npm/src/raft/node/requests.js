@@ -1,6 +1,10 @@
 // Promises that end: with an answer, after a time, or when the node is closed.
 
 import { QuorateError } from "../../error.js";
+import { refuse } from "./options.js";
+
+/** Node fires a longer timer at once. In milliseconds. */
+export const LONGEST_TIMER = 2 ** 31 - 1;
 
 /**
  * @typedef {object} Request
@@ -27,6 +31,9 @@ export class Requests {
   add(timeout, begin, late) {
     return new Promise((resolve, reject) => {
       if (this.#closed) throw this.#closed;
+      refuse(Number.isNaN(Number(timeout)), "timeout must be a number of microseconds");
+      /** @type {NodeJS.Timeout} */
+      let timer;
       const end = () => {
         clearTimeout(timer);
         request.isOpen = false;
@@ -39,7 +46,11 @@ export class Requests {
         resolve: (value) => (end(), resolve(value)),
         reject: (error) => (end(), reject(error)),
       };
-      const timer = setTimeout(() => request.reject(late(request)), timeout / 1000);
+      const wait = (/** @type {number} */ delay) => {
+        const next = () => (delay > LONGEST_TIMER ? wait(delay - LONGEST_TIMER) : request.reject(late(request)));
+        timer = setTimeout(next, Math.min(delay, LONGEST_TIMER));
+      };
+      wait(timeout / 1000);
       this.#open.add(request);
       try {
         begin(request);

@@ -1,0 +1,47 @@
+// State machines that differ although their logs are equal.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { LIMIT, Nodes, counter } from "../nodes.js";
+
+/** Starts three nodes. The third has a machine with other methods. */
+async function withOddNode(t, methods, options) {
+  const nodes = await Nodes.start(t, 3, options);
+  await nodes.all[2].close();
+  nodes.all[2] = await nodes.open(3, { machine: { ...counter(), ...methods } });
+  return nodes;
+}
+
+function refuse() {
+  throw new Error("unknown command");
+}
+
+test("a command that fails on one node is reported on all, and none stops", LIMIT, async (t) => {
+  const nodes = await withOddNode(t, { apply: refuse });
+  await nodes.all[0].propose(1);
+  await nodes.warning(/^3: node 3 has diverged from the majority: the result at index \d+/);
+  for (const id of [1, 2]) await nodes.warning(new RegExp(`^${id}: node ${id} has diverged from node 3`));
+  const [{ index }] = nodes.all[2].divergences();
+  assert.deepEqual(nodes.all[0].divergences(), [{ kind: "result", index, peer: 3, outvoted: false }]);
+  await nodes.all[2].read(() => {});
+});
+
+test("routine snapshots are compared, and only the outvoted node stops", LIMIT, async (t) => {
+  const nodes = await withOddNode(t, { snapshot: () => Buffer.from("0") }, { divergence: "stop", snapshotBytes: 500 });
+  for (let count = 0; count < 10; count += 1) await nodes.all[0].propose(1);
+  await assert.rejects(nodes.all[2].closed, { code: "diverged", message: /the snapshot at index/ });
+  assert.equal(await nodes.all[1].propose(1), 11);
+});
+
+test("other error messages are no divergence", LIMIT, async (t) => {
+  const nodes = await withOddNode(t, { apply: (by) => (by < 0 ? refuse() : by) });
+  await assert.rejects(nodes.all[0].propose(-1), { code: "command-refused" });
+  await nodes.all[0].checkpoint();
+  const equalAt = nodes.all[0].status().snapshotIndex;
+  // This result is equal, but the third node does not count. Its report shows that everything before was compared.
+  await nodes.all[0].propose(1);
+  await nodes.all[0].checkpoint();
+  await nodes.warning(/^1: .*the snapshot/);
+  assert.deepEqual(nodes.all[0].divergences().map(({ kind, index }) => [kind, index > equalAt]), [["snapshot", true]]);
+});

@@ -1,0 +1,102 @@
+// Snapshots that are written, sent and restored as streams.
+
+import assert from "node:assert/strict";
+import { randomBytes } from "node:crypto";
+import { readdir, truncate } from "node:fs/promises";
+import { join } from "node:path";
+import { buffer, text } from "node:stream/consumers";
+import { test } from "node:test";
+
+import { LIMIT, Nodes, signal, until } from "../nodes.js";
+
+/** A counter that awaits `pause` in the middle of every snapshot and restore. */
+function streamingCounter(pause) {
+  return {
+    count: 0,
+    apply(by) {
+      return (this.count += by);
+    },
+    async *snapshotStream() {
+      await pause();
+      yield `${this.count}`;
+    },
+    async restoreStream(stream) {
+      this.count = NaN;
+      await pause();
+      this.count = Number(await text(stream));
+    },
+  };
+}
+
+/** Starts a single node whose log is compacted, so that a new member needs its snapshot. */
+async function compacted(t, options) {
+  const nodes = await Nodes.start(t, 1, { snapshotBytes: 0, ...options });
+  await nodes.all[0].propose(5);
+  await nodes.all[0].checkpoint();
+  return [nodes, nodes.all[0]];
+}
+
+test("chunks of any size arrive as the same bytes in both kinds of machine", LIMIT, async (t) => {
+  const chunks = ["", "crème", randomBytes((256 << 10) - 6), "日本茶".repeat(50_000), randomBytes(5 << 20), "end"];
+  const restored = [];
+  const restoreStream = async (stream) => restored.push(await buffer(stream));
+  const [nodes, leader] = await compacted(t, { machine: { apply() {}, snapshotStream: () => chunks, restoreStream } });
+  const whole = { apply() {}, snapshot: () => restored[0], restore: (bytes) => restored.push(bytes) };
+  for (const [learner, options] of [[2], [3, { machine: whole }]]) {
+    const node = await nodes.open(learner, options);
+    await leader.changeMembers({ learner });
+    await node.read(() => {});
+    assert.ok(restored.at(-1).equals(Buffer.concat(chunks.map((chunk) => Buffer.from(chunk)))));
+  }
+  assert.ok(restored.length >= 2);
+});
+
+test("commands are replicated but not applied while a snapshot is written", LIMIT, async (t) => {
+  const [paused, resumed] = [signal(), signal()];
+  t.after(resumed.resolve);
+  const machine = streamingCounter(() => (paused.resolve(), resumed));
+  const nodes = await Nodes.start(t, 1, { machine });
+  const leader = await nodes.leader();
+  const other = await nodes.open(2, { machine: streamingCounter(() => {}) });
+  await leader.changeMembers({ learner: 2 });
+  const saved = leader.checkpoint();
+  await paused;
+  assert.deepEqual([await other.propose(1), machine.count], [1, 0]);
+  resumed.resolve();
+  await saved;
+  assert.equal(await leader.propose(1), 2);
+});
+
+test("a read never sees a partly restored state", LIMIT, async (t) => {
+  const [paused, resumed] = [signal(), signal()];
+  t.after(resumed.resolve);
+  const [nodes, leader] = await compacted(t);
+  await leader.changeMembers({ learner: 2 });
+  await leader.checkpoint();
+  const machine = streamingCounter(() => (paused.resolve(), resumed));
+  const node = await nodes.open(2, { machine });
+  await paused;
+  await until(leader, () => leader.status().progress[0].matchIndex > 0);
+  const read = node.read(() => machine.count);
+  // The answer to the read travels ahead of the heartbeats for these.
+  for (let count = 0; count < 20; count += 1) await leader.read(() => {});
+  resumed.resolve();
+  assert.equal(await read, 5);
+});
+
+test("a leader replaces a damaged snapshot instead of sending it", LIMIT, async (t) => {
+  const [nodes, leader] = await compacted(t);
+  await truncate(join(nodes.path(1), `snapshot-${leader.status().snapshotIndex}`), 34);
+  const node = await nodes.open(2);
+  await leader.changeMembers({ learner: 2 });
+  await nodes.warning(/^1: the snapshot at index \d+ cannot be sent/);
+  assert.equal(await node.propose(1), 6);
+});
+
+test("a snapshot that fails stops the node and leaves no file", LIMIT, async (t) => {
+  const failure = new Error("cannot serialize");
+  const nodes = await Nodes.start(t, 1, { machine: streamingCounter(() => Promise.reject(failure)) });
+  await assert.rejects(nodes.all[0].checkpoint(), { code: "closed" });
+  await assert.rejects(nodes.all[0].closed, failure);
+  assert.deepEqual((await readdir(nodes.path(1))).toSorted(), ["journal", "node.json"]);
+});
