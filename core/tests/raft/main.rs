@@ -1,6 +1,6 @@
 //! The Raft kernel against the paper, against crashes, and against strangers.
 //!
-//! Nearly everything runs on the cluster of `quorate-testkit`, whose checker looks at every step of every test, whatever
+//! Most tests run on the cluster of `quorate-testkit`, whose checker looks at every step of every test, whatever
 //! the test is about. The scripts (`scripts`) also run in WebAssembly, where `test` is another attribute.
 
 #![allow(

@@ -29,9 +29,11 @@ test("a command that fails on one node is reported on all, and none stops", LIMI
 
 test("routine snapshots are compared, and only the outvoted node stops", LIMIT, async (t) => {
   const nodes = await withOddNode(t, { snapshot: () => Buffer.from("0") }, { divergence: "stop", snapshotBytes: 500 });
-  for (let count = 0; count < 10; count += 1) await nodes.all[0].propose(1);
+  let [count, isRunning] = [0, true];
+  nodes.all[2].closed.catch(() => (isRunning = false));
+  while (isRunning) count = await nodes.all[0].propose(1);
   await assert.rejects(nodes.all[2].closed, { code: "diverged", message: /the snapshot at index/ });
-  assert.equal(await nodes.all[1].propose(1), 11);
+  assert.equal(await nodes.all[1].propose(1), count + 1);
 });
 
 test("other error messages are no divergence", LIMIT, async (t) => {

@@ -86,7 +86,7 @@ for (const [name, bytesPerMs, latency] of [["slow", 250, 1], ["distant", 20_000,
 test("a later snapshot cancels one that is in flight", LIMIT, async () => {
   const [stored, messages, started] = [[], [], signal()];
   const receiver = new Transfer({ pause() {}, resume() {} }, files(50, stored), 100);
-  const send = (type, bytes) => (type === PIECE ? receiver.receivePiece(bytes) : messages.push(receiver.receive(bytes)));
+  const send = (type, data) => (type === PIECE ? receiver.receivePiece(data) : messages.push(receiver.receive(data)));
   const sender = new Transfer({ isOpen: true, send, ping: () => (started.resolve(), turn(true)) }, files(50), 100);
   await Promise.all([sender.send(7, Buffer.of(7)), started.then(() => sender.send(8, Buffer.of(8)))]);
   assert.deepEqual(await Promise.all(messages), [undefined, Buffer.of(8)]);

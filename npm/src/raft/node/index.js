@@ -43,12 +43,22 @@ export class RaftNode {
   #options;
 
   /**
+   * Starts a node whose state machine streams its snapshots, and recovers its state from `options.dir`.
+   *
+   * @template Command, Result
+   * @overload
+   * @param {StreamingRaftNodeOptions<Command, Result>} options
+   * @returns {Promise<RaftNode<Command, Result>>}
+   */
+  /**
    * Starts a node, and recovers its state from `options.dir`.
    *
    * @template Command, Result
-   * @param {RaftNodeOptions<Command, Result> | StreamingRaftNodeOptions<Command, Result>} options
+   * @overload
+   * @param {RaftNodeOptions<Command, Result>} options
    * @returns {Promise<RaftNode<Command, Result>>}
    */
+  /** @param {RaftNodeOptions<any, any> | StreamingRaftNodeOptions<any, any>} options */
   static async open(options) {
     const all = checked(options);
     await init();
