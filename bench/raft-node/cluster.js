@@ -1,0 +1,130 @@
+// Starts RaftNode or etcd processes on loopback, and reads their resource use from /proc.
+
+import { fork, spawn } from "node:child_process";
+import { randomUUID } from "node:crypto";
+import { once } from "node:events";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { createServer } from "node:net";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { fileURLToPath } from "node:url";
+
+import { post } from "./clients.js";
+
+export const FOUNDERS = [1, 2, 3];
+/** Not the temporary directory, which may be in memory, where fsync does nothing. */
+const ROOT = fileURLToPath(new URL("../target", import.meta.url));
+const MICROS_PER_TICK = 10_000;
+
+export class Cluster {
+  #processes = new Map();
+  #launch;
+  #ports;
+  secret = randomUUID();
+
+  /** `launch(cluster, id)` returns the process of a node. */
+  static async start(launch) {
+    const cluster = new Cluster(launch, await freePorts(8));
+    for (const id of FOUNDERS) cluster.spawn(id);
+    for (const id of FOUNDERS) await cluster.read(id);
+    return cluster;
+  }
+
+  constructor(launch, ports) {
+    this.#launch = launch;
+    this.#ports = ports;
+    mkdirSync(ROOT, { recursive: true });
+    this.directory = mkdtempSync(join(ROOT, "raft-node-"));
+    process.on("exit", () => this.stop());
+  }
+
+  clientPort(id) {
+    return this.#ports[2 * id - 2];
+  }
+
+  peerPort(id) {
+    return this.#ports[2 * id - 1];
+  }
+
+  spawn(id) {
+    this.#processes.set(id, this.#launch(this, id));
+  }
+
+  async kill(id) {
+    const child = this.#processes.get(id);
+    child.kill("SIGKILL");
+    await once(child, "exit");
+  }
+
+  /** Performs a linearizable read, and waits for a node that is starting. */
+  async read(id) {
+    for (const end = performance.now() + 60_000; ; await sleep(100)) {
+      try {
+        return await post(this.clientPort(id), "/v3/kv/range", { key: btoa("none") });
+      } catch (error) {
+        if (performance.now() > end) throw error;
+      }
+    }
+  }
+
+  /** The user and system time of all nodes, in microseconds. */
+  cpu() {
+    const ticks = FOUNDERS.flatMap((id) => this.#proc(id, "stat").split(") ")[1].split(" ").slice(11, 13));
+    return ticks.reduce((sum, count) => sum + count * MICROS_PER_TICK, 0);
+  }
+
+  /** The largest resident size that a node's process has had, in bytes. */
+  peakMemory(id) {
+    return this.#proc(id, "status").match(/VmHWM:\s*(\d+)/)[1] * 1024;
+  }
+
+  #proc(id, file) {
+    return readFileSync(`/proc/${this.#processes.get(id).pid}/${file}`, "utf8");
+  }
+
+  stop() {
+    for (const child of this.#processes.values()) child.kill("SIGKILL");
+    rmSync(this.directory, { recursive: true, force: true, maxRetries: 5 });
+  }
+}
+
+export function raftNode(cluster, id, streams = true) {
+  const others = FOUNDERS.filter((peer) => peer !== id);
+  const peers = others.map((peer) => [peer, `ws://127.0.0.1:${cluster.peerPort(peer)}`]);
+  const options = {
+    id,
+    peers: Object.fromEntries(peers),
+    join: !FOUNDERS.includes(id),
+    port: cluster.peerPort(id),
+    dir: join(cluster.directory, `${id}`),
+    secret: cluster.secret,
+    clientPort: cluster.clientPort(id),
+    streams,
+    // On a busy machine, serializing the large state can take longer than the default.
+    timeout: 60_000_000,
+  };
+  return fork(new URL("server.js", import.meta.url), [JSON.stringify(options)]);
+}
+
+export function etcd(cluster, id) {
+  const peer = (node) => `http://127.0.0.1:${cluster.peerPort(node)}`;
+  const client = `http://127.0.0.1:${cluster.clientPort(id)}`;
+  const flags = {
+    name: `n${id}`,
+    "data-dir": join(cluster.directory, `${id}`),
+    "listen-peer-urls": peer(id),
+    "initial-advertise-peer-urls": peer(id),
+    "listen-client-urls": client,
+    "advertise-client-urls": client,
+    "initial-cluster": FOUNDERS.map((node) => `n${node}=${peer(node)}`).join(),
+  };
+  return spawn("etcd", Object.entries(flags).map(([name, value]) => `--${name}=${value}`), { stdio: "ignore" });
+}
+
+async function freePorts(count) {
+  const servers = Array.from({ length: count }, () => createServer().listen(0, "127.0.0.1"));
+  await Promise.all(servers.map((server) => once(server, "listening")));
+  const ports = servers.map((server) => server.address().port);
+  await Promise.all(servers.map((server) => once(server.close(), "close")));
+  return ports;
+}
