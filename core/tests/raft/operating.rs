@@ -1,4 +1,4 @@
-//! What the kernel offers a production host: health, compaction, seals, the roster and the audit.
+//! Support for production hosts: health, compaction, seals, the roster and the audit.
 
 use std::sync::Arc;
 
