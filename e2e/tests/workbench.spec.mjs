@@ -41,6 +41,13 @@ const test = base.extend({
   },
 });
 
+test("the result says when its baseline has no margin, and when another policy wins", async ({ bench, page }) => {
+  await expect(bench.verdict).toContainText("than HPA");
+  await expect(page.getByRole("note")).toHaveText(/^HPA targets 80%.*KPA beats Quorate on both cost and overload\.$/);
+  await page.getByRole("combobox", { name: "Baseline" }).selectOption("KPA");
+  await expect(page.getByRole("note")).toHaveCount(0);
+});
+
 test("an operator compares a manifest, inspects an overload and runs it on the cluster", BOTH, async ({ bench, page }) => {
   await drop(page, { "week.csv": traffic(), "hpa.yaml": MANIFEST });
   await expect(bench.card("Recording")).toContainText("3,000, one every 1 min");

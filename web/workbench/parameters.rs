@@ -10,7 +10,11 @@ pub const MAX_NODES: &str = "/guards/bounds/max_nodes";
 
 /// The end of each parameter's JSON pointer, its label and its scale. The most influential come first.
 const KNOWN: [(&str, &str, Scale); 30] = [
-    ("/cover", "Headroom", Scale::new("%", 10.0, 0.0, 400.0, 5.0)),
+    (
+        "/cover",
+        "Error margin",
+        Scale::new("%", 10.0, 0.0, 400.0, 5.0),
+    ),
     ("/hold_micros", "Scale-in delay", SECONDS),
     ("/slo_utilization", "Utilization limit", PER_MILLE),
     ("/start_up_micros", "Expected start-up", SECONDS),
@@ -168,7 +172,7 @@ impl Parameter {
             parameters.extend((1..).zip(found).map(|(number, (path, value))| Self {
                 path,
                 label: if is_repeated {
-                    format!("{label} {number}")
+                    format!("{label} ({number})")
                 } else {
                     label.into()
                 },

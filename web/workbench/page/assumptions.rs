@@ -23,7 +23,7 @@ pub fn settings(state: State) -> impl IntoView {
     };
     let sliders = [
         field(
-            "Nodes the peak fills",
+            "Peak, in full nodes",
             NODES,
             |it| it.peak_nodes,
             set_peak_nodes,

@@ -52,7 +52,7 @@ pub fn card(state: State) -> impl IntoView {
     let link = move || {
         Some(match state.moment.get()?.laboratory {
             Ok(link) => view! {
-                <a class="btn small primary" href=link target="_blank" title="Opens the candidate in the laboratory">
+                <a class="btn small primary" href=link target="_blank" title="Opens the laboratory's simulated cluster">
                     <Icon name=IconName::Play />"Run this on the cluster"
                 </a>
             }

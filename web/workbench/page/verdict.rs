@@ -6,7 +6,7 @@ use quorate_web::icon::{Icon, IconName};
 use super::assumptions::{FLEET_LIMIT, set_bounds, set_peak_nodes};
 use super::controls::{select, text_button};
 use super::state::State;
-use crate::parameters::MAX_NODES;
+use crate::parameters::{MAX_NODES, Parameter};
 use crate::protocol::{Scored, Scores};
 use crate::settings::{Entry, Origin, Settings, Source};
 use crate::text;
@@ -142,6 +142,12 @@ fn warnings(state: State) -> Vec<AnyView> {
         warnings.extend(metric_warning(state, policy));
     }
     warnings.extend(minimum_warning(state, scores));
+    let context = [
+        target_note(&settings),
+        better_policy_note(&settings, scores),
+    ];
+    let context: Vec<String> = context.into_iter().flatten().collect();
+    warnings.extend((!context.is_empty()).then(|| warning(context.join(" "), None)));
     warnings
 }
 
@@ -193,6 +199,33 @@ fn minimum_warning(state: State, scores: &Scores) -> Option<AnyView> {
             )),
         )
     })
+}
+
+/// A baseline that aims at the overload line crosses it often, which flatters any candidate.
+fn target_note(settings: &Settings) -> Option<String> {
+    let Entry { name, policy, .. } = settings.entry(&settings.baseline)?;
+    let parameters = Parameter::all(policy).into_iter();
+    let targets = parameters.filter(|it| it.path.ends_with("/target_percent"));
+    let target = targets.map(|it| it.get(policy)).reduce(f64::min)?;
+    (target * 10.0 >= f64::from(settings.model.slo_utilization)).then(|| {
+        format!(
+            "{name} targets {target}% utilization, which leaves no margin below the overload line."
+        )
+    })
+}
+
+fn better_policy_note(settings: &Settings, scores: &Scores) -> Option<String> {
+    let ours = scores.of(&settings.candidate)?;
+    let better = scores.policies.iter().find(|it| {
+        it.name != settings.baseline
+            && it.unmeasured.is_empty()
+            && it.score.billed_node_seconds < ours.score.billed_node_seconds
+            && it.score.under_provisioned < ours.score.under_provisioned
+    })?;
+    Some(format!(
+        "{} beats {} on both cost and overload.",
+        better.name, ours.name
+    ))
 }
 
 /// Gives the fleet and the built-in policies room for twice the peak.
