@@ -3,7 +3,14 @@
 import { Agent, request } from "node:http";
 import { connect } from "node:http2";
 
-/** Posts JSON and resolves with the JSON answer. */
+/**
+ * Posts JSON and resolves with the JSON answer.
+ *
+ * @param {number} port
+ * @param {string} path
+ * @param {object} body
+ * @param {Agent | false} agent
+ */
 export function post(port, path, body, agent = false) {
   return new Promise((resolve, reject) => {
     const sent = request({ host: "127.0.0.1", port, path, method: "POST", agent }, (response) => {
@@ -15,7 +22,11 @@ export function post(port, path, body, agent = false) {
   });
 }
 
-/** Keeps one connection for each concurrent request. etcd expects bytes as base64. */
+/**
+ * Keeps one connection for each concurrent request. etcd expects bytes as base64.
+ *
+ * @param {number} port
+ */
 export function jsonClient(port) {
   const agent = new Agent({ keepAlive: true });
   return {
@@ -24,7 +35,11 @@ export function jsonClient(port) {
   };
 }
 
-/** Shares one connection, as etcd's own client does. */
+/**
+ * Shares one connection, as etcd's own client does.
+ *
+ * @param {number} port
+ */
 export function grpcClient(port) {
   const session = connect(`http://127.0.0.1:${port}`);
   const headers = { ":method": "POST", ":path": "/etcdserverpb.KV/Put", "content-type": "application/grpc", te: "trailers" };
@@ -41,7 +56,12 @@ export function grpcClient(port) {
   return { put, close: () => session.close() };
 }
 
-/** A Protocol Buffers field of less than 16 KiB. */
+/**
+ * A Protocol Buffers field of less than 16 KiB.
+ *
+ * @param {number} number
+ * @param {Buffer} bytes
+ */
 function field(number, bytes) {
   const length = bytes.length < 128 ? [bytes.length] : [bytes.length | 128, bytes.length >> 7];
   return [Buffer.of((number << 3) | 2, ...length), bytes];

@@ -22,7 +22,11 @@ export class Cluster {
   #ports;
   secret = randomUUID();
 
-  /** `launch(cluster, id)` returns the process of a node. */
+  /**
+   * `launch(cluster, id)` returns the process of a node.
+   *
+   * @param {(cluster: Cluster, id: number) => import("node:child_process").ChildProcess} launch
+   */
   static async start(launch) {
     const cluster = new Cluster(launch, await freePorts(8));
     for (const id of FOUNDERS) cluster.spawn(id);
@@ -30,6 +34,10 @@ export class Cluster {
     return cluster;
   }
 
+  /**
+   * @param {(cluster: Cluster, id: number) => import("node:child_process").ChildProcess} launch
+   * @param {number[]} ports
+   */
   constructor(launch, ports) {
     this.#launch = launch;
     this.#ports = ports;
@@ -38,25 +46,33 @@ export class Cluster {
     process.on("exit", () => this.stop());
   }
 
+  /** @param {number} id */
   clientPort(id) {
     return this.#ports[2 * id - 2];
   }
 
+  /** @param {number} id */
   peerPort(id) {
     return this.#ports[2 * id - 1];
   }
 
+  /** @param {number} id */
   spawn(id) {
     this.#processes.set(id, this.#launch(this, id));
   }
 
+  /** @param {number} id */
   async kill(id) {
     const child = this.#processes.get(id);
     child.kill("SIGKILL");
     await once(child, "exit");
   }
 
-  /** Performs a linearizable read, and waits for a node that is starting. */
+  /**
+   * Performs a linearizable read, and waits for a node that is starting.
+   *
+   * @param {number} id
+   */
   async read(id) {
     for (const end = performance.now() + 60_000; ; await sleep(100)) {
       try {
@@ -73,11 +89,19 @@ export class Cluster {
     return ticks.reduce((sum, count) => sum + count * MICROS_PER_TICK, 0);
   }
 
-  /** The largest resident size that a node's process has had, in bytes. */
+  /**
+   * The largest resident size that a node's process has had, in bytes.
+   *
+   * @param {number} id
+   */
   peakMemory(id) {
     return this.#proc(id, "status").match(/VmHWM:\s*(\d+)/)[1] * 1024;
   }
 
+  /**
+   * @param {number} id
+   * @param {string} file
+   */
   #proc(id, file) {
     return readFileSync(`/proc/${this.#processes.get(id).pid}/${file}`, "utf8");
   }
@@ -88,6 +112,11 @@ export class Cluster {
   }
 }
 
+/**
+ * @param {Cluster} cluster
+ * @param {number} id
+ * @param {boolean} streams
+ */
 export function raftNode(cluster, id, streams = true) {
   const others = FOUNDERS.filter((peer) => peer !== id);
   const peers = others.map((peer) => [peer, `ws://127.0.0.1:${cluster.peerPort(peer)}`]);
@@ -106,6 +135,10 @@ export function raftNode(cluster, id, streams = true) {
   return fork(new URL("server.js", import.meta.url), [JSON.stringify(options)]);
 }
 
+/**
+ * @param {Cluster} cluster
+ * @param {number} id
+ */
 export function etcd(cluster, id) {
   const peer = (node) => `http://127.0.0.1:${cluster.peerPort(node)}`;
   const client = `http://127.0.0.1:${cluster.clientPort(id)}`;
@@ -121,6 +154,7 @@ export function etcd(cluster, id) {
   return spawn("etcd", Object.entries(flags).map(([name, value]) => `--${name}=${value}`), { stdio: "ignore" });
 }
 
+/** @param {number} count */
 async function freePorts(count) {
   const servers = Array.from({ length: count }, () => createServer().listen(0, "127.0.0.1"));
   await Promise.all(servers.map((server) => once(server, "listening")));

@@ -24,6 +24,7 @@ for (const name of names) {
   for await (const row of rows) console.log(`| ${row.join(" | ")} |`);
 }
 
+/** @param {string} message */
 function exit(message) {
   console.error(message);
   process.exit(1);

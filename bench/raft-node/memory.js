@@ -22,6 +22,7 @@ export async function* memory() {
   }
 }
 
+/** @param {Cluster} cluster */
 async function measure(cluster) {
   const call = (id, path, body = {}) => post(cluster.clientPort(id), path, body);
   await fill(cluster);
@@ -40,6 +41,7 @@ async function measure(cluster) {
   return [founding, cluster.peakMemory(4), cluster.peakMemory(1)];
 }
 
+/** @param {Cluster} cluster */
 async function fill(cluster) {
   let next = 0;
   const work = async (_, number) => {

@@ -9,6 +9,7 @@ const { clientPort, streams, ...options } = JSON.parse(process.argv[2]);
 const store = new Map();
 let revision = 0;
 
+/** @param {{ key: string, value: string }} command */
 function apply({ key, value }) {
   store.set(key, value);
   return (revision += 1);
@@ -19,6 +20,7 @@ function* lines() {
   for (const entry of store) yield `${JSON.stringify(entry)}\n`;
 }
 
+/** @param {string} line */
 function restoreLine(line) {
   const item = JSON.parse(line);
   if (Array.isArray(item)) return void store.set(...item);

@@ -39,7 +39,13 @@ export async function* writes() {
   theirs.stop();
 }
 
-/** Each client waits for one write before it sends the next. The clients are spread evenly over the nodes. */
+/**
+ * Each client waits for one write before it sends the next. The clients are spread evenly over the nodes.
+ *
+ * @param {{ cluster: Cluster, connect: typeof jsonClient }} subject
+ * @param {number} clients
+ * @param {number} duration
+ */
 export async function round({ cluster, connect }, clients, duration) {
   const revision = async (id) => Number((await cluster.read(id)).header.revision);
   const before = await revision(1);

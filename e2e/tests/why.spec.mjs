@@ -3,7 +3,6 @@ import { expect } from "@playwright/test";
 import { scenario } from "../fleet.mjs";
 import { keepText, linesOn } from "./boxes.mjs";
 import { test } from "./lab.mjs";
-import { BOTH } from "./tags.mjs";
 
 test("a lost majority is named", async ({ lab, page }) => {
   await lab.leaderName();

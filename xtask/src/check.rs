@@ -85,7 +85,7 @@ fn kernel_without_std(workspace: &Workspace) -> Result<(), Error> {
     Ok(())
 }
 
-/// The scripts of the npm package, the benchmarks and the browser tests. The package's build checks its types.
+/// The scripts of the npm package, the page, its tests and the benchmarks. The package's build checks its types.
 fn lint_scripts(workspace: &Workspace, tools: &Toolbox) -> Result<(), Error> {
     let directory = workspace.path("npm");
     tools.install_locked(&directory)?;
@@ -94,7 +94,7 @@ fn lint_scripts(workspace: &Workspace, tools: &Toolbox) -> Result<(), Error> {
             .command("node")
             .args(["npm/node_modules/eslint/bin/eslint.js", "--max-warnings=0"])
             .args(["--config=npm/eslint.config.js", "--ignore-pattern=bench/target"])
-            .args(["npm", "bench", "e2e"])
+            .args(["npm", "bench", "e2e", "web"])
             .current_dir(workspace.root()),
     )
 }
