@@ -2,13 +2,15 @@
 
 import { createHash, timingSafeEqual } from "node:crypto";
 
+import { withinDeadline } from "./deadline.js";
+
 /** @typedef {"none" | "read" | "write"} Access */
 
 /**
  * @typedef {object} Grant
  * @property {Access} access
  * @property {string} [user] Identifies the client in logs, in `server.clients` and for `server.disconnect`.
- * @property {number | Date} [expiresAt] In milliseconds since 1970. Shortly before, the client is asked for a new token.
+ * @property {number | Date} [expiresAt] In milliseconds since 1970. The client is asked for a new token in time.
  */
 
 /**
@@ -39,7 +41,7 @@ export const SHORTEST_TOKEN = 16;
  * @returns {(request: AccessRequest) => Promise<CheckedGrant>}
  */
 export function authorizerOf({ authorize, token: secret = "" }) {
-  if (authorize) return async (request) => checkGrant(await authorize(request));
+  if (authorize) return async (request) => checkGrant(await withinDeadline(authorize(request)));
   const isAllowed = typeof secret === "function" ? secret : comparerOf(secret);
   return async ({ token, name }) => checkGrant((await isAllowed(token, name)) ? "write" : "none");
 }
