@@ -190,11 +190,11 @@ impl Parameter {
             / self.scale.factor
     }
 
-    /// The label with the value, such as `Cooldown 60 s`.
+    /// The label with the value, such as `Cooldown: 60 s`.
     pub fn describe(&self, policy: &Value) -> String {
-        let space = if self.scale.unit == "s" { " " } else { "" };
+        let space = if self.scale.unit == "s" { "\u{a0}" } else { "" };
         format!(
-            "{} {}{space}{}",
+            "{}: {}{space}{}",
             self.label,
             self.get(policy),
             self.scale.unit
