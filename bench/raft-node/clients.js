@@ -42,7 +42,12 @@ export function jsonClient(port) {
  */
 export function grpcClient(port) {
   const session = connect(`http://127.0.0.1:${port}`);
-  const headers = { ":method": "POST", ":path": "/etcdserverpb.KV/Put", "content-type": "application/grpc", te: "trailers" };
+  const headers = {
+    ":method": "POST",
+    ":path": "/etcdserverpb.KV/Put",
+    "content-type": "application/grpc",
+    te: "trailers",
+  };
   const put = (key, value) =>
     new Promise((resolve, reject) => {
       const frame = Buffer.concat([Buffer.alloc(5), ...field(1, Buffer.from(key)), ...field(2, value)]);

@@ -151,7 +151,11 @@ export function etcd(cluster, id) {
     "advertise-client-urls": client,
     "initial-cluster": FOUNDERS.map((node) => `n${node}=${peer(node)}`).join(),
   };
-  return spawn("etcd", Object.entries(flags).map(([name, value]) => `--${name}=${value}`), { stdio: "ignore" });
+  return spawn(
+    "etcd",
+    Object.entries(flags).map(([name, value]) => `--${name}=${value}`),
+    { stdio: "ignore" },
+  );
 }
 
 /** @param {number} count */

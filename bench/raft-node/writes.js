@@ -22,7 +22,16 @@ export async function* writes() {
   ];
   // Both clusters warm up for the same time.
   for (const subject of [...subjects, subjects[0]]) await round(subject, 16, WARM_UP_MS);
-  yield ["system", "clients", "writes/s", "RaftNode's ratio", "p50 ms", "p99 ms", "server CPU µs/write", "client CPU µs/write"];
+  yield [
+    "system",
+    "clients",
+    "writes/s",
+    "RaftNode's ratio",
+    "p50 ms",
+    "p99 ms",
+    "server CPU µs/write",
+    "client CPU µs/write",
+  ];
   for (const clients of [16, 64]) {
     const samples = subjects.map(() => []);
     for (let count = 0; count < ROUNDS; count += 1) {

@@ -93,7 +93,10 @@ fn lint_scripts(workspace: &Workspace, tools: &Toolbox) -> Result<(), Error> {
         tools
             .command("node")
             .args(["npm/node_modules/eslint/bin/eslint.js", "--max-warnings=0"])
-            .args(["--config=npm/eslint.config.js", "--ignore-pattern=bench/target"])
+            .args([
+                "--config=npm/eslint.config.js",
+                "--ignore-pattern=bench/target",
+            ])
             .args(["npm", "bench", "e2e", "web"])
             .current_dir(workspace.root()),
     )
