@@ -54,14 +54,14 @@ export class Audit {
     if (kind) this.#report(kind, this.#kernel.auditPeer(number, peer, bytes.subarray(1)));
   }
 
-  /** Encodes the digests that were recorded since the last call. */
+  /** Encodes the digests that were recorded since the last call. @returns {Buffer[]} */
   takeNew() {
     const after = this.#taken;
     this.#taken = { ...this.#recorded };
     return this.encode(after);
   }
 
-  /** Encodes the digests after the given indices, or all that the kernel still has. */
+  /** Encodes the digests after the given indices, or all that the kernel still has. @returns {Buffer[]} */
   encode(after = { result: 0, snapshot: 0 }) {
     return KINDS.flatMap((kind, number) => {
       const digests = this.#kernel.digests(number, after[kind]);

@@ -85,6 +85,7 @@ export class Replicated {
    * Yields the sessions and the state. Each piece overwrites the last.
    *
    * @param {import("node:crypto").Hash} hash Receives the state without the sessions.
+   * @returns {AsyncGenerator<Buffer>}
    */
   async *snapshot(hash) {
     const [machine, sessions, length] = [this.#machine, this.#sessions.encode(), Buffer.alloc(LENGTH_BYTES)];

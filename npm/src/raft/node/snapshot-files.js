@@ -79,13 +79,23 @@ export class SnapshotReader {
     if (!hash.digest().equals(expected)) throw this.#damaged();
   }
 
-  /** Yields the bytes from `start` on. Each piece overwrites the last. @param {number} start @param {number} length */
+  /**
+   * Yields the bytes from `start` on. Each piece overwrites the last.
+   *
+   * @param {number} start @param {number} length
+   * @returns {AsyncGenerator<Buffer>}
+   */
   async *pieces(start, length) {
     const buffer = Buffer.alloc(Math.min(length, this.size));
     for (let at = start; at < this.size; at += length) yield this.fill(buffer.subarray(0, this.size - at), at);
   }
 
-  /** Fills a buffer with the bytes from `start` on. @param {Buffer} buffer @param {number} start */
+  /**
+   * Fills a buffer with the bytes from `start` on.
+   *
+   * @param {Buffer} buffer @param {number} start
+   * @returns {Promise<Buffer>}
+   */
   async fill(buffer, start) {
     for (let at = 0; at < buffer.length; ) {
       const length = Math.min(buffer.length - at, READ_BYTES);
