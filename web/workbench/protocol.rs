@@ -60,7 +60,7 @@ pub enum Reply {
     Swept {
         id: u32,
         total: usize,
-        point: Option<Point>,
+        point: Option<Box<Point>>,
     },
     Export(Export),
     Report(String),

@@ -103,14 +103,14 @@ mod tests {
     use super::Profile;
 
     #[test]
-    fn trunk_builds_both_programs_with_the_same_profiles_and_features() {
+    fn trunk_builds_all_programs_with_the_same_profiles_and_features() {
         let page = include_str!("../../index.html");
         for attribute in [
             format!("data-cargo-profile-dev=\"{}\"", Profile::Development.name()),
             format!("data-cargo-profile-release=\"{}\"", Profile::Release.name()),
             "data-cargo-features=\"mutants\"".to_owned(),
         ] {
-            assert_eq!(page.matches(&attribute).count(), 2, "{attribute}");
+            assert_eq!(page.matches(&attribute).count(), 3, "{attribute}");
         }
     }
 }

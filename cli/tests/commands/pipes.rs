@@ -2,22 +2,29 @@
 
 use std::io::{Write as _, pipe};
 use std::process::{Command, Stdio};
+use std::sync::LazyLock;
 
-use crate::common::{FLASH_DAY, file, quorate, quorate_with};
+use crate::common::{FLASH_DAY, file, folder, quorate, quorate_with};
 
 const OBSERVED: &str = "{\"at_micros\": 0, \"nodes\": [{\"node\": 1, \"state\": \"ready\", \"cpu\": {\"fresh\": 900}}]}\n";
 const MANIFEST: &str = "apiVersion: autoscaling/v2\nkind: HorizontalPodAutoscaler\nspec:\n  \
      scaleTargetRef: {kind: Deployment, name: web}\n  minReplicas: 2\n  maxReplicas: 9\n";
 const HISTORY: &str = "{\"client\":1,\"type\":\"invoke\",\"op\":\"read\",\"key\":\"x\"}\n";
 
+/// Two tests share its files.
+static SUBCOMMANDS: LazyLock<Vec<(Vec<String>, String)>> = LazyLock::new(every_subcommand);
+
 /// A command line of every subcommand, and what it reads.
 fn every_subcommand() -> Vec<(Vec<String>, String)> {
     let manifest = file("pipe.yaml", MANIFEST);
     let history = file("pipe.jsonl", HISTORY);
+    let campaign = folder("pipe-campaign");
+    quorate(&["fuzz", "--seeds", "0..1", "--out", &campaign]);
     let lines = [
         ("run leader-cut-off --until 5s", ""),
         ("run leader-cut-off --until 5s --json", ""),
         ("fuzz --seeds 0..1", ""),
+        ("fuzz-merge CAMPAIGN", ""),
         ("shrink leader-cut-off", ""),
         ("mutants --mutant commit_needs_quorum", ""),
         ("scenarios", ""),
@@ -34,6 +41,7 @@ fn every_subcommand() -> Vec<(Vec<String>, String)> {
             "TRACE" => FLASH_DAY.to_owned(),
             "MANIFEST" => manifest.clone(),
             "HISTORY" => history.clone(),
+            "CAMPAIGN" => campaign.clone(),
             other => other.to_owned(),
         };
         line.split(' ').map(word).collect()
@@ -71,7 +79,7 @@ fn unread(arguments: &[String], input: &str, also_errors: bool) -> (Option<i32>,
 
 #[test]
 fn every_subcommand_ends_quietly_when_the_pipe_is_closed() {
-    for (arguments, input) in every_subcommand() {
+    for (arguments, input) in SUBCOMMANDS.clone() {
         let words: Vec<&str> = arguments.iter().map(String::as_str).collect();
         let read = quorate_with(&words, &input);
         let expected = (read.code, read.stderr);
@@ -87,7 +95,7 @@ fn no_subcommand_is_left_out() {
     let help = quorate(&["help"]).stdout;
     let (_, commands) = help.split_once("Commands:\n").unwrap();
     let (commands, _) = commands.split_once("\n\n").unwrap();
-    let tried = every_subcommand();
+    let tried = &*SUBCOMMANDS;
     for line in commands.lines() {
         let name = line.split_whitespace().next().unwrap();
         assert!(tried.iter().any(|(words, _)| words[0] == name), "{name}");

@@ -250,7 +250,7 @@ impl State {
             }
             Reply::Swept { id, total, point } => self.sweep.update(|sweep| {
                 if sweep.id == id && sweep.is_running {
-                    sweep.points.extend(point);
+                    sweep.points.extend(point.map(|point| *point));
                     sweep.done += 1;
                     sweep.total = total;
                     sweep.is_running = sweep.done < total;

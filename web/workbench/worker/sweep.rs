@@ -47,6 +47,7 @@ pub async fn run(
             entry,
             score: it.score(),
         });
+        let point = point.map(Box::new);
         send(&Reply::Swept { id, total, point });
     }
 }
