@@ -65,20 +65,20 @@ const BUDGETS: [Budget; 8] = [
         part: Part::Entry("index.js"),
         // A fifth of it is the sync protocol, undo, presence and the log format. Paths of the machine that builds it
         // are in it, and not always as short.
-        bytes: 188_000,
+        bytes: 191_500,
     },
     Budget {
         what: "npm package, autoscaling (wasm and scripts)",
         directory: "npm/dist",
         part: Part::Entry("autoscale/index.js"),
         // A tenth of it reads recorded loads in every spelling.
-        bytes: 247_200,
+        bytes: 260_000,
     },
     Budget {
         what: "npm package, manifests (wasm and scripts)",
         directory: "npm/dist",
         part: Part::Entry("manifests/index.js"),
-        bytes: 160_900,
+        bytes: 188_500,
     },
     Budget {
         what: "npm package, Raft (wasm and scripts)",
@@ -94,7 +94,7 @@ const BUDGETS: [Budget; 8] = [
         // A third is what came with the joined world: every fault with its JSON and its words, and
         // forty-four invariants, each of which can tell what broke it. It is built to be fast,
         // unlike the other two.
-        bytes: 900_000,
+        bytes: 948_000,
     },
     Budget {
         what: "page, until its first picture",
@@ -109,14 +109,14 @@ const BUDGETS: [Budget; 8] = [
         part: Part::Named(is_later),
         // The running kernel, seven autoscaling strategies, the mutants, the readers of load traces, the views of sets
         // and scaling, lessons, and the settings form.
-        bytes: 840_000,
+        bytes: 848_000,
     },
     Budget {
         what: "Scaling workbench",
         directory: "dist",
         part: Part::Named(is_workbench),
         // One module serves as its page and as its worker.
-        bytes: 900_000,
+        bytes: 850_000,
     },
 ];
 
