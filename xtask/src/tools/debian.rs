@@ -1,5 +1,5 @@
 //! What comes from the distribution: the browser and its driver, a pair of one version that is kept
-//! up to date together, valgrind, Python and PostgreSQL. What is missing is installed by one `apt-get`, as root or
+//! up to date together, valgrind, Python and Postgres. What is missing is installed by one `apt-get`, as root or
 //! through a `sudo` that asks for no password; a system without `apt-get` is left alone.
 
 use std::collections::BTreeSet;

@@ -58,7 +58,7 @@ pub(crate) enum Tool {
     Valgrind,
     /// Python 3. Only the suite `compat` asks for it.
     Python,
-    /// The PostgreSQL server, for the tests of the document server.
+    /// The Postgres server, for the tests of the document server.
     Postgres,
 }
 

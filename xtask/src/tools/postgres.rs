@@ -1,4 +1,4 @@
-//! The PostgreSQL server programs. Tests start their own instances in temporary directories.
+//! The Postgres server programs. Tests start their own instances in temporary directories.
 
 use std::fs;
 use std::path::PathBuf;
