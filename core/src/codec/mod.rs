@@ -118,6 +118,8 @@ impl Kind {
 
 const MAGIC: [u8; 2] = *b"QR";
 const HEADER: usize = 4;
+/// Added to the version of a state, an image, a delta or a full state that holds text.
+const TEXT: u8 = 64;
 pub(crate) const TRAILER: usize = 4;
 /// Room for one small change, so that its frame does not grow byte by byte.
 const SMALL_FRAME: usize = 128;
@@ -125,6 +127,26 @@ const SMALL_FRAME: usize = 128;
 /// The XXH3 of some bytes, through the code that frames need anyway.
 pub(crate) fn hash(bytes: &[u8]) -> u64 {
     xxh3_64_with_seed(bytes, 0)
+}
+
+/// A difference, either way round, as a number that is small if it is.
+pub(crate) fn zigzag(difference: u64) -> u64 {
+    (difference << 1) ^ (difference >> 63).wrapping_neg()
+}
+
+/// The difference again.
+pub(crate) fn unzigzag(value: u64) -> u64 {
+    (value >> 1) ^ (value & 1).wrapping_neg()
+}
+
+/// Marks a frame as one that holds text, which releases without text then refuse as an unknown version.
+pub(crate) fn mark_text(mut frame: Vec<u8>, has_text: bool) -> Vec<u8> {
+    if has_text {
+        frame[HEADER - 1] |= TEXT;
+        frame.truncate(frame.len() - TRAILER);
+        frame.extend_from_slice(&trailer(hash(&frame)));
+    }
+    frame
 }
 
 /// Returns a frame whose body is written by `write_body`. See the [module](self) for an example.
@@ -207,8 +229,9 @@ impl<'a> Frame<'a> {
             });
         }
         let (content, trailer) = bytes.split_at(bytes.len() - TRAILER);
+        let has_text = kind as u8 <= Kind::FullState as u8 && bytes[3] == kind.version() | TEXT;
         let frame = Self {
-            version: bytes[3],
+            version: if has_text { kind.version() } else { bytes[3] },
             content,
             trailer,
         };

@@ -9,6 +9,8 @@ use super::{
 use crate::Micros;
 
 /// A payload event that is live at the sender.
+///
+/// The characters of a document's text are one such event, with the lowest of their dots and an opaque payload.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LiveEvent {
     /// Its name.
@@ -204,7 +206,7 @@ impl Delta {
         let is_live = |dot: &Dot| {
             self.live
                 .binary_search_by_key(dot, |event| event.dot)
-                .is_ok()
+                .is_ok_and(|index| !self.live[index].is_text())
         };
         validate_dead(&self.records, is_live, between)
     }
@@ -224,7 +226,7 @@ impl FullState {
         let is_live = |dot: &Dot| {
             self.live
                 .binary_search_by_key(dot, |event| event.dot)
-                .is_ok()
+                .is_ok_and(|index| !self.live[index].is_text())
         };
         self.validate_beside(self.live.iter().map(|event| event.dot), is_live)
     }

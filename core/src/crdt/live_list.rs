@@ -30,6 +30,21 @@ impl<'a> LiveList<'a> {
         Self { by_path, by_dot }
     }
 
+    /// Keeps only the selected events.
+    pub(super) fn retain(&mut self, keeps: impl Fn(&Live<'a>) -> bool) {
+        let (mut places, mut kept) = (Vec::with_capacity(self.by_path.len()), 0);
+        for live in core::mem::take(&mut self.by_path) {
+            places.push(keeps(&live).then_some(kept));
+            if keeps(&live) {
+                self.by_path.push(live);
+                kept += 1;
+            }
+        }
+        for at in core::mem::take(&mut self.by_dot) {
+            self.by_dot.extend(places[at as usize]);
+        }
+    }
+
     /// By dot.
     pub(super) fn iter(&self) -> impl Iterator<Item = Live<'a>> + '_ {
         self.by_dot.iter().map(|&at| self.by_path[at as usize])

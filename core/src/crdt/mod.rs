@@ -28,7 +28,7 @@
 //! | Type | Level | Purpose |
 //! |---|---|---|
 //! | [`SyncedDoc`](sync::SyncedDoc) | Recommended | A document with sync, presence, undo, pruning and storage |
-//! | [`Doc`](doc::Doc) | Recommended | Nested maps, lists, sets, counters and flags that hold JSON values |
+//! | [`Doc`](doc::Doc) | Recommended | Nested maps, lists, texts, sets, counters and flags that hold JSON values |
 //! | [`OrSet`] | Low-level | One add-wins set |
 //! | [`GCounter`], [`PnCounter`] | Low-level | One counter |
 //! | [`LwwRegister`], [`MvRegister`], [`EwFlag`] | Low-level | One value or flag |
@@ -81,6 +81,7 @@ pub mod keyspace;
 pub mod seed;
 pub mod sync;
 
+mod by_path;
 mod delta;
 mod dot;
 mod encoding;
@@ -99,6 +100,7 @@ mod rules;
 mod stability;
 mod store;
 mod store_rules;
+mod text;
 mod types;
 mod version_vector;
 

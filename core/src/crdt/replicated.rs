@@ -81,7 +81,7 @@ pub trait Replicated: Layout {
 
     /// Merges a sync response. Fails if it shows that two different events have the same ID.
     fn accept(&mut self, answer: &Answer) -> Result<MergeReport, AnswerError> {
-        self.store().check_names(answer)?;
+        self.store().check_names(answer, |_, _| Some(0))?;
         let report = self.join(&answer.news)?;
         if self.context() == answer.news.context() {
             self.confirmed();

@@ -5,6 +5,8 @@ use alloc::vec::Vec;
 use super::{Dot, Path};
 
 /// What changed, so that a user interface can show it without comparing two states.
+///
+/// The characters of a text count only in `new_events`. [`Doc::patches`](super::doc::Doc::patches) reports them.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct MergeReport {
     /// Paths that had nothing live before and have now, each once. In an order that depends on how

@@ -4,10 +4,12 @@ import { module } from "../crdt.js";
 import { QuorateError } from "../error.js";
 import { refuseFreed } from "../freed.js";
 import { DocState } from "../quorate.js";
-import { Counter, Flag, SHAPES, SharedList, SharedMap, SharedSet } from "./containers.js";
+import { SHAPES } from "./container.js";
+import { Counter, Flag, SharedList, SharedMap, SharedSet } from "./containers.js";
 import { History } from "./history.js";
 import { Presence } from "./presence.js";
 import { Session, sessions } from "./session.js";
+import { SharedText } from "./text.js";
 import { bytesOf, checkFunction, checkText, unpack } from "./values.js";
 
 /** @typedef {import("../types.js").Bytes} Bytes */
@@ -21,6 +23,7 @@ import { bytesOf, checkFunction, checkText, unpack } from "./values.js";
  *   as they are after the changes before this one.
  * @property {number} [from] Of a moved item: the index at which to take it out, before you put it in at `at`.
  * @property {number} [index] The index after the step of the item that the path ends with.
+ * @property {import("./text.js").TextDelta} [delta] The edits within a text. Such a change has no `old` or `new`.
  * @property {any} old The value before the step; `undefined` if there was none.
  * @property {any} new The value after the step; `undefined` if there is none. Of a moved item, the same as `old`.
  */
@@ -89,6 +92,15 @@ export class Doc {
    */
   list(name) {
     return new SharedList(this.#session, place(name, SHAPES.list));
+  }
+
+  /**
+   * Returns the text with this name. The first write creates it.
+   *
+   * @param {keyof T & string} name
+   */
+  text(name) {
+    return new SharedText(this.#session, place(name, SHAPES.text));
   }
 
   /**
@@ -204,6 +216,16 @@ export class Doc {
   reconcile(everything, origin) {
     const bytes = bytesOf(everything, "the update");
     this.#session.run((state, tag) => state.reconcile(bytes, tag), true, origin);
+  }
+
+  /**
+   * Prunes all tombstones now, and returns how many there were. Without this call a document keeps its last 5,000.
+   * Offline replicas can still merge: they receive the full state instead of a delta.
+   *
+   * @returns {number}
+   */
+  prune() {
+    return this.#session.state.prune();
   }
 
   /**

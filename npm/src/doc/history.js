@@ -1,7 +1,7 @@
 // Undo and redo.
 
 import { QuorateError } from "../error.js";
-import { addressOf } from "./containers.js";
+import { addressOf } from "./container.js";
 import { checkFunction } from "./values.js";
 
 /**

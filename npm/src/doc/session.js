@@ -23,7 +23,7 @@ import { unpack } from "./values.js";
  */
 
 /** The kinds of `DocState.event`. The one that is left is a confirmation without storage. */
-const [UPDATE, CHANGE, REPEAT, PRESENCE, HISTORY, HEARD, STORED, DECLINED] = [0, 1, 2, 3, 4, 5, 7, 8];
+const [UPDATE, CHANGE, REPEAT, PRESENCE, HISTORY, HEARD, STORED, DECLINED, TEXT] = [0, 1, 2, 3, 4, 5, 7, 8, 9];
 /** `TICK` in the crate. */
 const TICK_MS = 5_000;
 
@@ -38,8 +38,15 @@ export function sessionOf(doc) {
 }
 
 export class Session {
-  /** @type {Record<"update" | "change" | "presence" | "relay" | "history", Set<Function>>} */
-  listeners = { update: new Set(), change: new Set(), presence: new Set(), relay: new Set(), history: new Set() };
+  /** @type {Record<"update" | "change" | "text" | "presence" | "relay" | "history", Set<Function>>} */
+  listeners = {
+    update: new Set(),
+    change: new Set(),
+    text: new Set(),
+    presence: new Set(),
+    relay: new Set(),
+    history: new Set(),
+  };
   origins = new Origins();
   isFreed = false;
   /** What `keepHistory` returns without options. @type {object | undefined} */
@@ -118,8 +125,8 @@ export class Session {
    * @param {Function} listener
    */
   listen(event, listener) {
-    const { update, change } = this.listeners;
-    const subscribe = () => this.isFreed || this.state.subscribe(update.size > 0, change.size > 0);
+    const { update, change, text } = this.listeners;
+    const subscribe = () => this.isFreed || this.state.subscribe(update.size > 0, change.size > 0, text.size > 0);
     this.listeners[event].add(listener);
     subscribe();
     this.#schedule();
@@ -196,6 +203,7 @@ export class Session {
     const [kind, id] = [event % 16, Math.floor(event / 16)];
     if (kind === UPDATE) tell(listeners.update, data, origins.get(id));
     else if (kind === CHANGE) tell(listeners.change, unpack(data), origins.get(id));
+    else if (kind === TEXT) tell(listeners.text, unpack(data), origins.get(id));
     else if (kind === REPEAT || kind === PRESENCE) {
       if (data.length > 0) tell(listeners.relay, data, origins.get(id));
       if (kind === PRESENCE) tell(listeners.presence);

@@ -13,7 +13,7 @@ const LAYERS: [(&str, &str); 12] = [
     ("core/src/autoscale", "guard policy controller"),
     (
         "core/src/crdt",
-        "store stability membership encoding types keyspace replica seed doc sync",
+        "text store stability membership encoding types keyspace replica seed doc sync",
     ),
     (
         "core/src/raft",

@@ -12,8 +12,10 @@ use super::layout::{self, Held, Part, item_of, moved_path, parent, part_of, regi
 use super::notes::{Note, net};
 use super::read::{json_key, text};
 use super::register::winner;
+use super::text_diff::{TextDiff, TextOp, replacement};
 use super::{Doc, DocRule, Json, Place, Shape, Undo};
 use crate::crdt::path_order::order_of;
+use crate::crdt::text::{Run, distinct};
 use crate::crdt::{Live, Path, PathRef, Store};
 
 /// Something that a step changed.
@@ -45,8 +47,8 @@ pub enum Step {
 /// A [`Change`] with what is needed to apply it to a plain copy of the document.
 ///
 /// Apply the patches of a step in order. For a list item, take it out at `from`, then put it in at `to`: an
-/// insertion has only `to`, a deletion only `from`, and a move has both. Any other patch sets or deletes the value
-/// at its path.
+/// insertion has only `to`, a deletion only `from`, and a move has both. For a text, apply the operations in
+/// `text`. Any other patch sets or deletes the value at its path.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Patch {
@@ -56,6 +58,8 @@ pub struct Patch {
     pub from: Option<usize>,
     /// The index that an inserted or moved item gets, after the patches before this one.
     pub to: Option<usize>,
+    /// The edits within a text. If there are any, the change has neither an old nor a new value.
+    pub text: Vec<TextOp>,
 }
 
 /// A patch before it is put in order.
@@ -64,6 +68,7 @@ struct Draft {
     /// Patches are sorted by this. The insertions, moves and deletions of a list come before changes in its items.
     order: Path,
     splice: Option<Splice>,
+    text: Vec<TextOp>,
 }
 
 /// A list, and the positions that an item leaves and takes in it.
@@ -104,6 +109,37 @@ impl Doc {
             diff.compare_name(&name(notes[0]), notes, &mut drafts);
         }
         self.sequence(drafts)
+    }
+
+    /// For each text that reads differently since the last call of [`patches`](Self::patches), the operations that
+    /// bring a copy up to date. Unlike patches, they also cover a text that came or went with a container around it.
+    pub fn text_changes(&self) -> Vec<(Place, Vec<TextOp>)> {
+        let diff = Diff {
+            doc: self,
+            notes: net(self.notes.as_deref().unwrap_or_default(), false),
+        };
+        let mut paths = Vec::new();
+        for notes in diff.notes.chunk_by(|a, b| a.event.path == b.event.path) {
+            paths.append(&mut diff.texts_under(&spot_of(notes[0].event.path.as_ref()).to_path()));
+        }
+        let mut changes = Vec::new();
+        for path in distinct(paths) {
+            let place = Place {
+                path,
+                shape: Shape::Text,
+            };
+            let ops = match (diff.existed(&place), self.exists(&place)) {
+                (true, true) => diff.text_diff(&place.path).ops(self.characters(&place)),
+                (true, false) => {
+                    replacement(diff.text_len(&place.path, Side::Before), String::new())
+                }
+                (false, _) => replacement(0, self.read_text(&place)),
+            };
+            if !ops.is_empty() {
+                changes.push((place, ops));
+            }
+        }
+        changes
     }
 
     /// Forgets what changed since the last call.
@@ -147,7 +183,12 @@ impl Doc {
         }
         let (mut drafts, mut indices) = (drafts, indices.into_iter());
         let patch = |index: usize| {
-            let Draft { change, splice, .. } = &mut drafts[index];
+            let Draft {
+                change,
+                splice,
+                text,
+                ..
+            } = &mut drafts[index];
             let (from, to) = splice
                 .as_ref()
                 .and_then(|_| indices.next())
@@ -157,7 +198,12 @@ impl Doc {
                 old: change.old.take(),
                 new: change.new.take(),
             };
-            Patch { change, from, to }
+            Patch {
+                change,
+                from,
+                to,
+                text: mem::take(text),
+            }
         };
         order.into_iter().map(patch).collect()
     }
@@ -166,7 +212,11 @@ impl Doc {
 impl<'a> Diff<'a> {
     /// Compares the containers of one top-level name.
     fn compare_name(&self, name: &Path, notes: &[&Note], drafts: &mut Vec<Draft>) {
-        let first = |side| self.first(name, side).and_then(Place::outermost);
+        let first = |side| match self.first(name, side) {
+            Some(first) => Place::outermost(first),
+            None => Some(Place::in_entry(name, Shape::Text))
+                .filter(|text| self.text_len(&text.path, side) > 0),
+        };
         let (old, new) = (first(Side::Before), first(Side::After));
         if old.is_some() && new.is_some() && old != new {
             // Another container has the plain name now.
@@ -184,6 +234,7 @@ impl<'a> Diff<'a> {
                         change: Change { path, old, new },
                         order: name.clone(),
                         splice: None,
+                        text: Vec::new(),
                     });
                 }
             }
@@ -217,6 +268,19 @@ impl<'a> Diff<'a> {
 
     /// Compares one key, item, element, counter or flag.
     fn compare(&self, place: &Place, spot: &Path, path: &[Step], drafts: &mut Vec<Draft>) {
+        if place.shape == Shape::Text {
+            let text = self.text_diff(spot).ops(self.doc.store.texts.visible(spot));
+            if !text.is_empty() {
+                let (path, old, new) = (path.to_vec(), None, None);
+                drafts.push(Draft {
+                    change: Change { path, old, new },
+                    order: spot.clone(),
+                    splice: None,
+                    text,
+                });
+            }
+            return;
+        }
         let mut push = |old, new, order, splice| {
             let path = path.to_vec();
             let change = Change { path, old, new };
@@ -224,6 +288,7 @@ impl<'a> Diff<'a> {
                 change,
                 order,
                 splice,
+                text: Vec::new(),
             });
         };
         let sides = [Side::Before, Side::After];
@@ -273,9 +338,13 @@ impl<'a> Diff<'a> {
 
     /// Whether a container exists both before and after the step.
     fn stays(&self, place: &Place) -> bool {
+        self.doc.exists(place) && self.existed(place)
+    }
+
+    fn existed(&self, place: &Place) -> bool {
         let held_before =
             |(entry, shape)| self.held(&entry, Side::Before) == Some(Held::Container(shape));
-        self.doc.exists(place) && place.enclosing().all(held_before)
+        place.enclosing().all(held_before)
     }
 
     /// The value of an element, a counter or a flag.
@@ -311,7 +380,56 @@ impl<'a> Diff<'a> {
 
     /// A document that has only the events under a path.
     fn part(&self, under: &Path, side: Side) -> Doc {
-        Doc::of(Store::showing(&self.live(under, side)))
+        let mut store = Store::showing(&self.live(under, side));
+        for path in self.texts_under(under) {
+            let diff = if side == Side::Before {
+                self.text_diff(&path)
+            } else {
+                TextDiff::default()
+            };
+            store
+                .texts
+                .show(&path, diff.before(self.doc.store.texts.visible(&path)));
+        }
+        Doc::of(store)
+    }
+
+    /// The texts under a path that have characters on either side, in order.
+    fn texts_under(&self, under: &Path) -> Vec<Path> {
+        let mut paths: Vec<Path> = self
+            .doc
+            .store
+            .texts
+            .under(under)
+            .map(|(path, _)| path.clone())
+            .collect();
+        for note in self.notes_under(under.as_ref()) {
+            if note.run.is_some() && paths.last() != Some(&note.event.path) {
+                paths.push(note.event.path.clone());
+            }
+        }
+        distinct(paths)
+    }
+
+    fn text_diff(&self, text: &Path) -> TextDiff {
+        TextDiff::of(&mut self.notes_under(text.as_ref()))
+    }
+
+    /// The length of a text on one side, whether its container exists or not.
+    fn text_len(&self, text: &Path, side: Side) -> usize {
+        let mut len = self.doc.store.texts.visible(text).len();
+        for note in self
+            .notes_under(text.as_ref())
+            .take_while(|_| side == Side::Before)
+        {
+            let units = note.run.as_ref().map_or(0, Run::len);
+            len = if note.is_added {
+                len.wrapping_sub(units)
+            } else {
+                len.wrapping_add(units)
+            };
+        }
+        len
     }
 
     /// The live events under a path, in no particular order.
@@ -346,7 +464,7 @@ impl<'a> Diff<'a> {
             .notes_under(under.as_ref())
             .take_while(move |_| side == Side::Before);
         notes
-            .filter(|note| !note.is_added)
+            .filter(|note| !note.is_added && note.run.is_none())
             .map(|note| Live::from(&note.event))
     }
 

@@ -6,12 +6,12 @@
 
 use alloc::vec::Vec;
 
-use super::by_path::ByPath;
 use super::layout::{self, Part, amount, part_of, row_path};
 use super::notes::NONE;
 use super::{Doc, DocError, Place};
 use crate::Micros;
 use crate::codec::hash;
+use crate::crdt::by_path::ByPath;
 use crate::crdt::{Dot, Live, Path, PathRef, ReplicaId};
 
 /// Marks the time of an event as the identity of a restored amount. Real times are far below it.

@@ -30,6 +30,20 @@ pub enum DocError {
         /// How many items there are.
         len: usize,
     },
+    /// The text is shorter.
+    #[error("index {index} is out of range for a text of length {len}")]
+    OutOfText {
+        /// The index that was asked for.
+        index: usize,
+        /// The length of the text.
+        len: usize,
+    },
+    /// The index would split a character that takes two UTF-16 code units.
+    #[error("index {index} is inside a surrogate pair; use the index before or after it")]
+    InsidePair {
+        /// The index that was asked for.
+        index: usize,
+    },
     /// So often was something put between the same two items that there is no room left.
     #[error("no position is left between these list items; insert elsewhere")]
     Crowded,

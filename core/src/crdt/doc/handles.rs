@@ -33,6 +33,10 @@ pub struct ListMut<'a>(Handle<'a>);
 #[derive(Debug)]
 pub struct SetMut<'a>(Handle<'a>);
 
+/// A text, for editing. Indices and lengths count UTF-16 code units.
+#[derive(Debug)]
+pub struct TextMut<'a>(Handle<'a>);
+
 /// A counter, for editing.
 #[derive(Debug)]
 pub struct CounterMut<'a>(Handle<'a>);
@@ -85,6 +89,11 @@ macro_rules! containers {
         #[doc = concat!("The list ", $what)]
         pub fn list(&mut self, name: &str) -> ListMut<'_> {
             ListMut(self.open(name, Shape::List))
+        }
+
+        #[doc = concat!("The text ", $what)]
+        pub fn text(&mut self, name: &str) -> TextMut<'_> {
+            TextMut(self.open(name, Shape::Text))
         }
 
         #[doc = concat!("The set ", $what)]
@@ -204,6 +213,31 @@ impl ListMut<'_> {
             let index = index.unwrap_or_else(|| doc.length(list));
             doc.insert(now, list, index, value).map(ItemId)
         })
+    }
+}
+
+impl TextMut<'_> {
+    /// Inserts a string at an index.
+    pub fn insert(&mut self, index: usize, string: &str) -> Result<(), DocError> {
+        self.0
+            .with(|doc, now, text| doc.insert_text(now, text, index, string))
+    }
+
+    /// Appends a string.
+    pub fn push_str(&mut self, string: &str) -> Result<(), DocError> {
+        self.0
+            .with(|doc, now, text| doc.insert_text(now, text, doc.len(text), string))
+    }
+
+    /// Deletes `length` code units from an index on.
+    pub fn delete(&mut self, index: usize, length: usize) -> Result<(), DocError> {
+        self.0
+            .with(|doc, now, text| doc.delete_text(now, text, index, length))
+    }
+
+    /// Deletes all characters.
+    pub fn clear(&mut self) -> Result<(), DocError> {
+        self.0.with(Doc::clear)
     }
 }
 

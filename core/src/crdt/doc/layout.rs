@@ -9,11 +9,12 @@
 //! M  counter  : 0xfe row, C        what one replica has counted, which only that one writes
 //! S  set      : element
 //! F  flag     : nothing
+//! T  text     : nothing            the store keeps the characters; the segment is 0xfc T
 //! ```
 //!
 //! So a container within another one is there exactly as long as the register that names it, and goes with
 //! it: what is changed in a container while another replica deletes it stays hidden, and is no torso that
-//! comes back. The first bytes 0xfd to 0xff occur in no text, so no key of a user can be taken for one of ours.
+//! comes back. The first bytes 0xfc to 0xff occur in no UTF-8, so no key of a user can be taken for one of ours.
 
 use alloc::borrow::Cow;
 use alloc::vec::Vec;
@@ -26,7 +27,10 @@ use super::shape::Shape;
 use crate::NodeId;
 use crate::codec::{Reader, put_varint};
 use crate::crdt::types::layout::check;
-use crate::crdt::{Delta, ForeignEvent, Kind, Layout, Live, Path, PathRef, ReplicaId};
+use crate::crdt::{
+    Delta, ForeignEvent, FullState, Kind, Layout, Live, LiveEvent, Path, PathRef, Record,
+    ReplicaId, Store, text,
+};
 
 /// How many containers may lie within each other.
 pub(super) const DEPTH_MAX: usize = 32;
@@ -53,6 +57,7 @@ pub(super) enum Part {
     Held,
     Element,
     Flag,
+    Text,
     /// What this replica has counted.
     Row(ReplicaId),
     /// Where an item was moved to.
@@ -91,7 +96,8 @@ impl Layout for Doc {
             Some(Part::Moved) => value().is_some_and(is_position),
             Some(Part::Element | Part::Flag) => payload.is_empty(),
             Some(Part::Row(_)) => amount(payload).is_some(),
-            Some(Part::Around) | None => false,
+            // Text events are checked by `check_events`.
+            Some(Part::Around | Part::Text) | None => false,
         }
     }
 
@@ -105,7 +111,11 @@ impl Layout for Doc {
             ([event], [record]) if event.dot == record.dot && event.path == record.path => &[],
             (_, records) => records,
         };
-        check::<Self>(&delta.live, records)
+        check_events(&delta.live, records)
+    }
+
+    fn check_full(full: &FullState) -> Result<(), ForeignEvent> {
+        check_events(&full.live, &full.records)
     }
 
     fn owner(path: PathRef<'_>) -> Option<ReplicaId> {
@@ -139,6 +149,7 @@ pub(super) fn part_of(path: PathRef<'_>) -> Option<Part> {
         let (kind, after) = match rest.as_bytes() {
             [] => return Some(Part::Around),
             [kind, 0, 1, after @ ..] => (Kind::of_segment(&[*kind])?, after),
+            _ if matches!(key, Key::Text | Key::Item) => return part_of_text(rest),
             _ => return None,
         };
         (rest, outer) = (PathRef::trusted(after), key);
@@ -157,6 +168,36 @@ pub(super) fn part_of(path: PathRef<'_>) -> Option<Part> {
         return rest.as_bytes().is_empty().then_some(part);
     }
     None
+}
+
+/// The same for the rest of a path, if that is a text or one of its tombstones.
+fn part_of_text(rest: PathRef<'_>) -> Option<Part> {
+    let (_, lengths) = rest
+        .split_escaped()
+        .filter(|(kind, _)| *kind == text::SEGMENT)?;
+    match lengths.below(1) {
+        None => Some(Part::Text),
+        Some(rest) => rest.as_bytes().is_empty().then_some(Part::Around),
+    }
+}
+
+/// Checks a message. The store checks the payloads of text events when it decodes them.
+fn check_events(live: &[LiveEvent], records: &[Record]) -> Result<(), ForeignEvent> {
+    let is_text =
+        |event: &LiveEvent| event.is_text() && part_of(event.path.as_ref()) == Some(Part::Text);
+    for others in live.split(is_text) {
+        check::<Doc>(others, &[])?;
+    }
+    check::<Doc>(&[], records)
+}
+
+/// Checks the paths of a store's texts.
+pub(super) fn check_texts(store: &Store) -> Result<(), ForeignEvent> {
+    let mut texts = store.texts.placeholders(&Path::root());
+    match texts.find(|text| part_of(text.path) != Some(Part::Text)) {
+        Some(text) => check::<Doc>(&[text.into()], &[]),
+        None => Ok(()),
+    }
 }
 
 impl Key {

@@ -4,15 +4,19 @@ use alloc::vec::Vec;
 
 use super::counter::is_row;
 use super::layout;
+use super::notes::text_listener;
 use super::register::{check_times, is_register};
 use super::{Doc, DocRule};
 use crate::Micros;
 use crate::crdt::store::Amounts;
+use crate::crdt::text::Listener;
 use crate::crdt::types::alone::own_store;
 use crate::crdt::{
-    ApplyError, Delta, Dot, FullState, Layout, Live, LiveEvent, MergeReport, News, ReconcileError,
-    Record, ReplicaId, Replicated, VersionVector,
+    Answer, AnswerError, ApplyError, Delta, Dot, FullState, Layout, Live, LiveEvent, MergeReport,
+    News, ReconcileError, Record, ReplicaId, Replicated, Store, VersionVector,
 };
+
+type Merge<'a> = &'a dyn Fn(&mut Store, Listener<'_>) -> Result<MergeReport, ApplyError>;
 
 impl Replicated for Doc {
     own_store!();
@@ -22,7 +26,7 @@ impl Replicated for Doc {
         check_times(&delta.live)?;
         let removed = self.copies(&delta.kills());
         let own = self.own_removed(&delta.records);
-        let report = self.store.apply(delta)?;
+        let report = self.merge_text(&|store, listener| store.apply_with_text(delta, listener))?;
         self.merged(&report, &removed, &own);
         Ok(report)
     }
@@ -38,9 +42,22 @@ impl Replicated for Doc {
                 .iter()
                 .filter(|dot| dot.replica == self.store.replica()),
         );
-        let report = self.store.apply_full(full)?;
+        let report =
+            self.merge_text(&|store, listener| store.apply_full_with_text(full, listener))?;
         self.merged(&report, &removed, &own);
         Ok(report)
+    }
+
+    fn accept(&mut self, answer: &Answer) -> Result<MergeReport, AnswerError> {
+        self.store.check_names(answer, Store::foreseen_text)?;
+        let (News::Delta(Delta { live, .. }) | News::Full(FullState { live, .. })) = &answer.news;
+        let has_text = !self.store.texts.is_empty() || live.iter().any(LiveEvent::is_text);
+        let own = self.store.replica();
+        // Merging reports unknown events of this replica, and stops its writes.
+        if has_text && answer.news.context().get(own) <= self.context().get(own) {
+            self.check_clash(live)?;
+        }
+        Ok(self.join(&answer.news)?)
     }
 
     /// What was counted here under the old ID is counted under the new one.
@@ -57,20 +74,34 @@ impl Replicated for Doc {
             under: layout::row_under,
             of_others: self.store.news_of_others(&theirs.context),
         };
-        let before = self.store.reconciled(replica, theirs, Some(&amounts))?;
-        let before = core::mem::replace(&mut self.store, before);
+        let mut after = self.store.reconciled(replica, theirs, Some(&amounts))?;
+        let their_texts = after.reconcile_text(&self.store, theirs)?;
+        let before = core::mem::replace(&mut self.store, after);
         if self.notes.is_some() {
             let after: Vec<LiveEvent> = self.store.iter().map(LiveEvent::from).collect();
             before.iter().for_each(|live| self.note(live, false, false));
             for event in &after {
                 self.note(event.into(), true, false);
             }
+            let mut note = text_listener(&mut self.notes, false);
+            for (store, is_added) in [(&before, false), (&self.store, true)] {
+                store
+                    .texts
+                    .each(&mut |path, run, text| note(path, run, text, is_added));
+            }
         }
         self.revision += 1;
         self.positions = None;
         self.find_lists();
         // The new ID refuses nothing, and a sum less a part of it fits.
-        let _ = self.untracked(|doc| doc.subtract_shared_sums(now, before.replica()));
+        let _ = self.untracked(|doc| {
+            for texts in [&their_texts, &before.texts] {
+                if doc.keeps(DocRule::ReconciliationKeepsText) {
+                    texts.each(&mut |path, run, text| _ = doc.restore_text(path, run, text));
+                }
+            }
+            doc.subtract_shared_sums(now, before.replica())
+        });
         Ok(())
     }
 }
@@ -98,6 +129,7 @@ impl Doc {
             delta.upto.raise(replica, store.context().get(replica));
             store.copy_events(replica, known, &mut delta);
         }
+        store.texts.export(earlier, &mut delta.live);
         if delta.upto.len() == store.context().len() {
             return News::Delta(delta);
         }
@@ -122,6 +154,35 @@ impl Doc {
             }
         }
         News::Delta(delta)
+    }
+
+    /// Fails if an event or a character of a message has the dot of a different one here. Merging would skip it as a
+    /// duplicate.
+    pub(in crate::crdt) fn check_clash(&self, live: &[LiveEvent]) -> Result<(), AnswerError> {
+        match self.store.clash(live) {
+            None => Ok(()),
+            dot => Err(AnswerError::Clash { dot }),
+        }
+    }
+
+    /// Runs a merge, and follows up on what it does to texts.
+    fn merge_text(&mut self, merge: Merge<'_>) -> Result<MergeReport, ApplyError> {
+        let (is_local, mut changed) = (!self.keeps(DocRule::TextUndoIsLocal), Vec::new());
+        let report = {
+            let mut note = text_listener(&mut self.notes, is_local);
+            merge(&mut self.store, &mut |path, run, text, is_added| {
+                if changed.last() != Some(path) {
+                    changed.push(path.clone());
+                }
+                note(path, run, text, is_added);
+            })?
+        };
+        if !changed.is_empty() {
+            // Under a reused replica ID, a full state can remove text without bringing any event.
+            self.revision += u64::from(report.is_empty());
+            self.find_orphans(&changed, &[]);
+        }
+        Ok(report)
     }
 
     /// Events of this replica that new tombstones remove, live or not.

@@ -1,4 +1,4 @@
-//! Documents: nested maps, lists, sets, counters and flags that hold JSON values.
+//! Documents: nested maps, lists, texts, sets, counters and flags that hold JSON values.
 //!
 //! A [`Doc`] holds the state of an application in named containers. Containers can be nested, and concurrent edits
 //! to them merge. A JSON value inside a container is stored as it is and replaced as a whole.
@@ -36,10 +36,10 @@
 //! - Adding an element to a set wins over a concurrent removal, and enabling a flag wins over disabling it.
 //! - An item of a list has one position: the last that it was moved to. Items that one replica inserts one after the
 //!   other stay together.
+//! - Concurrent edits of a text are all kept, and a passage that one session types stays together.
 //! - Containers of different shapes can have the same top-level name. [`Doc::to_json`] shows them all.
 
 mod adopt;
-mod by_path;
 mod changes;
 mod counter;
 mod error;
@@ -59,6 +59,8 @@ mod rules;
 mod salvage;
 mod sequence;
 mod shape;
+mod text;
+mod text_diff;
 #[cfg(feature = "serde")]
 mod typed;
 mod undo;
@@ -67,28 +69,31 @@ mod write;
 pub use changes::{Change, Patch, Step};
 pub use error::DocError;
 #[cfg(feature = "serde")]
-pub use handles::{CounterMut, Edit, FlagMut, ListMut, MapMut, SetMut};
+pub use handles::{CounterMut, Edit, FlagMut, ListMut, MapMut, SetMut, TextMut};
 pub use layout::Held;
 pub use place::{Key, Place};
 pub use read::Json;
 pub use rules::DocRule;
 pub use shape::Shape;
+pub use text::{Cursor, Stick};
+pub use text_diff::TextOp;
 #[cfg(feature = "serde")]
 pub use typed::{Item, ItemId, List, Map, ReadError};
 pub use undo::Undo;
 
 use alloc::vec::Vec;
 
-use by_path::ByPath;
 use counter::Sums;
 use notes::Note;
 use position::Positions;
 use sequence::Sequence;
 
-use super::types::alone::stands_alone;
-use super::{Path, ReplicaId, Store};
+use super::by_path::ByPath;
+use super::text::Writer;
+use super::types::layout::check_store;
+use super::{EncodingError, LoadError, Path, ReplicaId, Store};
 
-/// A replicated document of nested maps, lists, sets, counters and flags.
+/// A replicated document of nested maps, lists, texts, sets, counters and flags.
 ///
 /// With the feature `serde`, write through [`edit`](Self::edit) and read through [`map`](Self::map),
 /// [`list`](Self::list) and [`to`](Self::to). The methods that take a [`Place`] work on JSON text and need no
@@ -122,6 +127,8 @@ pub struct Doc {
     pub(super) salt: u64,
     /// Created when this replica first puts an item into a list.
     positions: Option<Positions>,
+    /// Created when this replica first edits a text.
+    writer: Option<Writer>,
     /// The order of every list, by the path of its contents. Derived from the store.
     lists: ByPath<Sequence>,
     /// What the current step did, while the document is watched.
@@ -139,12 +146,35 @@ impl Doc {
         Self::of(Store::new(replica))
     }
 
+    /// Opens the output of [`encode`](super::Replicated::encode) under a new replica ID.
+    ///
+    /// Get the ID from [`ReplicaId::fresh`]. Fails if the state already has events from that ID.
+    pub fn load(bytes: &[u8], replica: ReplicaId) -> Result<Self, LoadError> {
+        let store = Store::decode_with(bytes, Store::extract_text);
+        Self::checked(store.and_then(|store| store.continued_as(replica)))
+    }
+
+    /// Opens the output of [`encode`](super::Replicated::encode) under the saved replica ID.
+    ///
+    /// **Deprecated for a state that may be opened twice:** use [`load`](Self::load) instead.
+    /// [`Replicated`](super::Replicated) explains when it is safe to keep the ID.
+    pub fn decode(bytes: &[u8]) -> Result<Self, LoadError> {
+        Self::checked(Store::decode_with(bytes, Store::extract_text))
+    }
+
+    fn checked(store: Result<Store, EncodingError>) -> Result<Self, LoadError> {
+        let store = check_store::<Self>(store.map_err(LoadError::Encoding)?)?;
+        layout::check_texts(&store).map_err(LoadError::Foreign)?;
+        Ok(Self::of(store))
+    }
+
     fn of(store: Store) -> Self {
         let mut doc = Self {
             store,
             revision: 1,
             salt: 0,
             positions: None,
+            writer: None,
             lists: ByPath::default(),
             notes: None,
             sums: Sums::default(),
@@ -157,4 +187,10 @@ impl Doc {
     }
 }
 
-stands_alone!(Doc);
+impl PartialEq for Doc {
+    fn eq(&self, other: &Self) -> bool {
+        self.store == other.store
+    }
+}
+
+impl Eq for Doc {}

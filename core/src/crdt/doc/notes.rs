@@ -6,6 +6,7 @@ use super::layout::{is_container, item_entry};
 use super::{Doc, DocError, DocRule};
 use crate::Micros;
 use crate::crdt::path_order::order_of;
+use crate::crdt::text::{Run, placeholder};
 use crate::crdt::{Dot, Live, LiveEvent, Path};
 
 /// An event that became live, or stopped being live.
@@ -15,6 +16,8 @@ pub(super) struct Note {
     pub(super) is_added: bool,
     /// Whether an edit of this replica did it, as opposed to a merge or maintenance.
     pub(super) is_local: bool,
+    /// Set for characters of a text. The payload of the event is their UTF-8.
+    pub(super) run: Option<Run>,
 }
 
 /// Selects the live events that a new event removes.
@@ -34,7 +37,7 @@ impl Doc {
     }
 
     /// Makes one event, which removes the selected events under `path` and leaves `payload` at it. Every local
-    /// event is made here. Without a payload and anything to remove, nothing happens.
+    /// event outside texts is made here. Without a payload and anything to remove, nothing happens.
     pub(super) fn record(
         &mut self,
         at: Micros,
@@ -42,6 +45,9 @@ impl Doc {
         payload: Option<&[u8]>,
         selects: Filter<'_>,
     ) -> Result<(), DocError> {
+        if payload.is_none() && self.keeps(DocRule::DeletionReachesText) {
+            self.erase_texts(at, path, selects)?;
+        }
         let mut removed = Vec::new();
         let live = self.store.live_under(path).filter(|live| selects(*live));
         let kills = live.map(|live| {
@@ -73,6 +79,13 @@ impl Doc {
         Ok(())
     }
 
+    /// The live events under a path, followed by a placeholder for each text there.
+    pub(super) fn contents<'a>(&'a self, under: &'a Path) -> impl Iterator<Item = Live<'a>> {
+        self.store
+            .live_under(under)
+            .chain(self.store.texts.placeholders(under))
+    }
+
     /// Runs edits that undo must not revert.
     pub(super) fn untracked<R>(&mut self, edits: impl FnOnce(&mut Self) -> R) -> R {
         let start = self.notes.as_ref().map_or(0, Vec::len);
@@ -96,6 +109,7 @@ impl Doc {
                 event: Live { payload, ..live }.into(),
                 is_added,
                 is_local,
+                run: None,
             });
         }
     }
@@ -115,7 +129,29 @@ impl Doc {
     }
 }
 
-/// The notes sorted by path, without the events that were both added and removed.
+/// Notes the characters that appear and disappear, if the document is watched.
+pub(super) fn text_listener(
+    notes: &mut Option<Vec<Note>>,
+    is_local: bool,
+) -> impl FnMut(&Path, &Run, &str, bool) {
+    move |path, run, text, is_added| {
+        if let Some(notes) = notes {
+            let payload = text.as_bytes();
+            notes.push(Note {
+                event: Live {
+                    payload,
+                    ..placeholder(path)
+                }
+                .into(),
+                is_added,
+                is_local,
+                run: Some(run.clone()),
+            });
+        }
+    }
+}
+
+/// The notes sorted by path, without the events that were both added and removed. Those of texts all stay.
 pub(super) fn net(notes: &[Note], only_local: bool) -> Vec<&Note> {
     let paths: Vec<&[u8]> = notes
         .iter()
@@ -129,7 +165,9 @@ pub(super) fn net(notes: &[Note], only_local: bool) -> Vec<&Note> {
         let added = net
             .iter()
             .rev()
-            .take_while(|other| !note.is_added && other.event.path == note.event.path)
+            .take_while(|other| {
+                !note.is_added && note.run.is_none() && other.event.path == note.event.path
+            })
             .position(|other| other.is_added && other.event.dot == note.event.dot);
         match added {
             Some(back) => drop(net.remove(net.len() - 1 - back)),

@@ -3,11 +3,11 @@
 use alloc::vec::Vec;
 
 use super::Doc;
-use super::by_path::ByPath;
 use super::layout::{self, Part, item_of, moved_path, part_of};
 use super::read::held_at;
 use super::register::value_at;
 use crate::crdt::PathRef;
+use crate::crdt::by_path::ByPath;
 
 impl Doc {
     /// Updates the position of an item after an event at this path was added or removed. Other paths are ignored.

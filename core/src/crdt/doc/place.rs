@@ -28,14 +28,14 @@ pub enum Key<'a> {
 impl Place {
     /// The container of this name; `None` if the name begins with a zero byte.
     pub fn new(name: &str, shape: Shape) -> Option<Self> {
-        let path = Path::of([name.as_bytes()]).child(&[shape.kind() as u8]);
+        let path = Path::of([name.as_bytes()]).child(shape.segment());
         part_of(path.as_ref())?;
         Some(Self { path, shape })
     }
 
     /// The container under a key of this one; `None` if it would lie too deep.
     pub fn within(&self, key: Key<'_>, shape: Shape) -> Option<Self> {
-        let path = self.entry(key).child(&[shape.kind() as u8]);
+        let path = self.entry(key).child(shape.segment());
         let depth = path.segments().count() / 2;
         (depth < DEPTH_MAX).then_some(Self { path, shape })
     }
@@ -45,15 +45,15 @@ impl Place {
     pub fn from_bytes(bytes: &[u8], shape: Shape) -> Option<Self> {
         let path = Path::from_bytes(bytes).ok()?;
         let around = part_of(path.as_ref())?;
-        let ends = path.last().as_deref() == Some(&[shape.kind() as u8]);
-        let is_place = around == Part::Around || shape == Shape::Flag;
+        let ends = path.last().as_deref() == Some(shape.segment());
+        let is_place = around == Part::Around || shape == Shape::Flag || around == Part::Text;
         (ends && is_place && path.segments().count().is_multiple_of(2))
             .then_some(Self { path, shape })
     }
 
     /// The container that an entry holds.
     pub(super) fn in_entry(entry: &Path, shape: Shape) -> Self {
-        let path = entry.child(&[shape.kind() as u8]);
+        let path = entry.child(shape.segment());
         Self { path, shape }
     }
 
@@ -65,6 +65,7 @@ impl Place {
             Part::Row(_) => (parent(path, 2), Some(Shape::Counter)),
             Part::Moved => (parent(path, 4), Some(Shape::List)),
             Part::Element => (parent(path, 1), Some(Shape::Set)),
+            Part::Text => (path, Some(Shape::Text)),
             Part::Flag => (path, Some(Shape::Flag)),
             Part::Around if path.segments().count().is_multiple_of(2) => {
                 (path, Some(Shape::Counter))
@@ -85,9 +86,10 @@ impl Place {
     /// The top-level container that an event belongs to.
     pub(super) fn outermost(event: PathRef<'_>) -> Option<Self> {
         let path = prefix(event, 2);
-        let shape = match Kind::of_segment(&event.segments().nth(1)?)? {
-            Kind::Set => Shape::Set,
-            Kind::Flag => Shape::Flag,
+        let shape = match Kind::of_segment(&event.segments().nth(1)?) {
+            Some(Kind::Set) => Shape::Set,
+            Some(Kind::Flag) => Shape::Flag,
+            None => Shape::Text,
             _ => shape_of_key(event.relative_to(path)?.as_bytes())?,
         };
         let path = path.to_path();
@@ -99,7 +101,7 @@ impl Place {
     pub(super) fn holds(&self, event: PathRef<'_>) -> bool {
         event.relative_to(self.path.as_ref()).is_some_and(|rest| {
             let key = rest.as_bytes();
-            self.shape.kind() != Kind::Map || shape_of_key(key) == Some(self.shape)
+            self.shape.segment() != Shape::Map.segment() || shape_of_key(key) == Some(self.shape)
         })
     }
 

@@ -51,7 +51,7 @@ impl Doc {
         items.map_or(0, Sequence::len)
     }
 
-    /// How many entries, items or elements there are. O(1) for a list, O(n) for a map and a set.
+    /// Returns the number of entries, items, elements or UTF-16 code units. O(n) for a map and a set, otherwise O(1).
     pub fn len(&self, place: &Place) -> usize {
         if !self.exists(place) {
             return 0;
@@ -60,6 +60,7 @@ impl Doc {
             Shape::Map => self.entries(place).count(),
             Shape::List => self.length(place),
             Shape::Set => self.elements(place).count(),
+            Shape::Text => self.characters(place).len(),
             Shape::Counter | Shape::Flag => 1,
         }
     }
@@ -165,8 +166,12 @@ impl Doc {
     /// The top-level containers that are not empty, by name.
     pub fn places(&self) -> impl Iterator<Item = (String, Place)> + '_ {
         let mut live = self.store.iter().peekable();
+        let texts = self.store.texts.placeholders(&Path::root());
+        let mut texts = texts.filter(|text| text.path.below(3).is_none()).peekable();
         core::iter::from_fn(move || {
-            let first = live.next()?.path;
+            let next_text =
+                texts.next_if(|text| live.peek().is_none_or(|next| text.path < next.path));
+            let first = next_text.or_else(|| live.next())?.path;
             let place = Place::outermost(first)?;
             while live.next_if(|next| place.holds(next.path)).is_some() {}
             Some((String::from(text(&first.segments().next()?)), place))
@@ -175,8 +180,8 @@ impl Doc {
 
     /// The whole document: an object of the top-level containers that are not empty.
     ///
-    /// If containers of several shapes have the same name, the first in the order flag, map, counter, list, set gets
-    /// the name. The others get keys such as `todos:list`.
+    /// If containers of several shapes have the same name, the first in the order flag, map, counter, list, set, text
+    /// gets the name. The others get keys such as `todos:list`.
     pub fn to_json(&self) -> Json {
         let mut json = Json::default();
         json.text.push('{');
@@ -252,6 +257,7 @@ impl Doc {
             Shape::Counter => {
                 json.put(&total(&place.path, &mut self.store.live_under(&place.path)));
             }
+            Shape::Text => json.push_text(&self.store.texts.visible(&place.path).text()),
             Shape::Flag => json.put(&ew_flag::is_enabled(&self.store, &place.path)),
         }
     }

@@ -63,7 +63,7 @@ impl Doc {
         }
         for event in removed.iter().filter(|event| is_container((*event).into())) {
             let entry = layout::parent(event.path.as_ref(), 1).to_path();
-            if self.store.is_live_under(&entry) {
+            if self.contents(&entry).next().is_some() {
                 self.orphans.push(entry);
             }
         }
@@ -84,7 +84,7 @@ impl Doc {
     fn leftovers(&self, under: &Path) -> Vec<(Path, Place)> {
         let mut leftovers = Vec::new();
         let mut last: Option<Path> = None;
-        for live in self.store.live_under(under) {
+        for live in self.contents(under) {
             // Most events lie in the same container as the one before.
             let within = last.as_ref();
             let within = within.and_then(|last| live.path.relative_to(last.as_ref())?.below(1));

@@ -36,6 +36,14 @@ pub enum DocRule {
     AuthorsConflict,
     /// A process appends again what a shared log has lost in a failover.
     LostRowsAreAppendedAgain,
+    /// Deleting or clearing a container deletes the characters of the texts in it.
+    DeletionReachesText,
+    /// Undo and reconciliation restore a character at its old position, so that it never shows twice.
+    TextReturnsToItsPosition,
+    /// Undo does not revert characters that were received during a step.
+    TextUndoIsLocal,
+    /// Reconciling after a reused replica ID keeps the characters of both sides.
+    ReconciliationKeepsText,
 }
 
 impl DocRule {
@@ -56,6 +64,10 @@ impl DocRule {
         Self::NoRowIsSkipped,
         Self::AuthorsConflict,
         Self::LostRowsAreAppendedAgain,
+        Self::DeletionReachesText,
+        Self::TextReturnsToItsPosition,
+        Self::TextUndoIsLocal,
+        Self::ReconciliationKeepsText,
     ];
 }
 

@@ -8,7 +8,8 @@ use super::notes::NONE;
 use super::register::check_times;
 use super::{Doc, DocError, Held, Place};
 use crate::Micros;
-use crate::crdt::{Delta, Layout as _, Live, LiveEvent, Record};
+use crate::crdt::text::{Deletion, Fragments, Texts};
+use crate::crdt::{Delta, Layout as _, Live, LiveEvent, Path, Record, VersionVector};
 
 impl Doc {
     /// Makes the edits of updates again, as events of this replica, although they build on events that are missing.
@@ -19,14 +20,16 @@ impl Doc {
             |delta: &&Delta| Self::check_delta(delta).is_ok() && check_times(&delta.live).is_ok();
         // A row holds a running sum, so only its last event counts.
         let mut rows: Vec<&LiveEvent> = Vec::new();
+        let mut originals = (self.store.texts.clone(), self.store.context().clone());
         for delta in updates.iter().filter(is_valid) {
-            for record in &delta.records {
+            self.salvage_text(&mut originals, delta)?;
+            for record in delta.records.iter().filter(|record| !record.deletes_text()) {
                 let levels = if is_row(record.path.as_ref()) { 2 } else { 0 };
                 let under = parent(record.path.as_ref(), levels).to_path();
                 self.record(record.at, &under, None, &|live| supersedes(record, live))?;
                 rows.retain(|row| !supersedes(record, Live::from(*row)));
             }
-            for event in &delta.live {
+            for event in delta.live.iter().filter(|event| !event.is_text()) {
                 if is_row(event.path.as_ref()) {
                     rows.push(event);
                 } else {
@@ -40,9 +43,42 @@ impl Doc {
         self.create_lost_containers()
     }
 
+    /// Merges an update into texts that keep the original dots, which tombstones name, and repeats the effect here.
+    fn salvage_text(
+        &mut self,
+        (texts, seen): &mut (Texts, VersionVector),
+        delta: &Delta,
+    ) -> Result<(), DocError> {
+        let fragments = Fragments::of(&delta.live)
+            .and_then(|fragments| fragments.inside(&|dot| delta.upto.contains(dot)));
+        let deletions: Vec<Deletion> = delta.records.iter().filter_map(Deletion::of).collect();
+        let (at, mut result) = (
+            delta
+                .records
+                .last()
+                .map_or(Micros::ZERO, |record| record.at),
+            Ok(()),
+        );
+        texts.merge(
+            fragments.unwrap_or_default(),
+            seen,
+            &deletions,
+            &mut |path, run, text, is_added| {
+                result = result.and(if is_added {
+                    self.restore_text(path, run, text)
+                } else {
+                    self.erase_text(at, path, &[(run.clone(), text).into()])
+                });
+            },
+        );
+        seen.join(&delta.upto);
+        result
+    }
+
     /// Creates the containers that have contents, are missing, and were not deleted.
     fn create_lost_containers(&mut self) -> Result<(), DocError> {
-        let live = self.store.iter();
+        let root = Path::root();
+        let live = self.contents(&root);
         let mut places: Vec<Place> = live.filter_map(|live| Place::around(live.path)).collect();
         places.dedup();
         for (entry, shape) in places.iter().flat_map(Place::enclosing) {

@@ -2,7 +2,7 @@
 
 use core::fmt;
 
-use crate::crdt::Kind;
+use crate::crdt::{Kind, text};
 
 /// What a container is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -12,16 +12,25 @@ pub enum Shape {
     Map,
     /// Values in an order.
     List,
-    /// Texts, each once.
+    /// Strings, each once.
     Set,
     /// A number that grows and shrinks.
     Counter,
     /// Up or down.
     Flag,
+    /// Plain text, in which concurrent edits merge.
+    Text,
 }
 
 impl Shape {
-    const ALL: [Self; 5] = [Self::Map, Self::List, Self::Set, Self::Counter, Self::Flag];
+    const ALL: [Self; 6] = [
+        Self::Map,
+        Self::List,
+        Self::Set,
+        Self::Counter,
+        Self::Flag,
+        Self::Text,
+    ];
 
     /// What stands for it where a container is named.
     pub(super) fn letter(self) -> u8 {
@@ -31,6 +40,7 @@ impl Shape {
             Self::Set => b'S',
             Self::Counter => b'C',
             Self::Flag => b'F',
+            Self::Text => b'T',
         }
     }
 
@@ -46,15 +56,17 @@ impl Shape {
             Self::Set => "set",
             Self::Counter => "counter",
             Self::Flag => "flag",
+            Self::Text => "text",
         }
     }
 
-    /// The kind of field that its contents are.
-    pub(super) fn kind(self) -> Kind {
+    /// The path segment that its contents lie under.
+    pub(super) fn segment(self) -> &'static [u8] {
         match self {
-            Self::Map | Self::List | Self::Counter => Kind::Map,
-            Self::Set => Kind::Set,
-            Self::Flag => Kind::Flag,
+            Self::Map | Self::List | Self::Counter => &[Kind::Map as u8],
+            Self::Set => &[Kind::Set as u8],
+            Self::Flag => &[Kind::Flag as u8],
+            Self::Text => &text::SEGMENT,
         }
     }
 }

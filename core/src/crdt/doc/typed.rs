@@ -53,6 +53,11 @@ impl Doc {
         List { doc: self, place }
     }
 
+    /// The contents of the top-level text with this name.
+    pub fn text(&self, name: &str) -> String {
+        Place::new(name, Shape::Text).map_or_else(String::new, |text| self.read_text(&text))
+    }
+
     /// The elements of the top-level set with this name, in order.
     pub fn set(&self, name: &str) -> impl Iterator<Item = String> + use<> {
         let place = Place::new(name, Shape::Set);
@@ -166,8 +171,8 @@ impl<'a> Item<'a> {
         })
     }
 
-    /// It as a value. A container reads as its contents: a set as an array, a counter as a number, a flag as a
-    /// boolean.
+    /// It as a value. A container reads as its contents: a text as a string, a set as an array, a counter as a
+    /// number, a flag as a boolean.
     pub fn to<T: DeserializeOwned>(&self) -> Result<T, ReadError> {
         let entry = self.container.entry(key_in(&self.container, &self.key));
         let mut json = Json::default();

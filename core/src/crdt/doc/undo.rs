@@ -1,13 +1,14 @@
 //! Undo: remove the events that a step added, and make those again that it removed.
 //!
 //! An event that is made again keeps its time and its payload. That identifies it for earlier steps, and it does not
-//! win over a write that another replica made in the meantime.
+//! win over a write that another replica made in the meantime. A character is identified by its position.
 
 use alloc::vec::Vec;
 
 use super::counter::{is_restored, is_row, total};
 use super::layout::{self, amount, is_container, moved_path, row_path};
 use super::notes::{ALL, Filter, NONE, Note, net};
+use super::text_diff::TextDiff;
 use super::{Doc, DocError, DocRule, Place};
 use crate::Micros;
 use crate::crdt::{Dot, Live, Path};
@@ -31,6 +32,9 @@ impl Undo {
     pub(in crate::crdt) fn changes_nothing(&self) -> bool {
         let mut paths = self.notes.chunk_by(|a, b| a.event.path == b.event.path);
         paths.all(|notes| {
+            if notes[0].run.is_some() {
+                return notes.len() > 1 && TextDiff::of(&mut notes.iter()).is_empty();
+            }
             let is_same = |note: &Note| note.event.payload == notes[0].event.payload;
             notes.iter().all(is_same) && notes.iter().any(|note| note.is_added != notes[0].is_added)
         })
@@ -117,7 +121,7 @@ impl Doc {
         let notes = self.notes.as_deref().unwrap_or_default();
         let mut undo = Undo::default();
         for note in net(&notes[start..], true) {
-            if !note.is_added {
+            if !note.is_added && note.run.is_none() {
                 undo.bystanders
                     .extend(self.store.live_under(&note.event.path).map(|live| live.dot));
             }
@@ -129,6 +133,10 @@ impl Doc {
     /// Removes what a step added at one path. Returns whether what it removed there should come back.
     fn retract(&mut self, now: Micros, notes: &[Note]) -> Result<bool, DocError> {
         let path = &notes[0].event.path;
+        if notes[0].run.is_some() {
+            self.erase_text(now, path, &TextDiff::of(&mut notes.iter()).added.pieces())?;
+            return Ok(true);
+        }
         if is_row(path.as_ref()) {
             self.retract_row(now, notes)?;
             return Ok(true);
@@ -142,7 +150,7 @@ impl Doc {
                     |live: Live<'_>| live.path != added.path && live.path != moved.as_ref();
                 let replaces_its_like =
                     events(notes, false).any(|old| old.payload == added.payload);
-                if !replaces_its_like && self.store.live_under(&entry).any(is_content) {
+                if !replaces_its_like && self.contents(&entry).any(is_content) {
                     continue;
                 }
             } else if is_container(added) {
@@ -205,7 +213,11 @@ impl Doc {
         let Some(place) = Place::around(path.as_ref()).filter(|place| self.exists(place)) else {
             return Ok(false);
         };
-        if is_row(path.as_ref()) {
+        if notes[0].run.is_some() {
+            for (run, text) in TextDiff::of(&mut notes.iter()).removed.iter() {
+                self.restore_text(path, run, text)?;
+            }
+        } else if is_row(path.as_ref()) {
             let was_subtracted = events(notes, true).any(|row| !is_restored(row));
             for row in events(notes, false).filter(|row| is_restored(*row) || !was_subtracted) {
                 self.restore_amount(&place.path, row)?;

@@ -153,7 +153,7 @@ impl Doc {
             // An item keeps its position.
             live.path != register.as_ref() && live.path != moved_path(entry).as_ref()
         };
-        if self.store.live_under(entry).any(is_content) {
+        if self.contents(entry).any(is_content) {
             if self.store.is_live_under(&register) {
                 self.record(now, entry, None, &is_content)?;
             } else {
@@ -174,6 +174,14 @@ impl Doc {
         self.record(now, path, Some(&payload(later, value)), ALL)
     }
 
+    /// A number that neither another program with this replica ID nor a later session under it draws.
+    pub(super) fn session_number(&self, now: Micros) -> u64 {
+        let ReplicaId { node, incarnation } = self.store.replica();
+        let made = self.store.context().get(self.store.replica());
+        let numbers = [node.0, incarnation, made, now.0 ^ self.salt].map(u64::to_le_bytes);
+        hash(numbers.as_flattened())
+    }
+
     /// A position between two items of a list.
     fn between(
         &mut self,
@@ -182,20 +190,17 @@ impl Doc {
         left: Option<usize>,
         right: Option<usize>,
     ) -> Result<Vec<u8>, DocError> {
+        let mut positions = self
+            .positions
+            .take()
+            .unwrap_or_else(|| Positions::new(self.session_number(now)));
         let items = self.lists.get(&list.path);
         let position = |index: Option<usize>| {
             let item = items.zip(index).and_then(|(items, index)| items.get(index));
             item.map(|item| &*item.position)
         };
-        let (store, salt) = (&self.store, self.salt);
-        let positions = self.positions.get_or_insert_with(|| {
-            // Neither a program that drew the same id nor a later life under it has all of these.
-            let ReplicaId { node, incarnation } = store.replica();
-            let made = store.context().get(store.replica());
-            let numbers = [node.0, incarnation, made, now.0 ^ salt].map(u64::to_le_bytes);
-            Positions::new(hash(numbers.as_flattened()))
-        });
         let new = positions.between(position(left), position(right));
+        self.positions = Some(positions);
         if is_position(&new) {
             Ok(new)
         } else {

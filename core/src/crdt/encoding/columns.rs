@@ -12,6 +12,7 @@
 use alloc::vec::Vec;
 
 use crate::codec::{DecodeError, Reader, Sink, put_varint};
+pub(in crate::crdt) use crate::codec::{unzigzag, zigzag};
 
 const BLOCK: usize = 64;
 const FEW: usize = 8;
@@ -167,16 +168,6 @@ pub(super) fn read_filled<'a, T>(
         }
     }
     Ok(value)
-}
-
-/// A difference, either way round, as a number that is small if it is.
-pub(in crate::crdt) fn zigzag(difference: u64) -> u64 {
-    (difference << 1) ^ (difference >> 63).wrapping_neg()
-}
-
-/// The difference again.
-pub(in crate::crdt) fn unzigzag(value: u64) -> u64 {
-    (value >> 1) ^ (value & 1).wrapping_neg()
 }
 
 impl Column<'_> {

@@ -30,7 +30,7 @@ impl<'a> Interval<'a> {
         }
     }
 
-    /// What is in the delta of a store; `None` if the journal no longer says.
+    /// What is in the delta of a store without text; `None` if the journal no longer says.
     pub(super) fn since(store: &'a Store, since: &'a VersionVector) -> Option<Self> {
         let context = store.context();
         store.reaches(since).then(|| Self {

@@ -134,6 +134,15 @@ impl<'a> LiveDots<'a> {
         }
     }
 
+    /// All of a store. If it has text, they are put into `copies` first.
+    pub(super) fn of_store(store: &'a Store, copies: &'a mut Vec<LiveEvent>) -> Self {
+        if store.texts.is_empty() {
+            return Self::All(store);
+        }
+        *copies = store.live_events();
+        Self::Some(copies.iter().map(Live::from).collect())
+    }
+
     fn len(&self) -> usize {
         match self {
             Self::All(store) => store.live_len(),

@@ -46,8 +46,9 @@ use replicas::{NamedReplicas, ReplicaTable, put_counters};
 use times::Clock;
 
 use super::live_list::LiveList;
+use super::text::Texts;
 use super::{
-    ApplyError, Delta, Epoch, FullState, Live, LiveEvent, Record, ReplicaId, Store, Table,
+    ApplyError, Delta, Dot, Epoch, FullState, Live, LiveEvent, Record, ReplicaId, Store, Table,
     VersionVector,
 };
 use crate::codec::{self, DecodeError, Kind, Reader, Sink as _, put_varint};
@@ -63,25 +64,31 @@ pub enum EncodingError {
     Content(#[from] ApplyError),
 }
 
+/// Takes the text events out of a state, given the dots that it has seen.
+type ReadText = fn(&mut LiveList<'_>, &dyn Fn(Dot) -> bool) -> Result<Texts, ApplyError>;
+
 impl Store {
     /// The state alone: the epoch, the context, and what is live. Equal states have equal bytes,
     /// whichever replica holds them and whatever it has pruned; different ones have different bytes.
     pub fn encode_state(&self) -> Vec<u8> {
-        let live = LiveDots::All(self);
+        let mut copies = Vec::new();
+        let live = LiveDots::of_store(self, &mut copies);
         let table = table_of_state(&[self.context()], &live);
-        codec::frame(Kind::State, |out| {
+        let frame = codec::frame(Kind::State, |out| {
             put_varint(out, self.epoch().0);
             put_state(out, &table, self.context(), &mut Clock::default(), &live);
-        })
+        });
+        codec::mark_text(frame, !self.texts.is_empty())
     }
 
     /// Everything, for a disk: the replica's id and whether it is used up, the membership table, the
     /// state, the floor and the journal.
     pub fn encode(&self) -> Vec<u8> {
-        let live = LiveDots::All(self);
+        let mut copies = Vec::new();
+        let live = LiveDots::of_store(self, &mut copies);
         let records: Vec<&Record> = self.journal().collect();
         let table = table_of_state(&[self.context()], &live);
-        codec::frame(Kind::Image, |out| {
+        let frame = codec::frame(Kind::Image, |out| {
             put_replica(out, self.replica());
             put_table(out, self.table());
             put_varint(
@@ -94,7 +101,8 @@ impl Store {
                 SOUND
             }]);
             put_remembered(out, table, self.context(), &live, self.floor(), &records);
-        })
+        });
+        codec::mark_text(frame, !self.texts.is_empty())
     }
 
     /// The same in fewer bytes, where paths or payloads repeat themselves, and never in more. All that reads the one
@@ -109,22 +117,30 @@ impl Store {
     /// An id that the state has events of is refused with [`ApplyError::OwnEventsAhead`]: draw another
     /// one. Under a membership table the new id waits to be admitted.
     pub fn load(bytes: &[u8], replica: ReplicaId) -> Result<Self, EncodingError> {
-        let mut store = Self::decode(bytes)?;
-        let claimed = store.context().get(replica);
-        let is_new = store.reincarnate(replica);
+        Self::decode(bytes)?.continued_as(replica)
+    }
+
+    /// Continues a decoded store under an unused ID.
+    pub(super) fn continued_as(mut self, replica: ReplicaId) -> Result<Self, EncodingError> {
+        let claimed = self.context().get(replica);
+        let is_new = self.reincarnate(replica);
         let made = 0;
         is_new.map_err(|_| ApplyError::OwnEventsAhead {
             replica,
             claimed,
             made,
         })?;
-        Ok(store)
+        Ok(self)
     }
 
     /// Reads what [`encode`](Self::encode) wrote, of this version or an older one, and goes on under the
     /// same id. That is for the only program that goes on from this state, and only if it holds all that
     /// was ever shown to others; [`load`](Self::load) needs neither.
     pub fn decode(bytes: &[u8]) -> Result<Self, EncodingError> {
+        Self::decode_with(bytes, Self::expect_no_text)
+    }
+
+    pub(super) fn decode_with(bytes: &[u8], read_text: ReadText) -> Result<Self, EncodingError> {
         let bytes = codec::expand(bytes)?;
         let (version, mut reader) = codec::unframe_any(Kind::Image, &bytes)?;
         let replica = read_replica(&mut reader)?;
@@ -133,16 +149,21 @@ impl Store {
             reader.finish()?;
             let table = Arc::new(Table::unmanaged());
             let live: Vec<&LiveEvent> = full.live.iter().collect();
-            let live = LiveList::of(&live);
+            let mut live = LiveList::of(&live);
+            Self::expect_no_text(&mut live, &|_| false)?;
             return Ok(Self::assemble(replica, table, None, &full, &live)?);
         }
         let table = Arc::new(read_table(&mut reader)?);
         let retired = reader.varint()?.checked_sub(1).map(Epoch);
         let is_superseded = version > 2 && read_standing(&mut reader)?;
         let mut paths = PathBytes::default();
-        let (live, rest) = read_remembered(&mut reader, &mut paths, replica, table.epoch())?;
+        let (mut live, rest) = read_remembered(&mut reader, &mut paths, replica, table.epoch())?;
         reader.finish()?;
+        let texts = read_text(&mut live, &|dot| {
+            rest.context.contains(dot) || table.seen(dot, &rest.context)
+        })?;
         let mut store = Self::assemble(replica, table, retired, &rest, &live)?;
+        store.texts = texts;
         if is_superseded {
             store.supersede();
         }
@@ -153,9 +174,8 @@ impl Store {
 impl Delta {
     /// The delta as bytes that stand alone. Within a [`Session`] it takes fewer.
     pub fn encode(&self) -> Vec<u8> {
-        codec::frame(Kind::Delta, |out| {
-            self.put(out);
-        })
+        let frame = codec::frame(Kind::Delta, |out| self.put(out));
+        codec::mark_text(frame, self.live.iter().any(LiveEvent::is_text))
     }
 
     /// Exact bytes of the encoded delta, without its frame.
@@ -215,7 +235,8 @@ impl Delta {
 impl FullState {
     /// The full state as bytes.
     pub fn encode(&self) -> Vec<u8> {
-        codec::frame(Kind::FullState, |out| self.put(out))
+        let frame = codec::frame(Kind::FullState, |out| self.put(out));
+        codec::mark_text(frame, self.live.iter().any(LiveEvent::is_text))
     }
 
     /// Exact bytes of the encoded full state, without its frame.

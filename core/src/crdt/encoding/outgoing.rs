@@ -47,6 +47,13 @@ impl Store {
     /// What a replica that has seen `since` lacks: the bytes of [`delta_since`](Self::delta_since) or, where that
     /// or `since` is `None`, of [`full_state`](Self::full_state).
     pub fn news_since(&self, since: Option<&VersionVector>) -> NewsBytes {
+        if !self.texts.is_empty() {
+            let delta = since.and_then(|since| self.delta_since(since));
+            return NewsBytes {
+                is_full: delta.is_none(),
+                bytes: delta.map_or_else(|| self.full_state().encode(), |delta| delta.encode()),
+            };
+        }
         let news = since.and_then(|since| Interval::since(self, since));
         let kind = news.as_ref().map_or(Kind::FullState, |_| Kind::Delta);
         let bytes = codec::frame(kind, |out| {

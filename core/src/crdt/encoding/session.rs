@@ -130,6 +130,9 @@ impl Session {
     /// [`encode`](Self::encode) makes of the store's [`delta_since`](Store::delta_since), written from where it
     /// lies, in half the time. `None` if the journal no longer has that.
     pub fn encode_since(&mut self, store: &Store, since: &VersionVector) -> Option<Vec<u8>> {
+        if !store.texts.is_empty() {
+            return Some(self.encode(&store.delta_since(since)?));
+        }
         if let Some((name, event)) = self.follow_up(store, since) {
             return Some(self.encode_follow_up(name, event));
         }

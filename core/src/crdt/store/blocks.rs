@@ -66,6 +66,16 @@ impl Blocks {
         self.blocks.push(Arc::new(block));
     }
 
+    /// Removes the last record.
+    pub(super) fn pop(&mut self) -> Option<Record> {
+        let record = Arc::make_mut(self.blocks.last_mut()?).pop();
+        self.blocks.pop_if(|last| last.is_empty());
+        if matches!(&self.blocks[..], [only] if only.len() == self.forgotten) {
+            *self = Self::default();
+        }
+        record
+    }
+
     /// Adds the records of another list whose counters lie above `since`, which lie above all here. Hands them out,
     /// too.
     pub(super) fn extend_above(&mut self, other: &Self, since: u64, mut take: impl FnMut(&Record)) {

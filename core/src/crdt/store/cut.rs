@@ -23,13 +23,16 @@ use crate::crdt::{Delta, Dot, Record, ReplicaId, Rule, VersionVector};
 
 impl Store {
     /// What a replica that has seen `since` lacks, or a first part of that: about `limit` events, more
-    /// if no smaller cut is sound. `None` if the journal no longer says.
+    /// if no smaller cut is sound. Text is never cut. `None` if the journal no longer says.
     ///
     /// The receiver's next acknowledgement asks for the rest. Until that has come, it may have an event
     /// without all that the event's author had seen. O(size of the whole delta · log of it).
     pub fn batch_since(&self, since: &VersionVector, limit: usize) -> Option<Delta> {
         let whole = self.delta_since(since)?;
-        if whole.upto.excess_over(&whole.since) <= limit as u64 {
+        if whole.upto.excess_over(&whole.since) <= limit as u64
+            || !self.texts.is_empty()
+            || whole.records.iter().any(Record::deletes_text)
+        {
             return Some(whole);
         }
         let killers = if self.keeps(Rule::CutKeepsKillers) {

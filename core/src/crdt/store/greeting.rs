@@ -15,7 +15,7 @@ impl Store {
         Greeting {
             epoch: self.epoch(),
             context: self.context.clone(),
-            content: self.live.dated_hash(),
+            content: self.content_hash(),
         }
     }
 
@@ -32,8 +32,14 @@ impl Store {
         Some(Answer {
             follows: follows.map(|dot| self.made_at(dot)).collect(),
             news: delta.map_or_else(|| News::Full(self.full_state()), News::Delta),
-            content: self.live.dated_hash(),
+            content: self.content_hash(),
         })
+    }
+
+    fn content_hash(&self) -> u64 {
+        self.live
+            .dated_hash()
+            .wrapping_add(self.texts.totals().hash)
     }
 
     /// Whether there is anything to tell the replica that greets.
@@ -53,14 +59,20 @@ impl Store {
     /// Whether the greeting is that of a replica with the same state.
     pub(in crate::crdt) fn is_told_by(&self, greeting: &Greeting) -> bool {
         greeting.epoch == self.epoch()
-            && greeting.content == self.live.dated_hash()
+            && greeting.content == self.content_hash()
             && greeting.context == self.context
     }
 
     /// Refuses an answer by which some event of the sender has the name of another one here.
     ///
     /// What the answer cannot be joined for, in another way, is left to the join. O(news · log n).
-    pub(in crate::crdt) fn check_names(&self, answer: &Answer) -> Result<(), AnswerError> {
+    ///
+    /// `foreseen_text` is [`foreseen`](Self::foreseen) for texts.
+    pub(in crate::crdt) fn check_names(
+        &self,
+        answer: &Answer,
+        foreseen_text: fn(&Self, &Delta) -> Option<u64>,
+    ) -> Result<(), AnswerError> {
         let news = &answer.news;
         let made = self.context.get(self.replica);
         if news.epoch() != self.epoch() || news.context().get(self.replica) > made {
@@ -86,8 +98,9 @@ impl Store {
                     }
                 }
                 self.foreseen(delta)?
+                    .and_then(|content| Some(content.wrapping_add(foreseen_text(self, delta)?)))
             }
-            News::Full(full) if full.context == self.context => Some(self.live.dated_hash()),
+            News::Full(full) if full.context == self.context => Some(self.content_hash()),
             _ => None,
         };
         if foreseen.is_some_and(|content| content != answer.content) {
@@ -133,7 +146,7 @@ impl Store {
             content = content.wrapping_sub(hashes(live).1);
         }
         for event in &delta.live {
-            if !self.context.contains(event.dot) {
+            if !self.context.contains(event.dot) && !event.is_text() {
                 content = content.wrapping_add(hashes(event.into()).1);
             }
         }

@@ -25,6 +25,12 @@ impl Store {
     ///
     /// O(size of the delta · log n).
     pub fn apply(&mut self, delta: &Delta) -> Result<MergeReport, ApplyError> {
+        self.refuse_text(&delta.live)?;
+        self.apply_events(delta)
+    }
+
+    /// Joins a delta, except for its text.
+    pub(super) fn apply_events(&mut self, delta: &Delta) -> Result<MergeReport, ApplyError> {
         self.check_standing()?;
         self.check_sender(delta.sender, delta.epoch)?;
         if let Some(event) = self.next_add(delta) {
@@ -96,6 +102,7 @@ impl Store {
         let Dot { replica, counter } = event.dot;
         let is_next = delta.upto.only_event_beyond(&delta.since) == Some(event.dot)
             && replica != self.replica
+            && !event.is_text()
             && self.context.covers(&delta.since)
             && self.context.get(replica) < counter
             && validate_entries(&delta.upto, &self.table).is_ok();
@@ -106,7 +113,7 @@ impl Store {
     fn join_events(&mut self, delta: &Delta, report: &mut MergeReport) {
         // A killer that was seen before has nothing live left to kill.
         let records = self.unseen(&delta.records, |record| record.dot);
-        let live = self.unseen(&delta.live, |event| event.dot);
+        let live = self.unseen_events(&delta.live);
         for record in self.put_all(live, &records, report) {
             self.kill_all(&record.kills, &record.path, report);
         }
@@ -117,6 +124,15 @@ impl Store {
     ///
     /// Without the raised floor this replica would later claim a journal that it does not have.
     pub fn apply_full(&mut self, full: &FullState) -> Result<MergeReport, ApplyError> {
+        self.refuse_text(&full.live)?;
+        self.apply_full_events(full)
+    }
+
+    /// Joins a full state, except for its text.
+    pub(super) fn apply_full_events(
+        &mut self,
+        full: &FullState,
+    ) -> Result<MergeReport, ApplyError> {
         self.check_standing()?;
         self.check_sender(full.sender, full.epoch)?;
         full.validate(&self.table)?;
@@ -243,7 +259,7 @@ impl Store {
 
     /// Makes live what was not seen here, as the own table reads it.
     pub(super) fn insert_unseen(&mut self, live: &[LiveEvent], report: &mut MergeReport) {
-        let unseen = self.unseen(live, |event| event.dot);
+        let unseen = self.unseen_events(live);
         if self.live.len() == 0 {
             let live = LiveList::of(&unseen);
             self.live = LiveSet::of(&live);
@@ -308,6 +324,14 @@ impl Store {
         parts
             .iter()
             .filter(|part| !held.contains(dot(part)))
+            .collect()
+    }
+
+    /// The live events of a message that were not seen here, except for text.
+    fn unseen_events<'a>(&self, live: &'a [LiveEvent]) -> Vec<&'a LiveEvent> {
+        let mut held = self.held();
+        live.iter()
+            .filter(|event| !held.contains(event.dot) && !event.is_text())
             .collect()
     }
 

@@ -60,6 +60,18 @@ impl Journal {
         self.rows[at].1.push(record);
     }
 
+    /// Removes the newest record of a replica.
+    pub(super) fn pop(&mut self, replica: ReplicaId) -> Option<Record> {
+        let at = self.row(replica).ok()?;
+        let record = self.rows[at].1.pop()?;
+        if self.rows[at].1.is_empty() {
+            self.rows.remove(at);
+        }
+        self.len -= 1;
+        self.bytes -= bytes(&record);
+        Some(record)
+    }
+
     /// Adds copies of records as [`push`](Self::push) does. One look-up per run of a replica's.
     pub(super) fn extend<'a>(&mut self, records: impl IntoIterator<Item = &'a Record>) {
         let mut records = records.into_iter().peekable();

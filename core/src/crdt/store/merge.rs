@@ -24,7 +24,8 @@ impl Store {
     pub fn merge(&mut self, other: &Self) -> Result<MergeReport, ApplyError> {
         // Two tables of one epoch are for the checks of messages to find out, and so is a broken rule.
         let is_sound = [self.rules, other.rules] == [Rules::default(); 2];
-        if self.table == other.table && is_sound {
+        if self.table == other.table && is_sound && self.texts.is_empty() && other.texts.is_empty()
+        {
             return self.merge_directly(other);
         }
         match other.delta_since(&self.context) {

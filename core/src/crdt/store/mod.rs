@@ -31,8 +31,11 @@ mod reconcile;
 mod retirement;
 mod run;
 mod size;
+mod text;
+mod text_checks;
 
 use alloc::sync::Arc;
+use alloc::vec::Vec;
 
 pub use explain::{Explanation, Removal};
 pub use prune::{Compaction, PruneOptions, PruneReport, PruneTrigger};
@@ -45,7 +48,7 @@ use live::{LiveSet, Under};
 
 use super::{
     Delta, Dot, Epoch, Event, FullState, Kills, Live, LiveEvent, Path, PathRef, Record, ReplicaId,
-    Rule, Table, VersionVector, Write, rules::Rules,
+    Rule, Table, VersionVector, Write, rules::Rules, text::Texts,
 };
 use crate::Micros;
 
@@ -67,6 +70,8 @@ pub struct Store {
     /// Every event seen, a prefix per replica that the table has open.
     context: VersionVector,
     live: LiveSet,
+    /// The live characters. Only a document has any.
+    pub(super) texts: Texts,
     /// Every killing event seen above the floor.
     journal: Journal,
     /// Up to where the journal is no longer complete. Never falls.
@@ -131,6 +136,7 @@ impl Store {
             retired: None,
             context: VersionVector::new(),
             live: LiveSet::default(),
+            texts: Texts::default(),
             journal: Journal::default(),
             floor: VersionVector::new(),
             standing: Standing::Sound,
@@ -270,6 +276,7 @@ impl Store {
         for (replica, from) in self.context.beyond(since) {
             self.copy_events(replica, from, &mut delta);
         }
+        self.texts.export(since, &mut delta.live);
         Some(delta)
     }
 
@@ -296,10 +303,17 @@ impl Store {
             sender: self.replica,
             epoch: self.epoch(),
             context: self.context.clone(),
-            live: self.live.by_dot().map(LiveEvent::from).collect(),
+            live: self.live_events(),
             floor: self.floor.clone(),
             records: self.journal.iter().cloned().collect(),
         }
+    }
+
+    /// Copies of the live events, by dot, with one for each text.
+    pub(super) fn live_events(&self) -> Vec<LiveEvent> {
+        let mut live = self.live.by_dot().map(LiveEvent::from).collect();
+        self.texts.export(&VersionVector::new(), &mut live);
+        live
     }
 
     /// Raises the floor and forgets the records it covers. Returns how many.
@@ -430,7 +444,7 @@ impl Store {
     ///
     /// Equal contexts with different hashes mean a broken invariant, not a reason to synchronise.
     pub fn live_hash(&self) -> u64 {
-        self.live.hash()
+        self.live.hash().wrapping_add(self.texts.totals().hash)
     }
 
     /// Takes in an event. `under` is what it kills, where that was looked for already.

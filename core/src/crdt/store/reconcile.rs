@@ -11,7 +11,8 @@ use alloc::vec::Vec;
 use super::{Live, Store, StoreError};
 use crate::crdt::greeting::ReconcileError;
 use crate::crdt::{
-    ApplyError, Delta, Dot, FullState, Kills, Path, PathRef, ReplicaId, VersionVector, Write,
+    ApplyError, Delta, Dot, FullState, Kills, Path, PathRef, Record, ReplicaId, VersionVector,
+    Write,
 };
 
 /// What adds up, and so must not be made anew where it comes again by itself.
@@ -33,11 +34,12 @@ impl Store {
         theirs: &FullState,
         amounts: Option<&Amounts>,
     ) -> Result<(), ReconcileError> {
+        self.refuse_text(&theirs.live)?;
         *self = self.reconciled(replica, theirs, amounts)?;
         Ok(())
     }
 
-    /// The result of [`reconcile`](Self::reconcile), as a new store.
+    /// The result of [`reconcile`](Self::reconcile), as a new store without text.
     pub(in crate::crdt) fn reconciled(
         &self,
         replica: ReplicaId,
@@ -47,26 +49,30 @@ impl Store {
         self.check_unused(replica, theirs)?;
         let mut joined = Self::new(replica);
         joined.rules = self.rules;
-        joined.apply_full(theirs)?;
+        joined.apply_full_events(theirs)?;
         // What others have removed, and only this side knows of, was shown there all the same.
         let mut shown_there = &theirs.live[..0];
         if let Some(news) = amounts.and_then(|amounts| amounts.of_others.as_ref()) {
             // If a third replica's ID was the reused one, a tombstone may name another event than it removed.
             let mut news = news.clone();
             news.records.retain_mut(|record| {
-                let is_meant = |dot: &&Dot| {
+                let is_meant = |dot: &Dot| {
                     joined
-                        .get(**dot)
+                        .get(*dot)
                         .is_none_or(|live| live.path.is_under(record.path.as_ref()))
                 };
-                let kills: Vec<Dot> = record.kills.iter().filter(is_meant).copied().collect();
-                record.kills = Kills::from(kills);
-                !record.kills.is_empty()
+                let kills = record.kills.iter().copied().filter(is_meant).collect();
+                narrow(record, kills)
             });
-            joined.apply(&news)?;
+            joined.apply_events(&news)?;
             shown_there = &theirs.live;
         }
-        for live in self.iter().chain(shown_there.iter().map(Live::from)) {
+        for live in self.iter().chain(
+            shown_there
+                .iter()
+                .filter(|event| !event.is_text())
+                .map(Live::from),
+        ) {
             let adds_up = amounts.filter(|amounts| (amounts.are_at)(live.path));
             let (path, is_there) = match adds_up {
                 None => (live.path.to_path(), joined.shows(live)),
@@ -112,12 +118,12 @@ impl Store {
             (replica, if is_own { known } else { upto })
         });
         news.upto = upto.collect();
-        news.live.retain(|event| event.dot.replica != own);
+        news.live
+            .retain(|event| event.dot.replica != own && !event.is_text());
         news.records.retain_mut(|record| {
             let is_known = |dot: &&Dot| dot.replica != own || dot.counter <= known;
             let kills: Vec<Dot> = record.kills.iter().filter(is_known).copied().collect();
-            record.kills = Kills::from(kills);
-            record.dot.replica != own && !record.kills.is_empty()
+            record.dot.replica != own && narrow(record, kills)
         });
         Some(news)
     }
@@ -129,4 +135,12 @@ impl Store {
             .take_while(|other| other.path == live.path)
             .any(|other| other.payload == live.payload)
     }
+}
+
+/// Makes a record remove only some of its events. Returns whether it is still valid: a deletion of text cannot be
+/// narrowed in this way.
+fn narrow(record: &mut Record, kills: Vec<Dot>) -> bool {
+    let is_whole = kills.len() == record.kills.len();
+    record.kills = Kills::from(kills);
+    is_whole || !record.kills.is_empty() && !record.deletes_text()
 }

@@ -259,6 +259,7 @@ impl Store {
             return Err(ReadmitError::NotAdmitted { epoch });
         }
         check_sender(table, full.sender, full.epoch).map_err(ReadmitError::Apply)?;
+        self.refuse_text(&full.live).map_err(ReadmitError::Apply)?;
         full.validate(table).map_err(ReadmitError::Apply)?;
         self.check_own_events(&full.context)
             .map_err(ReadmitError::Apply)?;

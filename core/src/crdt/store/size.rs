@@ -44,8 +44,8 @@ impl Store {
     /// What it holds. O(1).
     pub fn size(&self) -> SizeReport {
         SizeReport {
-            content: self.live.content(),
-            dots: self.live.len() * DOT,
+            content: self.live.content() + self.texts.totals().content,
+            dots: self.live.len() * DOT + self.texts.totals().metadata,
             context: (self.context.len() + self.floor.len()) * VECTOR_ENTRY,
             journal: self.journal.bytes(),
         }

@@ -2,7 +2,7 @@
 
 use alloc::vec::Vec;
 
-use crate::crdt::doc::Patch;
+use crate::crdt::doc::{Patch, Place, TextOp};
 
 /// A number of your choice that says who caused a step. It is passed on with events and selects steps for undo.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
@@ -42,6 +42,15 @@ pub enum Event {
     Changes {
         /// The changes, in the order in which they apply to a plain copy.
         patches: Vec<Patch>,
+        /// The origin of the step.
+        origin: Origin,
+    },
+    /// A step changed what a text reads as. See [`subscribe_text`](super::SyncedDoc::subscribe_text).
+    Text {
+        /// The text.
+        place: Place,
+        /// The operations that bring a copy up to date.
+        ops: Vec<TextOp>,
         /// The origin of the step.
         origin: Origin,
     },

@@ -10,6 +10,9 @@ use super::{Origin, SyncError, SyncedDoc};
 use crate::Micros;
 use crate::crdt::{AnswerError, ApplyError, Greeting, News, Replicated, VersionVector};
 
+/// The most that a byte of a text event adds to the size of a store.
+const TEXT_EXPANSION: usize = 64;
+
 impl SyncedDoc {
     /// Returns this replica's version. Pass it to [`update_for`](Self::update_for) on another replica.
     pub fn version(&self) -> Vec<u8> {
@@ -124,20 +127,7 @@ impl SyncedDoc {
             Update::Answer(answer) => self.doc.accept(answer)?,
             Update::Stored(news) => self.doc.join(news)?,
             Update::Plain(news) => {
-                // An event whose name was seen is skipped as a duplicate. If it is another event, say so.
-                let (store, mut live) = (self.doc.store(), update.live().iter());
-                let clash = live.find(|event| {
-                    store.context().contains(event.dot)
-                        && store
-                            .get(event.dot)
-                            .is_some_and(|own| own != (*event).into())
-                });
-                if let Some(event) = clash {
-                    return Err(AnswerError::Clash {
-                        dot: Some(event.dot),
-                    }
-                    .into());
-                }
+                self.doc.check_clash(update.live())?;
                 self.doc.join(news)?
             }
         };
@@ -169,7 +159,7 @@ impl SyncedDoc {
                 is_explained[index] = true;
             }
         }
-        if is_explained.contains(&false) {
+        if is_explained.contains(&false) || store.removes_text_silently(full) {
             return Err(AnswerError::Clash { dot: None }.into());
         }
         Ok(())
@@ -178,14 +168,20 @@ impl SyncedDoc {
     /// Refuses an update that would grow the document beyond a limit. One that shrinks it is always accepted.
     pub(super) fn check_size(&self, update: &Update, limit: usize) -> Result<(), SyncError> {
         let store = self.doc.store();
-        let new = update
-            .live()
-            .iter()
-            .filter(|event| !store.context().contains(event.dot));
-        let added: usize = new.map(|event| event_weight(event.into())).sum();
-        let size = store.size();
-        let size = (size.content + size.dots).saturating_add(added);
-        if size <= limit {
+        let (mut added, mut encoded_text) = (0, 0_usize);
+        for event in update.live() {
+            if event.is_text() {
+                encoded_text += event.payload.len();
+            } else if !store.context().contains(event.dot) {
+                added += event_weight(event.into());
+            }
+        }
+        let size = store.size().content + store.size().dots;
+        if encoded_text
+            .saturating_mul(TEXT_EXPANSION)
+            .saturating_add(size + added)
+            <= limit
+        {
             return Ok(());
         }
         let kills = match update.news() {
@@ -193,8 +189,13 @@ impl SyncedDoc {
             News::Full(full) => store.not_listed(full, store.table()),
         };
         let removed = kills.iter().filter_map(|&dot| store.get(dot));
-        let removed: usize = removed.map(event_weight).sum();
-        if added > removed && size - removed > limit {
+        let mut removed: usize = removed.map(event_weight).sum();
+        // A deletion can split a run, but is never refused for that.
+        if added > removed || encoded_text > 0 {
+            added += store.text_size_after(update.news());
+            removed += store.texts.totals().size();
+        }
+        if added > removed && size + added - removed > limit {
             return Err(SyncError::TooLarge(limit));
         }
         Ok(())

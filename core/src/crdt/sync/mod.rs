@@ -134,6 +134,7 @@ pub struct SyncedDoc {
 struct Subscriptions {
     updates: bool,
     changes: bool,
+    text: bool,
 }
 
 impl SyncedDoc {
@@ -215,7 +216,13 @@ impl SyncedDoc {
 
     /// Selects whether [`Event::Update`] and [`Event::Changes`] are reported. By default neither is.
     pub fn subscribe(&mut self, updates: bool, changes: bool) {
-        self.reports = Subscriptions { updates, changes };
+        (self.reports.updates, self.reports.changes) = (updates, changes);
+        self.watch();
+    }
+
+    /// Selects whether [`Event::Text`] is reported, which is all that an editor needs. By default it is not.
+    pub fn subscribe_text(&mut self, is_reported: bool) {
+        self.reports.text = is_reported;
         self.watch();
     }
 
@@ -230,6 +237,22 @@ impl SyncedDoc {
         self.tombstones = count;
     }
 
+    /// Prunes all tombstones now, and returns how many there were. Offline replicas can still merge: they are sent the
+    /// whole document instead of a delta.
+    pub fn prune_all(&mut self) -> usize {
+        // The tombstones of an open step have not been sent yet.
+        let mut floor = VersionVector::new();
+        for record in self
+            .doc
+            .store()
+            .journal()
+            .filter(|record| self.published.0.contains(record.dot))
+        {
+            floor.raise(record.dot.replica, record.dot.counter);
+        }
+        self.doc.store_mut().raise_floor(&floor)
+    }
+
     /// The approximate size in bytes of the contents, the tombstones and the participants.
     pub fn size(&self) -> usize {
         self.doc.store().size().total() + self.presence.size()
@@ -237,7 +260,7 @@ impl SyncedDoc {
 
     fn watch(&mut self) {
         self.doc
-            .watch(self.reports.changes || !self.histories.is_empty());
+            .watch(self.reports.changes || self.reports.text || !self.histories.is_empty());
     }
 
     fn next_id(&mut self) -> u32 {
@@ -263,6 +286,11 @@ impl SyncedDoc {
             (!self.histories.is_empty()).then(|| self.doc.undone()),
             source.origin,
         );
+        if self.reports.text {
+            for (place, ops) in self.doc.text_changes() {
+                self.events.push_back(Event::Text { place, ops, origin });
+            }
+        }
         if self.reports.changes {
             let patches = self.doc.patches();
             if !patches.is_empty() {

@@ -28,10 +28,9 @@ pub fn compact(records: &[&[u8]]) -> Result<Vec<Vec<u8>>, SyncError> {
     for record in records {
         let update = Update::decode(record)?;
         let store = merged.doc.store();
-        let mut live = update.live().iter();
         if !store.context().covers(update.news().context()) {
             rest.push(record.to_vec());
-        } else if live.any(|event| store.get(event.dot).is_some_and(|own| own != event.into())) {
+        } else if store.clash(update.live()).is_some() {
             clashing.push(record.to_vec());
         }
     }

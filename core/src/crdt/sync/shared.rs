@@ -312,13 +312,24 @@ impl SharedLog {
             News::Delta(delta) => (&delta.records, &delta.since),
             News::Full(full) => (&full.records, &full.floor),
         };
-        let add = |sum: u64, record: &Record| {
+        let is_matched = |record: &Record, others: &[&Record]| {
             let has = |version: &&VersionVector| version.contains(record.dot);
             let is_shared = [store.context(), row.context()].iter().all(has)
                 && ![&self.version, store.floor(), pruned].iter().any(has);
-            sum.wrapping_add(if is_shared { record.at.0 } else { 0 })
+            let other = others.get(others.partition_point(|other| other.dot < record.dot));
+            !is_shared
+                || other.is_some_and(|other| {
+                    if other.dot == record.dot {
+                        other.at == record.at
+                    } else {
+                        other.absorbs(record)
+                    }
+                })
         };
-        records.iter().fold(0, add) == store.records_beyond(&self.version).fold(0, add)
+        let theirs: Vec<&Record> = records.iter().collect();
+        let own: Vec<&Record> = store.records_beyond(&self.version).collect();
+        theirs.iter().all(|record| is_matched(record, &own))
+            && own.iter().all(|record| is_matched(record, &theirs))
     }
 }
 

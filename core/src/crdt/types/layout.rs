@@ -84,7 +84,7 @@ pub(in crate::crdt) fn load<T: Layout + ?Sized>(
     check_store::<T>(Store::load(bytes, replica).map_err(LoadError::Encoding)?)
 }
 
-fn check_store<T: Layout + ?Sized>(store: Store) -> Result<Store, LoadError> {
+pub(in crate::crdt) fn check_store<T: Layout + ?Sized>(store: Store) -> Result<Store, LoadError> {
     match first_misfit::<T>(store.iter_by_dot()).or_else(|| misplaced::<T>(store.journal())) {
         Some(event) => Err(LoadError::Foreign(event)),
         None => Ok(store),

@@ -11,6 +11,7 @@ pub(super) fn shape_of(letter: u8) -> Result<Shape, QuorateError> {
         b'S' => Shape::Set,
         b'C' => Shape::Counter,
         b'F' => Shape::Flag,
+        b'T' => Shape::Text,
         _ => return Err(QuorateError::bad_argument("unknown container type")),
     })
 }
@@ -21,6 +22,7 @@ pub(super) fn address(place: &Place) -> Vec<u8> {
         Shape::Set => b'S',
         Shape::Counter => b'C',
         Shape::Flag => b'F',
+        Shape::Text => b'T',
         _ => b'M',
     };
     [&[letter], place.as_bytes()].concat()

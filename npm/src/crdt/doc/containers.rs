@@ -1,6 +1,6 @@
 //! Reading and editing containers.
 
-use js_sys::Uint8Array;
+use js_sys::{Array, Uint8Array};
 use quorate::crdt::doc::{DocError, Held, Key, Place, Shape};
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
@@ -54,6 +54,7 @@ impl DocState {
             Shape::Map => "{}",
             Shape::Counter => "0",
             Shape::Flag => "false",
+            Shape::Text => "\"\"",
             _ => "[]",
         }))
     }
@@ -63,9 +64,9 @@ impl DocState {
         Ok(self.doc().names(&read_place(place)?))
     }
 
-    /// How many items a list has.
-    pub fn length(&self, list: &[u8]) -> Result<usize, QuorateError> {
-        Ok(self.doc().length(&read_place(list)?))
+    /// The length of a list or a text.
+    pub fn length(&self, place: &[u8]) -> Result<usize, QuorateError> {
+        Ok(self.doc().len(&read_place(place)?))
     }
 
     /// Whether a map has the key, or a set the element.
@@ -81,6 +82,35 @@ impl DocState {
     #[wasm_bindgen(js_name = idAt)]
     pub fn id_at(&self, list: &[u8], index: usize) -> Result<Option<String>, QuorateError> {
         Ok(self.doc().item(&read_place(list)?, index).map(id))
+    }
+
+    /// The IDs of all items of a list, each followed by a space.
+    pub fn ids(&self, list: &[u8]) -> Result<String, QuorateError> {
+        let (list, mut ids) = (read_place(list)?, String::new());
+        for name in (0..).map_while(|index| self.doc().item(&list, index)) {
+            ids.push_str(&id(name));
+            ids.push(' ');
+        }
+        Ok(ids)
+    }
+
+    /// The address of the container under a key; `undefined` if that holds a plain value or nothing.
+    pub fn child(&self, place: &[u8], key: &str) -> Result<Option<Vec<u8>>, QuorateError> {
+        let (place, key) = (read_place(place)?, Name::parse(place, key)?);
+        Ok(match self.doc().get(&place, key.key()) {
+            Some(Held::Container(shape)) => place.within(key.key(), shape).as_ref().map(address),
+            _ => None,
+        })
+    }
+
+    /// The top-level containers that are not empty, in the order of `json`: a name and then an address for each.
+    pub fn places(&self) -> Array {
+        let places = Array::new();
+        for (name, place) in self.doc().places() {
+            places.push(&name.into());
+            places.push(&super::to_js(&address(&place)));
+        }
+        places
     }
 
     /// The index of an item.

@@ -1,10 +1,10 @@
 //! Data and changes on their way to JavaScript, as JSON text.
 
 use js_sys::{Array, Uint8Array};
-use quorate::crdt::doc::{Json, Patch, Step};
+use quorate::crdt::doc::{Json, Patch, Place, Step, TextOp};
 use wasm_bindgen::JsValue;
 
-use super::address::id;
+use super::address::{address, id};
 
 /// Data as text; with bytes in it as an array: the pieces of the text around them, and then the bytes.
 pub(super) fn show(json: &Json) -> JsValue {
@@ -26,7 +26,11 @@ pub(super) fn show(json: &Json) -> JsValue {
 pub(super) fn changes(patches: &[Patch]) -> Json {
     let mut json = Json::default();
     for Patch {
-        change, from, to, ..
+        change,
+        from,
+        to,
+        text,
+        ..
     } in patches
     {
         json.text
@@ -59,10 +63,38 @@ pub(super) fn changes(patches: &[Patch]) -> Json {
                 json.push(value);
             }
         }
+        if !text.is_empty() {
+            put_delta(&mut json, ",\"delta\":[{", text);
+        }
         json.text.push('}');
     }
     json.text.push(']');
     json
+}
+
+/// The address of a text in hexadecimal, and its delta.
+pub(super) fn text_change(place: &Place, ops: &[TextOp]) -> Json {
+    let mut json = Json::default();
+    json.text.push('[');
+    json.push_text(&id(&address(place)));
+    put_delta(&mut json, ",[{", ops);
+    json.text.push(']');
+    json
+}
+
+fn put_delta(json: &mut Json, start: &str, ops: &[TextOp]) {
+    for (index, op) in ops.iter().enumerate() {
+        json.text.push_str(if index == 0 { start } else { "},{" });
+        match op {
+            TextOp::Retain(length) => put_number(json, "\"retain\":", Some(*length)),
+            TextOp::Delete(length) => put_number(json, "\"delete\":", Some(*length)),
+            TextOp::Insert(string) => {
+                json.text.push_str("\"insert\":");
+                json.push_text(string);
+            }
+        }
+    }
+    json.text.push_str("}]");
 }
 
 fn put_path(

@@ -11,6 +11,7 @@ mod json;
 mod links;
 mod shared;
 mod stores;
+mod text;
 
 use js_sys::Uint8Array;
 use quorate::codec::{Frame, Kind};
@@ -83,7 +84,8 @@ impl DocState {
     }
 
     /// Selects the events that are reported.
-    pub fn subscribe(&mut self, updates: bool, changes: bool) {
+    pub fn subscribe(&mut self, updates: bool, changes: bool, text: bool) {
+        self.synced.subscribe_text(text);
         self.synced.subscribe(updates, changes);
     }
 
@@ -121,6 +123,9 @@ impl DocState {
                 is_stored,
             } => (6 + u8::from(is_stored), link.0, number(revision).into()),
             Event::Declined { link, revision } => (8, link.0, number(revision).into()),
+            Event::Text { place, ops, origin } => {
+                (9, origin.0, json::show(&json::text_change(&place, &ops)))
+            }
             _ => return self.next_event(),
         };
         self.event = f64::from(id) * 16.0 + f64::from(kind);
@@ -190,6 +195,12 @@ impl DocState {
     /// Recovers after an ID was used twice.
     pub fn reconcile(&mut self, bytes: &[u8], origin: u32) -> Result<(), QuorateError> {
         Ok(self.synced.reconcile(self.now(), bytes, Origin(origin))?)
+    }
+
+    /// Prunes all tombstones, and returns how many there were.
+    pub fn prune(&mut self) -> usize {
+        self.loaded = None;
+        self.synced.prune_all()
     }
 
     /// Everything, to be stored.

@@ -17,6 +17,16 @@ impl<V> ByPath<V> {
         Some(&self.0[at].1)
     }
 
+    /// The entries at and under a path.
+    pub(super) fn under(&self, path: &Path) -> &[(Path, V)] {
+        let (Ok(start) | Err(start)) = self.find(path.as_ref());
+        let rest = &self.0[start..];
+        &rest[..rest
+            .iter()
+            .take_while(|entry| entry.0.is_under(path))
+            .count()]
+    }
+
     /// The value at a path, which is made if there is none.
     pub(super) fn make(&mut self, path: PathRef<'_>) -> &mut V
     where

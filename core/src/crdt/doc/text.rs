@@ -1,0 +1,266 @@
+//! Reading and editing text.
+
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::notes::{Filter, text_listener};
+use super::{Doc, DocError, DocRule, Place, Shape};
+use crate::Micros;
+use crate::crdt::Path;
+use crate::crdt::text::{Gap, Parts, Piece, Position, Run, Sequence, Writer};
+
+/// A place in a text that follows edits. It stays valid after its character was deleted and pruned.
+///
+/// Get one from [`Doc::cursor`]. Any replica can [resolve](Doc::cursor_index) it.
+#[derive(Clone, Debug)]
+pub struct Cursor {
+    /// `None` at the start or the end of the text.
+    position: Option<Position>,
+    stick: Stick,
+}
+
+/// The neighbour that a [`Cursor`] stays with when text is inserted at its place.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Stick {
+    /// The character before the cursor, or the start of the text.
+    Left,
+    /// The character after the cursor, or the end of the text.
+    Right,
+}
+
+impl Cursor {
+    /// Encodes the cursor, to store it or to send it to other replicas.
+    pub fn encode(&self) -> Vec<u8> {
+        let mut bytes = Vec::from([self.stick as u8]);
+        if let Some(position) = &self.position {
+            position.put(&mut bytes);
+        }
+        bytes
+    }
+
+    /// Reads the output of [`encode`](Self::encode). Returns `None` for anything else.
+    pub fn decode(bytes: &[u8]) -> Option<Self> {
+        let (&stick, rest) = bytes.split_first()?;
+        let stick = *[Stick::Left, Stick::Right].get(usize::from(stick))?;
+        let position = if rest.is_empty() {
+            None
+        } else {
+            Some(Position::decode(rest)?)
+        };
+        Some(Self { position, stick })
+    }
+}
+
+impl Doc {
+    /// Inserts a string into a text. Indices and lengths count UTF-16 code units, as editors on the web do.
+    ///
+    /// ```
+    /// use quorate::crdt::doc::{Doc, Place, Shape, Stick};
+    /// use quorate::crdt::{ReplicaId, Replicated};
+    /// use quorate::{Micros, NodeId};
+    ///
+    /// let [mut phone, mut laptop] = [1, 2].map(|node| Doc::new(ReplicaId::first(NodeId(node))));
+    /// let note = Place::new("note", Shape::Text).expect("a valid name");
+    /// phone.insert_text(Micros(1), &note, 0, "Buy milk")?;
+    /// laptop.merge(&phone)?;
+    /// let before_milk = phone.cursor(&note, 4, Stick::Right)?;
+    ///
+    /// phone.delete_text(Micros(2), &note, 0, 4)?;
+    /// laptop.insert_text(Micros(2), &note, 4, "fresh ")?;
+    /// phone.merge(&laptop)?;
+    /// assert_eq!(phone.read_text(&note), "fresh milk");
+    /// assert_eq!(phone.cursor_index(&note, &before_milk), 6);
+    /// # Ok::<(), Box<dyn std::error::Error>>(())
+    /// ```
+    pub fn insert_text(
+        &mut self,
+        now: Micros,
+        text: &Place,
+        index: usize,
+        string: &str,
+    ) -> Result<(), DocError> {
+        let gap = self.gap(text, index)?;
+        self.store.next_text_dot(string.len())?;
+        self.ensure(now, text)?;
+        self.type_text(now, &text.path, gap, string)
+    }
+
+    /// Deletes `length` UTF-16 code units of a text, from an index on.
+    pub fn delete_text(
+        &mut self,
+        now: Micros,
+        text: &Place,
+        index: usize,
+        length: usize,
+    ) -> Result<(), DocError> {
+        let (from, to) = (
+            self.gap(text, index)?,
+            self.gap(text, index.saturating_add(length))?,
+        );
+        if length == 0 {
+            return Ok(());
+        }
+        let mut writer = self.take_writer(now);
+        let sequence = self.store.texts.visible(&text.path);
+        let pieces = sequence.range(from, to);
+        writer.note_deletion(&text.path, &pieces, sequence.after(to));
+        self.writer = Some(writer);
+        self.erase_text(now, &text.path, &pieces)
+    }
+
+    /// Returns the contents of a text. [`len`](Self::len) returns its length.
+    pub fn read_text(&self, text: &Place) -> String {
+        self.characters(text).text()
+    }
+
+    /// Returns a cursor at an index of a text.
+    pub fn cursor(&self, text: &Place, index: usize, stick: Stick) -> Result<Cursor, DocError> {
+        let (gap, sequence) = (self.gap(text, index)?, self.characters(text));
+        let neighbour = match stick {
+            Stick::Left => sequence.before(gap),
+            Stick::Right => sequence.after(gap),
+        };
+        Ok(Cursor {
+            position: neighbour.map(Position::from),
+            stick,
+        })
+    }
+
+    /// Returns the current index of a cursor in the text that it was made for.
+    pub fn cursor_index(&self, text: &Place, cursor: &Cursor) -> usize {
+        let (sequence, is_left) = (self.characters(text), cursor.stick == Stick::Left);
+        let Some(position) = cursor.position.as_ref().map(Position::at) else {
+            return if is_left { 0 } else { sequence.len() };
+        };
+        let gap = sequence.find(position);
+        let is_after = is_left
+            && sequence
+                .after(gap)
+                .is_some_and(|next| next.compare(position).is_eq());
+        sequence.index(if is_after { sequence.skip(gap, 1) } else { gap })
+    }
+
+    /// The characters of a text; none if its container does not exist.
+    pub(super) fn characters(&self, text: &Place) -> &Sequence {
+        if self.exists(text) {
+            self.store.texts.visible(&text.path)
+        } else {
+            Sequence::EMPTY
+        }
+    }
+
+    /// Deletes the characters at the positions of these pieces, whatever their dots are now.
+    pub(super) fn erase_text(
+        &mut self,
+        at: Micros,
+        path: &Path,
+        pieces: &[Piece],
+    ) -> Result<(), DocError> {
+        let listener = &mut text_listener(&mut self.notes, true);
+        self.revision += u64::from(self.store.delete_text(at, path, pieces, listener)?);
+        Ok(())
+    }
+
+    /// Deletes the selected texts at and under a path.
+    pub(super) fn erase_texts(
+        &mut self,
+        at: Micros,
+        under: &Path,
+        selects: Filter<'_>,
+    ) -> Result<(), DocError> {
+        let texts = self
+            .store
+            .texts
+            .placeholders(under)
+            .filter(|text| selects(*text));
+        let paths: Vec<Path> = texts.map(|text| text.path.to_path()).collect();
+        for path in &paths {
+            self.erase_text(at, path, &self.store.texts.visible(path).pieces())?;
+        }
+        Ok(())
+    }
+
+    /// Puts characters back at their positions under new dots, unless they are there.
+    pub(super) fn restore_text(
+        &mut self,
+        path: &Path,
+        run: &Run,
+        text: &str,
+    ) -> Result<(), DocError> {
+        let mut parts = Parts::of(run, text);
+        while let Some(part) = parts.next_in(self.store.texts.visible(path)) {
+            match part.present {
+                Some(present) if present.text == part.text => {}
+                None if self.keeps(DocRule::TextReturnsToItsPosition) => {
+                    let run = part.run.renumbered(self.store.next_text_dot(text.len())?);
+                    self.put_run(path, part.gap, &run, part.text);
+                }
+                // Two copies of one session gave these positions to different characters.
+                _ => self.type_text(Micros::ZERO, path, part.gap, part.text)?,
+            }
+        }
+        Ok(())
+    }
+
+    fn type_text(
+        &mut self,
+        now: Micros,
+        path: &Path,
+        mut gap: Gap,
+        mut rest: &str,
+    ) -> Result<(), DocError> {
+        let mut writer = self.take_writer(now);
+        while !rest.is_empty() {
+            let (dot, sequence) = (
+                self.store.next_text_dot(rest.len())?,
+                self.store.texts.visible(path),
+            );
+            let (run, text) = writer.write(
+                path,
+                (sequence.before(gap), sequence.after(gap)),
+                dot,
+                &mut rest,
+            );
+            self.put_run(path, gap, &run, text);
+            if !rest.is_empty() {
+                let sequence = self.store.texts.visible(path);
+                gap = sequence.skip(sequence.find(run.last()), 1);
+            }
+        }
+        self.writer = Some(writer);
+        Ok(())
+    }
+
+    fn put_run(&mut self, path: &Path, gap: Gap, run: &Run, text: &str) {
+        let listener = &mut text_listener(&mut self.notes, true);
+        self.store.insert_text(path, gap, run, text, listener);
+        self.revision += 1;
+    }
+
+    /// The writer of the current replica ID. The caller puts it back.
+    fn take_writer(&mut self, now: Micros) -> Writer {
+        let replica = self.store.replica();
+        let current = self
+            .writer
+            .take()
+            .filter(|writer| writer.replica == replica);
+        current.unwrap_or_else(|| {
+            let writer = Writer::new(
+                replica,
+                self.store.texts.newest_writer,
+                self.session_number(now),
+            );
+            self.store.texts.newest_writer = writer.number();
+            writer
+        })
+    }
+
+    fn gap(&self, text: &Place, index: usize) -> Result<Gap, DocError> {
+        text.expect(Shape::Text)?;
+        let sequence = self.characters(text);
+        sequence.seek(index).ok_or(match sequence.len() {
+            len if len < index => DocError::OutOfText { index, len },
+            _ => DocError::InsidePair { index },
+        })
+    }
+}

@@ -1,0 +1,229 @@
+//! Editing and merging the texts of a store.
+//!
+//! Only documents call these methods. The public methods that merge refuse text, so that other programs do not have
+//! to link this code.
+
+use alloc::vec::Vec;
+
+use super::{Store, StoreError};
+use crate::Micros;
+use crate::crdt::live_list::LiveList;
+use crate::crdt::text::{
+    Deletion, Fragments, Gap, LIMIT, Listener, Piece, Run, Spans, Texts, spans_of,
+};
+use crate::crdt::{
+    ApplyError, Delta, Dot, FullState, Live, LiveEvent, MergeReport, Path, Record, ReplicaId,
+    VersionVector,
+};
+
+const ONLY_DOCUMENTS: &str = "supported here: use `Doc` to load and merge text";
+
+impl Store {
+    /// Fails if this store or a message has text.
+    pub(super) fn refuse_text(&self, live: &[LiveEvent]) -> Result<(), ApplyError> {
+        let text = live.iter().find(|event| event.is_text()).map(Live::from);
+        match text.or_else(|| self.texts.first()) {
+            Some(text) => Err(text.refusal(ONLY_DOCUMENTS)),
+            None => Ok(()),
+        }
+    }
+
+    /// Fails if a decoded state has text.
+    pub(in crate::crdt) fn expect_no_text(
+        live: &mut LiveList<'_>,
+        _: &dyn Fn(Dot) -> bool,
+    ) -> Result<Texts, ApplyError> {
+        match live.by_path.iter().find(|live| live.is_text()) {
+            Some(text) => Err(text.refusal(ONLY_DOCUMENTS)),
+            None => Ok(Texts::default()),
+        }
+    }
+
+    /// Takes the text events out of a decoded state.
+    pub(in crate::crdt) fn extract_text(
+        live: &mut LiveList<'_>,
+        seen: &dyn Fn(Dot) -> bool,
+    ) -> Result<Texts, ApplyError> {
+        let texts = Texts::of(Fragments::among(&live.by_path)?.inside(seen)?);
+        if !texts.is_empty() {
+            live.retain(|live| !live.is_text());
+        }
+        Ok(texts)
+    }
+
+    /// The next dot, if there are enough for `count` characters.
+    pub(in crate::crdt) fn next_text_dot(&self, count: usize) -> Result<Dot, StoreError> {
+        self.check_sound()?;
+        let dot = self.next_dot()?;
+        let fits = dot.counter.saturating_add(count as u64) < LIMIT;
+        fits.then_some(dot).ok_or(StoreError::Exhausted {
+            replica: dot.replica,
+        })
+    }
+
+    /// Inserts a run that has the next dots of this replica, and whose positions belong into a gap.
+    pub(in crate::crdt) fn insert_text(
+        &mut self,
+        path: &Path,
+        gap: Gap,
+        run: &Run,
+        text: &str,
+        listener: Listener<'_>,
+    ) {
+        self.context.raise(self.replica, run.span().last);
+        self.texts
+            .edit(path, &[run.span()], listener, &mut |layers, observer| {
+                layers.insert(gap, run.clone(), text);
+                observer(run, text, true);
+            });
+    }
+
+    /// Deletes the characters at the positions of these pieces, as one event. Returns whether there were any.
+    pub(in crate::crdt) fn delete_text(
+        &mut self,
+        at: Micros,
+        path: &Path,
+        pieces: &[Piece],
+        listener: Listener<'_>,
+    ) -> Result<bool, StoreError> {
+        let dot = self.next_text_dot(0)?;
+        let mut deletion = Deletion {
+            path: path.clone(),
+            spans: Spans::default(),
+        };
+        self.texts
+            .edit(path, &[], listener, &mut |layers, observer| {
+                deletion.spans = spans_of(&layers.erase(pieces, observer));
+            });
+        if deletion.spans.is_empty() {
+            return Ok(false);
+        }
+        // A series of backspaces leaves one tombstone.
+        let previous = self.journal.get(Dot::new(dot.replica, dot.counter - 1));
+        if let Some(previous) = previous
+            .and_then(Deletion::of)
+            .filter(|previous| previous.path == *path)
+            && let ([one], [other]) = (&previous.spans[..], &deletion.spans[..])
+            && let both = Spans::new(&[*one, *other])
+            && both.len() == 1
+        {
+            deletion.spans = both;
+            self.journal.pop(dot.replica);
+        }
+        self.journal.push(deletion.to_record(dot, at));
+        self.context.raise(dot.replica, dot.counter);
+        Ok(true)
+    }
+
+    /// [`apply`](Self::apply) for a document.
+    pub(in crate::crdt) fn apply_with_text(
+        &mut self,
+        delta: &Delta,
+        listener: Listener<'_>,
+    ) -> Result<MergeReport, ApplyError> {
+        if self.texts.is_empty() && !delta.live.iter().any(LiveEvent::is_text) {
+            return self.apply_events(delta);
+        }
+        let fragments = Fragments::of(&delta.live)?
+            .inside(&|dot| delta.upto.contains(dot) && !delta.since.contains(dot))?;
+        let (seen, deletions) = (
+            self.seen_authors(&fragments.spans),
+            self.unseen_deletions(&delta.records),
+        );
+        let report = self.apply_events(delta)?;
+        self.texts.merge(fragments, &seen, &deletions, listener);
+        if let ([_], Some(record)) = (&deletions[..], delta.records.last()) {
+            self.drop_absorbed(record.dot.replica);
+        }
+        Ok(report)
+    }
+
+    /// [`apply_full`](Self::apply_full) for a document.
+    pub(in crate::crdt) fn apply_full_with_text(
+        &mut self,
+        full: &FullState,
+        listener: Listener<'_>,
+    ) -> Result<MergeReport, ApplyError> {
+        let fragments = self.fragments_of(full)?;
+        let (seen, deletions) = (
+            self.seen_authors(&fragments.spans),
+            self.unlisted_text(full, &fragments),
+        );
+        let report = self.apply_full_events(full)?;
+        self.texts.merge(fragments, &seen, &deletions, listener);
+        Ok(report)
+    }
+
+    pub(in crate::crdt) fn fragments_of(&self, full: &FullState) -> Result<Fragments, ApplyError> {
+        Fragments::of(&full.live)?.inside(&|dot| self.table.seen(dot, &full.context))
+    }
+
+    /// Fills the texts of a store that [`reconciled`](Self::reconciled) made of `before` and `theirs`, with the
+    /// characters that keep their dots. Returns the texts of `theirs`.
+    pub(in crate::crdt) fn reconcile_text(
+        &mut self,
+        before: &Self,
+        theirs: &FullState,
+    ) -> Result<Texts, ApplyError> {
+        let ignore: Listener<'_> = &mut |_, _, _, _| {};
+        self.texts = Texts::of(self.fragments_of(theirs)?);
+        let mut texts = self.texts.clone();
+        let of_others = Spans::between(&theirs.context, &self.context);
+        for (path, layers) in before.texts.under(&Path::root()) {
+            texts.add(path, layers.select(&of_others), ignore);
+        }
+        for deletion in self
+            .records_beyond(&theirs.context)
+            .filter_map(Deletion::of)
+        {
+            texts.kill(&deletion, ignore);
+        }
+        Ok(core::mem::replace(&mut self.texts, texts))
+    }
+
+    /// What was seen here of the replicas that these dots belong to.
+    pub(super) fn seen_authors(&self, spans: &Spans) -> VersionVector {
+        let mut seen = VersionVector::new();
+        for replica in spans.extents().map(|span| span.replica) {
+            seen.raise(replica, self.table.seen_upto(replica, &self.context));
+            seen.raise(replica, self.context.get(replica));
+        }
+        seen
+    }
+
+    pub(super) fn unseen_deletions(&self, records: &[Record]) -> Vec<Deletion> {
+        let unseen = records.iter().filter(|record| !self.holds(record.dot));
+        unseen.filter_map(Deletion::of).collect()
+    }
+
+    /// The characters here that the sender of a full state has seen and does not list.
+    pub(super) fn unlisted_text(&self, full: &FullState, listed: &Fragments) -> Vec<Deletion> {
+        let mut deletions = Vec::new();
+        for (path, layers) in self.texts.under(&Path::root()) {
+            let unlisted = Spans::new(&layers.spans()).minus(&listed.spans);
+            let mut seen = VersionVector::new();
+            for span in unlisted.extents() {
+                seen.raise(
+                    span.replica,
+                    self.table.seen_upto(span.replica, &full.context),
+                );
+            }
+            deletions.push(Deletion {
+                path: path.clone(),
+                spans: unlisted.within(&seen),
+            });
+        }
+        deletions
+    }
+
+    /// Drops the tombstone that a replica's newest one has replaced at its author.
+    fn drop_absorbed(&mut self, replica: ReplicaId) {
+        if let Some(newest) = self.journal.pop(replica) {
+            let previous = self.journal.get(Dot::new(replica, newest.dot.counter - 1));
+            if previous.is_some_and(|previous| newest.absorbs(previous)) {
+                self.journal.pop(replica);
+            }
+            self.journal.push(newest);
+        }
+    }
+}

@@ -1,0 +1,103 @@
+//! What a message would do to the texts of a store: checks for reused replica IDs and for size limits.
+//!
+//! Malformed text passes these checks, because merging refuses it.
+
+use alloc::vec::Vec;
+
+use super::Store;
+use crate::crdt::text::{Deletion, Fragments, Span, Spans, hash_of, spans_of};
+use crate::crdt::{Delta, Dot, FullState, LiveEvent, News};
+
+impl Store {
+    /// A dot that is live both here and in a message, as different events or characters.
+    pub(in crate::crdt) fn clash(&self, live: &[LiveEvent]) -> Option<Dot> {
+        // A text event with a new dot can still hold known characters of other replicas.
+        let is_suspect = |event: &LiveEvent| event.is_text() || self.context.contains(event.dot);
+        if !live.iter().any(is_suspect) {
+            return None;
+        }
+        let fragments = Fragments::of(live).unwrap_or_default();
+        let characters = fragments.spans.within(&self.context);
+        for span in characters.extents() {
+            let mut events = self.live.names_above(span.replica, span.first - 1);
+            if let Some(dot) = events.find(|&dot| characters.has(dot)) {
+                return Some(dot);
+            }
+        }
+        let mut seen = characters.to_vec();
+        for event in live
+            .iter()
+            .filter(|event| !event.is_text() && self.context.contains(event.dot))
+        {
+            match self.get(event.dot) {
+                Some(own) if own != event.into() => return Some(event.dot),
+                Some(_) => {}
+                None => seen.push(Span::of(event.dot)),
+            }
+        }
+        let (seen, mut difference, mut shared) = (Spans::new(&seen), 0_u64, Vec::new());
+        for path in self.texts.candidates(&seen) {
+            let own = self.texts.select(&path, &seen);
+            difference = difference.wrapping_add(hash_of(&path, &own));
+            shared.extend_from_slice(&spans_of(&own));
+        }
+        let shared = Spans::new(&shared);
+        let first = shared.first()?.start();
+        for fragment in &fragments.all {
+            let theirs = fragment.layers.select(&shared);
+            difference = difference.wrapping_sub(hash_of(&fragment.path, &theirs));
+        }
+        (difference != 0).then_some(first)
+    }
+
+    /// The hash that the texts must have at the sender of a delta, if no ID was reused. `None` if characters that are
+    /// live there may have been deleted here.
+    pub(in crate::crdt) fn foreseen_text(&self, delta: &Delta) -> Option<u64> {
+        let mut own = self.records_beyond(&delta.upto).filter_map(Deletion::of);
+        if own.any(|deletion| !deletion.spans.within(&delta.upto).is_empty()) {
+            return None;
+        }
+        let mut absent = self.texts.beyond(&delta.upto).to_vec();
+        absent.extend_from_slice(&union(&self.unseen_deletions(&delta.records)));
+        let (absent, mut hash) = (Spans::new(&absent), self.texts.totals().hash);
+        for path in self.texts.candidates(&absent) {
+            hash = hash.wrapping_sub(hash_of(&path, &self.texts.select(&path, &absent)));
+        }
+        for fragment in &Fragments::of(&delta.live).ok()?.all {
+            let unseen = fragment.spans.minus(&fragment.spans.within(&self.context));
+            hash = hash.wrapping_add(hash_of(&fragment.path, &fragment.layers.select(&unseen)));
+        }
+        Some(hash)
+    }
+
+    /// Whether a full state would remove a character without having a new tombstone for it.
+    pub(in crate::crdt) fn removes_text_silently(&self, full: &FullState) -> bool {
+        self.fragments_of(full).is_ok_and(|listed| {
+            let explained = union(&self.unseen_deletions(&full.records));
+            !union(&self.unlisted_text(full, &listed))
+                .minus(&explained)
+                .is_empty()
+        })
+    }
+
+    /// The size of the texts after merging an update. O(size), because it merges into a copy.
+    pub(in crate::crdt) fn text_size_after(&self, news: &News) -> usize {
+        let (News::Delta(Delta { live, .. }) | News::Full(FullState { live, .. })) = news;
+        let fragments = Fragments::of(live).unwrap_or_default();
+        let deletions = match news {
+            News::Delta(delta) => self.unseen_deletions(&delta.records),
+            News::Full(full) => self.unlisted_text(full, &fragments),
+        };
+        let (seen, mut texts) = (self.seen_authors(&fragments.spans), self.texts.clone());
+        texts.merge(fragments, &seen, &deletions, &mut |_, _, _, _| {});
+        texts.totals().size()
+    }
+}
+
+fn union(deletions: &[Deletion]) -> Spans {
+    let mut spans = Vec::new();
+    for deletion in deletions {
+        spans.extend_from_slice(&deletion.spans);
+    }
+    Spans::new(&spans)
+}

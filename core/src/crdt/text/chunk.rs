@@ -1,0 +1,153 @@
+//! A few dozen adjacent runs with their text: the unit in which a sequence is stored and searched.
+
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::run::{Piece, Run};
+use super::spans::{Span, Spans};
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Chunk {
+    pub(super) runs: Vec<Run>,
+    pub(super) text: String,
+    pub(super) units: usize,
+    filter: Filter,
+}
+
+/// A Bloom filter over blocks of 256 dots. It replaces an index from dot to run, which would double the memory of a
+/// text and the time to load it.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Filter([u64; 4]);
+
+impl Filter {
+    pub(super) fn of(spans: &Spans) -> Self {
+        let mut filter = Self::default();
+        for &span in spans.iter() {
+            filter.add(span);
+        }
+        filter
+    }
+
+    fn add(&mut self, span: Span) {
+        let author = span.replica.node.0.wrapping_mul(37) ^ span.replica.incarnation;
+        let mut block = span.first >> 8;
+        let last = (span.last >> 8).min(block + 255);
+        while block <= last {
+            let bit = author.wrapping_add(block).to_le_bytes()[0];
+            self.0[usize::from(bit / 64)] |= 1 << (bit % 64);
+            block += 1;
+        }
+    }
+
+    fn meets(&self, other: &Self) -> bool {
+        let (own, other) = (&self.0, &other.0);
+        own[0] & other[0] | own[1] & other[1] | own[2] & other[2] | own[3] & other[3] != 0
+    }
+}
+
+impl Chunk {
+    pub(super) fn iter(&self) -> impl Iterator<Item = (&Run, &str)> {
+        let mut rest = &self.text[..];
+        self.runs.iter().map(move |run| {
+            let text;
+            (text, rest) = rest.split_at(run.bytes.into());
+            (run, text)
+        })
+    }
+
+    pub(super) fn get(&self, index: usize) -> (&Run, &str) {
+        let run = &self.runs[index];
+        (run, &self.text[self.byte(index)..][..run.bytes.into()])
+    }
+
+    /// Appends the characters that have one of these dots to `found`, in order.
+    pub(super) fn select(&self, spans: &Spans, filter: &Filter, found: &mut Vec<Piece>) {
+        if !self.filter.meets(filter) {
+            return;
+        }
+        for (index, run) in self.runs.iter().enumerate() {
+            let (own, start) = (run.span(), found.len());
+            if matches!(spans[..], [only] if only.first > own.last || only.last < own.first) {
+                continue;
+            }
+            for span in spans.overlapping(own) {
+                let offset = |counter: u64| counter.abs_diff(run.dot.counter).to_le_bytes()[0];
+                let (one, other) = (
+                    offset(span.first.max(own.first)),
+                    offset(span.last.min(own.last)),
+                );
+                let piece = run.slice(self.get(index).1, one.min(other), one.max(other) + 1);
+                found.insert(if run.rank < 0 { start } else { found.len() }, piece.into());
+            }
+        }
+    }
+
+    pub(super) fn push(&mut self, run: Run, text: &str) {
+        self.count(&run);
+        self.text.push_str(text);
+        self.runs.push(run);
+    }
+
+    pub(super) fn insert(&mut self, index: usize, run: Run, text: &str) {
+        self.count(&run);
+        self.text.insert_str(self.byte(index), text);
+        self.runs.insert(index, run);
+        self.join(index + 1);
+        self.join(index);
+    }
+
+    pub(super) fn remove(&mut self, index: usize) -> Piece {
+        let (start, run) = (self.byte(index), self.runs.remove(index));
+        let text = self
+            .text
+            .drain(start..start + usize::from(run.bytes))
+            .as_str()
+            .into();
+        self.units -= usize::from(run.units);
+        self.join(index);
+        Piece { run, text }
+    }
+
+    /// Divides a run before the character at an offset, if that is inside it.
+    pub(super) fn split(&mut self, index: usize, offset: u8) {
+        if offset > 0 && offset < self.runs[index].chars {
+            let (run, text) = self.get(index);
+            let (head, tail) = (
+                run.slice(text, 0, offset).0,
+                run.slice(text, offset, run.chars).0,
+            );
+            self.runs[index] = head;
+            self.runs.insert(index + 1, tail);
+        }
+    }
+
+    pub(super) fn shrink_to_fit(&mut self) {
+        self.runs.shrink_to_fit();
+        self.text.shrink_to_fit();
+    }
+
+    /// Appends a run to the one before it, if it continues that one.
+    fn join(&mut self, index: usize) {
+        if let Some([run, next, ..]) = self.runs.get_mut(index.wrapping_sub(1)..)
+            && let Some(bytes) = run.bytes.checked_add(next.bytes)
+            && run.is_continued_by(next)
+        {
+            (run.chars, run.units, run.bytes) =
+                (run.chars + next.chars, run.units + next.units, bytes);
+            self.runs.remove(index);
+        }
+    }
+
+    fn count(&mut self, run: &Run) {
+        self.units += usize::from(run.units);
+        self.filter.add(run.span());
+    }
+
+    /// Where the text of a run starts.
+    fn byte(&self, index: usize) -> usize {
+        self.runs[..index]
+            .iter()
+            .map(|run| usize::from(run.bytes))
+            .sum()
+    }
+}

@@ -1,0 +1,174 @@
+//! How text appears in a delta, a full state and the journal.
+//!
+//! - The characters of one text travel as a single *text event*. Its path is the text's, its dot is the lowest among
+//!   the characters, its time is zero, and its payload holds the runs.
+//! - A deletion is a tombstone that names the last dot of each deleted span. The lengths of the spans are one more
+//!   segment of its path.
+
+use alloc::vec::Vec;
+
+use super::format;
+use super::layers::Layers;
+use super::spans::{Span, Spans};
+use crate::Micros;
+use crate::codec::{Reader, put_varint};
+use crate::crdt::{ApplyError, Dot, ForeignEvent, Live, LiveEvent, Path, PathRef, Record};
+
+/// The last segment of a text's path. No UTF-8 starts with its first byte.
+pub(in crate::crdt) const SEGMENT: [u8; 2] = [0xfc, b'T'];
+const PATH_END: [u8; 6] = [0, 1, SEGMENT[0], SEGMENT[1], 0, 1];
+
+/// The characters of a text event.
+pub(in crate::crdt) struct Fragment {
+    pub(in crate::crdt) path: Path,
+    pub(in crate::crdt) layers: Layers,
+    pub(in crate::crdt) spans: Spans,
+    pub(super) newest_writer: u64,
+}
+
+/// The text events of a message, decoded.
+#[derive(Default)]
+pub(in crate::crdt) struct Fragments {
+    pub(in crate::crdt) all: Vec<Fragment>,
+    /// The dots of all their characters.
+    pub(in crate::crdt) spans: Spans,
+}
+
+/// The characters that a tombstone removes from a text.
+pub(in crate::crdt) struct Deletion {
+    pub(in crate::crdt) path: Path,
+    pub(in crate::crdt) spans: Spans,
+}
+
+fn is_text_path(path: PathRef<'_>) -> bool {
+    path.as_bytes().last_chunk() == Some(&PATH_END)
+}
+
+impl Live<'_> {
+    pub(in crate::crdt) fn is_text(&self) -> bool {
+        self.at == Micros::ZERO && !self.payload.is_empty() && is_text_path(self.path)
+    }
+
+    pub(in crate::crdt) fn refusal(&self, expected: &'static str) -> ApplyError {
+        let (dot, path) = (self.dot, self.path.to_path());
+        ApplyError::Foreign(ForeignEvent {
+            dot,
+            path,
+            expected,
+        })
+    }
+}
+
+impl LiveEvent {
+    pub(in crate::crdt) fn is_text(&self) -> bool {
+        self.at == Micros::ZERO && Live::from(self).is_text()
+    }
+}
+
+impl Record {
+    pub(in crate::crdt) fn deletes_text(&self) -> bool {
+        is_text_path(self.path.as_ref().above(1))
+    }
+
+    /// Whether this tombstone deletes all the characters of an earlier one, and so may have replaced it.
+    pub(in crate::crdt) fn absorbs(&self, earlier: &Self) -> bool {
+        let (Some(own), Some(other)) = (Deletion::of(self), Deletion::of(earlier)) else {
+            return false;
+        };
+        self.dot.replica == earlier.dot.replica
+            && own.path == other.path
+            && other.spans.minus(&own.spans).is_empty()
+    }
+}
+
+impl Fragments {
+    pub(in crate::crdt) fn of(events: &[LiveEvent]) -> Result<Self, ApplyError> {
+        if !events.iter().any(LiveEvent::is_text) {
+            return Ok(Self::default());
+        }
+        Self::among(&events.iter().map(Live::from).collect::<Vec<_>>())
+    }
+
+    /// Decodes the text events among the live events of a message, and checks that no dot occurs twice.
+    pub(in crate::crdt) fn among(events: &[Live<'_>]) -> Result<Self, ApplyError> {
+        let disjoint = |spans: &[Span]| match Spans::with_duplicate(spans) {
+            (_, Some(dot)) => Err(ApplyError::OutOfOrder { dot }),
+            (spans, None) => Ok(spans),
+        };
+        let (mut all, mut listed) = (Vec::new(), Vec::new());
+        for event in events.iter().filter(|event| event.is_text()) {
+            let malformed = || event.refusal("well-formed text");
+            let (layers, newest_writer) =
+                format::decode(event.payload, event.dot.replica).ok_or_else(malformed)?;
+            let spans = disjoint(&layers.spans())?;
+            if spans[0].start() != event.dot {
+                return Err(malformed());
+            }
+            listed.extend_from_slice(&spans);
+            all.push(Fragment {
+                path: event.path.to_path(),
+                layers,
+                spans,
+                newest_writer,
+            });
+        }
+        let spans = match &all[..] {
+            [] => return Ok(Self::default()),
+            [only] => only.spans.clone(),
+            _ => disjoint(&listed)?,
+        };
+        match events
+            .iter()
+            .find(|event| !event.is_text() && spans.has(event.dot))
+        {
+            Some(event) => Err(ApplyError::OutOfOrder { dot: event.dot }),
+            None => Ok(Self { all, spans }),
+        }
+    }
+
+    /// Checks that every character lies in the interval that the message covers.
+    pub(in crate::crdt) fn inside(self, covers: &dyn Fn(Dot) -> bool) -> Result<Self, ApplyError> {
+        for span in self.spans.extents() {
+            for dot in [span.start(), span.end()] {
+                if !covers(dot) {
+                    return Err(ApplyError::OutsideContext { dot });
+                }
+            }
+        }
+        Ok(self)
+    }
+}
+
+impl Deletion {
+    /// `None` for a tombstone that does not concern a text.
+    pub(in crate::crdt) fn of(record: &Record) -> Option<Self> {
+        let lengths = record.deletes_text().then(|| record.path.last())??;
+        let (mut lengths, mut spans) = (Reader::new(&lengths), Vec::new());
+        for &last in record.kills.iter() {
+            // Every replica reads a malformed length in the same way, so it needs no validation.
+            let more = lengths.varint().unwrap_or(1).saturating_sub(1);
+            spans.push(Span {
+                first: last.counter.saturating_sub(more),
+                ..Span::of(last)
+            });
+        }
+        Some(Self {
+            path: record.path.as_ref().above(1).to_path(),
+            spans: Spans::new(&spans),
+        })
+    }
+
+    pub(in crate::crdt) fn to_record(&self, dot: Dot, at: Micros) -> Record {
+        let (mut lengths, mut kills) = (Vec::new(), Vec::new());
+        for span in self.spans.iter() {
+            put_varint(&mut lengths, span.last - span.first + 1);
+            kills.push(span.end());
+        }
+        Record {
+            dot,
+            path: self.path.child(&lengths),
+            kills: kills.into(),
+            at,
+        }
+    }
+}

@@ -1,0 +1,259 @@
+//! Runs and positions as bytes. Each position is written relative to the character before it.
+//!
+//! ```text
+//! payload  = layer…
+//! layer    = length, UTF-8, run…                   as many runs as the text needs
+//! run      = position, length in bytes × 2 + has author, [replica, shift]
+//! position = head, [steps − 3], [rank], step…      head = groups to ascend × 4 + min(steps, 3)
+//! step     = counter × 4 + is left × 2 + has writer, [index of the writer, [writer]]
+//! ```
+//!
+//! `rank` is the distance from the previous path within the group that both share. `counter` is the signed distance
+//! from the parent's. A step without a writer has its parent's. A run without an author has that of its writer's
+//! previous run, or else the replica of the event. Runs are maximal, so equal texts have equal bytes.
+
+use alloc::string::String;
+use alloc::sync::Arc;
+use alloc::vec::Vec;
+
+use super::layers::Layers;
+use super::position::{At, Branch, Group, LIMIT, Position};
+use super::run::{Piece, Run};
+use super::sequence::Sequence;
+use crate::NodeId;
+use crate::codec::{Reader, put_bytes, put_varint, unzigzag, zigzag};
+use crate::crdt::{Dot, ReplicaId};
+
+/// The writers that a payload has named so far.
+struct Writers {
+    /// In the order of their first mention.
+    numbers: Vec<u64>,
+    /// Sorted by number.
+    entries: Vec<Entry>,
+    default: ReplicaId,
+}
+
+struct Entry {
+    number: u64,
+    index: usize,
+    /// The replica and the [shift](Run::shift) of the writer's previous run.
+    author: (ReplicaId, u64),
+}
+
+/// Encodes layers of characters for an event of `replica`.
+pub(super) fn encode(layers: &[Vec<Piece>], replica: ReplicaId) -> Vec<u8> {
+    let (mut out, mut writers) = (Vec::with_capacity(64), Writers::new(replica));
+    for pieces in layers {
+        let mut text = String::new();
+        for piece in pieces {
+            text.push_str(&piece.text);
+        }
+        put_bytes(&mut out, text.as_bytes());
+        let mut previous = None;
+        for pieces in pieces.chunk_by(|piece, next| piece.run.is_continued_by(&next.run)) {
+            let run = &pieces[0].run;
+            writers.put_position(&mut out, previous, run.at(0));
+            previous = pieces.last().map(|piece| piece.run.last());
+            let bytes: usize = pieces.iter().map(|piece| piece.text.len()).sum();
+            let author = (run.dot.replica, run.shift());
+            let is_new =
+                core::mem::replace(&mut writers.entry(run.group.lane).author, author) != author;
+            put_varint(&mut out, 2 * bytes as u64 + u64::from(is_new));
+            if is_new {
+                put_varint(&mut out, author.0.node.0);
+                put_varint(&mut out, author.0.incarnation);
+                put_varint(&mut out, zigzag(author.1));
+            }
+        }
+    }
+    out
+}
+
+/// Decodes the payload of an event of `replica`. Also returns the highest number of a writer in it.
+///
+/// Each layer is in order, but nothing is checked between layers.
+pub(super) fn decode(payload: &[u8], replica: ReplicaId) -> Option<(Layers, u64)> {
+    let (mut reader, mut writers) = (Reader::new(payload), Writers::new(replica));
+    let mut layers = Vec::with_capacity(1);
+    while reader.rest() > 0 {
+        let mut text = str::from_utf8(reader.bytes().ok()?).ok()?;
+        let mut layer = Sequence::default();
+        while !text.is_empty() || layer.is_empty() {
+            writers.read_run(&mut reader, &mut text, &mut layer)?;
+        }
+        layers.push(layer);
+    }
+    Some((Layers(layers), writers.entries.last()?.number))
+}
+
+impl Position {
+    pub(in crate::crdt) fn put(&self, out: &mut Vec<u8>) {
+        Writers::new(ReplicaId::default()).put_position(out, None, self.at());
+    }
+
+    pub(in crate::crdt) fn decode(bytes: &[u8]) -> Option<Self> {
+        let mut reader = Reader::new(bytes);
+        let (position, _) = Writers::new(ReplicaId::default()).read_position(&mut reader, None)?;
+        (reader.rest() == 0).then_some(position)
+    }
+}
+
+impl Writers {
+    fn new(default: ReplicaId) -> Self {
+        Self {
+            numbers: Vec::new(),
+            entries: Vec::new(),
+            default,
+        }
+    }
+
+    /// The entry of a lane's writer, which is added if it is new.
+    fn entry(&mut self, lane: i64) -> &mut Entry {
+        let number = lane.unsigned_abs();
+        let found = self
+            .entries
+            .binary_search_by_key(&number, |entry| entry.number);
+        let at = found.unwrap_or_else(|at| {
+            let (index, author) = (self.numbers.len(), (self.default, 0));
+            self.entries.insert(
+                at,
+                Entry {
+                    number,
+                    index,
+                    author,
+                },
+            );
+            self.numbers.push(number);
+            at
+        });
+        &mut self.entries[at]
+    }
+
+    fn put_position(&mut self, out: &mut Vec<u8>, previous: Option<At<'_>>, position: At<'_>) {
+        let (from, to) = previous
+            .map(|previous| previous.fork(position))
+            .unwrap_or_default();
+        let ascent = previous.map_or(0, |previous| previous.group.depth) - from.depth();
+        let mut steps = position.group.below(from.depth());
+        put_varint(out, 4 * ascent as u64 + steps.len().min(3) as u64);
+        if let Some(more) = steps.len().checked_sub(3) {
+            put_varint(out, more as u64);
+        }
+        if from.group.is_some() {
+            put_varint(out, to.rank.abs_diff(from.rank));
+        }
+        while let Some(group) = steps.pop() {
+            let rank = steps.last().map_or(position.rank, |child| child.anchor);
+            let counter = zigzag((rank.abs() - group.anchor.abs()).cast_unsigned());
+            let has_writer = group.lane.abs() != writer_of(group.parent.as_ref());
+            put_varint(
+                out,
+                4 * counter + 2 * u64::from(rank < 0) + u64::from(has_writer),
+            );
+            if has_writer {
+                let known = self.numbers.len();
+                put_varint(out, self.entry(group.lane).index as u64);
+                if self.numbers.len() > known {
+                    put_varint(out, group.lane.unsigned_abs());
+                }
+            }
+        }
+    }
+
+    /// Reads a position that follows `previous`. Also returns how many groups are new.
+    fn read_position(
+        &mut self,
+        reader: &mut Reader<'_>,
+        previous: Option<At<'_>>,
+    ) -> Option<(Position, usize)> {
+        let head = usize::try_from(reader.varint().ok()?).ok()?;
+        let mut from: Branch<'_> = previous.map(At::branch).unwrap_or_default();
+        for _ in 0..head / 4 {
+            from.group?;
+            from.ascend();
+        }
+        let steps = if head % 4 == 3 {
+            3 + reader.count(1).ok()?
+        } else {
+            head % 4
+        };
+        let (mut group, mut rank) = (from.group.cloned(), from.rank);
+        if let Some(group) = &group {
+            rank = rank.checked_add_unsigned(reader.varint().ok()?)?;
+            is_rank(group, rank).then_some(())?;
+        }
+        let mut to = Branch {
+            rank,
+            lane: 0,
+            ..from
+        };
+        for _ in 0..steps {
+            let step = reader.varint().ok()?;
+            let sign = if step & 2 == 0 { 1 } else { -1 };
+            let writer = if step & 1 == 0 {
+                writer_of(group.as_ref())
+            } else {
+                self.read_writer(reader)?
+            };
+            let child = Group::new(group, rank, sign * writer);
+            rank = sign * (rank.abs() + unzigzag(step / 4).cast_signed());
+            is_rank(&child, rank).then_some(())?;
+            if to.lane == 0 {
+                to.lane = child.lane;
+            }
+            group = Some(child);
+        }
+        let position = Position {
+            group: group?,
+            rank,
+        };
+        (previous.is_none() || from.compare(to).is_lt()).then_some((position, steps))
+    }
+
+    fn read_writer(&mut self, reader: &mut Reader<'_>) -> Option<i64> {
+        let index = usize::try_from(reader.varint().ok()?).ok()?;
+        if index == self.numbers.len() {
+            let number = reader.varint().ok().filter(|number| *number < LIMIT)?;
+            self.entry(number.cast_signed());
+        }
+        Some(self.numbers.get(index)?.cast_signed())
+    }
+
+    /// Reads a run, whose characters are at the start of `text`, and appends it to a layer.
+    fn read_run(
+        &mut self,
+        reader: &mut Reader<'_>,
+        text: &mut &str,
+        layer: &mut Sequence,
+    ) -> Option<()> {
+        let (mut start, mut new_groups) = self.read_position(reader, layer.last())?;
+        let length = reader.varint().ok().filter(|length| *length > 1)?;
+        let author = &mut self.entry(start.group.lane).author;
+        if length & 1 == 1 {
+            author.0.node = NodeId(reader.varint().ok()?);
+            author.0.incarnation = reader.varint().ok()?;
+            author.1 = unzigzag(reader.varint().ok()?);
+        }
+        let mut rest;
+        (rest, *text) = text.split_at_checked(usize::try_from(length / 2).ok()?)?;
+        loop {
+            let dot = Dot::new(author.0, start.rank.unsigned_abs().wrapping_add(author.1));
+            let (run, text) = Run::take(start, dot, &mut rest);
+            let span = run.span();
+            let has_counters = 0 < span.first && span.first <= span.last && span.last < LIMIT;
+            (has_counters && is_rank(&run.group, run.last().rank)).then_some(())?;
+            let next = (!rest.is_empty()).then(|| run.at(run.chars).into());
+            layer.push(run, text, core::mem::take(&mut new_groups));
+            let Some(next) = next else { return Some(()) };
+            start = next;
+        }
+    }
+}
+
+fn writer_of(group: Option<&Arc<Group>>) -> i64 {
+    group.map_or(0, |group| group.lane.abs())
+}
+
+fn is_rank(group: &Group, rank: i64) -> bool {
+    rank.signum() * group.lane.signum() == 1 && rank.unsigned_abs() < LIMIT
+}

@@ -1,0 +1,337 @@
+//! The texts of a store.
+//!
+//! Every character is an event: it has a dot, a [position](position) and a code point, and the rules of the store
+//! hold for it as for any other event. Characters are kept, sent and deleted in runs, and a deleted one leaves nothing
+//! behind except its step in the positions of its descendants.
+
+mod chunk;
+mod events;
+mod format;
+mod layers;
+mod position;
+mod run;
+mod sequence;
+mod spans;
+mod writer;
+
+pub(super) use events::{Deletion, Fragments, SEGMENT};
+pub(super) use layers::{Layers, Observer, spans_of};
+pub(super) use position::{LIMIT, Position};
+pub(super) use run::{Piece, Run};
+pub(super) use sequence::{Gap, Parts, Sequence, Totals};
+pub(super) use spans::{Span, Spans};
+pub(super) use writer::Writer;
+
+use alloc::vec::Vec;
+
+use events::Fragment;
+
+use super::by_path::ByPath;
+use super::{Dot, Live, LiveEvent, Path, VersionVector};
+use crate::Micros;
+use crate::codec::hash;
+
+/// Receives the characters that appear (`true`) and disappear (`false`) in any text.
+pub(super) type Listener<'a> = &'a mut dyn FnMut(&Path, &Run, &str, bool);
+
+/// The texts that have characters.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Texts {
+    by_path: ByPath<Text>,
+    /// The entries of every text's `newest`, sorted by dot, to find the texts that have news.
+    by_dot: Vec<(Dot, Path)>,
+    totals: Totals,
+    /// The highest number of any writer seen.
+    pub(super) newest_writer: u64,
+    /// Set by the first edit. A program without documents then does not link the encoder.
+    exporter: Option<fn(&Self, &VersionVector, &mut Vec<LiveEvent>)>,
+}
+
+#[derive(Clone, Debug, Default)]
+struct Text {
+    layers: Layers,
+    /// Contains the dot of every character.
+    newest: VersionVector,
+}
+
+impl Texts {
+    pub(super) fn is_empty(&self) -> bool {
+        self.by_dot.is_empty()
+    }
+
+    pub(super) fn of(fragments: Fragments) -> Self {
+        let mut texts = Self::default();
+        texts.merge(fragments, &VersionVector::new(), &[], &mut |_, _, _, _| {});
+        texts
+    }
+
+    /// The [`placeholder`] of any text.
+    pub(super) fn first(&self) -> Option<Live<'_>> {
+        let (dot, path) = self.by_dot.first()?;
+        Some(Live {
+            dot: *dot,
+            ..placeholder(path)
+        })
+    }
+
+    /// Sets the characters of a text, in a store that is only read.
+    pub(super) fn show(&mut self, path: &Path, characters: Sequence) {
+        if !characters.is_empty() {
+            self.by_path.make(path.as_ref()).layers = Layers(Vec::from([characters]));
+        }
+    }
+
+    pub(super) fn totals(&self) -> Totals {
+        self.totals
+    }
+
+    pub(super) fn visible(&self, path: &Path) -> &Sequence {
+        self.by_path
+            .get(path)
+            .map_or(Sequence::EMPTY, |text| text.layers.visible())
+    }
+
+    /// The texts at and under a path.
+    pub(super) fn under<'a>(
+        &'a self,
+        path: &Path,
+    ) -> impl Iterator<Item = (&'a Path, &'a Layers)> + use<'a> {
+        self.by_path
+            .under(path)
+            .iter()
+            .map(|(path, text)| (path, &text.layers))
+    }
+
+    /// For each text under a path, an event without a dot or a payload that stands for it.
+    pub(super) fn placeholders<'a>(
+        &'a self,
+        path: &Path,
+    ) -> impl Iterator<Item = Live<'a>> + use<'a> {
+        self.under(path).map(|(path, _)| placeholder(path))
+    }
+
+    /// Visits the visible runs of all texts.
+    pub(super) fn each(&self, visit: &mut dyn FnMut(&Path, &Run, &str)) {
+        for (path, layers) in self.under(&Path::root()) {
+            for (run, text) in layers.visible().iter() {
+                visit(path, run, text);
+            }
+        }
+    }
+
+    /// The characters of a text that have one of these dots.
+    pub(super) fn select(&self, path: &Path, spans: &Spans) -> Vec<Piece> {
+        self.by_path
+            .get(path)
+            .map_or_else(Vec::new, |text| text.layers.select(spans))
+    }
+
+    /// The texts that may have one of these dots, in order.
+    pub(super) fn candidates(&self, spans: &Spans) -> Vec<Path> {
+        let mut paths = Vec::new();
+        for span in spans.extents() {
+            let later = self.by_dot[self.slot(span.start())..].iter();
+            for (_, path) in later.take_while(|(dot, _)| dot.replica == span.replica) {
+                paths.push(path.clone());
+            }
+        }
+        distinct(paths)
+    }
+
+    /// Adds text events with the characters beyond a version to a list that is sorted by dot.
+    pub(super) fn export(&self, since: &VersionVector, events: &mut Vec<LiveEvent>) {
+        if let Some(export) = self.exporter {
+            export(self, since, events);
+        }
+    }
+
+    /// Changes a text. `added` must contain the highest dot of each replica that the change adds.
+    pub(super) fn edit(
+        &mut self,
+        path: &Path,
+        added: &[Span],
+        listener: Listener<'_>,
+        change: &mut dyn FnMut(&mut Layers, Observer<'_>),
+    ) {
+        self.exporter = Some(Self::add_events);
+        let text = self.by_path.make(path.as_ref());
+        let before = text.layers.totals();
+        change(&mut text.layers, &mut |run, text, is_added| {
+            listener(path, run, text, is_added)
+        });
+        let (after, totals) = (text.layers.totals(), &mut self.totals);
+        totals.hash = totals
+            .hash
+            .wrapping_add(located(path, after.hash.wrapping_sub(before.hash)));
+        totals.content = totals.content + after.content - before.content;
+        totals.metadata = totals.metadata + after.metadata - before.metadata;
+        let mut newest = core::mem::take(&mut text.newest);
+        if after.content == 0 {
+            for (replica, counter) in newest.iter() {
+                self.by_dot.remove(self.slot(Dot::new(replica, counter)));
+            }
+            return self.by_path.remove(path.as_ref());
+        }
+        for span in added {
+            let known = newest.get(span.replica);
+            if known < span.last {
+                self.advance(path, known, span.end());
+                newest.raise(span.replica, span.last);
+            }
+        }
+        self.by_path.make(path.as_ref()).newest = newest;
+    }
+
+    /// Adds the characters that a version does not contain, and then applies deletions.
+    pub(super) fn merge(
+        &mut self,
+        fragments: Fragments,
+        seen: &VersionVector,
+        deletions: &[Deletion],
+        listener: Listener<'_>,
+    ) {
+        for fragment in fragments.all {
+            let seen = fragment.spans.within(seen);
+            self.join(fragment, &seen, listener);
+        }
+        for deletion in deletions {
+            self.kill(deletion, listener);
+        }
+    }
+
+    fn join(&mut self, mut fragment: Fragment, seen: &Spans, listener: Listener<'_>) {
+        self.newest_writer = self.newest_writer.max(fragment.newest_writer);
+        let spans = if seen.is_empty() {
+            fragment.spans
+        } else {
+            fragment.spans.minus(seen)
+        };
+        let added: Vec<Span> = spans.extents().collect();
+        self.edit(&fragment.path, &added, listener, &mut |layers, observer| {
+            if seen.is_empty() && layers.0.is_empty() {
+                *layers = Layers(Vec::from([fragment.layers.0.swap_remove(0)]));
+                for (run, text) in layers.visible().iter() {
+                    observer(run, text, true);
+                }
+            }
+            layers.add(fragment.layers.select(&spans), observer);
+        });
+    }
+
+    /// Adds characters with new dots.
+    pub(super) fn add(&mut self, path: &Path, mut pieces: Vec<Piece>, listener: Listener<'_>) {
+        self.edit(
+            path,
+            &spans_of(&pieces),
+            listener,
+            &mut |layers, observer| {
+                layers.add(core::mem::take(&mut pieces), observer);
+            },
+        );
+    }
+
+    pub(super) fn kill(&mut self, deletion: &Deletion, listener: Listener<'_>) {
+        self.edit(&deletion.path, &[], listener, &mut |layers, observer| {
+            layers.kill(&deletion.spans, observer)
+        });
+    }
+
+    /// The dots beyond a version that characters may have.
+    pub(super) fn beyond(&self, since: &VersionVector) -> Spans {
+        let (mut newest, mut rest) = (VersionVector::new(), &self.by_dot[..]);
+        while let Some((first, _)) = rest.first() {
+            let count = rest.partition_point(|(dot, _)| dot.replica == first.replica);
+            newest.raise(first.replica, rest[count - 1].0.counter);
+            rest = &rest[count..];
+        }
+        Spans::between(since, &newest)
+    }
+
+    fn add_events(&self, since: &VersionVector, events: &mut Vec<LiveEvent>) {
+        let (spans, others) = (self.beyond(since), events.len());
+        for path in self.candidates(&spans) {
+            let (mut layers, mut lowest) = (Vec::new(), None);
+            for layer in self
+                .by_path
+                .get(&path)
+                .map_or(&[][..], |text| &text.layers.0)
+            {
+                let pieces = layer.select(&spans);
+                for dot in pieces.iter().map(|piece| piece.run.span().start()) {
+                    lowest = Some(lowest.map_or(dot, |lowest| dot.min(lowest)));
+                }
+                if !pieces.is_empty() {
+                    layers.push(pieces);
+                }
+            }
+            if let Some(dot) = lowest {
+                let payload = format::encode(&layers, dot.replica).into();
+                events.push(LiveEvent {
+                    dot,
+                    at: Micros::ZERO,
+                    path,
+                    payload,
+                });
+            }
+        }
+        if events.len() > others.max(1) {
+            let dots: Vec<Span> = events.iter().map(|event| Span::of(event.dot)).collect();
+            let mut unsorted = core::mem::take(events);
+            for index in spans::order_of(&dots) {
+                let payload = core::mem::take(&mut unsorted[index].payload);
+                events.push(LiveEvent {
+                    payload,
+                    ..unsorted[index].clone()
+                });
+            }
+        }
+    }
+
+    /// Replaces a text's entry with the counter `known`, if it has one, by a later dot of the same replica.
+    fn advance(&mut self, path: &Path, known: u64, dot: Dot) {
+        let mut slot = self.slot(dot);
+        if known > 0 {
+            slot -= 1;
+            if self.by_dot[slot].0.counter == known {
+                self.by_dot[slot].0 = dot;
+                return;
+            }
+            self.by_dot.remove(self.slot(Dot::new(dot.replica, known)));
+        }
+        self.by_dot.insert(slot, (dot, path.clone()));
+    }
+
+    fn slot(&self, dot: Dot) -> usize {
+        self.by_dot.partition_point(|entry| entry.0 < dot)
+    }
+}
+
+/// An event without a dot or a payload that stands for a text.
+pub(super) fn placeholder(path: &Path) -> Live<'_> {
+    Live {
+        dot: Dot::new(super::ReplicaId::default(), 0),
+        at: Micros::ZERO,
+        path: path.as_ref(),
+        payload: &[],
+    }
+}
+
+/// What these characters of a text add to the hash of a store.
+pub(super) fn hash_of(path: &Path, pieces: &[Piece]) -> u64 {
+    let add = |sum: u64, piece: &Piece| sum.wrapping_add(piece.run.hash(&piece.text));
+    located(path, pieces.iter().fold(0, add))
+}
+
+/// Ties a sum of hashes to a text. The result is still a sum over the characters.
+fn located(path: &Path, sum: u64) -> u64 {
+    sum.wrapping_mul(hash(path.as_bytes()) | 1)
+}
+
+/// The paths in order, each once.
+pub(super) fn distinct(mut paths: Vec<Path>) -> Vec<Path> {
+    if paths.len() > 1 {
+        paths = Path::in_order(&paths).cloned().collect();
+        paths.dedup();
+    }
+    paths
+}

@@ -1,0 +1,187 @@
+//! Positions of characters: paths in a tree whose in-order traversal is the text.
+//!
+//! Each step of a path is a *lane* and a *rank*. The lane is the number of the writer that made the step, and the
+//! rank is that writer's counter at the time. Both are negative for a step to the left. Siblings sort by lane and then
+//! by rank, with their parent in lane zero.
+//!
+//! A position compares with any other by itself, so no tombstone has to stay behind for its neighbours. A path can be
+//! as long as the text's history, so nothing here recurses.
+
+use alloc::sync::Arc;
+use alloc::vec::Vec;
+use core::cmp::Ordering;
+use core::fmt;
+
+/// Lanes, ranks and the counters of characters stay below this, so that their differences cannot overflow.
+pub(in crate::crdt) const LIMIT: u64 = 1 << 59;
+
+/// The siblings in one lane. Positions share their groups, and a group is freed with its last descendant.
+pub(in crate::crdt) struct Group {
+    /// The group of the parent; `None` at the top level.
+    pub(super) parent: Option<Arc<Group>>,
+    /// The rank of the parent; zero at the top level.
+    pub(super) anchor: i64,
+    pub(super) lane: i64,
+    /// The number of steps to a member.
+    pub(super) depth: usize,
+    /// The hash of the path.
+    pub(super) hash: u64,
+}
+
+/// The position of a character.
+#[derive(Clone, Debug)]
+pub(in crate::crdt) struct Position {
+    pub(super) group: Arc<Group>,
+    pub(super) rank: i64,
+}
+
+/// A borrowed position.
+#[derive(Clone, Copy, Debug)]
+pub(in crate::crdt) struct At<'a> {
+    pub(super) group: &'a Arc<Group>,
+    pub(super) rank: i64,
+}
+
+/// A path as seen from one of its groups, or from above the top level.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Branch<'a> {
+    pub(super) group: Option<&'a Arc<Group>>,
+    /// The member that the path leads through.
+    pub(super) rank: i64,
+    /// The lane of the next step; zero if the path ends here.
+    pub(super) lane: i64,
+}
+
+impl Group {
+    pub(super) fn new(parent: Option<Arc<Self>>, anchor: i64, lane: i64) -> Arc<Self> {
+        let (depth, hash) = match &parent {
+            Some(parent) => (parent.depth, parent.hash),
+            None => (0, 0),
+        };
+        Arc::new(Self {
+            parent,
+            anchor,
+            lane,
+            depth: depth + 1,
+            hash: mix(mix(hash ^ anchor.cast_unsigned()) ^ lane.cast_unsigned()),
+        })
+    }
+
+    /// The groups on the path to this one that are deeper than `depth`, from the deepest.
+    pub(super) fn below(&self, depth: usize) -> Vec<&Self> {
+        let (mut groups, mut next) = (Vec::new(), Some(self));
+        while let Some(group) = next.filter(|group| group.depth > depth) {
+            groups.push(group);
+            next = group.parent.as_deref();
+        }
+        groups
+    }
+
+    /// An equal group that uses `ancestor` in place of its own copy of that group.
+    pub(super) fn sharing(&self, ancestor: &Arc<Self>) -> Arc<Self> {
+        let (mut shared, mut rest) = (Arc::clone(ancestor), self.below(ancestor.depth));
+        while let Some(group) = rest.pop() {
+            shared = Self::new(Some(shared), group.anchor, group.lane);
+        }
+        shared
+    }
+}
+
+impl Drop for Group {
+    fn drop(&mut self) {
+        let mut next = self.parent.take();
+        while let Some(mut group) = next.and_then(Arc::into_inner) {
+            next = group.parent.take();
+        }
+    }
+}
+
+impl fmt::Debug for Group {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "Group({:x}, depth {})", self.hash, self.depth)
+    }
+}
+
+impl Position {
+    pub(in crate::crdt) fn at(&self) -> At<'_> {
+        At {
+            group: &self.group,
+            rank: self.rank,
+        }
+    }
+}
+
+impl From<At<'_>> for Position {
+    fn from(At { group, rank }: At<'_>) -> Self {
+        let group = Arc::clone(group);
+        Self { group, rank }
+    }
+}
+
+impl<'a> At<'a> {
+    pub(super) fn branch(self) -> Branch<'a> {
+        Branch {
+            group: Some(self.group),
+            rank: self.rank,
+            lane: 0,
+        }
+    }
+
+    /// Both paths as seen from the deepest group that they have in common.
+    pub(super) fn fork(self, other: Self) -> (Branch<'a>, Branch<'a>) {
+        let (mut own, mut theirs) = (self.branch(), other.branch());
+        for _ in other.group.depth..self.group.depth {
+            own.ascend();
+        }
+        for _ in self.group.depth..other.group.depth {
+            theirs.ascend();
+        }
+        let mut fork = (own, theirs);
+        // Equal groups from different messages are separate copies.
+        while !own.is_in_same_copy(theirs) {
+            own.ascend();
+            theirs.ascend();
+            if own.rank != theirs.rank || own.lane != theirs.lane {
+                fork = (own, theirs);
+            }
+        }
+        fork
+    }
+
+    pub(in crate::crdt) fn compare(self, other: Self) -> Ordering {
+        let (own, theirs) = self.fork(other);
+        own.compare(theirs)
+    }
+}
+
+impl Branch<'_> {
+    pub(super) fn depth(self) -> usize {
+        self.group.map_or(0, |group| group.depth)
+    }
+
+    /// Moves to the parent's group.
+    pub(super) fn ascend(&mut self) {
+        if let Some(group) = self.group {
+            (self.group, self.rank, self.lane) = (group.parent.as_ref(), group.anchor, group.lane);
+        }
+    }
+
+    /// The order of two branches from equal groups.
+    pub(super) fn compare(self, other: Self) -> Ordering {
+        self.rank.cmp(&other.rank).then(self.lane.cmp(&other.lane))
+    }
+
+    pub(super) fn is_in_same_copy(self, other: Self) -> bool {
+        match (self.group, other.group) {
+            (Some(own), Some(theirs)) => Arc::ptr_eq(own, theirs),
+            (own, theirs) => own.is_none() && theirs.is_none(),
+        }
+    }
+}
+
+/// Scrambles a number. Replicas compare hashes that are made with it, so it is part of the protocol.
+#[inline]
+pub(super) fn mix(number: u64) -> u64 {
+    let product = number.wrapping_mul(0xd6e8_feb8_6659_fd93);
+    product ^ product >> 29
+}

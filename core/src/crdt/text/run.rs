@@ -1,0 +1,166 @@
+//! Runs: adjacent characters with consecutive ranks and consecutive dots.
+
+use alloc::string::String;
+use alloc::sync::Arc;
+
+use super::position::{At, Group, Position, mix};
+use super::spans::Span;
+use crate::crdt::Dot;
+
+/// The positions and dots of up to 255 bytes of text. The limit keeps every search within a run short.
+#[derive(Clone, Debug)]
+pub(in crate::crdt) struct Run {
+    pub(super) group: Arc<Group>,
+    /// The rank of the first character.
+    pub(super) rank: i64,
+    /// The dot of the first character. Counters rise along the run, or fall if it is in a left lane.
+    pub(super) dot: Dot,
+    /// The length in code points, in UTF-16 code units and in bytes.
+    pub(super) chars: u8,
+    pub(super) units: u8,
+    pub(super) bytes: u8,
+}
+
+/// A run with its characters.
+#[derive(Clone, Debug)]
+pub(in crate::crdt) struct Piece {
+    pub(in crate::crdt) run: Run,
+    pub(in crate::crdt) text: String,
+}
+
+impl Run {
+    /// A run for as much of `text` as fits. Removes that part from `text`, and returns it too.
+    pub(super) fn take<'a>(start: Position, dot: Dot, text: &mut &'a str) -> (Self, &'a str) {
+        let mut bytes = u8::try_from(text.len()).unwrap_or(u8::MAX);
+        while !text.is_char_boundary(bytes.into()) {
+            bytes -= 1;
+        }
+        let taken;
+        (taken, *text) = text.split_at(bytes.into());
+        let (mut chars, mut pairs) = (bytes, 0);
+        if !taken.is_ascii() {
+            for &byte in taken.as_bytes() {
+                chars -= u8::from(byte & 0xc0 == 0x80);
+                pairs += u8::from(byte >= 0xf0);
+            }
+        }
+        let run = Self {
+            group: start.group,
+            rank: start.rank,
+            dot,
+            chars,
+            units: chars + pairs,
+            bytes,
+        };
+        (run, taken)
+    }
+
+    /// The characters from offset `from` up to `to`, given the text of this run.
+    pub(super) fn slice<'a>(&self, text: &'a str, from: u8, to: u8) -> (Self, &'a str) {
+        let byte = |offset: u8| {
+            if self.chars == self.bytes {
+                return offset.into();
+            }
+            let character = text.char_indices().nth(offset.into());
+            character.map_or(text.len(), |(byte, _)| byte)
+        };
+        let start = self.at(from).into();
+        Self::take(start, self.dot_at(from), &mut &text[byte(from)..byte(to)])
+    }
+
+    pub(in crate::crdt) fn at(&self, offset: u8) -> At<'_> {
+        At {
+            group: &self.group,
+            rank: self.rank + i64::from(offset),
+        }
+    }
+
+    /// The length in UTF-16 code units.
+    pub(in crate::crdt) fn len(&self) -> usize {
+        self.units.into()
+    }
+
+    pub(in crate::crdt) fn last(&self) -> At<'_> {
+        self.at(self.chars - 1)
+    }
+
+    pub(super) fn dot_at(&self, offset: u8) -> Dot {
+        let by = i64::from(offset) * self.rank.signum();
+        Dot::new(self.dot.replica, self.dot.counter.wrapping_add_signed(by))
+    }
+
+    pub(in crate::crdt) fn span(&self) -> Span {
+        let more = u64::from(self.chars - 1);
+        let first = self
+            .dot
+            .counter
+            .wrapping_sub(if self.rank < 0 { more } else { 0 });
+        Span {
+            replica: self.dot.replica,
+            first,
+            last: first.wrapping_add(more),
+        }
+    }
+
+    /// The same positions under the dots from `first` on.
+    pub(in crate::crdt) fn renumbered(mut self, first: Dot) -> Self {
+        self.dot = first;
+        if self.rank < 0 {
+            self.dot.counter += u64::from(self.chars - 1);
+        }
+        self
+    }
+
+    /// How far the counters of the dots are from the ranks: zero, unless the characters were deleted and restored.
+    pub(super) fn shift(&self) -> u64 {
+        self.dot.counter.wrapping_sub(self.rank.unsigned_abs())
+    }
+
+    /// Whether both could be one run, apart from their length.
+    pub(super) fn is_continued_by(&self, next: &Self) -> bool {
+        let end = self.at(self.chars);
+        end.rank == next.rank
+            && self.dot_at(self.chars) == next.dot
+            && end.compare(next.at(0)).is_eq()
+    }
+
+    /// How many of the characters precede a position.
+    pub(super) fn count_before(&self, position: At<'_>) -> u8 {
+        let (own, other) = self.at(0).fork(position);
+        if own.lane != 0 {
+            return self.chars * u8::from(own.compare(other).is_lt());
+        }
+        let count = other.rank - own.rank + i64::from(other.lane > 0);
+        u8::try_from(count.min(self.chars.into())).unwrap_or(0)
+    }
+
+    /// A sum over the characters, so that it does not depend on how a text is divided into runs.
+    pub(super) fn hash(&self, text: &str) -> u64 {
+        const STRIDE: u64 = 0x9e37_79b9_7f4a_7c15;
+        let author = mix(mix(self.dot.replica.node.0) ^ self.dot.replica.incarnation);
+        let seed = mix(mix(author ^ self.shift()) ^ self.group.hash);
+        let mut name = seed.wrapping_add(self.rank.cast_unsigned().wrapping_mul(STRIDE));
+        let mut sum = 0_u64;
+        let mut add = |character: u64| {
+            sum = sum.wrapping_add(mix(name ^ name >> 32 ^ character));
+            name = name.wrapping_add(STRIDE);
+        };
+        if self.chars == self.bytes {
+            for &byte in text.as_bytes() {
+                add(byte.into());
+            }
+        } else {
+            for character in text.chars() {
+                add(character.into());
+            }
+        }
+        sum
+    }
+}
+
+impl From<(Run, &str)> for Piece {
+    fn from((run, text): (Run, &str)) -> Self {
+        let text = text.into();
+        Self { run, text }
+    }
+}

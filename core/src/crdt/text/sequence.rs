@@ -1,0 +1,386 @@
+//! Characters in the order of their positions, with access by index, by position and by dot.
+//!
+//! The runs lie in a flat list of chunks. A search by position is binary. A search by index or by dot scans the
+//! summaries of the chunks, of which a heavily edited text of 100 kB has some 150.
+
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::chunk::{Chunk, Filter};
+use super::position::{At, Branch};
+use super::run::{Piece, Run};
+use super::spans::{Span, Spans};
+
+/// The most runs in a chunk.
+const CHUNK: usize = 62;
+/// What a run and a group each count for in the size of a store.
+const NODE_BYTES: usize = 48;
+
+/// Characters with distinct positions.
+#[derive(Clone, Debug, Default)]
+pub(in crate::crdt) struct Sequence {
+    /// No chunk is empty.
+    chunks: Vec<Chunk>,
+    units: usize,
+    totals: Totals,
+}
+
+/// Sums that are kept up to date with every edit.
+#[derive(Clone, Copy, Debug, Default)]
+pub(in crate::crdt) struct Totals {
+    pub(in crate::crdt) hash: u64,
+    /// Bytes of UTF-8.
+    pub(in crate::crdt) content: usize,
+    /// Bytes of runs and groups.
+    pub(in crate::crdt) metadata: usize,
+}
+
+/// The place before a character, or the end. Valid until the sequence changes.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(in crate::crdt) struct Gap {
+    chunk: usize,
+    run: usize,
+    offset: u8,
+}
+
+/// A part of a run whose positions a sequence has all, or not at all.
+pub(in crate::crdt) struct Part<'a> {
+    pub(in crate::crdt) run: Run,
+    pub(in crate::crdt) text: &'a str,
+    pub(in crate::crdt) gap: Gap,
+    /// What the sequence has at these positions.
+    pub(in crate::crdt) present: Option<Piece>,
+}
+
+/// Divides a run into [`Part`]s. The sequence may change between them.
+pub(in crate::crdt) struct Parts<'a> {
+    run: &'a Run,
+    text: &'a str,
+    done: u8,
+}
+
+impl Totals {
+    pub(in crate::crdt) fn size(self) -> usize {
+        self.content + self.metadata
+    }
+}
+
+impl<'a> Parts<'a> {
+    pub(in crate::crdt) fn of(run: &'a Run, text: &'a str) -> Self {
+        Self { run, text, done: 0 }
+    }
+
+    pub(in crate::crdt) fn next_in(&mut self, sequence: &Sequence) -> Option<Part<'a>> {
+        let (run, from) = (self.run, self.done);
+        let gap = (from < run.chars).then(|| sequence.find(run.at(from)))?;
+        self.done = sequence
+            .after(gap)
+            .map_or(run.chars, |next| run.count_before(next));
+        let present = (self.done == from).then(|| sequence.piece(gap, run.chars - from));
+        self.done += present.as_ref().map_or(0, |present| present.run.chars);
+        let (run, text) = run.slice(self.text, from, self.done);
+        Some(Part {
+            run,
+            text,
+            gap,
+            present,
+        })
+    }
+}
+
+impl Sequence {
+    pub(in crate::crdt) const EMPTY: &Self = &Self {
+        chunks: Vec::new(),
+        units: 0,
+        totals: Totals {
+            hash: 0,
+            content: 0,
+            metadata: 0,
+        },
+    };
+
+    /// The length in UTF-16 code units.
+    pub(in crate::crdt) fn len(&self) -> usize {
+        self.units
+    }
+
+    pub(in crate::crdt) fn is_empty(&self) -> bool {
+        self.units == 0
+    }
+
+    pub(in crate::crdt) fn totals(&self) -> Totals {
+        self.totals
+    }
+
+    pub(in crate::crdt) fn iter(&self) -> impl Iterator<Item = (&Run, &str)> {
+        self.chunks.iter().flat_map(Chunk::iter)
+    }
+
+    pub(in crate::crdt) fn text(&self) -> String {
+        let mut text = String::with_capacity(self.totals.content);
+        for chunk in &self.chunks {
+            text.push_str(&chunk.text);
+        }
+        text
+    }
+
+    /// Appends the dots of all runs.
+    pub(super) fn list_spans(&self, spans: &mut Vec<Span>) {
+        for chunk in &self.chunks {
+            spans.extend(chunk.runs.iter().map(Run::span));
+        }
+    }
+
+    /// The characters that have one of these dots, in order.
+    pub(super) fn select(&self, spans: &Spans) -> Vec<Piece> {
+        let (filter, mut found) = (Filter::of(spans), Vec::new());
+        for chunk in &self.chunks {
+            chunk.select(spans, &filter, &mut found);
+        }
+        found
+    }
+
+    /// The gap at an index; `None` if that is beyond the end or inside a surrogate pair.
+    pub(in crate::crdt) fn seek(&self, mut index: usize) -> Option<Gap> {
+        let mut gap = Gap::default();
+        while let Some(chunk) = self
+            .chunks
+            .get(gap.chunk)
+            .filter(|chunk| chunk.units <= index)
+        {
+            (index, gap.chunk) = (index - chunk.units, gap.chunk + 1);
+        }
+        let Some(chunk) = self.chunks.get(gap.chunk) else {
+            return (index == 0).then_some(gap);
+        };
+        while let Some(rest) = index.checked_sub(chunk.runs[gap.run].units.into()) {
+            (index, gap.run) = (rest, gap.run + 1);
+        }
+        if chunk.runs[gap.run].units == chunk.runs[gap.run].chars {
+            gap.offset = u8::try_from(index).ok()?;
+            return Some(gap);
+        }
+        let mut characters = chunk.get(gap.run).1.chars();
+        while index > 0 {
+            index = index.checked_sub(characters.next()?.len_utf16())?;
+            gap.offset += 1;
+        }
+        Some(gap)
+    }
+
+    /// The gap before a position, or where it would be.
+    pub(in crate::crdt) fn find(&self, position: At<'_>) -> Gap {
+        let precedes = |run: &Run| run.last().compare(position).is_lt();
+        let chunk = self
+            .chunks
+            .partition_point(|chunk| chunk.runs.last().is_some_and(precedes));
+        let runs = self.chunks.get(chunk).map_or(&[][..], |chunk| &chunk.runs);
+        let run = runs.partition_point(precedes);
+        let offset = runs.get(run).map_or(0, |run| run.count_before(position));
+        Gap { chunk, run, offset }
+    }
+
+    pub(in crate::crdt) fn index(&self, gap: Gap) -> usize {
+        let mut index = self.chunks[..gap.chunk]
+            .iter()
+            .map(|chunk| chunk.units)
+            .sum();
+        if let Some(chunk) = self.chunks.get(gap.chunk) {
+            for run in &chunk.runs[..gap.run] {
+                index += usize::from(run.units);
+            }
+            let (run, text) = chunk.get(gap.run);
+            index += usize::from(run.slice(text, 0, gap.offset).0.units);
+        }
+        index
+    }
+
+    pub(in crate::crdt) fn before(&self, gap: Gap) -> Option<At<'_>> {
+        Some(match (gap.run, gap.offset) {
+            (0, 0) => self.chunks[gap.chunk.checked_sub(1)?].runs.last()?.last(),
+            (run, 0) => self.chunks[gap.chunk].runs[run - 1].last(),
+            (run, offset) => self.chunks[gap.chunk].runs[run].at(offset - 1),
+        })
+    }
+
+    pub(in crate::crdt) fn after(&self, gap: Gap) -> Option<At<'_>> {
+        Some(self.chunks.get(gap.chunk)?.runs[gap.run].at(gap.offset))
+    }
+
+    /// The gap after a number of characters of the run at a gap.
+    pub(in crate::crdt) fn skip(&self, mut gap: Gap, chars: u8) -> Gap {
+        let runs = &self.chunks[gap.chunk].runs;
+        gap.offset += chars;
+        if gap.offset == runs[gap.run].chars {
+            (gap.run, gap.offset) = (gap.run + 1, 0);
+        }
+        if gap.run == runs.len() {
+            (gap.chunk, gap.run) = (gap.chunk + 1, 0);
+        }
+        gap
+    }
+
+    /// The characters between two gaps.
+    pub(in crate::crdt) fn range(&self, mut from: Gap, to: Gap) -> Vec<Piece> {
+        let mut pieces = Vec::new();
+        while from != to {
+            let is_last = (from.chunk, from.run) == (to.chunk, to.run);
+            let piece = self.piece(
+                from,
+                if is_last {
+                    to.offset - from.offset
+                } else {
+                    u8::MAX
+                },
+            );
+            from = self.skip(from, piece.run.chars);
+            pieces.push(piece);
+        }
+        pieces
+    }
+
+    pub(in crate::crdt) fn pieces(&self) -> Vec<Piece> {
+        let (start, chunk) = (Gap::default(), self.chunks.len());
+        self.range(start, Gap { chunk, ..start })
+    }
+
+    pub(super) fn last(&self) -> Option<At<'_>> {
+        Some(self.chunks.last()?.runs.last()?.last())
+    }
+
+    /// Appends a run that shares all but `new_groups` of its groups with the last one.
+    pub(super) fn push(&mut self, run: Run, text: &str, new_groups: usize) {
+        self.count(&run, text, new_groups + 1);
+        if self
+            .chunks
+            .last()
+            .is_none_or(|last| last.runs.len() == CHUNK)
+        {
+            let mut next = Chunk::default();
+            if let Some(full) = self.chunks.last_mut() {
+                full.shrink_to_fit();
+                next.runs.reserve_exact(CHUNK);
+                next.text.reserve_exact(2 * full.text.len());
+            }
+            self.chunks.push(next);
+        }
+        let last = self.chunks.len() - 1;
+        self.chunks[last].push(run, text);
+    }
+
+    /// Inserts a run, all of whose positions belong into the gap.
+    pub(in crate::crdt) fn insert(&mut self, mut gap: Gap, mut run: Run, text: &str) {
+        let (own, shared) = self.nearest(run.at(0), gap, gap);
+        let new_groups = run.group.depth - shared.depth();
+        if let Some(ancestor) = shared.group.filter(|_| !own.is_in_same_copy(shared)) {
+            run.group = run.group.sharing(ancestor);
+        }
+        self.count(&run, text, new_groups);
+        if self.chunks.is_empty() {
+            self.chunks = Vec::from([Chunk::default()]);
+        } else if gap.chunk > 0 && (gap.run, gap.offset) == (0, 0) {
+            // The run may continue the last one there.
+            gap.chunk -= 1;
+            gap.run = self.chunks[gap.chunk].runs.len();
+        }
+        let (runs, index) = self.open(gap);
+        self.chunks[gap.chunk].insert(index, run, text);
+        self.rebalance(gap.chunk, runs);
+    }
+
+    /// Removes the characters at the positions of a part that is present.
+    pub(in crate::crdt) fn remove(&mut self, part: &Part<'_>) {
+        let (gap, chars) = (part.gap, part.run.chars);
+        let first = self.after(gap).expect("the part is present");
+        let (_, shared) = self.nearest(first, gap, self.skip(gap, chars));
+        self.totals.metadata -= (first.group.depth - shared.depth()) * NODE_BYTES;
+        let (runs, index) = self.open(gap);
+        self.chunks[gap.chunk].split(index, chars);
+        let Piece { run, text } = self.chunks[gap.chunk].remove(index);
+        self.units -= usize::from(run.units);
+        self.totals.content -= text.len();
+        self.totals.hash = self.totals.hash.wrapping_sub(run.hash(&text));
+        self.rebalance(gap.chunk, runs);
+    }
+
+    /// Removes the characters at the positions of a run, and appends them to `removed`.
+    pub(in crate::crdt) fn erase(&mut self, run: &Run, text: &str, removed: &mut Vec<Piece>) {
+        let mut parts = Parts::of(run, text);
+        while let Some(mut part) = parts.next_in(self) {
+            if let Some(present) = part.present.take() {
+                self.remove(&part);
+                removed.push(present);
+            }
+        }
+    }
+
+    /// A copy of the run at a gap, from there on, with at most `chars` characters.
+    fn piece(&self, gap: Gap, chars: u8) -> Piece {
+        let (run, text) = self.chunks[gap.chunk].get(gap.run);
+        let end = run.chars.min(gap.offset.saturating_add(chars));
+        run.slice(text, gap.offset, end).into()
+    }
+
+    /// The deeper fork of a position with the neighbours of a range. No other character shares more of its groups.
+    fn nearest<'a>(&'a self, position: At<'a>, from: Gap, to: Gap) -> (Branch<'a>, Branch<'a>) {
+        let fork =
+            |other: Option<At<'a>>| other.map(|other| position.fork(other)).unwrap_or_default();
+        let left = fork(self.before(from));
+        if left.0.depth() == position.group.depth {
+            return left;
+        }
+        let right = fork(self.after(to));
+        if left.0.depth() < right.0.depth() {
+            right
+        } else {
+            left
+        }
+    }
+
+    fn count(&mut self, run: &Run, text: &str, nodes: usize) {
+        self.units += usize::from(run.units);
+        self.totals.content += text.len();
+        self.totals.metadata += nodes * NODE_BYTES;
+        self.totals.hash = self.totals.hash.wrapping_add(run.hash(text));
+    }
+
+    /// Makes a run start at a gap. Returns how many runs the chunk had, and the index of that run.
+    fn open(&mut self, gap: Gap) -> (usize, usize) {
+        let chunk = &mut self.chunks[gap.chunk];
+        let runs = chunk.runs.len();
+        chunk.split(gap.run, gap.offset);
+        (runs, gap.run + usize::from(gap.offset > 0))
+    }
+
+    /// After an edit of a chunk: halves it if it is too long, and merges it with the next if both are short.
+    fn rebalance(&mut self, index: usize, runs_before: usize) {
+        let runs = self.chunks[index].runs.len();
+        self.totals.metadata += runs * NODE_BYTES;
+        self.totals.metadata -= runs_before * NODE_BYTES;
+        let is_short = |next: &Chunk| runs + next.runs.len() <= CHUNK / 2;
+        let replaced = if runs == 0 || runs > CHUNK {
+            1
+        } else if self.chunks.get(index + 1).is_some_and(is_short) {
+            2
+        } else {
+            return;
+        };
+        let (mut first, mut second) = (Chunk::default(), Chunk::default());
+        for _ in 0..replaced {
+            for (run, text) in self.chunks.remove(index).iter() {
+                let half = if first.runs.len() <= CHUNK / 2 {
+                    &mut first
+                } else {
+                    &mut second
+                };
+                half.push(run.clone(), text);
+            }
+        }
+        for mut half in [second, first] {
+            if !half.runs.is_empty() {
+                half.shrink_to_fit();
+                self.chunks.insert(index, half);
+            }
+        }
+    }
+}

@@ -1,0 +1,190 @@
+//! Sets of dots, as ranges. No operation visits a range dot by dot.
+
+use alloc::vec::Vec;
+
+use crate::crdt::version_vector::position;
+use crate::crdt::{Dot, ReplicaId, VersionVector};
+
+/// The dots of one replica from `first` to `last`, inclusive.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(in crate::crdt) struct Span {
+    pub(in crate::crdt) replica: ReplicaId,
+    pub(in crate::crdt) first: u64,
+    pub(in crate::crdt) last: u64,
+}
+
+/// Sorted spans that neither overlap nor touch.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(in crate::crdt) struct Spans(Vec<Span>);
+
+impl Span {
+    pub(in crate::crdt) fn of(Dot { replica, counter }: Dot) -> Self {
+        Self {
+            replica,
+            first: counter,
+            last: counter,
+        }
+    }
+
+    pub(in crate::crdt) fn start(self) -> Dot {
+        Dot::new(self.replica, self.first)
+    }
+
+    pub(in crate::crdt) fn end(self) -> Dot {
+        Dot::new(self.replica, self.last)
+    }
+}
+
+impl Spans {
+    /// The union of spans in any order.
+    pub(in crate::crdt) fn new(spans: &[Span]) -> Self {
+        Self::with_duplicate(spans).0
+    }
+
+    /// The union, and a dot that several of the spans contain.
+    pub(in crate::crdt) fn with_duplicate(spans: &[Span]) -> (Self, Option<Dot>) {
+        let (mut union, mut duplicate) = (Vec::<Span>::with_capacity(spans.len()), None);
+        for index in order_of(spans) {
+            let span = spans[index];
+            match union.last_mut() {
+                Some(last)
+                    if span.first.saturating_sub(1) <= last.last
+                        && last.replica == span.replica =>
+                {
+                    if span.first <= last.last {
+                        duplicate = Some(span.start());
+                    }
+                    last.last = last.last.max(span.last);
+                }
+                _ => union.push(span),
+            }
+        }
+        (Self(union), duplicate)
+    }
+
+    /// The dots that `upto` contains and `since` does not.
+    pub(in crate::crdt) fn between(since: &VersionVector, upto: &VersionVector) -> Self {
+        let mut spans = Vec::new();
+        for (replica, known) in upto.beyond(since) {
+            spans.push(Span {
+                replica,
+                first: known + 1,
+                last: upto.get(replica),
+            });
+        }
+        Self(spans)
+    }
+
+    /// The spans that share a dot with `span`.
+    pub(in crate::crdt) fn overlapping(&self, span: Span) -> &[Span] {
+        let rest = &self[self.partition_point(|own| own.end() < span.start())..];
+        let overlaps = |own: &&Span| own.first <= span.last && own.replica == span.replica;
+        &rest[..rest.iter().take_while(overlaps).count()]
+    }
+
+    pub(in crate::crdt) fn has(&self, dot: Dot) -> bool {
+        !self.overlapping(Span::of(dot)).is_empty()
+    }
+
+    pub(in crate::crdt) fn minus(&self, other: &Self) -> Self {
+        let mut rest = Vec::new();
+        'spans: for mut span in self.iter().copied() {
+            for hole in other.overlapping(span) {
+                if hole.first > span.first {
+                    let last = hole.first - 1;
+                    rest.push(Span { last, ..span });
+                }
+                if hole.last >= span.last {
+                    continue 'spans;
+                }
+                span.first = hole.last + 1;
+            }
+            rest.push(span);
+        }
+        Self(rest)
+    }
+
+    /// The dots that a version contains.
+    pub(in crate::crdt) fn within(&self, version: &VersionVector) -> Self {
+        let mut spans = Vec::new();
+        for span in self.by_replica() {
+            let known = version.get(span[0].replica);
+            for &span in span.iter().take_while(|span| span.first <= known) {
+                let last = span.last.min(known);
+                spans.push(Span { last, ..span });
+            }
+        }
+        Self(spans)
+    }
+
+    /// For each replica, the span from its first dot to its last.
+    pub(in crate::crdt) fn extents(&self) -> impl Iterator<Item = Span> + '_ {
+        self.by_replica().map(|spans| Span {
+            last: spans[spans.len() - 1].last,
+            ..spans[0]
+        })
+    }
+
+    fn by_replica(&self) -> impl Iterator<Item = &[Span]> {
+        let mut rest = &self[..];
+        core::iter::from_fn(move || {
+            let replica = rest.first()?.replica;
+            rest.split_off(..rest.partition_point(|span| span.replica == replica))
+        })
+    }
+}
+
+impl core::ops::Deref for Spans {
+    type Target = [Span];
+
+    fn deref(&self) -> &[Span] {
+        &self.0
+    }
+}
+
+/// The indices of spans in the order of their first dots: a radix sort by counter, and then by replica.
+pub(super) fn order_of(spans: &[Span]) -> Vec<usize> {
+    let mut order: Vec<usize> = (0..spans.len()).collect();
+    if spans.is_sorted_by_key(|span| span.start()) {
+        return order;
+    }
+    let (mut keys, mut replicas) = (Vec::with_capacity(spans.len()), Vec::new());
+    for span in spans {
+        keys.push(span.first);
+        if replicas.last() != Some(&span.replica)
+            && let Err(index) = position(&replicas, span.replica, |&replica| replica)
+        {
+            replicas.insert(index, span.replica);
+        }
+    }
+    sort_by_keys(&mut order, &keys);
+    if replicas.len() > 1 {
+        for (key, span) in keys.iter_mut().zip(spans) {
+            *key = position(&replicas, span.replica, |&replica| replica).unwrap_or(0) as u64;
+        }
+        sort_by_keys(&mut order, &keys);
+    }
+    order
+}
+
+/// A stable sort of indices into `keys`.
+fn sort_by_keys(order: &mut Vec<usize>, keys: &[u64]) {
+    let bits = u64::BITS - keys.iter().fold(0, |all, key| all | key).leading_zeros();
+    let mut sorted = order.clone();
+    for byte in 0..bits.div_ceil(8) {
+        let digit = |key: u64| usize::from((key >> (8 * byte)).to_le_bytes()[0]);
+        let (mut starts, mut total) = ([0; 256], 0);
+        for &key in keys {
+            starts[digit(key)] += 1;
+        }
+        for start in &mut starts {
+            total += core::mem::replace(start, total);
+        }
+        for &index in &*order {
+            let start = &mut starts[digit(keys[index])];
+            sorted[*start] = index;
+            *start += 1;
+        }
+        core::mem::swap(order, &mut sorted);
+    }
+}
