@@ -39,6 +39,7 @@
 //! the feature `hmac`, the module `seal` authenticates messages.
 
 mod compact;
+pub(crate) mod entropy;
 mod error;
 mod fragments;
 mod reader;
@@ -120,6 +121,8 @@ const MAGIC: [u8; 2] = *b"QR";
 const HEADER: usize = 4;
 /// Added to the version of a state, an image, a delta or a full state that holds text.
 const TEXT: u8 = 64;
+/// The header of a packed image.
+const PACKED: [u8; HEADER] = [MAGIC[0], MAGIC[1], Kind::Image as u8, 129];
 pub(crate) const TRAILER: usize = 4;
 /// Room for one small change, so that its frame does not grow byte by byte.
 const SMALL_FRAME: usize = 128;
@@ -147,6 +150,31 @@ pub(crate) fn mark_text(mut frame: Vec<u8>, has_text: bool) -> Vec<u8> {
         frame.extend_from_slice(&trailer(hash(&frame)));
     }
     frame
+}
+
+/// Returns the frame of a packed image.
+pub(crate) fn frame_packed(body: &[u8]) -> Vec<u8> {
+    let mut frame = [&PACKED, body].concat();
+    frame.extend_from_slice(&trailer(hash(&frame)));
+    frame
+}
+
+/// Checks the frame of a packed image, and returns a reader for its body. `None` for any other bytes.
+pub(crate) fn unframe_packed(bytes: &[u8]) -> Result<Option<Reader<'_>>, DecodeError> {
+    let (content, trailer) = bytes.split_at(bytes.len().saturating_sub(TRAILER));
+    if !content.starts_with(&PACKED) {
+        return Ok(None);
+    }
+    let version = PACKED[HEADER - 1];
+    Ok(Some(
+        Frame {
+            version,
+            content,
+            trailer,
+        }
+        .verify(0)?
+        .0,
+    ))
 }
 
 /// Returns a frame whose body is written by `write_body`. See the [module](self) for an example.

@@ -20,29 +20,19 @@ pub(super) struct LiveList<'a> {
 impl<'a> LiveList<'a> {
     /// Of events that are sorted by dot.
     pub(super) fn of(events: &[&'a LiveEvent]) -> Self {
+        Self::of_borrowed(&events.iter().map(|&event| event.into()).collect::<Vec<_>>())
+    }
+
+    /// Of events that are sorted by dot.
+    pub(super) fn of_borrowed(events: &[Live<'a>]) -> Self {
         let paths: Vec<&[u8]> = events.iter().map(|event| event.path.as_bytes()).collect();
         let mut by_dot = vec![0; events.len()];
         let mut by_path = Vec::with_capacity(events.len());
         for (place, at) in (0..).zip(order_of(&paths)) {
             by_dot[at] = place;
-            by_path.push(Live::from(events[at]));
+            by_path.push(events[at]);
         }
         Self { by_path, by_dot }
-    }
-
-    /// Keeps only the selected events.
-    pub(super) fn retain(&mut self, keeps: impl Fn(&Live<'a>) -> bool) {
-        let (mut places, mut kept) = (Vec::with_capacity(self.by_path.len()), 0);
-        for live in core::mem::take(&mut self.by_path) {
-            places.push(keeps(&live).then_some(kept));
-            if keeps(&live) {
-                self.by_path.push(live);
-                kept += 1;
-            }
-        }
-        for at in core::mem::take(&mut self.by_dot) {
-            self.by_dot.extend(places[at as usize]);
-        }
     }
 
     /// By dot.

@@ -351,11 +351,6 @@ pub(super) fn item_entry(event: PathRef<'_>) -> Option<PathRef<'_>> {
     }
 }
 
-/// Whether the path can have the name of an item in it. Quicker than to read it, and most have none.
-pub(super) fn may_name_item(path: PathRef<'_>) -> bool {
-    path.as_bytes().contains(&ITEM)
-}
-
 /// What a container is that has such a key in it; `None` where it says something of the container itself.
 pub(super) fn shape_of_key(key: &[u8]) -> Option<Shape> {
     match key.first() {

@@ -36,14 +36,15 @@ impl Replicated for Doc {
         check_times(&full.live)?;
         let kills = self.store.not_listed(full, self.store.table());
         let removed = self.copies(&kills);
+        let deletes = self.keeps(DocRule::FullStateDeletesText);
         let mut own = self.own_removed(&full.records);
         own.extend(
             kills
                 .iter()
                 .filter(|dot| dot.replica == self.store.replica()),
         );
-        let report =
-            self.merge_text(&|store, listener| store.apply_full_with_text(full, listener))?;
+        let report = self
+            .merge_text(&|store, listener| store.apply_full_with_text(full, deletes, listener))?;
         self.merged(&report, &removed, &own);
         Ok(report)
     }

@@ -43,6 +43,7 @@ mod adopt;
 mod changes;
 mod counter;
 mod error;
+mod fraction;
 #[cfg(feature = "serde")]
 mod handles;
 pub(super) mod json;
@@ -50,6 +51,8 @@ mod layout;
 mod merge;
 mod notes;
 mod order;
+mod packed;
+mod packed_list;
 mod place;
 mod position;
 mod read;
@@ -71,6 +74,7 @@ pub use error::DocError;
 #[cfg(feature = "serde")]
 pub use handles::{CounterMut, Edit, FlagMut, ListMut, MapMut, SetMut, TextMut};
 pub use layout::Held;
+pub use packed::Preview;
 pub use place::{Key, Place};
 pub use read::Json;
 pub use rules::DocRule;
@@ -81,6 +85,7 @@ pub use text_diff::TextOp;
 pub use typed::{Item, ItemId, List, Map, ReadError};
 pub use undo::Undo;
 
+use alloc::string::String;
 use alloc::vec::Vec;
 
 use counter::Sums;
@@ -131,6 +136,8 @@ pub struct Doc {
     writer: Option<Writer>,
     /// The order of every list, by the path of its contents. Derived from the store.
     lists: ByPath<Sequence>,
+    /// In a [`Preview`]: the JSON of the items that the store lacks, sorted by the path of their list.
+    previewed: Vec<(Path, String)>,
     /// What the current step did, while the document is watched.
     notes: Option<Vec<Note>>,
     sums: Sums,
@@ -150,7 +157,7 @@ impl Doc {
     ///
     /// Get the ID from [`ReplicaId::fresh`]. Fails if the state already has events from that ID.
     pub fn load(bytes: &[u8], replica: ReplicaId) -> Result<Self, LoadError> {
-        let store = Store::decode_with(bytes, Store::extract_text);
+        let store = packed::decode_store(bytes);
         Self::checked(store.and_then(|store| store.continued_as(replica)))
     }
 
@@ -159,7 +166,7 @@ impl Doc {
     /// **Deprecated for a state that may be opened twice:** use [`load`](Self::load) instead.
     /// [`Replicated`](super::Replicated) explains when it is safe to keep the ID.
     pub fn decode(bytes: &[u8]) -> Result<Self, LoadError> {
-        Self::checked(Store::decode_with(bytes, Store::extract_text))
+        Self::checked(packed::decode_store(bytes))
     }
 
     fn checked(store: Result<Store, EncodingError>) -> Result<Self, LoadError> {
@@ -176,6 +183,7 @@ impl Doc {
             positions: None,
             writer: None,
             lists: ByPath::default(),
+            previewed: Vec::new(),
             notes: None,
             sums: Sums::default(),
             orphans: Vec::new(),

@@ -45,7 +45,7 @@ impl Doc {
         payload: Option<&[u8]>,
         selects: Filter<'_>,
     ) -> Result<(), DocError> {
-        if payload.is_none() && self.keeps(DocRule::DeletionReachesText) {
+        if payload.is_none() {
             self.erase_texts(at, path, selects)?;
         }
         let mut removed = Vec::new();
@@ -133,10 +133,9 @@ impl Doc {
 pub(super) fn text_listener(
     notes: &mut Option<Vec<Note>>,
     is_local: bool,
-) -> impl FnMut(&Path, &Run, &str, bool) {
-    move |path, run, text, is_added| {
+) -> impl FnMut(&Path, &Run, &[u8], bool) {
+    move |path, run, payload, is_added| {
         if let Some(notes) = notes {
-            let payload = text.as_bytes();
             notes.push(Note {
                 event: Live {
                     payload,

@@ -21,13 +21,13 @@
 
 use alloc::vec::Vec;
 
+use super::fraction::{self, ZERO};
 use crate::Random;
 
 /// No position is longer: this much takes some ten thousand items that each halve the room that is left.
 const LONGEST: usize = 4096;
 
-/// Digits of a fraction. Below them is what ends it.
-const ZERO: u8 = 2;
+/// Ends the digits of a fraction.
 const END: u8 = 1;
 
 /// Stands before the fraction of an index. An index without one is followed by a step that begins with less, or by
@@ -53,8 +53,9 @@ pub(super) struct Positions {
     /// The first and the last index given in each bunch. An index is not given again after its item was
     /// deleted: a replica that has not seen that may still write to it.
     bunches: Vec<(i64, i64)>,
-    /// How many fractions of an index were given.
-    fractions: usize,
+    /// Increases with the first fraction that is given after a position became vacant.
+    era: usize,
+    has_vacancy: bool,
 }
 
 /// A step of a position.
@@ -92,7 +93,8 @@ impl Positions {
             tag,
             random: Random::new(number),
             bunches: Vec::new(),
-            fractions: 0,
+            era: 0,
+            has_vacancy: false,
         }
     }
 
@@ -129,20 +131,15 @@ impl Positions {
         Some(with_index(left, low, low.index.whole, &fraction))
     }
 
-    /// A fraction between two that is not given again.
+    /// Notes that a position is no longer in use. It must not be given again.
+    pub(super) fn note_vacancy(&mut self) {
+        self.has_vacancy = true;
+    }
+
+    /// A fraction between two that was not given before. Those of one era are all in use, and so differ.
     fn new_fraction(&mut self, low: &[u8], high: Option<&[u8]>) -> Vec<u8> {
-        let mut fraction = fraction_between(low, high);
-        while high.is_some_and(|high| high.starts_with(&fraction)) {
-            fraction = fraction_between(&fraction, high);
-        }
-        self.fractions += 1;
-        let mut rest = self.fractions;
-        while rest > 0 {
-            // None of them is a zero.
-            fraction.push(u8::try_from(rest % 253 + 3).expect("at most 255"));
-            rest /= 253;
-        }
-        fraction
+        self.era += usize::from(core::mem::take(&mut self.has_vacancy));
+        fraction::tagged(fraction::between(low, high), self.era)
     }
 
     /// The last step of a position, if its bunch was made here.
@@ -196,7 +193,7 @@ impl Positions {
                     return (low.whole + 1 + step, Vec::new());
                 }
                 let high = (room < 0).then_some(high.fraction);
-                (low.whole, fraction_between(low.fraction, high))
+                (low.whole, fraction::between(low.fraction, high))
             }
         }
     }
@@ -269,36 +266,6 @@ fn with_index(position: &[u8], last: Step<'_>, index: i64, fraction: &[u8]) -> V
         next.push(END);
     }
     next
-}
-
-/// A fraction between two, of which the second may be one.
-fn fraction_between(mut low: &[u8], mut high: Option<&[u8]>) -> Vec<u8> {
-    let mut fraction = Vec::new();
-    loop {
-        let (digit, rest) = low.split_first().unwrap_or((&ZERO, &[]));
-        let (limit, others) = match high {
-            None => (256, None),
-            Some(high) => {
-                let (limit, others) = high.split_first().unwrap_or((&ZERO, &[]));
-                (u16::from(*limit), Some(others))
-            }
-        };
-        let room = limit.saturating_sub(u16::from(*digit));
-        if room > 1 {
-            fraction.push(digit + u8::try_from(room / 2).expect("half of a byte"));
-            return fraction;
-        }
-        match others {
-            // The limit itself is below what has more digits.
-            Some([_, ..]) if room == 1 => {
-                fraction.push(digit + 1);
-                return fraction;
-            }
-            _ => fraction.push(*digit),
-        }
-        low = rest;
-        high = others.filter(|_| room == 0);
-    }
 }
 
 /// A number whose bytes are in the order of numbers, and rarely zero.
@@ -425,6 +392,10 @@ mod tests {
             (1, &at_the_start, 16),
             (2, &at_the_end, 16),
             (2, &at_the_start, 16),
+            (1, &|_| 1, 20),
+            (2, &|_| 1, 32),
+            (1, &|len: usize| len.saturating_sub(1), 20),
+            (2, &|len: usize| len.saturating_sub(1), 32),
             (1, &in_the_middle, 300),
             (2, &in_the_middle, 300),
         ] {

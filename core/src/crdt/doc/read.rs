@@ -244,6 +244,12 @@ impl Doc {
                         }
                     }
                 }
+                if let Ok(index) = self
+                    .previewed
+                    .binary_search_by(|(path, _)| path.cmp(&place.path))
+                {
+                    json.text.push_str(&self.previewed[index].1);
+                }
                 json.text.push(']');
             }
             Shape::Set => {

@@ -36,8 +36,8 @@ pub enum DocRule {
     AuthorsConflict,
     /// A process appends again what a shared log has lost in a failover.
     LostRowsAreAppendedAgain,
-    /// Deleting or clearing a container deletes the characters of the texts in it.
-    DeletionReachesText,
+    /// A full state deletes the characters that its sender has seen and does not list.
+    FullStateDeletesText,
     /// Undo and reconciliation restore a character at its old position, so that it never shows twice.
     TextReturnsToItsPosition,
     /// Undo does not revert characters that were received during a step.
@@ -64,7 +64,7 @@ impl DocRule {
         Self::NoRowIsSkipped,
         Self::AuthorsConflict,
         Self::LostRowsAreAppendedAgain,
-        Self::DeletionReachesText,
+        Self::FullStateDeletesText,
         Self::TextReturnsToItsPosition,
         Self::TextUndoIsLocal,
         Self::ReconciliationKeepsText,

@@ -90,14 +90,14 @@ impl Sequence {
         self.index_of((moved.unwrap_or(name), name)).ok()
     }
 
-    /// Notes where an item is now; `None` if it is gone.
-    pub(super) fn place(&mut self, name: &[u8], position: Option<&[u8]>) {
+    /// Notes where an item is now; `None` if it is gone. Returns whether it may have left a position.
+    pub(super) fn place(&mut self, name: &[u8], position: Option<&[u8]>) -> bool {
         let moved = self.moved(name).ok().map(|at| self.moved.remove(at));
         let before = moved.as_ref().map_or(name, |moved| &moved.position);
         if position == Some(before) && moved.is_none() && self.find(name).is_some() {
-            return;
+            return false;
         }
-        self.remove((before, name));
+        let has_left = self.remove((before, name)).is_some();
         if let Some(position) = position {
             if position != name {
                 let (Ok(at) | Err(at)) = self.moved(name);
@@ -105,6 +105,27 @@ impl Sequence {
             }
             self.insert(Item::new(name, position));
         }
+        has_left
+    }
+
+    /// A list of items that were never moved, from their names in ascending order.
+    pub(super) fn of(names: Vec<Box<[u8]>>) -> Self {
+        let mut list = Self {
+            len: names.len(),
+            ..Self::default()
+        };
+        for (index, position) in names.into_iter().enumerate() {
+            if index % RUN == 0 {
+                list.runs
+                    .push(Vec::with_capacity(RUN.min(list.len - index)));
+            }
+            list.runs[index / RUN].push(Item {
+                position,
+                name: None,
+            });
+        }
+        list.sum_up();
+        list
     }
 
     /// How many items lie before a position. O(log n).

@@ -82,7 +82,7 @@ impl Doc {
         let gap = self.gap(text, index)?;
         self.store.next_text_dot(string.len())?;
         self.ensure(now, text)?;
-        self.type_text(now, &text.path, gap, string)
+        self.type_text(now, &text.path, gap, string.as_bytes())
     }
 
     /// Deletes `length` UTF-16 code units of a text, from an index on.
@@ -185,7 +185,7 @@ impl Doc {
         &mut self,
         path: &Path,
         run: &Run,
-        text: &str,
+        text: &[u8],
     ) -> Result<(), DocError> {
         let mut parts = Parts::of(run, text);
         while let Some(part) = parts.next_in(self.store.texts.visible(path)) {
@@ -207,7 +207,7 @@ impl Doc {
         now: Micros,
         path: &Path,
         mut gap: Gap,
-        mut rest: &str,
+        mut rest: &[u8],
     ) -> Result<(), DocError> {
         let mut writer = self.take_writer(now);
         while !rest.is_empty() {
@@ -231,7 +231,7 @@ impl Doc {
         Ok(())
     }
 
-    fn put_run(&mut self, path: &Path, gap: Gap, run: &Run, text: &str) {
+    fn put_run(&mut self, path: &Path, gap: Gap, run: &Run, text: &[u8]) {
         let listener = &mut text_listener(&mut self.notes, true);
         self.store.insert_text(path, gap, run, text, listener);
         self.revision += 1;

@@ -4,6 +4,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::notes::Note;
+use super::read::text;
 use crate::crdt::text::{Parts, Run, Sequence};
 
 /// One part of a change to a text. Apply the parts in order, from the start of the text. Lengths count UTF-16 code
@@ -30,8 +31,8 @@ impl TextDiff {
     pub(super) fn of(notes: &mut dyn Iterator<Item = &Note>) -> Self {
         let mut diff = Self::default();
         for note in notes {
-            if let (Some(run), Ok(text)) = (&note.run, str::from_utf8(&note.event.payload)) {
-                diff.note(run, text, note.is_added);
+            if let Some(run) = &note.run {
+                diff.note(run, &note.event.payload, note.is_added);
             }
         }
         diff
@@ -67,7 +68,7 @@ impl TextDiff {
             done = start;
             let (mut inserted, mut deleted) = (String::new(), 0);
             while first(added) == done {
-                inserted.push_str(added[0].text);
+                inserted.push_str(text(added[0].text));
                 (done, added) = (done + added[0].len, &added[1..]);
             }
             while first(removed) <= done {
@@ -78,7 +79,7 @@ impl TextDiff {
         ops
     }
 
-    fn note(&mut self, run: &Run, text: &str, is_added: bool) {
+    fn note(&mut self, run: &Run, text: &[u8], is_added: bool) {
         let (same, opposite) = if is_added {
             (&mut self.added, &mut self.removed)
         } else {
@@ -115,7 +116,7 @@ pub(super) fn replacement(deleted: usize, inserted: String) -> Vec<TextOp> {
 struct Located<'a> {
     index: usize,
     len: usize,
-    text: &'a str,
+    text: &'a [u8],
 }
 
 fn located<'a>(characters: &'a Sequence, within: &Sequence) -> Vec<Located<'a>> {
@@ -134,7 +135,7 @@ fn located<'a>(characters: &'a Sequence, within: &Sequence) -> Vec<Located<'a>> 
 }
 
 /// Adds the characters of a run that a sequence lacks.
-fn include(sequence: &mut Sequence, run: &Run, text: &str) {
+fn include(sequence: &mut Sequence, run: &Run, text: &[u8]) {
     let mut parts = Parts::of(run, text);
     while let Some(part) = parts.next_in(sequence) {
         if part.present.is_none() {

@@ -64,8 +64,12 @@ pub enum EncodingError {
     Content(#[from] ApplyError),
 }
 
-/// Takes the text events out of a state, given the dots that it has seen.
-type ReadText = fn(&mut LiveList<'_>, &dyn Fn(Dot) -> bool) -> Result<Texts, ApplyError>;
+/// Adds omitted events to a state and takes its text events out, given the dots that it has seen.
+type ReadText = for<'a> fn(
+    &mut LiveList<'a>,
+    &'a [LiveEvent],
+    &dyn Fn(Dot) -> bool,
+) -> Result<Texts, ApplyError>;
 
 impl Store {
     /// The state alone: the epoch, the context, and what is live. Equal states have equal bytes,
@@ -84,10 +88,19 @@ impl Store {
     /// Everything, for a disk: the replica's id and whether it is used up, the membership table, the
     /// state, the floor and the journal.
     pub fn encode(&self) -> Vec<u8> {
-        let mut copies = Vec::new();
-        let live = LiveDots::of_store(self, &mut copies);
+        self.encode_image(&LiveDots::of_store(self, &mut Vec::new()))
+    }
+
+    /// The image without some live events, which have to be passed to [`decode_with`](Self::decode_with).
+    pub(super) fn encode_without(&self, is_omitted: &dyn Fn(Dot) -> bool) -> Vec<u8> {
+        let events = self.live_events();
+        let kept = events.iter().filter(|event| !is_omitted(event.dot));
+        self.encode_image(&LiveDots::Some(kept.map(Live::from).collect()))
+    }
+
+    fn encode_image(&self, live: &LiveDots<'_>) -> Vec<u8> {
         let records: Vec<&Record> = self.journal().collect();
-        let table = table_of_state(&[self.context()], &live);
+        let table = table_of_state(&[self.context()], live);
         let frame = codec::frame(Kind::Image, |out| {
             put_replica(out, self.replica());
             put_table(out, self.table());
@@ -100,7 +113,7 @@ impl Store {
             } else {
                 SOUND
             }]);
-            put_remembered(out, table, self.context(), &live, self.floor(), &records);
+            put_remembered(out, table, self.context(), live, self.floor(), &records);
         });
         codec::mark_text(frame, !self.texts.is_empty())
     }
@@ -137,10 +150,15 @@ impl Store {
     /// same id. That is for the only program that goes on from this state, and only if it holds all that
     /// was ever shown to others; [`load`](Self::load) needs neither.
     pub fn decode(bytes: &[u8]) -> Result<Self, EncodingError> {
-        Self::decode_with(bytes, Self::expect_no_text)
+        Self::decode_with(bytes, &mut |_| Ok(Vec::new()), Self::expect_no_text)
     }
 
-    pub(super) fn decode_with(bytes: &[u8], read_text: ReadText) -> Result<Self, EncodingError> {
+    /// `omitted` returns the live events that are not in the image, given its version vector.
+    pub(super) fn decode_with(
+        bytes: &[u8],
+        omitted: &mut dyn FnMut(&VersionVector) -> Result<Vec<LiveEvent>, DecodeError>,
+        read_text: ReadText,
+    ) -> Result<Self, EncodingError> {
         let bytes = codec::expand(bytes)?;
         let (version, mut reader) = codec::unframe_any(Kind::Image, &bytes)?;
         let replica = read_replica(&mut reader)?;
@@ -150,7 +168,7 @@ impl Store {
             let table = Arc::new(Table::unmanaged());
             let live: Vec<&LiveEvent> = full.live.iter().collect();
             let mut live = LiveList::of(&live);
-            Self::expect_no_text(&mut live, &|_| false)?;
+            Self::expect_no_text(&mut live, &[], &|_| false)?;
             return Ok(Self::assemble(replica, table, None, &full, &live)?);
         }
         let table = Arc::new(read_table(&mut reader)?);
@@ -159,7 +177,8 @@ impl Store {
         let mut paths = PathBytes::default();
         let (mut live, rest) = read_remembered(&mut reader, &mut paths, replica, table.epoch())?;
         reader.finish()?;
-        let texts = read_text(&mut live, &|dot| {
+        let omitted = omitted(&rest.context)?;
+        let texts = read_text(&mut live, &omitted, &|dot| {
             rest.context.contains(dot) || table.seen(dot, &rest.context)
         })?;
         let mut store = Self::assemble(replica, table, retired, &rest, &live)?;

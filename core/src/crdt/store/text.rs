@@ -9,7 +9,7 @@ use super::{Store, StoreError};
 use crate::Micros;
 use crate::crdt::live_list::LiveList;
 use crate::crdt::text::{
-    Deletion, Fragments, Gap, LIMIT, Listener, Piece, Run, Spans, Texts, spans_of,
+    Deletion, Fragments, Gap, LIMIT, Listener, Piece, Run, Span, Spans, Texts, order_of, spans_of,
 };
 use crate::crdt::{
     ApplyError, Delta, Dot, FullState, Live, LiveEvent, MergeReport, Path, Record, ReplicaId,
@@ -31,6 +31,7 @@ impl Store {
     /// Fails if a decoded state has text.
     pub(in crate::crdt) fn expect_no_text(
         live: &mut LiveList<'_>,
+        _: &[LiveEvent],
         _: &dyn Fn(Dot) -> bool,
     ) -> Result<Texts, ApplyError> {
         match live.by_path.iter().find(|live| live.is_text()) {
@@ -39,14 +40,25 @@ impl Store {
         }
     }
 
-    /// Takes the text events out of a decoded state.
-    pub(in crate::crdt) fn extract_text(
-        live: &mut LiveList<'_>,
+    /// Completes a decoded state with the events that its image omits, and takes the text events out.
+    pub(in crate::crdt) fn extract_text<'a>(
+        live: &mut LiveList<'a>,
+        omitted: &'a [LiveEvent],
         seen: &dyn Fn(Dot) -> bool,
     ) -> Result<Texts, ApplyError> {
+        for event in omitted {
+            live.by_path.push(event.into());
+        }
         let texts = Texts::of(Fragments::among(&live.by_path)?.inside(seen)?);
-        if !texts.is_empty() {
-            live.retain(|live| !live.is_text());
+        if !texts.is_empty() || !omitted.is_empty() {
+            let dots: Vec<Span> = live.by_path.iter().map(|live| Span::of(live.dot)).collect();
+            let mut by_dot = Vec::with_capacity(dots.len());
+            for index in order_of(&dots) {
+                if !live.by_path[index].is_text() {
+                    by_dot.push(live.by_path[index]);
+                }
+            }
+            *live = LiveList::of_borrowed(&by_dot);
         }
         Ok(texts)
     }
@@ -67,7 +79,7 @@ impl Store {
         path: &Path,
         gap: Gap,
         run: &Run,
-        text: &str,
+        text: &[u8],
         listener: Listener<'_>,
     ) {
         self.context.raise(self.replica, run.span().last);
@@ -138,16 +150,21 @@ impl Store {
         Ok(report)
     }
 
-    /// [`apply_full`](Self::apply_full) for a document.
+    /// [`apply_full`](Self::apply_full) for a document. Only a mutant leaves out `deletes`.
     pub(in crate::crdt) fn apply_full_with_text(
         &mut self,
         full: &FullState,
+        deletes: bool,
         listener: Listener<'_>,
     ) -> Result<MergeReport, ApplyError> {
         let fragments = self.fragments_of(full)?;
         let (seen, deletions) = (
             self.seen_authors(&fragments.spans),
-            self.unlisted_text(full, &fragments),
+            if deletes {
+                self.unlisted_text(full, &fragments)
+            } else {
+                Vec::new()
+            },
         );
         let report = self.apply_full_events(full)?;
         self.texts.merge(fragments, &seen, &deletions, listener);

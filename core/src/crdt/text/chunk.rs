@@ -1,6 +1,5 @@
 //! A few dozen adjacent runs with their text: the unit in which a sequence is stored and searched.
 
-use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::run::{Piece, Run};
@@ -9,7 +8,7 @@ use super::spans::{Span, Spans};
 #[derive(Clone, Debug, Default)]
 pub(super) struct Chunk {
     pub(super) runs: Vec<Run>,
-    pub(super) text: String,
+    pub(super) text: Vec<u8>,
     pub(super) units: usize,
     filter: Filter,
 }
@@ -46,7 +45,7 @@ impl Filter {
 }
 
 impl Chunk {
-    pub(super) fn iter(&self) -> impl Iterator<Item = (&Run, &str)> {
+    pub(super) fn iter(&self) -> impl Iterator<Item = (&Run, &[u8])> {
         let mut rest = &self.text[..];
         self.runs.iter().map(move |run| {
             let text;
@@ -55,7 +54,7 @@ impl Chunk {
         })
     }
 
-    pub(super) fn get(&self, index: usize) -> (&Run, &str) {
+    pub(super) fn get(&self, index: usize) -> (&Run, &[u8]) {
         let run = &self.runs[index];
         (run, &self.text[self.byte(index)..][..run.bytes.into()])
     }
@@ -82,15 +81,18 @@ impl Chunk {
         }
     }
 
-    pub(super) fn push(&mut self, run: Run, text: &str) {
+    pub(super) fn push(&mut self, run: Run, text: &[u8]) {
         self.count(&run);
-        self.text.push_str(text);
+        self.text.extend_from_slice(text);
         self.runs.push(run);
     }
 
-    pub(super) fn insert(&mut self, index: usize, run: Run, text: &str) {
+    pub(super) fn insert(&mut self, index: usize, run: Run, text: &[u8]) {
         self.count(&run);
-        self.text.insert_str(self.byte(index), text);
+        let (start, end) = (self.byte(index), self.text.len());
+        self.text.extend_from_slice(text);
+        self.text.copy_within(start..end, start + text.len());
+        self.text[start..][..text.len()].copy_from_slice(text);
         self.runs.insert(index, run);
         self.join(index + 1);
         self.join(index);
@@ -98,11 +100,9 @@ impl Chunk {
 
     pub(super) fn remove(&mut self, index: usize) -> Piece {
         let (start, run) = (self.byte(index), self.runs.remove(index));
-        let text = self
-            .text
-            .drain(start..start + usize::from(run.bytes))
-            .as_str()
-            .into();
+        let text = self.text[start..][..run.bytes.into()].to_vec();
+        self.text.copy_within(start + text.len().., start);
+        self.text.truncate(self.text.len() - text.len());
         self.units -= usize::from(run.units);
         self.join(index);
         Piece { run, text }

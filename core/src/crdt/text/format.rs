@@ -12,13 +12,12 @@
 //! from the parent's. A step without a writer has its parent's. A run without an author has that of its writer's
 //! previous run, or else the replica of the event. Runs are maximal, so equal texts have equal bytes.
 
-use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::layers::Layers;
 use super::position::{At, Branch, Group, LIMIT, Position};
-use super::run::{Piece, Run};
+use super::run::{Piece, Run, is_boundary};
 use super::sequence::Sequence;
 use crate::NodeId;
 use crate::codec::{Reader, put_bytes, put_varint, unzigzag, zigzag};
@@ -44,11 +43,11 @@ struct Entry {
 pub(super) fn encode(layers: &[Vec<Piece>], replica: ReplicaId) -> Vec<u8> {
     let (mut out, mut writers) = (Vec::with_capacity(64), Writers::new(replica));
     for pieces in layers {
-        let mut text = String::new();
+        let mut text = Vec::new();
         for piece in pieces {
-            text.push_str(&piece.text);
+            text.extend_from_slice(&piece.text);
         }
-        put_bytes(&mut out, text.as_bytes());
+        put_bytes(&mut out, &text);
         let mut previous = None;
         for pieces in pieces.chunk_by(|piece, next| piece.run.is_continued_by(&next.run)) {
             let run = &pieces[0].run;
@@ -76,7 +75,7 @@ pub(super) fn decode(payload: &[u8], replica: ReplicaId) -> Option<(Layers, u64)
     let (mut reader, mut writers) = (Reader::new(payload), Writers::new(replica));
     let mut layers = Vec::with_capacity(1);
     while reader.rest() > 0 {
-        let mut text = str::from_utf8(reader.bytes().ok()?).ok()?;
+        let mut text = str::from_utf8(reader.bytes().ok()?).ok()?.as_bytes();
         let mut layer = Sequence::default();
         while !text.is_empty() || layer.is_empty() {
             writers.read_run(&mut reader, &mut text, &mut layer)?;
@@ -223,7 +222,7 @@ impl Writers {
     fn read_run(
         &mut self,
         reader: &mut Reader<'_>,
-        text: &mut &str,
+        text: &mut &[u8],
         layer: &mut Sequence,
     ) -> Option<()> {
         let (mut start, mut new_groups) = self.read_position(reader, layer.last())?;
@@ -236,6 +235,7 @@ impl Writers {
         }
         let mut rest;
         (rest, *text) = text.split_at_checked(usize::try_from(length / 2).ok()?)?;
+        is_boundary(text, 0).then_some(())?;
         loop {
             let dot = Dot::new(author.0, start.rank.unsigned_abs().wrapping_add(author.1));
             let (run, text) = Run::take(start, dot, &mut rest);

@@ -11,7 +11,7 @@ use super::sequence::{Gap, Parts, Sequence, Totals};
 use super::spans::{Span, Spans};
 
 /// Receives the characters that appear (`true`) and disappear (`false`).
-pub(in crate::crdt) type Observer<'a> = &'a mut dyn FnMut(&Run, &str, bool);
+pub(in crate::crdt) type Observer<'a> = &'a mut dyn FnMut(&Run, &[u8], bool);
 
 #[derive(Clone, Debug, Default)]
 pub(in crate::crdt) struct Layers(pub(super) Vec<Sequence>);
@@ -50,7 +50,7 @@ impl Layers {
     }
 
     /// Inserts characters at new positions, all of which belong into a gap of the visible text.
-    pub(in crate::crdt) fn insert(&mut self, gap: Gap, run: Run, text: &str) {
+    pub(in crate::crdt) fn insert(&mut self, gap: Gap, run: Run, text: &[u8]) {
         self.layer(0).insert(gap, run, text);
     }
 

@@ -19,7 +19,7 @@ pub(super) use layers::{Layers, Observer, spans_of};
 pub(super) use position::{LIMIT, Position};
 pub(super) use run::{Piece, Run};
 pub(super) use sequence::{Gap, Parts, Sequence, Totals};
-pub(super) use spans::{Span, Spans};
+pub(super) use spans::{Span, Spans, order_of};
 pub(super) use writer::Writer;
 
 use alloc::vec::Vec;
@@ -32,7 +32,7 @@ use crate::Micros;
 use crate::codec::hash;
 
 /// Receives the characters that appear (`true`) and disappear (`false`) in any text.
-pub(super) type Listener<'a> = &'a mut dyn FnMut(&Path, &Run, &str, bool);
+pub(super) type Listener<'a> = &'a mut dyn FnMut(&Path, &Run, &[u8], bool);
 
 /// The texts that have characters.
 #[derive(Clone, Debug, Default)]
@@ -111,7 +111,7 @@ impl Texts {
     }
 
     /// Visits the visible runs of all texts.
-    pub(super) fn each(&self, visit: &mut dyn FnMut(&Path, &Run, &str)) {
+    pub(super) fn each(&self, visit: &mut dyn FnMut(&Path, &Run, &[u8])) {
         for (path, layers) in self.under(&Path::root()) {
             for (run, text) in layers.visible().iter() {
                 visit(path, run, text);
@@ -277,7 +277,7 @@ impl Texts {
         if events.len() > others.max(1) {
             let dots: Vec<Span> = events.iter().map(|event| Span::of(event.dot)).collect();
             let mut unsorted = core::mem::take(events);
-            for index in spans::order_of(&dots) {
+            for index in order_of(&dots) {
                 let payload = core::mem::take(&mut unsorted[index].payload);
                 events.push(LiveEvent {
                     payload,

@@ -1,7 +1,10 @@
 //! Runs: adjacent characters with consecutive ranks and consecutive dots.
+//!
+//! Their text is valid UTF-8, but is handled as bytes: slicing a `str` would add 5 kB of panic messages and Unicode
+//! tables to the download.
 
-use alloc::string::String;
 use alloc::sync::Arc;
+use alloc::vec::Vec;
 
 use super::position::{At, Group, Position, mix};
 use super::spans::Span;
@@ -25,22 +28,22 @@ pub(in crate::crdt) struct Run {
 #[derive(Clone, Debug)]
 pub(in crate::crdt) struct Piece {
     pub(in crate::crdt) run: Run,
-    pub(in crate::crdt) text: String,
+    pub(in crate::crdt) text: Vec<u8>,
 }
 
 impl Run {
     /// A run for as much of `text` as fits. Removes that part from `text`, and returns it too.
-    pub(super) fn take<'a>(start: Position, dot: Dot, text: &mut &'a str) -> (Self, &'a str) {
+    pub(super) fn take<'a>(start: Position, dot: Dot, text: &mut &'a [u8]) -> (Self, &'a [u8]) {
         let mut bytes = u8::try_from(text.len()).unwrap_or(u8::MAX);
-        while !text.is_char_boundary(bytes.into()) {
+        while !is_boundary(text, bytes.into()) {
             bytes -= 1;
         }
         let taken;
         (taken, *text) = text.split_at(bytes.into());
         let (mut chars, mut pairs) = (bytes, 0);
         if !taken.is_ascii() {
-            for &byte in taken.as_bytes() {
-                chars -= u8::from(byte & 0xc0 == 0x80);
+            for &byte in taken {
+                chars -= u8::from(is_continuation(byte));
                 pairs += u8::from(byte >= 0xf0);
             }
         }
@@ -56,13 +59,12 @@ impl Run {
     }
 
     /// The characters from offset `from` up to `to`, given the text of this run.
-    pub(super) fn slice<'a>(&self, text: &'a str, from: u8, to: u8) -> (Self, &'a str) {
+    pub(super) fn slice<'a>(&self, text: &'a [u8], from: u8, to: u8) -> (Self, &'a [u8]) {
         let byte = |offset: u8| {
             if self.chars == self.bytes {
                 return offset.into();
             }
-            let character = text.char_indices().nth(offset.into());
-            character.map_or(text.len(), |(byte, _)| byte)
+            (0..offset).fold(0, |byte, _| byte + first_char_len(&text[byte..]))
         };
         let start = self.at(from).into();
         Self::take(start, self.dot_at(from), &mut &text[byte(from)..byte(to)])
@@ -135,32 +137,40 @@ impl Run {
     }
 
     /// A sum over the characters, so that it does not depend on how a text is divided into runs.
-    pub(super) fn hash(&self, text: &str) -> u64 {
+    pub(super) fn hash(&self, text: &[u8]) -> u64 {
         const STRIDE: u64 = 0x9e37_79b9_7f4a_7c15;
         let author = mix(mix(self.dot.replica.node.0) ^ self.dot.replica.incarnation);
         let seed = mix(mix(author ^ self.shift()) ^ self.group.hash);
         let mut name = seed.wrapping_add(self.rank.cast_unsigned().wrapping_mul(STRIDE));
-        let mut sum = 0_u64;
-        let mut add = |character: u64| {
-            sum = sum.wrapping_add(mix(name ^ name >> 32 ^ character));
-            name = name.wrapping_add(STRIDE);
-        };
-        if self.chars == self.bytes {
-            for &byte in text.as_bytes() {
-                add(byte.into());
+        let (mut sum, mut character) = (0_u64, 0);
+        for &byte in text {
+            if is_continuation(byte) {
+                character = character << 8 | u64::from(byte);
+            } else {
+                (name, character) = (name.wrapping_add(STRIDE), byte.into());
             }
-        } else {
-            for character in text.chars() {
-                add(character.into());
-            }
+            sum = sum.wrapping_add((name ^ name >> 32).wrapping_mul(character + 1));
         }
         sum
     }
 }
 
-impl From<(Run, &str)> for Piece {
-    fn from((run, text): (Run, &str)) -> Self {
+impl From<(Run, &[u8])> for Piece {
+    fn from((run, text): (Run, &[u8])) -> Self {
         let text = text.into();
         Self { run, text }
     }
+}
+
+/// Whether a character starts at this byte, or the text ends before it.
+pub(super) fn is_boundary(text: &[u8], index: usize) -> bool {
+    index >= text.len() || !is_continuation(text[index])
+}
+
+pub(super) fn first_char_len(text: &[u8]) -> usize {
+    text[0].leading_ones().max(1) as usize
+}
+
+fn is_continuation(byte: u8) -> bool {
+    byte & 0xc0 == 0x80
 }

@@ -8,7 +8,7 @@ use alloc::vec::Vec;
 
 use super::chunk::{Chunk, Filter};
 use super::position::{At, Branch};
-use super::run::{Piece, Run};
+use super::run::{Piece, Run, first_char_len};
 use super::spans::{Span, Spans};
 
 /// The most runs in a chunk.
@@ -46,7 +46,7 @@ pub(in crate::crdt) struct Gap {
 /// A part of a run whose positions a sequence has all, or not at all.
 pub(in crate::crdt) struct Part<'a> {
     pub(in crate::crdt) run: Run,
-    pub(in crate::crdt) text: &'a str,
+    pub(in crate::crdt) text: &'a [u8],
     pub(in crate::crdt) gap: Gap,
     /// What the sequence has at these positions.
     pub(in crate::crdt) present: Option<Piece>,
@@ -55,7 +55,7 @@ pub(in crate::crdt) struct Part<'a> {
 /// Divides a run into [`Part`]s. The sequence may change between them.
 pub(in crate::crdt) struct Parts<'a> {
     run: &'a Run,
-    text: &'a str,
+    text: &'a [u8],
     done: u8,
 }
 
@@ -66,7 +66,7 @@ impl Totals {
 }
 
 impl<'a> Parts<'a> {
-    pub(in crate::crdt) fn of(run: &'a Run, text: &'a str) -> Self {
+    pub(in crate::crdt) fn of(run: &'a Run, text: &'a [u8]) -> Self {
         Self { run, text, done: 0 }
     }
 
@@ -112,16 +112,16 @@ impl Sequence {
         self.totals
     }
 
-    pub(in crate::crdt) fn iter(&self) -> impl Iterator<Item = (&Run, &str)> {
+    pub(in crate::crdt) fn iter(&self) -> impl Iterator<Item = (&Run, &[u8])> {
         self.chunks.iter().flat_map(Chunk::iter)
     }
 
     pub(in crate::crdt) fn text(&self) -> String {
-        let mut text = String::with_capacity(self.totals.content);
+        let mut text = Vec::with_capacity(self.totals.content);
         for chunk in &self.chunks {
-            text.push_str(&chunk.text);
+            text.extend_from_slice(&chunk.text);
         }
-        text
+        String::from_utf8(text).unwrap_or_default()
     }
 
     /// Appends the dots of all runs.
@@ -160,9 +160,10 @@ impl Sequence {
             gap.offset = u8::try_from(index).ok()?;
             return Some(gap);
         }
-        let mut characters = chunk.get(gap.run).1.chars();
+        let mut rest = chunk.get(gap.run).1;
         while index > 0 {
-            index = index.checked_sub(characters.next()?.len_utf16())?;
+            let bytes = first_char_len(rest);
+            (index, rest) = (index.checked_sub(1 + bytes / 4)?, &rest[bytes..]);
             gap.offset += 1;
         }
         Some(gap)
@@ -249,7 +250,7 @@ impl Sequence {
     }
 
     /// Appends a run that shares all but `new_groups` of its groups with the last one.
-    pub(super) fn push(&mut self, run: Run, text: &str, new_groups: usize) {
+    pub(super) fn push(&mut self, run: Run, text: &[u8], new_groups: usize) {
         self.count(&run, text, new_groups + 1);
         if self
             .chunks
@@ -269,7 +270,7 @@ impl Sequence {
     }
 
     /// Inserts a run, all of whose positions belong into the gap.
-    pub(in crate::crdt) fn insert(&mut self, mut gap: Gap, mut run: Run, text: &str) {
+    pub(in crate::crdt) fn insert(&mut self, mut gap: Gap, mut run: Run, text: &[u8]) {
         let (own, shared) = self.nearest(run.at(0), gap, gap);
         let new_groups = run.group.depth - shared.depth();
         if let Some(ancestor) = shared.group.filter(|_| !own.is_in_same_copy(shared)) {
@@ -304,7 +305,7 @@ impl Sequence {
     }
 
     /// Removes the characters at the positions of a run, and appends them to `removed`.
-    pub(in crate::crdt) fn erase(&mut self, run: &Run, text: &str, removed: &mut Vec<Piece>) {
+    pub(in crate::crdt) fn erase(&mut self, run: &Run, text: &[u8], removed: &mut Vec<Piece>) {
         let mut parts = Parts::of(run, text);
         while let Some(mut part) = parts.next_in(self) {
             if let Some(present) = part.present.take() {
@@ -337,7 +338,7 @@ impl Sequence {
         }
     }
 
-    fn count(&mut self, run: &Run, text: &str, nodes: usize) {
+    fn count(&mut self, run: &Run, text: &[u8], nodes: usize) {
         self.units += usize::from(run.units);
         self.totals.content += text.len();
         self.totals.metadata += nodes * NODE_BYTES;

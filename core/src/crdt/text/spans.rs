@@ -143,7 +143,7 @@ impl core::ops::Deref for Spans {
 }
 
 /// The indices of spans in the order of their first dots: a radix sort by counter, and then by replica.
-pub(super) fn order_of(spans: &[Span]) -> Vec<usize> {
+pub(in crate::crdt) fn order_of(spans: &[Span]) -> Vec<usize> {
     let mut order: Vec<usize> = (0..spans.len()).collect();
     if spans.is_sorted_by_key(|span| span.start()) {
         return order;

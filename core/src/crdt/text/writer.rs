@@ -8,7 +8,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::position::{At, Group, LIMIT, Position};
-use super::run::{Piece, Run};
+use super::run::{Piece, Run, first_char_len};
 use crate::crdt::{Dot, Path, ReplicaId};
 
 /// How many deletions a writer remembers.
@@ -24,7 +24,7 @@ pub(in crate::crdt) struct Writer {
     /// A generation above those of all known writers, and 32 random bits. It is not derived from the replica ID, so
     /// positions stay unique if an ID is reused.
     number: i64,
-    /// The counters of the first and the last character of the passage that is being typed.
+    /// The counters of the first and the last character of the passage that is being typed forwards.
     passage: (i64, i64),
     /// The first position of each recent deletion. A replacement goes before it, because other writers may be typing
     /// after the deleted text.
@@ -52,8 +52,8 @@ impl Writer {
         path: &Path,
         (left, right): (Option<At<'_>>, Option<At<'_>>),
         dot: Dot,
-        text: &mut &'a str,
-    ) -> (Run, &'a str) {
+        text: &mut &'a [u8],
+    ) -> (Run, &'a [u8]) {
         let counter = dot.counter.cast_signed();
         let group = self.continued(left, right, counter).unwrap_or_else(|| {
             let mut right = right;
@@ -65,31 +65,38 @@ impl Writer {
             self.group_between(left, right, counter)
         });
         // Ranks fall in a left lane, so only the first character can go there.
-        let first = text.chars().next().filter(|_| group.lane < 0);
-        let mut fitting = &text[..first.map_or(text.len(), char::len_utf8)];
+        let mut fitting = if group.lane < 0 {
+            &text[..first_char_len(text)]
+        } else {
+            *text
+        };
         let rank = counter * group.lane.signum();
         let (run, written) = Run::take(Position { group, rank }, dot, &mut fitting);
         *text = &text[written.len()..];
         let is_in_passage = |at: Option<At<'_>>| at.is_some_and(|at| self.is_in_passage(at));
-        if !is_in_passage(left) && !is_in_passage(right) {
+        if !is_in_passage(left) || is_in_passage(right) {
             self.passage.0 = counter;
         }
         self.passage.1 = counter + i64::from(run.chars - 1);
         (run, written)
     }
 
-    /// Remembers a deletion between two characters. Correcting the current passage does not count, or every typo
-    /// would lengthen the path.
+    /// Remembers a deletion before the character `right`. Backspacing over what was just typed does not count, or every
+    /// typo would lengthen the path.
     pub(in crate::crdt) fn note_deletion(
         &mut self,
         path: &Path,
         deleted: &[Piece],
         right: Option<At<'_>>,
     ) {
-        let mut positions = deleted.iter().map(|piece| piece.run.at(0));
-        let Some(first) = positions.find(|&at| !self.is_in_passage(at)) else {
+        let first = deleted[0].run.at(0);
+        if deleted
+            .iter()
+            .all(|piece| self.is_in_passage(piece.run.at(0)))
+            && right.is_none_or(|right| !self.is_in_passage(right))
+        {
             return;
-        };
+        }
         // Repeated backspaces are one deletion.
         self.deletions
             .pop_if(|(text, last)| text == path && is_between(Some(first), last.at(), right));

@@ -181,6 +181,26 @@ fn the_document_limit_refuses_growth_and_accepts_deletions() {
 }
 
 #[test]
+fn the_document_limit_covers_text() {
+    let (mut client, mut server) = (SyncedDoc::new(1), SyncedDoc::new(2));
+    let mut options = [Role::Client, Role::Server].map(LinkOptions::new);
+    options[1].document_bytes = Some(1_500);
+    let wire = Wire::new(&mut client, &mut server, options);
+    for (deleted, inserted) in [(0, 1_000), (1_000, 1_000), (10, 0)] {
+        client.splice(0, deleted, &"a".repeat(inserted));
+        wire.run(&mut client, &mut server).unwrap();
+    }
+    // Few bytes, but each has a position of its own.
+    for index in 0..10 {
+        client.splice(2 * index, 0, "b");
+    }
+    assert_eq!(
+        wire.run(&mut client, &mut server),
+        Err(SyncError::TooLarge(1_500))
+    );
+}
+
+#[test]
 fn endless_chunks_are_refused_at_the_document_limit() {
     let mut server = SyncedDoc::new(1);
     let mut options = LinkOptions::new(Role::Server);

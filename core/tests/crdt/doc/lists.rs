@@ -134,3 +134,65 @@ fn what_is_not_there_is_refused_and_changes_nothing() {
     }
     assert_eq!(doc, before);
 }
+
+#[test]
+fn inserting_and_dragging_at_one_spot_keeps_updates_small() {
+    let list = place("list", Shape::List);
+    let rounds = if cfg!(target_arch = "wasm32") {
+        1_000
+    } else {
+        5_000
+    };
+    // Insertions below a pinned item, and drags from below and from above, by one user and by two in turn.
+    for (from, to) in [
+        (None, 1),
+        (Some(9), 3),
+        (Some(0), 5),
+        (Some(2), 6),
+        (Some(4), 5),
+    ] {
+        for users in [1, 2] {
+            let mut docs = [doc(1), doc(2)];
+            type_in(&mut docs[0], &list, 0, "abcdefghij", true);
+            for round in 0..rounds {
+                let [own, other] = &mut docs;
+                let before = own.context().clone();
+                match from {
+                    Some(from) => own.shift(Micros(round), &list, from, to).unwrap(),
+                    None => type_in(own, &list, to, "x", true),
+                }
+                let size = own.delta_since(&before).unwrap().encode().len();
+                assert!(
+                    size < 120,
+                    "{size} bytes in round {round} of {from:?} to {to} by {users}"
+                );
+                if users == 2 {
+                    other.merge(own).unwrap();
+                    docs.reverse();
+                }
+            }
+        }
+    }
+}
+
+#[test]
+fn an_item_never_gets_the_id_of_an_earlier_one() {
+    let (list, mut doc, mut random) = (place("list", Shape::List), doc(1), Random::new(1));
+    type_in(&mut doc, &list, 0, "()", true);
+    let mut ids = std::collections::BTreeSet::new();
+    for _ in 0..5_000 {
+        let (now, inner) = (Micros(1), doc.length(&list) - 2);
+        let (index, other) = (
+            1 + random.index(inner.max(1)),
+            1 + random.index(inner.max(1)),
+        );
+        if random.index(8) >= inner {
+            assert!(ids.insert(doc.insert(now, &list, index, Held::Json("1")).unwrap()));
+        } else if random.chance(300) {
+            doc.shift(now, &list, index, other).unwrap();
+        } else {
+            let id = doc.item(&list, index).unwrap().to_vec();
+            doc.remove(now, &list, Key::Item(&id)).unwrap();
+        }
+    }
+}

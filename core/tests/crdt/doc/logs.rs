@@ -264,6 +264,24 @@ fn recovery_can_reapply_overwrites_deletions_and_counters() {
 }
 
 #[test]
+fn recovery_can_reapply_text_and_the_originals_do_not_double_it() {
+    let edits: [Edit; 4] = [
+        |doc| doc.splice(0, 0, "first "),
+        |doc| doc.splice(6, 0, "lost "),
+        |doc| doc.splice(11, 0, "last!"),
+        |doc| {
+            doc.splice(15, 1, "");
+            doc.splice(0, 1, "F");
+        },
+    ];
+    let mut log = Log::of(&edits, false);
+    let (_, mut doc) = log.recover(&[1], true);
+    assert_eq!(shown(&doc), json!({"text": "First last"}));
+    sync(&mut doc, &mut log.author);
+    assert_eq!(shown(&doc), json!({"text": "First lost last"}));
+}
+
+#[test]
 fn recovery_does_not_revive_a_cleared_counter() {
     let edits: [Edit; 6] = [
         |doc| doc.vote(1, 1),

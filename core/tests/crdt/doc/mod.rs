@@ -8,8 +8,11 @@ mod links;
 mod lists;
 mod logs;
 mod merging;
+mod packed;
 mod peers;
 mod simulation;
+mod text;
+mod text_model;
 #[cfg(feature = "serde")]
 mod typed;
 mod undo;

@@ -43,6 +43,15 @@ pub(super) trait Steps {
         });
     }
 
+    /// Replaces a range of the top-level text `text`.
+    fn splice(&mut self, index: usize, length: usize, string: &str) {
+        let text = place("text", Shape::Text);
+        self.step(1, |doc, now| {
+            doc.delete_text(now, &text, index, length)?;
+            doc.insert_text(now, &text, index, string)
+        });
+    }
+
     /// Adds to the top-level counter `votes`.
     fn vote(&mut self, time: u64, amount: i64) {
         let votes = place("votes", Shape::Counter);

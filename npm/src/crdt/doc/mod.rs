@@ -9,6 +9,7 @@ mod containers;
 mod history;
 mod json;
 mod links;
+mod preview;
 mod shared;
 mod stores;
 mod text;
@@ -213,6 +214,12 @@ impl DocState {
     #[wasm_bindgen(js_name = encodeCompact)]
     pub fn encode_compact(&self) -> Vec<u8> {
         self.doc().encode_compact()
+    }
+
+    /// The same in the fewest bytes.
+    #[wasm_bindgen(js_name = encodePacked)]
+    pub fn encode_packed(&self) -> Vec<u8> {
+        self.doc().encode_packed()
     }
 }
 

@@ -97,7 +97,7 @@ impl Cluster {
             servers: Vec::new(),
             clients: Vec::new(),
             sessions: 0,
-            users: Users::new(random.next_u64()),
+            users: Users::new(random.next_u64(), seed % 2 == 1),
             oracle,
             reached: BTreeSet::new(),
             random,
@@ -353,7 +353,9 @@ impl Cluster {
         let edit = self.users.edit(doc.begin(), self.now, *session);
         doc.commit(self.now, Origin::NONE);
         ids.insert(doc.doc().store().replica());
-        self.oracle.edits.extend(edit.filter(|_| index != READER));
+        self.oracle
+            .edits
+            .extend(edit.into_iter().filter(|_| index != READER));
         self.confirm(index);
     }
 

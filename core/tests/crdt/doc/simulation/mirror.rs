@@ -3,6 +3,8 @@
 use quorate::crdt::doc::{Json, Patch, Step};
 use serde_json::{Value, json};
 
+use super::super::text::edited;
+
 /// The containers that are sets. Like any application, the copy knows its schema.
 const SETS: [&str; 2] = ["set", "tags"];
 
@@ -12,7 +14,7 @@ pub(super) fn parse(json: &Json) -> Value {
 
 /// Without the top-level containers that are empty, zero or false, which a document may or may not list.
 pub(super) fn normalized(document: &Value) -> Value {
-    let empty = [json!({}), json!([]), json!(0), json!(false)];
+    let empty = [json!({}), json!([]), json!(0), json!(false), json!("")];
     let containers = document.as_object().expect("an object").iter();
     let containers = containers.filter(|(_, container)| !empty.contains(container));
     containers
@@ -38,7 +40,7 @@ pub(super) fn apply(copy: &mut Value, patch: &Patch) -> Option<()> {
                     .as_object_mut()?
                     .entry(name)
                     .or_insert(Value::Null);
-                if [json!(null), json!({}), json!([]), json!(0)].contains(top) {
+                if [json!(null), json!({}), json!([]), json!(0), json!("")].contains(top) {
                     *top = if is_array { json!([]) } else { json!({}) };
                 }
                 top
@@ -57,6 +59,13 @@ pub(super) fn apply(copy: &mut Value, patch: &Patch) -> Option<()> {
             }
             (found.is_ok() != new.is_some()).then_some(())?;
             found.ok().map(|_| json!(true))
+        }
+        Step::Name(key) if !patch.text.is_empty() => {
+            let text = container[key]
+                .as_str()
+                .or(parents.is_empty().then_some(""))?;
+            container[key] = edited(text, &patch.text)?.into();
+            None
         }
         Step::Name(key) => {
             let map = container.as_object_mut()?;

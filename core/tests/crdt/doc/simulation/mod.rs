@@ -3,7 +3,7 @@
 //! It drives [`SyncedDoc`](quorate::crdt::sync::SyncedDoc), the code that the npm package runs. Users edit, move,
 //! delete, undo, redo and reload. Messages are lost, repeated and reordered, connections stall and break, clocks are
 //! wrong, processes crash between any two steps, and disks fill up, tear writes and flip bits. Then the faults stop.
-//! A second topology, in [`cluster`], has several servers on one database.
+//! A second topology, in [`cluster`], has several servers on one database. With odd seeds, users also edit text.
 //!
 //! `DOCUMENT_SEEDS=0..100000` selects other seeds; add `--release` for that many. With a single seed, a
 //! violation comes with the list of edits.
@@ -127,8 +127,11 @@ fn every_mutant_violates_its_property() {
     let mut survivors = Vec::new();
     for &rule in DocRule::ALL {
         let property = match rule {
-            DocRule::OrderFollowsMerges => Property::Convergence,
-            DocRule::UndoIsLocal | DocRule::UndoKeepsOthersEdits => Property::OwnUndo,
+            DocRule::OrderFollowsMerges | DocRule::FullStateDeletesText => Property::Convergence,
+            DocRule::UndoIsLocal | DocRule::TextUndoIsLocal | DocRule::UndoKeepsOthersEdits => {
+                Property::OwnUndo
+            }
+            DocRule::TextReturnsToItsPosition => Property::TextOrder,
             DocRule::IndicesAreSequential => Property::ChangeEvents,
             DocRule::LinksRetry => Property::Liveness,
             DocRule::ReadersCannotWrite => Property::Access,

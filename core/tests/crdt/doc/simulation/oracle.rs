@@ -15,6 +15,8 @@ pub(super) enum Property {
     Convergence,
     /// An edit that was reported as saved is lost only to a documented conflict rule, and a deletion stays.
     Durability,
+    /// No character shows twice, and two characters never change places.
+    TextOrder,
     /// Undo and redo remove nothing but the user's own edits.
     OwnUndo,
     /// A copy that follows the change events equals the document.
@@ -77,6 +79,8 @@ pub(super) struct Oracle {
     undos: Vec<(usize, usize, BTreeSet<u64>, BTreeSet<u64>)>,
     /// What was shown at each version.
     shown: BTreeMap<String, String>,
+    /// The pairs of characters that were ever adjacent.
+    neighbours: BTreeSet<(char, char)>,
     /// The documented limits that apply to this run.
     pub(super) reuses_ids: bool,
     pub(super) prunes: bool,
@@ -87,10 +91,22 @@ pub(super) struct Oracle {
 /// Tokens below this are bits of the counter `total`.
 pub(super) const FIRST_VALUE: u64 = 60;
 
+/// A token as a character of a text. Every other one is a surrogate pair.
+pub(super) fn character(token: u64) -> char {
+    let code = 0x5000 + token % 2 * 0x2_0000 + token;
+    char::from_u32(code.try_into().expect("few tokens")).expect("few tokens")
+}
+
 /// The tokens that a document shows.
 pub(super) fn tokens(document: &Value) -> BTreeSet<u64> {
     fn collect(value: &Value, found: &mut BTreeSet<u64>) {
         match value {
+            Value::String(text) if !text.is_ascii() => {
+                found.extend(
+                    text.chars()
+                        .map(|character| u64::from(character) % 0x2_0000 - 0x5000),
+                );
+            }
             Value::String(text) => found.extend(
                 text.trim_end()
                     .strip_prefix('#')
@@ -183,6 +199,9 @@ impl Oracle {
     }
 
     pub(super) fn check_view(&mut self, version: &VersionVector, json: &str) -> Verdict {
+        for text in json.split('"').filter(|text| !text.is_ascii()) {
+            self.check_order(text)?;
+        }
         let earlier = self
             .shown
             .entry(version.to_string())
@@ -191,6 +210,19 @@ impl Oracle {
         Property::Convergence.require(earlier == json || self.reuses_ids, || {
             format!("{earlier} and {json}")
         })
+    }
+
+    fn check_order(&mut self, text: &str) -> Verdict {
+        self.neighbours
+            .extend(text.chars().zip(text.chars().skip(1)));
+        let indices: BTreeMap<char, usize> = text.chars().zip(0..).collect();
+        let is_kept = |(left, right): &(char, char)| {
+            indices
+                .get(right)
+                .is_none_or(|right| indices.get(left) < Some(right))
+        };
+        let holds = indices.len() == text.chars().count() && self.neighbours.iter().all(is_kept);
+        Property::TextOrder.require(holds, || text.into())
     }
 
     pub(super) fn check_undo(&mut self, session: usize, before: &Value, after: &Value) -> Verdict {

@@ -6,7 +6,7 @@ use quorate::crdt::doc::{Doc, DocError, Held, Key, Place, Shape};
 use quorate::crdt::{Dot, Replicated};
 use quorate::{Micros, Random};
 
-use super::oracle::{Action, Edit, FIRST_VALUE};
+use super::oracle::{Action, Edit, FIRST_VALUE, character};
 
 /// A container, and the address by which the oracle knows it.
 #[derive(Clone)]
@@ -25,15 +25,16 @@ pub(super) struct Users {
     next_bit: u64,
     /// Which of the kinds of edit this run has. Few kinds make many conflicts.
     kinds: Vec<u64>,
+    has_text: bool,
 }
 
 impl Container {
     fn top(name: &str, shape: Shape) -> Self {
         let place = Place::new(name, shape).expect("a name");
-        let address = vec![if shape == Shape::List {
-            format!("{name}[]")
-        } else {
-            name.into()
+        let address = vec![match shape {
+            Shape::List => format!("{name}[]"),
+            Shape::Text => format!("{name}''"),
+            _ => name.into(),
         }];
         Self { place, address }
     }
@@ -56,7 +57,7 @@ impl Container {
 }
 
 impl Users {
-    pub(super) fn new(seed: u64) -> Self {
+    pub(super) fn new(seed: u64, has_text: bool) -> Self {
         let mut random = Random::new(seed);
         let kinds = (0..=random.below(6)).map(|_| random.below(8)).collect();
         Self {
@@ -64,25 +65,88 @@ impl Users {
             next_value: FIRST_VALUE,
             next_bit: 0,
             kinds,
+            has_text,
         }
     }
 
-    /// Makes an edit within the open step, and returns it if the oracle follows it.
-    pub(super) fn edit(&mut self, doc: &mut Doc, now: Micros, session: usize) -> Option<Edit> {
+    /// Makes an edit within the open step, and returns the parts of it that the oracle follows.
+    pub(super) fn edit(&mut self, doc: &mut Doc, now: Micros, session: usize) -> Vec<Edit> {
         let (seen, revision) = (doc.context().clone(), doc.revision());
         // An edit is refused where a value is in the way.
-        let (action, address) = self.try_edit(doc, now).ok()??;
+        let mut parts = if self.has_text && self.random.chance(600) {
+            self.edit_text(doc, now).unwrap_or_default()
+        } else {
+            Vec::from_iter(self.try_edit(doc, now).unwrap_or_default())
+        };
+        parts.retain(|_| doc.revision() > revision);
         let replica = doc.store().replica();
-        (doc.revision() > revision).then(|| Edit {
-            action,
-            address,
-            session,
-            time: now,
-            dot: Dot::new(replica, doc.context().get(replica)),
-            seen,
-            revision: doc.revision(),
-            saved_in: BTreeSet::new(),
-        })
+        let mut counter = doc.context().get(replica);
+        let edits = parts.into_iter().rev().map(|(action, address)| {
+            let dot = Dot::new(replica, counter);
+            // Each inserted character is an event.
+            counter -= u64::from(action != Action::Delete);
+            Edit {
+                action,
+                address,
+                session,
+                time: now,
+                dot,
+                seen: seen.clone(),
+                revision: doc.revision(),
+                saved_in: BTreeSet::new(),
+            }
+        });
+        edits.collect()
+    }
+
+    /// To the oracle, a text is a set of unique characters.
+    fn edit_text(
+        &mut self,
+        doc: &mut Doc,
+        now: Micros,
+    ) -> Result<Vec<(Action, Vec<String>)>, DocError> {
+        let board = Container::top("boards", Shape::Map).within(Key::Name("x"), Shape::Map);
+        let cards = board.within(Key::Name("cards"), Shape::List);
+        let text = match (
+            self.kinds[self.random.index(self.kinds.len())],
+            self.item(doc, &cards),
+        ) {
+            (2..=4, Some(card)) => cards
+                .within(Key::Item(&card), Shape::Map)
+                .within(Key::Name("note"), Shape::Text),
+            (2, None) => board.within(Key::Name("note"), Shape::Text),
+            (7, _) => Container::top("mixed", Shape::Text),
+            _ => Container::top("text", Shape::Text),
+        };
+        let old: Vec<char> = doc.read_text(&text.place).chars().collect();
+        let units = |characters: &[char]| {
+            characters
+                .iter()
+                .map(|character| character.len_utf16())
+                .sum()
+        };
+        let (index, count) = (self.random.index(old.len() + 1), 1 + self.random.index(3));
+        let at = |character: char| text.at(Key::Name(&character.to_string()));
+        match self.random.below(30) {
+            0 => clear(doc, now, &text).map(Vec::from_iter),
+            1..=10 => {
+                let deleted = &old[index..old.len().min(index + count)];
+                doc.delete_text(now, &text.place, units(&old[..index]), units(deleted))?;
+                Ok(deleted
+                    .iter()
+                    .map(|&deleted| (Action::Delete, at(deleted)))
+                    .collect())
+            }
+            _ => {
+                let tokens: Vec<u64> = (0..count).map(|_| self.value().0).collect();
+                let string: String = tokens.iter().copied().map(character).collect();
+                doc.insert_text(now, &text.place, units(&old[..index]), &string)?;
+                Ok(tokens
+                    .iter()
+                    .map(|&token| (Action::Write(Some(token)), at(character(token))))
+                    .collect())
+            }
+        }
     }
 
     fn try_edit(&mut self, doc: &mut Doc, now: Micros) -> Done {

@@ -1,8 +1,8 @@
 //! The processes of one run, and the random steps that move them.
 
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-use quorate::crdt::doc::{Doc, DocRule};
+use quorate::crdt::doc::{Doc, DocRule, Place};
 use quorate::crdt::sync::{
     Event, HistoryId, HistoryOptions, LinkOptions, Origin, Role, StoreId, StoreLayout, SyncError,
     SyncedDoc,
@@ -11,9 +11,10 @@ use quorate::crdt::{Dot, Replicated};
 use quorate::{Micros, Random};
 use serde_json::{Value, json};
 
+use super::super::text::edited;
 use super::mirror;
 use super::network::{Channel, Medium, Member};
-use super::oracle::{Oracle, Property, Verdict, Violation};
+use super::oracle::{Oracle, Property, Verdict, Violation, tokens};
 use super::storage::Store;
 use super::users::Users;
 
@@ -41,6 +42,8 @@ struct Process {
     store: Option<StoreId>,
     history: HistoryId,
     copy: Value,
+    /// What editors would show that follow the text events.
+    editors: BTreeMap<Place, String>,
     /// The revision that was last checked.
     checked: u64,
 }
@@ -94,7 +97,7 @@ impl World {
             free_ids: Vec::new(),
             has_peer,
             sessions: 0,
-            users: Users::new(random.next_u64()),
+            users: Users::new(random.next_u64(), seed % 2 == 1),
             oracle,
             reached: BTreeSet::new(),
             random,
@@ -230,6 +233,7 @@ impl World {
     fn start(&mut self, process: usize) -> Verdict {
         let mut doc = super::new_doc(self.random.next_u64(), self.mutant);
         doc.subscribe(false, true);
+        doc.subscribe_text(true);
         if self.oracle.prunes {
             doc.keep_tombstones(self.random.index(8));
         }
@@ -247,6 +251,7 @@ impl World {
             store,
             history,
             copy: json!({}),
+            editors: BTreeMap::new(),
             checked: 0,
         });
         self.oracle
@@ -502,6 +507,7 @@ impl World {
             _ => None,
         });
         let now = self.now(process);
+        let before = (message[0] == 5).then(|| tokens(&self.view(process)["text"]));
         match self.process(process).doc.receive(now, link, &message) {
             Ok(()) => {}
             Err(SyncError::StorageFailed) if medium == Medium::Socket => {
@@ -517,6 +523,8 @@ impl World {
             Err(error) => Property::Liveness
                 .require(false, || format!("{process} refuses a message: {error}"))?,
         }
+        let is_kept = before.is_none_or(|before| before.is_subset(&tokens(&self.view(process))));
+        Property::Durability.require(is_kept, || format!("{process} loses text by reconciling"))?;
         Ok(true)
     }
 
@@ -532,6 +540,10 @@ impl World {
                             Property::ChangeEvents
                                 .require(fits, || format!("{patch:?} in {}", process.copy))?;
                         }
+                    }
+                    Event::Text { place, ops, .. } => {
+                        let text = process.editors.entry(place).or_default();
+                        *text = edited(text, &ops).unwrap_or_else(|| format!("{ops:?} in {text}"));
                     }
                     Event::Confirmed {
                         link,
@@ -625,6 +637,23 @@ impl Process {
                 format!("{json:?} reloads as {reloaded:?}")
             })?;
         }
+        let characters = |text: &str| {
+            text.chars()
+                .filter(|character| !character.is_ascii())
+                .count()
+        };
+        let is_current = self
+            .editors
+            .iter()
+            .all(|(place, text)| doc.read_text(place) == *text)
+            && characters(&json.text)
+                == self
+                    .editors
+                    .values()
+                    .map(|text| characters(text))
+                    .sum::<usize>();
+        Property::ChangeEvents
+            .require(is_current, || format!("{:?} for {json:?}", self.editors))?;
         let [copy, shown] = [&self.copy, &mirror::parse(&json)].map(mirror::normalized);
         Property::ChangeEvents.require(copy == shown, || {
             format!("the copy is {copy}, the document {shown}")
