@@ -27,11 +27,11 @@ const enterEach = (t, servers) => Promise.all(servers.map((server) => enter(t, s
 const arrival = ({ doc }, key) => until(doc, () => doc.map("m").has(key));
 
 /** Makes appends wait. Returns a function that lets them continue once `count` are waiting. */
-async function holdAppends(t, schema) {
+async function holdAppends(t, schema, names = "%") {
   const client = new pg.Client(database.url);
   await client.connect();
   defer(t, () => client.end());
-  await client.query(`BEGIN; SELECT FROM ${schema}.documents FOR UPDATE`);
+  await client.query(`BEGIN; SELECT FROM ${schema}.documents WHERE name LIKE '${names}' FOR UPDATE`);
   return async (count, meanwhile) => {
     await database.until(`SELECT FROM pg_stat_activity WHERE wait_event_type = 'Lock' HAVING count(*) >= ${count}`);
     await meanwhile?.();
@@ -87,6 +87,36 @@ test("an append whose reply was lost is stored once, and its client stays connec
   await Promise.all([save(ada, "tent"), resume(1, route.cut)]);
   assert.equal(await database.sql(`SELECT head FROM ${postgres.schema}.documents`), "2");
   assert.deepEqual(ada.statuses.all, ["connecting", "open"]);
+});
+
+/** Opens the documents 0 to 4. `edit` changes them all in one turn, and returns the promises that they are stored. */
+async function openSeveral(t) {
+  const postgres = database.newSchema();
+  const server = await serve(t, { postgres });
+  const leases = await Promise.all([..."01234"].map((name) => server.open(name)));
+  const edit = () => leases.map(({ doc, release }) => (doc.map("m").set("tent", true), release()));
+  return { server, schema: postgres.schema, edit };
+}
+
+test("appends share a transaction, and do not wait for the lock of another document", async (t) => {
+  const { server, schema, edit } = await openSeveral(t);
+  const resume = await holdAppends(t, schema, "2");
+  const saved = edit();
+  await resume(1, () => Promise.all(saved.toSpliced(2, 1)));
+  await saved[2];
+  // The first append does not wait, and the locked one goes alone.
+  assert.equal(await database.sql(`SELECT count(DISTINCT xmin::text) FROM ${schema}.updates WHERE number = 2`), "3");
+  for (const name of "01234") assert.deepEqual(await contentsOf(server, name), { m: { tent: true } });
+});
+
+test("a document whose appends fail does not keep the rest of its batch from being stored", async (t) => {
+  const { schema, edit } = await openSeveral(t);
+  await database.sql(`ALTER TABLE ${schema}.documents ADD CONSTRAINT broken CHECK (name <> '2' OR head < 2)`);
+  const saved = edit();
+  await Promise.all(saved.toSpliced(2, 1));
+  await database.sql(`ALTER TABLE ${schema}.documents DROP CONSTRAINT broken`);
+  await saved[2];
+  assert.equal(await database.sql(`SELECT count(*) FROM ${schema}.documents WHERE head = 2`), "5");
 });
 
 test("two clients that use one replica ID at different servers both keep their edits", async (t) => {

@@ -144,7 +144,9 @@ export class PostgresLog {
   /** @param {any[]} request */
   async #perform(request) {
     if (request.length > 2) {
-      const number = await this.#tables.append(this.#id, request);
+      // A retry goes alone, so that a document that keeps failing does not fail others.
+      const target = this.#failingSince === undefined ? this.#tables.batched : this.#tables;
+      const number = await target.append(this.#id, /** @type {import("./appends.js").Fields} */ (request));
       this.#finish(number, false);
       if (number === null) return;
       this.#events.onAppend();

@@ -5,6 +5,7 @@ import { randomInt } from "node:crypto";
 
 import { causedBy, messageOf } from "../../sync/failures.js";
 import { MOST_IDS } from "../../sync/ids.js";
+import { Appends } from "./appends.js";
 
 /** @typedef {{ id: string, prefix: string | null }} Entry */
 /** @typedef {[number: number, stamp: number, bytes: Uint8Array]} Row */
@@ -23,6 +24,8 @@ export class Tables {
    * commits would use up all of the database's connections, so after a failure the next query checks for that first.
    */
   #mayBeStuck = false;
+  /** Appends that share transactions. @type {Appends} */
+  batched = new Appends(this);
 
   /**
    * @param {import("pg").Pool} pool
@@ -106,13 +109,36 @@ export class Tables {
 
   /**
    * @param {string} id
-   * @param {unknown[]} fields From `DocState.nextRequest`.
+   * @param {import("./appends.js").Fields} fields
    * @returns {Promise<number | null>} The number of the new row, or `null` after a conflict.
    */
   async append(id, fields) {
     const text = `SELECT ${this.#schema}.append_update($1, $2, $3, $4, $5, $6, $7) AS number`;
     const [{ number }] = await this.#query(text, [id, ...fields]);
     return number === null ? null : Number(number);
+  }
+
+  /**
+   * Appends to several documents in one transaction, without compaction. It skips those that are locked or gone, so it
+   * cannot deadlock, and no document waits for the lock of another.
+   *
+   * @param {import("./appends.js").Append[]} appends
+   * @returns {Promise<Map<number, number | null>>} What `append` returns, by position in `appends`.
+   */
+  async appendUnlocked(appends) {
+    const text = `
+      SELECT at, ${this.#schema}.append_update(
+        id, after_number, after_stamp, stamp, authors, decode(bytes, 'base64'), NULL
+      ) AS number
+      FROM json_to_recordset($1) AS a (
+        at integer, id uuid, after_number bigint, after_stamp bigint, stamp bigint, authors integer[], bytes text
+      )
+      WHERE EXISTS (SELECT FROM ${this.#schema}.documents d WHERE d.id = a.id FOR NO KEY UPDATE SKIP LOCKED)`;
+    const records = appends.map(({ id, fields: [after_number, after_stamp, stamp, authors, bytes] }, at) => {
+      return { at, id, after_number, after_stamp, stamp, authors, bytes: Buffer.from(bytes).toString("base64") };
+    });
+    const rows = await this.#query(text, [JSON.stringify(records)]);
+    return new Map(rows.map(({ at, number }) => [at, number === null ? null : Number(number)]));
   }
 
   /**
