@@ -131,11 +131,12 @@ export async function fileHandlePrototype() {
 /** Makes every write of this process stop halfway with ENOSPC. Returns the function that frees the disk. */
 export async function fillDisk(t) {
   const prototype = await fileHandlePrototype();
+  const { write } = prototype;
   async function fail(data) {
-    await this.write(Buffer.from(data).subarray(0, data.length >> 1));
+    await write.call(this, Buffer.from(data).subarray(0, data.length >> 1));
     throw Object.assign(new Error("ENOSPC: no space left on device"), { code: "ENOSPC" });
   }
-  const mocks = ["appendFile", "writeFile"].map((name) => t.mock.method(prototype, name, fail));
+  const mocks = ["write", "writeFile"].map((name) => t.mock.method(prototype, name, fail));
   const free = () => mocks.forEach(({ mock }) => mock.restore());
   defer(t, free);
   return free;

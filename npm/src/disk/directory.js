@@ -4,7 +4,7 @@
 // journal is appended to. Its reader recognizes a torn last write.
 
 import { randomBytes } from "node:crypto";
-import { closeSync, fsyncSync, openSync, renameSync, writeFileSync, writeSync } from "node:fs";
+import { closeSync, constants, fsyncSync, openSync, renameSync, writeFileSync, writeSync } from "node:fs";
 import { mkdir, open, readFile, readdir, rename, rm, truncate } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 
@@ -15,12 +15,19 @@ import { lock } from "./lock.js";
 export const JOURNAL = "journal";
 /** Files that are not whole yet. */
 const BESIDE = "new-";
+/**
+ * With these flags, a write includes its `fdatasync`, which saves a trip through the thread pool. They are used only
+ * on Linux: on macOS, for example, they do not flush the drive's cache.
+ */
+const SYNCED_APPEND = constants.O_WRONLY | constants.O_APPEND | constants.O_DSYNC;
 
 export class Directory {
   #path;
   #lock;
   /** @type {import("node:fs/promises").FileHandle | undefined} */
   #journal;
+  /** @type {string | number} */
+  #journalFlags = "a";
   /** Files that are being replaced. @type {Set<Promise<void>>} */
   #replacing = new Set();
 
@@ -63,12 +70,14 @@ export class Directory {
    * Begins to write behind the first `whole` bytes. What comes after them is the torn end of the last write.
    *
    * @param {number} whole
+   * @param {{ syncsEveryAppend?: boolean }} [options] Set it if you will not call `appendUnsynced`.
    */
-  async continueJournal(whole) {
+  async continueJournal(whole, { syncsEveryAppend = false } = {}) {
+    if (syncsEveryAppend && process.platform === "linux") this.#journalFlags = SYNCED_APPEND;
     const path = join(this.#path, JOURNAL);
     await (await open(path, "a")).close();
     await truncate(path, whole);
-    this.#journal = await open(path, "a");
+    this.#journal = await open(path, this.#journalFlags);
     await this.#journal.sync();
     await sync(this.#path);
   }
@@ -80,7 +89,7 @@ export class Directory {
    */
   appendUnsynced(bytes) {
     if (!this.#journal) throw new Error("the journal is not open");
-    for (let at = 0; at < bytes.length; ) at += writeSync(this.#journal.fd, bytes, at);
+    for (let at = 0; at < bytes.length;) at += writeSync(this.#journal.fd, bytes, at);
   }
 
   /** Makes everything that was appended durable. */
@@ -95,8 +104,10 @@ export class Directory {
    * @param {Uint8Array} bytes
    */
   async appendJournal(bytes) {
-    await this.#journal?.appendFile(bytes);
-    await this.#journal?.datasync();
+    const journal = this.#journal;
+    if (!journal) throw new Error("the journal is not open");
+    for (let at = 0; at < bytes.length;) at += (await journal.write(bytes, at)).bytesWritten;
+    if (this.#journalFlags !== SYNCED_APPEND) await journal.datasync();
   }
 
   /**
@@ -107,7 +118,7 @@ export class Directory {
   async replaceJournal(bytes) {
     await this.replace(JOURNAL, bytes);
     await this.#journal?.close();
-    this.#journal = await open(join(this.#path, JOURNAL), "a");
+    this.#journal = await open(join(this.#path, JOURNAL), this.#journalFlags);
   }
 
   /** @param {string} name @returns {Promise<Buffer | undefined>} Nothing if there is no such file. */

@@ -198,7 +198,7 @@ export class Client {
         this.#socket.send(message);
       },
       isReady: () => this.#socket.isReady(),
-      onFlushed: () => this.#memory?.update(),
+      onResized: () => this.#memory?.update(),
     });
     this.#link = link;
     this.#memory = budget.add(doc, {

@@ -110,6 +110,7 @@ class DocumentServer {
       clientTracking: false,
       // Zero means no limit. A chunk has a short header.
       maxPayload: limits.messageBytes && Math.max(limits.messageBytes, CHUNK_BYTES + 32),
+      // `Socket.send` depends on this.
       perMessageDeflate: false,
     });
     this.#beat = setInterval(() => this.#sockets.forEach((socket) => socket.beat()), BEAT_MS).unref();

@@ -17,7 +17,7 @@ import { CHUNK_BYTES } from "../sync/wire.js";
 export const BEAT_MS = 15_000;
 /** A connection is dead when this many beats in a row find that nothing was received. */
 const SILENT_BEATS = 4;
-/** Messages wait while this much is buffered. */
+/** Once this much is buffered, messages wait until the buffer is empty. */
 const BUFFER_BYTES = 256 << 10;
 /**
  * A ping follows every so many bytes. A ping at the end of a long download would be answered too late, whereas these
@@ -32,9 +32,12 @@ const FLOOD_SECONDS = 30;
 const CLOSE_MS = 1_000;
 /** The limit of the WebSocket protocol. */
 const REASON_BYTES = 123;
+/** The parts of a frame's header (RFC 6455, section 5.2). */
+const [FINAL_BINARY, LENGTH_FOLLOWS] = [0x82, 126];
 
 export class Socket {
   #socket;
+  #stream;
   #messagesPerSecond;
   /** @type {SocketEvents | undefined} */
   #events;
@@ -57,12 +60,18 @@ export class Socket {
    */
   constructor(socket, stream, messagesPerSecond) {
     this.#socket = socket;
+    this.#stream = stream;
     this.#messagesPerSecond = messagesPerSecond;
     stream.on("data", (/** @type {Buffer} */ bytes) => {
       this.#silentBeats = 0;
       if (this.#state !== "admitted" && (this.#unadmittedBytes += bytes.length) > UNADMITTED_BYTES) {
         socket.terminate();
       }
+    });
+    stream.on("drain", () => {
+      if (!this.#isBlocked) return;
+      this.#isBlocked = false;
+      this.#events?.drained();
     });
     socket.on("message", (message, isBinary) => {
       if (this.#state === "admitted") this.#limitRate(/** @type {Buffer} */ (message));
@@ -100,18 +109,22 @@ export class Socket {
 
   /** Whether the socket takes another message now. */
   isReady() {
-    this.#isBlocked = this.#socket.bufferedAmount >= BUFFER_BYTES;
-    return this.isOpen && !this.#isBlocked;
+    return !this.#isBlocked && this.isOpen;
   }
 
   /** @param {Uint8Array} message */
   send(message) {
+    if (message.length < PING_BYTES && this.isOpen) {
+      // `ws` would write the header and the payload separately. Without compression it queues nothing, so the order
+      // of frames is kept.
+      this.#stream.write(frameOf(message));
+      return this.#sent(message.length);
+    }
     // Old clients get a whole document as one message. Its fragments leave room for pings.
     for (let start = 0; start < message.length && this.isOpen; start += PING_BYTES) {
       const fragment = message.subarray(start, start + PING_BYTES);
-      this.#socket.send(fragment, { fin: start + PING_BYTES >= message.length }, this.#written);
-      this.#bytesSincePing += fragment.length;
-      if (this.#bytesSincePing >= PING_BYTES) this.#ping();
+      this.#socket.send(fragment, { fin: start + PING_BYTES >= message.length });
+      this.#sent(fragment.length);
     }
   }
 
@@ -120,7 +133,7 @@ export class Socket {
    * @returns {boolean} Whether the socket was open.
    */
   sendText(text) {
-    if (this.isOpen) this.#socket.send(text, this.#written);
+    if (this.isOpen) this.#socket.send(text);
     return this.isOpen;
   }
 
@@ -128,7 +141,7 @@ export class Socket {
   beat() {
     if (++this.#silentBeats >= SILENT_BEATS) return this.terminate();
     if (!this.isOpen) return;
-    this.#socket.send(new Uint8Array(), this.#written);
+    this.#socket.send(new Uint8Array());
     this.#ping();
   }
 
@@ -155,12 +168,15 @@ export class Socket {
 
   #ping() {
     this.#bytesSincePing = 0;
-    this.#socket.ping(undefined, undefined, this.#written);
+    this.#socket.ping();
   }
 
-  #written = () => {
-    if (this.#isBlocked && this.isReady()) this.#events?.drained();
-  };
+  /** @param {number} bytes */
+  #sent(bytes) {
+    this.#bytesSincePing += bytes;
+    if (this.#bytesSincePing >= PING_BYTES) this.#ping();
+    this.#isBlocked = this.#stream.writableNeedDrain && this.#stream.writableLength >= BUFFER_BYTES;
+  }
 
   /** @param {Buffer} message */
   #limitRate(message) {
@@ -177,4 +193,16 @@ export class Socket {
     if (this.#floodSeconds >= FLOOD_SECONDS) this.#events?.flooded();
     this.#socket.resume();
   };
+}
+
+/** @param {Uint8Array} message Shorter than 64 KiB. */
+function frameOf(message) {
+  const { length } = message;
+  const start = length < LENGTH_FOLLOWS ? 2 : 4;
+  const frame = Buffer.allocUnsafe(start + length);
+  frame[0] = FINAL_BINARY;
+  frame[1] = Math.min(length, LENGTH_FOLLOWS);
+  if (length >= LENGTH_FOLLOWS) frame.writeUInt16BE(length, 2);
+  frame.set(message, start);
+  return frame;
 }

@@ -101,7 +101,7 @@ export class DirectoryLog {
       const earlier = (await this.#directory.read(TORN_FILE)) ?? new Uint8Array();
       await this.#directory.replace(TORN_FILE, Buffer.concat([earlier, torn]));
     }
-    await this.#directory.continueJournal(intact);
+    await this.#directory.continueJournal(intact, { syncsEveryAppend: true });
   }
 
   #schedule() {

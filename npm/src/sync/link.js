@@ -23,7 +23,7 @@ import { QuorateError } from "../error.js";
  * @property {(message: Bytes) => void} send
  * @property {() => boolean} [isReady] Whether the transport takes another message now. While it does not, messages
  *   wait and updates are merged. Call `flush` when it is ready again.
- * @property {() => void} [onFlushed] Called after `flush`, which can change `bufferedBytes` in either direction.
+ * @property {() => void} [onResized] Called after `flush` if `bufferedBytes` has changed since it was last read.
  * @property {() => void} [onHeard] Called when the other side's version has arrived and was answered.
  * @property {number} [documentBytes] Updates that would make the document larger are refused with `too-large`.
  * @property {boolean} [isReadOnly] For a server: ignores the client's updates.
@@ -38,6 +38,7 @@ export class Link {
   #id;
   #options;
   #isSending = false;
+  #lastBufferedBytes = 0;
   /** @type {{ revision: number, resolve: (outcome: Confirmation) => void, reject: (error: unknown) => void }[]} */
   #confirmations = [];
   /** @type {(() => void) | undefined} */
@@ -73,7 +74,7 @@ export class Link {
 
   /** The size of the messages that wait, and of the one that is arriving in chunks. */
   get bufferedBytes() {
-    return this.#isOpen ? this.#session.state.bufferedBytes(this.#id) : 0;
+    return (this.#lastBufferedBytes = this.#isOpen ? this.#session.state.bufferedBytes(this.#id) : 0);
   }
 
   /** Sends a sync request: when the connection opens, and after every interruption. */
@@ -113,7 +114,7 @@ export class Link {
    */
   flush({ force = false } = {}) {
     if (this.#isSending) return;
-    const { send, isReady } = this.#options;
+    const { send, isReady, onResized } = this.#options;
     this.#isSending = true;
     try {
       while (this.#isOpen && (force || (isReady?.() ?? true))) {
@@ -124,7 +125,8 @@ export class Link {
     } finally {
       this.#isSending = false;
     }
-    this.#options.onFlushed?.();
+    const before = this.#lastBufferedBytes;
+    if (onResized && this.bufferedBytes !== before) onResized();
   }
 
   /** Tells the other side that this participant has left, as on `pagehide`. `start` announces it again. */

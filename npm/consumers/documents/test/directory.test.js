@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
+import { constants } from "node:fs";
 import { appendFile, mkdir, readFile, readdir, rm, stat, symlink, utimes, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { before, test } from "node:test";
@@ -32,18 +33,35 @@ async function write(dir, keys) {
   return sizes;
 }
 
-test("the edits of one turn share one fsync, and close() writes the last ones", async (t) => {
+test("the edits of one turn share one write, and close() writes the last ones", async (t) => {
   const [dir, doc] = [await scratch(t), new Doc()];
   const log = await storeInDirectory(doc, dir);
   doc.map("m").set("first", 1);
   await log.saved;
-  const { mock } = t.mock.method(await fileHandlePrototype(), "datasync");
+  const { mock } = t.mock.method(await fileHandlePrototype(), "write");
   for (let key = 0; key < 50; key++) doc.map("m").set(`${key}`, key);
   await log.saved;
   assert.equal(mock.callCount(), 1);
   doc.map("m").set("last", 1);
   await Promise.all([log.close(), log.close(), log.saved]);
   assert.deepEqual(await read(dir), doc.toJSON());
+});
+
+test("every append is synced, also after the journal was replaced", async (t) => {
+  const [dir, doc, prototype] = [await scratch(t), new Doc(), await fileHandlePrototype()];
+  const log = await storeInDirectory(doc, dir);
+  defer(t, () => log.close());
+  const [writes, syncs] = ["write", "datasync"].map((name) => t.mock.method(prototype, name).mock);
+  for (let edit = 0, files = new Set(); files.size < 2; edit++) {
+    [writes, syncs].forEach((mock) => mock.resetCalls());
+    doc.map("m").set("key", `${edit}`.padEnd(20_000));
+    await log.saved;
+    const file = writes.calls[0]?.this;
+    if (file) files.add(file);
+    if (!file || syncs.callCount() > 0) continue;
+    const [, flags] = (await readFile(`/proc/self/fdinfo/${file.fd}`, "utf8")).match(/flags:\s*(\d+)/);
+    assert.ok(parseInt(flags, 8) & constants.O_DSYNC);
+  }
 });
 
 test("a torn write is cut off and kept, unless it is all zeros", async (t) => {
@@ -159,9 +177,7 @@ test("the owner renews its lock", async (t) => {
   const dir = await scratch(t);
   const log = await storeInDirectory(new Doc(), dir);
   defer(t, () => log.close());
-  const [lock] = (await readdir(dir))
-    .filter((name) => name.startsWith("lock-"))
-    .map((name) => join(dir, name));
+  const [lock] = (await readdir(dir)).filter((name) => name.startsWith("lock-")).map((name) => join(dir, name));
   await utimes(lock, new Date(0), new Date(0));
   t.mock.timers.tick(10_000);
   while ((await stat(lock)).mtimeMs === 0);
