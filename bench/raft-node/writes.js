@@ -8,9 +8,9 @@ import { Cluster, FOUNDERS, etcd, raftNode } from "./cluster.js";
 
 const KEYS = 1_000;
 const VALUE = randomBytes(256);
-const ROUNDS = 3;
-const ROUND_MS = 2_000;
-const WARM_UP_MS = 6_000;
+const ROUNDS = 5;
+const ROUND_MS = 4_000;
+const WARM_UP_MS = 15_000;
 
 /** Yields the rows of a table. */
 export async function* writes() {
