@@ -11,7 +11,11 @@ pub trait Sink {
 impl Sink for Vec<u8> {
     #[inline]
     fn put(&mut self, bytes: &[u8]) {
-        self.extend_from_slice(bytes);
+        match bytes {
+            // In WebAssembly, copying even one byte is a call into the engine.
+            [byte] => self.push(*byte),
+            _ => self.extend_from_slice(bytes),
+        }
     }
 }
 

@@ -98,6 +98,7 @@ mod replicated;
 mod report;
 mod rules;
 mod stability;
+mod stepwise;
 mod store;
 mod store_rules;
 mod text;

@@ -153,7 +153,7 @@ impl VersionVector {
     pub(super) fn beyond<'a>(
         &'a self,
         other: &'a Self,
-    ) -> impl Iterator<Item = (ReplicaId, u64)> + 'a {
+    ) -> impl Iterator<Item = (ReplicaId, u64)> + Clone + 'a {
         let mut others = other.ascending();
         self.iter().filter_map(move |(replica, counter)| {
             let known = others(replica);
@@ -173,7 +173,7 @@ impl VersionVector {
     }
 
     /// The replicas with at least one event, in order, with their counters.
-    pub fn iter(&self) -> impl ExactSizeIterator<Item = (ReplicaId, u64)> + '_ {
+    pub fn iter(&self) -> impl ExactSizeIterator<Item = (ReplicaId, u64)> + Clone + '_ {
         self.entries.iter().copied()
     }
 
@@ -189,7 +189,7 @@ impl VersionVector {
 
     /// The same as [`get`](Self::get), to be asked about replicas in ascending order. Two vectors
     /// mostly name the same replicas, so most answers are the next entry.
-    pub(super) fn ascending(&self) -> impl FnMut(ReplicaId) -> u64 + '_ {
+    pub(super) fn ascending(&self) -> impl FnMut(ReplicaId) -> u64 + Clone + '_ {
         let mut from = 0;
         move |replica| {
             from = first_from(&self.entries, from, replica);

@@ -246,6 +246,15 @@ export class Doc {
     return /** @type {Bytes} */ (this.#session.state.encodeCompact());
   }
 
+  /**
+   * The smallest encoding, especially for long lists. Releases without this method cannot read the result.
+   *
+   * @returns {Bytes}
+   */
+  encodePacked() {
+    return /** @type {Bytes} */ (this.#session.state.encodePacked());
+  }
+
   /** The ID under which this replica writes. Each new or loaded document gets its own. */
   get replica() {
     return this.#session.state.replica;

@@ -6,6 +6,7 @@ use super::layout::{is_container, item_entry};
 use super::{Doc, DocError, DocRule};
 use crate::Micros;
 use crate::crdt::path_order::order_of;
+use crate::crdt::stepwise::stepwise;
 use crate::crdt::text::{Run, placeholder};
 use crate::crdt::{Dot, Live, LiveEvent, Path};
 
@@ -81,9 +82,11 @@ impl Doc {
 
     /// The live events under a path, followed by a placeholder for each text there.
     pub(super) fn contents<'a>(&'a self, under: &'a Path) -> impl Iterator<Item = Live<'a>> {
-        self.store
-            .live_under(under)
-            .chain(self.store.texts.placeholders(under))
+        stepwise(
+            self.store
+                .live_under(under)
+                .chain(self.store.texts.placeholders(under)),
+        )
     }
 
     /// Runs edits that undo must not revert.

@@ -9,6 +9,7 @@ use alloc::vec::Vec;
 
 use super::counters::first_above;
 use crate::crdt::Record;
+use crate::crdt::stepwise::stepwise;
 
 /// The records.
 #[derive(Clone, Debug, Default)]
@@ -135,7 +136,7 @@ impl Blocks {
             [first, rest @ ..] => (&first[at..], rest),
             [] => (&[][..], &[][..]),
         };
-        first.iter().chain(rest.iter().flat_map(|block| &block[..]))
+        stepwise(first.iter().chain(rest.iter().flat_map(|block| &block[..])))
     }
 }
 

@@ -8,6 +8,7 @@ use core::mem;
 use alloc::vec::Vec;
 
 use super::blocks::Blocks;
+use crate::crdt::stepwise::stepwise;
 use crate::crdt::version_vector::position;
 use crate::crdt::{Dot, Record, ReplicaId};
 
@@ -32,7 +33,7 @@ impl Journal {
 
     /// All records, by dot.
     pub(super) fn iter(&self) -> impl Iterator<Item = &Record> + Clone + '_ {
-        self.rows.iter().flat_map(|(_, row)| row.iter())
+        stepwise(self.rows.iter().flat_map(|(_, row)| row.iter()))
     }
 
     /// The records of a replica whose counters lie above `since`, by counter.
@@ -42,7 +43,7 @@ impl Journal {
         since: u64,
     ) -> impl Iterator<Item = &Record> + Clone + '_ {
         let row = self.row(replica).ok().map(|at| &self.rows[at].1);
-        row.into_iter().flat_map(move |row| row.above(since))
+        stepwise(row.into_iter().flat_map(move |row| row.above(since)))
     }
 
     /// The record of an event.

@@ -16,6 +16,7 @@ use super::run::{Key, Keys, Slot};
 use crate::Micros;
 use crate::crdt::Live;
 use crate::crdt::live_list::LiveList;
+use crate::crdt::stepwise::stepwise;
 use crate::crdt::{Dot, Kills, Path, PathRef, ReplicaId};
 
 /// The live dots.
@@ -119,7 +120,7 @@ impl LiveSet {
 
     /// All dots, by dot.
     pub(super) fn by_dot(&self) -> impl Iterator<Item = Live<'_>> + Clone + '_ {
-        self.dots.iter()
+        stepwise(self.dots.iter())
     }
 
     /// The replicas that have live dots, in order.
@@ -194,7 +195,7 @@ impl LiveSet {
         replica: ReplicaId,
         since: u64,
     ) -> impl Iterator<Item = Live<'_>> + Clone + '_ {
-        self.dots.above(replica, since)
+        stepwise(self.dots.above(replica, since))
     }
 
     /// The dots at and under a path, by path and dot.
@@ -202,8 +203,10 @@ impl LiveSet {
         &'a self,
         path: PathRef<'a>,
     ) -> impl Iterator<Item = Live<'a>> + Clone + 'a {
-        self.from(path)
-            .take_while(move |live| live.path.is_under(path))
+        stepwise(
+            self.from(path)
+                .take_while(move |live| live.path.is_under(path)),
+        )
     }
 
     /// The dots from a path on, by path and dot.
@@ -273,7 +276,7 @@ impl LiveSet {
 
     /// The dots from there on, by path and dot.
     fn walk(&self, start: Start) -> impl Iterator<Item = Live<'_>> + Clone + '_ {
-        self.order.from(start).map(|slot| self.dots.get(slot))
+        stepwise(self.order.from(start).map(|slot| self.dots.get(slot)))
     }
 
     /// The dot, if it is live.

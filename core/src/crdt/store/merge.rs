@@ -12,6 +12,7 @@ use super::compare::compare;
 use super::{Live, Store};
 use crate::crdt::delta::validate_entries;
 use crate::crdt::rules::Rules;
+use crate::crdt::stepwise::stepwise;
 use crate::crdt::version_vector::Bounds;
 use crate::crdt::{ApplyError, MergeReport, Path, Record, VersionVector};
 
@@ -105,7 +106,7 @@ impl Store {
         seen: &'a VersionVector,
     ) -> impl Iterator<Item = Live<'a>> + 'a {
         let news = self.context.beyond(seen);
-        news.flat_map(|(replica, known)| self.live.above(replica, known))
+        stepwise(news.flat_map(|(replica, known)| self.live.above(replica, known)))
     }
 
     /// The records kept here of events not in `seen`, by dot.
@@ -114,6 +115,6 @@ impl Store {
         seen: &'a VersionVector,
     ) -> impl Iterator<Item = &'a Record> + 'a {
         let news = self.context.beyond(seen);
-        news.flat_map(|(replica, known)| self.journal.above(replica, known))
+        stepwise(news.flat_map(|(replica, known)| self.journal.above(replica, known)))
     }
 }

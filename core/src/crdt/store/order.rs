@@ -10,6 +10,7 @@ use alloc::vec::Vec;
 use core::cell::Cell;
 
 use super::run::{Entry, Key, Keys, Place, Run, Slot};
+use crate::crdt::stepwise::stepwise;
 
 /// The slots, sorted by path and dot.
 #[derive(Debug, Default)]
@@ -83,7 +84,7 @@ impl Order {
             _ => (&[][..], &[][..]),
         };
         let rest = rest.iter().flat_map(|leaf| &leaf.entries);
-        first.iter().chain(rest).map(|entry| entry.slot)
+        stepwise(first.iter().chain(rest).map(|entry| entry.slot))
     }
 
     /// All slots, some hundred at a time.
@@ -93,8 +94,8 @@ impl Order {
 
     /// All slots.
     pub(super) fn iter(&self) -> impl Iterator<Item = Slot> + Clone + '_ {
-        let entries = self.leaves.iter().flat_map(|leaf| &leaf.entries);
-        entries.map(|entry| entry.slot)
+        let place = Place { at: 0, head: None };
+        self.from(Start { leaf: 0, place })
     }
 
     /// Puts a slot in. Says which other one has its path, or one of those that have.

@@ -16,17 +16,33 @@ pub(super) struct Chunk {
 /// A Bloom filter over blocks of 256 dots. It replaces an index from dot to run, which would double the memory of a
 /// text and the time to load it.
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Filter([u64; 4]);
+struct Filter([u64; 4]);
 
-impl Filter {
-    pub(super) fn of(spans: &Spans) -> Self {
-        let mut filter = Self::default();
+/// Dots to search for, with summaries that rule out chunks and runs.
+pub(super) struct Query<'a> {
+    spans: &'a Spans,
+    filter: Filter,
+    lowest: u64,
+    highest: u64,
+}
+
+impl<'a> Query<'a> {
+    pub(super) fn new(spans: &'a Spans) -> Self {
+        let (mut filter, mut lowest, mut highest) = (Filter::default(), u64::MAX, 0);
         for &span in spans.iter() {
             filter.add(span);
+            (lowest, highest) = (lowest.min(span.first), highest.max(span.last));
         }
-        filter
+        Self {
+            spans,
+            filter,
+            lowest,
+            highest,
+        }
     }
+}
 
+impl Filter {
     fn add(&mut self, span: Span) {
         let author = span.replica.node.0.wrapping_mul(37) ^ span.replica.incarnation;
         let mut block = span.first >> 8;
@@ -60,16 +76,22 @@ impl Chunk {
     }
 
     /// Appends the characters that have one of these dots to `found`, in order.
-    pub(super) fn select(&self, spans: &Spans, filter: &Filter, found: &mut Vec<Piece>) {
-        if !self.filter.meets(filter) {
+    pub(super) fn select(&self, query: &Query<'_>, found: &mut Vec<Piece>) {
+        if !self.filter.meets(&query.filter) {
             return;
         }
-        for (index, run) in self.runs.iter().enumerate() {
-            let (own, start) = (run.span(), found.len());
-            if matches!(spans[..], [only] if only.first > own.last || only.last < own.first) {
+        // A run has fewer than 256 dots, so its first one rules most runs out.
+        let (low, high) = (
+            query.lowest.saturating_sub(255),
+            query.highest.saturating_add(255),
+        );
+        for index in 0..self.runs.len() {
+            let run = &self.runs[index];
+            if run.dot.counter < low || run.dot.counter > high {
                 continue;
             }
-            for span in spans.overlapping(own) {
+            let (own, start) = (run.span(), found.len());
+            for span in query.spans.overlapping(own) {
                 let offset = |counter: u64| counter.abs_diff(run.dot.counter).to_le_bytes()[0];
                 let (one, other) = (
                     offset(span.first.max(own.first)),

@@ -95,7 +95,7 @@ impl Texts {
     pub(super) fn under<'a>(
         &'a self,
         path: &Path,
-    ) -> impl Iterator<Item = (&'a Path, &'a Layers)> + use<'a> {
+    ) -> impl Iterator<Item = (&'a Path, &'a Layers)> + Clone + use<'a> {
         self.by_path
             .under(path)
             .iter()
@@ -106,7 +106,7 @@ impl Texts {
     pub(super) fn placeholders<'a>(
         &'a self,
         path: &Path,
-    ) -> impl Iterator<Item = Live<'a>> + use<'a> {
+    ) -> impl Iterator<Item = Live<'a>> + Clone + use<'a> {
         self.under(path).map(|(path, _)| placeholder(path))
     }
 

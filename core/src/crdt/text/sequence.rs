@@ -6,7 +6,7 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::chunk::{Chunk, Filter};
+use super::chunk::{Chunk, Query};
 use super::position::{At, Branch};
 use super::run::{Piece, Run, first_char_len};
 use super::spans::{Span, Spans};
@@ -133,9 +133,9 @@ impl Sequence {
 
     /// The characters that have one of these dots, in order.
     pub(super) fn select(&self, spans: &Spans) -> Vec<Piece> {
-        let (filter, mut found) = (Filter::of(spans), Vec::new());
+        let (query, mut found) = (Query::new(spans), Vec::new());
         for chunk in &self.chunks {
-            chunk.select(spans, &filter, &mut found);
+            chunk.select(&query, &mut found);
         }
         found
     }

@@ -142,10 +142,16 @@ impl core::ops::Deref for Spans {
     }
 }
 
-/// The indices of spans in the order of their first dots: a radix sort by counter, and then by replica.
+/// The indices of spans in the order of their first dots. Many are radix-sorted by counter, then by replica.
 pub(in crate::crdt) fn order_of(spans: &[Span]) -> Vec<usize> {
     let mut order: Vec<usize> = (0..spans.len()).collect();
-    if spans.is_sorted_by_key(|span| span.start()) {
+    if spans.len() <= 16 {
+        for mut index in 1..spans.len() {
+            while index > 0 && spans[order[index]].start() < spans[order[index - 1]].start() {
+                order.swap(index, index - 1);
+                index -= 1;
+            }
+        }
         return order;
     }
     let (mut keys, mut replicas) = (Vec::with_capacity(spans.len()), Vec::new());
