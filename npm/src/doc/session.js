@@ -7,6 +7,7 @@ import { Origins } from "./origins.js";
 import { unpack } from "./values.js";
 
 /** @typedef {import("../quorate.js").DocState} DocState */
+/** @typedef {"earlyChange" | "earlyText"} Early */
 
 /**
  * What the other side of a link did with the edits. It says `received` if it cannot promise that they are stored,
@@ -38,7 +39,12 @@ export function sessionOf(doc) {
 }
 
 export class Session {
-  /** @type {Record<"update" | "change" | "text" | "presence" | "relay" | "history", Set<Function>>} */
+  /**
+   * The early listeners keep copies of the contents. They hear of a step as soon as it ends, even while an earlier one
+   * is being delivered, so no other listener can find a copy that is out of date. They must not edit.
+   *
+   * @type {Record<"update" | "change" | "text" | "presence" | "relay" | "history" | Early, Set<Function>>}
+   */
   listeners = {
     update: new Set(),
     change: new Set(),
@@ -46,6 +52,8 @@ export class Session {
     presence: new Set(),
     relay: new Set(),
     history: new Set(),
+    earlyChange: new Set(),
+    earlyText: new Set(),
   };
   origins = new Origins();
   isFreed = false;
@@ -58,6 +66,8 @@ export class Session {
   #names = new Names();
   /** How many steps are open within each other. */
   #depth = 0;
+  /** Events that wait for delivery. @type {[kind: number, id: number, data: any][]} */
+  #queue = [];
   #isDelivering = false;
   #hasMore = false;
   /** @type {ReturnType<typeof setInterval> | undefined} */
@@ -66,6 +76,11 @@ export class Session {
   /** @param {DocState} state */
   constructor(state) {
     this.state = state;
+  }
+
+  /** Whether a step is open. Its edits can be read, but no listener knows of them yet. */
+  get isInStep() {
+    return this.#depth > 0;
   }
 
   /**
@@ -125,8 +140,10 @@ export class Session {
    * @param {Function} listener
    */
   listen(event, listener) {
-    const { update, change, text } = this.listeners;
-    const subscribe = () => this.isFreed || this.state.subscribe(update.size > 0, change.size > 0, text.size > 0);
+    const { update, change, text, earlyChange, earlyText } = this.listeners;
+    const subscribe = () =>
+      this.isFreed ||
+      this.state.subscribe(update.size > 0, change.size + earlyChange.size > 0, text.size + earlyText.size > 0);
     this.listeners[event].add(listener);
     subscribe();
     this.#schedule();
@@ -181,12 +198,12 @@ export class Session {
   /** Events that listeners cause are delivered after the current one, so every listener hears the same order. */
   #deliver() {
     this.#hasMore = true;
-    if (this.#isDelivering) return;
+    if (this.#isDelivering) return void this.#collect();
     this.#isDelivering = true;
     try {
       while (this.#hasMore && !this.isFreed) {
         this.#hasMore = false;
-        for (let data; !this.isFreed && (data = this.state.nextEvent()) !== undefined; ) this.#dispatch(data);
+        while (this.#collect()) for (const event of this.#queue.splice(0)) if (!this.isFreed) this.#dispatch(...event);
         if (this.#stores.size > 0) for (const afterStep of this.#stores) guarded(afterStep);
         if (this.#links.size > 0) for (const { flush } of this.#links.values()) guarded(flush);
       }
@@ -196,14 +213,26 @@ export class Session {
     }
   }
 
-  /** @param {any} data */
-  #dispatch(data) {
+  /** Queues the new events and tells the early listeners. Returns whether any event waits. */
+  #collect() {
+    for (let data; !this.isFreed && (data = this.state.nextEvent()) !== undefined; ) {
+      const event = this.state.event();
+      const [kind, id] = [event % 16, Math.floor(event / 16)];
+      if (kind === CHANGE || kind === TEXT) {
+        data = unpack(data);
+        tell(kind === TEXT ? this.listeners.earlyText : this.listeners.earlyChange, data, this.origins.get(id));
+      }
+      this.#queue.push([kind, id, data]);
+    }
+    return this.#queue.length > 0;
+  }
+
+  /** @param {number} kind @param {number} id @param {any} data */
+  #dispatch(kind, id, data) {
     const { listeners, origins } = this;
-    const event = this.state.event();
-    const [kind, id] = [event % 16, Math.floor(event / 16)];
     if (kind === UPDATE) tell(listeners.update, data, origins.get(id));
-    else if (kind === CHANGE) tell(listeners.change, unpack(data), origins.get(id));
-    else if (kind === TEXT) tell(listeners.text, unpack(data), origins.get(id));
+    else if (kind === CHANGE) tell(listeners.change, data, origins.get(id));
+    else if (kind === TEXT) tell(listeners.text, data, origins.get(id));
     else if (kind === REPEAT || kind === PRESENCE) {
       if (data.length > 0) tell(listeners.relay, data, origins.get(id));
       if (kind === PRESENCE) tell(listeners.presence);

@@ -1,6 +1,7 @@
 // `quorate/websocket`: keeps a document in sync with a server, across interruptions.
 
 import { sessionOf } from "../doc/session.js";
+import { checkFunction } from "../doc/values.js";
 import { QuorateError } from "../error.js";
 import { Attempt } from "./attempt.js";
 import { Backoff } from "./backoff.js";
@@ -66,6 +67,10 @@ class ServerConnection {
   #unsaved = new Set();
   /** What the current attempt has shown. */
   #server = { isSynced: false, acknowledges: false, lendsIds: false };
+  /** @type {Status} */
+  #status = "connecting";
+  /** @type {Set<(status: Status, error?: QuorateError) => void>} */
+  #listeners = new Set();
   #isReadOnly = false;
   #hasAskedForId = false;
   /** A replica ID that was lent before the document had everything written under it. @type {string | undefined} */
@@ -116,6 +121,23 @@ class ServerConnection {
     return this.#isReadOnly;
   }
 
+  /** The status that was reported last. */
+  get status() {
+    return this.#status;
+  }
+
+  /**
+   * Adds a listener that is called like `onStatus`.
+   *
+   * @param {(status: Status, error?: QuorateError) => void} listener
+   * @returns {() => void} Removes the listener.
+   */
+  on(listener) {
+    checkFunction(listener, "a listener");
+    this.#listeners.add(listener);
+    return () => void this.#listeners.delete(listener);
+  }
+
   /** Sends the edits that are still waiting, closes the connection, and does not connect again. */
   close() {
     if (this.#ended) return;
@@ -147,16 +169,22 @@ class ServerConnection {
   ];
 
   #open() {
-    const { token, onStatus, WebSocket } = this.#options;
+    const { token, WebSocket } = this.#options;
     const attempt = new Attempt(this.#doc, this.#url, this, {
-      opened: () => notify(onStatus, "open"),
+      opened: () => this.#report("open"),
       synced: (outcome) => this.#synced(outcome),
       text: (text) => this.#receiveText(text),
       closed: (error, isFinal) => this.#closed(error, isFinal),
     });
     this.#attempt = attempt;
-    notify(onStatus, "connecting");
+    this.#report("connecting");
     attempt.start(WebSocket, token);
+  }
+
+  /** @param {[status: Status, error?: QuorateError]} report */
+  #report(...report) {
+    [this.#status] = report;
+    for (const listener of [this.#options.onStatus, ...this.#listeners]) notify(listener, ...report);
   }
 
   #retryNow() {
@@ -214,8 +242,8 @@ class ServerConnection {
     if (error && isFinal) this.#end(error);
     else if (error?.is("too-large")) this.#rejectAll(error);
     if (!this.#ended) this.#backoff.schedule(() => this.#open());
-    if (error) notify(this.#options.onStatus, "closed", error);
-    else notify(this.#options.onStatus, "closed");
+    if (error) this.#report("closed", error);
+    else this.#report("closed");
   }
 
   /** @param {QuorateError} error */

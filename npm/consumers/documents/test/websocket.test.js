@@ -206,3 +206,14 @@ test("a hidden page leaves and hands its replica ID over, and a restored page re
   fire("pageshow", { persisted: true });
   await next(1);
 });
+
+test("`status` is current in listeners, which can be added and removed at any time", async (t) => {
+  const { connection, statuses } = visit(t, await serve(t), "/trip");
+  const heard = [connection.status];
+  const stop = connection.on((status) => heard.push(status, connection.status));
+  await connection.synced;
+  stop();
+  connection.close();
+  await statuses.find((status) => status === "closed");
+  assert.deepEqual([...heard, connection.status], ["connecting", "open", "open", "closed"]);
+});
