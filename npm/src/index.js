@@ -6,7 +6,9 @@ export { GCounter, OrSet } from "./crdt.js";
 export { Counter, Flag, SharedList, SharedMap, SharedSet } from "./doc/containers.js";
 export { Doc } from "./doc/doc.js";
 export { History } from "./doc/history.js";
+export { shared } from "./doc/shared.js";
 export { SharedText } from "./doc/text.js";
+export * from "./doc-types.js";
 export * from "./error.js";
 export * from "./types.js";
 

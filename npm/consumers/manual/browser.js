@@ -25,6 +25,8 @@ export async function runInBrowser(folder, file) {
     page.on("pageerror", (error) => errors.push(error));
     await page.goto(`http://127.0.0.1:${server.address().port}/`);
     await page.evaluate((url) => import(url).then(() => {}), `/${file}`);
+    // React renders after the module has run.
+    await page.evaluate(() => new Promise((resolve) => requestIdleCallback(() => resolve())));
     if (errors.length > 0) throw errors[0];
     return lines.join("\n");
   } finally {

@@ -51,6 +51,11 @@ const RUNNERS = {
     await save(folder, "sample.js", text);
     return runInBrowser(folder.path, "sample.js");
   },
+  async jsx(folder, { text }) {
+    await save(folder, "sample.jsx", text);
+    await run(folder, "npx esbuild sample.jsx --bundle --format=esm --jsx=automatic --outfile=sample.js");
+    return runInBrowser(folder.path, "sample.js");
+  },
   async rust(folder, { text }) {
     await save(folder, "sample.rs", text);
     return run(folder, `${folder.build.rustc} sample.rs && ./sample`);

@@ -6,8 +6,8 @@ import { marked } from "marked";
 const SETUP = /^(\w+=(\$\(.*\)|\S+) )*(cargo|npm|npx|node|mkdir|cd|eval|trunk|wasm-pack)\b/;
 
 /**
- * The steps of a page, in order. Each has a `kind` (`file`, `command`, `js`, `browser` or `rust`), its `text`, the
- * `line` at which it starts, and the output lines that it `expects`. Throws for a block that would go unchecked.
+ * The steps of a page, in order. Each has a `kind` (`file`, `command`, `js`, `browser`, `jsx` or `rust`), its `text`,
+ * the `line` at which it starts, and the output lines that it `expects`. Throws for a block that would go unchecked.
  */
 export function stepsOf(markdown) {
   const steps = [];
@@ -61,8 +61,8 @@ function add(steps, { language, flags, text, line }) {
     const source = steps.findLast(({ kind }) => kind !== "file");
     if (!source) throw new Error("this output follows no sample");
     source.expects.push(...text.split("\n"));
-  } else if (language === "js" || language === "rust") {
-    const kind = flags.includes("browser") ? "browser" : language;
+  } else if (["js", "jsx", "rust"].includes(language)) {
+    const kind = language === "js" && flags.includes("browser") ? "browser" : language;
     const step = flags.includes("continued") ? takeLast(steps, kind) : { kind, text: "", line, expects: [] };
     steps.push({ ...step, text: `${step.text}${text}\n` });
   } else if (language === "console") {

@@ -4,22 +4,46 @@
 // interchangeable.
 
 import { QuorateError } from "../error.js";
-import { shownType, unpack } from "./values.js";
+import { DocState } from "../quorate.js";
+import { checkFunction, shownType, unpack } from "./values.js";
 
-/** @typedef {import("../quorate.js").DocState} DocState */
+/** @typedef {import("./doc.js").Change} Change */
 /** @typedef {import("./session.js").Session} Session */
 
 /** What the generated code calls the containers. */
 export const SHAPES = { map: 77, list: 76, set: 83, counter: 67, flag: 70, text: 84 };
 
-/** The address of a container, which must be one. @type {(container: unknown) => Uint8Array} */
-export let addressOf;
+/**
+ * The name of a top-level container, without the suffix that its key has while another kind has the same name.
+ *
+ * @param {string} key
+ */
+export const nameOf = (key) => key.replace(/:(map|list|set|counter|text)$/, "");
 
-/** The base class of all containers. */
+/**
+ * The private fields of a container. Throws for anything else.
+ *
+ * @type {(container: unknown) => { session: Session, address: Uint8Array, key: string, parent?: Container }}
+ */
+export let locate;
+
+/**
+ * The base class of all containers.
+ *
+ * @template [Data=any] The contents as plain data.
+ * @template [Event=any] What listeners receive.
+ */
 export class Container {
   static {
-    addressOf = (container) => {
-      if (container instanceof Container) return container.#address;
+    locate = (container) => {
+      if (container instanceof Container) {
+        return {
+          session: container.#session,
+          address: container.#address,
+          key: container.#key,
+          parent: container.#parent,
+        };
+      }
       throw new QuorateError("bad-argument", `expected a container of a document, not ${shownType(container)}`);
     };
   }
@@ -27,15 +51,22 @@ export class Container {
   /** @type {Session} */
   #session;
   #address;
+  #key;
+  #parent;
 
   /**
    * @param {Session} session
    * @param {Uint8Array} address
+   * @param {string} key Its name, or its key or item ID in the parent.
+   * @param {Container} [parent]
    */
-  constructor(session, address) {
+  constructor(session, address, key, parent) {
     this.#session = session;
     this.#address = address;
+    this.#key = key;
+    this.#parent = parent;
     // A property that can be neither cloned nor forgotten by `JSON.stringify`: a handle is no data.
+    /** Returns the contents as plain data. @type {() => Data} */
     this.toJSON = () => this.read((state, address) => unpack(state.json(address)));
   }
 
@@ -76,17 +107,48 @@ export class Container {
   /**
    * @protected
    * @template C
-   * @param {new (session: Session, address: Uint8Array, id?: string) => C} kind
-   * @param {Uint8Array} address
-   * @param {string} [id]
+   * @param {new (session: Session, address: Uint8Array, key: string, parent: Container) => C} kind
+   * @param {number} shape
+   * @param {string} key A key of this map, or an item ID of this list.
    * @returns {C}
    */
-  open(kind, address, id) {
-    return new kind(this.#session, address, id);
+  open(kind, shape, key) {
+    return new kind(this.#session, DocState.within(this.#address, key, shape), key, this);
+  }
+
+  /**
+   * Calls a listener after each step that changes something in this container, or that creates, replaces or deletes
+   * it or a container around it. The listener receives only those changes, with paths from the document's root.
+   *
+   * @param {(changes: Event, origin: unknown) => void} listener
+   * @returns {() => void} Removes the listener.
+   */
+  on(listener) {
+    checkFunction(listener, "a listener");
+    const own = pathOf(this);
+    const isOwn = (/** @type {string} */ key, /** @type {number} */ depth) =>
+      key === (own[depth] ?? key) || (depth === 0 && nameOf(key) === own[0]);
+    return this.#session.listen("change", (/** @type {Change[]} */ all, /** @type {unknown} */ origin) => {
+      const changes = all.filter(
+        ({ path, from }) => path.every(isOwn) && (path.length > own.length || from === undefined),
+      );
+      if (changes.length > 0) listener(/** @type {Event} */ (changes), origin);
+    });
   }
 
   /** Removes all contents. */
   clear() {
     this.write((state, address) => state.clear(address));
   }
+}
+
+/**
+ * The name, keys and item IDs that lead to a container.
+ *
+ * @param {Container} container
+ * @returns {string[]}
+ */
+export function pathOf(container) {
+  const { key, parent } = locate(container);
+  return parent ? [...pathOf(parent), key] : [key];
 }

@@ -4,27 +4,49 @@
 
 import { QuorateError } from "../error.js";
 import { DocState } from "../quorate.js";
-import { Container, SHAPES } from "./container.js";
+import { Container, SHAPES, pathOf } from "./container.js";
 import { SharedText } from "./text.js";
-import { checkText, pack, packFields, shownType, unpack } from "./values.js";
+import {
+  NewContainer,
+  checkAmount,
+  checkFlag,
+  checkText,
+  depthOf,
+  pack,
+  packFields,
+  shownType,
+  unpack,
+} from "./values.js";
 
+/** @import { Change } from "./doc.js" */
+/** @import { Fields, Input, ItemOf, KeyFor } from "./schema-types.js" */
+/** @import { Packed } from "./values.js" */
 /** @typedef {import("./session.js").Session} Session */
+
+/** How many levels of containers a top-level container can hold. */
+const LEVELS_MAX = 30;
 
 /**
  * A map with string keys. Of concurrent writes to one key, the later one wins.
  *
  * @template {object} [T=Record<string, any>]
+ * @extends {Container<unknown extends T[keyof T] ? any : T, Change[]>}
  */
 export class SharedMap extends Container {
   /**
    * @param {Session} session
    * @param {Uint8Array} address
-   * @param {string} [id]
+   * @param {string} key
+   * @param {Container} [parent]
    */
-  constructor(session, address, id) {
-    super(session, address);
-    /** The item's ID, if this map is an item of a list. Moving the item does not change it. */
-    this.id = id;
+  constructor(session, address, key, parent) {
+    super(session, address, key, parent);
+    /**
+     * The item's ID, if this map is an item of a list. Moving the item does not change it.
+     *
+     * @type {string | undefined}
+     */
+    this.id = parent instanceof SharedList ? key : undefined;
   }
 
   /**
@@ -39,11 +61,11 @@ export class SharedMap extends Container {
   }
 
   /**
-   * Stores plain data or bytes under a key. `undefined` deletes it.
+   * Stores plain data, bytes or a result of `shared` under a key. `undefined` deletes it.
    *
    * @template {keyof T & string} K
    * @param {K} key
-   * @param {T[K]} value
+   * @param {Input<T[K]>} value
    * @returns {this}
    */
   set(key, value) {
@@ -52,7 +74,8 @@ export class SharedMap extends Container {
       this.delete(key);
     } else {
       const packed = pack(value);
-      this.write((state, address) => state.put(address, key, packed));
+      checkDepth(this, [value]);
+      this.write((state, address) => put(state, address, key, packed));
     }
     return this;
   }
@@ -60,11 +83,12 @@ export class SharedMap extends Container {
   /**
    * Stores each field of an object under its name, as one change.
    *
-   * @param {Partial<T>} fields
+   * @param {Partial<T> | Fields<T>} fields
    * @returns {this}
    */
   assign(fields) {
     const packed = packFields(fields);
+    checkDepth(this, Object.values(fields));
     this.write((state, address) => putAll(state, address, packed));
     return this;
   }
@@ -112,66 +136,62 @@ export class SharedMap extends Container {
    * Returns the nested map at a key. The first write creates it.
    *
    * @template {keyof T & string} K
-   * @param {K} key
+   * @param {KeyFor<K, T[K], "map">} key
    * @returns {SharedMap<Extract<T[K], object>>}
    */
   map(key) {
-    return this.open(SharedMap, this.#within(key, SHAPES.map));
+    return this.open(SharedMap, SHAPES.map, checkText(key, "the key"));
   }
 
   /**
    * Returns the nested list at a key. The first write creates it.
    *
    * @template {keyof T & string} K
-   * @param {K} key
-   * @returns {SharedList<T[K] extends (infer I)[] ? I : any>}
+   * @param {KeyFor<K, T[K], "list">} key
+   * @returns {SharedList<ItemOf<T[K]>>}
    */
   list(key) {
-    return this.open(SharedList, this.#within(key, SHAPES.list));
+    return this.open(SharedList, SHAPES.list, checkText(key, "the key"));
   }
 
   /**
    * Returns the nested text at a key. The first write creates it.
    *
-   * @param {keyof T & string} key
+   * @template {keyof T & string} K
+   * @param {KeyFor<K, T[K], "text">} key
    */
   text(key) {
-    return this.open(SharedText, this.#within(key, SHAPES.text));
+    return this.open(SharedText, SHAPES.text, checkText(key, "the key"));
   }
 
   /**
    * Returns the nested set at a key. The first write creates it.
    *
-   * @param {keyof T & string} key
+   * @template {keyof T & string} K
+   * @param {KeyFor<K, T[K], "set">} key
    */
   setOf(key) {
-    return this.open(SharedSet, this.#within(key, SHAPES.set));
+    return this.open(SharedSet, SHAPES.set, checkText(key, "the key"));
   }
 
   /**
    * Returns the nested counter at a key. The first write creates it.
    *
-   * @param {keyof T & string} key
+   * @template {keyof T & string} K
+   * @param {KeyFor<K, T[K], "counter">} key
    */
   counter(key) {
-    return this.open(Counter, this.#within(key, SHAPES.counter));
+    return this.open(Counter, SHAPES.counter, checkText(key, "the key"));
   }
 
   /**
    * Returns the nested flag at a key. The first write creates it.
    *
-   * @param {keyof T & string} key
+   * @template {keyof T & string} K
+   * @param {KeyFor<K, T[K], "flag">} key
    */
   flag(key) {
-    return this.open(Flag, this.#within(key, SHAPES.flag));
-  }
-
-  /**
-   * @param {string} key
-   * @param {number} shape
-   */
-  #within(key, shape) {
-    return this.read((_, address) => DocState.within(address, checkText(key, "the key"), shape));
+    return this.open(Flag, SHAPES.flag, checkText(key, "the key"));
   }
 }
 
@@ -179,6 +199,7 @@ export class SharedMap extends Container {
  * An ordered list. You address an item by its index or by its ID, which stays the same when the item moves.
  *
  * @template [T=any]
+ * @extends {Container<unknown extends T ? any : T[], Change[]>}
  */
 export class SharedList extends Container {
   /** The number of items. */
@@ -201,30 +222,32 @@ export class SharedList extends Container {
    * Replaces an item.
    *
    * @param {number | string} item
-   * @param {T} value
+   * @param {Input<T>} value
    */
   set(item, value) {
     const packed = pack(value);
+    checkDepth(this, [value]);
     const id = this.#expect(item);
-    this.write((state, address) => state.put(address, id, packed));
+    this.write((state, address) => put(state, address, id, packed));
   }
 
   /**
    * Inserts values before the item at an index.
    *
    * @param {number} index
-   * @param {...T} values
+   * @param {...Input<T>} values
    */
   insert(index, ...values) {
     const packed = values.map(pack);
+    checkDepth(this, values);
     const at = this.#place(index);
-    this.write((state, address) => packed.forEach((value, more) => state.insert(address, at + more, value)));
+    this.write((state, address) => insertAll(state, address, at, packed));
   }
 
   /**
    * Appends values, and returns the new length.
    *
-   * @param {...T} values
+   * @param {...Input<T>} values
    */
   push(...values) {
     this.insert(this.length, ...values);
@@ -235,23 +258,24 @@ export class SharedList extends Container {
    * Inserts a map, whose fields can be changed one by one.
    *
    * @param {number} index
-   * @param {Partial<Extract<T, object>>} [fields]
-   * @returns {SharedMap<Extract<T, object>>}
+   * @param {Partial<Extract<T, object>> | Fields<Extract<T, object>>} [fields]
+   * @returns {SharedMap<Extract<T, object>> & { id: string }}
    */
   insertMap(index, fields = {}) {
     const at = this.#place(index);
     const packed = packFields(fields);
+    checkDepth(this, Object.values(fields), 1);
     return this.write((state, address) => {
       const id = state.insert(address, at, SHAPES.map);
       putAll(state, DocState.within(address, id, SHAPES.map), packed);
-      return this.map(id);
+      return this.#openMap(id);
     });
   }
 
   /**
    * Appends a map, and returns it.
    *
-   * @param {Partial<Extract<T, object>>} [fields]
+   * @param {Partial<Extract<T, object>> | Fields<Extract<T, object>>} [fields]
    */
   pushMap(fields) {
     return this.insertMap(this.length, fields);
@@ -260,13 +284,57 @@ export class SharedList extends Container {
   /**
    * Returns the map at an index or ID, so that you can edit its fields. To transform all items, use `[...list].map`.
    *
-   * @param {number | string} item
-   * @returns {SharedMap<Extract<T, object>>}
+   * @param {KeyFor<number | string, T, "map">} item
+   * @returns {SharedMap<Extract<T, object>> & { id: string }}
    */
   map(item) {
-    const id = this.#expect(item);
-    const address = this.read((_, address) => DocState.within(address, id, SHAPES.map));
-    return this.open(SharedMap, address, id);
+    return this.#openMap(this.#expect(item));
+  }
+
+  /**
+   * Returns the list at an index or ID. Insert it with `shared.list` first.
+   *
+   * @param {KeyFor<number | string, T, "list">} item
+   * @returns {SharedList<ItemOf<T>>}
+   */
+  list(item) {
+    return this.open(SharedList, SHAPES.list, this.#expect(item));
+  }
+
+  /**
+   * Returns the text at an index or ID. Insert it with `shared.text` first.
+   *
+   * @param {KeyFor<number | string, T, "text">} item
+   */
+  text(item) {
+    return this.open(SharedText, SHAPES.text, this.#expect(item));
+  }
+
+  /**
+   * Returns the set at an index or ID. Insert it with `shared.set` first.
+   *
+   * @param {KeyFor<number | string, T, "set">} item
+   */
+  setOf(item) {
+    return this.open(SharedSet, SHAPES.set, this.#expect(item));
+  }
+
+  /**
+   * Returns the counter at an index or ID. Insert it with `shared.counter` first.
+   *
+   * @param {KeyFor<number | string, T, "counter">} item
+   */
+  counter(item) {
+    return this.open(Counter, SHAPES.counter, this.#expect(item));
+  }
+
+  /**
+   * Returns the flag at an index or ID. Insert it with `shared.flag` first.
+   *
+   * @param {KeyFor<number | string, T, "flag">} item
+   */
+  flag(item) {
+    return this.open(Flag, SHAPES.flag, this.#expect(item));
   }
 
   /**
@@ -300,10 +368,7 @@ export class SharedList extends Container {
   idOf(item) {
     if (typeof item === "string") return item;
     if (!Number.isInteger(item)) {
-      throw new QuorateError(
-        "bad-argument",
-        `a list item must be an index or an ID, not ${shownType(item)}`,
-      );
+      throw new QuorateError("bad-argument", `a list item must be an index or an ID, not ${shownType(item)}`);
     }
     const index = item < 0 ? this.length + item : item;
     return index < 0 ? undefined : this.read((state, address) => state.idAt(address, index));
@@ -323,9 +388,26 @@ export class SharedList extends Container {
     return this.read((state, address) => state.ids(address).split(" ").slice(0, -1));
   }
 
+  /**
+   * Returns the ID and the plain data of each item, in order.
+   *
+   * @returns {IterableIterator<[id: string, value: T]>}
+   */
+  entries() {
+    const values = this.toJSON();
+    return this.ids()
+      .map((id, index) => /** @type {[string, T]} */ ([id, values[index]]))
+      .values();
+  }
+
   /** @returns {IterableIterator<T>} */
   [Symbol.iterator]() {
     return this.toJSON().values();
+  }
+
+  /** @param {string} id @returns {any} */
+  #openMap(id) {
+    return this.open(SharedMap, SHAPES.map, id);
   }
 
   /** @param {number | string} item */
@@ -342,22 +424,20 @@ export class SharedList extends Container {
   }
 }
 
-/** @param {DocState} state @param {Uint8Array} address @param {ReturnType<typeof packFields>} fields */
-function putAll(state, address, fields) {
-  for (const [name, value] of fields) {
-    if (value === undefined) state.delete(address, name);
-    else state.put(address, name, value);
-  }
-}
-
-/** A set of strings. An addition wins over a concurrent removal. */
+/**
+ * A set of strings. An addition wins over a concurrent removal.
+ *
+ * @extends {Container<string[], Change[]>}
+ */
 export class SharedSet extends Container {
   /**
    * @param {Session} session
    * @param {Uint8Array} address
+   * @param {string} key
+   * @param {Container} [parent]
    */
-  constructor(session, address) {
-    super(session, address);
+  constructor(session, address, key, parent) {
+    super(session, address, key, parent);
     const read = this.toJSON;
     // A copy of what was listed already: many times as fast as to iterate.
     this.toJSON = () => (this.size > 0 ? [...this.names()] : read());
@@ -399,7 +479,11 @@ export class SharedSet extends Container {
   }
 }
 
-/** An integer that every replica can increment and decrement. */
+/**
+ * An integer that every replica can increment and decrement.
+ *
+ * @extends {Container<number, Change[]>}
+ */
 export class Counter extends Container {
   /** @returns {number} */
   get value() {
@@ -408,14 +492,16 @@ export class Counter extends Container {
 
   /** @param {number} by A safe integer. A negative one decrements. */
   add(by = 1) {
-    if (!Number.isSafeInteger(by)) {
-      throw new QuorateError("bad-argument", `the amount must be a safe integer, not ${shownType(by)}`);
-    }
+    checkAmount(by);
     this.write((state, address) => state.increment(address, by));
   }
 }
 
-/** An enable-wins boolean: `true` wins over a concurrent `false`. */
+/**
+ * An enable-wins boolean: `true` wins over a concurrent `false`.
+ *
+ * @extends {Container<boolean, Change[]>}
+ */
 export class Flag extends Container {
   /** @returns {boolean} */
   get value() {
@@ -424,9 +510,44 @@ export class Flag extends Container {
 
   /** @param {boolean} up */
   set(up) {
-    if (typeof up !== "boolean") {
-      throw new QuorateError("bad-argument", `a flag must be true or false, not ${shownType(up)}`);
-    }
+    checkFlag(up);
     this.write((state, address) => state.raise(address, up));
   }
+}
+
+/** @param {DocState} state @param {Uint8Array} address @param {ReturnType<typeof packFields>} fields */
+export function putAll(state, address, fields) {
+  for (const [name, value] of fields) {
+    if (value === undefined) state.delete(address, name);
+    else put(state, address, name, value);
+  }
+}
+
+/** @param {DocState} state @param {Uint8Array} address @param {number} index @param {Packed[]} values */
+export function insertAll(state, address, index, values) {
+  for (const value of values) {
+    const isContainer = value instanceof NewContainer;
+    const id = state.insert(address, index++, isContainer ? value.shape : value);
+    if (isContainer) value.fill(state, DocState.within(address, id, value.shape));
+  }
+}
+
+/** @param {DocState} state @param {Uint8Array} address @param {string} key @param {Packed} value */
+function put(state, address, key, value) {
+  if (!(value instanceof NewContainer)) return state.put(address, key, value);
+  state.put(address, key, value.shape);
+  value.fill(state, DocState.within(address, key, value.shape));
+}
+
+/**
+ * Throws if the values would nest too deeply. A step has no rollback, so this comes before any write.
+ *
+ * @param {Container} container
+ * @param {unknown[]} values
+ * @param {number} between The levels between the container and the values.
+ */
+function checkDepth(container, values, between = 0) {
+  const levels = between + depthOf(values);
+  if (levels === 0 || pathOf(container).length - 1 + levels <= LEVELS_MAX) return;
+  throw new QuorateError("bad-argument", `containers can be nested at most ${LEVELS_MAX} levels deep`);
 }

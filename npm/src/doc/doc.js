@@ -12,6 +12,7 @@ import { Session, sessions } from "./session.js";
 import { SharedText } from "./text.js";
 import { bytesOf, checkFunction, checkText, unpack } from "./values.js";
 
+/** @import { ItemOf, KeyFor } from "./schema-types.js" */
 /** @typedef {import("../types.js").Bytes} Bytes */
 
 /**
@@ -41,6 +42,7 @@ refuseFreed(DocState);
  * A replicated document. Any number of replicas can edit it concurrently, even offline, and they converge.
  *
  * @template {object} [T=Record<string, any>] The type of the contents: `Doc<{ todos: { title: string }[] }>`.
+ * @template [P=any] The type of a participant's presence state.
  */
 export class Doc {
   #session;
@@ -52,7 +54,7 @@ export class Doc {
       options instanceof DocState ? options : new DocState(options?.node === undefined ? undefined : options);
     this.#session = new Session(state);
     sessions.set(this, this.#session);
-    /** The presence state of this participant and of the connected ones. */
+    /** The presence state of this participant and of the connected ones. @type {Presence<P>} */
     this.presence = new Presence(this.#session);
     /** The whole document as plain data. */
     this.toJSON = () => /** @type {Partial<T>} */ (unpack(this.#session.state.json(new Uint8Array())));
@@ -63,9 +65,10 @@ export class Doc {
    * `GCounter` becomes a set or counter called `options.name`.
    *
    * @template {object} [T=Record<string, any>]
+   * @template [P=any]
    * @param {Uint8Array} bytes
    * @param {{ name?: string }} [options]
-   * @returns {Doc<T>}
+   * @returns {Doc<T, P>}
    */
   static load(bytes, { name = "default" } = {}) {
     module.require("Doc.load");
@@ -76,58 +79,62 @@ export class Doc {
    * Returns the map with this name. The first write creates it.
    *
    * @template {keyof T & string} K
-   * @param {K} name
+   * @param {KeyFor<K, T[K], "map">} name
    * @returns {SharedMap<Extract<T[K], object>>}
    */
   map(name) {
-    return new SharedMap(this.#session, place(name, SHAPES.map));
+    return new SharedMap(this.#session, place(name, SHAPES.map), name);
   }
 
   /**
    * Returns the list with this name. The first write creates it.
    *
    * @template {keyof T & string} K
-   * @param {K} name
-   * @returns {SharedList<T[K] extends (infer I)[] ? I : any>}
+   * @param {KeyFor<K, T[K], "list">} name
+   * @returns {SharedList<ItemOf<T[K]>>}
    */
   list(name) {
-    return new SharedList(this.#session, place(name, SHAPES.list));
+    return new SharedList(this.#session, place(name, SHAPES.list), name);
   }
 
   /**
    * Returns the text with this name. The first write creates it.
    *
-   * @param {keyof T & string} name
+   * @template {keyof T & string} K
+   * @param {KeyFor<K, T[K], "text">} name
    */
   text(name) {
-    return new SharedText(this.#session, place(name, SHAPES.text));
+    return new SharedText(this.#session, place(name, SHAPES.text), name);
   }
 
   /**
    * Returns the set with this name. The first write creates it.
    *
-   * @param {keyof T & string} name
+   * @template {keyof T & string} K
+   * @param {KeyFor<K, T[K], "set">} name
    */
   set(name) {
-    return new SharedSet(this.#session, place(name, SHAPES.set));
+    return new SharedSet(this.#session, place(name, SHAPES.set), name);
   }
 
   /**
    * Returns the counter with this name. The first write creates it.
    *
-   * @param {keyof T & string} name
+   * @template {keyof T & string} K
+   * @param {KeyFor<K, T[K], "counter">} name
    */
   counter(name) {
-    return new Counter(this.#session, place(name, SHAPES.counter));
+    return new Counter(this.#session, place(name, SHAPES.counter), name);
   }
 
   /**
    * Returns the flag with this name. The first write creates it.
    *
-   * @param {keyof T & string} name
+   * @template {keyof T & string} K
+   * @param {KeyFor<K, T[K], "flag">} name
    */
   flag(name) {
-    return new Flag(this.#session, place(name, SHAPES.flag));
+    return new Flag(this.#session, place(name, SHAPES.flag), name);
   }
 
   /**

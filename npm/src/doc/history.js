@@ -1,7 +1,7 @@
 // Undo and redo.
 
 import { QuorateError } from "../error.js";
-import { addressOf } from "./container.js";
+import { locate } from "./container.js";
 import { checkFunction } from "./values.js";
 
 /**
@@ -32,7 +32,7 @@ export class History {
    */
   constructor(session, options = {}) {
     const { groupWithin = 0, depth = 200, scope, origins, ignoreOrigins = [] } = checked(options);
-    const addresses = scope?.map(addressOf);
+    const addresses = scope?.map((container) => locate(container).address);
     const [wanted, ignored] = [origins, ignoreOrigins].map((all) => all?.map((each) => session.origins.hold(each)));
     const tags = (held = ignored) => Uint32Array.from(held ?? [], ({ tag }) => tag);
     this.#session = session;

@@ -83,7 +83,7 @@ function place(names, name) {
  * @param {string} a
  * @param {string} b
  */
-function isBefore(a, b) {
+export function isBefore(a, b) {
   let at = 0;
   while (at < a.length && a[at] === b[at]) at++;
   return (a.codePointAt(at) ?? -1) < (b.codePointAt(at) ?? -1);

@@ -2,7 +2,11 @@
 
 import { checkFunction, checkPlain } from "./values.js";
 
-/** Temporary state of each connected participant, such as a name or a cursor. It is never stored. */
+/**
+ * Temporary state of each connected participant, such as a name or a cursor. It is never stored.
+ *
+ * @template [P=any]
+ */
 export class Presence {
   /** The ID of this participant. */
   id = Math.random().toString(36).slice(2, 12);
@@ -18,7 +22,7 @@ export class Presence {
   /**
    * Sets the state of this participant, such as `{ name: "Ada", cursor: 12 }`. `null` leaves.
    *
-   * @param {any} state Plain data.
+   * @param {P | null} state Plain data.
    */
   set(state) {
     checkPlain(state, "the state");
@@ -28,7 +32,7 @@ export class Presence {
   /**
    * The state of every connected participant, including this one, by ID.
    *
-   * @returns {Map<string, any>}
+   * @returns {Map<string, P>}
    */
   get all() {
     const bytes = this.#session.state.participants();

@@ -1,7 +1,7 @@
 // Collaborative plain text.
 
 import { QuorateError } from "../error.js";
-import { Container } from "./container.js";
+import { Container, locate } from "./container.js";
 import { checkFunction, shownType } from "./values.js";
 
 /**
@@ -10,19 +10,14 @@ import { checkFunction, shownType } from "./values.js";
  * @typedef {{ retain?: number, insert?: string, delete?: number }[]} TextDelta
  */
 
-/** Plain text in which concurrent edits merge. Indices and lengths count UTF-16 code units, as those of strings do. */
+/**
+ * Plain text in which concurrent edits merge. Indices and lengths count UTF-16 code units, as those of strings do.
+ *
+ * @extends {Container<string, TextDelta>}
+ */
 export class SharedText extends Container {
-  #session;
-
-  /**
-   * @param {import("./session.js").Session} session
-   * @param {Uint8Array} address
-   */
-  constructor(session, address) {
-    super(session, address);
-    this.#session = session;
-    this.toJSON = () => this.toString();
-  }
+  /** @override */
+  toJSON = () => this.toString();
 
   get length() {
     return this.read((state, address) => state.length(address));
@@ -95,16 +90,26 @@ export class SharedText extends Container {
   /**
    * Calls a listener after each step that changes this text, or deletes or restores a container around it.
    *
+   * @override
    * @param {(delta: TextDelta, origin: unknown) => void} listener
    * @returns {() => void} Removes the listener.
    */
   on(listener) {
     checkFunction(listener, "a listener");
-    const own = this.read((_, address) => Array.from(address, (byte) => byte.toString(16).padStart(2, "0")).join(""));
+    const own = idOfText(this);
     /** @type {(event: [address: string, delta: TextDelta], origin: unknown) => unknown} */
     const filter = ([address, delta], origin) => address === own && listener(delta, origin);
-    return this.#session.listen("text", filter);
+    return locate(this).session.listen("text", filter);
   }
+}
+
+/**
+ * The address of a text as its events give it. It is the same on every replica.
+ *
+ * @param {SharedText} text
+ */
+export function idOfText(text) {
+  return Array.from(locate(text).address, (byte) => byte.toString(16).padStart(2, "0")).join("");
 }
 
 /** @param {unknown} count @param {string} what */
@@ -114,7 +119,7 @@ function checkCount(count, what) {
 }
 
 /** @param {unknown} string @param {string} what */
-function checkString(string, what) {
+export function checkString(string, what) {
   if (typeof string === "string") return;
   throw new QuorateError("bad-argument", `${what} must be a string, not ${shownType(string)}`);
 }

@@ -8,13 +8,49 @@ import { QuorateError } from "../error.js";
 /** Objects and arrays within each other. */
 const DEPTH_MAX = 200;
 
+/** @typedef {string | Uint8Array | NewContainer} Packed */
+
 /**
- * A value as it is stored: JSON, or bytes.
+ * A result of `shared`. Writing it to a map or a list creates a container.
+ *
+ * @template [Kind=any]
+ * @template [Contents=any]
+ */
+export class NewContainer {
+  /** Only for the type checker. @protected @type {[Kind, Contents] | undefined} */
+  type;
+
+  /**
+   * @param {number} shape
+   * @param {(state: import("../quorate.js").DocState, address: Uint8Array) => unknown} fill Writes the contents.
+   * @param {number} [inner] How many levels of containers the contents have.
+   */
+  constructor(shape, fill, inner = 0) {
+    this.shape = shape;
+    this.fill = fill;
+    this.depth = inner + 1;
+  }
+}
+
+/**
+ * How many levels of containers these values create.
+ *
+ * @param {unknown[]} values
+ */
+export function depthOf(values) {
+  let depth = 0;
+  for (const value of values) if (value instanceof NewContainer) depth = Math.max(depth, value.depth);
+  return depth;
+}
+
+/**
+ * A value as it is stored: JSON, bytes, or a container.
  *
  * @param {unknown} value
- * @returns {string | Uint8Array}
+ * @returns {Packed}
  */
 export function pack(value) {
+  if (value instanceof NewContainer) return value;
   if (ArrayBuffer.isView(value)) {
     // Any other typed array would come back with other elements.
     if (!/Uint8|DataView/.test(Object.prototype.toString.call(value))) throw refusal("the value", shownType(value));
@@ -28,7 +64,7 @@ export function pack(value) {
  * The fields of an object as they are stored; `undefined` where one is to be deleted.
  *
  * @param {object} fields
- * @returns {[string, string | Uint8Array | undefined][]}
+ * @returns {[string, Packed | undefined][]}
  */
 export function packFields(fields) {
   checkRecord(fields, "the fields");
@@ -115,6 +151,7 @@ export function checkPlain(value, where, depth = 0) {
   }
   if (ArrayBuffer.isView(value))
     throw refusal(where, "bytes inside other data: store them under their own key");
+  if (value instanceof NewContainer) throw refusal(where, "a container: put it in shared.map or shared.list");
   checkRecord(value, where);
   for (const [key, part] of Object.entries(value)) {
     // As `JSON.stringify` has it, and as optional fields are written.
@@ -142,6 +179,18 @@ function checkRecord(value, where) {
 export function checkFunction(value, what) {
   if (typeof value === "function") return;
   throw new QuorateError("bad-argument", `${what} must be a function, not ${shownType(value)}`);
+}
+
+/** @param {number} amount */
+export function checkAmount(amount) {
+  if (Number.isSafeInteger(amount)) return;
+  throw new QuorateError("bad-argument", `the amount must be a safe integer, not ${shownType(amount)}`);
+}
+
+/** @param {boolean} value */
+export function checkFlag(value) {
+  if (typeof value === "boolean") return;
+  throw new QuorateError("bad-argument", `a flag must be true or false, not ${shownType(value)}`);
 }
 
 /**

@@ -22,7 +22,7 @@ const LAYERS: [(&str, &str); 12] = [
     ("engine/src", "protocol builder run"),
     (
         "npm/src",
-        "crdt simulation autoscale manifests doc disk sync server raft",
+        "crdt simulation autoscale manifests doc editors disk sync react server raft",
     ),
     ("replay/src", "load cloud comparison sweep report"),
     (

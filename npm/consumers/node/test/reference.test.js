@@ -5,18 +5,30 @@ import { readFile } from "node:fs/promises";
 import { createRequire, register } from "node:module";
 import { dirname, join } from "node:path";
 import { test } from "node:test";
+import { pathToFileURL } from "node:url";
 
 const PACKAGE = dirname(createRequire(import.meta.url).resolve("quorate/package.json"));
 const REFERENCE = join(process.env.QUORATE_ROOT, "docs/reference");
 
-// This consumer shows that the package works without `ws`, so the two entry points that import it get a stub.
+// This consumer shows that the package works without its optional peers. The entry points that import one get a stub,
+// or the copy that the package was type-checked with.
 const asModule = (source) => `data:text/javascript,${encodeURIComponent(source)}`;
-const WS = JSON.stringify(asModule("export class WebSocket {} export class WebSocketServer {}"));
-register(asModule(`export const resolve = (name, context, next) => next(name === "ws" ? ${WS} : name, context);`));
+const fromBuild = (name) => pathToFileURL(join(process.env.QUORATE_ROOT, "npm/node_modules", name, "dist/index.js"));
+const PEERS = JSON.stringify({
+  ws: asModule("export class WebSocket {} export class WebSocketServer {}"),
+  react: asModule("export let useCallback, useMemo, useRef, useSyncExternalStore;"),
+  "@codemirror/state": fromBuild("@codemirror/state"),
+  "@codemirror/view": fromBuild("@codemirror/view"),
+});
+register(asModule(`export const resolve = (name, context, next) => next(${PEERS}[name] ?? name, context);`));
 
 /** The pages that describe each entry point. The rest are in `sync.md`. */
 const PAGES = {
   ".": ["documents", "sets"],
+  "./snapshot": ["documents"],
+  "./codemirror": ["editors"],
+  "./textarea": ["editors"],
+  "./react": ["editors"],
   "./raft": ["raft"],
   "./raft/node": ["raft"],
   "./autoscale": ["autoscaling"],

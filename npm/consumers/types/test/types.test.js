@@ -7,7 +7,10 @@ import { test } from "node:test";
 import { promisify } from "node:util";
 
 const { exports } = JSON.parse(await readFile("node_modules/quorate/package.json", "utf8"));
-const entries = Object.keys(exports).filter((entry) => !/\.(wasm|json)$/.test(entry));
+
+/** The entries whose types name the DOM's. */
+const forEditors = ["./codemirror", "./textarea", "./react"];
+const entries = Object.keys(exports).filter((entry) => !/\.(wasm|json)$/.test(entry) && !forEditors.includes(entry));
 
 /** Those whose types name Node's own. */
 const forNode = ["./server", "./directory", "./raft/node"];
@@ -66,6 +69,11 @@ for (const compiler of ["typescript-5.0", "typescript"]) {
     assert.ok(entries.length > 8);
     const anywhere = entries.filter((entry) => !forNode.includes(entry));
     assert.equal(await complaints(compiler, importing(anywhere) + program, { types: [] }), "");
+  });
+
+  test(`${compiler}, with schemas and editors`, async () => {
+    const schema = importing(forEditors) + (await readFile("schema.mts", "utf8"));
+    assert.equal(await complaints(compiler, schema, { types: [], lib: ["es2022", "dom"] }), "");
   });
 
   test(`${compiler}, for Node`, async () => {

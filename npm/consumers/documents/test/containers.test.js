@@ -1,0 +1,80 @@
+// Creating nested containers from data, and listening to one container.
+
+import assert from "node:assert/strict";
+import { before, test } from "node:test";
+
+import { Doc, init, shared } from "quorate";
+
+import { replicas, sync, updatesOf } from "../replicas.js";
+
+before(() => init());
+
+test("one step creates containers with their contents, and one undo removes them", () => {
+  const doc = new Doc();
+  const [list, history, updates] = [doc.list("l"), doc.keepHistory(), updatesOf(doc)];
+  const inner = shared.list([1, shared.text("a"), shared.set(new Set("ba")), shared.counter(-2), shared.flag(true)]);
+  const { id } = list.pushMap({ inner, again: shared.map({ inner, bytes: Uint8Array.of(7) }) });
+  const data = [1, "a", ["a", "b"], -2, true];
+  assert.deepEqual([...list.entries()], [[id, { inner: data, again: { inner: data, bytes: Uint8Array.of(7) } }]]);
+  assert.equal(updates.length, 1);
+  history.undo();
+  assert.deepEqual(doc.toJSON(), {});
+});
+
+test("empty containers reach other replicas, and merge their edits", () => {
+  const docs = replicas(2);
+  docs[0].list("l").push(shared.map(), shared.list(), shared.text(), shared.set(), shared.counter(), shared.flag());
+  assert.deepEqual(sync(...docs).l, [{}, [], "", [], 0, false]);
+  for (const [index, list] of docs.map((doc) => doc.list("l")).entries()) {
+    list.map(0).set("ab"[index], 1);
+    list.list(1).push(1);
+    list.text(2).insert(0, "x");
+    list.setOf(3).add("ab"[index]);
+    list.counter(4).add();
+    list.flag(5).set(index === 0);
+  }
+  assert.deepEqual(sync(...docs).l, [{ a: 1, b: 1 }, [1, 1], "xx", ["a", "b"], 2, true]);
+  docs[0].list("l").set(2, shared.text("new"));
+  assert.equal(sync(...docs).l[2], "new");
+});
+
+test("invalid contents are refused before anything is written", () => {
+  const doc = new Doc();
+  const nested = (levels) => (levels === 0 ? 1 : shared.list([0, nested(levels - 1)]));
+  doc.map("deep").set("fits", nested(30));
+  const updates = updatesOf(doc);
+  const invalid = [
+    ...[() => shared.text(7), () => shared.counter(0.5), () => shared.flag(1), () => shared.set([1])],
+    ...[() => shared.list("ab"), () => shared.list(Array(1)), () => shared.map([]), () => shared.map({ a: NaN })],
+    ...[() => ({ plain: shared.text() }), () => nested(31)],
+  ];
+  for (const make of invalid) {
+    assert.throws(() => doc.map("m").assign({ a: 1, b: make() }), { code: "bad-argument" }, `${make}`);
+    assert.throws(() => doc.map("m").set("b", make()), { code: "bad-argument" });
+    assert.throws(() => doc.list("l").push(1, make()), { code: "bad-argument" });
+  }
+  assert.throws(() => doc.list("l").pushMap({ a: nested(30) }), { code: "bad-argument" });
+  assert.deepEqual(updates, []);
+});
+
+test("a listener hears of its container and of those around it, but not of neighbours or their moves", () => {
+  const doc = new Doc();
+  const [cards, history, heard] = [doc.list("cards"), doc.keepHistory(), []];
+  const [own, other] = [cards.pushMap(), cards.pushMap()];
+  const notes = own.list("notes");
+  const stop = notes.on((changes, origin) => heard.push([...changes.map(({ at }) => at.join("/")), origin]));
+  doc.transact(() => [notes.push("a", "b"), other.list("notes").push("a"), own.set("title", "x")], "me");
+  cards.move(own.id, 1);
+  notes.move(0, 1);
+  cards.delete(own.id);
+  history.undo();
+  stop();
+  notes.clear();
+  assert.deepEqual(heard, [
+    ["cards/0/notes", "me"],
+    ["cards/1/notes/1", undefined],
+    ["cards/1", undefined],
+    ["cards/1", history],
+  ]);
+  assert.throws(() => notes.on("change"), { code: "bad-argument" });
+});

@@ -1,0 +1,113 @@
+// What a schema accepts and rejects. This file is only compiled.
+
+import { Doc, shared } from "quorate";
+import type { Change, Connection, Container, DocEvents, Fields, HistoryOptions, Input, NewContainer } from "quorate";
+import type { Presence, Schema, SharedList, SharedMap, Snapshot, Store, TextDelta } from "quorate";
+import { storeInBrowser } from "quorate/indexeddb";
+import { usePresence, useSnapshot } from "quorate/react";
+import { snapshot } from "quorate/snapshot";
+import { connect } from "quorate/websocket";
+
+export type Importable = [Container, DocEvents, HistoryOptions, Input<string>, NewContainer];
+
+/** `exactly<A>()(b, true)` compiles only if `b` has the type `A`, and not `any`. */
+declare function exactly<A>(): <B extends A>(
+  value: B,
+  ok: 0 extends 1 & B ? false : [A] extends [B] ? true : false,
+) => void;
+
+export function plainSchema(doc: Doc<{ todos: { title: string }[]; sizes?: number[]; settings: { dark: boolean } }>) {
+  doc.list("sizes").push(1);
+  doc.map("settings").flag("dark");
+  doc.list("todos").pushMap({ title: shared.text() }).text("title");
+  exactly<string>()(doc.list("todos").pushMap().id, true);
+  exactly<{ title: string }[]>()(doc.list("todos").toJSON(), true);
+  exactly<{ dark: boolean }>()(doc.map("settings").toJSON(), true);
+  exactly<[string, number][]>()([...doc.list("sizes").entries()], true);
+  exactly<readonly string[]>()(snapshot(doc.list("todos")).ids, true);
+  // @ts-expect-error: a list is not a counter.
+  doc.counter("todos");
+  // @ts-expect-error: a list is not a map.
+  doc.map("todos");
+  // @ts-expect-error: a map is not a list.
+  doc.list("settings");
+  // @ts-expect-error: a set holds strings.
+  doc.set("todos");
+  // @ts-expect-error: an optional list has an item type too.
+  doc.list("sizes").push("large");
+  // @ts-expect-error: the items are not maps.
+  doc.list("sizes").map(0);
+  // @ts-expect-error: a boolean is not a text.
+  doc.map("settings").text("dark");
+  // @ts-expect-error: there is no such name.
+  doc.list("todo");
+}
+
+interface Card {
+  title: Schema.Text;
+  votes: Schema.Counter;
+  tags: Schema.Set;
+  done: Schema.Flag;
+  steps: Schema.List<Schema.Map<{ name: Schema.Text; size: "small" | "large" }>>;
+}
+
+export async function containerSchema(doc: Doc<{ cards: Schema.List<Card> }, { name: string }>) {
+  const fields: Fields<Card> = { title: shared.text("a"), votes: shared.counter(), tags: shared.set(["a"]) };
+  const card = doc.list("cards").pushMap({ ...fields, done: shared.flag(), steps: shared.list() });
+  card.set("steps", shared.list([shared.map({ name: shared.text(), size: "small" as const }), shared.map()]));
+  card
+    .list("steps")
+    .map(0)
+    .text("name")
+    .on((delta) => exactly<TextDelta>()(delta, true));
+  card.on((changes) => exactly<Change[]>()(changes, true));
+  const data: Snapshot<Card> = useSnapshot(card);
+  exactly<string>()(snapshot(card).title, true);
+  exactly<string>()(useSnapshot(card.text("title")), true);
+  exactly<readonly string[] | undefined>()(snapshot(doc).cards?.[0]?.steps.ids, true);
+  exactly<string | undefined>()(usePresence(doc).get("id")?.name, true);
+  // @ts-expect-error: a plain number would occupy the counter's key.
+  doc.list("cards").pushMap({ votes: 0 });
+  // @ts-expect-error: so would a plain array.
+  card.set("steps", []);
+  // @ts-expect-error: a list is not a set.
+  card.set("tags", shared.list(["a"]));
+  // @ts-expect-error: nor can it be opened as one.
+  card.list("tags");
+  // @ts-expect-error: nested contents are checked.
+  card.set("steps", shared.list([shared.map({ name: "plain" })]));
+  // @ts-expect-error: a snapshot is immutable.
+  data.steps.pop();
+  // @ts-expect-error: presence has a type.
+  doc.presence.set({ name: 7 });
+  const parts: [Connection, Store, Presence] = [connect(doc, ""), await storeInBrowser(doc, ""), doc.presence];
+  const untyped: [Doc, SharedList, SharedMap] = [doc, doc.list("cards"), card];
+  return [parts, untyped];
+}
+
+export function noSchema(doc = new Doc(), name = "") {
+  doc
+    .map(name)
+    .list(name)
+    .map(0)
+    .set(name, shared.list([1]))
+    .counter(name);
+  doc.list(name).list(0).text(0).insert(0, snapshot(doc)[name].anything);
+  doc.list(name).pushMap({ a: shared.text() }).flag("b");
+  doc.presence.set(7);
+  const data: [Card, [number, string]] = [doc.map(name).toJSON(), doc.list(name).toJSON()];
+  return [data, doc.set(name), doc.counter(name), doc.flag(name), doc.text(name)];
+}
+
+export function anySchema<T extends object, K extends keyof T & string>(
+  doc: Doc<T>,
+  key: K,
+  list: SharedList<T>,
+  map: SharedMap<T>,
+  value: T,
+) {
+  list.push(value);
+  map.assign(value).set(key, value[key]);
+  const data: [T[], T] = [list.toJSON(), map.toJSON()];
+  return [data, doc.list(key), doc.map(key), doc.counter(key), map.flag(key), list.map(0)];
+}

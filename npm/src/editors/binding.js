@@ -1,0 +1,115 @@
+// The document's side of an editor binding: reports the edits of others, and writes and undoes the editor's own.
+
+import { locate } from "../doc/container.js";
+import { SharedText, idOfText } from "../doc/text.js";
+import { shownType } from "../doc/values.js";
+import { QuorateError } from "../error.js";
+import { toCursors } from "./cursors.js";
+import { editsOf } from "./edits.js";
+import { EditorHistory } from "./undo.js";
+
+/** @import { TextDelta } from "../doc/text.js" */
+/** @import { Edit, Range } from "./edits.js" */
+
+/**
+ * @typedef {object} UndoOptions
+ * @property {boolean} [undo] Whether the editor has its own undo history and handles the undo keys. `true` by default.
+ * @property {number} [groupWithin] A pause of this many milliseconds starts a new undo step. 500 by default.
+ */
+
+/**
+ * @typedef {object} Editor
+ * @property {object} origin The origin of the editor's steps.
+ * @property {(edits: Edit[]) => void} record Receives each step of others before any listener can react to it, so the
+ *   editor always knows how it differs from the text. It must only take note.
+ * @property {() => void} sync Makes the editor and the text equal.
+ */
+
+/** @param {unknown} text @param {UndoOptions} options */
+export function checkArguments(text, { groupWithin = 0 }) {
+  if (!(text instanceof SharedText)) {
+    throw new QuorateError("bad-argument", `expected a text such as doc.text("notes"), not ${shownType(text)}`);
+  }
+  if (typeof groupWithin !== "number" || !(groupWithin >= 0)) {
+    throw new QuorateError("bad-argument", "options.groupWithin must be a non-negative number of milliseconds");
+  }
+}
+
+export class Binding {
+  #text;
+  #session;
+  #editor;
+  #history;
+  #subscriptions;
+  /** The origin of the step being written, whose event the editor must not apply again. @type {object | undefined} */
+  #echo;
+  #isClosed = false;
+
+  /** @param {SharedText} text @param {Editor} editor @param {UndoOptions} options */
+  constructor(text, editor, { undo = true, groupWithin = 500 }) {
+    this.#text = text;
+    this.#session = locate(text).session;
+    this.#editor = editor;
+    this.#history = undo ? new EditorHistory(text, editor.origin, groupWithin) : undefined;
+    const own = idOfText(text);
+    /** @param {[id: string, delta: TextDelta]} event @param {unknown} origin */
+    const record = ([id, delta], origin) => {
+      if (id !== own) return;
+      if (this.#echo && origin === this.#echo) this.#echo = undefined;
+      else editor.record(editsOf(delta));
+    };
+    this.#subscriptions = [this.#session.listen("earlyText", record), text.on(() => editor.sync())];
+  }
+
+  /**
+   * Returns whether the editor can sync now. An open transaction may have edits that are not reported yet, so in that
+   * case this schedules another attempt.
+   */
+  ready() {
+    if (this.#isClosed || this.#session.isFreed) return false;
+    if (this.#session.isInStep) queueMicrotask(this.#editor.sync);
+    return !this.#session.isInStep;
+  }
+
+  /**
+   * Writes edits as one step.
+   *
+   * @param {Edit[]} edits Ascending, with indices that refer to the current text.
+   * @param {{ before: Range[], after: Range[], continues?: boolean }} [undo] The selections around the step. Without
+   *   them, it cannot be undone.
+   */
+  write(edits, undo) {
+    if (edits.length === 0) return;
+    const text = this.#text;
+    const cursors = (/** @type {Range[]} */ ranges) => ranges.map((range) => toCursors(text, range));
+    const before = undo && this.#history && cursors(undo.before);
+    this.#echo = undo ? this.#editor.origin : this;
+    try {
+      this.#session.transact(() => {
+        for (const { from, to, insert } of [...edits].reverse()) text.splice(from, to - from, insert);
+        if (before) this.#history?.record({ before, after: cursors(undo.after) }, undo.continues ?? false);
+      }, this.#echo);
+    } finally {
+      this.#echo = undefined;
+    }
+  }
+
+  /**
+   * Undoes or redoes. Returns the selection to restore, or `undefined` if nothing changed.
+   *
+   * @param {"undo" | "redo"} direction
+   */
+  revert(direction) {
+    if (!this.ready()) return undefined;
+    this.#editor.sync();
+    const selection = this.#history?.revert(direction);
+    this.#editor.sync();
+    return selection;
+  }
+
+  close() {
+    this.#isClosed = true;
+    for (const unsubscribe of this.#subscriptions) unsubscribe();
+    this.#history?.close();
+  }
+}

@@ -1,0 +1,253 @@
+// `quorate/textarea`: collaborative editing in a `<textarea>` or an `<input>`.
+//
+// These elements cannot hold every line break. A textarea shows CR LF and CR as LF, and an input shows any line break
+// as a space. The text keeps them as they are, so an *offset* in the element can differ from an *index* in the text.
+
+import { QuorateError } from "../error.js";
+import { Binding, checkArguments } from "./binding.js";
+import { between, diff, isHigh, mapRange, rebase } from "./edits.js";
+
+/** @import { SharedText } from "../doc/text.js" */
+/** @import { Edit, Range } from "./edits.js" */
+
+/** @typedef {import("./binding.js").UndoOptions} TextareaOptions */
+
+/**
+ * @typedef {object} TextareaBinding
+ * @property {() => boolean} undo Reverts the last group of edits made in this element. Returns whether there was one.
+ * @property {() => boolean} redo Reverts the last undo. Returns whether there was one.
+ * @property {() => void} close Stops syncing. The element keeps its value.
+ */
+
+/** Other types of input have no selection, or alter their value. */
+const TYPES = ["textarea", "text", "search", "tel"];
+
+/**
+ * Keeps a `<textarea>` or an `<input>` equal to a text. The text replaces whatever the element had before.
+ *
+ * @param {SharedText} text
+ * @param {HTMLTextAreaElement | HTMLInputElement} element
+ * @param {TextareaOptions} [options]
+ * @returns {TextareaBinding}
+ */
+export function bindTextarea(text, element, options = {}) {
+  checkArguments(text, options);
+  if (!TYPES.includes(element?.type)) {
+    throw new QuorateError(
+      "bad-argument",
+      "the element must be a <textarea>, or an <input> of type text, search or tel",
+    );
+  }
+  const field = new Field(text, element, options);
+  return { undo: () => field.revert("undo"), redo: () => field.revert("redo"), close: () => field.close() };
+}
+
+class Field {
+  #text;
+  #element;
+  /** @type {Binding} */
+  #binding;
+  /** The text, and the element's value, when the two were last equal. */
+  #base = "";
+  #value = "";
+  /** The steps of others since then. @type {Edit[][]} */
+  #incoming = [];
+  /** The selection before the user's pending edit, as offsets. @type {Range | undefined} */
+  #before;
+  #isComposing = false;
+  #isWriting = false;
+  /** @type {(() => void)[]} */
+  #subscriptions = [];
+
+  /**
+   * @param {SharedText} text
+   * @param {HTMLTextAreaElement | HTMLInputElement} element
+   * @param {TextareaOptions} options
+   */
+  constructor(text, element, options) {
+    this.#text = text;
+    this.#element = element;
+    this.#value = element.value;
+    const record = (/** @type {Edit[]} */ edits) => void this.#incoming.push(edits);
+    this.#binding = new Binding(text, { origin: element, record, sync: () => this.#sync() }, options);
+    this.#handleInput();
+    if (options.undo !== false) this.#handleUndo();
+    // An element that is bound again, as under React's StrictMode, keeps its selection.
+    const selection =
+      element.value === text.toString() ? selectionOf(element) : { anchor: text.length, head: text.length };
+    if (this.#binding.ready()) this.#render(selection);
+  }
+
+  /** @param {"undo" | "redo"} direction */
+  revert(direction) {
+    if (this.#isComposing || this.#element.readOnly || this.#element.disabled) return false;
+    const [selection] = this.#binding.revert(direction) ?? [];
+    if (selection) this.#render(selection);
+    return selection !== undefined;
+  }
+
+  close() {
+    try {
+      this.#endComposition();
+    } catch (error) {
+      // An application closes the field of a deleted item, possibly in the middle of a composition.
+      if (!(error instanceof QuorateError && error.is("deleted"))) throw error;
+    } finally {
+      for (const unsubscribe of this.#subscriptions) unsubscribe();
+      this.#binding.close();
+    }
+  }
+
+  #handleInput() {
+    const element = this.#element;
+    const noteSelection = () => {
+      if (!this.#isComposing && element.value === this.#value) this.#before = selectionOf(element);
+    };
+    this.#on("beforeinput", noteSelection);
+    // Some keyboards send the halves of an emoji as two keystrokes.
+    this.#on("input", (event) => isHigh(/** @type {InputEvent} */ (event).data ?? "") || this.#sync());
+    this.#on("compositionstart", () => {
+      noteSelection();
+      this.#isComposing = true;
+    });
+    this.#on("compositionend", () => this.#endComposition());
+    this.#on("blur", () => this.#endComposition());
+    // Resetting a form must not delete everyone's text.
+    this.#on("reset", () => (element.defaultValue = element.value), element.form);
+  }
+
+  /** The browser's own history does not know of the others' edits. */
+  #handleUndo() {
+    this.#on("keydown", (event) => {
+      const direction = directionOf(event);
+      if (!direction || event.defaultPrevented || this.#isComposing) return;
+      event.preventDefault();
+      this.revert(direction);
+    });
+    this.#on("beforeinput", (event) => {
+      if (!event.inputType?.startsWith("history")) return;
+      event.preventDefault();
+      this.revert(event.inputType === "historyUndo" ? "undo" : "redo");
+    });
+  }
+
+  /**
+   * @template {keyof HTMLElementEventMap} T
+   * @param {T} type
+   * @param {(event: HTMLElementEventMap[T]) => unknown} listener
+   * @param {HTMLElement | null} target
+   */
+  #on(type, listener, target = this.#element) {
+    target?.addEventListener(type, listener);
+    this.#subscriptions.push(() => target?.removeEventListener(type, listener));
+  }
+
+  #endComposition() {
+    this.#isComposing = false;
+    this.#sync();
+  }
+
+  /** Setting the value would cancel a composition, so both directions wait for its end. */
+  #sync() {
+    if (this.#isComposing || this.#isWriting || !this.#binding.ready()) return;
+    let selection = convert(selectionOf(this.#element), (offset) => indexAt(this.#base, offset));
+    this.#isWriting = true;
+    try {
+      if (this.#element.value !== this.#value) selection = this.#send();
+    } finally {
+      this.#isWriting = false;
+      // Listeners may have edited the text meanwhile. If the write failed, this takes the edit back.
+      if (this.#binding.ready()) this.#render(this.#incoming.splice(0).reduce(mapRange, selection));
+    }
+  }
+
+  /** Writes the user's edit, and returns the selection after it. */
+  #send() {
+    const [base, selection] = [this.#base, selectionOf(this.#element)];
+    const shown = findEdit(this.#value, this.#element.value, this.#before, selection);
+    const [from, to] = [indexAt(base, shown.from), indexAt(base, shown.to)];
+    // A CR and an LF that come to meet would turn two line breaks into one.
+    const padding = base[from - 1] === "\r" && (shown.insert[0] ?? base[to]) === "\n" ? "\n" : "";
+    const insert = padding + shown.insert;
+    const steps = this.#incoming.splice(0);
+    const edits = steps.reduce(rebase, [{ from, to, insert }]);
+    /** @param {number} index Where it is after the steps of others. */
+    const moved = (index) => steps.reduce(mapRange, { anchor: index, head: index });
+    const after = convert(selection, (offset) => {
+      const within = offset - shown.from;
+      if (within >= 0 && within <= shown.insert.length) return moved(from).head + padding.length + within;
+      const old = within < 0 ? offset : shown.to + within - shown.insert.length;
+      return mapRange(moved(indexAt(base, old)), edits).head;
+    });
+    const before = this.#before ? convert(this.#before, (offset) => indexAt(base, offset)) : { anchor: from, head: to };
+    this.#binding.write(edits, { before: [steps.reduce(mapRange, before)], after: [after] });
+    return after;
+  }
+
+  /** @param {Range} selection As indices. */
+  #render(selection) {
+    const element = this.#element;
+    const { scrollTop, scrollLeft } = element;
+    this.#before = undefined;
+    this.#base = this.#text.toString();
+    this.#value =
+      element.type === "textarea" ? this.#base.replace(/\r\n?/g, "\n") : this.#base.replace(/\r\n?|\n/g, " ");
+    if (element.value !== this.#value) element.value = this.#value;
+    const { anchor, head } = convert(selection, (index) => offsetAt(this.#base, index));
+    const current = selectionOf(element);
+    if (anchor !== current.anchor || head !== current.head) {
+      element.setSelectionRange(Math.min(anchor, head), Math.max(anchor, head), head < anchor ? "backward" : "forward");
+    }
+    if (element.scrollTop !== scrollTop) element.scrollTop = scrollTop;
+    if (element.scrollLeft !== scrollLeft) element.scrollLeft = scrollLeft;
+  }
+}
+
+/**
+ * Typing over a selection replaces all of it, even letters that happen to stay the same. Otherwise a concurrent
+ * deletion of the old letters would take some of the new ones with it.
+ *
+ * @param {string} old @param {string} now @param {Range | undefined} before @param {Range} after
+ */
+function findEdit(old, now, before, after) {
+  const caret = Math.max(after.anchor, after.head);
+  if (before) {
+    const [from, to] = [Math.min(before.anchor, before.head), Math.max(before.anchor, before.head)];
+    const isReplaced = caret >= from && now.startsWith(old.slice(0, from)) && now.slice(caret) === old.slice(to);
+    if (isReplaced) return between(old, now, from, old.length - to);
+  }
+  return diff(old, now, caret);
+}
+
+/** @param {KeyboardEvent} event */
+function directionOf({ key = "", code, ctrlKey, metaKey, altKey, shiftKey }) {
+  const isApple = /Mac|iP/.test(navigator.platform);
+  if (altKey || !(isApple ? metaKey : ctrlKey)) return undefined;
+  // On a layout without Latin letters, shortcuts go by the position of the key.
+  const letter = key > "\x7f" ? code.replace("Key", "") : key.toUpperCase();
+  if (letter === "Z") return shiftKey ? "redo" : "undo";
+  return letter === "Y" && !isApple && !shiftKey ? "redo" : undefined;
+}
+
+/** @param {HTMLTextAreaElement | HTMLInputElement} element @returns {Range} */
+function selectionOf({ selectionStart, selectionEnd, selectionDirection }) {
+  const [start, end] = [selectionStart ?? 0, selectionEnd ?? 0];
+  return selectionDirection === "backward" ? { anchor: end, head: start } : { anchor: start, head: end };
+}
+
+/** @param {Range} range @param {(position: number) => number} map @returns {Range} */
+function convert({ anchor, head }, map) {
+  return { anchor: map(anchor), head: map(head) };
+}
+
+/** @param {string} text @param {number} offset */
+function indexAt(text, offset) {
+  let index = offset;
+  for (let at = text.indexOf("\r\n"); at >= 0 && at < index; at = text.indexOf("\r\n", at + 2)) index++;
+  return index;
+}
+
+/** @param {string} text @param {number} index */
+function offsetAt(text, index) {
+  return text.slice(0, index).replaceAll("\r\n", "\n").length;
+}

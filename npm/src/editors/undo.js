@@ -1,0 +1,82 @@
+// The undo history of one editor: a document history, with the selection before and after each group of edits.
+
+import { locate } from "../doc/container.js";
+import { History } from "../doc/history.js";
+import { toRange } from "./cursors.js";
+
+/** @import { SharedText } from "../doc/text.js" */
+/** @import { Cursors } from "./cursors.js" */
+
+/** @typedef {{ before: Cursors[], after: Cursors[] }} Group */
+
+const DEPTH = 200;
+
+export class EditorHistory {
+  #text;
+  #history;
+  #groupWithin;
+  /** One entry for each group of the document history. @type {Record<"undo" | "redo", Group[]>} */
+  #stacks = { undo: [], redo: [] };
+  #lastEdit = -Infinity;
+
+  /** @param {SharedText} text @param {unknown} origin Of the steps to record. @param {number} groupWithin */
+  constructor(text, origin, groupWithin) {
+    this.#text = text;
+    this.#groupWithin = groupWithin;
+    // Only `record` ends a group, so that both histories have the same groups.
+    const options = { scope: [text], origins: [origin], depth: DEPTH, groupWithin: 2 ** 32 - 1 };
+    this.#history = new History(locate(text).session, options);
+  }
+
+  /**
+   * Notes the selections around the open step. A pause or a moved selection starts a new group.
+   *
+   * @param {Group} selections
+   * @param {boolean} continues Whether the step belongs to the last group in any case.
+   */
+  record({ before, after }, continues) {
+    const { undo, redo } = this.#stacks;
+    const [last, pause] = [undo.at(-1), Date.now() - this.#lastEdit];
+    const isOpen = last && pause >= 0 && pause < Infinity;
+    if (isOpen && (continues || (pause < this.#groupWithin && String(last.after) === String(before)))) {
+      last.after = after;
+    } else {
+      this.#history.endGroup();
+      if (undo.push({ before, after }) > DEPTH) undo.shift();
+    }
+    redo.length = 0;
+    this.#lastEdit = Date.now();
+  }
+
+  /**
+   * Reverts the last group that still has an effect, and returns the selection to restore.
+   *
+   * @param {"undo" | "redo"} direction
+   */
+  revert(direction) {
+    const { session, parent, key } = locate(this.#text);
+    const { state } = session;
+    // The steps of a deleted text are kept, because it may be restored.
+    if (parent && direction === "undo" && !state.child(locate(parent).address, key)) return undefined;
+    const isUndo = direction === "undo";
+    const contents = this.#text.toString();
+    this.#lastEdit = -Infinity;
+    for (let group; (group = this.#stacks[direction].pop());) {
+      const version = String(state.version());
+      this.#history[direction]();
+      // The document history drops a group of which nothing was left to revert.
+      if (String(state.version()) !== version) this.#stacks[isUndo ? "redo" : "undo"].push(group);
+      if (this.#text.toString() !== contents) return this.#resolve(isUndo ? group.before : group.after);
+    }
+    return undefined;
+  }
+
+  close() {
+    this.#history.close();
+  }
+
+  /** @param {Cursors[]} selection */
+  #resolve(selection) {
+    return selection.map((cursors) => toRange(this.#text, cursors));
+  }
+}
