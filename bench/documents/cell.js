@@ -16,10 +16,11 @@ import { workloads } from "./workloads.js";
  * @property {number} [document] The mean size of a saved document, in bytes.
  * @property {number} [shallow] The same for a shallow snapshot, which only Loro has.
  * @property {number} [load] CPU milliseconds to load a saved document and read all of it.
+ * @property {number} [edit] The same with one insertion, which forces the work that a library has deferred.
  */
 
 /** CPU milliseconds after which the warm-up, the workload and the loading are not repeated. */
-const [WARM_UP_MS, WORKLOAD_MS, LOAD_MS] = [200, 400, 100];
+const [WARM_UP_MS, WORKLOAD_MS, LOAD_MS] = [200, 400, 300];
 
 const [library, name, ...numbers] = process.argv.slice(2);
 const [size, repetitions] = numbers.map(Number);
@@ -59,14 +60,15 @@ async function measure({ prepare, reports = ["time", "update", "document"] }) {
     assert.deepEqual(read(editor.load(saved[0])), contents);
     cell.document = mean(saved.map((bytes) => bytes.length));
     const some = saved.slice(0, 100);
-    const loadAll = () => {
+    const loadAll = (/** @type {(doc: any) => unknown} */ use) => () => {
       /** @type {any[]} */
       const loaded = [];
-      const time = cpuTime(() => some.forEach((bytes, index) => editor.read((loaded[index] = editor.load(bytes)))));
+      const time = cpuTime(() => some.forEach((bytes, index) => use((loaded[index] = editor.load(bytes)))));
       loaded.forEach((doc) => editor.free(doc));
       return time;
     };
-    cell.load = repeat(loadAll, LOAD_MS) / some.length;
+    const readAndEdit = (/** @type {any} */ doc) => [editor.read(doc), editor.insert(doc, 0, 0)];
+    [cell.load, cell.edit] = [editor.read, readAndEdit].map((use) => repeat(loadAll(use), LOAD_MS, 51) / some.length);
     if (editor.shallow) {
       const snapshots = docs.map(editor.shallow);
       assert.deepEqual(read(editor.load(snapshots[0])), contents);

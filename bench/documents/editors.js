@@ -13,7 +13,7 @@ import { shallowSnapshot } from "./shallow.js";
  * @property {(doc: any, update: Uint8Array) => unknown} apply
  * @property {(doc: any, updates: Uint8Array[]) => unknown} applyAll As one batch.
  * @property {(from: any, to: any) => unknown} merge Sends everything that is missing at once.
- * @property {(doc: any) => Uint8Array} save The smaller encoding, where there are two.
+ * @property {(doc: any) => Uint8Array} save The smallest encoding.
  * @property {(doc: any) => Uint8Array} [shallow] A snapshot without history. Only Loro has one.
  * @property {(bytes: Uint8Array) => any} load
  * @property {(doc: any) => { list: unknown[], map: object }} read
@@ -52,7 +52,7 @@ async function quorate() {
     apply: ({ doc }, update) => doc.apply(update),
     applyAll: ({ doc }, updates) => doc.transact(() => updates.forEach((update) => doc.apply(update))),
     merge: (from, to) => to.doc.apply(from.doc.deltaSince(to.doc.version())),
-    save: ({ doc }) => doc.encodeCompact(),
+    save: ({ doc }) => doc.encodePacked(),
     load: (bytes) => hold(Doc.load(bytes)),
     read: ({ list, map }) => ({ list: list.toJSON(), map: map.toJSON() }),
     free: ({ doc }) => doc.free(),

@@ -66,6 +66,7 @@ const tables = [
   tabulate("bytes of an update", "update"),
   tabulate("bytes of the document", "document"),
   tabulate("load and read, ms", "load"),
+  tabulate("load, read and make one edit, ms", "edit"),
 ].filter(({ rows }) => Object.keys(rows).length > 0);
 
 if (options.json) {
@@ -164,7 +165,7 @@ function tabulate(title, figure) {
     const share = figure === "time" && results.find((result) => result.title === row)?.shares[library];
     return share ? ` (${ratio}×, ${share * 100}%)` : ` (${ratio}×)`;
   };
-  return figure === "time" || figure === "load" ? { title, rows, remark } : { title, rows };
+  return ["time", "load", "edit"].includes(figure) ? { title, rows, remark } : { title, rows };
 }
 
 /**

@@ -287,6 +287,8 @@ fn optimise(file: &Path, module: &Module, tools: &Toolbox) -> Result<(), Error> 
             .command("wasm-opt")
             .args([
                 module.optimised,
+                // Related functions then lie side by side, which compresses better.
+                "--reorder-functions-by-name",
                 INLINED_AT_MOST,
                 LOW_MEMORY,
                 "--strip-producers",

@@ -68,10 +68,19 @@ pub(crate) fn expand(bytes: &[u8]) -> Result<Cow<'_, [u8]>, DecodeError> {
         if len > LONGEST || !(1..=frame.len()).contains(&back) {
             return Err(Reader::bad_value(offset, "a reference to earlier bytes"));
         }
-        // Byte by byte: it may reach into what it adds.
-        for _ in 0..len {
-            frame.push(frame[frame.len() - back]);
+        // A reference may reach into what it adds.
+        let (start, end) = (frame.len() - back, frame.len() + len);
+        while frame.len() < end {
+            frame.extend_from_within(start..frame.len().min(start + end - frame.len()));
         }
+    }
+}
+
+/// The version byte of a frame, which in the compact form starts the first literal.
+pub(super) fn version(bytes: &[u8]) -> Option<u8> {
+    match bytes.get(KEPT..)? {
+        [COMPACT, rest @ ..] => Reader::new(rest).bytes().ok()?.first().copied(),
+        rest => rest.first().copied(),
     }
 }
 

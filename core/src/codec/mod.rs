@@ -152,6 +152,11 @@ pub(crate) fn mark_text(mut frame: Vec<u8>, has_text: bool) -> Vec<u8> {
     frame
 }
 
+/// Whether a plain or compact frame is marked as holding text.
+pub(crate) fn has_text(frame: &[u8]) -> bool {
+    compact::version(frame).is_some_and(|version| version & TEXT != 0)
+}
+
 /// Returns the frame of a packed image.
 pub(crate) fn frame_packed(body: &[u8]) -> Vec<u8> {
     let mut frame = [&PACKED, body].concat();

@@ -5,7 +5,7 @@
 
 import { QuorateError } from "../error.js";
 import { DocState } from "../quorate.js";
-import { checkFunction, shownType, unpack } from "./values.js";
+import { checkFunction, shownType } from "./values.js";
 
 /** @typedef {import("./doc.js").Change} Change */
 /** @typedef {import("./session.js").Session} Session */
@@ -67,7 +67,7 @@ export class Container {
     this.#parent = parent;
     // A property that can be neither cloned nor forgotten by `JSON.stringify`: a handle is no data.
     /** Returns the contents as plain data. @type {() => Data} */
-    this.toJSON = () => this.read((state, address) => unpack(state.json(address)));
+    this.toJSON = () => session.json(address);
   }
 
   /**
@@ -98,7 +98,8 @@ export class Container {
    * @returns {R}
    */
   write(write, element) {
-    const [session, address] = [this.#session, this.#address];
+    const session = this.#session;
+    const address = this.#address;
     /** @type {import("./names.js").Element | undefined} */
     const changed = element === undefined ? undefined : [address, element];
     return session.transact(() => write(session.state, address), undefined, changed);

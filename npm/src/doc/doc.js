@@ -6,11 +6,12 @@ import { refuseFreed } from "../freed.js";
 import { DocState } from "../quorate.js";
 import { SHAPES } from "./container.js";
 import { Counter, Flag, SharedList, SharedMap, SharedSet } from "./containers.js";
+import { Deferred } from "./deferred.js";
 import { History } from "./history.js";
 import { Presence } from "./presence.js";
 import { Session, sessions } from "./session.js";
 import { SharedText } from "./text.js";
-import { bytesOf, checkFunction, checkText, unpack } from "./values.js";
+import { bytesOf, checkFunction, checkText } from "./values.js";
 
 /** @import { ItemOf, KeyFor } from "./schema-types.js" */
 /** @typedef {import("../types.js").Bytes} Bytes */
@@ -50,14 +51,14 @@ export class Doc {
   /** @param {{ node?: number }} [options] `node` identifies this user or device. It is random by default. */
   constructor(options) {
     module.require("new Doc");
-    const state =
-      options instanceof DocState ? options : new DocState(options?.node === undefined ? undefined : options);
+    const isSaved = options instanceof DocState || options instanceof Deferred;
+    const state = isSaved ? options : new DocState(options?.node === undefined ? undefined : options);
     this.#session = new Session(state);
     sessions.set(this, this.#session);
     /** The presence state of this participant and of the connected ones. @type {Presence<P>} */
     this.presence = new Presence(this.#session);
     /** The whole document as plain data. */
-    this.toJSON = () => /** @type {Partial<T>} */ (unpack(this.#session.state.json(new Uint8Array())));
+    this.toJSON = () => /** @type {Partial<T>} */ (this.#session.json(new Uint8Array()));
   }
 
   /**
@@ -72,7 +73,8 @@ export class Doc {
    */
   static load(bytes, { name = "default" } = {}) {
     module.require("Doc.load");
-    return new Doc(/** @type {any} */ (DocState.load(bytes, checkText(name, "options.name"))));
+    checkText(name, "options.name");
+    return new Doc(/** @type {any} */ (Deferred.open(bytes) ?? DocState.load(bytes, name)));
   }
 
   /**

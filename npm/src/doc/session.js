@@ -2,6 +2,7 @@
 // delivers its events.
 
 import { QuorateError } from "../error.js";
+import { Deferred } from "./deferred.js";
 import { Names } from "./names.js";
 import { Origins } from "./origins.js";
 import { unpack } from "./values.js";
@@ -72,10 +73,34 @@ export class Session {
   #hasMore = false;
   /** @type {ReturnType<typeof setInterval> | undefined} */
   #timer;
+  #state;
 
-  /** @param {DocState} state */
+  /** @param {DocState | Deferred} state */
   constructor(state) {
-    this.state = state;
+    this.#state = state;
+  }
+
+  /** @returns {DocState} */
+  get state() {
+    return this.#state instanceof Deferred ? (this.#state = this.#state.load()) : this.#state;
+  }
+
+  /**
+   * The contents of a container, or `undefined` if they have to be read from `state`.
+   *
+   * @param {Uint8Array} address
+   */
+  peek(address) {
+    return this.#state instanceof Deferred ? this.#state.preview.read(address) : undefined;
+  }
+
+  /**
+   * The contents of a container as plain data, or of the document if the address is empty.
+   *
+   * @param {Uint8Array} address
+   */
+  json(address) {
+    return unpack(this.peek(address) ?? this.state.json(address));
   }
 
   /** Whether a step is open. Its edits can be read, but no listener knows of them yet. */
@@ -180,7 +205,8 @@ export class Session {
   free() {
     this.isFreed = true;
     this.#schedule();
-    this.state.free();
+    if (this.#state instanceof Deferred) this.#state = this.#state.discard();
+    this.#state.free();
   }
 
   /** Ticks while something connects the document with others. */

@@ -25,7 +25,8 @@ export class SharedText extends Container {
 
   /** @override */
   toString() {
-    return this.read((state, address) => state.text(address));
+    const { session, address } = locate(this);
+    return /** @type {string} */ (session.peek(address) ?? session.state.text(address));
   }
 
   /**

@@ -387,9 +387,10 @@ impl<'a> Diff<'a> {
             } else {
                 TextDiff::default()
             };
-            store
-                .texts
-                .show(&path, diff.before(self.doc.store.texts.visible(&path)));
+            let characters = diff.before(self.doc.store.texts.visible(&path));
+            if !characters.is_empty() {
+                store.texts.show(&path, characters);
+            }
         }
         Doc::of(store)
     }

@@ -55,6 +55,7 @@ mod packed;
 mod packed_list;
 mod place;
 mod position;
+mod preview;
 mod read;
 mod register;
 mod repair;
@@ -74,8 +75,8 @@ pub use error::DocError;
 #[cfg(feature = "serde")]
 pub use handles::{CounterMut, Edit, FlagMut, ListMut, MapMut, SetMut, TextMut};
 pub use layout::Held;
-pub use packed::Preview;
 pub use place::{Key, Place};
+pub use preview::Preview;
 pub use read::Json;
 pub use rules::DocRule;
 pub use shape::Shape;
@@ -136,7 +137,7 @@ pub struct Doc {
     writer: Option<Writer>,
     /// The order of every list, by the path of its contents. Derived from the store.
     lists: ByPath<Sequence>,
-    /// In a [`Preview`]: the JSON of the items that the store lacks, sorted by the path of their list.
+    /// In a [`Preview`]: the contents that the store lacks, sorted by path.
     previewed: Vec<(Path, String)>,
     /// What the current step did, while the document is watched.
     notes: Option<Vec<Note>>,

@@ -1,4 +1,4 @@
-//! The packed image: the smallest encoding of a document, whose long lists can be read without indexing them.
+//! The packed image: the smallest encoding of a document.
 //!
 //! ```text
 //! body = is in order, number of lists, list…, rest, padding
@@ -8,32 +8,27 @@
 
 use alloc::vec::Vec;
 
+use super::Doc;
 use super::layout::{Held, ITEM};
 use super::packed_list::{Allowance, PackedList, PlainItem, put_list};
 use super::register::REGISTER;
-use super::{Doc, Json, Place};
 use crate::codec::entropy::{Coded, put_coded};
 use crate::codec::{self, DecodeError, Reader, put_varint};
 use crate::crdt::text::{Span, Spans};
 use crate::crdt::version_vector::position;
-use crate::crdt::{EncodingError, Live, LoadError, Path, ReplicaId, Store, VersionVector};
+use crate::crdt::{EncodingError, Live, Path, ReplicaId, Store, VersionVector};
 
 /// Shorter lists do not repay the tables of their columns.
 const FEWEST_ITEMS: usize = 64;
 /// An image is padded so that it unpacks to at most this many times its size.
 const EXPANSION: usize = 32;
 
-/// The contents of a [packed](Doc::encode_packed) document, for reading only. It opens several times faster than the
-/// document, so you can show it first.
-#[derive(Clone, Debug)]
-pub struct Preview(Doc);
-
 /// The parts of a packed image.
-struct Packed<'a> {
+pub(super) struct Packed<'a> {
     /// Whether each list consists of its first item, followed by the packed ones.
-    is_in_order: bool,
-    lists: Vec<PackedList<'a>>,
-    rest: Vec<u8>,
+    pub(super) is_in_order: bool,
+    pub(super) lists: Vec<PackedList<'a>>,
+    pub(super) rest: Vec<u8>,
     allowance: Allowance,
 }
 
@@ -73,40 +68,6 @@ impl Doc {
     }
 }
 
-impl Preview {
-    /// Returns `None` if the bytes are not packed, or if a preview would not be faster than [`Doc::load`].
-    ///
-    /// Damage is detected by a checksum, but the items of lists are not validated until you load the document.
-    pub fn open(bytes: &[u8]) -> Result<Option<Self>, LoadError> {
-        let refused = |error: DecodeError| LoadError::Encoding(error.into());
-        let packed = Packed::open(bytes).map_err(refused)?;
-        let Some(packed) = packed.filter(|packed| packed.is_in_order && !packed.lists.is_empty())
-        else {
-            return Ok(None);
-        };
-        let mut doc = Doc::checked(Store::decode_with(
-            &packed.rest,
-            &mut |_| Ok(Vec::new()),
-            Store::extract_text,
-        ))?;
-        for list in &packed.lists {
-            doc.previewed
-                .push((list.path.clone(), list.json().ok_or(refused(MALFORMED))?));
-        }
-        Ok(Some(Self(doc)))
-    }
-
-    /// See [`Doc::json`]. Returns `None` if the container does not exist.
-    pub fn json(&self, place: &Place) -> Option<Json> {
-        self.0.exists(place).then(|| self.0.json(place))
-    }
-
-    /// See [`Doc::to_json`].
-    pub fn to_json(&self) -> Json {
-        self.0.to_json()
-    }
-}
-
 const MALFORMED: DecodeError = DecodeError::BadValue {
     offset: 4,
     expected: "a packed document",
@@ -129,7 +90,7 @@ pub(super) fn decode_store(bytes: &[u8]) -> Result<Store, EncodingError> {
 }
 
 impl<'a> Packed<'a> {
-    fn open(bytes: &'a [u8]) -> Result<Option<Self>, DecodeError> {
+    pub(super) fn open(bytes: &'a [u8]) -> Result<Option<Self>, DecodeError> {
         codec::unframe_packed(bytes)?
             .map(|reader| Self::read(reader).ok_or(MALFORMED))
             .transpose()

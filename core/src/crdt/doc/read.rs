@@ -244,12 +244,8 @@ impl Doc {
                         }
                     }
                 }
-                if let Ok(index) = self
-                    .previewed
-                    .binary_search_by(|(path, _)| path.cmp(&place.path))
-                {
-                    json.text.push_str(&self.previewed[index].1);
-                }
+                json.text
+                    .push_str(self.previewed(&place.path).unwrap_or_default());
                 json.text.push(']');
             }
             Shape::Set => {
@@ -263,7 +259,10 @@ impl Doc {
             Shape::Counter => {
                 json.put(&total(&place.path, &mut self.store.live_under(&place.path)));
             }
-            Shape::Text => json.push_text(&self.store.texts.visible(&place.path).text()),
+            Shape::Text => {
+                let stored = self.store.texts.visible(&place.path).text();
+                json.push_text(self.previewed(&place.path).unwrap_or(&stored));
+            }
             Shape::Flag => json.put(&ew_flag::is_enabled(&self.store, &place.path)),
         }
     }

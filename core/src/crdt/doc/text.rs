@@ -81,7 +81,10 @@ impl Doc {
     ) -> Result<(), DocError> {
         let gap = self.gap(text, index)?;
         self.store.next_text_dot(string.len())?;
-        self.ensure(now, text)?;
+        // A text with characters exists.
+        if index == 0 {
+            self.ensure(now, text)?;
+        }
         self.type_text(now, &text.path, gap, string.as_bytes())
     }
 

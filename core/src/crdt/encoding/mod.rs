@@ -153,6 +153,29 @@ impl Store {
         Self::decode_with(bytes, &mut |_| Ok(Vec::new()), Self::expect_no_text)
     }
 
+    /// Passes the live events of a current image to `read`, without decoding the rest. With `needs_text`, an image
+    /// without text is not even checked.
+    pub(super) fn skim(
+        bytes: &[u8],
+        needs_text: bool,
+        read: &mut dyn FnMut(&[Live<'_>]) -> Option<Self>,
+    ) -> Option<Self> {
+        (!needs_text || codec::has_text(bytes)).then_some(())?;
+        let bytes = codec::expand(bytes).ok()?;
+        let reader = &mut codec::unframe(Kind::Image, &bytes).ok()?;
+        read_replica(reader).ok()?;
+        read_table(reader).ok()?;
+        reader.varint().and_then(|_| read_standing(reader)).ok()?;
+        let (mut table, nothing) = (NamedReplicas::read(reader).ok()?, VersionVector::new());
+        table.read_vector(reader, &nothing).ok()?;
+        let (mut paths, mut clock) = (PathBytes::default(), Clock::default());
+        read(
+            &read_live(reader, &mut paths, &mut table, &nothing, &mut clock)
+                .ok()?
+                .by_path,
+        )
+    }
+
     /// `omitted` returns the live events that are not in the image, given its version vector.
     pub(super) fn decode_with(
         bytes: &[u8],

@@ -40,7 +40,7 @@ pub(in crate::crdt) struct Deletion {
     pub(in crate::crdt) spans: Spans,
 }
 
-fn is_text_path(path: PathRef<'_>) -> bool {
+pub(in crate::crdt) fn is_text_path(path: PathRef<'_>) -> bool {
     path.as_bytes().last_chunk() == Some(&PATH_END)
 }
 

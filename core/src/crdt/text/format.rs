@@ -85,6 +85,11 @@ pub(super) fn decode(payload: &[u8], replica: ReplicaId) -> Option<(Layers, u64)
     Some((Layers(layers), writers.entries.last()?.number))
 }
 
+/// The string that the payload of a whole text reads as.
+pub(in crate::crdt) fn visible_text(payload: &[u8]) -> Option<&str> {
+    str::from_utf8(Reader::new(payload).bytes().ok()?).ok()
+}
+
 impl Position {
     pub(in crate::crdt) fn put(&self, out: &mut Vec<u8>) {
         Writers::new(ReplicaId::default()).put_position(out, None, self.at());

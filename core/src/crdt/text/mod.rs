@@ -14,7 +14,8 @@ mod sequence;
 mod spans;
 mod writer;
 
-pub(super) use events::{Deletion, Fragments, SEGMENT};
+pub(super) use events::{Deletion, Fragments, SEGMENT, is_text_path};
+pub(super) use format::visible_text;
 pub(super) use layers::{Layers, Observer, spans_of};
 pub(super) use position::{LIMIT, Position};
 pub(super) use run::{Piece, Run};
@@ -76,9 +77,7 @@ impl Texts {
 
     /// Sets the characters of a text, in a store that is only read.
     pub(super) fn show(&mut self, path: &Path, characters: Sequence) {
-        if !characters.is_empty() {
-            self.by_path.make(path.as_ref()).layers = Layers(Vec::from([characters]));
-        }
+        self.by_path.make(path.as_ref()).layers = Layers(Vec::from([characters]));
     }
 
     pub(super) fn totals(&self) -> Totals {

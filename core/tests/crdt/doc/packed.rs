@@ -54,16 +54,22 @@ fn document(seed: u64, items: usize) -> Doc {
 #[test]
 fn a_packed_document_loads_as_the_same_bytes_and_previews_as_the_same_json() {
     for seed in 0..24 {
-        let doc = document(seed, 400);
+        let mut doc = document(seed, 400);
+        let note = within(&place("map", Shape::Map), "note", Shape::Text);
+        doc.insert_text(Micros(1), &note, 0, &"\"é\n".repeat(5_000))
+            .unwrap();
+        for bytes in [doc.encode(), doc.encode_compact()] {
+            let preview = Preview::open(&bytes).unwrap();
+            assert_eq!(preview.to_json(), doc.to_json());
+            assert_eq!(preview.text(&note), Some(&*doc.read_text(&note)));
+        }
         let packed = doc.encode_packed();
         assert_eq!(
             Doc::decode(&packed).unwrap().encode(),
             doc.encode(),
             "seed {seed}"
         );
-        let preview = Preview::open(&packed)
-            .unwrap()
-            .map(|preview| preview.to_json());
+        let preview = Preview::open(&packed).map(|preview| preview.to_json());
         assert_eq!(
             preview,
             (seed % 4 == 0).then(|| doc.to_json()),
@@ -96,11 +102,10 @@ fn appended_items_take_little_beyond_their_values() {
 #[test]
 fn damage_is_refused_and_a_forged_checksum_cannot_make_an_unsound_document() {
     let (packed, mut random) = (document(0, 170).encode_packed(), Random::new(1));
-    assert!(Preview::open(&packed).unwrap().is_some());
     for _ in 0..1_500 {
         let mut bytes = packed.clone();
         bytes[4 + random.index(packed.len() - 4)] ^= 1 << random.below(8);
-        assert!(Doc::decode(&bytes).is_err() && Preview::open(&bytes).is_err());
+        assert!(Doc::decode(&bytes).is_err() && Preview::open(&bytes).is_none());
         let (content, checksum) = bytes.split_at_mut(packed.len() - 4);
         checksum.copy_from_slice(&xxhash_rust::xxh3::xxh3_64(content).to_le_bytes()[..4]);
         if let Ok(doc) = Doc::decode(&bytes) {

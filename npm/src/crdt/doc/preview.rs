@@ -1,4 +1,4 @@
-//! Reading a packed document before it is loaded.
+//! Reading a saved document before it is loaded.
 
 use quorate::crdt::doc::Preview;
 use wasm_bindgen::JsValue;
@@ -6,7 +6,6 @@ use wasm_bindgen::prelude::wasm_bindgen;
 
 use super::address::read_place;
 use super::json::show;
-use crate::error::QuorateError;
 
 /// See `doc/deferred.js`.
 #[wasm_bindgen]
@@ -17,16 +16,16 @@ pub struct DocPreview(Preview);
 impl DocPreview {
     /// `undefined` if the bytes have no preview. Loading them reports any error.
     pub fn open(bytes: &[u8]) -> Option<DocPreview> {
-        Preview::open(bytes).ok()?.map(Self)
+        Preview::open(bytes).map(Self)
     }
 
-    /// Like `DocState.json`, but `undefined` for a container that does not exist.
-    pub fn json(&self, place: &[u8]) -> Result<JsValue, QuorateError> {
-        let json = if place.is_empty() {
-            Some(self.0.to_json())
-        } else {
-            self.0.json(&read_place(place)?)
+    /// Like `DocState.text` for a text and `DocState.json` otherwise. `undefined` if the preview lacks the container.
+    pub fn read(&self, address: &[u8]) -> JsValue {
+        let json = match read_place(address) {
+            Ok(place) if address[0] == b'T' => return self.0.text(&place).into(),
+            Ok(place) => self.0.json(&place),
+            Err(_) => Some(self.0.to_json()),
         };
-        Ok(json.as_ref().map_or(JsValue::UNDEFINED, show))
+        json.as_ref().map_or(JsValue::UNDEFINED, show)
     }
 }

@@ -1,0 +1,87 @@
+//! Reading a saved document without loading it.
+
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::packed::Packed;
+use super::{Doc, Json, Place, Shape};
+use crate::crdt::text::{Sequence, is_text_path, visible_text};
+use crate::crdt::{Path, Store};
+
+/// A preview pays off only if texts and packed lists take this many bytes, and this many for each other value.
+const FEWEST_BYTES: usize = 1_024;
+const BYTES_PER_EVENT: usize = 32;
+
+/// The contents of a saved document, for reading only.
+///
+/// It skips the positions in texts and [packed](Doc::encode_packed) lists, and the tombstones. Only editing and
+/// merging need those, and they take most of the time of [`Doc::load`].
+#[derive(Clone, Debug)]
+pub struct Preview(Doc);
+
+impl Preview {
+    /// Returns `None` if the document has too little to skip, or is damaged. Use [`Doc::load`] then.
+    ///
+    /// The checksum covers all bytes, but what is skipped is not validated further.
+    pub fn open(bytes: &[u8]) -> Option<Self> {
+        let (packed, mut previewed) = (Packed::open(bytes).ok()?, Vec::new());
+        if let Some(packed) = &packed {
+            packed.is_in_order.then_some(())?;
+            for list in &packed.lists {
+                previewed.push((list.path.clone(), list.json()?));
+            }
+        }
+        let image = packed.as_ref().map_or(bytes, |packed| &packed.rest);
+        let mut store = Store::skim(image, previewed.is_empty(), &mut |live| {
+            let mut others = Vec::new();
+            for &event in live {
+                if event.is_text() {
+                    let (path, text) = (event.path.to_path(), visible_text(event.payload)?);
+                    previewed.insert(find(&previewed, &path).err()?, (path, text.into()));
+                } else {
+                    others.push(event);
+                }
+            }
+            let skipped: usize = previewed.iter().map(|(_, contents)| contents.len()).sum();
+            (skipped >= FEWEST_BYTES && skipped / BYTES_PER_EVENT >= live.len())
+                .then(|| Store::showing(&others))
+        })?;
+        for (path, _) in previewed
+            .iter()
+            .filter(|(path, _)| is_text_path(path.as_ref()))
+        {
+            store.texts.show(path, Sequence::default());
+        }
+        let mut doc = Doc::checked(Ok(store)).ok()?;
+        doc.previewed = previewed;
+        Some(Self(doc))
+    }
+
+    /// See [`Doc::json`]. Returns `None` if the container does not exist.
+    pub fn json(&self, place: &Place) -> Option<Json> {
+        self.0.exists(place).then(|| self.0.json(place))
+    }
+
+    /// See [`Doc::read_text`]. Returns `None` for anything but a text with characters.
+    pub fn text(&self, text: &Place) -> Option<&str> {
+        self.0
+            .previewed(&text.path)
+            .filter(|_| text.shape == Shape::Text && self.0.exists(text))
+    }
+
+    /// See [`Doc::to_json`].
+    pub fn to_json(&self) -> Json {
+        self.0.to_json()
+    }
+}
+
+impl Doc {
+    /// In a preview: a text, or the JSON of a list's items after the first.
+    pub(super) fn previewed(&self, path: &Path) -> Option<&str> {
+        Some(&self.previewed[find(&self.previewed, path).ok()?].1)
+    }
+}
+
+fn find(previewed: &[(Path, String)], path: &Path) -> Result<usize, usize> {
+    previewed.binary_search_by(|(other, _)| other.cmp(path))
+}

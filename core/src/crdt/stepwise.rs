@@ -1,0 +1,15 @@
+//! Keeps nested iterators from multiplying the size of the WebAssembly modules.
+
+/// Hides every method of an iterator except `next`.
+///
+/// `Chain` and `FlatMap` compile their own loops again for each `find`, `any` and `filter` behind them. That is
+/// faster, so other targets keep them.
+#[cfg(target_family = "wasm")]
+pub(super) fn stepwise<I: Iterator + Clone>(
+    mut iterator: I,
+) -> impl Iterator<Item = I::Item> + Clone {
+    core::iter::from_fn(move || iterator.next())
+}
+
+#[cfg(not(target_family = "wasm"))]
+pub(super) use core::convert::identity as stepwise;
