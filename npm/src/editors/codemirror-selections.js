@@ -154,5 +154,18 @@ const theme = EditorView.baseTheme({
     font: `600 11px/${LABEL_HEIGHT}px system-ui, sans-serif`,
     textOverflow: "ellipsis",
     whiteSpace: "nowrap",
+    animation: "cm-remoteFade 0.3s 3s forwards",
+  },
+  // A name covers text, so it fades while its caret rests. Pointing at the caret's dot shows it again.
+  "@keyframes cm-remoteFade": { to: { opacity: 0 } },
+  ".cm-remoteCaret:hover .cm-remoteName": { animation: "none" },
+  ".cm-remoteCaret::before": {
+    content: '""',
+    position: "absolute",
+    inset: "-3px -2px auto",
+    height: "6px",
+    borderRadius: "50%",
+    backgroundColor: "inherit",
+    pointerEvents: "auto",
   },
 });

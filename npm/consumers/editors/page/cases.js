@@ -175,6 +175,13 @@ export const codeMirror = {
     equal([editor.value(), `${text}`], ["<-a>", "<-a>"]);
   },
 
+  async "keeps CR LF in initial contents and in dispatched changes"() {
+    const [text] = textOf("a\r\nb\r\nc");
+    const view = new EditorView({ doc: `${text}`, extensions: collaborate(text) });
+    view.dispatch({ changes: { from: 4, insert: "\r\n!" } });
+    equal([`${text}`, `${view.state.doc}`], Array(2).fill("a\r\nb\r\n!\r\nc"));
+  },
+
   async "switches to another text"(kind) {
     const [[one], [other]] = [textOf("one"), textOf("other")];
     const editor = await mount(kind, one);

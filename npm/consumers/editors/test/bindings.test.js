@@ -83,7 +83,7 @@ for (const kind of KINDS) {
     }
   });
 
-  test(`${kind} shows the edits of others when a composition is cancelled`, async () => {
+  test(`${kind} shows the edits of others when a composition ends without a change`, async () => {
     const editor = await open(kind, "a\nbc", 3);
     await ime.compose("に");
     await editor.splice(0, 0, "X\n");
@@ -91,9 +91,9 @@ for (const kind of KINDS) {
     if (kind === "codemirror") await editor.shows("X");
     await ime.compose("にほ");
     await editor.splice(2, 0, "Y");
-    await ime.compose("");
+    await ime.commit("にほ");
     await editor.shows("Y");
-    await editor.has("X\na\nYbc");
+    await editor.has("X\na\nYbにほc");
   });
 
   // The user composes at "ab|cd".
