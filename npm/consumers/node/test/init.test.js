@@ -66,8 +66,8 @@ test("`require` gives the same module as `import`", () => {
 });
 
 test("nothing else is exported", () => {
-  const containers = ["Counter", "Flag", "SharedList", "SharedMap", "SharedSet"];
-  const others = ["Doc", "GCounter", "History", "OrSet", "QuorateError", "init"];
+  const containers = ["Counter", "Flag", "SharedList", "SharedMap", "SharedSet", "SharedText"];
+  const others = ["Doc", "GCounter", "History", "OrSet", "QuorateError", "init", "shared"];
   assert.deepEqual(Object.keys(quorate).sort(), [...containers, ...others].sort());
   assert.deepEqual(Object.keys(simulation).sort(), ["QuorateError", "Simulation", "init"]);
 });
