@@ -427,7 +427,7 @@ export class SharedList extends Container {
 /**
  * A set of strings. An addition wins over a concurrent removal.
  *
- * @extends {Container<string[], Change[]>}
+ * @extends {Container<any, Change[]>}
  */
 export class SharedSet extends Container {
   /**
@@ -482,7 +482,7 @@ export class SharedSet extends Container {
 /**
  * An integer that every replica can increment and decrement.
  *
- * @extends {Container<number, Change[]>}
+ * @extends {Container<any, Change[]>}
  */
 export class Counter extends Container {
   /** @returns {number} */
@@ -500,7 +500,7 @@ export class Counter extends Container {
 /**
  * An enable-wins boolean: `true` wins over a concurrent `false`.
  *
- * @extends {Container<boolean, Change[]>}
+ * @extends {Container<any, Change[]>}
  */
 export class Flag extends Container {
   /** @returns {boolean} */

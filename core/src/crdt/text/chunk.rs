@@ -1,7 +1,9 @@
 //! A few dozen adjacent runs with their text: the unit in which a sequence is stored and searched.
 
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 
+use super::position::At;
 use super::run::{Piece, Run};
 use super::spans::{Span, Spans};
 
@@ -75,6 +77,20 @@ impl Chunk {
         (run, &self.text[self.byte(index)..][..run.bytes.into()])
     }
 
+    /// The run and the offset of a position that was copied from this chunk. It compares no paths.
+    pub(super) fn find_copy(&self, position: At<'_>) -> Option<(usize, u8)> {
+        for index in 0..self.runs.len() {
+            let run = &self.runs[index];
+            if Arc::ptr_eq(&run.group, position.group)
+                && let Ok(offset) = u8::try_from(position.rank - run.rank)
+                && offset < run.chars
+            {
+                return Some((index, offset));
+            }
+        }
+        None
+    }
+
     /// Appends the characters that have one of these dots to `found`, in order.
     pub(super) fn select(&self, query: &Query<'_>, found: &mut Vec<Piece>) {
         if !self.filter.meets(&query.filter) {
@@ -115,9 +131,10 @@ impl Chunk {
         self.text.extend_from_slice(text);
         self.text.copy_within(start..end, start + text.len());
         self.text[start..][..text.len()].copy_from_slice(text);
-        self.runs.insert(index, run);
-        self.join(index + 1);
-        self.join(index);
+        if index == 0 || !self.runs[index - 1].absorb(&run) {
+            self.runs.insert(index, run);
+            self.join(index + 1);
+        }
     }
 
     pub(super) fn remove(&mut self, index: usize) -> Piece {
@@ -151,11 +168,8 @@ impl Chunk {
     /// Appends a run to the one before it, if it continues that one.
     fn join(&mut self, index: usize) {
         if let Some([run, next, ..]) = self.runs.get_mut(index.wrapping_sub(1)..)
-            && let Some(bytes) = run.bytes.checked_add(next.bytes)
-            && run.is_continued_by(next)
+            && run.absorb(next)
         {
-            (run.chars, run.units, run.bytes) =
-                (run.chars + next.chars, run.units + next.units, bytes);
             self.runs.remove(index);
         }
     }

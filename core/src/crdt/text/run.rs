@@ -126,6 +126,17 @@ impl Run {
             && end.compare(next.at(0)).is_eq()
     }
 
+    /// Appends another run if it continues this one and fits. Returns whether it did.
+    pub(super) fn absorb(&mut self, next: &Self) -> bool {
+        let fits = next.bytes <= u8::MAX - self.bytes && self.is_continued_by(next);
+        if fits {
+            self.chars += next.chars;
+            self.units += next.units;
+            self.bytes += next.bytes;
+        }
+        fits
+    }
+
     /// How many of the characters precede a position.
     pub(super) fn count_before(&self, position: At<'_>) -> u8 {
         let (own, other) = self.at(0).fork(position);

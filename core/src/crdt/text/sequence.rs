@@ -23,6 +23,8 @@ pub(in crate::crdt) struct Sequence {
     chunks: Vec<Chunk>,
     units: usize,
     totals: Totals,
+    /// The chunk that was edited last, and the index of its first character. Most edits follow the one before.
+    recent: (usize, usize),
 }
 
 /// Sums that are kept up to date with every edit.
@@ -92,6 +94,7 @@ impl Sequence {
     pub(in crate::crdt) const EMPTY: &Self = &Self {
         chunks: Vec::new(),
         units: 0,
+        recent: (0, 0),
         totals: Totals {
             hash: 0,
             content: 0,
@@ -143,6 +146,9 @@ impl Sequence {
     /// The gap at an index; `None` if that is beyond the end or inside a surrogate pair.
     pub(in crate::crdt) fn seek(&self, mut index: usize) -> Option<Gap> {
         let mut gap = Gap::default();
+        if let Some(rest) = index.checked_sub(self.recent.1) {
+            (gap.chunk, index) = (self.recent.0, rest);
+        }
         while let Some(chunk) = self
             .chunks
             .get(gap.chunk)
@@ -171,6 +177,14 @@ impl Sequence {
 
     /// The gap before a position, or where it would be.
     pub(in crate::crdt) fn find(&self, position: At<'_>) -> Gap {
+        let chunk = self.recent.0;
+        if let Some((run, offset)) = self
+            .chunks
+            .get(chunk)
+            .and_then(|chunk| chunk.find_copy(position))
+        {
+            return Gap { chunk, run, offset };
+        }
         let precedes = |run: &Run| run.last().compare(position).is_lt();
         let chunk = self
             .chunks
@@ -182,10 +196,7 @@ impl Sequence {
     }
 
     pub(in crate::crdt) fn index(&self, gap: Gap) -> usize {
-        let mut index = self.chunks[..gap.chunk]
-            .iter()
-            .map(|chunk| chunk.units)
-            .sum();
+        let mut index = self.start_of(gap.chunk);
         if let Some(chunk) = self.chunks.get(gap.chunk) {
             for run in &chunk.runs[..gap.run] {
                 index += usize::from(run.units);
@@ -338,6 +349,18 @@ impl Sequence {
         }
     }
 
+    /// The index of a chunk's first character.
+    fn start_of(&self, chunk: usize) -> usize {
+        let (first, start) = if chunk < self.recent.0 {
+            (0, 0)
+        } else {
+            self.recent
+        };
+        self.chunks[first..chunk]
+            .iter()
+            .fold(start, |start, chunk| start + chunk.units)
+    }
+
     fn count(&mut self, run: &Run, text: &[u8], nodes: usize) {
         self.units += usize::from(run.units);
         self.totals.content += text.len();
@@ -347,6 +370,7 @@ impl Sequence {
 
     /// Makes a run start at a gap. Returns how many runs the chunk had, and the index of that run.
     fn open(&mut self, gap: Gap) -> (usize, usize) {
+        self.recent = (gap.chunk, self.start_of(gap.chunk));
         let chunk = &mut self.chunks[gap.chunk];
         let runs = chunk.runs.len();
         chunk.split(gap.run, gap.offset);

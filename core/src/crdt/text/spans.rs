@@ -43,6 +43,9 @@ impl Spans {
 
     /// The union, and a dot that several of the spans contain.
     pub(in crate::crdt) fn with_duplicate(spans: &[Span]) -> (Self, Option<Dot>) {
+        if let [only] = spans {
+            return (Self(Vec::from([*only])), None);
+        }
         let (mut union, mut duplicate) = (Vec::<Span>::with_capacity(spans.len()), None);
         for index in order_of(spans) {
             let span = spans[index];

@@ -33,7 +33,13 @@ const readers = {
     set.apply(readFileSync(file));
     return { elements: set.values(), version: set.version() };
   },
-  doc: (file) => Doc.load(readFileSync(file)).toJSON(),
+  doc: (file) => {
+    const [doc, copy] = [Doc.load(readFileSync(file)), new Doc()];
+    const contents = doc.toJSON();
+    copy.apply(doc.deltaSince());
+    assert.deepEqual(copy.toJSON(), contents);
+    return contents;
+  },
   log: async (directory) => {
     const doc = new Doc();
     await (await storeInDirectory(doc, directory)).close();
@@ -88,6 +94,23 @@ function trip() {
   return doc;
 }
 
+/** Text by two sessions, with deletions and characters that both restored, and a list long enough to be packed. */
+function notes() {
+  const doc = new Doc();
+  doc.text("notes").insert(0, "crème 😀 日本茶");
+  for (let item = 0; item < 70; item++) doc.list("numbers").insert(item >> 1, item % 3 ? `${item}` : item);
+  const other = Doc.load(doc.encode());
+  for (const each of [doc, other]) {
+    for (const letter of "cba") each.text("notes").insert(0, letter);
+    const history = each.keepHistory();
+    each.text("notes").delete(4, 3);
+    history.undo();
+    each.map("card").text("title").insert(0, "tent");
+  }
+  doc.apply(other.deltaSince());
+  return doc;
+}
+
 /** Writes what is saved today, and returns what must be in it. */
 async function write(folder) {
   const [phone, laptop] = [1, 70_000].map((node) => new OrSet({ node, incarnation: 3 }));
@@ -102,7 +125,7 @@ async function write(folder) {
   const visits = new GCounter({ node: 1, incarnation: 3 });
   visits.increment(2 ** 53 - 1, at(0));
   visits.increment(41, at(1));
-  const doc = trip();
+  const [doc, text] = [trip(), notes()];
 
   const log = await storeInDirectory(doc, join(folder, "trip.log"));
   doc.list("todos").push("soap");
@@ -117,6 +140,8 @@ async function write(folder) {
     "groceries.update": [phone.deltaSince().bytes, { elements: Object.keys(elements), version }],
     "visits.g-counter": [visits.encode(), { value: "9007199254741032", version: { "n1~3": 2 } }],
     "trip.doc": [doc.encode(), doc.toJSON()],
+    "notes.doc": [text.encode(), text.toJSON()],
+    "notes-packed.doc": [text.encodePacked(), text.toJSON()],
   };
   for (const [file, [bytes]] of Object.entries(files)) writeFileSync(join(folder, file), bytes);
   const says = Object.entries(files).map(([file, [, says]]) => [file, says]);
