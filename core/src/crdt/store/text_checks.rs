@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 
 use super::Store;
 use crate::crdt::text::{Deletion, Fragments, Span, Spans, hash_of, spans_of};
-use crate::crdt::{Delta, Dot, FullState, LiveEvent, News};
+use crate::crdt::{Delta, Dot, FullState, LiveEvent, News, VersionVector};
 
 impl Store {
     /// A dot that is live both here and in a message, as different events or characters.
@@ -58,7 +58,7 @@ impl Store {
             return None;
         }
         let mut absent = self.texts.beyond(&delta.upto).to_vec();
-        absent.extend_from_slice(&union(&self.unseen_deletions(&delta.records)));
+        absent.extend_from_slice(&self.removed_by(&self.unseen_deletions(&delta.records)));
         let (absent, mut hash) = (Spans::new(&absent), self.texts.totals().hash);
         for path in self.texts.candidates(&absent) {
             hash = hash.wrapping_sub(hash_of(&path, &self.texts.select(&path, &absent)));
@@ -73,11 +73,58 @@ impl Store {
     /// Whether a full state would remove a character without having a new tombstone for it.
     pub(in crate::crdt) fn removes_text_silently(&self, full: &FullState) -> bool {
         self.fragments_of(full).is_ok_and(|listed| {
-            let explained = union(&self.unseen_deletions(&full.records));
-            !union(&self.unlisted_text(full, &listed))
+            let explained = self.removed_by(&self.unseen_deletions(&full.records));
+            !self
+                .removed_by(&self.unlisted_text(full, &listed))
                 .minus(&explained)
                 .is_empty()
         })
+    }
+
+    /// After merging a message: whether a replica that has `known`, the message, and the tombstones here would agree
+    /// with this one on which of the `shared` dots are live.
+    ///
+    /// Under a reused ID it may not, because a tombstone removes characters only from its own text.
+    pub(in crate::crdt) fn agrees_on(
+        &self,
+        shared: &Spans,
+        live: &[LiveEvent],
+        known: &VersionVector,
+    ) -> bool {
+        let (mut own, mut listed, mut removed, mut deletions) =
+            (Vec::new(), Vec::new(), Vec::new(), Vec::new());
+        for span in shared.iter() {
+            for event in self.live.above(span.replica, span.first - 1) {
+                own.push(Span::of(event.dot));
+            }
+        }
+        for path in self.texts.candidates(shared) {
+            own.extend_from_slice(&spans_of(&self.texts.select(&path, shared)));
+        }
+        for record in self.records_beyond(known) {
+            for &dot in record.kills.iter() {
+                removed.push(Span::of(dot));
+            }
+            deletions.extend(Deletion::of(record));
+        }
+        let (dead, removed) = (shared.minus(&Spans::new(&own)), Spans::new(&removed));
+        let mut is_explained = true;
+        for event in live {
+            listed.push(Span::of(event.dot));
+            is_explained &= event.is_text() || !dead.has(event.dot) || removed.has(event.dot);
+        }
+        for fragment in &Fragments::of(live).unwrap_or_default().all {
+            listed.extend_from_slice(&fragment.spans);
+            let mut missing = fragment.spans.minus(&fragment.spans.minus(&dead));
+            for deletion in &deletions {
+                if !missing.is_empty() && deletion.path == fragment.path {
+                    missing = missing.minus(&deletion.spans);
+                }
+            }
+            is_explained &= missing.is_empty();
+        }
+        (is_explained || !known.covers(&self.floor))
+            && shared.minus(&dead).minus(&Spans::new(&listed)).is_empty()
     }
 
     /// The size of the texts after merging an update. O(size), because it merges into a copy.
@@ -92,12 +139,13 @@ impl Store {
         texts.merge(fragments, &seen, &deletions, &mut |_, _, _, _| {});
         texts.totals().size()
     }
-}
 
-fn union(deletions: &[Deletion]) -> Spans {
-    let mut spans = Vec::new();
-    for deletion in deletions {
-        spans.extend_from_slice(&deletion.spans);
+    /// The dots of the characters here that these deletions remove.
+    fn removed_by(&self, deletions: &[Deletion]) -> Spans {
+        let mut pieces = Vec::new();
+        for deletion in deletions {
+            pieces.append(&mut self.texts.select(&deletion.path, &deletion.spans));
+        }
+        spans_of(&pieces)
     }
-    Spans::new(&spans)
 }

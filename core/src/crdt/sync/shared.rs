@@ -21,6 +21,7 @@ use super::message::{Update, encode_update};
 use super::{Origin, StoreId, StoreLayout, SyncError, SyncedDoc};
 use crate::Micros;
 use crate::crdt::doc::DocRule;
+use crate::crdt::text::Spans;
 use crate::crdt::{AnswerError, News, Record, ReplicaId, Replicated, VersionVector};
 
 /// The approximate cost of a row in the database, apart from its update.
@@ -297,11 +298,22 @@ impl SharedLog {
         if !self.has_equal_tombstones(doc, &news) {
             return Err(AnswerError::Clash { dot: None }.into());
         }
-        self.version.join(news.context());
-        self.cursor = row.cursor;
+        // The events that arrived both from a client and in this row.
+        let shared = Spans::between(&self.version, &news.context().meet(doc.doc.context()));
         let update = Update::Plain(news);
         doc.check_tombstones(&update)?;
-        doc.join(&update)
+        doc.join(&update)?;
+        if !shared.is_empty()
+            && !doc
+                .doc
+                .store()
+                .agrees_on(&shared, update.live(), &self.version)
+        {
+            return Err(AnswerError::Clash { dot: None }.into());
+        }
+        self.version.join(update.news().context());
+        self.cursor = row.cursor;
+        Ok(())
     }
 
     /// Compares the tombstones among the events that arrived both in a row and from a client. Merging compares the

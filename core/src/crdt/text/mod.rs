@@ -156,7 +156,7 @@ impl Texts {
         let text = self.by_path.make(path.as_ref());
         let before = text.layers.totals();
         change(&mut text.layers, &mut |run, text, is_added| {
-            listener(path, run, text, is_added)
+            listener(path, run, text, is_added);
         });
         let (after, totals) = (text.layers.totals(), &mut self.totals);
         totals.hash = totals
@@ -231,7 +231,7 @@ impl Texts {
 
     pub(super) fn kill(&mut self, deletion: &Deletion, listener: Listener<'_>) {
         self.edit(&deletion.path, &[], listener, &mut |layers, observer| {
-            layers.kill(&deletion.spans, observer)
+            layers.kill(&deletion.spans, observer);
         });
     }
 

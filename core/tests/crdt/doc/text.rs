@@ -156,7 +156,7 @@ fn a_series_of_backspaces_leaves_one_tombstone_and_any_replica_can_follow() {
     let (mut left, mut right) = pair(1, "abcdefgh");
     let mut late = SyncedDoc::load(&right.doc().encode(), 9).unwrap();
     let updates = updates(&mut left, |doc| {
-        (2..8).rev().for_each(|index| doc.splice(index, 1, ""))
+        (2..8).rev().for_each(|index| doc.splice(index, 1, ""));
     });
     for update in &updates {
         right.apply(at(1), update, Origin::REMOTE).unwrap();
@@ -223,7 +223,7 @@ fn a_very_deep_position_needs_no_stack() {
     // One character under 300,000 deleted ancestors.
     let mut payload = vec![1, b'x', 3];
     quorate::codec::put_varint(&mut payload, 300_001 - 3);
-    payload.extend([9, 0, 1].into_iter().chain([0; 300_000]).chain([2]));
+    payload.extend([9, 0, 1].into_iter().chain(vec![0; 300_000]).chain([2]));
     delta.live[0].payload = payload.into();
     let mut deep = super::doc(2);
     deep.apply(&delta).unwrap();

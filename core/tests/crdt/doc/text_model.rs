@@ -119,8 +119,9 @@ fn every_replica_shows_the_characters_that_it_knows_in_one_order() {
             match typist.random.below(6) {
                 0 => drop(docs[other].prune_all()),
                 1 => {
-                    docs[own] = SyncedDoc::load(&docs[own].doc().encode(), typist.random.next_u64())
-                        .unwrap()
+                    docs[own] =
+                        SyncedDoc::load(&docs[own].doc().encode(), typist.random.next_u64())
+                            .unwrap();
                 }
                 _ => {}
             }

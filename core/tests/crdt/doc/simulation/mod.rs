@@ -84,6 +84,14 @@ fn a_full_state_cannot_make_a_server_differ_from_its_log() {
     }
 }
 
+/// In these runs, a reused ID names a character at one server and something else at another.
+#[test]
+fn a_deletion_of_text_cannot_make_a_server_differ_from_its_log() {
+    for seed in [2039, 3379, 3475] {
+        many_servers(seed, None).0.expect("no violation");
+    }
+}
+
 fn sweep(topology: Topology, expected: &[&str]) {
     let mut reached: BTreeMap<&str, u64> = BTreeMap::new();
     let mut violations = Vec::new();

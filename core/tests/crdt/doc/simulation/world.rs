@@ -61,6 +61,8 @@ pub(super) struct World {
     free_ids: Vec<Dot>,
     /// Whether the last tab reaches the others only through a lossy link to the first.
     has_peer: bool,
+    /// Whether a session looks for an ID to reuse before its first edit.
+    reuses_eagerly: bool,
     sessions: usize,
     users: Users,
     pub(super) oracle: Oracle,
@@ -82,6 +84,9 @@ impl World {
         };
         let mut oracle = Oracle::default();
         (oracle.reuses_ids, oracle.prunes) = (random.chance(100), random.chance(250));
+        // Reconciling text is rare otherwise.
+        let reuses_eagerly = seed % 8 == 3;
+        oracle.reuses_ids |= reuses_eagerly;
         let devices = device(processes - 1) + 1;
         let mut channels: Vec<Channel> = (1..devices)
             .map(|device| Channel::new(Medium::Tabs(device)))
@@ -96,6 +101,7 @@ impl World {
             channels,
             free_ids: Vec::new(),
             has_peer,
+            reuses_eagerly,
             sessions: 0,
             users: Users::new(random.next_u64(), seed % 2 == 1),
             oracle,
@@ -362,6 +368,9 @@ impl World {
     }
 
     fn edit(&mut self, index: usize) -> Verdict {
+        if self.reuses_eagerly {
+            self.take_over(index);
+        }
         let now = self.now(index);
         for _ in 0..[1, 1, 1, 3][self.random.index(4)] {
             let process = self.processes[index].as_mut().expect("it runs");
