@@ -130,7 +130,7 @@ export class Container {
     const isOwn = (/** @type {string} */ key, /** @type {number} */ depth) =>
       key === (own[depth] ?? key) || (depth === 0 && nameOf(key) === own[0]);
     return this.#session.listen("change", (/** @type {Change[]} */ all, /** @type {unknown} */ origin) => {
-      const changes = all.filter(
+      const changes = candidates(all, own).filter(
         ({ path, from }) => path.every(isOwn) && (path.length > own.length || from === undefined),
       );
       if (changes.length > 0) listener(/** @type {Event} */ (changes), origin);
@@ -152,4 +152,22 @@ export class Container {
 export function pathOf(container) {
   const { key, parent } = locate(container);
   return parent ? [...pathOf(parent), key] : [key];
+}
+
+/** The changes of a step by the second part of their paths. @type {WeakMap<Change[], Map<unknown, Change[]>>} */
+const indexes = new WeakMap();
+
+/**
+ * The changes that may concern a path, so that a listener on each item of a list does not search those of all items.
+ *
+ * @param {Change[]} all
+ * @param {string[]} path
+ */
+function candidates(all, path) {
+  let index = indexes.get(all);
+  if (!index) {
+    indexes.set(all, (index = new Map()));
+    for (const change of all) if (!index.get(change.path[1])?.push(change)) index.set(change.path[1], [change]);
+  }
+  return path.length < 2 ? all : [...(index.get(undefined) ?? []), ...(index.get(path[1]) ?? [])];
 }

@@ -74,6 +74,8 @@ export class Session {
   /** @type {ReturnType<typeof setInterval> | undefined} */
   #timer;
   #state;
+  /** The text listeners by event and text. @type {Map<string, Set<Function>>} */
+  #byText = new Map();
 
   /** @param {DocState | Deferred} state */
   constructor(state) {
@@ -180,6 +182,24 @@ export class Session {
   }
 
   /**
+   * Adds a listener for the deltas of one text, and returns a function that removes it.
+   *
+   * @param {"text" | "earlyText"} event
+   * @param {string} id
+   * @param {Function} listener
+   */
+  listenToText(event, id, listener) {
+    const own = listener.bind(undefined);
+    const listeners = this.#byText.get(event + id) ?? new Set();
+    this.#byText.set(event + id, listeners.add(own));
+    const unsubscribe = this.listen(event, own);
+    return () => {
+      if (listeners.delete(own) && listeners.size === 0) this.#byText.delete(event + id);
+      unsubscribe();
+    };
+  }
+
+  /**
    * @param {number} id
    * @param {LinkHooks} hooks
    * @returns {() => void} Detaches it.
@@ -246,7 +266,8 @@ export class Session {
       const [kind, id] = [event % 16, Math.floor(event / 16)];
       if (kind === CHANGE || kind === TEXT) {
         data = unpack(data);
-        tell(kind === TEXT ? this.listeners.earlyText : this.listeners.earlyChange, data, this.origins.get(id));
+        if (kind === TEXT) tell(this.#byText.get(`earlyText${data[0]}`) ?? [], data[1], this.origins.get(id));
+        else tell(this.listeners.earlyChange, data, this.origins.get(id));
       }
       this.#queue.push([kind, id, data]);
     }
@@ -258,7 +279,7 @@ export class Session {
     const { listeners, origins } = this;
     if (kind === UPDATE) tell(listeners.update, data, origins.get(id));
     else if (kind === CHANGE) tell(listeners.change, data, origins.get(id));
-    else if (kind === TEXT) tell(listeners.text, data, origins.get(id));
+    else if (kind === TEXT) tell(this.#byText.get(`text${data[0]}`) ?? [], data[1], origins.get(id));
     else if (kind === REPEAT || kind === PRESENCE) {
       if (data.length > 0) tell(listeners.relay, data, origins.get(id));
       if (kind === PRESENCE) tell(listeners.presence);
@@ -269,7 +290,7 @@ export class Session {
 }
 
 /**
- * @param {Set<Function>} listeners
+ * @param {Iterable<Function>} listeners
  * @param {unknown} [data]
  * @param {unknown} [origin]
  */

@@ -97,10 +97,7 @@ export class SharedText extends Container {
    */
   on(listener) {
     checkFunction(listener, "a listener");
-    const own = idOfText(this);
-    /** @type {(event: [address: string, delta: TextDelta], origin: unknown) => unknown} */
-    const filter = ([address, delta], origin) => address === own && listener(delta, origin);
-    return locate(this).session.listen("text", filter);
+    return locate(this).session.listenToText("text", idOfText(this), listener);
   }
 }
 

@@ -51,14 +51,15 @@ export class Binding {
     this.#session = locate(text).session;
     this.#editor = editor;
     this.#history = undo ? new EditorHistory(text, editor.origin, groupWithin) : undefined;
-    const own = idOfText(text);
-    /** @param {[id: string, delta: TextDelta]} event @param {unknown} origin */
-    const record = ([id, delta], origin) => {
-      if (id !== own) return;
+    /** @param {TextDelta} delta @param {unknown} origin */
+    const record = (delta, origin) => {
       if (this.#echo && origin === this.#echo) this.#echo = undefined;
       else editor.record(editsOf(delta));
     };
-    this.#subscriptions = [this.#session.listen("earlyText", record), text.on(() => editor.sync())];
+    this.#subscriptions = [
+      this.#session.listenToText("earlyText", idOfText(text), record),
+      text.on(() => editor.sync()),
+    ];
   }
 
   /**

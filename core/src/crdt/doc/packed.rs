@@ -63,7 +63,14 @@ impl Doc {
         put_varint(&mut body, count);
         body.extend_from_slice(&lists);
         put_coded(&mut body, &rest);
-        body.resize(body.len().max((spent + rest.len()).div_ceil(EXPANSION)), 0);
+        let padded = (spent + rest.len()).div_ceil(EXPANSION);
+        if padded > body.len() {
+            let compact = self.store.encode_compact();
+            if compact.len() < padded {
+                return compact;
+            }
+            body.resize(padded, 0);
+        }
         codec::frame_packed(&body)
     }
 }

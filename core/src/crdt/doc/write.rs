@@ -16,6 +16,11 @@ use crate::Micros;
 use crate::codec::hash;
 use crate::crdt::{Live, Path, ReplicaId};
 
+/// If a new position would be longer than this, the items around it are spread out. That takes hundreds of insertions,
+/// each between the ones before. The neighbours with positions up to `ROOMY` bytes stay.
+const CROWDED: usize = 512;
+const ROOMY: usize = 64;
+
 impl Doc {
     /// Sets the value of a map key or a list item, replacing what it held.
     pub fn put(
@@ -71,7 +76,7 @@ impl Doc {
             return Err(DocError::OutOfRange { index, len });
         }
         self.ensure(now, list)?;
-        let name = self.between(now, list, index.checked_sub(1), Some(index))?;
+        let name = self.position_at(now, list, index)?;
         self.hold(now, &list.entry(Key::Item(&name)), value)?;
         Ok(name)
     }
@@ -98,11 +103,7 @@ impl Doc {
         else {
             return Ok(());
         };
-        let position = if from < to {
-            self.between(now, list, Some(to), Some(to + 1))?
-        } else {
-            self.between(now, list, to.checked_sub(1), Some(to))?
-        };
+        let position = self.position_at(now, list, to + usize::from(from < to))?;
         self.write(now, &moved_path(&list.entry(Key::Item(&name))), &position)
     }
 
@@ -182,30 +183,74 @@ impl Doc {
         hash(numbers.as_flattened())
     }
 
-    /// A position between two items of a list.
-    fn between(
+    /// A position before the item at an index of a list.
+    fn position_at(
         &mut self,
         now: Micros,
         list: &Place,
-        left: Option<usize>,
-        right: Option<usize>,
+        index: usize,
     ) -> Result<Vec<u8>, DocError> {
+        let mut position = self.between(now, list, index);
+        if position.len() > CROWDED {
+            self.spread(now, list, index)?;
+            position = self.between(now, list, index);
+        }
+        is_position(&position)
+            .then_some(position)
+            .ok_or(DocError::Crowded)
+    }
+
+    /// Gives short positions to the items around an index, in the same order.
+    fn spread(&mut self, now: Micros, list: &Place, index: usize) -> Result<(), DocError> {
+        let is_long = |index: usize| {
+            self.position(list, index)
+                .is_some_and(|position| position.len() > ROOMY)
+        };
+        let (mut start, mut entries) = (index, Vec::new());
+        while is_long(start.wrapping_sub(1)) {
+            start -= 1;
+        }
+        while let Some(name) = self
+            .item(list, start + entries.len())
+            .filter(|_| is_long(start + entries.len()))
+        {
+            entries.push(list.entry(Key::Item(name)));
+        }
+        let right = self
+            .position(list, start + entries.len())
+            .map(<[u8]>::to_vec);
+        // A bunch of their own, so that their positions only count up.
+        let mut positions = Positions::new(self.session_number(now).wrapping_add(1));
+        let mut left = self
+            .position(list, start.wrapping_sub(1))
+            .map(<[u8]>::to_vec);
+        for entry in &entries {
+            let position = positions.between(left.as_deref(), right.as_deref());
+            is_position(&position)
+                .then_some(())
+                .ok_or(DocError::Crowded)?;
+            // With the earliest time, it loses to any concurrent move.
+            self.write(Micros::ZERO, &moved_path(entry), &position)?;
+            left = Some(position);
+        }
+        Ok(())
+    }
+
+    fn between(&mut self, now: Micros, list: &Place, index: usize) -> Vec<u8> {
         let mut positions = self
             .positions
             .take()
             .unwrap_or_else(|| Positions::new(self.session_number(now)));
-        let items = self.lists.get(&list.path);
-        let position = |index: Option<usize>| {
-            let item = items.zip(index).and_then(|(items, index)| items.get(index));
-            item.map(|item| &*item.position)
-        };
-        let new = positions.between(position(left), position(right));
+        let new = positions.between(
+            self.position(list, index.wrapping_sub(1)),
+            self.position(list, index),
+        );
         self.positions = Some(positions);
-        if is_position(&new) {
-            Ok(new)
-        } else {
-            Err(DocError::Crowded)
-        }
+        new
+    }
+
+    fn position(&self, list: &Place, index: usize) -> Option<&[u8]> {
+        Some(&self.lists.get(&list.path)?.get(index)?.position)
     }
 }
 

@@ -12,7 +12,7 @@ use super::run::{Piece, Run, first_char_len};
 use crate::crdt::{Dot, Path, ReplicaId};
 
 /// How many deletions a writer remembers.
-const DELETIONS: usize = 8;
+const DELETIONS: usize = 16;
 /// A writer starts a group beside an older writer's if that saves this many steps. Otherwise a path would grow with
 /// every session that appends.
 const SHORTCUT: usize = 16;
@@ -24,7 +24,8 @@ pub(in crate::crdt) struct Writer {
     /// A generation above those of all known writers, and 32 random bits. It is not derived from the replica ID, so
     /// positions stay unique if an ID is reused.
     number: i64,
-    /// The counters of the first and the last character of the passage that is being typed forwards.
+    /// The counters of the first and the last character of the passage that is being typed forwards. The last
+    /// is zero after a deletion was remembered.
     passage: (i64, i64),
     /// The first position of each recent deletion. A replacement goes before it, because other writers may be typing
     /// after the deleted text.
@@ -55,10 +56,17 @@ impl Writer {
         text: &mut &'a [u8],
     ) -> (Run, &'a [u8]) {
         let counter = dot.counter.cast_signed();
-        let group = self.continued(left, right, counter).unwrap_or_else(|| {
+        let [follows, precedes] =
+            [left, right].map(|at| at.is_some_and(|at| self.is_in_passage(at)));
+        let continued = self.continued(left, right, counter);
+        let group = continued.unwrap_or_else(|| {
             let mut right = right;
-            for (_, deleted) in self.deletions.iter().filter(|(text, _)| text == path) {
-                if is_between(left, deleted.at(), right) {
+            self.deletions.retain(|(text, deleted)| {
+                // A deletion must not come between a passage and what is typed in front of it, now or later.
+                follows || !precedes || text != path || !is_between(left, deleted.at(), right)
+            });
+            for (text, deleted) in &self.deletions {
+                if is_between(left, deleted.at(), right) && text == path {
                     right = Some(deleted.at());
                 }
             }
@@ -73,8 +81,7 @@ impl Writer {
         let rank = counter * group.lane.signum();
         let (run, written) = Run::take(Position { group, rank }, dot, &mut fitting);
         *text = &text[written.len()..];
-        let is_in_passage = |at: Option<At<'_>>| at.is_some_and(|at| self.is_in_passage(at));
-        if !is_in_passage(left) || is_in_passage(right) {
+        if !follows || precedes {
             self.passage.0 = counter;
         }
         self.passage.1 = counter + i64::from(run.chars - 1);
@@ -97,6 +104,7 @@ impl Writer {
         {
             return;
         }
+        self.passage.1 = 0;
         // Repeated backspaces are one deletion.
         self.deletions
             .pop_if(|(text, last)| text == path && is_between(Some(first), last.at(), right));

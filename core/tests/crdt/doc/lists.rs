@@ -196,3 +196,34 @@ fn an_item_never_gets_the_id_of_an_earlier_one() {
         }
     }
 }
+
+#[test]
+fn dragging_random_items_to_the_middle_never_runs_out_of_positions() {
+    let (list, mut docs, mut random) =
+        (place("list", Shape::List), [doc(1), doc(2)], Random::new(1));
+    type_in(&mut docs[0], &list, 0, "abcdefghij", true);
+    let mut model = texts(&docs[0], &list);
+    let mut offline = doc(3);
+    offline.merge(&docs[0]).unwrap();
+    type_in(&mut offline, &list, 5, "xy", true);
+    for round in 0..3_000 {
+        let ([own, other], from) = (&mut docs, random.index(10));
+        let before = own.context().clone();
+        own.shift(Micros(round), &list, from, 5).unwrap();
+        assert!(
+            own.delta_since(&before).unwrap().encode().len() < 1_200,
+            "round {round}"
+        );
+        other.merge(own).unwrap();
+        let item = model.remove(from);
+        model.insert(5, item);
+        assert_eq!(texts(other, &list), model, "round {round}");
+        docs.reverse();
+    }
+    exchange(&mut docs[0], &mut offline);
+    assert_eq!(
+        texts(&offline, &list).concat().replace("xy", ""),
+        model.concat()
+    );
+    assert_eq!(reopen(&docs[0]).to_json(), offline.to_json());
+}

@@ -79,6 +79,33 @@ fn a_replacement_stays_before_what_another_writer_appends() {
 }
 
 #[test]
+fn an_earlier_deletion_does_not_divide_a_passage() {
+    let (mut left, mut right) = pair(1, ".");
+    right.splice(1, 0, "x");
+    sync(&mut left, &mut right);
+    left.splice(1, 1, "");
+    sync(&mut left, &mut right);
+    left.splice(1, 0, "world");
+    left.splice(1, 0, "hello ");
+    right.splice(1, 0, "BOB");
+    sync(&mut left, &mut right);
+    assert!(read(&left).contains("hello world"), "{}", read(&left));
+}
+
+#[test]
+fn a_passage_in_front_of_an_earlier_one_stays_on_one_side_of_a_deletion() {
+    let (mut left, mut right) = pair(1, "x");
+    right.splice(1, 0, ".");
+    right.splice(0, 1, "");
+    for (index, letter) in [(0, "b"), (1, "d"), (1, "c"), (0, "a")] {
+        right.splice(index, 0, letter);
+    }
+    left.splice(1, 0, "OTHER");
+    sync(&mut left, &mut right);
+    assert!(read(&left).contains("abcd"), "{}", read(&left));
+}
+
+#[test]
 fn a_step_is_reported_as_one_list_of_operations() {
     let (mut doc, _) = pair(1, "one 😀 three");
     doc.subscribe_text(true);

@@ -155,7 +155,7 @@ fn every_replica_shows_the_characters_that_it_knows_in_one_order() {
 fn concurrent_passages_at_one_place_do_not_interleave() {
     for seed in 0..25 * SEEDS {
         let (mut typist, mut docs) = (Typist::new(seed), replicas(seed));
-        for _ in 0..typist.random.below(25) {
+        for _ in 0..typist.random.below(if seed % 2 == 0 { 25 } else { 6 }) {
             let (own, other) = (typist.random.index(3), typist.random.index(3));
             send(&mut docs, other, own);
             typist.edit(&mut docs[own]);

@@ -344,8 +344,16 @@ impl Oracle {
         let mut rivals = self.edits.iter().filter(|rival| rival.dot == write.dot);
         let is_value = |token: u64| token >= FIRST_VALUE && shown.contains(&token);
         let is_database = store.is_some_and(|store| store > 0) || !write.saved_in.contains(&0);
+        // A deleted rival may be shown again after an undo or a reconciliation.
+        let was_deleted = |rival: &Edit| {
+            self.edits
+                .iter()
+                .any(|edit| edit.action == Action::Delete && edit.address == rival.address)
+        };
         self.reused.contains(&write.dot.replica)
-            && (is_database || !rivals.any(|rival| rival.token().is_some_and(is_value)))
+            && (is_database
+                || rivals.clone().any(was_deleted)
+                || !rivals.any(|rival| rival.token().is_some_and(is_value)))
     }
 
     fn may_be_restored(&self, write: &Edit) -> bool {
