@@ -43,7 +43,7 @@ struct Module {
     /// How large a function may be and still be inlined when the module is linked, in place of the level's default.
     inlined: Option<u32>,
     /// What `wasm-opt` shall look at.
-    optimised: &'static str,
+    optimised: &'static [&'static str],
 }
 
 /// The slowest to build comes first: `wasm-opt` works on it while the others are compiled.
@@ -54,7 +54,7 @@ const MODULES: [Module; 5] = [
         feature: "simulation",
         compiled: "2",
         inlined: None,
-        optimised: "-O3",
+        optimised: &["-O3", BY_NAME],
     },
     // Optimized for size, with the smallest functions inlined. At `s` it is a seventh larger and hardly faster.
     Module {
@@ -62,28 +62,28 @@ const MODULES: [Module; 5] = [
         feature: "crdt",
         compiled: "'z'",
         inlined: Some(15),
-        optimised: "-O3",
+        optimised: &["-O3", BY_NAME],
     },
     Module {
         name: "quorate_autoscale",
         feature: "autoscale",
         compiled: "'z'",
         inlined: None,
-        optimised: "-Oz",
+        optimised: &["-Oz"],
     },
     Module {
         name: "quorate_manifests",
         feature: "manifests",
         compiled: "'z'",
         inlined: None,
-        optimised: "-Oz",
+        optimised: &["-Oz"],
     },
     Module {
         name: "quorate_raft",
         feature: "raft",
         compiled: "'z'",
         inlined: None,
-        optimised: "-Oz",
+        optimised: &["-Oz"],
     },
 ];
 
@@ -91,6 +91,9 @@ const MODULES: [Module; 5] = [
 /// that are so large that engines compile them badly: the simulator was a fifteenth slower, and larger
 /// after gzip. The page asks for the same in `index.html`.
 const INLINED_AT_MOST: &str = "--one-caller-inline-max-function-size=20";
+
+/// Puts related functions side by side, which compresses better in modules with much generic code.
+const BY_NAME: &str = "--reorder-functions-by-name";
 
 /// The first thousand bytes are the far end of the stack, so a small offset cannot lead there.
 const LOW_MEMORY: &str = "--low-memory-unused";
@@ -285,14 +288,8 @@ fn optimise(file: &Path, module: &Module, tools: &Toolbox) -> Result<(), Error> 
     process::run(
         tools
             .command("wasm-opt")
-            .args([
-                module.optimised,
-                // Related functions then lie side by side, which compresses better.
-                "--reorder-functions-by-name",
-                INLINED_AT_MOST,
-                LOW_MEMORY,
-                "--strip-producers",
-            ])
+            .args(module.optimised)
+            .args([INLINED_AT_MOST, LOW_MEMORY, "--strip-producers"])
             .arg(file)
             .arg("--output")
             .arg(&better),

@@ -63,9 +63,9 @@ const BUDGETS: [Budget; 8] = [
         what: "npm package, documents (wasm and scripts)",
         directory: "npm/dist",
         part: Part::Entry("index.js"),
-        // A fifth of it is the sync protocol, undo, presence and the log format. Paths of the machine that builds it
-        // are in it, and not always as short.
-        bytes: 191_500,
+        // Text takes a sixth of it, and so do sync, undo, presence and the log format together. Paths of the machine
+        // that builds it are in it, and not always as short.
+        bytes: 232_500,
     },
     Budget {
         what: "npm package, autoscaling (wasm and scripts)",
@@ -94,7 +94,7 @@ const BUDGETS: [Budget; 8] = [
         // A third is what came with the joined world: every fault with its JSON and its words, and
         // forty-four invariants, each of which can tell what broke it. It is built to be fast,
         // unlike the other two.
-        bytes: 948_000,
+        bytes: 910_000,
     },
     Budget {
         what: "page, until its first picture",

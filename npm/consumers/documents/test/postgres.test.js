@@ -1,6 +1,7 @@
 // Several servers on one PostgreSQL database.
 
 import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
 import { after, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 
@@ -289,4 +290,12 @@ test("a server whose LISTEN receives nothing says so, and still notices a revoca
 test("an export from a mistyped schema fails, and creates nothing", async () => {
   const { status } = await run(["export", "--postgres", database.url, "--postgres-schema", "typo"]);
   assert.deepEqual([status, await database.sql("SELECT to_regnamespace('typo')")], [2, ""]);
+});
+
+test("a database with schema 1 opens whole and takes new edits", async (t) => {
+  await database.sql(await readFile(new URL("../schema-1.sql", import.meta.url), "utf8"));
+  const { servers } = await pair(t, { postgres: { connectionString: database.url, schema: "released" } });
+  await save(await enter(t, servers[0], "/trip"), "stove");
+  const m = { map: true, stove: true, tent: true };
+  assert.deepEqual(await contentsOf(servers[1], "trip"), { m, notes: "crème 😀" });
 });
