@@ -20,7 +20,7 @@ import { workloads } from "./workloads.js";
  */
 
 /** CPU milliseconds after which the warm-up, the workload and the loading are not repeated. */
-const [WARM_UP_MS, WORKLOAD_MS, LOAD_MS] = [200, 400, 300];
+const [WARM_UP_MS, WORKLOAD_MS, LOAD_MS] = [1_200, 400, 300];
 
 const [library, name, ...numbers] = process.argv.slice(2);
 const [size, repetitions] = numbers.map(Number);

@@ -94,8 +94,8 @@ function measure(editor) {
   };
   const loads = { length: docs.length > 1 ? 51 : 3 };
   return {
-    "replay, ms": median(times),
-    "replay with an update per edit, ms": editor.onUpdate && median([1, 2, 3].map(replayWithUpdates)),
+    "replay, ms": Math.min(...times),
+    "replay with an update per edit, ms": editor.onUpdate && Math.min(...[1, 2, 3].map(replayWithUpdates)),
     "load and read, ms": median(Array.from(loads, () => load(""))),
     "load, read and make one edit, ms": median(Array.from(loads, () => load("x"))),
     "encoded, kB": saved.length / 1e3,

@@ -28,13 +28,11 @@ export class Deferred {
 
   load() {
     const state = DocState.load(this.#bytes, "");
-    this.preview.free();
+    this.free();
     return state;
   }
 
-  /** Returns an empty state in place of the document, for a session that is being freed. */
-  discard() {
+  free() {
     this.preview.free();
-    return new DocState(undefined);
   }
 }

@@ -2,7 +2,6 @@
 
 import { module } from "../crdt.js";
 import { QuorateError } from "../error.js";
-import { refuseFreed } from "../freed.js";
 import { DocState } from "../quorate.js";
 import { SHAPES } from "./container.js";
 import { Counter, Flag, SharedList, SharedMap, SharedSet } from "./containers.js";
@@ -36,8 +35,6 @@ import { bytesOf, checkFunction, checkText } from "./values.js";
  *   the bytes to send to other replicas.
  * @property {(changes: Change[], origin: unknown) => void} change Fires after each change, with the old and new values.
  */
-
-refuseFreed(DocState);
 
 /**
  * A replicated document. Any number of replicas can edit it concurrently, even offline, and they converge.

@@ -29,6 +29,13 @@ const [UPDATE, CHANGE, REPEAT, PRESENCE, HISTORY, HEARD, STORED, DECLINED, TEXT]
 /** `TICK` in the crate. */
 const TICK_MS = 5_000;
 
+/** The prototype of a freed state. Unlike a check in every method, it costs nothing until then. */
+const FREED = new Proxy(Object.create(null), {
+  get() {
+    throw new QuorateError("freed", "this document was freed");
+  },
+});
+
 /** @type {WeakMap<object, Session>} */
 export const sessions = new WeakMap();
 
@@ -223,10 +230,11 @@ export class Session {
   }
 
   free() {
+    if (this.isFreed) return;
     this.isFreed = true;
     this.#schedule();
-    if (this.#state instanceof Deferred) this.#state = this.#state.discard();
     this.#state.free();
+    Object.setPrototypeOf(this.#state, FREED);
   }
 
   /** Ticks while something connects the document with others. */

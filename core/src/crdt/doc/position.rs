@@ -24,7 +24,7 @@ use alloc::vec::Vec;
 use super::fraction::{self, ZERO};
 use crate::Random;
 
-/// No position is longer: this much takes some ten thousand items that each halve the room that is left.
+/// No position is longer: a list is spread out long before, unless an old replica crowds it.
 const LONGEST: usize = 4096;
 
 /// Ends the digits of a fraction.
