@@ -12,7 +12,7 @@ import { bindTextarea } from "../editors/textarea.js";
 /** @import { Connection, Status } from "../sync/websocket.js" */
 
 /** @type {ReadonlyMap<string, any>} */
-const NOBODY = new Map();
+const EMPTY = new Map();
 
 /**
  * Returns an immutable snapshot of a document or container. You can open the container during rendering.
@@ -39,10 +39,10 @@ export function useSnapshot(source) {
  */
 export function usePresence({ presence }) {
   const read = useMemo(() => {
-    let last = NOBODY;
+    let last = EMPTY;
     return () => (last = reuse(last, presence.all));
   }, [presence]);
-  return useSyncExternalStore(useSubscribe(presence), read, () => NOBODY);
+  return useSyncExternalStore(useSubscribe(presence), read, () => EMPTY);
 }
 
 /**

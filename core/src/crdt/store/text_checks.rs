@@ -1,4 +1,4 @@
-//! What a message would do to the texts of a store: checks for reused replica IDs and for size limits.
+//! Checks of the text in a message, for reused replica IDs and for size limits.
 //!
 //! Malformed text passes these checks, because merging refuses it.
 

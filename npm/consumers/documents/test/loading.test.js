@@ -45,7 +45,7 @@ for (const encode of ["encode", "encodeCompact", "encodePacked"]) {
     const doc = Doc.load(bytes);
     doc.free();
     assert.throws(() => doc.toJSON(), { code: "freed" });
-    bytes[bytes.length - 6] ^= 1;
+    bytes[bytes.length - 1] ^= 1;
     assert.throws(() => Doc.load(bytes), { code: "bad-bytes" });
   });
 }
