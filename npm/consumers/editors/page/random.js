@@ -41,7 +41,7 @@ export async function editsLikeAString(kind, seed) {
 }
 
 /**
- * Every letter is unique. In the end exactly those that no user deleted are left, in an order that agrees with what each
+ * Every letter is unique. In the end exactly the undeleted ones are left, in an order that agrees with what each
  * writer saw. Edits also come from listeners, from open transactions, and during compositions.
  */
 export async function keepsEveryLetter(kind, seed) {
