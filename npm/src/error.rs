@@ -8,7 +8,11 @@ use wasm_bindgen::prelude::wasm_bindgen;
 
 /// Why a call was refused. Whatever was called is as it was before.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct QuorateError {
+pub struct QuorateError(Box<Details>);
+
+/// Boxed, because every binding has code to move an error.
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct Details {
     code: Code,
     message: String,
     /// Line and column in a text that was refused, both from 1.
@@ -77,11 +81,11 @@ pub enum Code {
 impl QuorateError {
     /// A refusal.
     pub fn new(code: Code, message: impl Into<String>) -> Self {
-        Self {
+        Self(Box::new(Details {
             code,
             message: message.into(),
             position: None,
-        }
+        }))
     }
 
     /// An argument that has the wrong type or is out of range.
@@ -91,21 +95,19 @@ impl QuorateError {
 
     /// The same refusal, of a text at this place.
     #[must_use]
-    pub fn at(self, line: usize, column: usize) -> Self {
-        Self {
-            position: Some((line, column)),
-            ..self
-        }
+    pub fn at(mut self, line: usize, column: usize) -> Self {
+        self.0.position = Some((line, column));
+        self
     }
 
     /// Its code.
     pub fn code(&self) -> Code {
-        self.code
+        self.0.code
     }
 
     /// What was wrong, as a sentence.
     pub fn message(&self) -> &str {
-        &self.message
+        &self.0.message
     }
 }
 
@@ -157,7 +159,7 @@ extern "C" {
 }
 
 impl From<QuorateError> for JsValue {
-    fn from(error: QuorateError) -> Self {
+    fn from(QuorateError(error): QuorateError) -> Self {
         let place = |number: usize| u32::try_from(number).unwrap_or(u32::MAX);
         let line = error.position.map(|(line, _)| place(line));
         let column = error.position.map(|(_, column)| place(column));

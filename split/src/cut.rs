@@ -157,7 +157,7 @@ impl<'a> Cut<'a> {
         let mut code = stub.instructions();
         code.i32_const(self.part(function) as i32)
             .call(numbers[&self.survey.exports[REQUIRE]]);
-        for at in 0..self.survey.types[type_index as usize].params().len() as u32 {
+        for at in 0..self.survey.parameters(function) as u32 {
             code.local_get(at);
         }
         code.i32_const(self.slots[&function].cast_signed())

@@ -6,12 +6,15 @@
 //!
 //! Binaryen has a program for this, `wasm-split`, which its npm package lacks, and that is where most machines get
 //! `wasm-opt` from.
+//!
+//! With the arguments `arrange FILE`, it makes a module of the npm package more compressible instead.
 
 #![allow(
     clippy::cast_possible_truncation,
     reason = "a module counts in 32 bits"
 )]
 
+mod arrange;
 mod cut;
 mod error;
 mod part;
@@ -44,22 +47,34 @@ const REPORTS: &str = "QUORATE_SPLIT_REPORTS";
 const STRICT: &str = "QUORATE_SPLIT_STRICT";
 
 fn main() -> ExitCode {
-    let of_trunk = |name: &str| env::var_os(format!("TRUNK_{name}"));
-    let Some(folder) = of_trunk("STAGING_DIR") else {
-        eprintln!("error: this is called by trunk, when it has built the page");
-        return ExitCode::FAILURE;
-    };
-    // While the page is worked on, what counts is how soon it is built.
-    if of_trunk("PROFILE").as_deref() != Some(OsStr::new("release")) {
-        return ExitCode::SUCCESS;
-    }
-    match cut_all(Path::new(&folder)) {
+    match run() {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {
             eprintln!("error: {error}");
             ExitCode::FAILURE
         }
     }
+}
+
+fn run() -> Result<(), String> {
+    if let [_, command, file] = &env::args_os().collect::<Vec<_>>()[..]
+        && command == "arrange"
+    {
+        return arrange_file(Path::new(file))
+            .map_err(|error| format!("{}: {error}", file.display()));
+    }
+    let of_trunk = |name: &str| env::var_os(format!("TRUNK_{name}"));
+    let folder = of_trunk("STAGING_DIR")
+        .ok_or("run this as a Trunk hook, or with the arguments `arrange FILE`")?;
+    // A development build stays whole, to save time.
+    if of_trunk("PROFILE").as_deref() != Some(OsStr::new("release")) {
+        return Ok(());
+    }
+    cut_all(Path::new(&folder))
+}
+
+fn arrange_file(path: &Path) -> Result<(), Error> {
+    Ok(fs::write(path, arrange::arrange(&fs::read(path)?)?)?)
 }
 
 fn cut_all(folder: &Path) -> Result<(), String> {

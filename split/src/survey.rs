@@ -139,6 +139,13 @@ impl<'a> Survey<'a> {
         self.names.get(&function).map_or("", String::as_str)
     }
 
+    /// How many parameters a function has.
+    pub(crate) fn parameters(&self, function: u32) -> usize {
+        self.types[self.type_of[function as usize] as usize]
+            .params()
+            .len()
+    }
+
     /// What `function` calls; nothing if it is imported.
     pub(crate) fn calls(&self, function: u32) -> impl Iterator<Item = u32> {
         let defined = function.checked_sub(self.imported);

@@ -54,7 +54,7 @@ const MODULES: [Module; 5] = [
         feature: "simulation",
         compiled: "2",
         inlined: None,
-        optimised: &["-O3", BY_NAME],
+        optimised: &["-O3"],
     },
     // Optimized for size, with the smallest functions inlined. At `s` it is a seventh larger and hardly faster.
     Module {
@@ -62,7 +62,7 @@ const MODULES: [Module; 5] = [
         feature: "crdt",
         compiled: "'z'",
         inlined: Some(15),
-        optimised: &["-O3", BY_NAME],
+        optimised: &["-O3", KEEP_REPETITIONS],
     },
     Module {
         name: "quorate_autoscale",
@@ -92,8 +92,8 @@ const MODULES: [Module; 5] = [
 /// after gzip. The page asks for the same in `index.html`.
 const INLINED_AT_MOST: &str = "--one-caller-inline-max-function-size=20";
 
-/// Puts related functions side by side, which compresses better in modules with much generic code.
-const BY_NAME: &str = "--reorder-functions-by-name";
+/// A repeated expression compresses better than a local that holds its value. Engines eliminate it anyway.
+const KEEP_REPETITIONS: &str = "--skip-pass=local-cse";
 
 /// The first thousand bytes are the far end of the stack, so a small offset cannot lead there.
 const LOW_MEMORY: &str = "--low-memory-unused";
@@ -205,7 +205,9 @@ fn finish(
     let name = module.name;
     bind(compiled, name, dist, tools)?;
     if profile == Profile::Release {
-        optimise(&dist.join(format!("{name}_bg.wasm")), module, tools)?;
+        let file = dist.join(format!("{name}_bg.wasm"));
+        optimise(&file, module, tools)?;
+        arrange(workspace, &file)?;
     }
     complete_types(&dist.join(format!("{name}.d.ts")))?;
     let unused = dist.join(format!("{name}_bg.wasm.d.ts"));
@@ -295,6 +297,16 @@ fn optimise(file: &Path, module: &Module, tools: &Toolbox) -> Result<(), Error> 
             .arg(&better),
     )?;
     fs::rename(&better, file).map_err(Error::file(file))
+}
+
+/// Makes a module compress better.
+fn arrange(workspace: &Workspace, file: &Path) -> Result<(), Error> {
+    process::run(
+        cargo::command(workspace)
+            .args(["run", "--quiet", "--profile", "tool"])
+            .args(["--package", "quorate-split", "arrange"])
+            .arg(file),
+    )
 }
 
 /// Makes the generated types hold for every consumer: also for one whose `lib` is old, or has no DOM.
