@@ -166,6 +166,24 @@ impl Doc {
         }
     }
 
+    /// Fails if a new tombstone names an event that is live outside the tombstone's path. Its author meant another event
+    /// with the same dot, and merging would remove this one.
+    pub(in crate::crdt) fn check_removals(&self, news: &News) -> Result<(), AnswerError> {
+        let (News::Delta(Delta { records, .. }) | News::Full(FullState { records, .. })) = news;
+        for record in records {
+            if self.context().contains(record.dot) {
+                continue;
+            }
+            for &dot in record.kills.iter() {
+                let live = self.store.get(dot);
+                if live.is_some_and(|live| !live.path.is_under(record.path.as_ref())) {
+                    return Err(AnswerError::Clash { dot: Some(dot) });
+                }
+            }
+        }
+        Ok(())
+    }
+
     /// Runs a merge, and follows up on what it does to texts.
     fn merge_text(&mut self, merge: Merge<'_>) -> Result<MergeReport, ApplyError> {
         let (is_local, mut changed) = (!self.keeps(DocRule::TextUndoIsLocal), Vec::new());

@@ -230,6 +230,10 @@ impl Link {
     pub(super) fn count_request(&mut self) -> Result<(), SyncError> {
         self.requests = (self.requests + 1) % MOST_REQUESTS;
         if self.requests == 0 {
+            // If the host keeps the link, the next request waits for a tick.
+            if self.awaits == Awaits::Nothing {
+                self.awaits = Awaits::Version;
+            }
             return Err(SyncError::Stuck);
         }
         Ok(())

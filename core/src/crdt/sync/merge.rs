@@ -98,7 +98,7 @@ impl SyncedDoc {
         update: &Update,
         source: Source,
     ) -> Result<(), SyncError> {
-        self.join(update)?;
+        self.join_checked(update)?;
         self.end_step(now, source);
         let mut ready = Vec::new();
         if !self.pending.is_empty() {
@@ -106,7 +106,7 @@ impl SyncedDoc {
         }
         while let Some(waiting) = ready.pop() {
             let (update, source) = *waiting.update;
-            match self.join(&update) {
+            match self.join_checked(&update) {
                 Ok(()) => {
                     self.end_step(now, source);
                     self.pending.release(update.news().context(), &mut ready);
@@ -119,6 +119,14 @@ impl SyncedDoc {
             }
         }
         Ok(())
+    }
+
+    /// Also checks the tombstones, unless the update is stored already and so cannot be refused.
+    fn join_checked(&mut self, update: &Update) -> Result<(), SyncError> {
+        if !matches!(update, Update::Stored(_)) {
+            self.doc.check_removals(update.news())?;
+        }
+        self.join(update)
     }
 
     pub(super) fn join(&mut self, update: &Update) -> Result<(), SyncError> {

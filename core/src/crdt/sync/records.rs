@@ -43,6 +43,10 @@ pub fn compact(records: &[&[u8]]) -> Result<Vec<Vec<u8>>, SyncError> {
                 .reconcile(Micros::ZERO, records[0], Origin::NONE)
                 .is_ok()
         {
+            // Open sessions build their next records on everything that was stored, so the version must not shrink.
+            if !others.doc.context().covers(merged.doc.context()) {
+                others.reconcile(Micros::ZERO, &merged.full_update(), Origin::NONE)?;
+            }
             merged = others;
         } else {
             rest.append(&mut clashing);

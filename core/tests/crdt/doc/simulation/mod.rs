@@ -92,6 +92,21 @@ fn a_deletion_of_text_cannot_make_a_server_differ_from_its_log() {
     }
 }
 
+#[test]
+fn compacting_records_with_a_reused_id_keeps_what_later_records_build_on() {
+    one_server(611, None).0.expect("no violation");
+}
+
+#[test]
+fn a_link_that_has_given_up_is_silent_until_a_tick() {
+    one_server(1971, None).0.expect("no violation");
+}
+
+#[test]
+fn a_tombstone_reveals_a_reused_id() {
+    many_servers(4947, None).0.expect("no violation");
+}
+
 fn sweep(topology: Topology, expected: &[&str]) {
     let mut reached: BTreeMap<&str, u64> = BTreeMap::new();
     let mut violations = Vec::new();
