@@ -71,7 +71,7 @@ impl<'a> Coded<'a> {
         }
         // For each slot: its offset among those of its symbol, the frequency less one, and the symbol.
         let (mut reader, mut slots, mut symbol, mut filled) =
-            (Reader::new(self.body), [0; TOTAL as usize], 0, 0);
+            (Reader::new(self.body), [0_u32; TOTAL as usize], 0, 0);
         while symbol < 256 {
             let frequency = u32::try_from(reader.varint().ok()?).ok()?;
             for offset in 0..frequency {
@@ -85,8 +85,13 @@ impl<'a> Coded<'a> {
             };
         }
         let (&state, mut words) = reader.ahead().split_first_chunk()?;
-        let (mut state, mut bytes) = (u32::from_be_bytes(state), vec![0; self.len]);
-        for byte in &mut bytes {
+        let (mut state, mut bytes) = (
+            u32::from_be_bytes(state),
+            vec![slots[0].to_le_bytes()[0]; self.len],
+        );
+        // A column of one symbol never changes the state.
+        let is_constant = slots[0] >> 8 == TOTAL - 1;
+        for byte in if is_constant { &mut [] } else { &mut bytes[..] } {
             let slot = slots[(state % TOTAL) as usize];
             *byte = slot.to_le_bytes()[0];
             state = ((slot >> 8) % TOTAL + 1) * (state / TOTAL) + (slot >> 20);

@@ -36,7 +36,11 @@ impl<'a> Reader<'a> {
 
     /// Reads one byte.
     pub fn byte(&mut self) -> Result<u8, DecodeError> {
-        Ok(self.take(1)?[0])
+        let &byte = self.bytes.get(self.offset).ok_or(DecodeError::Truncated {
+            offset: self.bytes.len(),
+        })?;
+        self.offset += 1;
+        Ok(byte)
     }
 
     /// Reads an unsigned LEB128 integer.

@@ -6,7 +6,40 @@ use alloc::vec;
 use alloc::vec::Vec;
 
 use super::path_order::order_of;
-use super::{Dot, Live, LiveEvent};
+use super::{Dot, Live, LiveEvent, PathRef};
+use crate::Micros;
+
+/// Events whose paths and payloads share one allocation.
+#[derive(Default)]
+pub(super) struct LiveBuffer {
+    /// The path and the payload of each event in turn.
+    pub(super) bytes: Vec<u8>,
+    pub(super) events: Vec<BufferedEvent>,
+}
+
+pub(super) struct BufferedEvent {
+    pub(super) dot: Dot,
+    pub(super) at: Micros,
+    pub(super) path_len: usize,
+    pub(super) payload_len: usize,
+}
+
+impl LiveBuffer {
+    pub(super) fn append_to<'a>(&'a self, list: &mut Vec<Live<'a>>) {
+        let mut rest = &self.bytes[..];
+        list.extend(self.events.iter().map(|event| {
+            let (path, payload);
+            (path, rest) = rest.split_at(event.path_len);
+            (payload, rest) = rest.split_at(event.payload_len);
+            Live {
+                dot: event.dot,
+                at: event.at,
+                path: PathRef::trusted(path),
+                payload,
+            }
+        }));
+    }
+}
 
 /// Live dots in both of their orders.
 #[derive(Clone, Debug)]

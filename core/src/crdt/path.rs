@@ -171,6 +171,12 @@ impl<'a> PathRef<'a> {
         self.0.strip_prefix(prefix.0).map(Self)
     }
 
+    /// What follows a prefix that this path is known to have.
+    pub(super) fn after(self, prefix: PathRef<'_>) -> Self {
+        debug_assert!(self.is_under(prefix));
+        Self(&self.0[prefix.0.len()..])
+    }
+
     /// What follows so many segments; `None` if there are fewer.
     pub fn below(self, segments: usize) -> Option<Self> {
         let mut rest = self.0;
@@ -218,7 +224,9 @@ impl<'a> PathRef<'a> {
     /// The only segment, unescaped; `None` if there is none, or more than one. Nothing is copied
     /// unless the segment has a zero byte.
     pub fn only(self) -> Option<Cow<'a, [u8]>> {
-        let inner = self.0.strip_suffix(&END)?;
+        let (inner, &END) = self.0.split_last_chunk()? else {
+            return None;
+        };
         // A zero byte is escaped or ends a segment.
         if first_zero(inner).is_none() {
             return Some(Cow::Borrowed(inner));

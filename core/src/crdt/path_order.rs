@@ -1,6 +1,7 @@
 //! Paths in their order, without comparing two of them at a time.
 
 use alloc::vec::Vec;
+use core::cmp::Ordering;
 
 /// The places of paths in their order; equal ones stay in the order in which they came.
 ///
@@ -49,6 +50,19 @@ fn head(path: &[u8]) -> u64 {
     let mut eight = [0; 8];
     eight[..path.len()].copy_from_slice(path);
     u64::from_be_bytes(eight)
+}
+
+/// The order of two byte strings. In WebAssembly, the standard comparison takes one byte at a time.
+#[inline]
+pub(in crate::crdt) fn compare(mut a: &[u8], mut b: &[u8]) -> Ordering {
+    while cfg!(target_family = "wasm")
+        && let (Some((head_a, rest_a)), Some((head_b, rest_b))) =
+            (a.split_first_chunk(), b.split_first_chunk())
+        && u32::from_ne_bytes(*head_a) == u32::from_ne_bytes(*head_b)
+    {
+        (a, b) = (rest_a, rest_b);
+    }
+    a.cmp(b)
 }
 
 /// How many bytes both start with, eight at a time where there are as many.

@@ -266,7 +266,7 @@ export class SharedList extends Container {
     const packed = packFields(fields);
     checkDepth(this, Object.values(fields), 1);
     return this.write((state, address) => {
-      const id = state.insert(address, at, SHAPES.map);
+      const id = /** @type {string} */ (state.insert(address, at, SHAPES.map));
       putAll(state, DocState.within(address, id, SHAPES.map), packed);
       return this.#openMap(id);
     });
@@ -528,7 +528,7 @@ export function insertAll(state, address, index, values) {
   for (const value of values) {
     const isContainer = value instanceof NewContainer;
     const id = state.insert(address, index++, isContainer ? value.shape : value);
-    if (isContainer) value.fill(state, DocState.within(address, id, value.shape));
+    if (isContainer && id) value.fill(state, DocState.within(address, id, value.shape));
   }
 }
 

@@ -25,14 +25,14 @@ pub(in crate::crdt) fn elements(array: &str) -> Option<Vec<&str>> {
     let mut rest = Rest(array.as_bytes());
     let mut elements = Vec::new();
     rest.space();
-    rest.take(b"[").then_some(())?;
+    rest.take(b'[').then_some(())?;
     loop {
         rest.space();
-        if rest.take(b"]") {
+        if rest.take(b']') {
             rest.space();
             return rest.0.is_empty().then_some(elements);
         }
-        (elements.is_empty() || rest.take(b",")).then_some(())?;
+        (elements.is_empty() || rest.take(b',')).then_some(())?;
         rest.space();
         let start = array.len() - rest.0.len();
         rest.values()?;
@@ -78,7 +78,7 @@ impl Rest<'_> {
             if let Some(end) = starts {
                 self.0 = &self.0[1..];
                 self.space();
-                if !self.take(&[end]) {
+                if !self.take(end) {
                     open.push(end);
                     if open.len() > DEPTH_MAX {
                         return None;
@@ -95,12 +95,12 @@ impl Rest<'_> {
                     return Some(());
                 };
                 self.space();
-                if self.take(b",") {
+                if self.take(b',') {
                     self.space();
                     self.name(end)?;
                     break;
                 }
-                if !self.take(&[end]) {
+                if !self.take(end) {
                     return None;
                 }
                 open.pop();
@@ -113,7 +113,7 @@ impl Rest<'_> {
         if end == b'}' {
             self.string()?;
             self.space();
-            return self.take(b":").then_some(());
+            return self.take(b':').then_some(());
         }
         Some(())
     }
@@ -121,15 +121,15 @@ impl Rest<'_> {
     fn scalar(&mut self) -> Option<()> {
         match *self.0.first()? {
             b'"' => self.string(),
-            b't' => self.take(b"true").then_some(()),
-            b'f' => self.take(b"false").then_some(()),
-            b'n' => self.take(b"null").then_some(()),
+            b't' => self.word(b"true"),
+            b'f' => self.word(b"false"),
+            b'n' => self.word(b"null"),
             _ => self.number(),
         }
     }
 
     fn string(&mut self) -> Option<()> {
-        if !self.take(b"\"") {
+        if !self.take(b'"') {
             return None;
         }
         loop {
@@ -158,34 +158,41 @@ impl Rest<'_> {
     }
 
     fn number(&mut self) -> Option<()> {
-        self.take(b"-");
-        if !self.take(b"0") {
+        self.take(b'-');
+        if !self.take(b'0') {
             self.digits()?;
         }
-        if self.take(b".") {
+        if self.take(b'.') {
             self.digits()?;
         }
-        if self.take(b"e") || self.take(b"E") {
-            let _ = self.take(b"+") || self.take(b"-");
+        if self.take(b'e') || self.take(b'E') {
+            let _ = self.take(b'+') || self.take(b'-');
             self.digits()?;
         }
         Some(())
     }
 
     fn digits(&mut self) -> Option<()> {
-        let count = self
-            .0
-            .iter()
-            .take_while(|byte| byte.is_ascii_digit())
-            .count();
-        self.0 = &self.0[count..];
-        (count > 0).then_some(())
+        let mut rest = self.0;
+        while let [b'0'..=b'9', after @ ..] = rest {
+            rest = after;
+        }
+        (core::mem::replace(&mut self.0, rest).len() > rest.len()).then_some(())
     }
 
-    fn take(&mut self, expected: &[u8]) -> bool {
-        let rest = self.0.strip_prefix(expected);
-        self.0 = rest.unwrap_or(self.0);
-        rest.is_some()
+    fn word(&mut self, expected: &[u8]) -> Option<()> {
+        self.0 = self.0.strip_prefix(expected)?;
+        Some(())
+    }
+
+    fn take(&mut self, expected: u8) -> bool {
+        match self.0 {
+            [first, rest @ ..] if *first == expected => {
+                self.0 = rest;
+                true
+            }
+            _ => false,
+        }
     }
 
     fn space(&mut self) {

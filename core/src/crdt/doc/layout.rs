@@ -120,7 +120,7 @@ impl Layout for Doc {
 
     fn owner(path: PathRef<'_>) -> Option<ReplicaId> {
         // Quicker than to read the whole path, and most others end here.
-        if !path.as_bytes().ends_with(&ROW_END) {
+        if path.as_bytes().last_chunk() != Some(&ROW_END) {
             return None;
         }
         match part_of(path) {
@@ -133,7 +133,7 @@ impl Layout for Doc {
 /// What lies at a path; `None` if no document has such a path.
 pub(super) fn part_of(path: PathRef<'_>) -> Option<Part> {
     // A keyspace has keys of its own, which begin with a zero byte.
-    if path.as_bytes().starts_with(&[0, 0xff]) {
+    if let [0, 0xff, ..] = path.as_bytes() {
         return None;
     }
     let (mut rest, mut outer) = (path, Key::Text);
@@ -203,20 +203,25 @@ pub(super) fn check_texts(store: &Store) -> Result<(), ForeignEvent> {
 impl Key {
     /// Reads the first segment of a path.
     fn take(path: &mut PathRef<'_>) -> Option<Self> {
-        let (escaped, rest) = path.split_escaped()?;
-        let whole = core::mem::replace(path, rest);
         // Most keys are ASCII, and most others have no zero byte. They need no copy.
-        let (mut bits, mut has_zero) = (0, false);
-        for &byte in escaped {
-            (bits, has_zero) = (bits | byte, has_zero || byte == 0);
+        let (mut bits, mut rest) = (0, path.as_bytes());
+        while let [byte @ 1..=255, after @ ..] = rest {
+            (bits, rest) = (bits | byte, after);
         }
+        let whole = *path;
+        let [0, 1, after @ ..] = rest else {
+            *path = whole.below(1)?;
+            return Self::of(&whole.segments().next()?);
+        };
+        *path = PathRef::trusted(after);
         if bits.is_ascii() {
-            Some(Self::Text)
-        } else if has_zero {
-            Self::of(&whole.segments().next()?)
-        } else {
-            Self::of(escaped)
+            return Some(Self::Text);
         }
+        Self::of(
+            whole
+                .as_bytes()
+                .get(..whole.as_bytes().len() - rest.len())?,
+        )
     }
 
     fn of(segment: &[u8]) -> Option<Self> {
@@ -274,7 +279,10 @@ pub(super) fn item_segment(name: &[u8]) -> Vec<u8> {
 
 /// The name of the item that a segment stands for.
 pub(super) fn item_of(segment: &[u8]) -> Option<&[u8]> {
-    segment.strip_prefix(&[ITEM])
+    match segment {
+        [ITEM, name @ ..] => Some(name),
+        _ => None,
+    }
 }
 
 /// Where it is said which position an item was moved to.
@@ -341,12 +349,19 @@ pub(super) fn entries_around(event: PathRef<'_>) -> impl Iterator<Item = PathRef
 
 /// The entry of the item whose value or position lies at this path.
 pub(super) fn item_entry(event: PathRef<'_>) -> Option<PathRef<'_>> {
-    let bytes = event.as_bytes();
-    let entry = PathRef::trusted(bytes.strip_suffix(&REGISTER)?);
-    let list = entry.above(1).as_bytes();
-    match bytes[list.len()] {
-        ITEM => Some(entry),
-        first if first == MOVED[0] => Some(entry.above(2)),
+    list_and_entry(event).map(|(_, entry)| entry)
+}
+
+/// The same, preceded by the path of its list.
+pub(super) fn list_and_entry(event: PathRef<'_>) -> Option<(PathRef<'_>, PathRef<'_>)> {
+    let (entry, &REGISTER) = event.as_bytes().split_last_chunk()? else {
+        return None;
+    };
+    let entry = PathRef::trusted(entry);
+    let list = entry.above(1);
+    match event.as_bytes()[list.as_bytes().len()] {
+        ITEM => Some((list, entry)),
+        first if first == MOVED[0] => Some((list.above(2), list.above(1))),
         _ => None,
     }
 }

@@ -10,23 +10,30 @@ use super::register::{REGISTER, value_at};
 use super::sequence::Sequence;
 use crate::crdt::PathRef;
 use crate::crdt::by_path::ByPath;
+use crate::crdt::path_order::compare;
 
 impl Doc {
     /// Updates the position of an item after an event at this path was added or removed. Other paths are ignored.
     pub(super) fn settle(&mut self, path: PathRef<'_>) {
-        let Some(entry) = layout::item_entry(path) else {
+        let Some((list, entry)) = layout::list_and_entry(path) else {
             return;
         };
-        let Some(segment) = entry.last() else { return };
+        let Some(segment) = entry.after(list).only() else {
+            return;
+        };
         let Some(name) = item_of(&segment) else {
             return;
         };
         let entry = entry.to_path();
-        let position = held_at(&self.store, &entry).map(|_| {
-            let moved = value_at(&self.store, &moved_path(&entry));
-            moved.unwrap_or(name)
+        let first = self.store.live_under(&entry).next();
+        let position = first.and_then(|first| {
+            // A move would sort before the value.
+            if first.path.after(entry.as_ref()).as_bytes() == REGISTER {
+                return Some(name);
+            }
+            held_at(&self.store, &entry)?;
+            Some(value_at(&self.store, &moved_path(&entry)).unwrap_or(name))
         });
-        let list = layout::parent(entry.as_ref(), 1);
         let items = self.lists.make(list);
         if items.place(name, position)
             && let Some(positions) = &mut self.positions
@@ -46,24 +53,24 @@ impl Doc {
         let mut close = |(list, names)| *self.lists.make(list) = Sequence::of(names);
         self.store.each(&mut |events| {
             for event in events {
-                let Some(entry) = layout::item_entry(event.path) else {
+                let Some((list, entry)) = layout::list_and_entry(event.path) else {
                     continue;
                 };
                 if entry.as_bytes().len() + REGISTER.len() < event.path.as_bytes().len() {
                     moved.push(event.path.to_path());
                     continue;
                 }
-                let list = layout::parent(entry, 1);
-                while let Some(ended) = open.pop_if(|(open, _)| !list.is_under(*open)) {
-                    close(ended);
+                while open.last().is_none_or(|(open, _)| *open != list) {
+                    match open.pop_if(|(open, _)| !list.is_under(*open)) {
+                        Some(ended) => close(ended),
+                        None => open.push((list, Vec::new())),
+                    }
                 }
-                if open.last().is_none_or(|(open, _)| *open != list) {
-                    open.push((list, Vec::new()));
-                }
-                if let (Some((_, names)), Some(segment)) = (
-                    open.last_mut(),
-                    entry.relative_to(list).and_then(PathRef::only),
-                ) && names.last().is_none_or(|last| **last != segment[1..])
+                if let (Some((_, names)), Some(segment)) =
+                    (open.last_mut(), entry.after(list).only())
+                    && names
+                        .last()
+                        .is_none_or(|last| compare(last, &segment[1..]).is_ne())
                 {
                     names.push(segment[1..].into());
                 }

@@ -14,6 +14,7 @@ use super::packed_list::{Allowance, PackedList, PlainItem, put_list};
 use super::register::REGISTER;
 use crate::codec::entropy::{Coded, put_coded};
 use crate::codec::{self, DecodeError, Reader, put_varint};
+use crate::crdt::live_list::LiveBuffer;
 use crate::crdt::text::{Span, Spans};
 use crate::crdt::version_vector::position;
 use crate::crdt::{EncodingError, Live, Path, ReplicaId, Store, VersionVector};
@@ -83,10 +84,14 @@ const MALFORMED: DecodeError = DecodeError::BadValue {
 /// Decodes the store of a document from any kind of image.
 pub(super) fn decode_store(bytes: &[u8]) -> Result<Store, EncodingError> {
     let Some(mut packed) = Packed::open(bytes)? else {
-        return Store::decode_with(bytes, &mut |_| Ok(Vec::new()), Store::extract_text);
+        return Store::decode_with(
+            bytes,
+            &mut |_| Ok(LiveBuffer::default()),
+            Store::extract_text,
+        );
     };
     let mut unpack = |context: &VersionVector| {
-        let (replicas, mut events) = (replicas_of(context), Vec::new());
+        let (replicas, mut events) = (replicas_of(context), LiveBuffer::default());
         for list in &packed.lists {
             list.unpack(&replicas, &mut packed.allowance, &mut events)
                 .ok_or(MALFORMED)?;

@@ -7,10 +7,11 @@ use super::register::REGISTER;
 use crate::Micros;
 use crate::codec::entropy::{Coded, put_coded};
 use crate::codec::{Reader, put_bytes, put_varint, unzigzag, zigzag};
-use crate::crdt::path::END;
+use crate::crdt::live_list::{BufferedEvent, LiveBuffer};
+use crate::crdt::path::{END, check_segments};
 use crate::crdt::path_order::common_prefix;
 use crate::crdt::text::{Span, order_of};
-use crate::crdt::{Dot, LiveEvent, Path, ReplicaId};
+use crate::crdt::{Dot, Path, ReplicaId};
 
 /// The JSON of each item, preceded by [`NEXT`].
 const VALUES: usize = 0;
@@ -34,6 +35,10 @@ const COLUMNS: usize = 11;
 /// Neither occurs in JSON. The second also stands for the quotation marks on both sides.
 const NEXT: u8 = 0;
 const NEXT_STRING: u8 = 1;
+
+/// The rest of an item's path, and the stamp that starts its payload.
+const AFTER_ID: [u8; 7] = [END[0], END[1], REGISTER[0], REGISTER[1], REGISTER[2], 0, 0];
+const STAMP_LEN: usize = 2;
 
 /// An item to pack.
 pub(super) struct PlainItem<'a> {
@@ -138,7 +143,7 @@ impl<'a> PackedList<'a> {
         &self,
         replicas: &[ReplicaId],
         allowance: &mut Allowance,
-        events: &mut Vec<LiveEvent>,
+        LiveBuffer { bytes, events }: &mut LiveBuffer,
     ) -> Option<()> {
         let mut decoded = [const { Vec::new() }; COLUMNS];
         let mut columns = Vec::new();
@@ -155,7 +160,9 @@ impl<'a> PackedList<'a> {
             numbers[column] = numbers[column].wrapping_add(unzigzag(difference));
             numbers[column]
         };
-        let (mut id, mut dots, first) = (Vec::new(), Vec::new(), events.len());
+        // The previous item's path and the start of its payload. The next ID overwrites it from where they differ.
+        let mut head = self.path.as_bytes().to_vec();
+        let (start, mut len, mut dots, first) = (head.len(), 0, Vec::new(), events.len());
         for json in columns[VALUES]
             .ahead()
             .get(1..)?
@@ -163,12 +170,15 @@ impl<'a> PackedList<'a> {
         {
             let shared = usize::try_from(sum(SHARED, number(&mut columns, SHARED)?))
                 .ok()
-                .filter(|&shared| shared <= id.len())?;
-            let len = shared.checked_add(usize::try_from(number(&mut columns, LENGTHS)?).ok()?)?;
-            allowance.spend(self.path.as_bytes().len().saturating_add(len))?;
-            id.resize(len, 0);
+                .filter(|&shared| shared <= len)?;
+            head.truncate(start + len);
+            len = shared.checked_add(usize::try_from(number(&mut columns, LENGTHS)?).ok()?)?;
+            allowance.spend(start.saturating_add(len))?;
+            head.resize(start + len + AFTER_ID.len(), 0);
+            let (id, after_id) = head[start..].split_last_chunk_mut()?;
+            *after_id = AFTER_ID;
             for index in shared..len {
-                let (column, base) = byte_of_id(&id, shared, index, len);
+                let (column, base) = byte_of_id(id, shared, index, len);
                 id[index] = columns[column].byte().ok()?.wrapping_add(base);
             }
             let author = usize::try_from(sum(AUTHORS, number(&mut columns, AUTHORS)?)).ok()?;
@@ -176,12 +186,14 @@ impl<'a> PackedList<'a> {
                 | u64::from(columns[LOW_COUNTERS].byte().ok()?);
             let dot = Dot::new(*replicas.get(author)?, sum(LOW_COUNTERS, counter));
             dots.push(Span::of(dot));
-            events.push(LiveEvent {
+            check_segments(&head[start..start + len + END.len()]).ok()?;
+            bytes.extend_from_slice(&head);
+            bytes.extend_from_slice(json);
+            events.push(BufferedEvent {
                 dot,
                 at: Micros::ZERO,
-                path: Path::from_bytes(&[self.path.as_bytes(), &id, &END, &REGISTER].concat())
-                    .ok()?,
-                payload: [&[0, 0], json].concat().into(),
+                path_len: head.len() - STAMP_LEN,
+                payload_len: STAMP_LEN + json.len(),
             });
         }
         for index in order_of(&dots) {

@@ -99,6 +99,9 @@ pub(super) fn latest_time(store: &Store) -> Micros {
 
 /// How much later than its event a stamp is, its number, and the value.
 fn split(payload: &[u8]) -> Option<(u64, u32, &[u8])> {
+    if let [0, 0, value @ ..] = payload {
+        return Some((0, 0, value));
+    }
     let mut reader = Reader::new(payload);
     let later = reader.varint().ok()?;
     let logical = u32::try_from(reader.varint().ok()?).ok()?;

@@ -7,6 +7,9 @@
 
 use alloc::boxed::Box;
 use alloc::vec::Vec;
+use core::cmp::Ordering;
+
+use crate::crdt::path_order::compare;
 
 /// The most items in a run.
 const RUN: usize = 256;
@@ -48,6 +51,10 @@ impl Item {
     /// What it is called in the store.
     pub(super) fn name(&self) -> &[u8] {
         self.name.as_ref().unwrap_or(&self.position)
+    }
+
+    fn compare(&self, (position, name): Key<'_>) -> Ordering {
+        compare(&self.position, position).then_with(|| self.name().cmp(name))
     }
 
     fn key(&self) -> Key<'_> {
@@ -94,7 +101,8 @@ impl Sequence {
     pub(super) fn place(&mut self, name: &[u8], position: Option<&[u8]>) -> bool {
         let moved = self.moved(name).ok().map(|at| self.moved.remove(at));
         let before = moved.as_ref().map_or(name, |moved| &moved.position);
-        if position == Some(before) && moved.is_none() && self.find(name).is_some() {
+        if position == Some(name) && moved.is_none() {
+            self.insert(Item::new(name, name));
             return false;
         }
         let has_left = self.remove((before, name)).is_some();
@@ -199,7 +207,7 @@ impl Sequence {
 
     /// The run that a position belongs to: the last that does not start after it.
     fn run_of(&self, key: Key<'_>) -> usize {
-        let after = self.runs.partition_point(|run| run[0].key() <= key);
+        let after = self.runs.partition_point(|run| run[0].compare(key).is_le());
         after.saturating_sub(1)
     }
 
@@ -234,7 +242,7 @@ impl Sequence {
 }
 
 fn search(items: &[Item], key: Key<'_>) -> Result<usize, usize> {
-    items.binary_search_by(|item| item.key().cmp(&key))
+    items.binary_search_by(|item| item.compare(key))
 }
 
 #[cfg(test)]

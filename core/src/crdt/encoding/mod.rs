@@ -45,7 +45,7 @@ use records::{Known, put_records, read_records};
 use replicas::{NamedReplicas, ReplicaTable, put_counters};
 use times::Clock;
 
-use super::live_list::LiveList;
+use super::live_list::{LiveBuffer, LiveList};
 use super::text::Texts;
 use super::{
     ApplyError, Delta, Dot, Epoch, FullState, Live, LiveEvent, Record, ReplicaId, Store, Table,
@@ -67,7 +67,7 @@ pub enum EncodingError {
 /// Adds omitted events to a state and takes its text events out, given the dots that it has seen.
 type ReadText = for<'a> fn(
     &mut LiveList<'a>,
-    &'a [LiveEvent],
+    &'a LiveBuffer,
     &dyn Fn(Dot) -> bool,
 ) -> Result<Texts, ApplyError>;
 
@@ -150,7 +150,11 @@ impl Store {
     /// same id. That is for the only program that goes on from this state, and only if it holds all that
     /// was ever shown to others; [`load`](Self::load) needs neither.
     pub fn decode(bytes: &[u8]) -> Result<Self, EncodingError> {
-        Self::decode_with(bytes, &mut |_| Ok(Vec::new()), Self::expect_no_text)
+        Self::decode_with(
+            bytes,
+            &mut |_| Ok(LiveBuffer::default()),
+            Self::expect_no_text,
+        )
     }
 
     /// Passes the live events of a current image to `read`, without decoding the rest. With `needs_text`, an image
@@ -179,7 +183,7 @@ impl Store {
     /// `omitted` returns the live events that are not in the image, given its version vector.
     pub(super) fn decode_with(
         bytes: &[u8],
-        omitted: &mut dyn FnMut(&VersionVector) -> Result<Vec<LiveEvent>, DecodeError>,
+        omitted: &mut dyn FnMut(&VersionVector) -> Result<LiveBuffer, DecodeError>,
         read_text: ReadText,
     ) -> Result<Self, EncodingError> {
         let bytes = codec::expand(bytes)?;
@@ -191,7 +195,7 @@ impl Store {
             let table = Arc::new(Table::unmanaged());
             let live: Vec<&LiveEvent> = full.live.iter().collect();
             let mut live = LiveList::of(&live);
-            Self::expect_no_text(&mut live, &[], &|_| false)?;
+            Self::expect_no_text(&mut live, &LiveBuffer::default(), &|_| false)?;
             return Ok(Self::assemble(replica, table, None, &full, &live)?);
         }
         let table = Arc::new(read_table(&mut reader)?);

@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 
 use super::{Store, StoreError};
 use crate::Micros;
-use crate::crdt::live_list::LiveList;
+use crate::crdt::live_list::{LiveBuffer, LiveList};
 use crate::crdt::text::{
     Deletion, Fragments, Gap, LIMIT, Listener, Piece, Run, Span, Spans, Texts, order_of, spans_of,
 };
@@ -31,7 +31,7 @@ impl Store {
     /// Fails if a decoded state has text.
     pub(in crate::crdt) fn expect_no_text(
         live: &mut LiveList<'_>,
-        _: &[LiveEvent],
+        _: &LiveBuffer,
         _: &dyn Fn(Dot) -> bool,
     ) -> Result<Texts, ApplyError> {
         match live.by_path.iter().find(|live| live.is_text()) {
@@ -43,14 +43,12 @@ impl Store {
     /// Completes a decoded state with the events that its image omits, and takes the text events out.
     pub(in crate::crdt) fn extract_text<'a>(
         live: &mut LiveList<'a>,
-        omitted: &'a [LiveEvent],
+        omitted: &'a LiveBuffer,
         seen: &dyn Fn(Dot) -> bool,
     ) -> Result<Texts, ApplyError> {
-        for event in omitted {
-            live.by_path.push(event.into());
-        }
+        omitted.append_to(&mut live.by_path);
         let texts = Texts::of(Fragments::among(&live.by_path)?.inside(seen)?);
-        if !texts.is_empty() || !omitted.is_empty() {
+        if !texts.is_empty() || !omitted.events.is_empty() {
             let dots: Vec<Span> = live.by_path.iter().map(|live| Span::of(live.dot)).collect();
             let mut by_dot = Vec::with_capacity(dots.len());
             for index in order_of(&dots) {

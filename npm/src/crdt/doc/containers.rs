@@ -126,16 +126,17 @@ impl DocState {
         Ok(doc.put(now, place, key.key(), value.held())?)
     }
 
-    /// Inserts a value into a list and returns the ID of the item.
+    /// Inserts a value into a list. Returns the ID of the item if it is a container.
     pub fn insert(
         &mut self,
         list: &[u8],
         index: usize,
         value: &JsValue,
-    ) -> Result<String, QuorateError> {
+    ) -> Result<Option<String>, QuorateError> {
         let value = Value::parse(value)?;
         let (doc, now, list) = self.edit(list)?;
-        Ok(id(&doc.insert(now, list, index, value.held())?))
+        let item = doc.insert(now, list, index, value.held())?;
+        Ok(matches!(value, Value::Container(_)).then(|| id(&item)))
     }
 
     /// Moves an item of a list.
