@@ -66,6 +66,7 @@ pub(crate) fn samples() -> Vec<Sample> {
     by_delta.apply(&delta).unwrap();
     by_full.apply_full(&full).unwrap();
     let (visits, balance, shop, trip) = (visits(), balance(), shop(), trip());
+    let notes = notes();
     let sample = |file, bytes, says| Sample { file, bytes, says };
     vec![
         sample("groceries.or-set", pruned.encode(), set(&pruned)),
@@ -75,6 +76,8 @@ pub(crate) fn samples() -> Vec<Sample> {
         sample("balance.pn-counter", balance.encode(), pn_counter(&balance)),
         sample("shop.keyspace", shop.encode(), objects(&shop)),
         sample("trip.document", trip.encode(), document(&trip)),
+        sample("notes.document", notes.encode(), document(&notes)),
+        sample("packed.document", notes.encode_packed(), document(&notes)),
     ]
 }
 
@@ -171,6 +174,23 @@ fn trip() -> Doc {
         photo,
     )
     .unwrap();
+    a.merge(&b).unwrap();
+    a
+}
+
+/// A text with concurrent edits, and a list that is long enough to be packed.
+fn notes() -> Doc {
+    let [mut a, mut b] = [A, B].map(Doc::new);
+    let text = Place::new("notes", Shape::Text).unwrap();
+    a.insert_text(at(0), &text, 0, "Pack the tent").unwrap();
+    b.merge(&a).unwrap();
+    a.insert_text(at(1), &text, 9, "🏕 ").unwrap();
+    b.delete_text(at(1), &text, 5, 4).unwrap();
+    let days = Place::new("days", Shape::List).unwrap();
+    for day in 0..70 {
+        let json = day.to_string();
+        b.insert(at(2), &days, day / 2, Data::Json(&json)).unwrap();
+    }
     a.merge(&b).unwrap();
     a
 }

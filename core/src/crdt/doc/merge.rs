@@ -166,8 +166,8 @@ impl Doc {
         }
     }
 
-    /// Fails if a new tombstone names an event that is live outside the tombstone's path. Its author meant another event
-    /// with the same dot, and merging would remove this one.
+    /// Fails if a new tombstone names an event that is live outside the tombstone's path. Its author meant another
+    /// event with the same dot, and merging would remove this one.
     pub(in crate::crdt) fn check_removals(&self, news: &News) -> Result<(), AnswerError> {
         let (News::Delta(Delta { records, .. }) | News::Full(FullState { records, .. })) = news;
         for record in records {
