@@ -65,20 +65,20 @@ const BUDGETS: [Budget; 8] = [
         part: Part::Entry("index.js"),
         // Text takes a sixth of it, and so do sync, undo, presence and the log format together. Paths of the machine
         // that builds it are in it, and not always as short.
-        bytes: 232_500,
+        bytes: 220_000,
     },
     Budget {
         what: "npm package, autoscaling (wasm and scripts)",
         directory: "npm/dist",
         part: Part::Entry("autoscale/index.js"),
         // A tenth of it reads recorded loads in every spelling.
-        bytes: 260_000,
+        bytes: 253_000,
     },
     Budget {
         what: "npm package, manifests (wasm and scripts)",
         directory: "npm/dist",
         part: Part::Entry("manifests/index.js"),
-        bytes: 188_500,
+        bytes: 184_000,
     },
     Budget {
         what: "npm package, Raft (wasm and scripts)",
@@ -94,7 +94,7 @@ const BUDGETS: [Budget; 8] = [
         // A third is what came with the joined world: every fault with its JSON and its words, and
         // forty-four invariants, each of which can tell what broke it. It is built to be fast,
         // unlike the other two.
-        bytes: 910_000,
+        bytes: 870_000,
     },
     Budget {
         what: "page, until its first picture",
