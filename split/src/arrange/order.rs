@@ -1,7 +1,5 @@
 //! Puts similar functions side by side, because gzip looks back only 32 KiB.
 
-use std::collections::HashMap;
-
 /// Functions are compared by their substrings of this length.
 const GRAM: usize = 8;
 /// How many of the preceding functions a candidate is compared with.
@@ -13,7 +11,8 @@ const DAMPING: u64 = 20;
 pub(super) fn by_similarity(bodies: &[Vec<u8>]) -> Vec<usize> {
     // The distinct substrings of each body, and the bodies that have each substring.
     let (mut grams, mut owners) = (vec![Vec::new(); bodies.len()], Vec::<Vec<usize>>::new());
-    let mut numbers = HashMap::new();
+    #[expect(clippy::disallowed_types, reason = "it is never iterated")]
+    let mut numbers = std::collections::HashMap::new();
     for (body, bytes) in bodies.iter().enumerate() {
         for substring in bytes.windows(GRAM) {
             let gram = *numbers.entry(substring).or_insert(owners.len());
