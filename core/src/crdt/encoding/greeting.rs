@@ -2,11 +2,11 @@
 
 use alloc::vec::Vec;
 
-use super::replicas::{NamedReplicas, ReplicaTable, put_counters};
+use super::replicas::{NamedReplicas, ReplicaTable, put_counters, read_replica};
 use super::sync::read_hash;
 use super::{Delta, EncodingError, FullState, VersionVector};
 use crate::Micros;
-use crate::codec::{self, DecodeError, Kind, Reader, Sink as _, put_bytes, put_varint};
+use crate::codec::{self, DecodeError, Frame, Kind, Reader, Sink as _, put_bytes, put_varint};
 use crate::crdt::Epoch;
 use crate::crdt::greeting::{Answer, Greeting, News};
 
@@ -93,6 +93,25 @@ impl News {
             Delta::decode(bytes).map(Self::Delta)
         }
     }
+}
+
+/// How many replicas a version or an update claims to name. It reads only the head, and checks nothing.
+pub(in crate::crdt) fn count_named_replicas(frame: &[u8]) -> Option<u64> {
+    let body = |kind, frame| Some(Frame::open(kind, frame).ok()?.unverified());
+    let mut update = frame;
+    if let Some(mut reader) = body(Kind::Sync, frame) {
+        if reader.byte().ok()? == GREETING {
+            reader.varint().and_then(|_| reader.take(8)).ok()?;
+            return reader.varint().ok();
+        }
+        update = reader.take(8).and_then(|_| reader.bytes()).ok()?;
+    }
+    let mut reader = body(Kind::Delta, update).or_else(|| body(Kind::FullState, update))?;
+    // The sender and the epoch.
+    read_replica(&mut reader)
+        .and_then(|_| reader.varint())
+        .ok()?;
+    reader.varint().ok()
 }
 
 /// An answer with news that are bytes already.

@@ -32,6 +32,7 @@ use alloc::vec::Vec;
 pub use outgoing::NewsBytes;
 pub use session::{Session, SessionError};
 
+pub(super) use greeting::count_named_replicas;
 pub(super) use replicas::{put_replica, put_vector, read_replica, read_vector};
 
 pub(super) use columns::{unzigzag, zigzag};

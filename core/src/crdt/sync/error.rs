@@ -33,6 +33,20 @@ pub enum SyncError {
     /// A client sent a server more presence than it accepts.
     #[error("the presence state exceeds 1 MiB; keep large data in the document")]
     PresenceTooLarge,
+    /// A server holds as much presence for a client as it can.
+    #[error(
+        "presence exceeds 4 MiB per connection or 16 MiB per document; keep large data in the document"
+    )]
+    TooMuchPresence,
+    /// A client sent a server a message that names more replica IDs than it accepts.
+    #[error("the document has too many replica IDs; copy its contents into a new document")]
+    TooManyReplicas,
+    /// The other side has a copy from before a deletion. See
+    /// [`refuse_copies_of`](super::SyncedDoc::refuse_copies_of).
+    #[error(
+        "the document was deleted permanently, and this copy is older; start with an empty document"
+    )]
+    Deleted,
     /// A [shared log](super::shared) has a gap.
     #[error("a row of the log is missing")]
     MissingRow,

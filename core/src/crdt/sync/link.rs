@@ -131,6 +131,9 @@ pub(super) struct Link {
     patience: u8,
     /// Whether this participant has said that it left.
     pub(super) has_left: bool,
+    /// Who the participants that arrive here belong to, and their weight.
+    pub(super) owner: Option<u64>,
+    pub(super) presence_weight: usize,
 }
 
 impl Link {
@@ -155,6 +158,8 @@ impl Link {
             waited: 0,
             patience: 1,
             has_left: false,
+            owner: None,
+            presence_weight: 0,
         }
     }
 
@@ -175,6 +180,17 @@ impl Link {
         self.outbox.uses_stream = wants_stream;
         // Where messages get lost, a long series of chunks would hardly ever arrive whole.
         self.outbox.uses_chunks = peer == Peer::Current && self.options.role.is_reliable();
+    }
+
+    pub(super) fn ignores_updates(&self, doc: &Doc) -> bool {
+        self.options.is_read_only && doc.keeps(DocRule::ReadersCannotWrite)
+    }
+
+    /// Notes that an update has arrived, which may be the sync response that the other side owes.
+    pub(super) fn note_update(&mut self, is_response: bool) {
+        if is_response && self.awaits == Awaits::Answer {
+            self.awaits = Awaits::Nothing;
+        }
     }
 
     /// Passes on what happened since the version `earlier`.

@@ -59,6 +59,7 @@ impl SyncedDoc {
             since: self.doc.context().clone(),
             have: VersionVector::new(),
         })?;
+        self.finish_template();
         let replica = self.unused_id(&theirs.context);
         self.doc.reconcile(now, replica, &theirs)?;
         self.unused = Some(0);
@@ -130,6 +131,7 @@ impl SyncedDoc {
     }
 
     pub(super) fn join(&mut self, update: &Update) -> Result<(), SyncError> {
+        self.finish_template();
         self.give_way(update.news().context());
         match update {
             Update::Answer(answer) => self.doc.accept(answer)?,

@@ -41,10 +41,12 @@
 //!
 //! Call [`tick`](SyncedDoc::tick) every [`TICK`] while there are links.
 
+mod deletion;
 mod error;
 mod event;
 mod history;
 mod identity;
+mod limits;
 mod link;
 pub mod log;
 mod merge;
@@ -57,12 +59,14 @@ pub mod records;
 pub mod shared;
 mod storage;
 mod stream;
+mod template;
 
 pub use error::SyncError;
 pub use event::{Event, HistoryId, LinkId, Origin, StoreId};
 pub use history::HistoryOptions;
 pub use link::{LinkOptions, Role};
 pub use storage::{StoreLayout, StoreWrite};
+pub use template::Arrival;
 
 use alloc::collections::VecDeque;
 use alloc::sync::Arc;
@@ -123,6 +127,10 @@ pub struct SyncedDoc {
     events: VecDeque<Event>,
     pending: Pending,
     presence: Presence,
+    /// The events of deleted documents whose copies are refused.
+    deleted: VersionVector,
+    /// While this is a template: its node, and a random seed for the session that follows.
+    template: Option<(NodeId, u64)>,
     /// The last ID given to a link, a store or a history.
     last_id: u32,
     links: Vec<Link>,
@@ -175,6 +183,8 @@ impl SyncedDoc {
             reports: Subscriptions::default(),
             events: VecDeque::new(),
             pending: Pending::default(),
+            deleted: VersionVector::new(),
+            template: None,
             last_id: 0,
             links: Vec::new(),
             writers: Vec::new(),

@@ -18,6 +18,8 @@ pub(super) const CHUNK_BYTES: usize = 32 << 10;
 const MOST_UPDATES: usize = 128;
 /// With this many, presence is dropped. Participants repeat their state.
 const MOST_MESSAGES: usize = 2_048;
+/// How much may wait beside four copies of the longest message.
+const SPARE_BYTES: usize = 16 << 20;
 
 #[derive(Debug, Default)]
 pub(super) struct Outbox {
@@ -39,7 +41,8 @@ struct Entry {
     /// The revision of the document that it reveals.
     revision: u64,
     kind: u8,
-    content: Vec<u8>,
+    /// Presence is shared with other links.
+    content: Arc<Vec<u8>>,
     /// In place of `content`, until it is encoded.
     delta: Option<Arc<Delta>>,
 }
@@ -49,25 +52,32 @@ impl Outbox {
         self.queue.is_empty() && self.lag.is_none()
     }
 
-    /// The size of the encoded messages that wait.
+    /// The size of the encoded messages that wait. A message that links share is divided among them.
     pub(super) fn size(&self) -> usize {
-        self.queue.iter().map(|entry| entry.content.len()).sum()
+        let share = |entry: &Entry| entry.content.len() / Arc::strong_count(&entry.content);
+        self.queue.iter().map(share).sum()
     }
 
     /// Whether the other side has stopped reading while it keeps asking.
     pub(super) fn is_overrun(&self) -> bool {
+        let longest = self.queue.iter().map(|entry| entry.content.len()).max();
         self.queue.len() > 2 * MOST_MESSAGES
+            || self.size().saturating_sub(SPARE_BYTES) / 4 > longest.unwrap_or(0)
     }
 
     /// Adds a message that reveals the document as it is now.
     pub(super) fn push(&mut self, doc: &Doc, kind: u8, content: Vec<u8>) {
         self.catch_up(doc);
-        self.push_at(doc.revision(), kind, content, None);
+        self.push_at(doc.revision(), kind, content.into(), None);
     }
 
-    pub(super) fn push_presence(&mut self, content: &[u8]) {
-        if self.queue.len() < MOST_MESSAGES && self.presence_bytes < PRESENCE_BYTES {
-            self.push_at(0, PRESENCE, content.to_vec(), None);
+    pub(super) fn takes_presence(&self) -> bool {
+        self.queue.len() < MOST_MESSAGES && self.presence_bytes < PRESENCE_BYTES
+    }
+
+    pub(super) fn push_presence(&mut self, content: Arc<Vec<u8>>) {
+        if self.takes_presence() {
+            self.push_at(0, PRESENCE, content, None);
         }
     }
 
@@ -83,7 +93,7 @@ impl Outbox {
         }
         match delta.filter(|delta| self.queue.len() < MOST_UPDATES && weight(delta) <= CHUNK_BYTES)
         {
-            Some(delta) => self.push_at(revision, UPDATE, Vec::new(), Some(Arc::clone(delta))),
+            Some(delta) => self.push_at(revision, UPDATE, Arc::default(), Some(Arc::clone(delta))),
             None => self.lag = Some(earlier.clone()),
         }
     }
@@ -111,7 +121,7 @@ impl Outbox {
                 self.queue.pop_front();
                 return Some(self.stream.encode(&delta));
             }
-            first.content = delta.encode();
+            first.content = delta.encode().into();
         }
         let rest = &first.content[self.sent..];
         let message = if self.sent == 0 && (rest.len() <= CHUNK_BYTES || !self.uses_chunks) {
@@ -136,11 +146,17 @@ impl Outbox {
     fn catch_up(&mut self, doc: &Doc) {
         if let Some(earlier) = self.lag.take() {
             let update = encode_update(&doc.update_since(&earlier));
-            self.push_at(doc.revision(), UPDATE, update, None);
+            self.push_at(doc.revision(), UPDATE, update.into(), None);
         }
     }
 
-    fn push_at(&mut self, revision: u64, kind: u8, content: Vec<u8>, delta: Option<Arc<Delta>>) {
+    fn push_at(
+        &mut self,
+        revision: u64,
+        kind: u8,
+        content: Arc<Vec<u8>>,
+        delta: Option<Arc<Delta>>,
+    ) {
         if kind == PRESENCE {
             self.presence_bytes += content.len();
         }

@@ -6,21 +6,23 @@
 use alloc::vec::Vec;
 use core::mem;
 
+use super::limits::check_named_replicas;
 use super::link::{Awaits, Link, Peer};
 use super::message::{
     ALL, ASK_ALL, CHUNK, DECLINED, HELLO, LAST_CHUNK, LAST_STREAM, OFFER, OFFER_WITHOUT_STREAM,
-    PRESENCE, PRESENCE_BYTES, PROBE, REPORT, STORED, STREAM, UPDATE, Update, VERSION,
+    PRESENCE, PROBE, REPORT, STORED, STREAM, UPDATE, Update, VERSION,
 };
 use super::{Event, LinkId, LinkOptions, Role, SyncError, SyncedDoc};
 use crate::Micros;
 use crate::codec::DecodeError;
 use crate::codec::hash;
 use crate::crdt::doc::DocRule;
-use crate::crdt::{Greeting, News, Replicated};
+use crate::crdt::{Answer, Greeting, News, Replicated};
 
 impl SyncedDoc {
     /// Adds a connection to another replica. Call [`start`](Self::start) when it is open.
     pub fn connect(&mut self, options: LinkOptions) -> LinkId {
+        self.finish_template();
         let id = LinkId(self.next_id());
         self.links.push(Link::new(id, options));
         id
@@ -63,9 +65,9 @@ impl SyncedDoc {
         if let Some(index) = self.link_index(link) {
             let link = &mut self.links[index];
             link.has_left = true;
-            self.presence
-                .farewell()
-                .inspect(|farewell| link.outbox.push_presence(farewell));
+            if let Some(farewell) = self.presence.farewell() {
+                link.outbox.push_presence(farewell.into());
+            }
         }
     }
 
@@ -95,10 +97,14 @@ impl SyncedDoc {
             .is_none_or(|index| self.links[index].outbox.is_empty())
     }
 
-    /// How many bytes a link holds: messages that wait to be sent, and the chunks of one that is arriving.
+    /// How many bytes a link holds: messages that wait to be sent, the chunks of one that is arriving, and at a server
+    /// the client's presence.
     pub fn buffered_bytes(&self, link: LinkId) -> usize {
         let link = self.link_index(link).map(|index| &self.links[index]);
-        link.map_or(0, |link| link.outbox.size() + link.chunks.len())
+        link.map_or(0, |link| {
+            let is_server = link.options.role == Role::Server;
+            link.outbox.size() + link.chunks.len() + usize::from(is_server) * link.presence_weight
+        })
     }
 
     /// Handles a message from the other side of a link. After an error, close the connection.
@@ -114,13 +120,8 @@ impl SyncedDoc {
         if link.outbox.is_overrun() {
             return Err(SyncError::Stuck);
         }
+        link.check_length(message)?;
         if let [kind @ (CHUNK | LAST_CHUNK), chunk @ ..] = message {
-            // Tombstones come on top of the contents.
-            let is_too_long =
-                |limit: &usize| link.chunks.len() > limit.saturating_add(limit / 4 + (1 << 20));
-            if let Some(limit) = link.options.document_bytes.filter(is_too_long) {
-                return Err(SyncError::TooLarge(limit));
-            }
             link.chunks.extend_from_slice(chunk);
             if *kind == CHUNK {
                 return Ok(());
@@ -143,7 +144,7 @@ impl SyncedDoc {
         self.tick_presence();
     }
 
-    fn link_index(&self, id: LinkId) -> Option<usize> {
+    pub(super) fn link_index(&self, id: LinkId) -> Option<usize> {
         self.links.binary_search_by_key(&id, |link| link.id).ok()
     }
 
@@ -153,12 +154,17 @@ impl SyncedDoc {
             .ok_or(DecodeError::Truncated { offset: 0 })?;
         let (doc, link) = (&self.doc, &mut self.links[index]);
         let (role, was_offered) = (link.options.role, mem::take(&mut link.is_offered));
+        if role == Role::Server {
+            check_named_replicas(content, doc.context().len())?;
+        }
         if matches!(kind, HELLO | VERSION) && !was_offered {
             link.meet(Peer::Old, false);
         }
         match kind {
             HELLO => self.on_request(index, content)?,
             VERSION => self.on_version(index, content)?,
+            // It is not even decoded, so its size costs nothing.
+            UPDATE if link.ignores_updates(doc) => link.note_update(Answer::is_answer(content)),
             UPDATE => self.on_update(now, index, Update::decode(content)?)?,
             STREAM..=LAST_STREAM => {
                 if let Some(delta) = link.stream.decode(message)? {
@@ -196,15 +202,7 @@ impl SyncedDoc {
                     link.is_offered = true;
                 }
             }
-            PRESENCE if role == Role::Server && content.len() > PRESENCE_BYTES => {
-                return Err(SyncError::PresenceTooLarge);
-            }
-            PRESENCE => {
-                let source = link.source();
-                if let Some(departures) = self.merge_presence(content, source, role.leads())? {
-                    self.links[index].outbox.push_presence(&departures);
-                }
-            }
+            PRESENCE => self.on_presence(now, index, content)?,
             PROBE => self.on_probe(index, content)?,
             REPORT | STORED | DECLINED => {
                 let confirmed = link.settle_probe(doc, &Greeting::decode(content)?, kind)?;
@@ -215,8 +213,14 @@ impl SyncedDoc {
         Ok(())
     }
 
-    fn on_request(&mut self, index: usize, version: &[u8]) -> Result<(), SyncError> {
+    fn read_version(&self, version: &[u8]) -> Result<Greeting, SyncError> {
         let theirs = Greeting::decode(version)?;
+        self.check_not_deleted(&theirs.context)?;
+        Ok(theirs)
+    }
+
+    fn on_request(&mut self, index: usize, version: &[u8]) -> Result<(), SyncError> {
+        let theirs = self.read_version(version)?;
         let (doc, link) = (&self.doc, &mut self.links[index]);
         // On a shared channel, the updates that wait are for the other members too.
         if link.options.role != Role::Broadcast {
@@ -235,7 +239,7 @@ impl SyncedDoc {
     }
 
     fn on_version(&mut self, index: usize, version: &[u8]) -> Result<(), SyncError> {
-        let theirs = Greeting::decode(version)?;
+        let theirs = self.read_version(version)?;
         let (doc, link) = (&self.doc, &mut self.links[index]);
         // When both sides start at once, this version was just answered. A current peer notices if that was lost.
         if link.answered.take() != Some(hash(version)) || link.peer != Peer::Current {
@@ -258,7 +262,7 @@ impl SyncedDoc {
     }
 
     fn on_probe(&mut self, index: usize, version: &[u8]) -> Result<(), SyncError> {
-        let theirs = Greeting::decode(version)?;
+        let theirs = self.read_version(version)?;
         let (doc, link) = (&self.doc, &mut self.links[index]);
         link.compare(doc, &theirs)?;
         let kind = if link.options.is_read_only && !doc.context().covers(&theirs.context) {
@@ -274,14 +278,14 @@ impl SyncedDoc {
 
     fn on_update(&mut self, now: Micros, index: usize, update: Update) -> Result<(), SyncError> {
         let link = &mut self.links[index];
-        if link.awaits == Awaits::Answer && matches!(update, Update::Answer(_)) {
-            link.awaits = Awaits::Nothing;
-        }
+        link.note_update(matches!(update, Update::Answer(_)));
         let (options, source, revision) = (link.options, link.source(), self.doc.revision());
-        if options.is_read_only && self.doc.keeps(DocRule::ReadersCannotWrite) {
+        if link.ignores_updates(&self.doc) {
             return Ok(());
         }
+        self.check_not_deleted(update.news().context())?;
         if let Some(limit) = options.document_bytes {
+            self.check_added_replicas(&update, limit)?;
             self.check_size(&update, limit)?;
         }
         if options.role.leads() && self.is_behind_own_id(update.news().context()) {
@@ -341,8 +345,10 @@ impl SyncedDoc {
 
     fn send_participants(&mut self, index: usize) {
         let link = &mut self.links[index];
-        if let Some(participants) = self.presence.encode(!link.has_left) {
-            link.outbox.push_presence(&participants);
+        if link.outbox.takes_presence()
+            && let Some(participants) = self.presence.encode(!link.has_left)
+        {
+            link.outbox.push_presence(participants.into());
         }
     }
 }

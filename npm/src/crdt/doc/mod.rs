@@ -10,6 +10,7 @@ mod history;
 mod json;
 mod links;
 mod preview;
+mod server;
 mod shared;
 mod stores;
 mod text;
@@ -144,9 +145,9 @@ impl DocState {
         number(self.doc().revision())
     }
 
-    /// The approximate size in bytes.
+    /// The approximate size in bytes, without presence, which counts for the link that brought it.
     pub fn footprint(&self) -> usize {
-        self.synced.size()
+        self.doc().store().size().total()
     }
 
     /// The replica that writes here.
@@ -242,6 +243,9 @@ impl DocState {
     }
 
     fn now(&self) -> Micros {
+        if self.synced.is_template() {
+            return SyncedDoc::TEMPLATE_TIME;
+        }
         clock() + self.offset
     }
 

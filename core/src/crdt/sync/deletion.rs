@@ -1,0 +1,34 @@
+//! Permanent deletion: recognizing copies of a document that no longer exists.
+//!
+//! A server keeps only the last version of the deleted document. Replica IDs are random, so a copy that has an event
+//! of a replica in that version descends from the deleted document.
+
+use super::{SyncError, SyncedDoc};
+use crate::crdt::{Greeting, Replicated, VersionVector};
+
+impl SyncedDoc {
+    /// Makes all links refuse copies of a deleted document, given its last [`version`](Self::version).
+    ///
+    /// From then on, [`receive`](Self::receive) fails with [`SyncError::Deleted`] for a version or an update with
+    /// events of a replica that wrote to that document. Nothing of it is merged. The refusal is not stored: call this
+    /// each time you open the document, once for each deletion. Fails if the version is damaged.
+    pub fn refuse_copies_of(&mut self, version: &[u8]) -> Result<(), SyncError> {
+        self.deleted.join(&Greeting::decode(version)?.context);
+        Ok(())
+    }
+
+    /// Returns whether this document and the one with this [`version`](Self::version) have an event in common. Fails
+    /// if the version is damaged.
+    pub fn overlaps(&self, version: &[u8]) -> Result<bool, SyncError> {
+        let theirs = Greeting::decode(version)?.context;
+        Ok(!theirs.meet(self.doc.context()).is_empty())
+    }
+
+    pub(super) fn check_not_deleted(&self, theirs: &VersionVector) -> Result<(), SyncError> {
+        if self.deleted.is_empty() || theirs.meet(&self.deleted).is_empty() {
+            Ok(())
+        } else {
+            Err(SyncError::Deleted)
+        }
+    }
+}

@@ -1,0 +1,128 @@
+//! Who may change a participant.
+//!
+//! The first owner whose link announces an ID claims it, until the participant is forgotten. Entries under that ID
+//! from other owners are ignored without an error, because honest tabs pass on what they hear of other users.
+//! Servers of one document tell each other their claims, and the earlier of two claims wins.
+
+use alloc::string::{String, ToString as _};
+use alloc::vec::Vec;
+
+use super::participant::{Participant, parse};
+use super::{bad_list, parse_list};
+use crate::Micros;
+use crate::crdt::sync::{LinkId, Origin, SyncError, SyncedDoc};
+
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Claim {
+    pub(super) owner: u64,
+    pub(super) since: Micros,
+}
+
+impl Claim {
+    /// A server's claim to its own participant.
+    pub(super) const OWN: Self = Self {
+        owner: 0,
+        since: Micros::ZERO,
+    };
+}
+
+/// What vouches for the entries of a message.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Authority {
+    /// The application, or a link without an owner. Claims do not restrict it.
+    Trusted,
+    /// A link with an owner.
+    Client,
+    /// Another server, with its claims.
+    Server,
+}
+
+/// What becomes of an entry for a known participant.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Verdict {
+    Ignore,
+    /// The higher clock wins.
+    Compare,
+    /// The known entry was not the owner's, so its clock does not count.
+    Replace,
+}
+
+impl Authority {
+    pub(super) fn judge(self, known: &Participant, new: &Participant) -> Verdict {
+        match (self, known.claim, new.claim) {
+            (Self::Server, None, Some(_)) => Verdict::Replace,
+            (Self::Trusted, ..) | (_, None, _) => Verdict::Compare,
+            (_, Some(known), Some(new)) if new.owner == known.owner => Verdict::Compare,
+            // A claim keeps its time when it passes to another owner.
+            (Self::Server, Some(known), Some(new)) if new.since == known.since => Verdict::Compare,
+            (Self::Server, Some(known), Some(new)) if new.since < known.since => Verdict::Replace,
+            _ => Verdict::Ignore,
+        }
+    }
+}
+
+impl SyncedDoc {
+    /// Sets the owner of a link's presence: a number that is the same for all connections of one user.
+    ///
+    /// A participant belongs to the first owner that announces it, until about 30 seconds after it has left. Links of
+    /// other owners cannot change or remove it. Links without an owner can. If you change a link's owner, its
+    /// participants pass to the new one.
+    pub fn set_presence_owner(&mut self, link: LinkId, owner: u64) {
+        if let Some(index) = self.link_index(link) {
+            self.links[index].owner = Some(owner);
+        }
+        for participant in &mut self.presence.all {
+            if let (true, Some(claim)) = (
+                participant.source.link == Some(link),
+                &mut participant.claim,
+            ) {
+                claim.owner = owner;
+            }
+        }
+    }
+
+    /// Returns the owners of the participants in the bytes of an [`Event::Presence`](crate::crdt::sync::Event) or of
+    /// [`encode_presence`](Self::encode_presence). Another server of this document passes both to
+    /// [`apply_owned_presence`](Self::apply_owned_presence).
+    pub fn presence_owners(&self, bytes: &[u8]) -> String {
+        let mut owners = String::new();
+        for entry in parse(bytes).unwrap_or_default() {
+            let known = self.presence.find(entry.key).ok();
+            if let Some(claim) = known.and_then(|at| self.presence.all[at].claim) {
+                for part in [&claim.owner.to_string(), " ", &claim.since.0.to_string()] {
+                    owners.push_str(part);
+                }
+            }
+            owners.push(',');
+        }
+        owners
+    }
+
+    /// Like [`apply_presence`](Self::apply_presence), for the bytes and the
+    /// [`presence_owners`](Self::presence_owners) of another server. Fails if either is malformed.
+    pub fn apply_owned_presence(
+        &mut self,
+        bytes: &[u8],
+        owners: &str,
+        origin: Origin,
+    ) -> Result<(), SyncError> {
+        let mut entries: Vec<Participant> = parse_list(bytes)?;
+        let mut owners = owners.split(',');
+        for entry in &mut entries {
+            let claim = owners.next().ok_or_else(bad_list)?;
+            if !claim.is_empty() {
+                entry.claim = Some(parse_claim(claim).ok_or_else(bad_list)?);
+            }
+        }
+        self.merge_presence(entries, origin.into(), Authority::Server, true);
+        Ok(())
+    }
+}
+
+fn parse_claim(text: &str) -> Option<Claim> {
+    let mut numbers = text.split(' ').map(|number| number.parse().ok());
+    Some(Claim {
+        owner: numbers.next()??,
+        since: Micros(numbers.next()??),
+    })
+}

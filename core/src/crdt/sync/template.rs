@@ -1,0 +1,118 @@
+//! Templates: first contents that can be written again without being doubled.
+//!
+//! A server fills a new document. If it loses the document, as in a restore, it fills it again while clients still
+//! have the first result. So a template is written without randomness or a clock, and its events are then renamed to a
+//! replica ID that is a hash of them. Equal templates have the same events, and different ones never share a dot.
+
+use super::limits::check_named_replicas;
+use super::message::{HELLO, PRESENCE};
+use super::{Origin, SyncError, SyncedDoc};
+use crate::codec::hash;
+use crate::crdt::doc::Doc;
+use crate::crdt::{Delta, Greeting, ReplicaId, Replicated, VersionVector};
+use crate::{Micros, NodeId, Random};
+
+/// What a client has when it asks for a document that a server lacks.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Arrival {
+    /// Nothing.
+    Empty,
+    /// Edits that were made without the template, for example before the first connection.
+    Edits,
+    /// A copy that was filled from a template with this key. Do not fill the document again.
+    Filled,
+}
+
+impl SyncedDoc {
+    /// The time for the edits of a [`template`](Self::template). They lose to every concurrent write.
+    pub const TEMPLATE_TIME: Micros = Micros(1);
+
+    /// Creates an empty document for writing the first contents of another. `key` identifies that document, and
+    /// `seed` must be random.
+    ///
+    /// Make the edits at [`TEMPLATE_TIME`](Self::TEMPLATE_TIME), and then call
+    /// [`finish_template`](Self::finish_template). Two templates with the same key and the same edits merge into one.
+    ///
+    /// ```
+    /// use quorate::crdt::doc::{Place, Shape};
+    /// use quorate::crdt::sync::{Origin, SyncedDoc};
+    ///
+    /// let (body, now) = (Place::new("body", Shape::Text).expect("a name"), SyncedDoc::TEMPLATE_TIME);
+    /// let [mut first, mut second] = [1, 2].map(|seed| SyncedDoc::template(b"notes", seed));
+    /// for template in [&mut first, &mut second] {
+    ///     template.transact(now, Origin::NONE, |doc| doc.insert_text(now, &body, 0, "Agenda"))?;
+    ///     template.finish_template();
+    /// }
+    /// first.apply(now, &second.full_update(), Origin::NONE)?;
+    /// assert_eq!(first.doc().to_json().text, r#"{"body":"Agenda"}"#);
+    /// # Ok::<(), Box<dyn std::error::Error>>(())
+    /// ```
+    pub fn template(key: &[u8], seed: u64) -> Self {
+        let node = node_of(key);
+        let mut synced = Self::with_doc(Doc::new(ReplicaId::first(node)), node.0);
+        synced.template = Some((node, seed));
+        synced
+    }
+
+    /// Returns whether this is a [`template`](Self::template) that is not finished.
+    pub fn is_template(&self) -> bool {
+        self.template.is_some()
+    }
+
+    /// Gives the events of a [`template`](Self::template) their final IDs. It is an ordinary document afterwards.
+    /// Merging into a template, or connecting it, finishes it too. On other documents this has no effect.
+    pub fn finish_template(&mut self) {
+        let Some((node, seed)) = self.template.take() else {
+            return;
+        };
+        let replica = ReplicaId {
+            node,
+            incarnation: self.doc.greeting().content >> 16 | 1,
+        };
+        let nothing = Doc::new(replica).store().full_state();
+        self.doc
+            .reconcile(Self::TEMPLATE_TIME, replica, &nothing)
+            .expect("the ID is unused");
+        if self.doc.context().is_empty() {
+            // An event without contents shows that the document was filled.
+            let mut mark = Delta::default();
+            mark.upto.raise(ReplicaId::first(node), 1);
+            self.doc.apply(&mark).expect("it depends on nothing");
+        }
+        self.random = Random::new(seed);
+        self.doc.salt = self.random.next_u64();
+        self.renew_id(&VersionVector::new());
+        self.published.0 = VersionVector::new();
+        self.writers.iter_mut().for_each(super::Writer::rewrite);
+        self.end_step(Self::TEMPLATE_TIME, Origin::NONE.into());
+    }
+
+    /// Tells from a client's first messages what it has of the document with this [`template`](Self::template) key.
+    ///
+    /// Returns `None` for presence, which precedes the sync request. Fails if the request is damaged, or names more
+    /// replicas than a server accepts.
+    pub fn arrival(key: &[u8], message: &[u8]) -> Result<Option<Arrival>, SyncError> {
+        let theirs = match message {
+            [PRESENCE, ..] => return Ok(None),
+            [HELLO, version @ ..] => {
+                check_named_replicas(version, 0)?;
+                Greeting::decode(version)?.context
+            }
+            _ => VersionVector::new(),
+        };
+        let node = node_of(key);
+        Ok(Some(if theirs.is_empty() {
+            Arrival::Empty
+        } else if theirs.iter().any(|(replica, _)| replica.node == node) {
+            Arrival::Filled
+        } else {
+            Arrival::Edits
+        }))
+    }
+}
+
+/// The node of a template's events. It is above the nodes that are drawn at random.
+fn node_of(key: &[u8]) -> NodeId {
+    NodeId(hash(key) >> 30 | 1 << 34)
+}
