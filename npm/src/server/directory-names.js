@@ -7,6 +7,9 @@ import { createHash } from "node:crypto";
 import { lstat, readdir } from "node:fs/promises";
 import { join } from "node:path";
 
+/** Holds the document's name, if it is too long for the directory's. */
+export const NAME_FILE = "name";
+
 /** Earlier releases allowed these names, and used them as directory names unchanged. */
 const LEGACY_NAME = /^[\w-][\w.-]{0,99}$/;
 /** A longer directory name is cut, and ends in `~` and the SHA-256 of the document's name. */
@@ -78,4 +81,10 @@ export async function exists(root, name) {
     if (/** @type {NodeJS.ErrnoException} */ (error).code === "ENOENT") return false;
     throw error;
   }
+}
+
+/** @param {NodeJS.ErrnoException} error */
+export function ifMissing(error) {
+  if (error.code !== "ENOENT") throw error;
+  return undefined;
 }

@@ -1,20 +1,22 @@
 // The server's storage on a local disk: one directory for each document.
 
-import { randomUUID } from "node:crypto";
-import { mkdir, readFile, readdir, rm, rmdir, writeFile } from "node:fs/promises";
+import { randomBytes, randomUUID } from "node:crypto";
+import { mkdir, open, readFile, readdir, rm, rmdir } from "node:fs/promises";
 import { basename, join, resolve } from "node:path";
 
 import { Directory, JOURNAL } from "../disk/directory.js";
 import { DirectoryLog, loadJournal } from "../sync/directory-log.js";
-import { IDS_FILE } from "../sync/ids.js";
 import { Writer } from "../sync/writer.js";
-import { directoryOf, exists, nameOf } from "./directory-names.js";
+import { adoptRecord, deletePermanently } from "./deletion-records.js";
+import { removeDocument, settle, statusOf, writeRecords } from "./directory-deletions.js";
+import { NAME_FILE, directoryOf, exists, ifMissing, nameOf } from "./directory-names.js";
+import { withFirstContents } from "./first-contents.js";
 import { withTemporaryDoc } from "./temporary.js";
 
 /** Holds the path prefix under which clients first opened the document. */
 const PREFIX_FILE = "prefix";
-/** Holds the document's name, if it is too long for the directory's. */
-const NAME_FILE = "name";
+/** A file system may keep a smaller file in its inode, even when it has no free block. */
+const PROBE_BYTES = 4_096;
 
 /**
  * @param {string} dir
@@ -26,68 +28,83 @@ export function directoryStorage(dir, warn) {
   return {
     async open(name, doc, { fill, onError }) {
       const directory = await Directory.open(await directoryOf(root, name));
-      try {
-        await prepare(directory, name, fill);
-      } catch (error) {
+      const deletions = await prepare(directory, name, fill).catch(async (error) => {
         await directory.close();
         throw error;
-      }
-      return storeOf(directory, await DirectoryLog.open(doc, directory, { onError, lendsIds: true }));
+      });
+      return storeOf(directory, await DirectoryLog.open(doc, directory, { onError, lendsIds: true }), deletions);
     },
     async read(name, doc) {
       const path = await directoryOf(root, name);
-      const journal = await readFile(join(path, JOURNAL)).catch(ifMissing);
-      if (!journal) return undefined;
-      const writer = new Writer(doc, { layout: "log", onPending() {} });
-      loadJournal(writer, path, journal);
-      writer.close();
-      return { prefix: await readPrefix(path) };
+      return (await readInto(doc, path)) ? { prefix: await readPrefix(path) } : undefined;
     },
-    async *list(prefix) {
-      const names = (await namesIn(root, warn)).filter((name) => name.startsWith(prefix));
-      yield* names
-        .map((name) => Buffer.from(name))
-        .sort(Buffer.compare)
-        .map(String);
+    list: (prefix) => namesIn(root, prefix, (path) => exists(path, JOURNAL), warn),
+    listDeleted: (prefix) => namesIn(root, prefix, async (path) => (await statusOf(path)).deletions.length > 0, warn),
+    status: async (name) => statusOf(await directoryOf(root, name)),
+    async delete(name, { permanent = false } = {}) {
+      const path = await directoryOf(root, name);
+      return permanent ? (await recordDeletion(path, name, deletePermanently)) === "deleted" : erase(path);
     },
-    delete: async (name) => erase(await directoryOf(root, name)),
-    async check() {
-      const probe = join(root, `.health-${randomUUID()}`);
-      await mkdir(root, { recursive: true });
-      await writeFile(probe, "probe").finally(() => rm(probe, { force: true }));
-    },
+    addDeletion: async (name, version) => recordDeletion(await directoryOf(root, name), name, adoptRecord(version)),
+    check: () => probeWrites(root),
     async close() {},
   };
 }
 
 /**
- * Writes the files of a new document. The document exists once its journal does.
+ * Writes the files of a new document, and returns the deletion records. The document exists once its journal does.
  *
  * @param {Directory} directory
  * @param {string} name
  * @param {import("./storage.js").StoreHooks["fill"]} fill
  */
 async function prepare(directory, name, fill) {
-  const { path } = directory;
-  if (nameOf(basename(path)) !== name && !(await exists(path, NAME_FILE))) await directory.replace(NAME_FILE, name);
-  if (!fill || (await exists(path, JOURNAL))) return;
-  await withTemporaryDoc(async (doc) => {
-    await fill(doc);
+  await writeName(directory, name);
+  const status = await settle(directory);
+  if (!fill || status.exists) return status.deletions;
+  await withFirstContents(fill, status.deletions, async (doc) => {
     const writer = new Writer(doc, { layout: "log", onPending() {} });
     writer.loadLog(new Uint8Array());
     await directory.replace(JOURNAL, writer.next()?.bytes ?? "");
   });
+  return status.deletions;
+}
+
+/**
+ * @param {Directory} directory
+ * @param {string} name
+ */
+async function writeName(directory, name) {
+  const { path } = directory;
+  if (nameOf(basename(path)) !== name && !(await exists(path, NAME_FILE))) await directory.replace(NAME_FILE, name);
+}
+
+/**
+ * Merges a journal into a document, and writes nothing. Resolves with whether there is one.
+ *
+ * @param {import("./storage.js").Doc} doc
+ * @param {string} path
+ */
+async function readInto(doc, path) {
+  const journal = await readFile(join(path, JOURNAL)).catch(ifMissing);
+  if (!journal) return false;
+  const writer = new Writer(doc, { layout: "log", onPending() {} });
+  loadJournal(writer, path, journal);
+  writer.close();
+  return true;
 }
 
 /**
  * @param {Directory} directory
  * @param {DirectoryLog} log
+ * @param {Uint8Array[]} deletions
  * @returns {import("./storage.js").Store}
  */
-function storeOf(directory, log) {
+function storeOf(directory, log, deletions) {
   /** @type {Promise<string> | undefined} */
   let recorded;
   return {
+    deletions,
     ids: log.ids,
     get saved() {
       return log.saved;
@@ -108,19 +125,25 @@ function storeOf(directory, log) {
 
 /**
  * @param {string} root
+ * @param {string} prefix
+ * @param {(path: string) => Promise<boolean>} isListed
  * @param {(text: string) => void} warn
  */
-async function namesIn(root, warn) {
+async function* namesIn(root, prefix, isListed, warn) {
   const names = [];
   for (const entry of (await readdir(root, { withFileTypes: true }).catch(ifMissing)) ?? []) {
     const path = join(root, entry.name);
-    if (entry.isFile() || entry.name === "lost+found" || !(await exists(path, JOURNAL))) continue;
+    if (entry.isFile() || entry.name === "lost+found" || !(await isListed(path))) continue;
     const name = nameOf(entry.name) ?? (await readFile(join(path, NAME_FILE), "utf8").catch(ifMissing));
     if (name !== undefined && (await directoryOf(root, name)) === path) names.push(name);
     else
       warn(`skipped ${path}, because no document name leads there. Open the document once, or rename the directory.`);
   }
-  return names;
+  yield* names
+    .filter((name) => name.startsWith(prefix))
+    .map((name) => Buffer.from(name))
+    .sort(Buffer.compare)
+    .map(String);
 }
 
 /** @param {string} path */
@@ -128,17 +151,53 @@ async function erase(path) {
   if (!(await exists(path, JOURNAL))) return false;
   const directory = await Directory.open(path);
   try {
-    // The IDs go first: after a crash in between, a new document must not lend them.
-    for (const file of [IDS_FILE, JOURNAL, PREFIX_FILE]) await directory.remove(file);
-    for (const entry of await readdir(path, { withFileTypes: true })) {
-      if (entry.isFile()) await directory.remove(entry.name);
-    }
+    await settle(directory);
+    await removeDocument(directory);
   } finally {
     await directory.close();
   }
-  // It is not empty if another process has just created the document again.
+  // It is not empty if it has deletion records, or if another process has just created the document again.
   await rmdir(path).catch(() => {});
   return true;
+}
+
+/**
+ * @param {string} path
+ * @param {string} name
+ * @param {import("./deletion-records.js").Decide} decide
+ * @returns {Promise<import("./storage.js").DeletionOutcome>}
+ */
+async function recordDeletion(path, name, decide) {
+  const directory = await Directory.open(path);
+  try {
+    await writeName(directory, name);
+    const status = await settle(directory);
+    const { version, deletes } = await withTemporaryDoc(async (doc) => {
+      await readInto(doc, path);
+      return decide(doc);
+    });
+    await writeRecords(directory, [...status.deletions, version], deletes);
+    return status.exists ? (deletes ? "deleted" : "kept") : "absent";
+  } finally {
+    await directory.close();
+  }
+}
+
+/**
+ * Some file systems report a full or failing disk only at the fsync.
+ *
+ * @param {string} root
+ */
+async function probeWrites(root) {
+  const path = join(root, `.health-${randomUUID()}`);
+  await mkdir(root, { recursive: true });
+  const file = await open(path, "wx");
+  try {
+    await file.writeFile(randomBytes(PROBE_BYTES));
+    await file.datasync();
+  } finally {
+    await file.close().finally(() => rm(path, { force: true }));
+  }
 }
 
 /** @param {string} path */
@@ -155,10 +214,4 @@ async function readOrWritePrefix(directory, prefix) {
   if (recorded) return recorded;
   await directory.replace(PREFIX_FILE, `${prefix}\n`);
   return prefix;
-}
-
-/** @param {NodeJS.ErrnoException} error */
-function ifMissing(error) {
-  if (error.code !== "ENOENT") throw error;
-  return undefined;
 }

@@ -1,28 +1,36 @@
 // The server's answers to plain HTTP requests.
 
+import { setTimeout as sleep } from "node:timers/promises";
+
 import { messageOf } from "../sync/failures.js";
 import { pathOf } from "./names.js";
 
 /** @typedef {import("node:http").ServerResponse} Response */
 
 const HEALTH_MS = 2_000;
+/** A check writes, and anyone can ask for one. They start at least this far apart. */
+const CHECK_GAP_MS = 100;
 
 export class Endpoints {
   #storage;
+  #rooms;
   #metrics;
   #warn;
   /** Requests share the check in flight, so they cannot flood the storage. @type {Promise<boolean> | undefined} */
   #check;
+  #lastStart = -Infinity;
   #wasHealthy = true;
   isClosing = false;
 
   /**
    * @param {import("./storage.js").Storage} storage
+   * @param {{ failing: number }} rooms
    * @param {import("./metrics.js").Metrics | undefined} metrics
    * @param {(text: string) => void} warn
    */
-  constructor(storage, metrics, warn) {
+  constructor(storage, rooms, metrics, warn) {
     this.#storage = storage;
+    this.#rooms = rooms;
     this.#metrics = metrics;
     this.#warn = warn;
   }
@@ -51,12 +59,16 @@ export class Endpoints {
   async #answerHealth(response) {
     if (this.isClosing) return answer(response, 503, "the server is shutting down\n");
     const timer = setTimeout(() => answer(response, 503, "the storage does not answer\n"), HEALTH_MS);
-    if (await (this.#check ??= this.#checkStorage())) answer(response, 200, "ok\n");
+    // A full disk may still have room for the check's few bytes, so the writes of documents count too.
+    if ((await (this.#check ??= this.#checkStorage())) && this.#rooms.failing === 0) answer(response, 200, "ok\n");
     else answer(response, 503, "the storage does not accept writes; see the server's log\n");
     clearTimeout(timer);
   }
 
   async #checkStorage() {
+    await sleep(Math.max(0, this.#lastStart + CHECK_GAP_MS - performance.now()));
+    if (this.isClosing) return false;
+    this.#lastStart = performance.now();
     try {
       await this.#storage.check();
       this.#wasHealthy = true;

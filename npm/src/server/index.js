@@ -15,7 +15,7 @@ import { Endpoints, requireUpgrade } from "./endpoints.js";
 import { createMetrics } from "./metrics.js";
 import { Router, checkName, pathOf } from "./names.js";
 import { openStorage } from "./open-storage.js";
-import { checkOptions, checkSelector, withDefaults } from "./options.js";
+import { checkDeleteOptions, checkOptions, checkSelector, withDefaults } from "./options.js";
 import { Rooms } from "./rooms.js";
 import { BEAT_MS, Socket } from "./socket.js";
 import { shareUpgrades } from "./upgrades.js";
@@ -103,7 +103,7 @@ class DocumentServer {
     this.#http = ownHttp ?? server;
     this.#ownHttp = ownHttp;
     this.#storage = storage;
-    this.#endpoints = new Endpoints(storage, metrics, warn);
+    this.#endpoints = new Endpoints(storage, rooms, metrics, warn);
     this.#router = new Router(options.basePath);
     this.#upgrader = new WebSocketServer({
       noServer: true,
@@ -204,13 +204,15 @@ class DocumentServer {
 
   /**
    * Deletes a document, and disconnects its clients in all processes. Resolves with whether it existed. A client that
-   * connects later creates it again from its own copy, unless you deny it access.
+   * connects later creates it again from its own copy, unless you pass `permanent`. The server then remembers the
+   * deletion, and refuses the copies from before it.
    *
    * @param {string} name
+   * @param {{ permanent?: boolean }} [options]
    * @returns {Promise<boolean>}
    */
-  async delete(name) {
-    return this.#context.rooms.delete(checkName(name));
+  async delete(name, options) {
+    return this.#context.rooms.delete(checkName(name), checkDeleteOptions(options));
   }
 
   /**

@@ -6,7 +6,8 @@ import { postgresStorage } from "./postgres/index.js";
 /**
  * @param {Pick<import("./options.js").ServeOptions, "dir" | "postgres">} options One of the two is set.
  * @param {(text: string) => void} warn
- * @param {{ isReadOnly?: boolean }} [use] With `isReadOnly`, call only `list`, `read` and `close`.
+ * @param {{ isReadOnly?: boolean }} [use] With `isReadOnly`, call only `list`, `listDeleted`, `status`, `read`
+ *   and `close`.
  * @returns {Promise<import("./storage.js").Storage>}
  */
 export async function openStorage({ dir, postgres }, warn, { isReadOnly = false } = {}) {

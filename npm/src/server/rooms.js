@@ -121,13 +121,14 @@ export class Rooms {
    * Ends a document's room and deletes the document. Those who open it in the meantime get a new one afterwards.
    *
    * @param {string} name
+   * @param {{ permanent?: boolean }} [options]
    */
-  async delete(name) {
+  async delete(name, options) {
     this.#checkOpen(name);
     const room = this.#rooms.get(name);
     if (room) this.#end(room, new QuorateError("deleted", "the document was deleted"));
     const earlier = Promise.allSettled([room?.closed, this.#deletions.get(name)]);
-    const deletion = earlier.then(() => this.#storage.delete(name));
+    const deletion = earlier.then(() => this.#storage.delete(name, options));
     this.#deletions.set(name, deletion);
     try {
       return await deletion;

@@ -13,17 +13,32 @@
  * @property {(name: string, doc: Doc) => Promise<{ prefix?: string } | undefined>} read Loads a document without
  *   changing the storage, even if a server has it open. Resolves with `undefined` if it does not exist.
  * @property {(prefix: string) => AsyncIterable<string>} list The names that start with `prefix`, in UTF-8 byte order.
- * @property {(name: string) => Promise<boolean>} delete Resolves with whether the document existed. This process must
- *   not have it open.
+ * @property {(prefix: string) => AsyncIterable<string>} listDeleted Like `list`, for the names with deletion records.
+ * @property {(name: string) => Promise<Status>} status Changes nothing.
+ * @property {(name: string, options?: { permanent?: boolean }) => Promise<boolean>} delete Resolves with whether the
+ *   document existed. This process must not have it open. With `permanent`, it adds a deletion record atomically, even
+ *   if there is no document. It then rejects and changes nothing if the document cannot be read.
+ * @property {(name: string, version: Uint8Array) => Promise<DeletionOutcome>} addDeletion Adds a deletion record of
+ *   another storage. If the stored document is a copy of the deleted one, it is deleted atomically.
  * @property {() => Promise<void>} check Rejects if the storage cannot take writes.
  * @property {() => Promise<void>} close Call it after all stores have closed.
  * @property {Peers} [peers] Present if other processes can use the storage at the same time.
  */
 
 /**
+ * @typedef {object} Status
+ * @property {boolean} exists
+ * @property {Uint8Array[]} deletions The name's deletion records. Each is what `doc.version()` returned at a permanent
+ *   deletion, for an empty document if there was none. Records are never removed.
+ */
+
+/** @typedef {"deleted" | "kept" | "absent"} DeletionOutcome What became of the stored document. */
+
+/**
  * @typedef {object} StoreHooks
- * @property {(doc: Doc) => Promise<void>} [fill] Writes the first contents into a temporary document. The stored
- *   document is created with all of them or not at all.
+ * @property {(doc: Doc, deletions: Uint8Array[]) => Promise<Uint8Array | void>} [fill] Writes the first contents into
+ *   a temporary document, or resolves with an update to store instead. The stored document is created with all of them
+ *   or not at all. If the name gains a deletion record meanwhile, the result is discarded and `fill` is called again.
  * @property {(error: unknown) => void} onError A write has failed. It is retried until `close`.
  * @property {(error: Error) => void} onEnd The open copy can no longer be stored. Close the store.
  */
@@ -32,6 +47,7 @@
  * The storage of one open document.
  *
  * @typedef {object} Store
+ * @property {Uint8Array[]} deletions The name's deletion records at the moment when this document was found or created.
  * @property {Promise<void>} saved Resolves when every edit so far is durable, and rejects if a write fails first.
  * @property {() => Promise<void>} refresh Resolves when the document has everything that was durable at the call.
  * @property {{ take(): Promise<string | undefined>, give(last: string): Promise<void> }} ids The replica IDs of ended

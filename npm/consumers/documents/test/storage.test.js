@@ -7,31 +7,15 @@ import { after, test } from "node:test";
 import { init } from "quorate";
 
 import { run } from "../command.js";
-import { Recorder, contentsOf, defer, enter, fillDisk, namesOf, save, scratch, serve, until } from "../hosts.js";
+import { Recorder, contentsOf, enter, namesOf, save, scratch, serve, until } from "../hosts.js";
 import { Postgres } from "../postgres.js";
+import { storagesOn } from "../storages.js";
 
 await init();
 const database = await Postgres.create();
 after(() => database.remove());
 
-/** Each returns the options and the flags of an empty storage, and a way to make its writes fail. */
-const STORAGES = {
-  async directory(t) {
-    const dir = await scratch(t);
-    return { options: { dir }, flags: ["--dir", dir], fail: () => fillDisk(t) };
-  },
-  async postgres(t) {
-    const postgres = database.newSchema();
-    const alter = (what) => database.sql(`ALTER TABLE ${postgres.schema}.updates ${what}`);
-    const repair = () => alter("DROP CONSTRAINT IF EXISTS is_full");
-    async function fail() {
-      await alter("ADD CONSTRAINT is_full CHECK (false) NOT VALID");
-      defer(t, repair);
-      return repair;
-    }
-    return { options: { postgres }, flags: ["--postgres", database.url, "--postgres-schema", postgres.schema], fail };
-  },
-};
+const STORAGES = storagesOn(database);
 
 function testEach(title, body) {
   for (const [kind, create] of Object.entries(STORAGES)) {

@@ -6,7 +6,7 @@
 import { randomBytes } from "node:crypto";
 
 import { Backoff } from "../../sync/backoff.js";
-import { databaseError } from "./tables.js";
+import { databaseError } from "./database.js";
 
 /** @typedef {[kind: string, subject: string, data?: string]} Message */
 

@@ -4,13 +4,16 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 import { QuorateError } from "../../error.js";
 import { causedBy, messageOf } from "../../sync/failures.js";
+import { adoptRecord, deletePermanently } from "../deletion-records.js";
+import { withFirstContents } from "../first-contents.js";
 import { importOptional } from "../optional.js";
-import { withTemporaryDoc } from "../temporary.js";
 import { Bus } from "./bus.js";
+import { Database, databaseError } from "./database.js";
+import { recordDeletion } from "./deletions.js";
 import { readOnce } from "./log.js";
 import { migrate, requireSchema } from "./schema.js";
 import { PostgresStore } from "./store.js";
-import { Tables, databaseError } from "./tables.js";
+import { Tables } from "./tables.js";
 
 /** @typedef {import("../storage.js").Storage} Storage */
 /** @typedef {import("../options.js").PostgresOptions} PostgresOptions */
@@ -23,10 +26,7 @@ const DEAF =
   "LISTEN receives nothing, so presence does not cross processes, and all clients are authorized again every 5 s. " +
   "Set postgres.listen (--postgres-listen) to a direct URL of the same database.";
 
-/**
- * The timeouts are the client's. If the database cancelled a commit that waits for a standby, the row would be visible
- * without being replicated.
- */
+/** The timeouts are the client's, because the database's do not cover a commit or a lost connection. */
 const POOL_DEFAULTS = {
   fallback_application_name: "quorate",
   connectionTimeoutMillis: 10_000,
@@ -69,7 +69,10 @@ function failWith(advice) {
 
 class PostgresStorage {
   #pool;
+  #database;
   #schema;
+  /** False only for reading a schema that no server of this release has upgraded. */
+  #hasDeletions = true;
   #tables;
   #bus;
   /** The open documents by ID. @type {Map<string, PostgresStore>} */
@@ -102,7 +105,8 @@ class PostgresStorage {
     // The pool replaces an idle connection that fails.
     this.#pool = new pg.Pool(config).on("error", () => {});
     this.#schema = `"${schema}"`;
-    this.#tables = new Tables(this.#pool, this.#schema);
+    this.#database = new Database(this.#pool);
+    this.#tables = new Tables(this.#database, this.#schema);
     this.#bus = new Bus(this.#pool, newListener, schema, {
       message: ([kind, subject, data]) => {
         if (kind === "disconnect") this.#peerEvents?.disconnect(JSON.parse(subject));
@@ -125,9 +129,13 @@ class PostgresStorage {
   /** @param {boolean} isReadOnly */
   async start(isReadOnly) {
     await this.#pool.query("SELECT").catch(failWith("Check the URL, and that the database is running."));
-    if (isReadOnly) return requireSchema(this.#pool, this.#schema).catch(failWith("Let the user read the schema."));
+    if (isReadOnly) {
+      const found = await requireSchema(this.#pool, this.#schema).catch(failWith("Let the user read the schema."));
+      this.#hasDeletions = found.hasDeletions;
+      return;
+    }
     await migrate(this.#pool, this.#schema).catch(failWith("Grant the user CREATE on the database."));
-    await this.check();
+    await this.#tables.checkWritable();
     await this.#bus.listen().catch(failWith("Check the URL for LISTEN."));
     this.#timer = setInterval(() => this.#poll(), POLL_MS);
   }
@@ -144,30 +152,57 @@ class PostgresStorage {
 
   /** @type {Storage["read"]} */
   async read(name, doc) {
-    const entry = await this.#tables.find(name);
+    const { entry } = await this.#tables.find(name, { hasDeletions: false });
     return entry && (await readOnce(doc, this.#tables, entry.id)) ? { prefix: entry.prefix ?? undefined } : undefined;
   }
 
   /** @type {Storage["list"]} */
   list(prefix) {
-    return this.#tables.names(prefix);
+    return this.#tables.names(prefix, "documents");
+  }
+
+  /** @type {Storage["listDeleted"]} */
+  async *listDeleted(prefix) {
+    if (this.#hasDeletions) yield* this.#tables.names(prefix, "deletions");
+  }
+
+  /** @type {Storage["status"]} */
+  async status(name) {
+    const { entry, deletions } = await this.#tables.find(name, { hasDeletions: this.#hasDeletions });
+    return { exists: entry !== undefined, deletions };
   }
 
   /** @type {Storage["delete"]} */
-  async delete(name) {
+  async delete(name, { permanent = false } = {}) {
+    if (permanent) return (await this.#recordDeletion(name, deletePermanently)) === "deleted";
     const id = await this.#tables.delete(name);
     if (id) this.#bus.post("changed", id);
     return id !== null;
   }
 
+  /** @type {Storage["addDeletion"]} */
+  addDeletion(name, version) {
+    return this.#recordDeletion(name, adoptRecord(version));
+  }
+
   check() {
-    return this.#tables.checkWritable();
+    return this.#database.unlessStuck(() => this.#tables.probeWrites());
   }
 
   async close() {
     clearInterval(this.#timer);
     await this.#bus.close();
-    await this.#pool.end();
+    await this.#database.close();
+  }
+
+  /**
+   * @param {string} name
+   * @param {import("../deletion-records.js").Decide} decide
+   */
+  async #recordDeletion(name, decide) {
+    const { outcome, id } = await recordDeletion(this.#database, this.#schema, name, decide);
+    if (outcome === "deleted") this.#bus.post("changed", id);
+    return outcome;
   }
 
   /**
@@ -176,16 +211,15 @@ class PostgresStorage {
    */
   async #findOrCreate(name, fill) {
     for (;;) {
-      const entry = await this.#tables.find(name);
+      const { entry, deletions } = await this.#tables.find(name);
       if (entry) return entry;
       if (fill && !(await this.#tables.claim(name))) {
         await sleep(CLAIM_POLL_MS);
         continue;
       }
       try {
-        await withTemporaryDoc(async (doc) => {
-          await fill?.(doc);
-          await this.#tables.create(name, /** @type {Uint8Array} */ (doc.deltaSince()));
+        await withFirstContents(fill, deletions, (doc) => {
+          return this.#tables.create(name, /** @type {Uint8Array} */ (doc.deltaSince()), deletions.length);
         });
       } catch (error) {
         if (fill) await this.#tables.dropClaim(name).catch(() => {});

@@ -210,7 +210,7 @@ export class PostgresLog {
 export async function readOnce(doc, tables, id) {
   const session = sessionOf(doc);
   session.state.attachShared();
-  const found = await tables.read(id, session.state.nextRequest(true) ?? []);
+  const found = await tables.read(id, session.state.nextRequest(true) ?? [], { awaitsStandby: false });
   if (found === "deleted") return false;
   if (typeof found === "string") throw missing(found);
   try {

@@ -1,6 +1,9 @@
 // The tables and functions in PostgreSQL, and their versions. `docs/reference/formats/documents.md` describes them.
 
 import { QuorateError } from "../../error.js";
+import { causedBy } from "../../sync/failures.js";
+import { databaseError } from "./database.js";
+import { REVISIONS } from "./revisions.js";
 
 /**
  * The statements that lead to each version, starting with 1. Released entries never change.
@@ -97,32 +100,50 @@ const MIGRATIONS = [
  * @param {string} schema A quoted identifier.
  */
 export async function migrate(pool, schema) {
-  for (let state = await inspect(pool, schema); state.version < MIGRATIONS.length;) {
-    const { version, hasSchema } = state;
-    // The statements of one message are one transaction.
-    const failure = await pool
-      .query(
-        `${hasSchema ? "" : `CREATE SCHEMA ${schema};`}
-        ${MIGRATIONS[version]?.(schema)}
-        INSERT INTO ${schema}.schema_version VALUES (${version + 1})`,
-      )
-      .catch((error) => error);
+  for (let state = await inspect(pool, schema); ;) {
+    const { version, revision } = state;
+    const statements = nextStep(schema, state);
+    if (!statements) return;
+    // The statements of one message are one transaction. Writes queue behind it while it waits for a lock.
+    const failure = await pool.query(`SET LOCAL lock_timeout = '10s'; ${statements}`).catch((error) => error);
     state = await inspect(pool, schema);
     // Of processes that start together, all but one fail here, and then find the work done.
-    if (state.version === version) throw failure;
+    if (state.version !== version || state.revision !== revision) continue;
+    if (version === 0) throw failure;
+    const what = `cannot upgrade the schema ${schema} (${databaseError(failure).message})`;
+    const advice = "Start one server of this release as the role that owns the schema and its tables.";
+    throw causedBy("storage-failed", `${what}. ${failure.code === "42501" ? advice : "Nothing was changed."}`, failure);
   }
 }
 
 /**
- * Rejects unless the schema exists and is current. Changes nothing.
+ * Rejects unless this release can read the schema. Changes nothing.
  *
  * @param {import("pg").Pool} pool
  * @param {string} schema A quoted identifier.
+ * @returns {Promise<{ hasDeletions: boolean }>} Whether it has the table of deletion records.
  */
 export async function requireSchema(pool, schema) {
-  if ((await inspect(pool, schema)).version === MIGRATIONS.length) return;
+  const { version, revision } = await inspect(pool, schema);
+  if (version === MIGRATIONS.length) return { hasDeletions: revision > 0 };
   const what = `no server of this release has used the schema ${schema} in this database`;
   throw new QuorateError("bad-argument", `${what}. Check the URL and the schema's name.`);
+}
+
+/**
+ * The statements that are due next, if any.
+ *
+ * @param {string} schema
+ * @param {Awaited<ReturnType<typeof inspect>>} state
+ */
+function nextStep(schema, { hasSchema, version, revision }) {
+  if (version < MIGRATIONS.length) {
+    return `${hasSchema ? "" : `CREATE SCHEMA ${schema};`}
+      ${MIGRATIONS[version]?.(schema)}
+      INSERT INTO ${schema}.schema_version VALUES (${version + 1})`;
+  }
+  const statements = REVISIONS[revision]?.(schema);
+  return statements && `${statements} INSERT INTO ${schema}.revisions VALUES (${revision + 1})`;
 }
 
 /**
@@ -130,13 +151,16 @@ export async function requireSchema(pool, schema) {
  * @param {string} schema
  */
 async function inspect(pool, schema) {
-  const table = `${schema}.schema_version`;
-  const names = "SELECT to_regnamespace($1) AS namespace, to_regclass($2) AS relation";
-  const [{ namespace, relation }] = (await pool.query(names, [schema, table])).rows;
-  const version = relation ? Number((await pool.query(`SELECT max(version) FROM ${table}`)).rows[0].max) : 0;
+  const highest = async (/** @type {string} */ column, /** @type {string} */ table) => {
+    const [{ relation }] = (await pool.query("SELECT to_regclass($1) AS relation", [table])).rows;
+    return relation ? Number((await pool.query(`SELECT max(${column}) FROM ${table}`)).rows[0].max) : 0;
+  };
+  const [{ namespace }] = (await pool.query("SELECT to_regnamespace($1) AS namespace", [schema])).rows;
+  const version = await highest("version", `${schema}.schema_version`);
   if (version > MIGRATIONS.length) {
     const what = `the schema ${schema} has version ${version}, and this release supports up to ${MIGRATIONS.length}`;
     throw new QuorateError("unsupported", `${what}. Upgrade Quorate.`);
   }
-  return { version, hasSchema: namespace !== null };
+  const revision = version > 0 ? await highest("revision", `${schema}.revisions`) : 0;
+  return { version, revision, hasSchema: namespace !== null };
 }

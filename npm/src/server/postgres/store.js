@@ -57,6 +57,10 @@ export class PostgresStore {
     this.#bus.post("opened", this.#entry.id);
   }
 
+  get deletions() {
+    return this.#entry.deletions;
+  }
+
   get stamp() {
     return this.#log.stamp;
   }

@@ -1,48 +1,49 @@
 // The statements that read and write documents. Each is a transaction of its own, so a process that pauses between
-// two of them holds no lock.
+// two of them holds no lock. Only `deletions.js` runs several in one transaction.
 
 import { randomInt } from "node:crypto";
 
-import { causedBy, messageOf } from "../../sync/failures.js";
 import { MOST_IDS } from "../../sync/ids.js";
 import { Appends } from "./appends.js";
+import { SEEN_DELETIONS, UNSEEN_DELETION } from "./revisions.js";
 
-/** @typedef {{ id: string, prefix: string | null }} Entry */
+/** @typedef {{ id: string, prefix: string | null, deletions: Uint8Array[] }} Entry */
 /** @typedef {[number: number, stamp: number, bytes: Uint8Array]} Row */
 
 /** After this long, a process that claimed a new document is presumed dead. */
 const CLAIM_SECONDS = 10;
 const PAGE_NAMES = 1_000;
-const STUCK_COMMITS = `
-  SELECT FROM pg_stat_activity WHERE wait_event = 'SyncRep' AND query_start < now() - interval '5 seconds' LIMIT 1`;
 
 export class Tables {
-  #pool;
+  #database;
   #schema;
-  /**
-   * A commit that waits for a standby keeps its database process even after the client has timed out. Further
-   * commits would use up all of the database's connections, so after a failure the next query checks for that first.
-   */
-  #mayBeStuck = false;
   /** Appends that share transactions. @type {Appends} */
   batched = new Appends(this);
 
   /**
-   * @param {import("pg").Pool} pool
+   * @param {import("./database.js").Queryable} database
    * @param {string} schema A quoted identifier.
    */
-  constructor(pool, schema) {
-    this.#pool = pool;
+  constructor(database, schema) {
+    this.#database = database;
     this.#schema = schema;
   }
 
   /**
+   * A name's document, if it has one, and its deletion records at the same moment.
+   *
    * @param {string} name
-   * @returns {Promise<Entry | undefined>}
+   * @param {{ hasDeletions?: boolean }} [schema] A schema without revisions has no table for the records.
+   * @returns {Promise<{ entry?: Entry, deletions: Uint8Array[] }>}
    */
-  async find(name) {
-    const text = `SELECT id, prefix FROM ${this.#schema}.documents WHERE name = $1 AND head > 0`;
-    return (await this.#query(text, [name]))[0];
+  async find(name, { hasDeletions = true } = {}) {
+    const records = `ARRAY(SELECT version FROM ${this.#schema}.deletions WHERE name = $1 ORDER BY number)`;
+    const text = `
+      SELECT id, prefix, ${hasDeletions ? records : "'{}'::bytea[]"} AS versions
+      FROM (SELECT) AS one LEFT JOIN ${this.#schema}.documents ON name = $1 AND head > 0`;
+    const [{ id, prefix, versions }] = await this.#query(text, [name]);
+    const deletions = versions.map((/** @type {Buffer} */ version) => new Uint8Array(version));
+    return { entry: id ? { id, prefix, deletions } : undefined, deletions };
   }
 
   /**
@@ -65,32 +66,43 @@ export class Tables {
   }
 
   /**
-   * Stores the first row of a document, unless it has one.
+   * Stores the first row of a document, unless it has one, or its name has more deletion records than `seen`.
    *
    * @param {string} name
    * @param {Uint8Array} bytes
+   * @param {number} seen
    */
-  async create(name, bytes) {
+  async create(name, bytes, seen) {
     const text = `
       WITH created AS (
         INSERT INTO ${this.#schema}.documents AS d (name, head, stamp) VALUES ($1, 1, $2)
         ON CONFLICT (name) DO UPDATE SET head = 1, stamp = $2, changed_at = now() WHERE d.head = 0
-        RETURNING id
+        RETURNING id, set_config('${SEEN_DELETIONS}', $4, true)
       )
       INSERT INTO ${this.#schema}.updates SELECT id, 1, $2, '{}', $3 FROM created`;
-    await this.#query(text, [name, randomInt(2 ** 47), bytes]);
+    await this.#query(text, [name, randomInt(2 ** 47), bytes, `${seen}`]).catch((error) => {
+      if (error.cause?.code !== UNSEEN_DELETION) throw error;
+    });
   }
 
   /**
    * The rows after a cursor, or all rows if the cursor's row is gone.
    *
+   * A commit whose wait for the synchronous standby was interrupted is visible, although a failover can lose it. A read
+   * that finds anything new therefore waits for the standby itself. It does so in the same transaction, because a later
+   * one could reach another primary.
+   *
    * @param {string} id
    * @param {number[]} cursor
+   * @param {{ awaitsStandby?: boolean }} [options] Without the wait, the read writes nothing.
    * @returns {Promise<{ rows: Row[], isWhole: boolean } | "deleted" | "lost" | "truncated">}
    */
-  async read(id, cursor) {
+  async read(id, cursor, { awaitsStandby = true } = {}) {
+    // The subquery runs at most once, and only if its branch is taken.
+    const wait = `CASE WHEN u.number IS NOT NULL OR d.name IS NULL THEN (SELECT ${this.#schema}.await_standby()) END`;
     const text = `
-      SELECT d.name IS NULL AS deleted, c.number IS NULL AS whole, d.head, u.number, u.stamp, u.bytes
+      SELECT d.name IS NULL AS deleted, c.number IS NULL AS whole, d.head, u.number, u.stamp, u.bytes,
+        ${awaitsStandby ? wait : "NULL"} AS waited
       FROM ${this.#schema}.documents d
       LEFT JOIN ${this.#schema}.updates c ON c.document = $1 AND c.number = $2 AND c.stamp = $3
       LEFT JOIN LATERAL (
@@ -113,7 +125,7 @@ export class Tables {
    * @returns {Promise<number | null>} The number of the new row, or `null` after a conflict.
    */
   async append(id, fields) {
-    const text = `SELECT ${this.#schema}.append_update($1, $2, $3, $4, $5, $6, $7) AS number`;
+    const text = `SELECT ${this.#schema}.append_update($1, $2, $3, $4, $5, $6, $7, true) AS number`;
     const [{ number }] = await this.#query(text, [id, ...fields]);
     return number === null ? null : Number(number);
   }
@@ -128,7 +140,7 @@ export class Tables {
   async appendUnlocked(appends) {
     const text = `
       SELECT at, ${this.#schema}.append_update(
-        id, after_number, after_stamp, stamp, authors, decode(bytes, 'base64'), NULL
+        id, after_number, after_stamp, stamp, authors, decode(bytes, 'base64'), NULL, true
       ) AS number
       FROM json_to_recordset($1) AS a (
         at integer, id uuid, after_number bigint, after_stamp bigint, stamp bigint, authors integer[], bytes text
@@ -200,11 +212,13 @@ export class Tables {
 
   /**
    * @param {string} prefix
+   * @param {"documents" | "deletions"} table
    * @returns {AsyncGenerator<string>}
    */
-  async *names(prefix) {
+  async *names(prefix, table) {
     const text = `
-      SELECT name FROM ${this.#schema}.documents WHERE name > $1 AND name LIKE $2 AND head > 0
+      SELECT name FROM ${this.#schema}.${table}
+      WHERE name > $1 AND name LIKE $2 AND ${table === "documents" ? "head > 0" : "number = 1"}
       ORDER BY name LIMIT ${PAGE_NAMES}`;
     const pattern = `${prefix.replace(/[\\%_]/g, "\\$&")}%`;
     for (let last = ""; last !== undefined;) {
@@ -222,35 +236,21 @@ export class Tables {
     return (await this.#query(`SELECT ${this.#schema}.delete_document($1) AS id`, [name]))[0].id;
   }
 
-  /** Changes nothing, but fails on a standby, and while commits wait for one. */
+  /** Commits the writes of a new document and an edit, and leaves no row behind. */
+  async probeWrites() {
+    await this.#query(`SELECT ${this.#schema}.probe_writes()`, []);
+  }
+
+  /** Fails on a standby and without the privilege to write. It writes nothing, so it does not wait for a standby. */
   async checkWritable() {
-    this.#mayBeStuck = true;
     await this.#query(`UPDATE ${this.#schema}.documents SET head = head WHERE false`, []);
   }
 
   /**
-   * The pool discards a connection whose query fails, so the next attempt can reach a new primary.
-   *
    * @param {string} text
    * @param {unknown[]} values
    */
-  async #query(text, values) {
-    try {
-      if (this.#mayBeStuck && (await this.#pool.query(STUCK_COMMITS)).rowCount) {
-        throw new Error("commits are waiting for a synchronous standby");
-      }
-      this.#mayBeStuck = false;
-      return (await this.#pool.query(text, values)).rows;
-    } catch (cause) {
-      this.#mayBeStuck = true;
-      throw databaseError(cause);
-    }
+  #query(text, values) {
+    return this.#database.query(text, values);
   }
-}
-
-/** @param {unknown} cause */
-export function databaseError(cause) {
-  // A host name with several addresses fails with one error for each.
-  const first = cause instanceof AggregateError ? cause.errors[0] : cause;
-  return causedBy("storage-failed", `PostgreSQL: ${messageOf(first)}`, cause);
 }
