@@ -7,6 +7,8 @@ import { Link } from "../sync/link.js";
 import { CLOSE, IDS, READ_ONLY, REFUSED, RENEW, TOKEN } from "../sync/wire.js";
 import { selects } from "./access.js";
 import { STORAGE_FAILED, closeForProtocol, closeForStorage } from "./closes.js";
+import { NO_COPY, NotCreated, isRequest } from "./creation.js";
+import { IdLoans } from "./id-loans.js";
 import { Permit } from "./permit.js";
 
 /**
@@ -15,6 +17,7 @@ import { Permit } from "./permit.js";
  * @typedef {object} Context
  * @property {import("./rooms.js").Rooms} rooms
  * @property {import("./budget.js").Budget} budget
+ * @property {import("./seats.js").Seats} seats
  * @property {{ option: string, check: ReturnType<typeof import("./access.js").authorizerOf> }} authorizer
  * @property {Required<import("./options.js").Limits>} limits
  * @property {import("./metrics.js").Metrics} [metrics]
@@ -26,6 +29,8 @@ import { Permit } from "./permit.js";
 /** @typedef {import("./options.js").ClientInfo} ClientInfo */
 
 const TOKEN_MS = 15_000;
+/** A client that sends this many other messages before its sync request is taken to have no copy. */
+const MOST_EARLY = 8;
 
 export class Client {
   #socket;
@@ -37,8 +42,12 @@ export class Client {
   /** Complete once the token is accepted. @type {Partial<ClientInfo> & { id: string, name: string }} */
   #info;
   #tokenTimer;
-  /** The messages that arrive between the token and admission. @type {[Buffer, boolean][] | undefined} */
-  #early;
+  #hasToken = false;
+  #isGreeted = false;
+  /** The messages that were read before admission. @type {[Buffer, boolean][]} */
+  #early = [];
+  /** Set while admission waits for the sync request. @type {((request?: Uint8Array) => void) | undefined} */
+  #onRequest;
   /** The revocations that arrive while the token is checked. @type {import("./access.js").Selector[]} */
   #revocations = [];
   /** @type {import("./rooms.js").Lease | undefined} */
@@ -47,8 +56,8 @@ export class Client {
   #link;
   /** @type {ReturnType<import("./budget.js").Budget["add"]> | undefined} */
   #memory;
-  /** Resolves when no replica ID is on its way to this client. */
-  #lending = Promise.resolve();
+  /** @type {IdLoans | undefined} */
+  #loans;
   #isFinishing = false;
   #isRefused = false;
   #isGone = false;
@@ -68,6 +77,7 @@ export class Client {
     this.#permit = new Permit({
       authorize: (token) => authorizer.check({ token, name, headers }),
       askForToken: () => socket.sendText(RENEW),
+      renewed: () => this.#setOwner(),
       refuse: (code, reason) => this.#refuse(code, reason),
       failed: (problem) => {
         const advice = "The client will retry. To refuse it permanently, deny access instead of throwing.";
@@ -82,9 +92,11 @@ export class Client {
       flooded: () => this.#expel(CLOSE.rateLimited, "the client sends too fast; see limits.messagesPerSecond"),
       closed: () => {
         this.#isGone = true;
+        context.seats.leave(this);
         void this.#leave();
       },
     });
+    context.seats.wait(this);
   }
 
   /** Who the client is, while it is admitted. */
@@ -99,21 +111,29 @@ export class Client {
    */
   revoke(selector) {
     if (selects(selector, this.#info)) this.#refuse(CLOSE.reconnect, "the server disconnected this client");
-    else if (this.#early && !this.#info.access) this.#revocations.push(selector);
+    else if (this.#hasToken && !this.#info.access) this.#revocations.push(selector);
   }
 
   /** Disconnects the client if its token no longer gives it the same access. */
   review() {
     if (this.#info.access) void this.#permit.review();
-    else if (this.#early) this.revoke({ id: this.#info.id });
+    else if (this.#hasToken) this.revoke({ id: this.#info.id });
+  }
+
+  /** Drops a connection that is not admitted, to make room for a newer one. */
+  evict() {
+    this.#refuse(CLOSE.overloaded, "too many connections are waiting to be admitted");
+    this.#socket.terminate();
   }
 
   /** Acknowledges what has arrived, and closes the connection. Resolves when the client no longer uses the store. */
   async finish() {
+    if (this.#link) await this.#socket.tasks.settled();
     this.#isFinishing = true;
-    if (this.#lease) await this.#lease.store.saved.catch(() => {});
+    await this.#lease?.store.saved.catch(() => {});
+    if (this.#link) await this.#socket.tasks.settled();
     this.#refuse(CLOSE.shuttingDown, "the server is shutting down");
-    await this.#lending;
+    await this.#loans?.settled;
   }
 
   /**
@@ -126,11 +146,17 @@ export class Client {
       if (!isBinary) return this.#receiveText(`${message}`);
       this.#context.metrics?.received(message.length);
       this.#guard(() => this.#link?.receive(message));
-    } else if (this.#early) {
-      this.#early.push([message, isBinary]);
+    } else if (this.#hasToken) {
+      this.#guard(() => {
+        const request = isBinary && isRequest(message) ? message : undefined;
+        if (this.#early.push([message, isBinary]) < MOST_EARLY && !request) return;
+        this.#socket.hold();
+        this.#onRequest?.(request ?? NO_COPY);
+      });
     } else {
       clearTimeout(this.#tokenTimer);
-      this.#early = [];
+      this.#hasToken = true;
+      this.#context.seats.check(this);
       this.#socket.hold();
       void this.#admit(`${message}`);
     }
@@ -143,23 +169,61 @@ export class Client {
     const access = grant.access === "write" ? "write" : "read";
     this.#info = Object.freeze({ ...this.#info, user: grant.user, access });
     for (const selector of this.#revocations.splice(0)) this.revoke(selector);
+    if (!this.#isRefused && !this.#context.seats.take(this)) {
+      this.#refuse(CLOSE.overloaded, "there are too many clients; see limits.clients");
+    }
+    this.#socket.admit();
     const lease = !this.#isRefused && (await this.#enter());
     if (!lease) return;
     if (lease.isWritable()) await this.#checkPrefix(lease.store);
     if (!lease.isWritable()) this.#refuse(...STORAGE_FAILED);
     this.#lease = lease;
     // The edits of a client that has closed its socket in the meantime still count.
-    if (!this.#isRefused) this.#guard(() => this.#start(lease.doc));
+    if (!this.#isRefused) this.#guard(() => this.#start(lease));
     if (this.#isRefused || this.#isGone) await this.#leave();
   }
 
-  async #enter() {
+  /**
+   * @param {Uint8Array} [request]
+   * @returns {Promise<import("./rooms.js").Lease | void>}
+   */
+  async #enter(request) {
     const { rooms, limits } = this.#context;
     if (rooms.size >= limits.documents && !rooms.has(this.#info.name)) {
       return this.#refuse(CLOSE.overloaded, "too many documents are open; see limits.documents");
     }
     const fail = (/** @type {unknown} */ error) => this.#refuse(...closeForStorage(error));
-    return rooms.enter(this.#info.name, fail).catch(fail);
+    try {
+      return await rooms.enter(this.#info.name, request, fail);
+    } catch (error) {
+      if (!(error instanceof NotCreated && error.needsRequest)) return fail(error);
+    }
+    request = await this.#readRequest();
+    return request && this.#enter(request);
+  }
+
+  /**
+   * Resolves with the client's sync request, or with nothing if the client leaves first.
+   *
+   * @returns {Promise<Uint8Array | undefined>}
+   */
+  async #readRequest() {
+    if (this.#isRefused || this.#isGone) return undefined;
+    // A client may wait for a sign that its token was accepted.
+    this.#greet();
+    this.#socket.release();
+    return new Promise((resolve) => (this.#onRequest = resolve));
+  }
+
+  #greet() {
+    if (!this.#isGreeted) this.#socket.sendText(this.#info.access === "write" ? IDS : READ_ONLY);
+    this.#isGreeted = true;
+  }
+
+  #setOwner() {
+    const { owner } = this.#permit;
+    this.#link?.setOwner(owner.readUInt32BE(0), owner.readUInt32BE(4));
+    this.#socket.tasks.accounts = [this.#info.id, owner.toString("hex"), this.#name];
   }
 
   /**
@@ -184,8 +248,8 @@ export class Client {
     }
   }
 
-  /** @param {import("../doc/doc.js").Doc} doc */
-  #start(doc) {
+  /** @param {import("./rooms.js").Lease} lease */
+  #start({ doc, store }) {
     const { limits, budget, metrics, report } = this.#context;
     const isReadOnly = this.#info.access !== "write";
     const link = new Link(doc, {
@@ -201,27 +265,23 @@ export class Client {
       onResized: () => this.#memory?.update(),
     });
     this.#link = link;
+    this.#setOwner();
+    if (!isReadOnly) this.#loans = new IdLoans(store.ids, this.#socket);
     this.#memory = budget.add(doc, {
       bufferedBytes: () => link.bufferedBytes,
       shed: () => this.#expel(CLOSE.overloaded, "the server has no room for this document now; see limits.totalBytes"),
     });
     report({ type: "connected", ...this.#info });
     link.start();
-    this.#socket.sendText(isReadOnly ? READ_ONLY : IDS);
-    this.#socket.admit();
-    for (const [message, isBinary] of this.#early?.splice(0) ?? []) this.#receive(message, isBinary);
+    this.#greet();
+    for (const [message, isBinary] of this.#early.splice(0)) this.#receive(message, isBinary);
+    this.#socket.release();
   }
 
-  /** @param {string} text A new token, a request for a replica ID, or the last event of the client's own session. */
+  /** @param {string} text A new token, or a message about replica IDs. */
   #receiveText(text) {
-    if (text.startsWith(TOKEN)) return void this.#permit.renew(text.slice(TOKEN.length));
-    const ids = this.#lease?.store.ids;
-    if (!ids || this.#info.access !== "write") return;
-    if (text !== IDS) return void ids.give(text);
-    this.#lending = this.#lending.then(async () => {
-      const last = this.#socket.isOpen ? await ids.take() : undefined;
-      if (last && !this.#socket.sendText(last)) await ids.give(last);
-    });
+    if (text.startsWith(TOKEN)) void this.#permit.renew(text.slice(TOKEN.length));
+    else this.#loans?.receive(text);
   }
 
   /**
@@ -259,6 +319,7 @@ export class Client {
     if (this.#isRefused) return;
     this.#isRefused = true;
     this.#socket.close(code, reason);
+    this.#context.seats.dismiss(this);
     if (!this.#link && !this.#isGone) this.#context.report({ type: "refused", ...this.#info, code, reason });
     void this.#leave({ code, reason });
   }
@@ -270,9 +331,10 @@ export class Client {
     this.#link = this.#lease = this.#memory = undefined;
     clearTimeout(this.#tokenTimer);
     this.#permit.close();
+    this.#onRequest?.();
     this.#guard(() => link?.close());
     if (link) this.#context.report({ type: "disconnected", ...this.#info, ...close });
-    await this.#lending;
+    await this.#loans?.settled;
     // The rooms warn of edits that cannot be stored.
     await lease?.release().catch(() => {});
   }

@@ -3,6 +3,7 @@
 import { QuorateError } from "../error.js";
 import { messageOf } from "../sync/failures.js";
 import { CLOSE, REFUSED } from "../sync/wire.js";
+import { NotCreated } from "./creation.js";
 
 /** @typedef {[code: number, reason: string]} Close */
 
@@ -26,6 +27,7 @@ const STORAGE_CLOSES = {
  * @returns {Close}
  */
 export function closeForStorage(error) {
+  if (error instanceof NotCreated) return [REFUSED, error.message];
   return (error instanceof QuorateError && STORAGE_CLOSES[error.code]) || STORAGE_FAILED;
 }
 
@@ -36,6 +38,7 @@ export function closeForStorage(error) {
 export function closeForProtocol(error) {
   if (!(error instanceof QuorateError)) return [CLOSE.serverError, messageOf(error)];
   if (error.is("storage-failed")) return STORAGE_FAILED;
+  if (error.is("deleted")) return [REFUSED, error.message];
   if (error.is("sync-stuck")) return [CLOSE.syncStuck, error.message];
   if (!error.is("too-large")) return [CLOSE.unreadable, error.message];
   return [CLOSE.documentTooLarge, error.message.replace("raise the limit", "raise limits.documentBytes")];

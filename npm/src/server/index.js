@@ -7,16 +7,18 @@ import { WebSocketServer } from "ws";
 
 import { init } from "../node.js";
 import { messageOf, notify } from "../sync/failures.js";
-import { CHUNK_BYTES, CLOSE, REFUSED } from "../sync/wire.js";
+import { CHUNK_BYTES, REFUSED } from "../sync/wire.js";
 import { authorizerOf } from "./access.js";
 import { Budget } from "./budget.js";
 import { Client } from "./client.js";
+import { NO_COPY } from "./creation.js";
 import { Endpoints, requireUpgrade } from "./endpoints.js";
 import { createMetrics } from "./metrics.js";
 import { Router, checkName, pathOf } from "./names.js";
 import { openStorage } from "./open-storage.js";
 import { checkDeleteOptions, checkOptions, checkSelector, withDefaults } from "./options.js";
 import { Rooms } from "./rooms.js";
+import { Seats } from "./seats.js";
 import { BEAT_MS, Socket } from "./socket.js";
 import { shareUpgrades } from "./upgrades.js";
 
@@ -99,7 +101,7 @@ class DocumentServer {
       if (onEvent) notify(onEvent, event);
     };
     const authorizer = { option: options.authorize ? "authorize" : "token", check: authorizerOf(options) };
-    this.#context = { rooms, budget, authorizer, limits, metrics, report, warn };
+    this.#context = { rooms, budget, seats: new Seats(limits.clients), authorizer, limits, metrics, report, warn };
     this.#http = ownHttp ?? server;
     this.#ownHttp = ownHttp;
     this.#storage = storage;
@@ -112,6 +114,8 @@ class DocumentServer {
       maxPayload: limits.messageBytes && Math.max(limits.messageBytes, CHUNK_BYTES + 32),
       // `Socket.send` depends on this.
       perMessageDeflate: false,
+      // `Socket` answers pings, within the client's limits.
+      autoPong: false,
     });
     this.#beat = setInterval(() => this.#sockets.forEach((socket) => socket.beat()), BEAT_MS).unref();
     metrics?.watch({
@@ -164,7 +168,8 @@ class DocumentServer {
       if (client) this.#clients.add(client);
       webSocket.on("close", () => {
         this.#sockets.delete(wrapped);
-        if (client) this.#clients.delete(client);
+        // Its last messages may still be waiting for their turn.
+        if (client) wrapped.tasks.run(() => this.#clients.delete(client));
       });
     });
   }
@@ -188,7 +193,7 @@ class DocumentServer {
    * @returns {Promise<{ doc: import("../doc/doc.js").Doc, release: () => Promise<void>, signal: AbortSignal }>}
    */
   async open(name) {
-    const { doc, release, signal } = await this.#context.rooms.enter(checkName(name));
+    const { doc, release, signal } = await this.#context.rooms.enter(checkName(name), NO_COPY);
     return { doc, release, signal };
   }
 
@@ -263,20 +268,12 @@ class DocumentServer {
    */
   #welcome(socket, { url = "", headers, socket: connection }) {
     const address = connection?.remoteAddress;
-    const refuse = (/** @type {number} */ code, /** @type {string} */ reason) => {
-      socket.close(code, reason);
-      this.#context.report({ type: "refused", address, code, reason });
-    };
     const route = this.#router.route(url);
-    if ("problem" in route) {
-      const path = pathOf(url);
-      const shown = path.length > 36 ? `${path.slice(0, 33)}...` : path;
-      refuse(REFUSED, `there is no document at ${shown}: ${route.problem}`);
-    } else if (this.#clients.size >= this.#context.limits.clients) {
-      refuse(CLOSE.overloaded, "there are too many clients; see limits.clients");
-    } else {
-      return new Client(socket, { ...route, headers, address }, this.#context);
-    }
+    if (!("problem" in route)) return new Client(socket, { ...route, headers, address }, this.#context);
+    const path = pathOf(url);
+    const reason = `there is no document at ${path.length > 36 ? `${path.slice(0, 33)}...` : path}: ${route.problem}`;
+    socket.close(REFUSED, reason);
+    this.#context.report({ type: "refused", address, code: REFUSED, reason });
     return undefined;
   }
 }

@@ -1,5 +1,7 @@
 // The access of one connection: the check of its token, its renewal, and its end.
 
+import { createHash } from "node:crypto";
+
 import { messageOf } from "../sync/failures.js";
 import { CLOSE, REFUSED } from "../sync/wire.js";
 
@@ -9,6 +11,7 @@ import { CLOSE, REFUSED } from "../sync/wire.js";
  * @typedef {object} PermitHooks
  * @property {(token: string) => Promise<CheckedGrant>} authorize
  * @property {() => void} askForToken
+ * @property {() => void} renewed
  * @property {(code: number, reason: string) => void} refuse
  * @property {(problem: string) => void} failed `authorize` has thrown.
  */
@@ -35,6 +38,14 @@ export class Permit {
     this.#hooks = hooks;
   }
 
+  /** A digest of the user, or else of the token. It is the same in every process. */
+  get owner() {
+    const user = this.#grant?.user;
+    return createHash("sha256")
+      .update(user === undefined ? `token ${this.#token}` : `user ${user}`)
+      .digest();
+  }
+
   /**
    * Checks the first token. Resolves with its grant, or refuses the client.
    *
@@ -58,7 +69,9 @@ export class Permit {
     if (!this.#hasAsked) return;
     this.#hasAsked = false;
     const grant = await this.#check(token);
-    if (grant && this.#isUnchanged(grant)) this.#accept(token, grant);
+    if (!grant || !this.#isUnchanged(grant)) return;
+    this.#accept(token, grant);
+    this.#hooks.renewed();
   }
 
   /** Checks the current token again. */

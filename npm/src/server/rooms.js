@@ -3,8 +3,8 @@
 import { sessionOf } from "../doc/session.js";
 import { QuorateError } from "../error.js";
 import { Doc } from "../node.js";
-import { causedBy, messageOf } from "../sync/failures.js";
-import { withinDeadline } from "./deadline.js";
+import { messageOf } from "../sync/failures.js";
+import { NotCreated, chooseFill } from "./creation.js";
 
 /** @typedef {import("./storage.js").Store} Store */
 
@@ -75,18 +75,23 @@ export class Rooms {
    * Opens a document, or joins it if it is open. It then has every edit that any process has acknowledged.
    *
    * @param {string} name
+   * @param {Uint8Array | undefined} request The user's sync request. Without it, this may reject with `NotCreated`.
    * @param {(error: unknown) => void} [onFailure] Called after each failed write, and when the room ends.
    * @returns {Promise<Lease>}
    */
-  async enter(name, onFailure = () => {}) {
+  async enter(name, request, onFailure = () => {}) {
     this.#checkOpen(name);
     const latest = this.#rooms.get(name);
-    const room = latest && !latest.closed ? latest : this.#create(name, latest?.closed);
+    const room = latest && !latest.closed ? latest : this.#create(name, request, latest?.closed);
     const { signal } = room.ending;
     /** @type {{ onFailure?: typeof onFailure }} */
     const user = {};
     room.users.add(user);
-    const store = await room.store;
+    const store = await room.store.catch((error) => {
+      if (room !== latest || !(error instanceof NotCreated)) throw error;
+    });
+    // The user who came first could not create the document.
+    if (!store) return this.enter(name, request, onFailure);
     /** @type {Promise<void> | undefined} */
     let released;
     const leave = async () => {
@@ -104,7 +109,7 @@ export class Rooms {
     } catch (error) {
       leave().catch(() => {});
       // The copy was out of date: another process may have deleted the document and created it again.
-      if (signal.aborted && room === latest && !this.#deletions.has(name)) return this.enter(name, onFailure);
+      if (signal.aborted && room === latest && !this.#deletions.has(name)) return this.enter(name, request, onFailure);
       throw error;
     }
     user.onFailure = onFailure;
@@ -153,31 +158,27 @@ export class Rooms {
 
   /**
    * @param {string} name
+   * @param {Uint8Array | undefined} request
    * @param {Promise<void> | undefined} previous The closing of the document's previous room.
    */
-  #create(name, previous) {
+  #create(name, request, previous) {
     const doc = new Doc();
     const { onCreate, onStored } = this.#hooks;
-    const fill = async (/** @type {Doc} */ initial) => {
-      try {
-        await withinDeadline(onCreate?.(initial, name));
-      } catch (cause) {
-        throw causedBy("unavailable", `options.onCreate failed: ${messageOf(cause)}`, cause);
-      }
-    };
     const open = async () => {
       await Promise.allSettled([previous, this.#deletions.get(name)]);
       try {
         const store = await this.#storage.open(name, doc, {
-          fill: onCreate && fill,
+          fill: chooseFill(name, await this.#storage.status(name), request, onCreate),
           onError: (error) => this.#failed(room, error),
           onEnd: (error) => this.#end(room, error),
         });
+        for (const version of store.deletions) sessionOf(doc).state.refuseCopiesOf(version);
         if (onStored) timeWrites(doc, store, onStored);
         return store;
       } catch (error) {
         this.#forget(room);
-        this.#warn(`cannot open the document ${JSON.stringify(name)}: ${messageOf(error)}`);
+        const what = `cannot open the document ${JSON.stringify(name)}`;
+        if (!(error instanceof NotCreated)) this.#warn(`${what}: ${messageOf(error)}`);
         doc.free();
         throw error;
       }

@@ -1,8 +1,10 @@
-// The server's end of a WebSocket, with flow control in both directions and detection of dead connections.
+// The server's end of a WebSocket, with flow control in both directions and detection of dead connections. Its events
+// wait for their turn in the scheduler.
 
 import { once } from "node:events";
 
 import { CHUNK_BYTES } from "../sync/wire.js";
+import { TaskQueue, hasTime } from "./scheduler.js";
 
 /**
  * @typedef {object} SocketEvents
@@ -36,16 +38,19 @@ const REASON_BYTES = 123;
 const [FINAL_BINARY, LENGTH_FOLLOWS] = [0x82, 126];
 
 export class Socket {
+  tasks = new TaskQueue();
   #socket;
   #stream;
   #messagesPerSecond;
   /** @type {SocketEvents | undefined} */
   #events;
-  /** @type {"new" | "held" | "admitted"} */
-  #state = "new";
+  #isAdmitted = false;
+  /** The reasons not to read. @type {Set<"held" | "behind" | "too fast">} */
+  #pauses = new Set();
   #unadmittedBytes = 0;
   #silentBeats = 0;
   #bytesSincePing = 0;
+  #unansweredPings = 0;
   #isBlocked = false;
   #messagesThisSecond = 0;
   /** How many seconds in a row have exceeded the rate limit. */
@@ -64,18 +69,28 @@ export class Socket {
     this.#messagesPerSecond = messagesPerSecond;
     stream.on("data", (/** @type {Buffer} */ bytes) => {
       this.#silentBeats = 0;
-      if (this.#state !== "admitted" && (this.#unadmittedBytes += bytes.length) > UNADMITTED_BYTES) {
-        socket.terminate();
-      }
+      if (!this.#isAdmitted && (this.#unadmittedBytes += bytes.length) > UNADMITTED_BYTES) socket.terminate();
+      // `ws` has parsed these bytes already. No more are read until their messages have been handled.
+      if (this.#pauses.has("behind") || (this.tasks.isEmpty && hasTime())) return;
+      this.#pause("behind");
+      this.tasks.run(() => this.#resume("behind"));
     });
     stream.on("drain", () => {
       if (!this.#isBlocked) return;
       this.#isBlocked = false;
-      this.#events?.drained();
+      this.tasks.runFirst(this.#drained);
     });
-    socket.on("message", (message, isBinary) => {
-      if (this.#state === "admitted") this.#limitRate(/** @type {Buffer} */ (message));
-      this.#events?.message(/** @type {Buffer} */ (message), isBinary);
+    socket.on("message", (/** @type {Buffer} */ message, isBinary) => {
+      this.#limitRate(message);
+      this.tasks.run(() => this.#events?.message(message, isBinary));
+    });
+    socket.on("ping", (data) => {
+      this.#limitRate(data);
+      this.tasks.run(() => this.isOpen && stream.writableLength < 2 * BUFFER_BYTES && socket.pong(data));
+    });
+    socket.on("pong", (data) => {
+      if (this.#unansweredPings > 0) this.#unansweredPings--;
+      else this.#limitRate(data);
     });
     // The socket closes after every error.
     socket.on("error", (/** @type {NodeJS.ErrnoException} */ { code }) => {
@@ -83,7 +98,7 @@ export class Socket {
     });
     socket.on("close", () => {
       clearTimeout(this.#second);
-      this.#events?.closed();
+      this.tasks.run(() => this.#events?.closed());
     });
   }
 
@@ -96,20 +111,29 @@ export class Socket {
     this.#events = events;
   }
 
-  /** Stops reading until `admit` or `close`. Messages that were already read are still delivered. */
+  /** Stops reading and delivering until `release` or `close`. */
   hold() {
-    this.#state = "held";
-    this.#socket.pause();
+    this.#pause("held");
+    this.tasks.suspend();
   }
 
+  release() {
+    this.#resume("held");
+    this.tasks.resume();
+  }
+
+  /** Replaces the limit on a stranger's bytes with the rate limit. */
   admit() {
-    this.#state = "admitted";
-    this.#socket.resume();
+    this.#isAdmitted = true;
   }
 
   /** Whether the socket takes another message now. */
   isReady() {
-    return !this.#isBlocked && this.isOpen;
+    if (this.#isBlocked || !this.isOpen) return false;
+    // One edit can have a thousand receivers, and each may need an encoding of its own.
+    if (hasTime()) return true;
+    this.tasks.runFirst(this.#drained);
+    return false;
   }
 
   /** @param {Uint8Array} message */
@@ -153,6 +177,7 @@ export class Socket {
     const bytes = Buffer.alloc(REASON_BYTES);
     this.#socket.close(code, bytes.subarray(0, bytes.write(reason)));
     // The client's half of the close handshake has to be read.
+    this.release();
     this.#socket.resume();
   }
 
@@ -166,8 +191,22 @@ export class Socket {
     this.#socket.terminate();
   }
 
+  #drained = () => this.#events?.drained();
+
+  /** @param {"held" | "behind" | "too fast"} reason */
+  #pause(reason) {
+    this.#pauses.add(reason);
+    this.#socket.pause();
+  }
+
+  /** @param {"held" | "behind" | "too fast"} reason */
+  #resume(reason) {
+    if (this.#pauses.delete(reason) && this.#pauses.size === 0) this.#socket.resume();
+  }
+
   #ping() {
     this.#bytesSincePing = 0;
+    this.#unansweredPings++;
     this.#socket.ping();
   }
 
@@ -180,10 +219,11 @@ export class Socket {
 
   /** @param {Buffer} message */
   #limitRate(message) {
+    if (!this.#isAdmitted) return;
     // A large upload would start over after a disconnect, so its chunks only wait.
     if (message.length >= CHUNK_BYTES) this.#floodSeconds = 0;
     this.#second ??= setTimeout(this.#endSecond, 1_000);
-    if (++this.#messagesThisSecond >= this.#messagesPerSecond && this.isOpen) this.#socket.pause();
+    if (++this.#messagesThisSecond >= this.#messagesPerSecond && this.isOpen) this.#pause("too fast");
   }
 
   #endSecond = () => {
@@ -191,7 +231,7 @@ export class Socket {
     this.#messagesThisSecond = 0;
     this.#second = this.#floodSeconds > 0 ? setTimeout(this.#endSecond, 1_000) : undefined;
     if (this.#floodSeconds >= FLOOD_SECONDS) this.#events?.flooded();
-    this.#socket.resume();
+    this.#resume("too fast");
   };
 }
 

@@ -72,9 +72,19 @@ export class Link {
     return !this.#isOpen || this.#session.state.isDrained(this.#id);
   }
 
-  /** The size of the messages that wait, and of the one that is arriving in chunks. */
+  /** The size of the messages that wait, of the one that is arriving in chunks, and of a server's client's presence. */
   get bufferedBytes() {
     return (this.#lastBufferedBytes = this.#isOpen ? this.#session.state.bufferedBytes(this.#id) : 0);
+  }
+
+  /**
+   * For a server: sets who owns the presence that arrives.
+   *
+   * @param {number} high
+   * @param {number} low The halves of a 64-bit number.
+   */
+  setOwner(high, low) {
+    if (this.#isOpen) this.#session.state.setPresenceOwner(this.#id, high, low);
   }
 
   /** Sends a sync request: when the connection opens, and after every interruption. */

@@ -10,8 +10,9 @@ impl SyncedDoc {
     /// Makes all links refuse copies of a deleted document, given its last [`version`](Self::version).
     ///
     /// From then on, [`receive`](Self::receive) fails with [`SyncError::Deleted`] for a version or an update with
-    /// events of a replica that wrote to that document. Nothing of it is merged. The refusal is not stored: call this
-    /// each time you open the document, once for each deletion. Fails if the version is damaged.
+    /// an event of that document, unless you have put that event into this one yourself. Nothing of it is merged. The
+    /// refusal is not stored: call this each time you open the document, once for each deletion. Fails if the version
+    /// is damaged.
     pub fn refuse_copies_of(&mut self, version: &[u8]) -> Result<(), SyncError> {
         self.deleted.join(&Greeting::decode(version)?.context);
         Ok(())
@@ -25,7 +26,7 @@ impl SyncedDoc {
     }
 
     pub(super) fn check_not_deleted(&self, theirs: &VersionVector) -> Result<(), SyncError> {
-        if self.deleted.is_empty() || theirs.meet(&self.deleted).is_empty() {
+        if self.deleted.is_empty() || self.doc.context().covers(&theirs.meet(&self.deleted)) {
             Ok(())
         } else {
             Err(SyncError::Deleted)

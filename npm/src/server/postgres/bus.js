@@ -8,7 +8,7 @@ import { randomBytes } from "node:crypto";
 import { Backoff } from "../../sync/backoff.js";
 import { databaseError } from "./database.js";
 
-/** @typedef {[kind: string, subject: string, data?: string]} Message */
+/** @typedef {[kind: string, subject: string, data?: string, owners?: string]} Message */
 
 /**
  * @typedef {object} BusEvents
@@ -26,6 +26,8 @@ const PROBE_MS = 5_000;
 const PART_LENGTH = 7_900;
 /** Messages are dropped while this much is waiting. */
 const MOST_QUEUED = 4 << 20;
+/** Long ones are dropped sooner, so that one client's presence cannot crowd out the rest. */
+const [LONG_MESSAGE, MOST_QUEUED_LONG] = [4 << 10, 256 << 10];
 
 export class Bus {
   #pool;
@@ -92,9 +94,10 @@ export class Bus {
    * @param {Message} message
    */
   post(...message) {
-    if (this.#isClosed || this.#queuedLength > MOST_QUEUED) return;
+    const length = message.reduce((sum, part) => sum + (part?.length ?? 0), 0);
+    if (this.#isClosed || this.#queuedLength > (length > LONG_MESSAGE ? MOST_QUEUED_LONG : MOST_QUEUED)) return;
     this.#queue.push(message);
-    this.#queuedLength += message[1].length + (message[2]?.length ?? 0);
+    this.#queuedLength += length;
     this.#sending ??= this.#sendQueue();
   }
 

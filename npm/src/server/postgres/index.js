@@ -108,9 +108,9 @@ class PostgresStorage {
     this.#database = new Database(this.#pool);
     this.#tables = new Tables(this.#database, this.#schema);
     this.#bus = new Bus(this.#pool, newListener, schema, {
-      message: ([kind, subject, data]) => {
+      message: ([kind, subject, data, owners]) => {
         if (kind === "disconnect") this.#peerEvents?.disconnect(JSON.parse(subject));
-        else this.#stores.get(subject)?.receive(kind, data);
+        else this.#stores.get(subject)?.receive(kind, data, owners);
       },
       interrupted: (error) => warn(`lost the connection to PostgreSQL (${messageOf(error)}). Reconnecting.`),
       deaf: () => {

@@ -103,12 +103,19 @@ export class PostgresStore {
    *
    * @param {string} kind
    * @param {string} [data]
+   * @param {string} [owners] Of the participants in `data`. Version 0.1.1 sends none.
    */
-  receive(kind, data = "") {
+  receive(kind, data = "", owners) {
     const session = sessionOf(this.#doc);
     if (kind === "changed") void this.refresh();
     if (kind === "opened") this.#postPresence(session.state.participants());
-    if (kind === "presence") session.run((state, tag) => state.applyPresence(Buffer.from(data), tag), false, this.#bus);
+    if (kind !== "presence") return;
+    const bytes = Buffer.from(data);
+    session.run(
+      (state, tag) => (owners ? state.applyOwnedPresence(bytes, owners, tag) : state.applyPresence(bytes, tag)),
+      false,
+      this.#bus,
+    );
   }
 
   close() {
@@ -134,6 +141,7 @@ export class PostgresStore {
 
   /** @param {Uint8Array | undefined} bytes */
   #postPresence(bytes) {
-    if (bytes) this.#bus.post("presence", this.#entry.id, `${Buffer.from(bytes)}`);
+    if (!bytes) return;
+    this.#bus.post("presence", this.#entry.id, `${Buffer.from(bytes)}`, sessionOf(this.#doc).state.presenceOwners(bytes));
   }
 }

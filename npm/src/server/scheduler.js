@@ -1,0 +1,133 @@
+// Shares the thread fairly among the connections of all document servers in this process.
+//
+// A task runs at once while the current turn of the event loop has time left. Otherwise it waits for a later turn, in
+// which those go first who have used the least time lately. A task is never interrupted.
+
+import { setImmediate } from "node:timers";
+
+/** After this long, a turn starts no further task, so that the event loop can read and write. */
+const TURN_MS = 10;
+/** How quickly used time is forgotten. */
+const HALF_LIFE_MS = 1_000;
+/** An account with less is dropped. */
+const NEGLIGIBLE_MS = 0.1;
+
+/** The queues that have tasks and are not suspended. @type {Set<TaskQueue>} */
+const waiting = new Set();
+/** The milliseconds that each account has used. @type {Map<string, number>} */
+const used = new Map();
+let forgottenAt = 0;
+/** @type {number | undefined} */
+let turnEndsAt;
+
+/** Whether this turn of the event loop can take more work. The first call starts the turn. */
+export function hasTime() {
+  const now = performance.now();
+  if (turnEndsAt === undefined) {
+    turnEndsAt = now + TURN_MS;
+    setImmediate(nextTurn);
+  }
+  return now < turnEndsAt;
+}
+
+/** The tasks of one connection. They run in order, and must not throw. */
+export class TaskQueue {
+  /** Who is charged for the time, such as the connection, its user and its document. @type {string[]} */
+  accounts = [];
+  /** @type {((() => void) | undefined)[]} */
+  #tasks = [];
+  #next = 0;
+  /** @type {(() => void) | undefined} */
+  #urgent;
+  #isSuspended = false;
+
+  get isEmpty() {
+    return this.#next === this.#tasks.length && !this.#urgent;
+  }
+
+  /** @param {() => void} task */
+  run(task) {
+    if (!this.#isSuspended && waiting.size === 0 && hasTime()) return this.#perform(task);
+    this.#tasks.push(task);
+    this.#wait();
+  }
+
+  /**
+   * Runs a task in a later turn, before the others. It replaces the one from the previous call, if that is waiting.
+   *
+   * @param {() => void} task
+   */
+  runFirst(task) {
+    this.#urgent = task;
+    this.#wait();
+  }
+
+  /** Resolves when the tasks so far have run. */
+  settled() {
+    return /** @type {Promise<void>} */ (new Promise((resolve) => this.run(resolve)));
+  }
+
+  suspend() {
+    this.#isSuspended = true;
+    waiting.delete(this);
+  }
+
+  resume() {
+    this.#isSuspended = false;
+    this.#wait();
+  }
+
+  /** Runs tasks until there are none, or the turn is over. */
+  takeTurn() {
+    while (!this.isEmpty && !this.#isSuspended && hasTime()) this.#perform(this.#take());
+    if (this.isEmpty) waiting.delete(this);
+  }
+
+  #take() {
+    let task = this.#urgent;
+    this.#urgent = undefined;
+    if (!task) {
+      task = this.#tasks[this.#next];
+      this.#tasks[this.#next++] = undefined;
+      if (this.#next === this.#tasks.length) this.#tasks.length = this.#next = 0;
+    }
+    return /** @type {() => void} */ (task);
+  }
+
+  #wait() {
+    if (this.#isSuspended || this.isEmpty) return;
+    waiting.add(this);
+    // A turn has to be open, because its end starts the next.
+    hasTime();
+  }
+
+  /** @param {() => void} task */
+  #perform(task) {
+    const start = performance.now();
+    task();
+    const ms = performance.now() - start;
+    for (const account of this.accounts) used.set(account, (used.get(account) ?? 0) + ms);
+  }
+}
+
+function nextTurn() {
+  turnEndsAt = undefined;
+  forget();
+  const usedBy = (/** @type {TaskQueue} */ { accounts }) => accounts.reduce((ms, it) => ms + (used.get(it) ?? 0), 0);
+  const queues = [...waiting].map((queue) => ({ queue, ms: usedBy(queue) })).sort((a, b) => a.ms - b.ms);
+  for (const { queue } of queues) {
+    if (!hasTime()) break;
+    queue.takeTurn();
+  }
+}
+
+function forget() {
+  const halvings = (performance.now() - forgottenAt) / HALF_LIFE_MS;
+  if (halvings < 1) return;
+  forgottenAt = performance.now();
+  for (const [account, ms] of used) {
+    const left = ms / 2 ** halvings;
+    if (left < NEGLIGIBLE_MS) used.delete(account);
+    else used.set(account, left);
+  }
+}
