@@ -3,8 +3,11 @@
 
 /** The SQLSTATE with which the database refuses a write that ignores a deletion record. */
 export const UNSEEN_DELETION = "QR001";
-/** The transaction's setting that says how many deletion records the creator of a document has seen. */
-export const SEEN_DELETIONS = "quorate.seen_deletions";
+/**
+ * The transaction's setting that says how many deletion records the creator of a document has seen. It avoids the
+ * default name of the schema, which people replace throughout a dump to restore it under another.
+ */
+export const SEEN_DELETIONS = "deletion_records.seen";
 
 const REFUSE_WRITE = `
   RAISE SQLSTATE '${UNSEEN_DELETION}'
@@ -157,7 +160,7 @@ const FUNCTIONS_1 = [
       DELETE FROM updates WHERE document = result;
       DELETE FROM free_ids WHERE document = result;
       DELETE FROM documents WHERE name IS NULL AND changed_at < now() - interval '1 day';
-      IF result IS NULL THEN PERFORM await_standby(); END IF;`,
+      IF result IS NULL THEN PERFORM await_standby(home); END IF;`,
   },
   {
     // Creates a document without a name, appends to it and removes it. No other transaction sees it.
@@ -168,7 +171,7 @@ const FUNCTIONS_1 = [
     body: `
       INSERT INTO documents (head) VALUES (1) RETURNING id INTO doc;
       INSERT INTO updates VALUES (doc, 1, 0, '{}', '');
-      result := append_update(doc, 1, 0, 0, '{}', '', NULL, true);
+      result := append_update(doc, 1, 0, 0, '{}', '', NULL, true, home);
       DELETE FROM documents WHERE id = doc;`,
   },
 ];

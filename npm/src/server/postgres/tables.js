@@ -17,6 +17,8 @@ const PAGE_NAMES = 1_000;
 export class Tables {
   #database;
   #schema;
+  /** The last argument of each function. Its default is for older servers, and an edited dump may leave it wrong. */
+  #home;
   /** Appends that share transactions. @type {Appends} */
   batched = new Appends(this);
 
@@ -27,6 +29,7 @@ export class Tables {
   constructor(database, schema) {
     this.#database = database;
     this.#schema = schema;
+    this.#home = `'${schema}.documents'`;
   }
 
   /**
@@ -80,8 +83,9 @@ export class Tables {
         RETURNING id, set_config('${SEEN_DELETIONS}', $4, true)
       )
       INSERT INTO ${this.#schema}.updates SELECT id, 1, $2, '{}', $3 FROM created`;
-    await this.#query(text, [name, randomInt(2 ** 47), bytes, `${seen}`]).catch((error) => {
-      if (error.cause?.code !== UNSEEN_DELETION) throw error;
+    await this.#query(text, [name, randomInt(2 ** 47), bytes, `${seen}`]).catch(async (error) => {
+      const isOutdated = error.cause?.code === UNSEEN_DELETION && (await this.find(name)).deletions.length > seen;
+      if (!isOutdated) throw error;
     });
   }
 
@@ -99,7 +103,8 @@ export class Tables {
    */
   async read(id, cursor, { awaitsStandby = true } = {}) {
     // The subquery runs at most once, and only if its branch is taken.
-    const wait = `CASE WHEN u.number IS NOT NULL OR d.name IS NULL THEN (SELECT ${this.#schema}.await_standby()) END`;
+    const wait = `
+      CASE WHEN u.number IS NOT NULL OR d.name IS NULL THEN (SELECT ${this.#schema}.await_standby(${this.#home})) END`;
     const text = `
       SELECT d.name IS NULL AS deleted, c.number IS NULL AS whole, d.head, u.number, u.stamp, u.bytes,
         ${awaitsStandby ? wait : "NULL"} AS waited
@@ -125,7 +130,7 @@ export class Tables {
    * @returns {Promise<number | null>} The number of the new row, or `null` after a conflict.
    */
   async append(id, fields) {
-    const text = `SELECT ${this.#schema}.append_update($1, $2, $3, $4, $5, $6, $7, true) AS number`;
+    const text = `SELECT ${this.#schema}.append_update($1, $2, $3, $4, $5, $6, $7, true, ${this.#home}) AS number`;
     const [{ number }] = await this.#query(text, [id, ...fields]);
     return number === null ? null : Number(number);
   }
@@ -140,7 +145,7 @@ export class Tables {
   async appendUnlocked(appends) {
     const text = `
       SELECT at, ${this.#schema}.append_update(
-        id, after_number, after_stamp, stamp, authors, decode(bytes, 'base64'), NULL, true
+        id, after_number, after_stamp, stamp, authors, decode(bytes, 'base64'), NULL, true, ${this.#home}
       ) AS number
       FROM json_to_recordset($1) AS a (
         at integer, id uuid, after_number bigint, after_stamp bigint, stamp bigint, authors integer[], bytes text
@@ -233,12 +238,12 @@ export class Tables {
    * @returns {Promise<string | null>} The document's ID, if it existed.
    */
   async delete(name) {
-    return (await this.#query(`SELECT ${this.#schema}.delete_document($1) AS id`, [name]))[0].id;
+    return (await this.#query(`SELECT ${this.#schema}.delete_document($1, ${this.#home}) AS id`, [name]))[0].id;
   }
 
   /** Commits the writes of a new document and an edit, and leaves no row behind. */
   async probeWrites() {
-    await this.#query(`SELECT ${this.#schema}.probe_writes()`, []);
+    await this.#query(`SELECT ${this.#schema}.probe_writes(${this.#home})`, []);
   }
 
   /** Fails on a standby and without the privilege to write. It writes nothing, so it does not wait for a standby. */
