@@ -1,14 +1,14 @@
 // The records of permanent deletions in both kinds of storage, and in exports and imports.
 
 import assert from "node:assert/strict";
-import { readdir, rm, writeFile } from "node:fs/promises";
+import { readdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { after, test } from "node:test";
 
 import { Doc, init } from "quorate";
 
 import { run } from "../command.js";
-import { Recorder, enter, fileHandlePrototype, namesOf, save, scratch, serve } from "../hosts.js";
+import { Recorder, enter, fileHandlePrototype, namesOf, save, serve } from "../hosts.js";
 import { Postgres } from "../postgres.js";
 import { storageAt, storagesOn, write } from "../storages.js";
 
@@ -137,4 +137,57 @@ test("postgres: a damaged document is not deleted without its record", async (t)
   await database.sql(`UPDATE ${options.postgres.schema}.updates SET bytes = substr(bytes, 1, 9)`);
   await assert.rejects(storage.delete("trip", PERMANENT), { code: "bad-bytes" });
   assert.deepEqual(await storage.status("trip"), { exists: true, deletions: [] });
+});
+
+/** A directory and a database. `forth` imports the first into the second, and `back` exports the second. */
+async function bothStorages(t) {
+  const [dir, postgres] = [await STORAGES.directory(t), await STORAGES.postgres(t)];
+  return {
+    dir: await storageAt(t, dir.options),
+    postgres: await storageAt(t, postgres.options),
+    forth: () => run(["import", ...dir.flags, ...postgres.flags]),
+    back: () => run(["export", ...postgres.flags, "--out", dir.options.dir]),
+  };
+}
+
+for (const [from, to, copy, copyBack] of [
+  ["dir", "postgres", "forth", "back"],
+  ["postgres", "dir", "back", "forth"],
+]) {
+  test(`from ${from} to ${to}: an old copy does not return, and the records delete it`, async (t) => {
+    const { [from]: live, [to]: backup, [copy]: backUp, [copyBack]: restore } = await bothStorages(t);
+    for (const name of ["gone", "reused"]) await write(live, name, put("secret"));
+    await backUp();
+    for (const name of ["gone", "reused", "never", "never"]) await live.delete(name, PERMANENT);
+    await write(live, "reused", put("fresh"));
+
+    const restored = await restore();
+    assert.equal(restored.stderr.match(/was skipped, because it was deleted permanently/g).length, 2);
+    assert.deepEqual([restored.status, await namesOf(live, "")], [0, ["reused"]]);
+
+    for (const removed of [2, 0]) {
+      const { status, stderr } = await backUp();
+      assert.deepEqual([status, stderr.split("deleted from the target").length - 1], [0, removed]);
+      assert.match(stderr, /ed 1 document and the deletion records of 3 names\n/);
+    }
+    for (const name of ["gone", "reused", "never"])
+      assert.deepEqual(await backup.status(name), await live.status(name));
+    for (const each of [live, backup])
+      assert.deepEqual((await write(each, "reused")).doc.toJSON(), { m: { fresh: true } });
+  });
+}
+
+test("a copy that an empty record cannot identify is reported, and neither imported nor deleted", async (t) => {
+  const { dir, postgres, forth, back } = await bothStorages(t);
+  await write(dir, "trip", put("secret"));
+  await forth();
+  await postgres.delete("trip");
+  await postgres.delete("trip", PERMANENT);
+  for (const command of [forth, back]) {
+    const { status, stderr } = await command();
+    assert.match(stderr, /"trip" was not .*may be from before that/);
+    assert.deepEqual([status, await namesOf(postgres, ""), await namesOf(dir, "")], [1, [], ["trip"]]);
+  }
+  // The directory has the record now, so its document counts as a later one.
+  assert.deepEqual([(await forth()).status, await namesOf(postgres, "")], [0, ["trip"]]);
 });

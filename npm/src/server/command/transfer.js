@@ -7,10 +7,12 @@ import { init } from "../../node.js";
 import { messageOf } from "../../sync/failures.js";
 import { openStorage } from "../open-storage.js";
 import { withTemporaryDoc } from "../temporary.js";
+import { mergeDeletions, mergeDocument } from "./merge.js";
 import { storageOf, usage } from "./settings.js";
 
 /** @typedef {import("./settings.js").Settings} Settings */
 /** @typedef {import("../storage.js").Doc} Doc */
+/** @typedef {import("../storage.js").Storage} Storage */
 /** @typedef {ReturnType<typeof storageOf>} Location */
 
 const PROGRESS_MS = 2_000;
@@ -32,7 +34,7 @@ export function exportDocuments(settings) {
 }
 
 /**
- * Copies every document, and continues after one that fails.
+ * Copies every document and deletion record, and continues after one that fails.
  *
  * @param {string} verb
  * @param {Location} from
@@ -44,53 +46,95 @@ async function transfer(verb, from, to, prefix = "") {
     throw usage(`there is no directory ${JSON.stringify(from.dir)}`);
   }
   await init();
-  let [copied, problems] = [0, 0];
-  const warn = (/** @type {string} */ text) => {
-    problems++;
-    console.error(`quorate-server: ${text}`);
-  };
-  const source = await openStorage(from, warn, { isReadOnly: true });
-  const target = to && (await openStorage(to, warn));
-  const progress = setInterval(() => console.error(`${verb} ${count(copied, "document")} so far`), PROGRESS_MS);
-  for await (const name of source.list(prefix.normalize("NFC"))) {
-    await withTemporaryDoc(async (doc) => {
-      const found = await source.read(name, doc);
-      if (!found) return;
-      await (target ? merge(target, name, doc, found.prefix) : print(name, doc));
-      copied++;
-    }).catch((error) => warn(`${JSON.stringify(name)} was not ${verb}: ${messageOf(error)}`));
+  const tally = new Tally(verb);
+  const source = await openStorage(from, tally.warn, { isReadOnly: true });
+  const target = to && (await openStorage(to, tally.warn));
+  const progress = setInterval(() => console.error(`${verb} ${count(tally.copied, "document")} so far`), PROGRESS_MS);
+  const copy = (/** @type {string} */ name) =>
+    copyName(name, source, target, tally).catch((error) => {
+      tally.warn(`${JSON.stringify(name)} was not ${verb}: ${messageOf(error)}`);
+    });
+  for await (const name of source.list(prefix.normalize("NFC"))) await copy(name);
+  // These come last, so that a deletion during the first loop reaches the target too.
+  for await (const name of target ? source.listDeleted(prefix.normalize("NFC")) : []) {
+    if (!tally.withRecords.has(name)) await copy(name);
   }
   clearInterval(progress);
-  if (copied + problems === 0) warn("found no documents. Check the source and --prefix.");
   await Promise.all([source.close(), target?.close()]);
-  const advice = problems > 0 ? `, with ${count(problems, "problem")}. It is safe to run the command again.` : "";
-  console.error(`${verb} ${count(copied, "document")}${advice}`);
-  return problems === 0;
+  return tally.finish();
 }
 
 /**
- * @param {import("../storage.js").Storage} target
  * @param {string} name
- * @param {Doc} source
- * @param {string | undefined} prefix
+ * @param {Storage} source
+ * @param {Storage | undefined} target
+ * @param {Tally} tally
  */
-function merge(target, name, source, prefix) {
-  const fill = async (/** @type {Doc} */ doc) => {
-    const missing = source.deltaSince(doc.version());
-    if (missing) doc.apply(missing);
-  };
+function copyName(name, source, target, tally) {
+  const quoted = JSON.stringify(name);
   return withTemporaryDoc(async (doc) => {
-    // `saved` reports both kinds of failure.
-    const store = await target.open(name, doc, { fill, onError() {}, onEnd() {} });
-    try {
-      const recorded = prefix && (await store.recordPrefix(prefix));
-      if (recorded !== prefix) throw new Error(`it belongs below ${prefix}, but the target has one below ${recorded}`);
-      await fill(doc);
-      await store.saved;
-    } finally {
-      await store.close();
+    // In this order, the records are at least as new as the document. They are copied even if it is damaged.
+    const reading = source.read(name, doc);
+    await reading.catch(() => {});
+    const { deletions } = target ? await source.status(name) : { deletions: [] };
+    if (deletions.length > 0) tally.withRecords.add(name);
+    const outcomes = target ? await mergeDeletions(target, name, deletions) : [];
+    if (outcomes.includes("deleted")) {
+      tally.note(`${quoted} was deleted from the target, because it was deleted permanently in the source`);
+    } else if (outcomes.includes("kept")) {
+      const what = "the name was deleted permanently in the source, and the target's document may be from before that";
+      throw new Error(`${what}. It was kept. Delete it if it is an old copy, and run the command again`);
     }
+    const found = await reading;
+    if (!found) return;
+    if (!target) await print(name, doc);
+    if (!target || (await mergeDocument(target, name, { doc, prefix: found.prefix, deletions }))) tally.copied++;
+    else tally.skip(`${quoted} was skipped, because it was deleted permanently`);
   });
+}
+
+/** Counts what a transfer did, and reports it on standard error. */
+class Tally {
+  #verb;
+  #problems = 0;
+  #skipped = 0;
+  copied = 0;
+  /** The names that have deletion records in the source. @type {Set<string>} */
+  withRecords = new Set();
+
+  /** @param {string} verb */
+  constructor(verb) {
+    this.#verb = verb;
+  }
+
+  /** @param {string} text */
+  note(text) {
+    console.error(`quorate-server: ${text}`);
+  }
+
+  /** @param {string} text */
+  skip(text) {
+    this.#skipped++;
+    this.note(text);
+  }
+
+  warn = (/** @type {string} */ text) => {
+    this.#problems++;
+    this.note(text);
+  };
+
+  /** Returns whether all went well. */
+  finish() {
+    const deleted = this.withRecords.size;
+    if (this.copied + deleted + this.#skipped + this.#problems === 0) {
+      this.warn("found no documents. Check the source and --prefix.");
+    }
+    const problems = this.#problems;
+    const records = deleted > 0 ? ` and the deletion records of ${count(deleted, "name")}` : "";
+    const advice = problems > 0 ? `, with ${count(problems, "problem")}. It is safe to run the command again.` : "";
+    console.error(`${this.#verb} ${count(this.copied, "document")}${records}${advice}`);
+    return problems === 0;
+  }
 }
 
 /**
