@@ -11,6 +11,8 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 
+import pg from "pg";
+
 /** PostgreSQL refuses to run as root, so root runs it as `nobody`. */
 const USER = process.getuid() === 0 ? { uid: 65534, gid: 65534 } : {};
 
@@ -44,6 +46,23 @@ export class Postgres {
 
   async sql(text) {
     return (await this.#run("psql", "-XAtq", "-c", text, this.url)).stdout.trim();
+  }
+
+  /** A connection that stays open between statements. */
+  async connect() {
+    const client = new pg.Client(this.url);
+    await client.connect();
+    return client;
+  }
+
+  async dump(schema) {
+    return (await this.#run("pg_dump", `--schema=${schema}`, this.url)).stdout;
+  }
+
+  async restore(dump) {
+    const running = this.#run("psql", "-Xq", "-v", "ON_ERROR_STOP=1", this.url);
+    running.child.stdin.end(dump);
+    await running;
   }
 
   /** Resolves when a query returns a row. */

@@ -5,7 +5,6 @@ import { readFile } from "node:fs/promises";
 import { after, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 
-import pg from "pg";
 import { Doc, init } from "quorate";
 
 import { run } from "../command.js";
@@ -29,8 +28,7 @@ const arrival = ({ doc }, key) => until(doc, () => doc.map("m").has(key));
 
 /** Makes appends wait. Returns a function that lets them continue once `count` are waiting. */
 async function holdAppends(t, schema, names = "%") {
-  const client = new pg.Client(database.url);
-  await client.connect();
+  const client = await database.connect();
   defer(t, () => client.end());
   await client.query(`BEGIN; SELECT FROM ${schema}.documents WHERE name LIKE '${names}' FOR UPDATE`);
   return async (count, meanwhile) => {

@@ -1,13 +1,14 @@
 // What every storage of the server must do. Each test runs on a directory and on PostgreSQL.
 
 import assert from "node:assert/strict";
+import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import { after, test } from "node:test";
 
 import { init } from "quorate";
 
 import { run } from "../command.js";
-import { Recorder, contentsOf, enter, namesOf, save, scratch, serve, until } from "../hosts.js";
+import { Recorder, contentsOf, enter, fileHandlePrototype, namesOf, save, scratch, serve, until } from "../hosts.js";
 import { Postgres } from "../postgres.js";
 import { storagesOn } from "../storages.js";
 
@@ -16,6 +17,7 @@ const database = await Postgres.create();
 after(() => database.remove());
 
 const STORAGES = storagesOn(database);
+const healthOf = async ({ port }) => (await fetch(`http://127.0.0.1:${port}/healthz`)).status;
 
 function testEach(title, body) {
   for (const [kind, create] of Object.entries(STORAGES)) {
@@ -111,6 +113,32 @@ testEach("while writes fail, nothing is relayed or acknowledged, and nothing is 
   assert.deepEqual([reader.doc.toJSON(), acknowledgements.all], [{}, []]);
   await repair();
   await Promise.all([acknowledgements.find(), until(reader.doc, () => reader.doc.map("m").has("tent"))]);
+});
+
+testEach("the health check fails while the storage is full, even without edits", async (t, start, { fail }) => {
+  const server = await start();
+  const repair = await fail();
+  assert.equal(await healthOf(server), 503);
+  await repair();
+  assert.deepEqual([await healthOf(server), await namesOf(server)], [200, []]);
+});
+
+test("the health check fails while a document cannot be stored, even if a small write succeeds", async (t) => {
+  const server = await serve(t);
+  const client = await enter(t, server, "/trip");
+  const prototype = await fileHandlePrototype();
+  const mocks = ["write", "writeFile"].map((name) => {
+    const original = prototype[name];
+    return t.mock.method(prototype, name, function (bytes, ...rest) {
+      return bytes.length > 10_000 ? Promise.reject(new Error("ENOSPC")) : original.call(this, bytes, ...rest);
+    });
+  });
+  const saved = save(client, "photo", randomBytes(20_000));
+  await client.errors.find();
+  assert.equal(await healthOf(server), 503);
+  for (const { mock } of mocks) mock.restore();
+  await saved;
+  assert.equal(await healthOf(server), 200);
 });
 
 testEach("a shutdown stores and relays the edits that have arrived", async (t, start) => {
