@@ -1,14 +1,13 @@
 // Compares the document server with `@y/websocket-server`, and prints the table of docs/benchmarks/server.md.
 // The argument is the number of rounds.
 
-import { fork } from "node:child_process";
-import { once } from "node:events";
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
 import { Postgres } from "../../npm/consumers/documents/postgres.js";
 import { median } from "../documents/measure.js";
+import { start } from "./start.js";
 
 /** @typedef {{ cpu: number, databaseCpu: number, megabytes: number, laterMegabytes: number }} Sample */
 
@@ -79,20 +78,6 @@ async function measure(subject, documents, isFirstRound) {
   await Promise.all([server.stop(), clients.stop()]);
   await rm(dir, { recursive: true });
   return sample;
-}
-
-/** @param {string} script */
-function start(script) {
-  const child = fork(new URL("child.js", import.meta.url), [script], { execArgv: ["--expose-gc"] });
-  child.on("exit", (status) => status && process.exit(status));
-  return {
-    /** @param {unknown[]} message The name of an export, and its arguments. */
-    async call(...message) {
-      child.send(message);
-      return (await once(child, "message"))[0];
-    },
-    stop: () => (child.kill("SIGKILL"), once(child, "exit")),
-  };
 }
 
 /** The CPU time of all of PostgreSQL's processes in microseconds, including those that have ended. */

@@ -33,6 +33,31 @@ export async function cpu() {
   }
 }
 
+let longest = 0;
+/** @type {ReturnType<typeof setInterval> | undefined} */
+let watch;
+
+/**
+ * The longest turn of the event loop since the last call, in milliseconds. Time during which the process was not
+ * running does not count.
+ */
+export async function longestTurn() {
+  let last = { at: performance.now(), used: process.cpuUsage() };
+  watch ??= setInterval(() => {
+    const { user, system } = process.cpuUsage(last.used);
+    longest = Math.max(longest, Math.min(performance.now() - last.at, (user + system) / 1_000));
+    last = { at: performance.now(), used: process.cpuUsage() };
+  }, 5);
+  for (let busy = 1; busy > 0.3; ) {
+    const before = performance.eventLoopUtilization();
+    await sleep(400);
+    busy = performance.eventLoopUtilization(before).utilization;
+  }
+  const ms = longest;
+  longest = 0;
+  return ms;
+}
+
 /** Resident memory after a garbage collection. */
 export async function megabytes() {
   await cpu();

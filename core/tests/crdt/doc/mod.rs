@@ -2,6 +2,7 @@
 //!
 //! These tests also run in WebAssembly, where `test` is another attribute.
 
+mod admission;
 mod counters;
 mod histories;
 mod links;
@@ -10,6 +11,7 @@ mod logs;
 mod merging;
 mod packed;
 mod peers;
+mod presence;
 mod simulation;
 mod text;
 mod text_model;
