@@ -22,7 +22,7 @@ import { start } from "./start.js";
  */
 
 /** The most replicas that a message may add. */
-const MANY = 1 << 17;
+const MANY = 1 << 16;
 
 await init();
 const offer = message(KINDS.presence, "[] ");
@@ -40,14 +40,14 @@ const presence = (/** @type {number} */ count, /** @type {number} */ socket, sta
 const SCENARIOS = {
   "Sync request, 240 times": { send: () => times(240, request) },
   "Sync request, from 200 connections": { senders: 200, send: () => request },
-  "Sync request that names 131,072 replicas": { send: () => [message(KINDS.request, many)] },
+  "Sync request that names 65,536 replicas": { send: () => [message(KINDS.request, many)] },
   "Sync request that names 7 million replicas": { send: () => chunksOf(message(KINDS.request, millions)) },
   "Version and full state request, 240 times": {
     send: () => times(240, [offer, message(KINDS.askAll, "0000"), offer, message(KINDS.version, nothing)]),
   },
-  "Probe that names 131,072 replicas, 20 times": { send: () => times(20, [message(KINDS.probe, many)]) },
+  "Probe that names 65,536 replicas, 20 times": { send: () => times(20, [message(KINDS.probe, many)]) },
   "Update of 1 MiB, relayed to 200 clients": { mebibytes: 0, listeners: 200, send: () => upload(small) },
-  "Update that adds 131,072 replicas, then 20 sync requests": {
+  "Update that adds 65,536 replicas, then 20 sync requests": {
     send: () => [...upload(crowd), ...times(20, request)],
   },
   "Update that adds 7 million replicas": { send: () => upload(hugeCrowd) },

@@ -31,6 +31,8 @@ import { Permit } from "./permit.js";
 const TOKEN_MS = 15_000;
 /** A client that sends this many other messages before its sync request is taken to have no copy. */
 const MOST_EARLY = 8;
+/** A longer text cannot be a token, and is ignored without being decoded. */
+const LONGEST_TEXT = 512 << 10;
 
 export class Client {
   #socket;
@@ -143,7 +145,7 @@ export class Client {
   #receive(message, isBinary) {
     if (this.#isRefused || this.#isFinishing) return;
     if (this.#link) {
-      if (!isBinary) return this.#receiveText(`${message}`);
+      if (!isBinary) return void (message.length <= LONGEST_TEXT && this.#receiveText(`${message}`));
       this.#context.metrics?.received(message.length);
       this.#guard(() => this.#link?.receive(message));
     } else if (this.#hasToken) {

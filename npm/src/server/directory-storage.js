@@ -11,6 +11,7 @@ import { adoptRecord, deletePermanently } from "./deletion-records.js";
 import { removeDocument, settle, statusOf, writeRecords } from "./directory-deletions.js";
 import { NAME_FILE, directoryOf, exists, ifMissing, nameOf } from "./directory-names.js";
 import { withFirstContents } from "./first-contents.js";
+import { scheduleLoad } from "./scheduler.js";
 import { withTemporaryDoc } from "./temporary.js";
 
 /** Holds the path prefix under which clients first opened the document. */
@@ -32,7 +33,7 @@ export function directoryStorage(dir, warn) {
         await directory.close();
         throw error;
       });
-      return storeOf(directory, await DirectoryLog.open(doc, directory, { onError, lendsIds: true }), deletions);
+      return storeOf(directory, await DirectoryLog.open(doc, directory, { onError, lendsIds: true, schedule: scheduleLoad }), deletions);
     },
     async read(name, doc) {
       const path = await directoryOf(root, name);

@@ -11,6 +11,7 @@ const TURN_MS = 10;
 const HALF_LIFE_MS = 1_000;
 /** An account with less is dropped. */
 const NEGLIGIBLE_MS = 0.1;
+const SHORT_LOAD_BYTES = 16 << 10;
 
 /** The queues that have tasks and are not suspended. @type {Set<TaskQueue>} */
 const waiting = new Set();
@@ -108,6 +109,22 @@ export class TaskQueue {
     const ms = performance.now() - start;
     for (const account of this.accounts) used.set(account, (used.get(account) ?? 0) + ms);
   }
+}
+
+/** All documents share it, so that opening many at once takes no more than one client's share. */
+const loads = Object.assign(new TaskQueue(), { accounts: ["loading"] });
+
+/**
+ * Merges stored data into a document: at once if it is short, and otherwise in its turn.
+ *
+ * @template R
+ * @param {number} bytes
+ * @param {() => R} load
+ * @returns {Promise<R>}
+ */
+export function scheduleLoad(bytes, load) {
+  const attempt = async () => load();
+  return bytes < SHORT_LOAD_BYTES ? attempt() : new Promise((resolve) => loads.run(() => resolve(attempt())));
 }
 
 function nextTurn() {

@@ -14,6 +14,7 @@ import { Writer } from "./writer.js";
 
 /** @typedef {import("../disk/directory.js").Directory} Directory */
 /** @typedef {import("../doc/doc.js").Doc<any>} Doc */
+/** @typedef {(bytes: number, load: () => number) => Promise<number>} Schedule Decides when a log is merged. */
 
 /** Collects the torn writes that were cut off the log. */
 const TORN_FILE = `${JOURNAL}.torn`;
@@ -53,14 +54,14 @@ export class DirectoryLog {
    *
    * @param {Doc} doc
    * @param {Directory} directory
-   * @param {{ onError: (error: unknown) => void, lendsIds: boolean }} options
+   * @param {{ onError: (error: unknown) => void, lendsIds: boolean, schedule?: Schedule }} options
    */
-  static async open(doc, directory, { onError, lendsIds }) {
+  static async open(doc, directory, { onError, lendsIds, schedule = async (_, load) => load() }) {
     let log;
     try {
       const bytes = (await directory.readJournal()) ?? new Uint8Array();
       log = new DirectoryLog(doc, directory, await Ids.open(directory), onError);
-      await log.#load(bytes);
+      await log.#load(bytes, schedule);
       const last = lendsIds ? undefined : await log.ids.take();
       if (last && !doc.takeOver(last)) await log.ids.give(last);
     } catch (error) {
@@ -93,9 +94,12 @@ export class DirectoryLog {
     await (this.#closed ??= this.#close());
   }
 
-  /** @param {Uint8Array} bytes */
-  async #load(bytes) {
-    const intact = loadJournal(this.#writer, this.#directory.path, bytes);
+  /**
+   * @param {Uint8Array} bytes
+   * @param {Schedule} schedule
+   */
+  async #load(bytes, schedule) {
+    const intact = await schedule(bytes.length, () => loadJournal(this.#writer, this.#directory.path, bytes));
     const torn = bytes.subarray(intact);
     if (torn.some((byte) => byte !== 0)) {
       const earlier = (await this.#directory.read(TORN_FILE)) ?? new Uint8Array();

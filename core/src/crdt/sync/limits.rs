@@ -7,7 +7,7 @@ use crate::crdt::Replicated;
 use crate::crdt::encoding::count_named_replicas;
 
 /// How many replica IDs a message may name beyond those of the document. Every session that wrote has at most one.
-const NEW_REPLICAS: usize = 1 << 17;
+const NEW_REPLICAS: usize = 1 << 16;
 /// A document may have another replica ID for every so many bytes of its size limit.
 const BYTES_PER_REPLICA: usize = 32;
 

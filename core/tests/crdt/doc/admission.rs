@@ -183,7 +183,7 @@ fn a_copy_from_before_a_deletion_is_refused_whenever_it_shows_up() {
 #[test]
 fn a_server_refuses_every_kind_of_message_that_names_too_many_replicas() {
     let (mut many, mut server) = (SyncedDoc::new(1), SyncedDoc::new(2));
-    let delta = naming(1 << 21..(1 << 21) + (1 << 17) + 1);
+    let delta = naming(1 << 21..(1 << 21) + (1 << 16) + 1);
     many.apply(at(0), &delta, Origin::NONE).unwrap();
     let response = many.update_for(&server.version()).unwrap().unwrap();
     let versions = [1, 2, 9, 10, 11, 16].map(|kind| message(kind, &many.version()));
@@ -206,9 +206,9 @@ fn updates_cannot_add_replicas_without_bound() {
     options.document_bytes = Some(32_000);
     let link = server.connect(options);
     let mut add = |nodes| server.receive(at(0), link, &message(3, &naming(nodes)));
-    assert_eq!(add(0..100_000), Ok(()));
-    assert_eq!(add(100_000..132_072), Ok(()));
-    assert_eq!(add(132_072..132_073), Err(SyncError::TooManyReplicas));
+    assert_eq!(add(0..60_000), Ok(()));
+    assert_eq!(add(60_000..66_536), Ok(()));
+    assert_eq!(add(66_536..66_537), Err(SyncError::TooManyReplicas));
 }
 
 #[test]

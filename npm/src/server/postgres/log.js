@@ -4,6 +4,7 @@ import { sessionOf } from "../../doc/session.js";
 import { QuorateError } from "../../error.js";
 import { Backoff } from "../../sync/backoff.js";
 import { causedBy, handled, messageOf } from "../../sync/failures.js";
+import { scheduleLoad } from "../scheduler.js";
 
 /** @typedef {{ isDone: () => boolean, resolve: () => void, reject: (error: unknown) => void }} Waiter */
 
@@ -153,7 +154,8 @@ export class PostgresLog {
     } else {
       const found = await this.#tables.read(this.#id, request);
       if (typeof found === "string") return this.#end(missing(found));
-      this.#finish(found.rows, found.isWhole);
+      const bytes = found.rows.reduce((sum, row) => sum + row[2].length, 0);
+      await scheduleLoad(bytes, () => this.#finish(found.rows, found.isWhole));
       // A database that is full or read-only still answers reads.
       if (this.#hasEnded() || !this.#isStored()) return;
     }
