@@ -73,7 +73,7 @@ export class Endpoints {
       await this.#storage.check();
       this.#wasHealthy = true;
     } catch (error) {
-      if (this.#wasHealthy) this.#warn(`the health check failed: ${messageOf(error)}`);
+      if (this.#wasHealthy && !this.isClosing) this.#warn(`the health check failed: ${messageOf(error)}`);
       this.#wasHealthy = false;
     }
     this.#check = undefined;

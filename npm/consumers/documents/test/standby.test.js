@@ -101,10 +101,10 @@ test("a creation or deletion whose wait is cancelled fails, and its repetition w
 });
 
 test("a server closes while its health check waits for the standby", async (t) => {
-  const server = await serve(t, { postgres: database.newSchema() });
+  const server = await serve(t, { postgres: { ...database.newSchema(), query_timeout: 0 } });
   await loseStandby(t);
   void fetch(`http://127.0.0.1:${server.port}/healthz`).catch(() => {});
   await database.until(`SELECT ${WAITING}`);
   await server.close();
-  assert.ok(!server.warnings.all.some((text) => /timeout/.test(text)));
+  assert.deepEqual(server.warnings.all, []);
 });
