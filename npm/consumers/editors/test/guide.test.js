@@ -26,6 +26,16 @@ async function agreed(pages, typed) {
   return texts[0];
 }
 
+/**
+ * Inserts an emoji sequence whole, as an emoji picker does. After a lone joiner, Chromium would move the caret past a
+ * digit that another page has typed there.
+ */
+async function type({ keyboard }, passage) {
+  for (const { segment } of new Intl.Segmenter().segment(passage)) {
+    await (segment.length > 1 ? keyboard.insertText(segment) : keyboard.type(segment));
+  }
+}
+
 test("all end with the same text, and no letter is lost", async (t) => {
   assert.ok(sample.split("\n").length <= 20);
   const dir = await mkdtemp(join(tmpdir(), "quorate-"));
@@ -43,7 +53,7 @@ test("all end with the same text, and no letter is lost", async (t) => {
   const pages = [await site.open(own), await site.open(own), await site.open(other)];
   await agreed(pages, "#");
   for (const page of pages) await page.locator(".cm-content").click();
-  const typeAtOnce = (passages) => Promise.all(pages.map((page, index) => page.keyboard.type(passages[index])));
+  const typeAtOnce = (passages) => Promise.all(pages.map((page, index) => type(page, passages[index])));
 
   const online = ["the😀quick", "BROWN👩‍👩‍👧FOX", "0123🇳🇴456"];
   await typeAtOnce(online);
