@@ -30,8 +30,10 @@ export async function launch(source) {
   await once(server.listen(0, "127.0.0.1"), "listening");
   const browser = await chromium.launch({ executablePath: process.env.CHROME });
   const errors = [];
+  const origin = `http://127.0.0.1:${server.address().port}`;
   return {
     browser,
+    origin,
     /** Opens the page. The script's exports are in `window.main`. */
     async open(context = browser) {
       const page = await context.newPage();
@@ -41,7 +43,7 @@ export async function launch(source) {
         "console",
         (line) => line.type() === "error" && !/WebSocket/.test(line.text()) && errors.push(line.text()),
       );
-      await page.goto(`http://127.0.0.1:${server.address().port}/`);
+      await page.goto(origin);
       await page.evaluate(async () => void (window.main = await import("/main.js")));
       return page;
     },

@@ -3,8 +3,9 @@
 import { Doc, shared } from "quorate";
 import type { Change, Connection, Container, DocEvents, Fields, HistoryOptions, Input, NewContainer } from "quorate";
 import type { Presence, Schema, SharedList, SharedMap, Snapshot, Store, TextDelta } from "quorate";
+import { collaborate } from "quorate/codemirror";
 import { storeInBrowser } from "quorate/indexeddb";
-import { usePresence, useSnapshot } from "quorate/react";
+import { usePresence, useSnapshot, useTextarea } from "quorate/react";
 import { snapshot } from "quorate/snapshot";
 import { connect } from "quorate/websocket";
 
@@ -110,4 +111,11 @@ export function anySchema<T extends object, K extends keyof T & string>(
   map.assign(value).set(key, value[key]);
   const data: [T[], T] = [list.toJSON(), map.toJSON()];
   return [data, doc.list(key), doc.map(key), doc.counter(key), map.flag(key), list.map(0)];
+}
+
+export function passedHistory(doc: Doc) {
+  const [text, history] = [doc.text("notes"), doc.keepHistory()];
+  // @ts-expect-error: the option takes a history, not its options.
+  collaborate(text, { history: { depth: 1 } });
+  return [collaborate(text, { history }), useTextarea(text, { history })];
 }

@@ -1,11 +1,13 @@
 // The document's side of an editor binding: reports the edits of others, and writes and undoes the editor's own.
 
 import { locate } from "../doc/container.js";
+import { History } from "../doc/history.js";
 import { SharedText, idOfText } from "../doc/text.js";
 import { shownType } from "../doc/values.js";
 import { QuorateError } from "../error.js";
 import { toCursors } from "./cursors.js";
 import { editsOf } from "./edits.js";
+import { PassedHistory } from "./passed-history.js";
 import { EditorHistory } from "./undo.js";
 
 /** @import { TextDelta } from "../doc/text.js" */
@@ -15,23 +17,31 @@ import { EditorHistory } from "./undo.js";
  * @typedef {object} UndoOptions
  * @property {boolean} [undo] Whether the editor has its own undo history and handles the undo keys. `true` by default.
  * @property {number} [groupWithin] A pause of this many milliseconds starts a new undo step. 500 by default.
+ * @property {History} [history] A history from `doc.keepHistory` to use instead of the editor's own. It outlives the
+ *   editor, and its own `groupWithin` applies.
  */
 
 /**
  * @typedef {object} Editor
  * @property {object} origin The origin of the editor's steps.
- * @property {(edits: Edit[]) => void} record Receives each step of others before any listener can react to it, so the
- *   editor always knows how it differs from the text. It must only take note.
+ * @property {(edits: Edit[], origin: unknown) => void} record Receives each step of others before any listener can
+ *   react to it, so the editor always knows how it differs from the text. It must only take note.
  * @property {() => void} sync Makes the editor and the text equal.
  */
 
 /** @param {unknown} text @param {UndoOptions} options */
-export function checkArguments(text, { groupWithin = 0 }) {
+export function checkArguments(text, { undo, groupWithin = 0, history }) {
   if (!(text instanceof SharedText)) {
     throw new QuorateError("bad-argument", `expected a text such as doc.text("notes"), not ${shownType(text)}`);
   }
   if (typeof groupWithin !== "number" || !(groupWithin >= 0)) {
     throw new QuorateError("bad-argument", "options.groupWithin must be a non-negative number of milliseconds");
+  }
+  if (history !== undefined && !(history instanceof History)) {
+    throw new QuorateError("bad-argument", `options.history must come from doc.keepHistory, not ${shownType(history)}`);
+  }
+  if (history && undo === false) {
+    throw new QuorateError("bad-argument", "options.history has no effect with `undo: false`; pass only one of them");
   }
 }
 
@@ -46,15 +56,16 @@ export class Binding {
   #isClosed = false;
 
   /** @param {SharedText} text @param {Editor} editor @param {UndoOptions} options */
-  constructor(text, editor, { undo = true, groupWithin = 500 }) {
+  constructor(text, editor, { undo = true, groupWithin = 500, history }) {
     this.#text = text;
     this.#session = locate(text).session;
     this.#editor = editor;
-    this.#history = undo ? new EditorHistory(text, editor.origin, groupWithin) : undefined;
+    if (history) this.#history = new PassedHistory(text, history);
+    else if (undo) this.#history = EditorHistory.acquire(text, editor.origin, groupWithin);
     /** @param {TextDelta} delta @param {unknown} origin */
     const record = (delta, origin) => {
       if (this.#echo && origin === this.#echo) this.#echo = undefined;
-      else editor.record(editsOf(delta));
+      else editor.record(editsOf(delta), origin);
     };
     this.#subscriptions = [
       this.#session.listenToText("earlyText", idOfText(text), record),
@@ -109,8 +120,9 @@ export class Binding {
   }
 
   close() {
+    if (this.#isClosed) return;
     this.#isClosed = true;
     for (const unsubscribe of this.#subscriptions) unsubscribe();
-    this.#history?.close();
+    this.#history?.release();
   }
 }

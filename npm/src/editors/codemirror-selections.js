@@ -7,61 +7,68 @@ import { EditorSelection, StateEffect } from "@codemirror/state";
 import { EditorView, RectangleMarker, ViewPlugin, layer } from "@codemirror/view";
 
 import { locate } from "../doc/container.js";
+import { agree, configOf } from "./codemirror-config.js";
 import { mainFirst } from "./codemirror-sync.js";
 import { Selections } from "./selections.js";
 
 /** @import { Extension } from "@codemirror/state" */
 /** @import { ViewUpdate } from "@codemirror/view" */
 /** @import { Presence } from "../doc/presence.js" */
-/** @import { SharedText } from "../doc/text.js" */
-/** @import { Identify, RemoteSelection } from "./selections.js" */
+/** @import { Config } from "./codemirror-config.js" */
+/** @import { RemoteSelection } from "./selections.js" */
 
 const LABEL_HEIGHT = 15;
 
 const redraw = StateEffect.define();
 
-/** @param {SharedText} text @param {Presence} presence @param {Identify} [identify] @returns {Extension} */
-export function remoteSelections(text, presence, identify) {
-  const plugin = ViewPlugin.define((view) => new SelectionsPlugin(view, text, presence, identify));
-  const drawing = layer({
-    above: true,
-    class: "cm-remoteLayer",
-    update: ({ docChanged, viewportChanged, transactions }) =>
-      docChanged || viewportChanged || transactions.some(({ effects }) => effects.some((each) => each.is(redraw))),
-    markers: (view) => view.plugin(plugin)?.others.flatMap((selection) => markersOf(view, selection)) ?? [],
-  });
-  return [plugin, drawing, theme];
-}
-
 class SelectionsPlugin {
   /** @type {RemoteSelection[]} */
   others = [];
   #view;
-  #text;
+  #config;
   #selections;
-  #unsubscribe;
+  #unsubscribe = () => {};
   #isScheduled = false;
   #isDestroyed = false;
 
-  /** @param {EditorView} view @param {SharedText} text @param {Presence} presence @param {Identify} [identify] */
-  constructor(view, text, presence, identify) {
+  /** @param {EditorView} view */
+  constructor(view) {
     this.#view = view;
-    this.#text = text;
-    this.#selections = new Selections(text, presence, identify);
-    this.#unsubscribe = presence.on(() => this.#schedule());
-    this.#schedule();
+    this.#config = configOf(view.state);
+    this.#selections = this.#join();
   }
 
   /** @param {ViewUpdate} update */
-  update({ docChanged, selectionSet, focusChanged }) {
-    if (docChanged || selectionSet || focusChanged) this.#schedule();
+  update({ state, docChanged, selectionSet, focusChanged }) {
+    const old = this.#config;
+    this.#config = configOf(state);
+    if (!agree(old, this.#config, ["presence"])) {
+      this.#leave(old);
+      this.#selections = this.#join();
+    }
+    if (docChanged || selectionSet || focusChanged || old !== this.#config) this.#schedule();
   }
 
   destroy() {
     this.#isDestroyed = true;
-    this.#unsubscribe();
-    this.#isScheduled = false;
+    this.#leave(this.#config);
+  }
+
+  #join() {
+    const presence = /** @type {Presence} */ (this.#config.presence);
+    this.#unsubscribe = presence.on(() => this.#schedule());
     this.#schedule();
+    return new Selections(this.#config.text, presence, (state, id) => {
+      const { identify } = this.#config;
+      return identify ? identify(state, id) : state;
+    });
+  }
+
+  /** Withdraws the selection once the view is idle. @param {Config} config */
+  #leave({ text }) {
+    const selections = this.#selections;
+    this.#unsubscribe();
+    queueMicrotask(() => locate(text).session.isFreed || selections.publish());
   }
 
   /** Waits until the view is idle and equal to the text. */
@@ -70,7 +77,7 @@ class SelectionsPlugin {
     this.#isScheduled = true;
     queueMicrotask(() => {
       try {
-        if (!locate(this.#text).session.isFreed) this.#exchange();
+        if (!this.#isDestroyed && !locate(this.#config.text).session.isFreed) this.#exchange();
       } finally {
         this.#isScheduled = false;
       }
@@ -78,10 +85,9 @@ class SelectionsPlugin {
   }
 
   #exchange() {
-    if (this.#isDestroyed) return this.#selections.publish();
     const { state, hasFocus } = this.#view;
     // The view lags behind the text while it holds changes for an input method.
-    if (state.doc.length !== this.#text.length) return;
+    if (state.doc.length !== this.#config.text.length) return;
     if (hasFocus) this.#selections.claim();
     this.#selections.publish(mainFirst(state.selection));
     const others = this.#selections.others();
@@ -169,3 +175,16 @@ const theme = EditorView.baseTheme({
     pointerEvents: "auto",
   },
 });
+
+const plugin = ViewPlugin.fromClass(SelectionsPlugin);
+
+const drawing = layer({
+  above: true,
+  class: "cm-remoteLayer",
+  update: ({ docChanged, viewportChanged, transactions }) =>
+    docChanged || viewportChanged || transactions.some(({ effects }) => effects.some((each) => each.is(redraw))),
+  markers: (view) => view.plugin(plugin)?.others.flatMap((selection) => markersOf(view, selection)) ?? [],
+});
+
+/** Needs a configuration with `presence`. @type {Extension} */
+export const remoteSelections = [plugin, drawing, theme];

@@ -7,73 +7,100 @@
 import { Annotation, ChangeSet, EditorSelection, Transaction } from "@codemirror/state";
 import { logException } from "@codemirror/view";
 
+import { History } from "../doc/history.js";
 import { Binding } from "./binding.js";
 import { diff, isHigh, isLow } from "./edits.js";
 
 /** @import { EditorState, Text } from "@codemirror/state" */
 /** @import { EditorView, ViewUpdate } from "@codemirror/view" */
-/** @import { SharedText } from "../doc/text.js" */
-/** @import { UndoOptions } from "./binding.js" */
+/** @import { Config } from "./codemirror-config.js" */
 /** @import { Edit } from "./edits.js" */
 
 /** Marks a transaction whose changes came from the text. */
-const fromText = Annotation.define();
+export const fromText = Annotation.define();
 
-export class SyncPlugin {
+export class ViewSync {
+  /** Whether the view has been equal to the text since this object was made. */
+  hasShownText = false;
+  /** Whether a history of the document has changed the text. */
+  hasSeenUndo = false;
   #view;
   #text;
+  #onHold;
   /** @type {Binding} */
   #binding;
-  /** The latest state that this plugin was told of. */
+  /** The latest state that this object was told of. */
   #state;
   /** The view's transactions that the text lacks. @type {Transaction[]} */
   #outgoing = [];
+  #isUndoable = false;
+  #hasRejected = false;
   /** The text's changes that the view lacks; `undefined` if they are unknown. @type {ChangeSet | undefined} */
   #incoming;
 
-  /** @param {EditorView} view @param {SharedText} text @param {UndoOptions} options */
-  constructor(view, text, options) {
+  /**
+   * @param {EditorView} view
+   * @param {Config} config
+   * @param {(changes: ChangeSet) => void} onHold Receives the changes that have to wait for an input method.
+   */
+  constructor(view, config, onHold) {
     this.#view = view;
-    this.#text = text;
+    this.#text = config.text;
+    this.#onHold = onHold;
     this.#state = view.state;
-    const record = (/** @type {Edit[]} */ edits) => {
+    /** @param {Edit[]} edits @param {unknown} origin */
+    const record = (edits, origin) => {
+      this.hasSeenUndo ||= origin instanceof History;
       this.#incoming = this.#incoming?.compose(changesOf(edits, this.#incoming.newLength));
     };
-    this.#binding = new Binding(text, { origin: view, record, sync: () => this.sync() }, options);
+    this.#binding = new Binding(config.text, { origin: view, record, sync: () => this.run() }, config);
     if (this.#binding.ready()) this.#incoming = this.#compare(view.state);
+    this.hasShownText = this.#incoming?.empty ?? false;
     // A plugin cannot dispatch while it is constructed.
-    queueMicrotask(() => this.sync());
+    queueMicrotask(() => this.run());
   }
 
   /** @param {ViewUpdate} update */
-  update({ transactions, state }) {
+  update({ state, transactions }) {
     this.#state = state;
-    this.#outgoing.push(...transactions.filter((each) => each.docChanged && each.annotation(fromText) !== this));
+    this.hasShownText ||= transactions.some((each) => each.annotation(fromText) === this);
+  }
+
+  /** Queues an edit for the text. @param {Transaction} transaction @param {boolean} isUndoable */
+  accept(transaction, isUndoable) {
+    this.#isUndoable = isUndoable || (this.#outgoing.length > 0 && this.#isUndoable);
+    this.#outgoing.push(transaction);
+  }
+
+  /** Keeps the view's last change out of the text. The view goes back to what the text has. */
+  reject() {
+    // A script may fill a new view in several transactions, so the first sync still waits for its microtask.
+    this.#hasRejected = this.hasShownText;
+    this.#outgoing.length = 0;
+    this.#incoming = undefined;
+    this.hasShownText ||= this.#compare(this.#state).empty;
   }
 
   /** Runs when the view is idle again, so the document's listeners may dispatch to it. */
   afterUpdate() {
+    if (this.#hasRejected) return this.run();
     const last = this.#outgoing.at(-1);
     if (!last) return;
     // Some keyboards send the halves of an emoji as two keystrokes.
     const { head } = last.newSelection.main;
-    if (!last.isUserEvent("input.type") || !isHigh(last.newDoc.sliceString(head - 1, head))) this.sync();
+    if (!last.isUserEvent("input.type") || !isHigh(last.newDoc.sliceString(head - 1, head))) this.run();
   }
 
-  /** Applies the changes that were held, once the view has read the composed text from the DOM. */
-  afterComposition() {
-    setTimeout(() => this.sync());
-  }
-
-  sync(isRetry = false) {
-    if (!this.#binding.ready()) return;
-    this.#send();
+  /** Makes the view and the text equal. */
+  run(isRetry = false) {
+    this.#hasRejected = false;
+    this.send();
     try {
       if (this.#binding.ready()) this.#receive();
     } catch (error) {
       if (isRetry) throw error;
       // A view refuses transactions during an update, and has no public way to ask whether it is in one.
-      queueMicrotask(() => this.sync(true));
+      queueMicrotask(() => this.run(true));
     }
   }
 
@@ -86,11 +113,13 @@ export class SyncPlugin {
     return true;
   }
 
-  destroy() {
+  close() {
     this.#binding.close();
   }
 
-  #send() {
+  /** Writes the queued edits to the text. */
+  send() {
+    if (!this.#binding.ready()) return;
     const transactions = this.#outgoing.splice(0);
     const [first, last] = [transactions[0], transactions.at(-1)];
     if (!first || !last) return;
@@ -104,9 +133,8 @@ export class SyncPlugin {
       after: mainFirst(last.newSelection.map(missing)),
       continues: first.isUserEvent("input.type.compose") && !first.isUserEvent("input.type.compose.start"),
     };
-    const isUndoable = transactions.some((each) => each.annotation(Transaction.addToHistory) !== false);
     try {
-      this.#binding.write(edits, isUndoable ? undo : undefined);
+      this.#binding.write(edits, this.#isUndoable ? undo : undefined);
     } catch (error) {
       // For example, the list item around the text was deleted. The view goes back to what the text has.
       this.#incoming = undefined;
@@ -118,7 +146,9 @@ export class SyncPlugin {
     const state = this.#state;
     const changes = this.#incoming ?? this.#compare(state);
     this.#incoming = changes;
-    if (changes.empty || this.#disturbsComposition(changes)) return;
+    this.hasShownText ||= changes.empty;
+    if (changes.empty) return;
+    if (this.#disturbsComposition(changes)) return this.#onHold(changes);
     this.#incoming = ChangeSet.empty(changes.newLength);
     const annotations = [fromText.of(this), Transaction.remote.of(true), Transaction.addToHistory.of(false)];
     try {

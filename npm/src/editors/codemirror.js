@@ -1,14 +1,15 @@
 // `quorate/codemirror`: collaborative editing for CodeMirror 6.
 
-import { EditorState, Facet, Prec } from "@codemirror/state";
-import { EditorView, ViewPlugin, keymap } from "@codemirror/view";
+import { EditorState, Prec } from "@codemirror/state";
+import { EditorView, keymap } from "@codemirror/view";
 
 import { Presence } from "../doc/presence.js";
 import { checkFunction } from "../doc/values.js";
 import { QuorateError } from "../error.js";
 import { checkArguments } from "./binding.js";
+import { config } from "./codemirror-config.js";
+import { binding, plugin } from "./codemirror-plugin.js";
 import { remoteSelections } from "./codemirror-selections.js";
-import { SyncPlugin } from "./codemirror-sync.js";
 
 /**
  * @typedef {object} SelectionOptions
@@ -19,11 +20,9 @@ import { SyncPlugin } from "./codemirror-sync.js";
 
 /** @typedef {SelectionOptions & import("./binding.js").UndoOptions} CollaborateOptions */
 
-/** Lets the commands find the plugin of a view. @type {Facet<ViewPlugin<SyncPlugin>>} */
-const plugins = Facet.define();
-
 /**
  * Returns an extension that keeps an editor equal to a text. The text replaces whatever the editor had before.
+ * You can call this in every render: the view keeps its undo history while the text is the same.
  *
  * @param {import("../doc/text.js").SharedText} text
  * @param {CollaborateOptions} [options]
@@ -36,21 +35,11 @@ export function collaborate(text, options = {}) {
   if (presence && !(presence instanceof Presence)) {
     throw new QuorateError("bad-argument", "options.presence must be the `presence` of a document");
   }
-  const { afterComposition } = SyncPlugin.prototype;
-  const plugin = ViewPlugin.define((view) => new SyncPlugin(view, text, options), {
-    eventObservers: { compositionend: afterComposition, blur: afterComposition },
-  });
   return [
-    Prec.highest([
-      plugin,
-      plugins.of(plugin),
-      EditorView.updateListener.of(({ view }) => view.plugin(plugin)?.afterUpdate()),
-      // By default CodeMirror counts CR LF as one character, which would shift every later index.
-      EditorState.lineSeparator.of("\n"),
-      EditorView.clipboardInputFilter.of((pasted) => pasted.replace(/\r\n?/g, "\n")),
-    ]),
+    config.of({ ...options, text }),
+    core,
     options.undo === false ? [] : undoKeys,
-    presence ? remoteSelections(text, presence, identify) : [],
+    presence ? remoteSelections : [],
   ];
 }
 
@@ -60,7 +49,7 @@ export function collaborate(text, options = {}) {
  * @param {EditorView} view
  */
 export function undo(view) {
-  return view.state.facet(plugins).some((plugin) => view.plugin(plugin)?.revert("undo"));
+  return view.plugin(plugin)?.sync.revert("undo") ?? false;
 }
 
 /**
@@ -69,16 +58,23 @@ export function undo(view) {
  * @param {EditorView} view
  */
 export function redo(view) {
-  return view.state.facet(plugins).some((plugin) => view.plugin(plugin)?.revert("redo"));
+  return view.plugin(plugin)?.sync.revert("redo") ?? false;
 }
 
 /**
- * Consumes the key even if there is nothing to revert. Otherwise CodeMirror's own history, which `basicSetup`
- * includes, would revert the same edits again.
+ * Consumes the key even if there is nothing to revert. Otherwise it would go on to CodeMirror's own history, which
+ * `basicSetup` includes, or to the browser's.
  *
  * @param {typeof undo} command
  */
 const consuming = (command) => (/** @type {EditorView} */ view) => command(view) || true;
+
+const core = Prec.highest([
+  binding,
+  // By default CodeMirror counts CR LF as one character, which would shift every later index.
+  EditorState.lineSeparator.of("\n"),
+  EditorView.clipboardInputFilter.of((pasted) => pasted.replace(/\r\n?/g, "\n")),
+]);
 
 const undoKeys = Prec.high([
   keymap.of([

@@ -6,6 +6,7 @@
 import { QuorateError } from "../error.js";
 import { Binding, checkArguments } from "./binding.js";
 import { between, diff, isHigh, mapRange, rebase } from "./edits.js";
+import { GuardedValue } from "./textarea-value.js";
 
 /** @import { SharedText } from "../doc/text.js" */
 /** @import { Edit, Range } from "./edits.js" */
@@ -21,6 +22,9 @@ import { between, diff, isHigh, mapRange, rebase } from "./edits.js";
 
 /** Other types of input have no selection, or alter their value. */
 const TYPES = ["textarea", "text", "search", "tel"];
+
+/** An element shows one text at a time. @type {WeakMap<object, Field>} */
+const fields = new WeakMap();
 
 /**
  * Keeps a `<textarea>` or an `<input>` equal to a text. The text replaces whatever the element had before.
@@ -38,13 +42,16 @@ export function bindTextarea(text, element, options = {}) {
       "the element must be a <textarea>, or an <input> of type text, search or tel",
     );
   }
+  fields.get(element)?.close();
   const field = new Field(text, element, options);
+  fields.set(element, field);
   return { undo: () => field.revert("undo"), redo: () => field.revert("redo"), close: () => field.close() };
 }
 
 class Field {
   #text;
   #element;
+  #guard;
   /** @type {Binding} */
   #binding;
   /** The text, and the element's value, when the two were last equal. */
@@ -56,6 +63,8 @@ class Field {
   #before;
   #isComposing = false;
   #isWriting = false;
+  /** A drag within the element is a deletion and then a drop. @type {"deleted" | "dropped" | undefined} */
+  #drag;
   /** @type {(() => void)[]} */
   #subscriptions = [];
 
@@ -68,14 +77,16 @@ class Field {
     this.#text = text;
     this.#element = element;
     this.#value = element.value;
+    // Whatever overwrote the value has also cancelled a composition.
+    this.#guard = new GuardedValue(element, () => this.#isComposing && this.#endComposition());
     const record = (/** @type {Edit[]} */ edits) => void this.#incoming.push(edits);
     this.#binding = new Binding(text, { origin: element, record, sync: () => this.#sync() }, options);
     this.#handleInput();
     if (options.undo !== false) this.#handleUndo();
     // An element that is bound again, as under React's StrictMode, keeps its selection.
-    const selection =
-      element.value === text.toString() ? selectionOf(element) : { anchor: text.length, head: text.length };
-    if (this.#binding.ready()) this.#render(selection);
+    const { value, selection } = this.#guard.read();
+    const end = { anchor: text.length, head: text.length };
+    if (this.#binding.ready()) this.#render(value === text.toString() ? selection : end);
   }
 
   /** @param {"undo" | "redo"} direction */
@@ -94,26 +105,32 @@ class Field {
       if (!(error instanceof QuorateError && error.is("deleted"))) throw error;
     } finally {
       for (const unsubscribe of this.#subscriptions) unsubscribe();
+      this.#guard.close();
       this.#binding.close();
     }
   }
 
   #handleInput() {
-    const element = this.#element;
     const noteSelection = () => {
-      if (!this.#isComposing && element.value === this.#value) this.#before = selectionOf(element);
+      if (this.#isComposing) return;
+      const { value, selection } = this.#guard.read();
+      if (value === this.#value) this.#before = selection;
     };
     this.#on("beforeinput", noteSelection);
-    // Some keyboards send the halves of an emoji as two keystrokes.
-    this.#on("input", (event) => isHigh(/** @type {InputEvent} */ (event).data ?? "") || this.#sync());
+    this.#on("input", (event) => {
+      const { data, inputType } = /** @type {InputEvent} */ (event);
+      const isDrop = inputType === "insertFromDrop" && this.#drag === "deleted";
+      this.#drag = inputType === "deleteByDrag" ? "deleted" : isDrop ? "dropped" : undefined;
+      // Some keyboards send the halves of an emoji as two keystrokes.
+      if (!isHigh(data ?? "")) this.#sync();
+    });
+    this.#on("dragend", () => (this.#drag = undefined));
     this.#on("compositionstart", () => {
       noteSelection();
       this.#isComposing = true;
     });
     this.#on("compositionend", () => this.#endComposition());
     this.#on("blur", () => this.#endComposition());
-    // Resetting a form must not delete everyone's text.
-    this.#on("reset", () => (element.defaultValue = element.value), element.form);
   }
 
   /** The browser's own history does not know of the others' edits. */
@@ -135,11 +152,11 @@ class Field {
    * @template {keyof HTMLElementEventMap} T
    * @param {T} type
    * @param {(event: HTMLElementEventMap[T]) => unknown} listener
-   * @param {HTMLElement | null} target
    */
-  #on(type, listener, target = this.#element) {
-    target?.addEventListener(type, listener);
-    this.#subscriptions.push(() => target?.removeEventListener(type, listener));
+  #on(type, listener) {
+    const element = /** @type {HTMLElement} */ (this.#element);
+    element.addEventListener(type, listener);
+    this.#subscriptions.push(() => element.removeEventListener(type, listener));
   }
 
   #endComposition() {
@@ -150,10 +167,11 @@ class Field {
   /** Setting the value would cancel a composition, so both directions wait for its end. */
   #sync() {
     if (this.#isComposing || this.#isWriting || !this.#binding.ready()) return;
-    let selection = convert(selectionOf(this.#element), (offset) => indexAt(this.#base, offset));
+    const shown = this.#guard.read();
+    let selection = convert(shown.selection, (offset) => indexAt(this.#base, offset));
     this.#isWriting = true;
     try {
-      if (this.#element.value !== this.#value) selection = this.#send();
+      if (shown.value !== this.#value) selection = this.#send(shown.value, shown.selection);
     } finally {
       this.#isWriting = false;
       // Listeners may have edited the text meanwhile. If the write failed, this takes the edit back.
@@ -161,10 +179,10 @@ class Field {
     }
   }
 
-  /** Writes the user's edit, and returns the selection after it. */
-  #send() {
-    const [base, selection] = [this.#base, selectionOf(this.#element)];
-    const shown = findEdit(this.#value, this.#element.value, this.#before, selection);
+  /** Writes the user's edit, and returns the selection after it. @param {string} value @param {Range} selection */
+  #send(value, selection) {
+    const base = this.#base;
+    const shown = findEdit(this.#value, value, this.#before, selection);
     const [from, to] = [indexAt(base, shown.from), indexAt(base, shown.to)];
     // A CR and an LF that come to meet would turn two line breaks into one.
     const padding = base[from - 1] === "\r" && (shown.insert[0] ?? base[to]) === "\n" ? "\n" : "";
@@ -180,26 +198,20 @@ class Field {
       return mapRange(moved(indexAt(base, old)), edits).head;
     });
     const before = this.#before ? convert(this.#before, (offset) => indexAt(base, offset)) : { anchor: from, head: to };
-    this.#binding.write(edits, { before: [steps.reduce(mapRange, before)], after: [after] });
+    const continues = this.#drag === "dropped";
+    this.#binding.write(edits, { before: [steps.reduce(mapRange, before)], after: [after], continues });
     return after;
   }
 
   /** @param {Range} selection As indices. */
   #render(selection) {
     const element = this.#element;
-    const { scrollTop, scrollLeft } = element;
     this.#before = undefined;
     this.#base = this.#text.toString();
     this.#value =
       element.type === "textarea" ? this.#base.replace(/\r\n?/g, "\n") : this.#base.replace(/\r\n?|\n/g, " ");
-    if (element.value !== this.#value) element.value = this.#value;
-    const { anchor, head } = convert(selection, (index) => offsetAt(this.#base, index));
-    const current = selectionOf(element);
-    if (anchor !== current.anchor || head !== current.head) {
-      element.setSelectionRange(Math.min(anchor, head), Math.max(anchor, head), head < anchor ? "backward" : "forward");
-    }
-    if (element.scrollTop !== scrollTop) element.scrollTop = scrollTop;
-    if (element.scrollLeft !== scrollLeft) element.scrollLeft = scrollLeft;
+    const offsets = convert(selection, (index) => offsetAt(this.#base, index));
+    this.#guard.write(this.#value, offsets);
   }
 }
 
@@ -227,12 +239,6 @@ function directionOf({ key = "", code, ctrlKey, metaKey, altKey, shiftKey }) {
   const letter = key > "\x7f" ? code.replace("Key", "") : key.toUpperCase();
   if (letter === "Z") return shiftKey ? "redo" : "undo";
   return letter === "Y" && !isApple && !shiftKey ? "redo" : undefined;
-}
-
-/** @param {HTMLTextAreaElement | HTMLInputElement} element @returns {Range} */
-function selectionOf({ selectionStart, selectionEnd, selectionDirection }) {
-  const [start, end] = [selectionStart ?? 0, selectionEnd ?? 0];
-  return selectionDirection === "backward" ? { anchor: end, head: start } : { anchor: start, head: end };
 }
 
 /** @param {Range} range @param {(position: number) => number} map @returns {Range} */

@@ -3,6 +3,7 @@
 import { locate } from "../doc/container.js";
 import { History } from "../doc/history.js";
 import { toRange } from "./cursors.js";
+import { isSameText } from "./identity.js";
 
 /** @import { SharedText } from "../doc/text.js" */
 /** @import { Cursors } from "./cursors.js" */
@@ -11,18 +12,37 @@ import { toRange } from "./cursors.js";
 
 const DEPTH = 200;
 
+/** The history of each view or element. @type {WeakMap<object, EditorHistory>} */
+const histories = new WeakMap();
+
 export class EditorHistory {
   #text;
+  #origin;
   #history;
-  #groupWithin;
+  #groupWithin = 0;
+  #users = 0;
   /** One entry for each group of the document history. @type {Record<"undo" | "redo", Group[]>} */
   #stacks = { undo: [], redo: [] };
   #lastEdit = -Infinity;
 
-  /** @param {SharedText} text @param {unknown} origin Of the steps to record. @param {number} groupWithin */
-  constructor(text, origin, groupWithin) {
+  /**
+   * Returns the history of an editor. A render can close a binding and open the next at once, and they share one.
+   *
+   * @param {SharedText} text @param {object} origin The view or element. @param {number} groupWithin
+   */
+  static acquire(text, origin, groupWithin) {
+    const last = histories.get(origin);
+    const history = last && isSameText(last.#text, text) ? last : new EditorHistory(text, origin);
+    histories.set(origin, history);
+    history.#groupWithin = groupWithin;
+    history.#users++;
+    return history;
+  }
+
+  /** @param {SharedText} text @param {object} origin Of the steps to record. */
+  constructor(text, origin) {
     this.#text = text;
-    this.#groupWithin = groupWithin;
+    this.#origin = origin;
     // Only `record` ends a group, so that both histories have the same groups.
     const options = { scope: [text], origins: [origin], depth: DEPTH, groupWithin: 2 ** 32 - 1 };
     this.#history = new History(locate(text).session, options);
@@ -71,8 +91,13 @@ export class EditorHistory {
     return undefined;
   }
 
-  close() {
-    this.#history.close();
+  /** Closes the history, unless another binding acquires it before the next microtask. */
+  release() {
+    queueMicrotask(() => {
+      if (--this.#users > 0) return;
+      if (histories.get(this.#origin) === this) histories.delete(this.#origin);
+      this.#history.close();
+    });
   }
 
   /** @param {Cursors[]} selection */

@@ -88,7 +88,7 @@ export function useTextarea(text, options) {
       binding.current?.close();
       binding.current = element && bindTextarea(text, element, options);
     },
-    [...identityOf(text), options?.undo, options?.groupWithin],
+    [...identityOf(text), options?.undo, options?.groupWithin, options?.history],
   );
 }
 

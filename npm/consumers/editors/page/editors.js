@@ -1,7 +1,6 @@
 // One interface to the three kinds of editor, and assertions that work in a page.
 
-import { EditorState } from "@codemirror/state";
-import { EditorView, minimalSetup } from "codemirror";
+import { EditorView, basicSetup } from "codemirror";
 import { Doc, init } from "quorate";
 import { collaborate, redo, undo } from "quorate/codemirror";
 import { bindTextarea } from "quorate/textarea";
@@ -19,6 +18,18 @@ export function textOf(contents) {
   return [doc.text("t"), doc];
 }
 
+/** Runs a test while the clock stands still. The test receives a function that moves it forward. */
+export async function withStoppedClock(body) {
+  const real = Date.now;
+  let now = real();
+  Date.now = () => now;
+  try {
+    await body((milliseconds) => (now += milliseconds));
+  } finally {
+    Date.now = real;
+  }
+}
+
 /** Undo steps never depend on the clock, unless a test asks for it. */
 export async function mount(kind, text, options) {
   const make = kind === "codemirror" ? codeMirror : field;
@@ -26,7 +37,7 @@ export async function mount(kind, text, options) {
 }
 
 function codeMirror(text, { extensions = [], ...options }) {
-  const all = [minimalSetup, EditorState.allowMultipleSelections.of(true), extensions, collaborate(text, options)];
+  const all = [basicSetup, extensions, collaborate(text, options)];
   const view = new EditorView({ doc: "placeholder", extensions: all, parent: document.body });
   return {
     view,

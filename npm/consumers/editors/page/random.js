@@ -4,7 +4,7 @@ import { Doc } from "quorate";
 
 import { equal, mount, textOf } from "./editors.js";
 
-function generator(seed) {
+export function generator(seed) {
   let state = Math.imul(seed + 1, 0x9e3779b1);
   return (below) => {
     state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0;

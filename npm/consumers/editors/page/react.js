@@ -10,9 +10,9 @@ import { equal, textOf } from "./editors.js";
 
 globalThis.IS_REACT_ACT_ENVIRONMENT = true;
 
-const step = (body) => act(async () => void body());
+export const step = (body) => act(async () => void body());
 
-function newRoot() {
+export function newRoot() {
   const element = document.body.appendChild(document.createElement("div"));
   const root = createRoot(element);
   return [element, (tree) => step(() => root.render(h(StrictMode, null, tree)))];

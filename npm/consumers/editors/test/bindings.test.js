@@ -8,12 +8,23 @@ import { inputMethod, launch } from "../browser.js";
 const KINDS = ["codemirror", "textarea", "input"];
 const SEEDS = Number(process.env.QUORATE_SEEDS ?? 8);
 
-const site = await launch(
-  ["editors", "cases", "random", "react"].map((name) => `export * from "./page/${name}.js";`).join(""),
-);
+const MODULES = ["editors", "cases", "random", "react", "lifecycle", "components", "random-lifecycle"];
+
+const site = await launch(MODULES.map((name) => `export * from "./page/${name}.js";`).join(""));
 const page = await site.open();
 const [{ keyboard }, ime] = [page, await inputMethod(page)];
-const groups = { anyEditor: KINDS, fields: ["textarea", "input"], codeMirror: ["codemirror"], hooks: ["React"] };
+const FIELDS = ["textarea", "input"];
+const groups = {
+  anyEditor: KINDS,
+  fields: FIELDS,
+  codeMirror: ["codemirror"],
+  hooks: ["React"],
+  passedHistory: KINDS,
+  fieldLifecycle: FIELDS,
+  viewLifecycle: ["codemirror"],
+  reactFields: FIELDS,
+  reactCodeMirror: ["@uiw/react-codemirror"],
+};
 const cases = await page.evaluate(
   (groups) => groups.flatMap((group) => Object.keys(window.main[group]).map((name) => [group, name])),
   Object.keys(groups),
@@ -65,7 +76,7 @@ for (const [group, name] of cases) {
 }
 
 for (const kind of KINDS) {
-  for (const property of ["editsLikeAString", "keepsEveryLetter"]) {
+  for (const property of ["editsLikeAString", "keepsEveryLetter", "followsTheModel"]) {
     test(`${kind} ${property}`, async () => {
       for (let seed = 0; seed < SEEDS; seed++) await run([property], kind, seed);
     });
@@ -118,4 +129,67 @@ for (const kind of KINDS) {
       await editor.has(undone);
     });
   }
+}
+
+test("codemirror keeps its own history away from the text under every key", async () => {
+  const editor = await open("codemirror", "hello world", 11);
+  for (const key of ["Control+Backspace", "Control+z"]) await keyboard.press(key);
+  for (const key of ["Control+u", "Alt+u"]) {
+    for (let press = 0; press < 4; press++) {
+      await keyboard.press(key);
+      await editor.has("hello world");
+    }
+  }
+});
+
+/** Drags the first five letters of one field to the end of another, or of the same. */
+async function drag(from, to) {
+  const [source, target] = [from, to].map((index) => page.locator("textarea, input").nth(index));
+  await source.evaluate((element) => [element.focus(), element.setSelectionRange(0, 5)]);
+  const [start, end] = [await source.boundingBox(), await target.boundingBox()];
+  await page.mouse.move(start.x + 12, start.y + 10);
+  await page.mouse.down();
+  await page.mouse.move(end.x + end.width - 20, end.y + 10, { steps: 4 });
+  await page.mouse.up();
+}
+
+for (const kind of FIELDS) {
+  test(`${kind} undoes a drag as one step in each field`, async () => {
+    const handle = await page.evaluateHandle(async (kind) => {
+      document.body.replaceChildren();
+      const texts = ["hello world", "other"].map((contents) => window.main.textOf(contents)[0]);
+      const editors = await Promise.all(texts.map((text) => window.main.mount(kind, text, { groupWithin: 0 })));
+      return { texts, editors };
+    }, kind);
+    const have = async (...expected) =>
+      assert.deepEqual(await handle.evaluate(({ texts }) => texts.map(String)), expected);
+    const undo = (index) => handle.evaluate(({ editors }, index) => editors[index].undo(), index);
+    await drag(0, 0);
+    await have(" worldhello", "other");
+    await undo(0);
+    await have("hello world", "other");
+    await drag(0, 1);
+    await drag(1, 0);
+    await have(" worldother", "hello");
+    await undo(0);
+    await have(" world", "hello");
+  });
+
+  test(`${kind} takes back a script's value in the middle of a composition`, async () => {
+    const editor = await open(kind, "abcd", 2);
+    await ime.compose("に");
+    await page.evaluate(() => (document.activeElement.value = ""));
+    await keyboard.type("!");
+    await editor.has("abに!cd");
+  });
+
+  test(`${kind} keeps its text and its caret when a button resets the form`, async () => {
+    const editor = await open(kind, "abcd", 2);
+    await page.evaluate(() => document.forms[0].insertAdjacentHTML("beforeend", '<input type="reset">'));
+    await keyboard.type("1");
+    await page.click("[type=reset]");
+    await page.focus(kind);
+    await keyboard.type("2");
+    await editor.has("ab12cd");
+  });
 }
