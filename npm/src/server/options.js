@@ -11,7 +11,7 @@ import { SHORTEST_TOKEN } from "./access.js";
  *   bytes. Current clients send larger updates in chunks of that size.
  * @property {number} [messagesPerSecond] For each client: 500 by default. Faster messages wait, and a client that
  *   stays too fast for 30 seconds is disconnected.
- * @property {number} [clients] How many clients may be connected: 1,000 by default.
+ * @property {number} [clients] How many clients with an accepted token may be connected: 1,000 by default.
  * @property {number} [documents] Clients cannot open another document while this many are open: 10,000 by default.
  * @property {number} [documentBytes] Clients cannot make a document larger than this: 64 MiB by default.
  * @property {number} [totalBytes] The size of all documents that have clients, with the transfers in progress: 1 GiB

@@ -52,6 +52,8 @@ export class Socket {
   #bytesSincePing = 0;
   #unansweredPings = 0;
   #isBlocked = false;
+  /** Whether it has waited for its turn, and may therefore send one message however late it is. */
+  #hasTurn = false;
   #messagesThisSecond = 0;
   /** How many seconds in a row have exceeded the rate limit. */
   #floodSeconds = 0;
@@ -131,9 +133,10 @@ export class Socket {
   isReady() {
     if (this.#isBlocked || !this.isOpen) return false;
     // One edit can have a thousand receivers, and each may need an encoding of its own.
-    if (hasTime()) return true;
-    this.tasks.runFirst(this.#drained);
-    return false;
+    const isReady = this.#hasTurn || hasTime();
+    this.#hasTurn = false;
+    if (!isReady) this.tasks.runFirst(this.#drained);
+    return isReady;
   }
 
   /** @param {Uint8Array} message */
@@ -191,7 +194,10 @@ export class Socket {
     this.#socket.terminate();
   }
 
-  #drained = () => this.#events?.drained();
+  #drained = () => {
+    this.#hasTurn = true;
+    this.#events?.drained();
+  };
 
   /** @param {"held" | "behind" | "too fast"} reason */
   #pause(reason) {
