@@ -3,6 +3,9 @@
 //! [`Raft`] does no I/O. This example is a complete host: each node is a thread with a timer, a journal file and a
 //! state machine. A real service would use sockets instead of channels.
 //!
+//! A node stops at the first storage error, and does not start without a readable journal. If it went on, it could
+//! acknowledge entries that it has lost, or vote twice in one term.
+//!
 //! ```sh
 //! cargo run -p quorate --example raft_group
 //! ```
@@ -13,11 +16,12 @@ use std::io::Write;
 use std::mem;
 use std::path::{Path, PathBuf};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
-use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant};
-use std::{env, process};
+use std::{env, process, thread};
 
-use quorate::raft::{Config, EntryKind, Input, Membership, Message, Raft, Record, Restored};
+use quorate::raft::{
+    Config, Effects, EntryKind, Input, Membership, Message, Raft, Record, Restored,
+};
 use quorate::{Micros, NodeId};
 
 type Failure = Box<dyn Error + Send + Sync>;
@@ -45,17 +49,13 @@ struct Node {
 }
 
 impl Node {
-    /// Starts with what its journal has.
+    /// Starts from a journal that [`create_journal`] made. A missing or unreadable one is an error, not a first start.
     fn open(id: u64, path: &Path, network: Vec<Sender<Event>>) -> Result<Self, Failure> {
-        let mut journal = fs::read(path).unwrap_or_default();
-        if journal.is_empty() {
-            // The first record says who the group is.
-            let group = Membership::of_voters([1, 2, 3].map(NodeId))?;
-            journal = Record::Snapshot(Restored::fresh(group).snapshot).encode();
-            fs::write(path, &journal)?;
+        // A crash may have cut off the last write. Any other damage is an error, and the file stays as it is.
+        let (restored, whole) = Restored::replay(&fs::read(path)?)?;
+        if whole == 0 {
+            return Err("the journal has no first record".into());
         }
-        // A crash may have cut off the last write. Anything else that cannot be read is an error.
-        let (restored, whole) = Restored::replay(&journal)?;
         let journal = OpenOptions::new().append(true).open(path)?;
         journal.set_len(whole as u64)?;
         journal.sync_all()?;
@@ -69,7 +69,7 @@ impl Node {
         })
     }
 
-    /// Runs until it crashes. What is still in its inbox then, the network delivers later.
+    /// Runs until it crashes or fails. What is still in its inbox then, the network delivers later.
     fn run(mut self, inbox: Receiver<Event>) -> Result<Receiver<Event>, Failure> {
         self.step(Input::Tick)?;
         loop {
@@ -78,13 +78,13 @@ impl Node {
             match inbox.recv_timeout(wait) {
                 Ok(Event::Message(bytes)) => {
                     // A refused message has changed nothing. It is late, or its sender will say it again.
-                    let _ = self.step(Input::Receive(Message::decode(&bytes)?));
+                    self.offer(Input::Receive(Message::decode(&bytes)?))?;
                 }
                 Ok(Event::Append(word, client)) => {
                     let payload = word.as_bytes().into();
                     self.waiting.push((word, client));
                     // Refused while no leader is known. The client does not hear of its word then, and asks again.
-                    let _ = self.step(Input::Propose { payload });
+                    self.offer(Input::Propose { payload })?;
                 }
                 Err(RecvTimeoutError::Timeout) => self.step(Input::Tick)?,
                 Ok(Event::Crash) | Err(RecvTimeoutError::Disconnected) => return Ok(inbox),
@@ -92,12 +92,24 @@ impl Node {
         }
     }
 
-    /// Tells the node what has happened, and does what follows.
+    /// Handles an input from outside. Raft may refuse it, which is harmless. Any other error stops the node.
+    fn offer(&mut self, input: Input) -> Result<(), Failure> {
+        match self.raft.step(self.now(), input).map(mem::take) {
+            Ok(effects) => self.perform(effects),
+            Err(_refusal) => Ok(()),
+        }
+    }
+
+    /// Handles an input from this host, which Raft must accept.
     fn step(&mut self, input: Input) -> Result<(), Failure> {
-        let now = self.now();
-        let effects = self.raft.step(now, input)?;
-        let (messages, write) = (mem::take(&mut effects.send), effects.persist.take());
-        let committed = effects.committed.clone();
+        let effects = mem::take(self.raft.step(self.now(), input)?);
+        self.perform(effects)
+    }
+
+    /// Sends, writes and applies. Do not retry after an error: a failed sync may have dropped the data, and the next
+    /// one would still succeed.
+    fn perform(&mut self, effects: Effects) -> Result<(), Failure> {
+        let (messages, write, committed) = (effects.send, effects.persist, effects.committed);
         for message in messages {
             let to = usize::try_from(message.to.0)? - 1;
             let _ = self.network[to].send(Event::Message(message.encode()));
@@ -136,6 +148,29 @@ impl Node {
     }
 }
 
+/// Creates the journal of a node in a new group. It never replaces a file.
+fn create_journal(path: &Path) -> Result<(), Failure> {
+    // The first record says who the group is.
+    let group = Membership::of_voters([1, 2, 3].map(NodeId))?;
+    let mut file = File::create_new(path)?;
+    file.write_all(&Record::Snapshot(Restored::fresh(group).snapshot).encode())?;
+    file.sync_all()?;
+    // On Unix, a new file is durable only after its directory is synced.
+    if let Some(directory) = path.parent().filter(|_| cfg!(unix)) {
+        File::open(directory)?.sync_all()?;
+    }
+    Ok(())
+}
+
+/// Ends the program, as the process of a failed node would end.
+fn stop(id: u64, journal: &Path, error: &Failure) -> ! {
+    eprintln!(
+        "Node {id} stopped: {error}. Check its journal, {}.",
+        journal.display()
+    );
+    process::exit(1)
+}
+
 /// Adds a word once, however often its client has asked. `quorate::raft::sessions` does that for commands of any kind.
 fn apply(words: &mut Vec<String>, payload: &[u8]) {
     let word = String::from_utf8_lossy(payload).into_owned();
@@ -163,23 +198,27 @@ fn main() -> Result<(), Failure> {
     let journal = |id: u64| -> PathBuf { directory.join(format!("{id}.journal")) };
 
     let (network, inboxes): (Vec<_>, Vec<_>) = [(); 3].map(|()| channel()).into_iter().unzip();
-    let start = |id: u64, inbox| -> Result<JoinHandle<_>, Failure> {
-        let node = Node::open(id, &journal(id), network.clone())?;
-        Ok(thread::spawn(move || node.run(inbox)))
+    let start = |id: u64, inbox| {
+        let (path, network) = (journal(id), network.clone());
+        thread::spawn(move || {
+            let result = Node::open(id, &path, network).and_then(|node| node.run(inbox));
+            result.unwrap_or_else(|error| stop(id, &path, &error))
+        })
     };
     let mut nodes = Vec::new();
     for (id, inbox) in (1..).zip(inboxes) {
-        nodes.push(start(id, inbox)?);
+        create_journal(&journal(id)).unwrap_or_else(|error| stop(id, &journal(id), &error));
+        nodes.push(start(id, inbox));
     }
     println!("{:?}", append(&network, "one"));
 
     // The first node crashes, leader or not; the other two are a majority and go on.
     network[0].send(Event::Crash)?;
-    let inbox = nodes.remove(0).join().expect("the node does not panic")?;
+    let inbox = nodes.remove(0).join().expect("the node does not panic");
     println!("{:?}", append(&network[1..], "two"));
 
     // It starts again with its journal, learns what it has missed, and takes a word itself.
-    nodes.push(start(1, inbox)?);
+    nodes.push(start(1, inbox));
     let words = append(&network[..1], "three");
     println!("{words:?}");
     assert_eq!(words, ["one", "two", "three"]);
@@ -188,7 +227,7 @@ fn main() -> Result<(), Failure> {
         node.send(Event::Crash)?;
     }
     for node in nodes {
-        node.join().expect("the node does not panic")?;
+        node.join().expect("the node does not panic");
     }
     fs::remove_dir_all(&directory)?;
     Ok(())
@@ -197,4 +236,57 @@ fn main() -> Result<(), Failure> {
 #[test]
 fn the_words_survive_a_crash() {
     main().unwrap();
+}
+
+#[test]
+fn an_unreadable_journal_is_left_as_it_is() {
+    let path = env::temp_dir().join(format!("quorate-unreadable-{}", process::id()));
+    assert!(Node::open(1, &path, Vec::new()).is_err() && !path.exists());
+    create_journal(&path).unwrap();
+    let first_record = fs::read(&path).unwrap();
+    for bytes in [
+        &b"another file"[..],
+        &first_record[..first_record.len() - 1],
+        b"",
+    ] {
+        fs::write(&path, bytes).unwrap();
+        assert!(Node::open(1, &path, Vec::new()).is_err());
+        assert!(create_journal(&path).is_err());
+        assert_eq!(fs::read(&path).unwrap(), bytes);
+    }
+    fs::remove_file(&path).unwrap();
+}
+
+#[test]
+fn a_failed_write_stops_the_node() {
+    let (network, mut inboxes): (Vec<_>, Vec<_>) = [(); 3].map(|()| channel()).into_iter().unzip();
+    let path = |id: u64| env::temp_dir().join(format!("quorate-failing-{}-{id}", process::id()));
+    let [mut candidate, mut voter] = [1, 2].map(|id| {
+        create_journal(&path(id)).unwrap();
+        Node::open(id, &path(id), network.clone()).unwrap()
+    });
+    // The voter cannot write its vote to a file that is open for reading.
+    voter.journal = File::open(path(2)).unwrap();
+    candidate.step(Input::Tick).unwrap();
+    let timeout = candidate.raft.next_deadline().unwrap().0;
+    for node in [&mut candidate, &mut voter] {
+        node.started -= Duration::from_micros(10 * timeout);
+    }
+    candidate.step(Input::Tick).unwrap();
+    // Pass on the pre-vote and its answer. The vote request is then in the voter's inbox.
+    for (node, inbox) in [(&mut voter, &inboxes[1]), (&mut candidate, &inboxes[0])] {
+        while let Ok(Event::Message(bytes)) = inbox.try_recv() {
+            node.step(Input::Receive(Message::decode(&bytes).unwrap()))
+                .unwrap();
+        }
+    }
+    network[1].send(Event::Crash).unwrap();
+    assert!(
+        voter
+            .run(inboxes.remove(1))
+            .is_err_and(|error| error.is::<std::io::Error>())
+    );
+    for id in [1, 2] {
+        fs::remove_file(path(id)).unwrap();
+    }
 }
