@@ -1,30 +1,28 @@
-//! Few things by path, as a sorted vector.
-//!
-//! A tree would be quicker for a hundred thousand lists in one document, and is ten times as much code in a module
-//! that people download.
+//! Values by path, such as the lists and the texts of a document.
 
-use alloc::vec::Vec;
-
+use super::sorted::{Sorted, Spot};
 use crate::crdt::{Path, PathRef};
 
 /// Values by path.
 #[derive(Clone, Debug, Default)]
-pub(super) struct ByPath<V>(Vec<(Path, V)>);
+pub(super) struct ByPath<V>(Sorted<(Path, V)>);
 
 impl<V> ByPath<V> {
     pub(super) fn get(&self, path: &Path) -> Option<&V> {
-        let at = self.find(path.as_ref()).ok()?;
-        Some(&self.0[at].1)
+        let spot = self.find(path.as_ref()).ok()?;
+        Some(&self.0.get(spot)?.1)
     }
 
     /// The entries at and under a path.
-    pub(super) fn under(&self, path: &Path) -> &[(Path, V)] {
+    pub(super) fn under<'a>(
+        &'a self,
+        path: &Path,
+    ) -> impl Iterator<Item = &'a (Path, V)> + Clone + use<'a, V> {
         let (Ok(start) | Err(start)) = self.find(path.as_ref());
-        let rest = &self.0[start..];
-        &rest[..rest
-            .iter()
-            .take_while(|entry| entry.0.is_under(path))
-            .count()]
+        let path = path.clone();
+        self.0
+            .from(start)
+            .take_while(move |entry| entry.0.is_under(&path))
     }
 
     /// The value at a path, which is made if there is none.
@@ -32,21 +30,19 @@ impl<V> ByPath<V> {
     where
         V: Default,
     {
-        let at = self.find(path).unwrap_or_else(|at| {
-            self.0.insert(at, (path.to_path(), V::default()));
-            at
-        });
-        &mut self.0[at].1
-    }
-
-    pub(super) fn remove(&mut self, path: PathRef<'_>) {
-        if let Ok(at) = self.find(path) {
-            self.0.remove(at);
+        match self.find(path) {
+            Ok(spot) => &mut self.0.get_mut(spot).expect("it was found").1,
+            Err(spot) => &mut self.0.insert(spot, (path.to_path(), V::default())).1,
         }
     }
 
-    fn find(&self, path: PathRef<'_>) -> Result<usize, usize> {
-        self.0
-            .binary_search_by(|(other, _)| other.as_ref().cmp(&path))
+    pub(super) fn remove(&mut self, path: PathRef<'_>) {
+        if let Ok(spot) = self.find(path) {
+            self.0.remove(spot);
+        }
+    }
+
+    fn find(&self, path: PathRef<'_>) -> Result<Spot, Spot> {
+        self.0.search(|(other, _)| other.as_ref().cmp(&path))
     }
 }

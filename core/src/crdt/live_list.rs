@@ -4,9 +4,10 @@
 
 use alloc::vec;
 use alloc::vec::Vec;
+use core::{mem, ptr};
 
 use super::path_order::order_of;
-use super::{Dot, Live, LiveEvent, PathRef};
+use super::{Dot, Live, LiveEvent, Path, PathRef};
 use crate::Micros;
 
 /// Events whose paths and payloads share one allocation.
@@ -68,11 +69,6 @@ impl<'a> LiveList<'a> {
         Self { by_path, by_dot }
     }
 
-    /// By dot.
-    pub(super) fn iter(&self) -> impl Iterator<Item = Live<'a>> + '_ {
-        self.by_dot.iter().map(|&at| self.by_path[at as usize])
-    }
-
     /// Their names, in order.
     pub(super) fn dots(&self) -> impl Iterator<Item = Dot> + '_ {
         self.by_dot.iter().map(|&at| self.by_path[at as usize].dot)
@@ -86,9 +82,37 @@ impl<'a> LiveList<'a> {
 
     /// Their paths, sorted, each once.
     pub(super) fn paths(&self) -> Vec<&'a [u8]> {
-        let paths = self.by_path.iter().map(|live| live.path.as_bytes());
-        let mut paths: Vec<&[u8]> = paths.collect();
-        paths.dedup();
+        let mut paths = Vec::with_capacity(self.by_path.len());
+        for same in self.by_path.chunk_by(have_one_path) {
+            paths.push(same[0].path.as_bytes());
+        }
         paths
     }
+
+    /// Copies, by dot. Those at one path share it: a message can repeat a long path at almost no cost.
+    pub(super) fn to_events(&self) -> Vec<LiveEvent> {
+        let mut paths = Vec::with_capacity(self.by_path.len());
+        for same in self.by_path.chunk_by(have_one_path) {
+            let path = same[0].path.to_path();
+            for _ in 1..same.len() {
+                paths.push(path.clone());
+            }
+            paths.push(path);
+        }
+        let copy = |&at: &u32| {
+            let live = self.by_path[at as usize];
+            LiveEvent {
+                dot: live.dot,
+                at: live.at,
+                path: mem::replace(&mut paths[at as usize], Path::root()),
+                payload: live.payload.into(),
+            }
+        };
+        self.by_dot.iter().map(copy).collect()
+    }
+}
+
+/// The decoder gives the events at one path the same bytes, which then need no comparison.
+fn have_one_path(one: &Live<'_>, other: &Live<'_>) -> bool {
+    ptr::eq(one.path.as_bytes(), other.path.as_bytes()) || one.path == other.path
 }

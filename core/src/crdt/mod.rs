@@ -97,6 +97,7 @@ mod replica;
 mod replicated;
 mod report;
 mod rules;
+mod sorted;
 mod stability;
 mod stepwise;
 mod store;

@@ -4,6 +4,7 @@ use alloc::vec::Vec;
 use core::fmt;
 
 use super::{Dot, ReplicaId};
+use crate::NodeId;
 
 /// The set of events that a replica has seen, as one counter per replica.
 ///
@@ -77,6 +78,23 @@ impl VersionVector {
             self.entries[at].1 = self.entries[at].1.max(counter);
         } else {
             self.insert(replica, counter);
+        }
+    }
+
+    /// Adds these events, which may come in any order, and the earlier ones of their replicas.
+    pub(super) fn raise_all(&mut self, dots: &[Dot]) {
+        if dots.len() > FEW {
+            let counted = dots.iter().filter(|dot| dot.counter > 0);
+            let replicas = &mut counted.map(|dot| dot.replica);
+            add_rows(
+                &mut self.entries,
+                replicas,
+                |entry| entry.0,
+                |replica| (replica, 0),
+            );
+        }
+        for dot in dots {
+            self.raise(dot.replica, dot.counter);
         }
     }
 
@@ -230,20 +248,84 @@ fn first_from(sorted: &[(ReplicaId, u64)], from: usize, replica: ReplicaId) -> u
 }
 
 /// Where a replica is in a list that is sorted by replica, or where it belongs.
-///
-/// Both parts of an id are compared as one number, which takes half as long as one by one.
 pub(super) fn position<T>(
     sorted: &[T],
     replica: ReplicaId,
     of: impl Fn(&T) -> ReplicaId,
 ) -> Result<usize, usize> {
-    let rank = |id: ReplicaId| u128::from(id.node.0) << 64 | u128::from(id.incarnation);
     let wanted = rank(replica);
     let at = sorted.partition_point(|entry| rank(of(entry)) < wanted);
     match sorted.get(at) {
         Some(entry) if of(entry) == replica => Ok(at),
         _ => Err(at),
     }
+}
+
+/// Gives each of these replicas a row in a list that is sorted by replica, unless it has one.
+///
+/// The replicas may come in any order, and repeatedly. Inserting many rows one by one would take quadratic time.
+pub(super) fn add_rows<T>(
+    rows: &mut Vec<T>,
+    replicas: &mut dyn Iterator<Item = ReplicaId>,
+    of: impl Fn(&T) -> ReplicaId,
+    make: impl Fn(ReplicaId) -> T,
+) {
+    let (mut new, mut last) = (Vec::new(), None);
+    for replica in replicas {
+        // Replicas often come in runs, which need one search.
+        if last.replace(replica) != Some(replica) {
+            match position(rows, replica, &of) {
+                Ok(_) => {}
+                Err(at) if rows.len() - at <= FEW => rows.insert(at, make(replica)),
+                Err(_) => new.push(replica),
+            }
+        }
+    }
+    if new.is_empty() {
+        return;
+    }
+    let (new, mut unmoved) = (in_order(&new), rows.len());
+    for &replica in &new {
+        rows.push(make(replica));
+    }
+    for (before, &replica) in new.iter().enumerate().rev() {
+        while unmoved > 0 && of(&rows[unmoved - 1]) > replica {
+            unmoved -= 1;
+            rows.swap(unmoved, unmoved + before + 1);
+        }
+        rows[unmoved + before] = make(replica);
+    }
+}
+
+/// Adds replicas to a sorted list of distinct ones.
+pub(super) fn add_replicas(
+    sorted: &mut Vec<ReplicaId>,
+    replicas: &mut dyn Iterator<Item = ReplicaId>,
+) {
+    add_rows(sorted, replicas, |&replica| replica, |replica| replica);
+}
+
+/// The replicas in order, each once.
+#[expect(clippy::cast_possible_truncation, reason = "a rank has two halves")]
+fn in_order(replicas: &[ReplicaId]) -> Vec<ReplicaId> {
+    let (mut ranks, mut sorted) = (Vec::new(), Vec::new());
+    for &replica in replicas {
+        ranks.push(rank(replica));
+    }
+    ranks.sort_unstable();
+    for rank in ranks {
+        let (node, incarnation) = (NodeId((rank >> 64) as u64), rank as u64);
+        if sorted.last() != Some(&ReplicaId { node, incarnation }) {
+            sorted.push(ReplicaId { node, incarnation });
+        }
+    }
+    sorted
+}
+
+/// Both parts of an ID as one number, which takes half as long to compare.
+#[inline]
+fn rank(id: ReplicaId) -> u128 {
+    u128::from(id.node.0) << 64 | u128::from(id.incarnation)
 }
 
 /// Up to where the events of each replica are in something, for a list of dots.
@@ -290,10 +372,15 @@ impl Clone for VersionVector {
 
 impl FromIterator<(ReplicaId, u64)> for VersionVector {
     fn from_iter<I: IntoIterator<Item = (ReplicaId, u64)>>(entries: I) -> Self {
-        let mut vector = Self::new();
+        let (mut vector, mut unordered) = (Self::new(), Vec::new());
         for (replica, counter) in entries {
-            vector.raise(replica, counter);
+            if vector.entries.last().is_none_or(|last| last.0 <= replica) {
+                vector.raise(replica, counter);
+            } else {
+                unordered.push(Dot { replica, counter });
+            }
         }
+        vector.raise_all(&unordered);
         vector
     }
 }

@@ -92,7 +92,9 @@ impl From<SyncError> for QuorateError {
         let code = match error {
             SyncError::Refused(error) => return error.into(),
             SyncError::Reconcile(error) => return error.into(),
-            SyncError::TooLarge(_) | SyncError::PresenceTooLarge => Code::TooLarge,
+            SyncError::TooLarge(_) | SyncError::PresenceTooLarge | SyncError::TooMuchMetadata => {
+                Code::TooLarge
+            }
             SyncError::StorageFailed => Code::StorageFailed,
             SyncError::Stuck => Code::SyncStuck,
             _ => Code::BadBytes,

@@ -7,16 +7,19 @@ use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 use core::mem;
 
+use super::ancestors::Ancestors;
 use super::counter::total;
 use super::layout::{self, Held, Part, item_of, moved_path, parent, part_of, register_path};
 use super::notes::{Note, net};
 use super::read::{json_key, text};
 use super::register::winner;
+use super::repair::outermost;
+use super::sequence::Sequence;
 use super::text_diff::{TextDiff, TextOp, replacement};
 use super::{Doc, DocRule, Json, Place, Shape, Undo};
 use crate::crdt::path_order::order_of;
 use crate::crdt::text::{Run, distinct};
-use crate::crdt::{Live, Path, PathRef, Store};
+use crate::crdt::{Kills, Live, Path, PathRef, Store};
 
 /// Something that a step changed.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -79,6 +82,8 @@ struct Diff<'a> {
     doc: &'a Doc,
     /// Sorted by path.
     notes: Vec<&'a Note>,
+    /// The events that the step added.
+    added: Kills,
 }
 
 /// Which side of a [`Diff`] is read.
@@ -99,10 +104,7 @@ impl Doc {
     /// What changed since the last call, as patches for a plain copy. Needs [`watch`](Self::watch).
     pub fn patches(&mut self) -> Vec<Patch> {
         let notes = self.notes.as_mut().map(mem::take).unwrap_or_default();
-        let diff = Diff {
-            doc: self,
-            notes: net(&notes, false),
-        };
+        let diff = Diff::of(self, &notes);
         let mut drafts = Vec::new();
         let name = |note: &Note| layout::prefix(note.event.path.as_ref(), 1).to_path();
         for notes in diff.notes.chunk_by(|a, b| b.event.path.is_under(&name(a))) {
@@ -114,26 +116,28 @@ impl Doc {
     /// For each text that reads differently since the last call of [`patches`](Self::patches), the operations that
     /// bring a copy up to date. Unlike patches, they also cover a text that came or went with a container around it.
     pub fn text_changes(&self) -> Vec<(Place, Vec<TextOp>)> {
-        let diff = Diff {
-            doc: self,
-            notes: net(self.notes.as_deref().unwrap_or_default(), false),
-        };
-        let mut paths = Vec::new();
+        let diff = Diff::of(self, self.notes.as_deref().unwrap_or_default());
+        let (mut spots, mut paths) = (Vec::new(), Vec::new());
         for notes in diff.notes.chunk_by(|a, b| a.event.path == b.event.path) {
-            paths.append(&mut diff.texts_under(&spot_of(notes[0].event.path.as_ref()).to_path()));
+            spots.push(spot_of(notes[0].event.path.as_ref()).to_path());
         }
-        let mut changes = Vec::new();
-        for path in distinct(paths) {
+        for spot in outermost(spots) {
+            paths.append(&mut diff.texts_under(&spot));
+        }
+        let (mut changes, mut around) = (Vec::new(), Default::default());
+        for path in paths {
             let place = Place {
                 path,
                 shape: Shape::Text,
             };
-            let ops = match (diff.existed(&place), self.exists(&place)) {
-                (true, true) => diff.text_diff(&place.path).ops(self.characters(&place)),
-                (true, false) => {
+            let characters = self.store.texts.visible(&place.path);
+            let ops = match diff.exists(&place, &mut around) {
+                [true, true] => diff.text_diff(&place.path).ops(characters),
+                [true, false] => {
                     replacement(diff.text_len(&place.path, Side::Before), String::new())
                 }
-                (false, _) => replacement(0, self.read_text(&place)),
+                [false, true] => replacement(0, characters.text()),
+                [false, false] => continue,
             };
             if !ops.is_empty() {
                 changes.push((place, ops));
@@ -158,25 +162,26 @@ impl Doc {
                 .iter()
                 .filter_map(|&index| drafts[index].splice.as_ref());
             // Positions that are still to be taken, and those that moved items still have to leave. Both ascend.
-            let (mut entering, mut leaving) = (Vec::new(), Vec::<&[u8]>::new());
+            let (mut entering, mut leaving) = (Vec::new(), Sequence::default());
             for (_, old, new) in splices.clone() {
                 entering.extend(new.as_deref());
-                if let (Some(old), Some(_)) = (old, new) {
-                    leaving.insert(below(&leaving, old), old);
+                if let (Some(old), Some(_)) = (old, new)
+                    && self.keeps(DocRule::IndicesAreSequential)
+                {
+                    leaving.place(old, Some(old));
                 }
-            }
-            if !self.keeps(DocRule::IndicesAreSequential) {
-                leaving.clear();
             }
             let mut entered = 0;
             for (list, old, new) in splices {
-                let index = |position: &[u8], leaving: &[&[u8]]| {
+                let index = |position: &[u8], leaving: &Sequence| {
                     let rank = self.lists.get(list).map_or(0, |items| items.rank(position));
-                    (rank + below(leaving, position))
+                    (rank + leaving.rank(position))
                         .saturating_sub(below(&entering[entered..], position))
                 };
                 let from = old.as_deref().map(|old| index(old, &leaving));
-                leaving.retain(|position| Some(*position) != old.as_deref());
+                if let Some(old) = old {
+                    leaving.place(old, None);
+                }
                 indices.push((from, new.as_deref().map(|new| index(new, &leaving))));
                 entered += usize::from(new.is_some());
             }
@@ -210,6 +215,17 @@ impl Doc {
 }
 
 impl<'a> Diff<'a> {
+    fn of(doc: &'a Doc, notes: &'a [Note]) -> Self {
+        let (notes, mut added) = (net(notes, false), Vec::new());
+        for note in &notes {
+            if note.is_added && note.run.is_none() {
+                added.push(note.event.dot);
+            }
+        }
+        let added = added.into_iter().collect();
+        Self { doc, notes, added }
+    }
+
     /// Compares the containers of one top-level name.
     fn compare_name(&self, name: &Path, notes: &[&Note], drafts: &mut Vec<Draft>) {
         let first = |side| match self.first(name, side) {
@@ -246,23 +262,17 @@ impl<'a> Diff<'a> {
             .map(|note| spot_of(note.event.path.as_ref()))
             .collect();
         let bytes: Vec<&[u8]> = spots.iter().map(|spot| spot.as_bytes()).collect();
-        let mut last = None;
-        let mut checked: Option<(Place, bool)> = None;
+        let (mut last, mut around) = (None, Default::default());
         for index in order_of(&bytes) {
             let (spot, event) = (spots[index], notes[index].event.path.as_ref());
             let place = Place::around(event).filter(|_| last.replace(spot) != Some(spot));
             let Some(place) = place else { continue };
             // What came or went with a container is reported with that container.
-            let stays = match &checked {
-                Some((checked, stays)) if *checked == place => *stays,
-                _ => self.stays(&place),
-            };
-            if stays {
+            if self.exists(&place, &mut around) == [true, true] {
                 let is_first = Place::outermost(event).map(|place| place.shape) == first;
                 let path = self.steps(event, spot, is_first);
                 self.compare(&place, &spot.to_path(), &path, drafts);
             }
-            checked = Some((place, stays));
         }
     }
 
@@ -336,15 +346,14 @@ impl<'a> Diff<'a> {
         }
     }
 
-    /// Whether a container exists both before and after the step.
-    fn stays(&self, place: &Place) -> bool {
-        self.doc.exists(place) && self.existed(place)
-    }
-
-    fn existed(&self, place: &Place) -> bool {
-        let held_before =
-            |(entry, shape)| self.held(&entry, Side::Before) == Some(Held::Container(shape));
-        place.enclosing().all(held_before)
+    /// Whether a container exists before and after the step.
+    fn exists(&self, place: &Place, [before, after]: &mut [Ancestors; 2]) -> [bool; 2] {
+        let exists = |ancestors: &mut Ancestors, side| {
+            let holds =
+                &mut |entry: &Path, shape| self.held(entry, side) == Some(Held::Container(shape));
+            ancestors.first_failing(place, holds).is_none()
+        };
+        [exists(before, Side::Before), exists(after, Side::After)]
     }
 
     /// The value of an element, a counter or a flag.
@@ -453,10 +462,7 @@ impl<'a> Diff<'a> {
     fn kept(&self, under: &Path, side: Side) -> impl Iterator<Item = Live<'a>> {
         let live = self.doc.store.live_from(under);
         let live = live.take_while(|live| live.path.is_under(under.as_ref()));
-        live.filter(move |live| {
-            let mut notes = self.notes_under(live.path);
-            side == Side::After || !notes.any(|note| note.is_added && note.event.dot == live.dot)
-        })
+        live.filter(move |live| side == Side::After || self.added.binary_search(&live.dot).is_err())
     }
 
     /// The events under a path that are live only on the given side.
@@ -479,9 +485,9 @@ impl<'a> Diff<'a> {
 
     /// The names on the way to a spot.
     fn steps(&self, event: PathRef<'_>, spot: PathRef<'_>, is_first: bool) -> Vec<Step> {
-        let mut steps = Vec::new();
+        let (mut steps, top) = (Vec::new(), Place::outermost(event));
         for (index, segment) in spot.segments().enumerate().step_by(2) {
-            steps.push(match (item_of(&segment), Place::outermost(event)) {
+            steps.push(match (item_of(&segment), &top) {
                 (None, Some(place)) if index == 0 => {
                     Step::Name(json_key(text(&segment), place.shape, is_first))
                 }

@@ -12,7 +12,7 @@ use super::{Doc, DocError, Place};
 use crate::Micros;
 use crate::codec::hash;
 use crate::crdt::by_path::ByPath;
-use crate::crdt::{Dot, Live, Path, PathRef, ReplicaId};
+use crate::crdt::{Dot, Kills, Live, Path, PathRef, ReplicaId};
 
 /// Marks the time of an event as the identity of a restored amount. Real times are far below it.
 const RESTORED: u64 = 1 << 62;
@@ -47,11 +47,15 @@ impl Sums {
         !self.removed.is_empty()
     }
 
-    /// Notes that another replica removed an event of this one.
-    pub(super) fn note_removed(&mut self, dot: Dot) {
-        if self.written.iter().any(|sum| sum.dot == dot) {
-            self.removed.push(dot);
+    /// Notes that other replicas removed these events of this one.
+    pub(super) fn note_removed(&mut self, dots: Vec<Dot>) {
+        if dots.is_empty() {
+            return;
         }
+        let dots: Kills = dots.into_iter().collect();
+        let is_removed = |dot: &Dot| dots.binary_search(dot).is_ok();
+        self.removed
+            .extend(self.written.iter().map(|sum| sum.dot).filter(is_removed));
     }
 }
 
@@ -172,7 +176,9 @@ impl Doc {
     }
 
     /// Subtracts from this replica's rows what other replicas have cleared.
-    pub(super) fn correct_sums(&mut self, now: Micros) -> Result<(), DocError> {
+    ///
+    /// Without `now`, a correction gets the time of the sum that it replaces.
+    pub(super) fn correct_sums(&mut self, now: Option<Micros>) -> Result<(), DocError> {
         while let Some(dot) = self.sums.removed.pop() {
             let written = &mut self.sums.written;
             let Some(removed) = written.iter().find(|sum| sum.dot == dot).cloned() else {
@@ -185,7 +191,10 @@ impl Doc {
             }
             *self.sums.cleared.make(counter.as_ref()) = Some(dot);
             let own = self.store.replica();
-            if own == dot.replica && self.own_sum(&row_path(counter, own)).is_some() {
+            if own == dot.replica
+                && let Some((last, _)) = self.own_sum(&row_path(counter, own))
+            {
+                let now = now.or(self.store.made_at(last)).unwrap_or_default();
                 self.add_to_row(now, counter, removed.amount.wrapping_neg())?;
             }
         }
@@ -218,17 +227,23 @@ fn identity(Dot { replica, counter }: Dot) -> Micros {
 
 /// The value of a counter, given the live events under its path.
 pub(super) fn total(counter: &Path, live: &mut dyn Iterator<Item = Live<'_>>) -> i128 {
-    let (mut total, mut restored) = (0, Vec::new());
+    let (mut total, mut restored, mut amounts) = (0, Vec::new(), Vec::new());
     // A map or a list of the same name lies under the same path.
     let key = counter.as_bytes().len();
     for row in live.filter(|live| live.path.as_bytes().get(key) == Some(&layout::ROW)) {
+        let amount = amount(row.payload).unwrap_or(0);
         if is_restored(row) {
-            if restored.contains(&row.at) {
-                continue;
-            }
-            restored.push(row.at);
+            restored.push(u128::from(row.at.0) << 64 | amounts.len() as u128);
+            amounts.push(amount);
+        } else {
+            total += i128::from(amount);
         }
-        total += i128::from(amount(row.payload).unwrap_or(0));
+    }
+    // Of the amounts with one identity, the first counts.
+    restored.sort_unstable();
+    for same in restored.chunk_by(|one, next| one >> 64 == next >> 64) {
+        let first = usize::try_from(same[0] & u128::from(u64::MAX)).expect("it is an index");
+        total += i128::from(amounts[first]);
     }
     total
 }

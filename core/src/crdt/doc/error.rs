@@ -30,7 +30,7 @@ pub enum DocError {
         /// How many items there are.
         len: usize,
     },
-    /// The text is shorter.
+    /// The text is shorter. Both numbers have the unit of the method that failed.
     #[error("index {index} is out of range for a text of length {len}")]
     OutOfText {
         /// The index that was asked for.
@@ -65,6 +65,23 @@ pub enum DocError {
     /// The store refused it.
     #[error(transparent)]
     Store(#[from] StoreError),
+    /// The UTF-8 offset would split a character.
+    #[error("offset {offset} is inside a character; use the offset before or after it")]
+    InsideCharacter {
+        /// The offset that was asked for.
+        offset: usize,
+    },
+}
+
+impl DocError {
+    /// The error for a UTF-16 index that is no character boundary of a text of this length.
+    pub(super) fn bad_index(index: usize, len: usize) -> Self {
+        if len < index {
+            Self::OutOfText { index, len }
+        } else {
+            Self::InsidePair { index }
+        }
+    }
 }
 
 impl From<WriteError> for DocError {

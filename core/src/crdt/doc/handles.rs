@@ -33,7 +33,23 @@ pub struct ListMut<'a>(Handle<'a>);
 #[derive(Debug)]
 pub struct SetMut<'a>(Handle<'a>);
 
-/// A text, for editing. Indices and lengths count UTF-16 code units.
+/// A text, for editing. The methods that end in `_utf8` count bytes, and the others count UTF-16 code units.
+///
+/// ```
+/// use quorate::crdt::ReplicaId;
+/// use quorate::crdt::doc::Doc;
+/// use quorate::{Micros, NodeId};
+///
+/// let mut doc = Doc::new(ReplicaId::first(NodeId(1)));
+/// doc.edit(Micros(1)).text("menu").push_str("Café noir")?;
+/// let noir = doc.text("menu").find("noir").expect("it is in the text");
+///
+/// let mut edit = doc.edit(Micros(2));
+/// edit.text("menu").delete_utf8(noir, "noir".len())?;
+/// edit.text("menu").insert_utf8(noir, "crème")?;
+/// assert_eq!(doc.text("menu"), "Café crème");
+/// # Ok::<(), Box<dyn std::error::Error>>(())
+/// ```
 #[derive(Debug)]
 pub struct TextMut<'a>(Handle<'a>);
 
@@ -217,7 +233,19 @@ impl ListMut<'_> {
 }
 
 impl TextMut<'_> {
-    /// Inserts a string at an index.
+    /// Inserts a string at a UTF-8 offset. Fails if the offset is inside a character.
+    pub fn insert_utf8(&mut self, offset: usize, string: &str) -> Result<(), DocError> {
+        self.0
+            .with(|doc, now, text| doc.insert_text_utf8(now, text, offset, string))
+    }
+
+    /// Deletes `length` UTF-8 bytes from an offset on. Fails if that would split a character.
+    pub fn delete_utf8(&mut self, offset: usize, length: usize) -> Result<(), DocError> {
+        self.0
+            .with(|doc, now, text| doc.delete_text_utf8(now, text, offset, length))
+    }
+
+    /// Inserts a string at a UTF-16 index. For bytes, use [`insert_utf8`](Self::insert_utf8).
     pub fn insert(&mut self, index: usize, string: &str) -> Result<(), DocError> {
         self.0
             .with(|doc, now, text| doc.insert_text(now, text, index, string))
@@ -229,7 +257,7 @@ impl TextMut<'_> {
             .with(|doc, now, text| doc.insert_text(now, text, doc.len(text), string))
     }
 
-    /// Deletes `length` code units from an index on.
+    /// Deletes `length` UTF-16 code units from an index on. For bytes, use [`delete_utf8`](Self::delete_utf8).
     pub fn delete(&mut self, index: usize, length: usize) -> Result<(), DocError> {
         self.0
             .with(|doc, now, text| doc.delete_text(now, text, index, length))

@@ -8,8 +8,9 @@ use super::notes::text_listener;
 use super::register::{check_times, is_register};
 use super::{Doc, DocRule};
 use crate::Micros;
+use crate::crdt::path_order::common_prefix;
 use crate::crdt::store::Amounts;
-use crate::crdt::text::Listener;
+use crate::crdt::text::{Listener, distinct};
 use crate::crdt::types::alone::own_store;
 use crate::crdt::{
     Answer, AnswerError, ApplyError, Delta, Dot, FullState, Layout, Live, LiveEvent, MergeReport,
@@ -22,42 +23,15 @@ impl Replicated for Doc {
     own_store!();
 
     fn apply(&mut self, delta: &Delta) -> Result<MergeReport, ApplyError> {
-        Self::check_delta(delta)?;
-        check_times(&delta.live)?;
-        let removed = self.copies(&delta.kills());
-        let own = self.own_removed(&delta.records);
-        let report = self.merge_text(&|store, listener| store.apply_with_text(delta, listener))?;
-        self.merged(&report, &removed, &own);
-        Ok(report)
+        self.merge_delta(delta).inspect(|_| self.repair_merge())
     }
 
     fn apply_full(&mut self, full: &FullState) -> Result<MergeReport, ApplyError> {
-        Self::check_full(full)?;
-        check_times(&full.live)?;
-        let kills = self.store.not_listed(full, self.store.table());
-        let removed = self.copies(&kills);
-        let deletes = self.keeps(DocRule::FullStateDeletesText);
-        let mut own = self.own_removed(&full.records);
-        own.extend(
-            kills
-                .iter()
-                .filter(|dot| dot.replica == self.store.replica()),
-        );
-        let report = self
-            .merge_text(&|store, listener| store.apply_full_with_text(full, deletes, listener))?;
-        self.merged(&report, &removed, &own);
-        Ok(report)
+        self.merge_full(full).inspect(|_| self.repair_merge())
     }
 
     fn accept(&mut self, answer: &Answer) -> Result<MergeReport, AnswerError> {
-        self.store.check_names(answer, Store::foreseen_text)?;
-        let (News::Delta(Delta { live, .. }) | News::Full(FullState { live, .. })) = &answer.news;
-        let has_text = !self.store.texts.is_empty() || live.iter().any(LiveEvent::is_text);
-        let own = self.store.replica();
-        // Merging reports unknown events of this replica, and stops its writes.
-        if has_text && answer.news.context().get(own) <= self.context().get(own) {
-            self.check_clash(live)?;
-        }
+        self.check_answer(answer)?;
         Ok(self.join(&answer.news)?)
     }
 
@@ -134,27 +108,63 @@ impl Doc {
         if delta.upto.len() == store.context().len() {
             return News::Delta(delta);
         }
-        let mut depend_on = |dot: Dot| {
-            if !delta.upto.contains(dot) {
-                delta.since.raise(dot.replica, dot.counter);
-                delta.upto.raise(dot.replica, dot.counter);
-            }
-        };
+        let mut needed = self.containers_of(&delta.live);
         for record in &delta.records {
-            record.kills.iter().copied().for_each(&mut depend_on);
+            needed.extend_from_slice(&record.kills);
         }
-        // Without its container an event would look like a leftover of a deleted one.
-        for entry in delta
-            .live
-            .iter()
-            .flat_map(|event| layout::entries_around(event.path.as_ref()))
-        {
-            let register = layout::register_path(entry);
-            if let Some(live) = store.live_under(&register).next() {
-                depend_on(live.dot);
+        needed.retain(|&dot| !delta.upto.contains(dot));
+        delta.since.raise_all(&needed);
+        delta.upto.raise_all(&needed);
+        News::Delta(delta)
+    }
+
+    /// An event for each container around these events. Without its container, an event would look like a leftover
+    /// of a deleted one.
+    fn containers_of(&self, events: &[LiveEvent]) -> Vec<Dot> {
+        let mut nested = Vec::new();
+        for event in events {
+            if layout::entries_around(event.path.as_ref()).next().is_some() {
+                nested.push(event.path.clone());
             }
         }
-        News::Delta(delta)
+        let (mut dots, mut previous) = (Vec::new(), &[][..]);
+        for path in &distinct(nested) {
+            let shared = common_prefix(previous, path.as_bytes());
+            for entry in layout::entries_around(path.as_ref()) {
+                // The previous event was in this container if it shares the entry and the kind that follows.
+                if entry.as_bytes().len() < shared {
+                    continue;
+                }
+                let register = layout::register_path(entry);
+                dots.extend(self.store.live_under(&register).next().map(|live| live.dot));
+            }
+            previous = path.as_bytes();
+        }
+        dots
+    }
+
+    /// Merges without the [repair](Self::repair), for a caller that repairs later or must make no events.
+    pub(in crate::crdt) fn join_unrepaired(
+        &mut self,
+        news: &News,
+    ) -> Result<MergeReport, ApplyError> {
+        match news {
+            News::Delta(delta) => self.merge_delta(delta),
+            News::Full(full) => self.merge_full(full),
+        }
+    }
+
+    /// Fails if a sync response shows that two different events have one dot.
+    pub(in crate::crdt) fn check_answer(&self, answer: &Answer) -> Result<(), AnswerError> {
+        self.store.check_names(answer, Store::foreseen_text)?;
+        let (News::Delta(Delta { live, .. }) | News::Full(FullState { live, .. })) = &answer.news;
+        let has_text = !self.store.texts.is_empty() || live.iter().any(LiveEvent::is_text);
+        let own = self.store.replica();
+        // Merging reports unknown events of this replica, and stops its writes.
+        if has_text && answer.news.context().get(own) <= self.context().get(own) {
+            self.check_clash(live)?;
+        }
+        Ok(())
     }
 
     /// Fails if an event or a character of a message has the dot of a different one here. Merging would skip it as a
@@ -184,6 +194,39 @@ impl Doc {
         Ok(())
     }
 
+    fn merge_delta(&mut self, delta: &Delta) -> Result<MergeReport, ApplyError> {
+        Self::check_delta(delta)?;
+        check_times(&delta.live)?;
+        let removed = self.copies(&delta.kills());
+        let own = self.own_removed(&delta.records);
+        let report = self.merge_text(&|store, listener| store.apply_with_text(delta, listener))?;
+        self.merged(&report, &removed, own);
+        Ok(report)
+    }
+
+    fn merge_full(&mut self, full: &FullState) -> Result<MergeReport, ApplyError> {
+        Self::check_full(full)?;
+        check_times(&full.live)?;
+        let kills = self.store.not_listed(full, self.store.table());
+        let removed = self.copies(&kills);
+        let deletes = self.keeps(DocRule::FullStateDeletesText);
+        let mut own = self.own_removed(&full.records);
+        own.extend(
+            kills
+                .iter()
+                .filter(|dot| dot.replica == self.store.replica()),
+        );
+        let report = self
+            .merge_text(&|store, listener| store.apply_full_with_text(full, deletes, listener))?;
+        self.merged(&report, &removed, own);
+        Ok(report)
+    }
+
+    fn repair_merge(&mut self) {
+        // The merge stands. A document refuses edits only while its ID is in dispute, and the next edit reports that.
+        let _ = self.repair_at(None);
+    }
+
     /// Runs a merge, and follows up on what it does to texts.
     fn merge_text(&mut self, merge: Merge<'_>) -> Result<MergeReport, ApplyError> {
         let (is_local, mut changed) = (!self.keeps(DocRule::TextUndoIsLocal), Vec::new());
@@ -209,33 +252,33 @@ impl Doc {
         let mut own = Vec::new();
         for record in records {
             // Rows are not registers.
-            for &dot in record.kills.iter() {
-                if dot.replica == self.store.replica()
-                    && !is_register(record.path.as_ref())
-                    && !self.store.context().contains(record.dot)
-                {
-                    own.push(dot);
-                }
+            if is_register(record.path.as_ref()) || self.store.context().contains(record.dot) {
+                continue;
             }
+            let kills = record.kills.iter();
+            own.extend(kills.filter(|dot| dot.replica == self.store.replica()));
         }
         own
     }
 
     /// Brings the notes and the order of lists up to date after a merge, and looks for what needs repair.
-    fn merged(&mut self, report: &MergeReport, removed: &[LiveEvent], own: &[Dot]) {
+    fn merged(&mut self, report: &MergeReport, removed: &[LiveEvent], own: Vec<Dot>) {
         if report.is_empty() {
             return;
         }
         self.revision += 1;
+        let mut items = Vec::new();
         for event in removed {
             // Under a reused replica ID, its tombstone may have been skipped as a duplicate.
             if self.store.get(event.dot).is_some() {
                 continue;
             }
-            if self.keeps(DocRule::OrderFollowsMerges)
-                || layout::part_of(event.path.as_ref()) != Some(layout::Part::Moved)
+            let path = event.path.as_ref();
+            if layout::item_entry(path).is_some()
+                && (self.keeps(DocRule::OrderFollowsMerges)
+                    || layout::part_of(path) != Some(layout::Part::Moved))
             {
-                self.settle(event.path.as_ref());
+                items.push(event.path.clone());
             }
             self.note(event.into(), false, false);
         }
@@ -243,21 +286,21 @@ impl Doc {
             let Some(live) = self.store.get(dot) else {
                 continue;
             };
-            let is_item = layout::item_entry(live.path).is_some();
-            if is_item || self.notes.is_some() {
+            if layout::item_entry(live.path).is_some() {
+                items.push(live.path.to_path());
+            }
+            if self.notes.is_some() {
                 let payload = if self.keeps(DocRule::UndoIsLocal) {
                     &[]
                 } else {
                     live.payload
                 };
                 let event = LiveEvent::from(Live { payload, ..live });
-                self.settle(event.path.as_ref());
                 self.note(Live::from(&event), true, false);
             }
         }
-        for &dot in own {
-            self.sums.note_removed(dot);
-        }
+        self.settle_all(items);
+        self.sums.note_removed(own);
         self.find_orphans(&report.added, removed);
     }
 }

@@ -37,9 +37,20 @@
 //! - An item of a list has one position: the last that it was moved to. Items that one replica inserts one after the
 //!   other stay together.
 //! - Concurrent edits of a text are all kept, and a passage that one session types stays together.
+//! - Concurrent additions to a counter add up. Clearing it removes only the amounts that its replica has seen.
 //! - Containers of different shapes can have the same top-level name. [`Doc::to_json`] shows them all.
+//!
+//! A merge can make an edit of its own: it corrects this replica's share of a counter that another replica cleared,
+//! and it restores a container that undo removed while another replica wrote into it. Save and send that edit like any
+//! other.
+//!
+//! # Text offsets
+//!
+//! Methods that end in `_utf8`, such as [`Doc::insert_text_utf8`], count bytes like [`str`]. The other text methods
+//! and [`TextOp`] count UTF-16 code units like JavaScript.
 
 mod adopt;
+mod ancestors;
 mod changes;
 mod counter;
 mod error;
@@ -68,6 +79,7 @@ mod text_diff;
 #[cfg(feature = "serde")]
 mod typed;
 mod undo;
+mod utf8;
 mod write;
 
 pub use changes::{Change, Patch, Step};

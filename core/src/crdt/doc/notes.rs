@@ -1,5 +1,6 @@
 //! The events that a step added and removed. Change events and undo are both derived from them.
 
+use alloc::vec;
 use alloc::vec::Vec;
 
 use super::layout::{is_container, item_entry};
@@ -7,7 +8,7 @@ use super::{Doc, DocError, DocRule};
 use crate::Micros;
 use crate::crdt::path_order::order_of;
 use crate::crdt::stepwise::stepwise;
-use crate::crdt::text::{Run, placeholder};
+use crate::crdt::text::{self, Run, Span, placeholder};
 use crate::crdt::{Dot, Live, LiveEvent, Path};
 
 /// An event that became live, or stopped being live.
@@ -159,22 +160,42 @@ pub(super) fn net(notes: &[Note], only_local: bool) -> Vec<&Note> {
         .iter()
         .map(|note| note.event.path.as_bytes())
         .collect();
-    let mut net: Vec<&Note> = Vec::new();
+    let (mut net, mut has_added, mut may_cancel) = (Vec::<&Note>::new(), false, false);
     for note in order_of(&paths).into_iter().map(|index| &notes[index]) {
         if only_local && !note.is_local {
             continue;
         }
-        let added = net
-            .iter()
-            .rev()
-            .take_while(|other| {
-                !note.is_added && note.run.is_none() && other.event.path == note.event.path
-            })
-            .position(|other| other.is_added && other.event.dot == note.event.dot);
-        match added {
-            Some(back) => drop(net.remove(net.len() - 1 - back)),
-            None => net.push(note),
+        if note.run.is_none() {
+            let follows = |last: &&Note| last.event.path == note.event.path;
+            may_cancel |= has_added && !note.is_added && net.last().is_some_and(follows);
+            has_added = note.is_added;
         }
+        net.push(note);
+    }
+    if may_cancel {
+        cancel_pairs(&mut net);
     }
     net
+}
+
+/// Drops each addition of an event together with its later removal. The notes are sorted by path, then by time.
+fn cancel_pairs(notes: &mut Vec<&Note>) {
+    let mut dots = Vec::new();
+    for note in &*notes {
+        dots.push(Span::of(note.event.dot));
+    }
+    let (mut is_kept, mut added) = (vec![true; notes.len()], None::<usize>);
+    for index in text::order_of(&dots) {
+        let (note, event) = (notes[index], &notes[index].event);
+        if note.is_added {
+            added = Some(index);
+        } else if let Some(earlier) = added.take()
+            && note.run.is_none()
+            && (notes[earlier].event.dot, &notes[earlier].event.path) == (event.dot, &event.path)
+        {
+            (is_kept[earlier], is_kept[index]) = (false, false);
+        }
+    }
+    let mut is_kept = is_kept.into_iter();
+    notes.retain(|_| is_kept.next() == Some(true));
 }

@@ -8,9 +8,10 @@ use super::layout::{self, item_of, moved_path};
 use super::read::held_at;
 use super::register::{REGISTER, value_at};
 use super::sequence::Sequence;
-use crate::crdt::PathRef;
 use crate::crdt::by_path::ByPath;
 use crate::crdt::path_order::compare;
+use crate::crdt::text::distinct;
+use crate::crdt::{Path, PathRef};
 
 impl Doc {
     /// Updates the position of an item after an event at this path was added or removed. Other paths are ignored.
@@ -42,6 +43,13 @@ impl Doc {
         }
         if items.len() == 0 {
             self.lists.remove(list);
+        }
+    }
+
+    /// Settles each path once. Settling reads all concurrent values of an item, and each of them may have changed.
+    pub(super) fn settle_all(&mut self, paths: Vec<Path>) {
+        for path in distinct(paths) {
+            self.settle(path.as_ref());
         }
     }
 
@@ -79,8 +87,6 @@ impl Doc {
         while let Some(ended) = open.pop() {
             close(ended);
         }
-        for path in moved {
-            self.settle(path.as_ref());
-        }
+        self.settle_all(moved);
     }
 }

@@ -135,6 +135,12 @@ impl Place {
     /// The entries that this place lies in, from the outermost, with the shape of the container that each must
     /// hold.
     pub(super) fn enclosing(&self) -> impl Iterator<Item = (Path, Shape)> + '_ {
+        self.enclosing_refs()
+            .map(|(entry, shape)| (entry.to_path(), shape))
+    }
+
+    /// The same without copying the paths.
+    pub(super) fn enclosing_refs(&self) -> impl Iterator<Item = (PathRef<'_>, Shape)> {
         let bytes = self.path.as_bytes();
         // A name and a kind, a key and a kind, and so on. The name is always there.
         let mut rest = self.path.as_ref().below(2);
@@ -147,7 +153,7 @@ impl Place {
                 Some(_) => Shape::Map,
             };
             let entry = &bytes[..bytes.len() - kind.as_bytes().len()];
-            Some((PathRef::trusted(entry).to_path(), shape))
+            Some((PathRef::trusted(entry), shape))
         })
     }
 }

@@ -8,51 +8,54 @@
 use alloc::vec::Vec;
 use core::mem;
 
+use super::ancestors::Ancestors;
 use super::layout::{self, is_container, register_path};
 use super::notes::ALL;
 use super::register::REGISTER;
 use super::{Doc, DocError, DocRule, Held, Place};
 use crate::Micros;
-use crate::crdt::{LiveEvent, Path, Record};
+use crate::crdt::path_order::order_of;
+use crate::crdt::text::distinct;
+use crate::crdt::{Dot, Kills, LiveEvent, Path, Record};
 
-/// The most paths that wait for a call of [`Doc::repair`]. With more, it searches the whole document.
+/// So many paths can always wait for a repair. In a large document more can, until searching all of it is cheaper.
 const MOST_WAITING: usize = 256;
 
 impl Doc {
-    /// Makes the edits that merges have made necessary. Call it after merging;
-    /// [`SyncedDoc`](crate::crdt::sync::SyncedDoc) does.
+    /// Makes the edits that merges have made necessary. You do not need to call it: every merge does.
     ///
     /// - A container that undo removed comes back if another replica wrote into it at the same time.
     /// - If another replica cleared a counter while this one added to it, only the addition remains.
     pub fn repair(&mut self, now: Micros) -> Result<(), DocError> {
-        if self.orphans.is_empty() && !self.sums.needs_correction() {
-            return Ok(());
-        }
-        self.untracked(|doc| {
-            doc.correct_sums(now)?;
-            let under = mem::take(&mut doc.orphans);
-            if !doc.keeps(DocRule::UndoneContainerReturns) {
-                return Ok(());
-            }
-            for path in &under {
-                for (_, place) in doc.leftovers(path) {
-                    doc.revive(&place)?;
-                }
-            }
-            Ok(())
-        })
+        self.repair_at(Some(now))
     }
 
     /// Removes what was written into containers while another replica deleted them. It is hidden and only takes
     /// space. O(n). Returns whether there was anything.
     pub fn sweep(&mut self, now: Micros) -> Result<bool, DocError> {
         self.repair(now)?;
-        let leftovers = self.leftovers(&Path::root());
+        let (_, entries) = self.leftovers(&[Path::root()]);
         self.untracked(|doc| {
-            for (entry, _) in &leftovers {
+            for entry in &entries {
                 doc.record(now, entry, None, ALL)?;
             }
-            Ok(!leftovers.is_empty())
+            Ok(!entries.is_empty())
+        })
+    }
+
+    /// [`repair`](Self::repair) for a caller that may not know the time.
+    pub(super) fn repair_at(&mut self, now: Option<Micros>) -> Result<(), DocError> {
+        if self.orphans.is_empty() && !self.sums.needs_correction() {
+            return Ok(());
+        }
+        self.untracked(|doc| {
+            doc.correct_sums(now)?;
+            let under = outermost(mem::take(&mut doc.orphans));
+            let (places, entries) = doc.leftovers(&under);
+            if places.is_empty() || !doc.keeps(DocRule::UndoneContainerReturns) {
+                return Ok(());
+            }
+            doc.revive(&places, &doc.undone_registers(&entries))
         })
     }
 
@@ -68,76 +71,153 @@ impl Doc {
             }
         }
         let is_nested = |path: &&Path| layout::entries_around((*path).as_ref()).next().is_some();
-        self.orphans.extend(
-            added
-                .iter()
-                .filter(is_nested)
-                .take(MOST_WAITING + 1)
-                .cloned(),
-        );
-        if self.orphans.len() > MOST_WAITING {
+        let most = MOST_WAITING.max(self.store.live_len() / 8);
+        self.orphans
+            .extend(added.iter().filter(is_nested).take(most + 1).cloned());
+        if self.orphans.len() > most {
             self.orphans = Vec::from([Path::root()]);
         }
     }
 
-    /// The containers under a path that hold something and lie in an empty entry, each with that entry.
-    fn leftovers(&self, under: &Path) -> Vec<(Path, Place)> {
-        let mut leftovers = Vec::new();
-        let mut last: Option<Path> = None;
-        for live in self.contents(under) {
-            // Most events lie in the same container as the one before.
-            let within = last.as_ref();
-            let within = within.and_then(|last| live.path.relative_to(last.as_ref())?.below(1));
-            if within.is_some_and(|rest| [&[][..], &REGISTER].contains(&rest.as_bytes())) {
-                continue;
+    /// The containers under these paths that hold something and lie in an empty entry, and the outermost such entries
+    /// in order.
+    fn leftovers(&self, under: &[Path]) -> (Vec<Place>, Vec<Path>) {
+        let (mut places, mut entries) = (Vec::new(), Vec::new());
+        let (mut last, mut ancestors) = (None::<Path>, Ancestors::default());
+        for under in under {
+            for live in self.contents(under) {
+                // Most events lie in the same container as the one before.
+                let within = last.as_ref();
+                let within = within.and_then(|last| live.path.relative_to(last.as_ref())?.below(1));
+                if within.is_some_and(|rest| [&[][..], &REGISTER].contains(&rest.as_bytes())) {
+                    continue;
+                }
+                let Some(place) = Place::around(live.path) else {
+                    continue;
+                };
+                last = Some(place.path.clone());
+                // Where replicas disagree on what an entry holds, the other container may still come out.
+                let gone = ancestors.first_failing(&place, &mut |entry, _| !self.is_vacant(entry));
+                if let Some(entry) = gone {
+                    if entries.last() != Some(entry) {
+                        entries.push(entry.clone());
+                    }
+                    places.push(place);
+                }
             }
-            let Some(place) = Place::around(live.path) else {
-                continue;
-            };
-            last = Some(place.path.clone());
-            // Where replicas disagree on what an entry holds, the other container may still come out.
-            let gone = place.enclosing().find(|(entry, _)| self.is_vacant(entry));
-            leftovers.extend(gone.map(|(entry, _)| (entry, place)));
         }
-        leftovers
+        (places, distinct(entries))
     }
 
-    /// Creates the containers around a place again, as far as undo removed them.
-    fn revive(&mut self, place: &Place) -> Result<(), DocError> {
-        for (entry, shape) in place.enclosing() {
-            if !self.is_vacant(&entry) {
-                continue;
-            }
-            if !self.was_undone(&entry) {
-                break;
-            }
-            let register = register_path(entry.as_ref());
-            // With the earliest time, it loses to any concurrent write.
-            self.write(Micros::ZERO, &register, &Held::Container(shape).to_value())?;
+    /// Creates the containers around these places again, as far as their registers are among the `undone`.
+    fn revive(&mut self, places: &[Place], undone: &[Path]) -> Result<(), DocError> {
+        let (mut ancestors, mut result) = (Ancestors::default(), Ok(()));
+        for place in places {
+            ancestors.first_failing(place, &mut |entry, shape| {
+                let register = register_path(entry.as_ref());
+                if self.store.is_live_under(&register) {
+                    return true;
+                }
+                if undone.binary_search(&register).is_err() {
+                    return false;
+                }
+                // With the earliest time, it loses to any concurrent write.
+                result = self.write(Micros::ZERO, &register, &Held::Container(shape).to_value());
+                result.is_ok()
+            });
+            result?;
         }
         Ok(())
     }
 
-    /// Whether an undo emptied an entry, and no deletion is known to have followed. O(tombstones).
+    /// The registers in these entries that an undo emptied, and no deletion is known to have followed. Both lists
+    /// are sorted, and no entry lies in another.
     ///
     /// Clocks cannot be trusted to tell which came last. In doubt the container comes back, which loses nothing.
-    fn was_undone(&self, entry: &Path) -> bool {
-        let register = register_path(entry.as_ref());
-        let journal = self.store.journal();
-        let covering: Vec<&Record> = journal
-            .filter(|record| register.is_under(&record.path))
-            .collect();
-        let mut at_register = covering.iter().filter(|record| record.path == register);
-        at_register.any(|undo| {
-            !covering.iter().any(|other| {
-                // A write that replaced another has a tombstone at the register too, but was removed in turn.
-                let is_later = other.dot.replica == undo.dot.replica && other.dot > undo.dot;
-                other.kills.contains(&undo.dot) || is_later && other.path != register
-            })
-        })
+    fn undone_registers(&self, entries: &[Path]) -> Vec<Path> {
+        let (mut records, mut paths) = (Vec::new(), Vec::new());
+        for record in self.store.journal() {
+            let path = &record.path;
+            let (before, rest) = entries.split_at(entries.partition_point(|entry| entry < path));
+            if before.last().is_some_and(|entry| path.is_under(entry))
+                || rest.first().is_some_and(|entry| entry.is_under(path))
+            {
+                records.push(record);
+                paths.push(path.as_bytes());
+            }
+        }
+        if !paths.iter().any(|path| path.ends_with(&REGISTER)) {
+            return Vec::new();
+        }
+        // The tombstones at the current path come last, and those at the paths above it before them.
+        let (mut covering, mut undone) = (Vec::<Tombstones<'_>>::new(), Vec::new());
+        for same in order_of(&paths).chunk_by(|&one, &next| paths[one] == paths[next]) {
+            let here = Tombstones::of(&records, same);
+            while covering
+                .pop_if(|last| !here.path.is_under(last.path))
+                .is_some()
+            {}
+            // A write that replaced another has a tombstone at the register too, but was removed in turn.
+            let stands = |&undo: &Dot| {
+                !here.remove(undo)
+                    && !covering
+                        .iter()
+                        .any(|above| above.remove(undo) || above.follow(undo))
+            };
+            if here.path.as_bytes().ends_with(&REGISTER) && here.dots.iter().any(stands) {
+                undone.push(here.path.clone());
+            }
+            covering.push(here);
+        }
+        undone
     }
 
     fn is_vacant(&self, entry: &Path) -> bool {
         !self.store.is_live_under(&register_path(entry.as_ref()))
     }
+}
+
+/// The tombstones at one path.
+struct Tombstones<'a> {
+    path: &'a Path,
+    /// Their own dots, sorted.
+    dots: Vec<Dot>,
+    kills: Kills,
+}
+
+impl<'a> Tombstones<'a> {
+    /// Of the records at these ascending indices of a list that is sorted by dot.
+    fn of(records: &[&'a Record], indices: &[usize]) -> Self {
+        let (mut dots, mut kills) = (Vec::new(), Vec::new());
+        for &index in indices {
+            dots.push(records[index].dot);
+            kills.extend_from_slice(&records[index].kills);
+        }
+        Self {
+            path: &records[indices[0]].path,
+            dots,
+            kills: kills.into_iter().collect(),
+        }
+    }
+
+    /// Whether one of them removes an event.
+    fn remove(&self, dot: Dot) -> bool {
+        self.kills.binary_search(&dot).is_ok()
+    }
+
+    /// Whether one of them is a later event of the same replica.
+    fn follow(&self, dot: Dot) -> bool {
+        let (Ok(next) | Err(next)) = self.dots.binary_search(&dot);
+        let next = self.dots.get(next);
+        next.is_some_and(|next| next.replica == dot.replica)
+    }
+}
+
+/// The paths that lie under none of the others, in order.
+pub(super) fn outermost(paths: Vec<Path>) -> Vec<Path> {
+    let mut paths = distinct(paths);
+    if paths.len() > 1 {
+        paths.dedup_by(|path, outer| path.is_under(outer));
+    }
+    paths
 }

@@ -10,6 +10,7 @@ use alloc::vec::Vec;
 use core::cmp::Ordering;
 
 use crate::crdt::path_order::compare;
+use crate::crdt::sorted::{Sorted, Spot};
 
 /// The most items in a run.
 const RUN: usize = 256;
@@ -36,7 +37,7 @@ pub(super) struct Sequence {
     sums: Vec<usize>,
     len: usize,
     /// The items that were moved, by name.
-    moved: Vec<Item>,
+    moved: Sorted<Item>,
 }
 
 impl Item {
@@ -93,13 +94,14 @@ impl Sequence {
 
     /// The index of an item. O(log n).
     pub(super) fn find(&self, name: &[u8]) -> Option<usize> {
-        let moved = self.moved(name).ok().map(|at| &*self.moved[at].position);
-        self.index_of((moved.unwrap_or(name), name)).ok()
+        let moved = self.moved(name).ok().and_then(|at| self.moved.get(at));
+        let position = moved.map_or(name, |moved| &moved.position);
+        self.index_of((position, name)).ok()
     }
 
     /// Notes where an item is now; `None` if it is gone. Returns whether it may have left a position.
     pub(super) fn place(&mut self, name: &[u8], position: Option<&[u8]>) -> bool {
-        let moved = self.moved(name).ok().map(|at| self.moved.remove(at));
+        let moved = self.moved(name).ok().and_then(|at| self.moved.remove(at));
         let before = moved.as_ref().map_or(name, |moved| &moved.position);
         if position == Some(name) && moved.is_none() {
             self.insert(Item::new(name, name));
@@ -201,8 +203,8 @@ impl Sequence {
         Some(item)
     }
 
-    fn moved(&self, name: &[u8]) -> Result<usize, usize> {
-        self.moved.binary_search_by(|moved| moved.name().cmp(name))
+    fn moved(&self, name: &[u8]) -> Result<Spot, Spot> {
+        self.moved.search(|moved| moved.name().cmp(name))
     }
 
     /// The run that a position belongs to: the last that does not start after it.

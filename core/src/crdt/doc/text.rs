@@ -11,7 +11,7 @@ use crate::crdt::text::{Gap, Parts, Piece, Position, Run, Sequence, Writer};
 
 /// A place in a text that follows edits. It stays valid after its character was deleted and pruned.
 ///
-/// Get one from [`Doc::cursor`]. Any replica can [resolve](Doc::cursor_index) it.
+/// Get one from [`Doc::cursor_utf8`] or [`Doc::cursor`]. Any replica can [resolve](Doc::cursor_index_utf8) it.
 #[derive(Clone, Debug)]
 pub struct Cursor {
     /// `None` at the start or the end of the text.
@@ -52,26 +52,9 @@ impl Cursor {
 }
 
 impl Doc {
-    /// Inserts a string into a text. Indices and lengths count UTF-16 code units, as editors on the web do.
+    /// Inserts a string into a text at a UTF-16 index, as editors on the web count.
     ///
-    /// ```
-    /// use quorate::crdt::doc::{Doc, Place, Shape, Stick};
-    /// use quorate::crdt::{ReplicaId, Replicated};
-    /// use quorate::{Micros, NodeId};
-    ///
-    /// let [mut phone, mut laptop] = [1, 2].map(|node| Doc::new(ReplicaId::first(NodeId(node))));
-    /// let note = Place::new("note", Shape::Text).expect("a valid name");
-    /// phone.insert_text(Micros(1), &note, 0, "Buy milk")?;
-    /// laptop.merge(&phone)?;
-    /// let before_milk = phone.cursor(&note, 4, Stick::Right)?;
-    ///
-    /// phone.delete_text(Micros(2), &note, 0, 4)?;
-    /// laptop.insert_text(Micros(2), &note, 4, "fresh ")?;
-    /// phone.merge(&laptop)?;
-    /// assert_eq!(phone.read_text(&note), "fresh milk");
-    /// assert_eq!(phone.cursor_index(&note, &before_milk), 6);
-    /// # Ok::<(), Box<dyn std::error::Error>>(())
-    /// ```
+    /// For an offset into a Rust string, use [`insert_text_utf8`](Self::insert_text_utf8), which has an example.
     pub fn insert_text(
         &mut self,
         now: Micros,
@@ -88,7 +71,8 @@ impl Doc {
         self.type_text(now, &text.path, gap, string.as_bytes())
     }
 
-    /// Deletes `length` UTF-16 code units of a text, from an index on.
+    /// Deletes `length` UTF-16 code units of a text, from an index on. For bytes, use
+    /// [`delete_text_utf8`](Self::delete_text_utf8).
     pub fn delete_text(
         &mut self,
         now: Micros,
@@ -111,12 +95,13 @@ impl Doc {
         self.erase_text(now, &text.path, &pieces)
     }
 
-    /// Returns the contents of a text. [`len`](Self::len) returns its length.
+    /// Returns the contents of a text. [`text_len_utf8`](Self::text_len_utf8) returns its length in bytes, and
+    /// [`len`](Self::len) in UTF-16 code units.
     pub fn read_text(&self, text: &Place) -> String {
         self.characters(text).text()
     }
 
-    /// Returns a cursor at an index of a text.
+    /// Returns a cursor at a UTF-16 index of a text. For bytes, use [`cursor_utf8`](Self::cursor_utf8).
     pub fn cursor(&self, text: &Place, index: usize, stick: Stick) -> Result<Cursor, DocError> {
         let (gap, sequence) = (self.gap(text, index)?, self.characters(text));
         let neighbour = match stick {
@@ -129,7 +114,8 @@ impl Doc {
         })
     }
 
-    /// Returns the current index of a cursor in the text that it was made for.
+    /// Returns the current UTF-16 index of a cursor in the text that it was made for. For bytes, use
+    /// [`cursor_index_utf8`](Self::cursor_index_utf8).
     pub fn cursor_index(&self, text: &Place, cursor: &Cursor) -> usize {
         let (sequence, is_left) = (self.characters(text), cursor.stick == Stick::Left);
         let Some(position) = cursor.position.as_ref().map(Position::at) else {
@@ -261,9 +247,8 @@ impl Doc {
     fn gap(&self, text: &Place, index: usize) -> Result<Gap, DocError> {
         text.expect(Shape::Text)?;
         let sequence = self.characters(text);
-        sequence.seek(index).ok_or(match sequence.len() {
-            len if len < index => DocError::OutOfText { index, len },
-            _ => DocError::InsidePair { index },
-        })
+        sequence
+            .seek(index)
+            .ok_or(DocError::bad_index(index, sequence.len()))
     }
 }

@@ -8,7 +8,7 @@ use super::read::text;
 use crate::crdt::text::{Parts, Run, Sequence};
 
 /// One part of a change to a text. Apply the parts in order, from the start of the text. Lengths count UTF-16 code
-/// units.
+/// units. For a Rust string, use [`apply`](Self::apply) or [`to_utf8`](Self::to_utf8).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum TextOp {
     /// Skip this much.

@@ -122,7 +122,7 @@ pub(super) fn read_events(
     }
     let mut paths = PathBytes::default();
     let live = read_live(reader, &mut paths, table, since, clock)?;
-    Ok(live.iter().map(LiveEvent::from).collect())
+    Ok(live.to_events())
 }
 
 impl<'a> LiveDots<'a> {

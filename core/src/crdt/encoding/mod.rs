@@ -271,7 +271,7 @@ impl Delta {
             epoch,
             since,
             upto,
-            live: live.iter().map(LiveEvent::from).collect(),
+            live: live.to_events(),
             records,
         };
         Ok((delta, replicas, clock))
@@ -303,7 +303,7 @@ impl FullState {
             let mut paths = PathBytes::default();
             let (live, rest) = read_remembered(&mut reader, &mut paths, sender, epoch)?;
             FullState {
-                live: live.iter().map(LiveEvent::from).collect(),
+                live: live.to_events(),
                 ..rest
             }
         };

@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 use super::columns::{put_column, read_column};
 use crate::NodeId;
 use crate::codec::{DecodeError, Reader, Sink, put_varint};
-use crate::crdt::version_vector::position;
+use crate::crdt::version_vector::{add_replicas, position};
 use crate::crdt::{Dot, ReplicaId, VersionVector};
 
 /// The replicas that an encoding names.
@@ -55,16 +55,7 @@ impl ReplicaTable {
 
     /// Adds replicas of the state, before there are strangers.
     pub(super) fn add(&mut self, replicas: impl IntoIterator<Item = ReplicaId>) {
-        let mut last = None;
-        for replica in replicas {
-            // What is listed often comes in runs of one replica, which need no search.
-            if last != Some(replica)
-                && let Err(at) = position(&self.replicas, replica, |&replica| replica)
-            {
-                self.replicas.insert(at, replica);
-            }
-            last = Some(replica);
-        }
+        add_replicas(&mut self.replicas, &mut replicas.into_iter());
         self.of_state = self.replicas.len();
     }
 

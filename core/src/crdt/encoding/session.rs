@@ -451,7 +451,7 @@ fn read_all(
     if records.is_empty() {
         return Err(Reader::bad_value(offset, "records"));
     }
-    Ok((live.iter().map(LiveEvent::from).collect(), records))
+    Ok((live.to_events(), records))
 }
 
 /// The replicas of which a message says something beyond `since`.

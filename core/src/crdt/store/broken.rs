@@ -21,7 +21,7 @@ impl Store {
         }
         self.live = live;
         self.journal = Journal::default();
-        self.journal.extend(&full.records);
+        self.journal.extend(full.records.iter());
         self.context.clone_from(&full.context);
         self.floor.clone_from(&full.floor);
         report
@@ -102,6 +102,6 @@ impl Store {
             .cloned()
             .collect();
         self.journal = Journal::default();
-        self.journal.extend(&kept);
+        self.journal.extend(kept.iter());
     }
 }

@@ -12,7 +12,7 @@ use core::{iter, mem};
 use super::page::{PAGE, Page, weight};
 use super::run::{Key, Keys, Slot};
 use crate::Micros;
-use crate::crdt::version_vector::position;
+use crate::crdt::version_vector::{add_rows, position};
 use crate::crdt::{Dot, Live, PathRef, ReplicaId};
 
 /// The pages, and a row of them per replica.
@@ -29,7 +29,7 @@ pub(super) struct Dots {
     wasted: usize,
 }
 
-/// The pages of one replica, by counter. There is at least one.
+/// The pages of one replica, by counter. A replica that is only [expected](Dots::expect) has none.
 #[derive(Debug)]
 struct Row {
     replica: ReplicaId,
@@ -160,6 +160,15 @@ impl Dots {
         self.pages[page].set_crowded(place, is_crowded);
     }
 
+    /// Makes the rows of these replicas in one pass.
+    pub(super) fn expect(&mut self, replicas: &mut dyn Iterator<Item = ReplicaId>) {
+        let make = |replica| Row {
+            replica,
+            pages: Vec::new(),
+        };
+        add_rows(&mut self.rows, replicas, |row| row.replica, make);
+    }
+
     /// Adds a dot. Its counter must lie above those of its replica's live dots.
     pub(super) fn insert(&mut self, live: Live<'_>) -> Slot {
         self.len += 1;
@@ -204,6 +213,7 @@ impl Dots {
     /// Stores all dots anew, without the dead. Returns what has become of the slots.
     pub(super) fn compact(&mut self) -> impl Fn(Slot) -> Slot + use<> {
         let old = mem::take(self);
+        self.expect(&mut old.replicas());
         let mut starts = Vec::with_capacity(old.pages.len());
         let mut moved = Vec::with_capacity(old.pages.iter().map(Page::len).sum());
         // Pages were begun in the order of their counters. Each is freed as soon as it is copied.
@@ -241,7 +251,8 @@ impl Dots {
             pages.partition_point(has_begun)
         };
         let pages = &pages[begun.saturating_sub(1)..];
-        (pages, self.pages[pages[0]].first_above(since))
+        let first = pages.first().map(|&page| &self.pages[page]);
+        (pages, first.map_or(0, |page| page.first_above(since)))
     }
 
     /// The places of the live dots of some pages, from a place in the first on.

@@ -130,7 +130,6 @@ impl Store {
                 if !live.path.is_under(record.path.as_ref()) {
                     return Err(clash(dot));
                 }
-                content = content.wrapping_sub(hashes(live).1);
                 dead.push(dot);
             }
         }
@@ -139,8 +138,8 @@ impl Store {
         }
         // Several events may have killed one.
         let dead: Kills = dead.into_iter().collect();
-        for pair in dead.windows(2).filter(|pair| pair[0] == pair[1]) {
-            content = content.wrapping_add(self.get(pair[0]).map_or(0, |live| hashes(live).1));
+        for same in dead.chunk_by(Dot::eq) {
+            content = content.wrapping_sub(self.get(same[0]).map_or(0, |live| hashes(live).1));
         }
         for live in self.live_beyond(&delta.upto) {
             content = content.wrapping_sub(hashes(live).1);

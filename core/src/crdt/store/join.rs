@@ -114,6 +114,7 @@ impl Store {
         // A killer that was seen before has nothing live left to kill.
         let records = self.unseen(&delta.records, |record| record.dot);
         let live = self.unseen_events(&delta.live);
+        self.expect_authors(&live);
         for record in self.put_all(live, &records, report) {
             self.kill_all(&record.kills, &record.path, report);
         }
@@ -175,7 +176,7 @@ impl Store {
             rest.validate_seen(live.dots(), |dot| held.contains(dot))?;
         }
         store.floor.clone_from(&rest.floor);
-        store.journal.extend(&rest.records);
+        store.journal.extend(rest.records.iter());
         Ok(store)
     }
 
@@ -271,8 +272,16 @@ impl Store {
             }
             return;
         }
+        self.expect_authors(&unseen);
         for event in unseen {
             self.insert(event, report);
+        }
+    }
+
+    fn expect_authors(&mut self, events: &[&LiveEvent]) {
+        if events.len() > 1 {
+            self.live
+                .expect(&mut events.iter().map(|event| event.dot.replica));
         }
     }
 
@@ -349,11 +358,14 @@ impl Store {
     /// Keeps records, sorted by dot, but for those of which the floor says that they were forgotten on
     /// purpose.
     pub(super) fn remember(&mut self, records: &[&Record]) {
+        if records.is_empty() {
+            return;
+        }
         let floor = &self.floor;
         let mut forgotten = Bounds::new(|replica| floor.get(replica));
         let records = records.iter().copied();
         self.journal
-            .extend(records.filter(|record| !forgotten.contains(record.dot)));
+            .extend(records.filter(move |record| !forgotten.contains(record.dot)));
     }
 }
 

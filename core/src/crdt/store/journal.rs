@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 
 use super::blocks::Blocks;
 use crate::crdt::stepwise::stepwise;
-use crate::crdt::version_vector::position;
+use crate::crdt::version_vector::{add_rows, position};
 use crate::crdt::{Dot, Record, ReplicaId};
 
 /// The records.
@@ -74,8 +74,11 @@ impl Journal {
     }
 
     /// Adds copies of records as [`push`](Self::push) does. One look-up per run of a replica's.
-    pub(super) fn extend<'a>(&mut self, records: impl IntoIterator<Item = &'a Record>) {
-        let mut records = records.into_iter().peekable();
+    pub(super) fn extend<'a>(&mut self, records: impl Iterator<Item = &'a Record> + Clone) {
+        let replicas = &mut records.clone().map(|record| record.dot.replica);
+        let make = |replica| (replica, Blocks::default());
+        add_rows(&mut self.rows, replicas, |row| row.0, make);
+        let mut records = records.peekable();
         while let Some(first) = records.peek() {
             let replica = first.dot.replica;
             let at = self.row_or_new(replica);
@@ -103,19 +106,17 @@ impl Journal {
         }
     }
 
-    /// Forgets the records of a replica up to a counter. O(forgotten).
-    pub(super) fn forget(&mut self, replica: ReplicaId, upto: u64) {
-        let Ok(at) = self.row(replica) else {
-            return;
-        };
-        let row = &mut self.rows[at].1;
-        row.forget(upto, |record| {
-            self.len -= 1;
-            self.bytes -= bytes(record);
+    /// Forgets the records of each replica up to a counter. O(replicas + forgotten).
+    pub(super) fn forget(&mut self, upto: &dyn Fn(ReplicaId) -> Option<u64>) {
+        self.rows.retain_mut(|(replica, row)| {
+            if let Some(upto) = upto(*replica) {
+                row.forget(upto, |record| {
+                    self.len -= 1;
+                    self.bytes -= bytes(record);
+                });
+            }
+            !row.is_empty()
         });
-        if row.is_empty() {
-            self.rows.remove(at);
-        }
     }
 
     fn row(&self, replica: ReplicaId) -> Result<usize, usize> {

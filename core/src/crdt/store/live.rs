@@ -284,6 +284,11 @@ impl LiveSet {
         self.dots.find(dot).map(|slot| self.dots.get(slot))
     }
 
+    /// Prepares for dots of these replicas, so that their order does not affect the time to add them.
+    pub(super) fn expect(&mut self, replicas: &mut dyn Iterator<Item = ReplicaId>) {
+        self.dots.expect(replicas);
+    }
+
     /// Adds a dot whose counter lies above all that its replica ever had here. Says whether it is
     /// the only one at its path.
     pub(super) fn insert(&mut self, live: Live<'_>) -> bool {

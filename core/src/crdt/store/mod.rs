@@ -214,6 +214,8 @@ impl Store {
     /// A store for reading only, in which these events are live.
     pub(super) fn showing(events: &[Live<'_>]) -> Self {
         let mut store = Self::new(ReplicaId::default());
+        let authors = &mut events.iter().map(|event| event.dot.replica);
+        store.live.expect(authors);
         for (&event, counter) in events.iter().zip(1..) {
             // The live set takes the events of a replica in the order of their counters.
             let dot = Dot::new(event.dot.replica, counter);
@@ -322,13 +324,12 @@ impl Store {
     /// floor never leaves the context, whatever the argument.
     pub fn raise_floor(&mut self, floor: &VersionVector) -> usize {
         let before = self.journal.len();
-        for (replica, counter) in floor.meet(&self.context).iter() {
-            if counter > self.floor.get(replica) {
-                if self.keeps(Rule::ForgettingRaisesFloor) {
-                    self.floor.raise(replica, counter);
-                }
-                self.journal.forget(replica, counter);
-            }
+        let floor = floor.meet(&self.context);
+        self.journal.forget(&|replica| {
+            Some(floor.get(replica)).filter(|&counter| counter > self.floor.get(replica))
+        });
+        if self.keeps(Rule::ForgettingRaisesFloor) {
+            self.floor.join(&floor);
         }
         before - self.journal.len()
     }

@@ -146,11 +146,12 @@ impl Store {
                 .map(|(&(at, _), place)| u128::from(at.0) << 64 | u128::from(place))
                 .collect();
             ranks.sort_unstable();
+            let mut oldest = Vec::new();
             for rank in &ranks[..kept.len() - options.max_tombstones] {
                 let place = usize::try_from(rank & u128::from(u64::MAX)).expect("it is in `kept`");
-                let (_, dot) = kept[place];
-                floor.raise(dot.replica, dot.counter);
+                oldest.push(kept[place].1);
             }
+            floor.raise_all(&oldest);
         }
         floor
     }

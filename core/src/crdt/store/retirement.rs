@@ -278,11 +278,9 @@ impl Store {
         let records = self.unseen(&full.records, |record| record.dot);
         let records_before = self.journal.len();
         // No floor speaks of the closed and the expired: of them nothing is journalled.
-        for (replica, _) in joined.iter() {
-            if !table.is_open(replica) {
-                self.journal.forget(replica, u64::MAX);
-            }
-        }
+        let is_closed = |replica| joined.get(replica) > 0 && !table.is_open(replica);
+        self.journal
+            .forget(&|replica| is_closed(replica).then_some(u64::MAX));
         self.context = joined;
         self.raise_floor(&floor);
         report.records_pruned = records_before - self.journal.len();
@@ -329,8 +327,9 @@ impl Store {
     }
 
     fn change_table(&mut self, next: Table) {
-        for (replica, _) in self.newly_closed(&next) {
-            self.journal.forget(replica, u64::MAX);
+        for (closed, _) in self.newly_closed(&next) {
+            self.journal
+                .forget(&|replica| (replica == closed).then_some(u64::MAX));
         }
         self.context = self.table.carry(&self.context, &next);
         self.floor = self.table.carry(&self.floor, &next);

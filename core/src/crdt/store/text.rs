@@ -140,9 +140,10 @@ impl Store {
             self.seen_authors(&fragments.spans),
             self.unseen_deletions(&delta.records),
         );
+        let is_single = deletions.len() == 1;
         let report = self.apply_events(delta)?;
-        self.texts.merge(fragments, &seen, &deletions, listener);
-        if let ([_], Some(record)) = (&deletions[..], delta.records.last()) {
+        self.texts.merge(fragments, &seen, deletions, listener);
+        if let Some(record) = delta.records.last().filter(|_| is_single) {
             self.drop_absorbed(record.dot.replica);
         }
         Ok(report)
@@ -165,7 +166,7 @@ impl Store {
             },
         );
         let report = self.apply_full_events(full)?;
-        self.texts.merge(fragments, &seen, &deletions, listener);
+        self.texts.merge(fragments, &seen, deletions, listener);
         Ok(report)
     }
 
@@ -187,10 +188,8 @@ impl Store {
         for (path, layers) in before.texts.under(&Path::root()) {
             texts.add(path, layers.select(&of_others), ignore);
         }
-        for deletion in self
-            .records_beyond(&theirs.context)
-            .filter_map(Deletion::of)
-        {
+        let deletions = self.records_beyond(&theirs.context);
+        for deletion in Deletion::by_text(deletions.filter_map(Deletion::of).collect()) {
             texts.kill(&deletion, ignore);
         }
         Ok(core::mem::replace(&mut self.texts, texts))

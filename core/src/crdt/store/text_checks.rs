@@ -58,7 +58,7 @@ impl Store {
             return None;
         }
         let mut absent = self.texts.beyond(&delta.upto).to_vec();
-        absent.extend_from_slice(&self.removed_by(&self.unseen_deletions(&delta.records)));
+        absent.extend_from_slice(&self.removed_by(self.unseen_deletions(&delta.records)));
         let (absent, mut hash) = (Spans::new(&absent), self.texts.totals().hash);
         for path in self.texts.candidates(&absent) {
             hash = hash.wrapping_sub(hash_of(&path, &self.texts.select(&path, &absent)));
@@ -73,9 +73,9 @@ impl Store {
     /// Whether a full state would remove a character without having a new tombstone for it.
     pub(in crate::crdt) fn removes_text_silently(&self, full: &FullState) -> bool {
         self.fragments_of(full).is_ok_and(|listed| {
-            let explained = self.removed_by(&self.unseen_deletions(&full.records));
+            let explained = self.removed_by(self.unseen_deletions(&full.records));
             !self
-                .removed_by(&self.unlisted_text(full, &listed))
+                .removed_by(self.unlisted_text(full, &listed))
                 .minus(&explained)
                 .is_empty()
         })
@@ -108,7 +108,7 @@ impl Store {
             deletions.extend(Deletion::of(record));
         }
         let (dead, removed) = (shared.minus(&Spans::new(&own)), Spans::new(&removed));
-        let mut is_explained = true;
+        let (deletions, mut is_explained) = (Deletion::by_text(deletions), true);
         for event in live {
             listed.push(Span::of(event.dot));
             is_explained &= event.is_text() || !dead.has(event.dot) || removed.has(event.dot);
@@ -116,10 +116,8 @@ impl Store {
         for fragment in &Fragments::of(live).unwrap_or_default().all {
             listed.extend_from_slice(&fragment.spans);
             let mut missing = fragment.spans.minus(&fragment.spans.minus(&dead));
-            for deletion in &deletions {
-                if !missing.is_empty() && deletion.path == fragment.path {
-                    missing = missing.minus(&deletion.spans);
-                }
+            if let Ok(index) = deletions.binary_search_by(|one| one.path.cmp(&fragment.path)) {
+                missing = missing.minus(&deletions[index].spans);
             }
             is_explained &= missing.is_empty();
         }
@@ -136,14 +134,14 @@ impl Store {
             News::Full(full) => self.unlisted_text(full, &fragments),
         };
         let (seen, mut texts) = (self.seen_authors(&fragments.spans), self.texts.clone());
-        texts.merge(fragments, &seen, &deletions, &mut |_, _, _, _| {});
+        texts.merge(fragments, &seen, deletions, &mut |_, _, _, _| {});
         texts.totals().size()
     }
 
     /// The dots of the characters here that these deletions remove.
-    fn removed_by(&self, deletions: &[Deletion]) -> Spans {
+    fn removed_by(&self, deletions: Vec<Deletion>) -> Spans {
         let mut pieces = Vec::new();
-        for deletion in deletions {
+        for deletion in Deletion::by_text(deletions) {
             pieces.append(&mut self.texts.select(&deletion.path, &deletion.spans));
         }
         spans_of(&pieces)

@@ -44,6 +44,12 @@ pub enum SyncError {
         /// What is wrong with the record.
         cause: EncodingError,
     },
+    /// An update has far more tombstones, replica IDs or repeated keys than its document has contents. Only a link
+    /// with [`LinkOptions::document_bytes`](super::LinkOptions::document_bytes) checks this.
+    #[error(
+        "the update has too many tombstones or replica IDs; use smaller transactions, or prune"
+    )]
+    TooMuchMetadata,
 }
 
 impl SyncError {

@@ -71,7 +71,9 @@ pub fn recover(bytes: &[u8], reapply: bool, seed: u64) -> Recovery {
         };
         offset += len;
         records += usize::from(update.is_some());
-        if let Some(News::Delta(delta)) = update.filter(|update| doc.join(update).is_err()) {
+        if let Some(News::Delta(delta)) =
+            update.filter(|update| doc.join_unrepaired(update).is_err())
+        {
             dependent.push(delta);
         }
     }

@@ -8,10 +8,25 @@ use super::message::{Update, event_weight};
 use super::pending::Pending;
 use super::{Origin, SyncError, SyncedDoc};
 use crate::Micros;
-use crate::crdt::{AnswerError, ApplyError, Greeting, News, Replicated, VersionVector};
+use crate::crdt::{
+    AnswerError, ApplyError, Delta, FullState, Greeting, News, Replicated, Store, VersionVector,
+};
 
 /// The most that a byte of a text event adds to the size of a store.
 const TEXT_EXPANSION: usize = 64;
+
+/// The metadata that any update may have, on top of three times the document's size. See [`has_more_metadata`].
+const METADATA_BYTES: u64 = 16 << 20;
+/// What a tombstone or a replica ID counts for, and a dot. A client cannot shed the dots in its newest tombstones, so
+/// they count for less than they cost.
+const ENTRY: u64 = 128;
+const DOT: u64 = 4;
+/// An update that adds more replica IDs than this answers for the known ones too, so that a burst cannot pile them up.
+const FEW_REPLICAS: usize = 64;
+/// A path of this length takes no longer to compare than a dot takes to find.
+const SHORT_PATH: u64 = 64;
+/// The least that a text adds to the size of a store.
+const TEXT: usize = 96;
 
 impl SyncedDoc {
     /// Returns this replica's version. Pass it to [`update_for`](Self::update_for) on another replica.
@@ -132,13 +147,12 @@ impl SyncedDoc {
     pub(super) fn join(&mut self, update: &Update) -> Result<(), SyncError> {
         self.give_way(update.news().context());
         match update {
-            Update::Answer(answer) => self.doc.accept(answer)?,
-            Update::Stored(news) => self.doc.join(news)?,
-            Update::Plain(news) => {
-                self.doc.check_clash(update.live())?;
-                self.doc.join(news)?
-            }
-        };
+            Update::Answer(answer) => self.doc.check_answer(answer)?,
+            Update::Plain(_) => self.doc.check_clash(update.live())?,
+            Update::Stored(_) => {}
+        }
+        // The end of the step repairs, after the update was passed on.
+        self.doc.join_unrepaired(update.news())?;
         Ok(())
     }
 
@@ -173,18 +187,30 @@ impl SyncedDoc {
         Ok(())
     }
 
-    /// Refuses an update that would grow the document beyond a limit. One that shrinks it is always accepted.
+    /// Refuses an update that would grow the document beyond a limit. One that shrinks it is always accepted, unless it
+    /// has too much metadata.
     pub(super) fn check_size(&self, update: &Update, limit: usize) -> Result<(), SyncError> {
         let store = self.doc.store();
-        let (mut added, mut encoded_text) = (0, 0_usize);
+        let (mut added, mut encoded_text, mut texts) = (0_usize, 0_usize, 0);
         for event in update.live() {
             if event.is_text() {
                 encoded_text += event.payload.len();
+                texts += 1;
             } else if !store.context().contains(event.dot) {
-                added += event_weight(event.into());
+                // Events can share a path, so the sum can exceed the address space.
+                added = added.saturating_add(event_weight(event.into()));
             }
         }
         let size = store.size().content + store.size().dots;
+        let growth = added.saturating_add(encoded_text + texts * TEXT).min(limit);
+        let allowed = METADATA_BYTES + 3 * (size as u64 + growth as u64);
+        if has_more_metadata(update.news(), store, allowed) {
+            return Err(SyncError::TooMuchMetadata);
+        }
+        // Even the removal of everything would not make room.
+        if added > size.max(limit) {
+            return Err(SyncError::TooLarge(limit));
+        }
         if encoded_text
             .saturating_mul(TEXT_EXPANSION)
             .saturating_add(size + added)
@@ -208,4 +234,37 @@ impl SyncedDoc {
         }
         Ok(())
     }
+}
+
+/// Whether the parts of an update that do not count towards the document's size weigh more than `allowed` bytes.
+///
+/// The encoding can repeat a path for two bits, but merging reads it every time. This function reads no path.
+fn has_more_metadata(news: &News, store: &Store, allowed: u64) -> bool {
+    let (News::Delta(Delta { live, records, .. }) | News::Full(FullState { live, records, .. })) =
+        news;
+    let seen = store.context();
+    let mut replicas = news
+        .context()
+        .iter()
+        .filter(|&(replica, _)| seen.get(replica) == 0)
+        .count();
+    if replicas > FEW_REPLICAS {
+        replicas += seen.len();
+    }
+    let mut weight = (replicas + records.len()) as u64 * ENTRY;
+    for event in live {
+        if event.is_text() || seen.contains(event.dot) {
+            weight += 8 * DOT + event.path.as_bytes().len() as u64;
+        }
+    }
+    for record in records {
+        let path = record.path.as_bytes().len() as u64;
+        weight += path + record.kills.len() as u64 * DOT;
+        // The path is compared with that of each live event that the tombstone removes.
+        if path > SHORT_PATH && weight <= allowed {
+            let kills = record.kills.iter();
+            weight += path * kills.filter(|&&dot| store.get(dot).is_some()).count() as u64;
+        }
+    }
+    weight > allowed
 }

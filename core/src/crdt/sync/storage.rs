@@ -103,7 +103,7 @@ impl SyncedDoc {
         self.load_store(now, store, origin, &mut |doc| {
             updates.try_for_each(|(offset, update)| {
                 doc.give_way(update.context());
-                let joined = doc.doc.join(&update);
+                let joined = doc.doc.join_unrepaired(&update);
                 joined.map(drop).map_err(|cause| SyncError::Log {
                     offset,
                     cause: cause.into(),

@@ -35,6 +35,7 @@ const ZEROS: u8 = 8;
 const RECENT_PATHS: usize = 16;
 /// Larger updates are smaller in the ordinary encoding, which works by columns.
 const MOST_EVENTS: u64 = 16;
+const MOST_REPLICAS: usize = 32;
 /// With more replicas, the stream restarts.
 const MOST_NAMES: usize = 256;
 
@@ -66,7 +67,7 @@ impl Stream {
             same.all(|event| event.at == record.at && event.path == record.path)
         };
         (1..=MOST_EVENTS).contains(&delta.upto.excess_over(&delta.since))
-            && delta.upto.len() <= 32
+            && delta.upto.len() <= MOST_REPLICAS
             && delta.records.iter().all(agrees)
     }
 
@@ -202,8 +203,13 @@ impl Stream {
         is_single: bool,
     ) -> Result<Delta, DecodeError> {
         let mut delta = Delta::default();
-        let mut intervals = Vec::new();
-        for _ in 0..if is_single { 1 } else { reader.count(3)? } {
+        let (mut intervals, mut allowed) = (Vec::new(), MOST_EVENTS);
+        let replicas = if is_single {
+            1
+        } else {
+            read_index(&mut reader, MOST_REPLICAS + 1)?
+        };
+        for _ in 0..replicas {
             let index = read_index(&mut reader, self.names.len().min(2 * MOST_NAMES) + 1)?;
             if index == self.names.len() {
                 self.names.push(Name::new(read_replica(&mut reader)?));
@@ -214,6 +220,8 @@ impl Stream {
             } else {
                 (unzigzag(reader.varint()?), reader.varint()?)
             };
+            // Each event can copy a long path for a few bytes. No encoder writes more of them.
+            allowed = allowed.checked_sub(count).ok_or(bad(&reader))?;
             let since = name.counter.wrapping_add(skipped);
             name.counter = since.checked_add(count).ok_or(bad(&reader))?;
             delta.since.raise(name.replica, since);

@@ -29,7 +29,17 @@ pub(super) struct Query<'a> {
 }
 
 impl<'a> Query<'a> {
-    pub(super) fn new(spans: &'a Spans) -> Self {
+    /// Prepares a search through so many chunks.
+    pub(super) fn new(spans: &'a Spans, chunks: usize) -> Self {
+        // The summaries must not cost more than the search: many short texts may be searched for the same spans.
+        if spans.len() > 16 * chunks {
+            return Self {
+                spans,
+                filter: Filter([u64::MAX; 4]),
+                lowest: 0,
+                highest: u64::MAX,
+            };
+        }
         let (mut filter, mut lowest, mut highest) = (Filter::default(), u64::MAX, 0);
         for &span in spans.iter() {
             filter.add(span);

@@ -12,6 +12,7 @@ use super::layers::Layers;
 use super::spans::{Span, Spans};
 use crate::Micros;
 use crate::codec::{Reader, put_varint};
+use crate::crdt::path_order::order_of;
 use crate::crdt::{ApplyError, Dot, ForeignEvent, Live, LiveEvent, Path, PathRef, Record};
 
 /// The last segment of a text's path. No UTF-8 starts with its first byte.
@@ -156,6 +157,33 @@ impl Deletion {
             path: record.path.as_ref().above(1).to_path(),
             spans: Spans::new(&spans),
         })
+    }
+
+    /// One deletion for each text, by path. Finding the characters takes a pass over the text, so it is done once.
+    pub(in crate::crdt) fn by_text(deletions: Vec<Self>) -> Vec<Self> {
+        if deletions.len() < 2 {
+            return deletions;
+        }
+        let mut paths = Vec::new();
+        for deletion in &deletions {
+            paths.push(deletion.path.as_bytes());
+        }
+        let (mut joined, mut spans) = (Vec::new(), Vec::new());
+        let order = order_of(&paths);
+        for (place, &index) in order.iter().enumerate() {
+            spans.extend_from_slice(&deletions[index].spans);
+            if order
+                .get(place + 1)
+                .is_none_or(|&next| paths[next] != paths[index])
+            {
+                joined.push(Self {
+                    path: deletions[index].path.clone(),
+                    spans: Spans::new(&spans),
+                });
+                spans.clear();
+            }
+        }
+        joined
     }
 
     pub(in crate::crdt) fn to_record(&self, dot: Dot, at: Micros) -> Record {

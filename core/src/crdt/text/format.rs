@@ -21,14 +21,15 @@ use super::run::{Piece, Run, is_boundary};
 use super::sequence::Sequence;
 use crate::NodeId;
 use crate::codec::{Reader, put_bytes, put_varint, unzigzag, zigzag};
+use crate::crdt::sorted::Sorted;
 use crate::crdt::{Dot, ReplicaId};
 
 /// The writers that a payload has named so far.
 struct Writers {
     /// In the order of their first mention.
     numbers: Vec<u64>,
-    /// Sorted by number.
-    entries: Vec<Entry>,
+    /// By number.
+    entries: Sorted<Entry>,
     default: ReplicaId,
 }
 
@@ -82,7 +83,7 @@ pub(super) fn decode(payload: &[u8], replica: ReplicaId) -> Option<(Layers, u64)
         }
         layers.push(layer);
     }
-    Some((Layers(layers), writers.entries.last()?.number))
+    Some((Layers(layers), *writers.numbers.iter().max()?))
 }
 
 /// The string that the payload of a whole text reads as.
@@ -106,7 +107,7 @@ impl Writers {
     fn new(default: ReplicaId) -> Self {
         Self {
             numbers: Vec::new(),
-            entries: Vec::new(),
+            entries: Sorted::default(),
             default,
         }
     }
@@ -114,23 +115,18 @@ impl Writers {
     /// The entry of a lane's writer, which is added if it is new.
     fn entry(&mut self, lane: i64) -> &mut Entry {
         let number = lane.unsigned_abs();
-        let found = self
-            .entries
-            .binary_search_by_key(&number, |entry| entry.number);
-        let at = found.unwrap_or_else(|at| {
-            let (index, author) = (self.numbers.len(), (self.default, 0));
-            self.entries.insert(
-                at,
-                Entry {
+        match self.entries.search(|entry| entry.number.cmp(&number)) {
+            Ok(spot) => self.entries.get_mut(spot).expect("it was found"),
+            Err(spot) => {
+                let entry = Entry {
                     number,
-                    index,
-                    author,
-                },
-            );
-            self.numbers.push(number);
-            at
-        });
-        &mut self.entries[at]
+                    index: self.numbers.len(),
+                    author: (self.default, 0),
+                };
+                self.numbers.push(number);
+                self.entries.insert(spot, entry)
+            }
+        }
     }
 
     fn put_position(&mut self, out: &mut Vec<u8>, previous: Option<At<'_>>, position: At<'_>) {

@@ -4,11 +4,15 @@
 //! position has several dots. The lowest is in the first layer, which is the visible one, the next in the second, and
 //! so on. Nearly every text has one layer.
 
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::run::{Piece, Run};
 use super::sequence::{Gap, Parts, Sequence, Totals};
-use super::spans::{Span, Spans};
+use super::spans::{Span, Spans, order_of};
+
+/// Positions up to this depth compare quickly even if they share no group in memory.
+const SHALLOW: usize = 32;
 
 /// Receives the characters that appear (`true`) and disappear (`false`).
 pub(in crate::crdt) type Observer<'a> = &'a mut dyn FnMut(&Run, &[u8], bool);
@@ -55,32 +59,57 @@ impl Layers {
     }
 
     /// Adds characters with new dots.
-    pub(in crate::crdt) fn add(&mut self, mut pieces: Vec<Piece>, observer: Observer<'_>) {
-        let mut depth = 0;
-        while !pieces.is_empty() {
-            let layer = self.layer(depth);
-            for piece in &core::mem::take(&mut pieces) {
-                let mut parts = Parts::of(&piece.run, &piece.text);
-                while let Some(mut part) = parts.next_in(layer) {
-                    if let Some(present) = part.present.take() {
-                        if present.run.dot < part.run.dot {
-                            pieces.push((part.run, part.text).into());
-                            continue;
-                        }
-                        layer.remove(&part);
-                        part.gap = layer.find(part.run.at(0));
-                        if depth == 0 {
-                            observer(&present.run, &present.text, false);
-                        }
-                        pieces.push(present);
-                    }
-                    if depth == 0 {
-                        observer(&part.run, part.text, true);
-                    }
-                    layer.insert(part.gap, part.run, part.text);
-                }
+    pub(in crate::crdt) fn add(&mut self, pieces: Vec<Piece>, observer: Observer<'_>) {
+        let (mut duplicates, mut adopted) = (Vec::new(), None);
+        for mut piece in pieces {
+            let visible = self.layer(0);
+            if piece.run.group.depth > SHALLOW {
+                visible.adopt(&mut piece.run, &mut adopted);
             }
-            depth += 1;
+            let mut parts = Parts::of(&piece.run, &piece.text);
+            while let Some(mut part) = parts.next_in(visible) {
+                if let Some(present) = part.present.take() {
+                    // All layers use one copy of each group.
+                    part.run.group = Arc::clone(&present.run.group);
+                    if present.run.dot < part.run.dot {
+                        duplicates.push((part.run, part.text).into());
+                        continue;
+                    }
+                    visible.remove(&part);
+                    part.gap = visible.find(part.run.at(0));
+                    observer(&present.run, &present.text, false);
+                    duplicates.push(present);
+                }
+                observer(&part.run, part.text, true);
+                visible.insert(part.gap, part.run, part.text);
+            }
+        }
+        if !duplicates.is_empty() {
+            self.hide(duplicates);
+        }
+    }
+
+    /// Adds characters behind visible ones with lower dots.
+    ///
+    /// The hidden characters at these positions are stacked again from the lowest dot, so that none displaces another.
+    fn hide(&mut self, mut pieces: Vec<Piece>) {
+        pieces.append(&mut self.erase_from(1, &pieces, &mut |_, _, _| {}));
+        for index in order_of(&run_spans(&pieces)) {
+            self.stack(&pieces[index].run, &pieces[index].text, 1, self.0.len());
+        }
+    }
+
+    /// Puts each character into the first layer that lacks its position, by a binary search from `low` to `high`.
+    fn stack(&mut self, run: &Run, text: &[u8], low: usize, high: usize) {
+        let (middle, mut parts) = (low.midpoint(high), Parts::of(run, text));
+        while let Some(part) = parts.next_in(self.layer(middle)) {
+            if low == high {
+                self.layer(middle).insert(part.gap, part.run, part.text);
+            } else if part.present.is_some() {
+                self.stack(&part.run, part.text, middle + 1, high);
+            } else {
+                self.stack(&part.run, part.text, low, middle);
+            }
         }
     }
 
@@ -101,13 +130,26 @@ impl Layers {
         pieces: &[Piece],
         observer: Observer<'_>,
     ) -> Vec<Piece> {
-        let mut erased = Vec::new();
-        for (depth, layer) in self.0.iter_mut().enumerate() {
-            for piece in pieces {
-                layer.erase(&piece.run, &piece.text, &mut erased);
+        self.erase_from(0, pieces, observer)
+    }
+
+    /// The same in the layers from `first` on. The observer sees what that layer loses.
+    fn erase_from(&mut self, first: usize, pieces: &[Piece], observer: Observer<'_>) -> Vec<Piece> {
+        let (mut erased, mut above) = (Vec::new(), 0);
+        for (depth, layer) in self.0[first..].iter_mut().enumerate() {
+            // A layer has no position that the one above it lacks.
+            let mut found = Vec::new();
+            for piece in if depth == 0 { pieces } else { &erased[above..] } {
+                layer.erase(&piece.run, &piece.text, &mut found);
             }
-            for piece in erased.iter().take_while(|_| depth == 0) {
-                observer(&piece.run, &piece.text, false);
+            above = erased.len();
+            if depth == 0 {
+                for piece in &found {
+                    observer(&piece.run, &piece.text, false);
+                }
+                erased = found;
+            } else {
+                erased.append(&mut found);
             }
         }
         while self.0.pop_if(|layer| layer.is_empty()).is_some() {}
@@ -116,7 +158,9 @@ impl Layers {
 
     fn layer(&mut self, depth: usize) -> &mut Sequence {
         if depth == self.0.len() {
-            self.0.reserve_exact(1);
+            if depth == 0 {
+                self.0.reserve_exact(1);
+            }
             self.0.push(Sequence::default());
         }
         &mut self.0[depth]
@@ -125,6 +169,9 @@ impl Layers {
 
 /// The dots of some pieces.
 pub(in crate::crdt) fn spans_of(pieces: &[Piece]) -> Spans {
-    let spans: Vec<Span> = pieces.iter().map(|piece| piece.run.span()).collect();
-    Spans::new(&spans)
+    Spans::new(&run_spans(pieces))
+}
+
+fn run_spans(pieces: &[Piece]) -> Vec<Span> {
+    pieces.iter().map(|piece| piece.run.span()).collect()
 }

@@ -28,6 +28,7 @@ use alloc::vec::Vec;
 use events::Fragment;
 
 use super::by_path::ByPath;
+use super::sorted::{Sorted, Spot};
 use super::{Dot, Live, LiveEvent, Path, VersionVector};
 use crate::Micros;
 use crate::codec::hash;
@@ -40,7 +41,7 @@ pub(super) type Listener<'a> = &'a mut dyn FnMut(&Path, &Run, &[u8], bool);
 pub(super) struct Texts {
     by_path: ByPath<Text>,
     /// The entries of every text's `newest`, sorted by dot, to find the texts that have news.
-    by_dot: Vec<(Dot, Path)>,
+    by_dot: Sorted<(Dot, Path)>,
     totals: Totals,
     /// The highest number of any writer seen.
     pub(super) newest_writer: u64,
@@ -62,13 +63,18 @@ impl Texts {
 
     pub(super) fn of(fragments: Fragments) -> Self {
         let mut texts = Self::default();
-        texts.merge(fragments, &VersionVector::new(), &[], &mut |_, _, _, _| {});
+        texts.merge(
+            fragments,
+            &VersionVector::new(),
+            Vec::new(),
+            &mut |_, _, _, _| {},
+        );
         texts
     }
 
     /// The [`placeholder`] of any text.
     pub(super) fn first(&self) -> Option<Live<'_>> {
-        let (dot, path) = self.by_dot.first()?;
+        let (dot, path) = self.by_dot.get(Spot::default())?;
         Some(Live {
             dot: *dot,
             ..placeholder(path)
@@ -97,7 +103,6 @@ impl Texts {
     ) -> impl Iterator<Item = (&'a Path, &'a Layers)> + Clone + use<'a> {
         self.by_path
             .under(path)
-            .iter()
             .map(|(path, text)| (path, &text.layers))
     }
 
@@ -129,7 +134,8 @@ impl Texts {
     pub(super) fn candidates(&self, spans: &Spans) -> Vec<Path> {
         let mut paths = Vec::new();
         for span in spans.extents() {
-            let later = self.by_dot[self.slot(span.start())..].iter();
+            let (Ok(start) | Err(start)) = self.find(span.start());
+            let later = self.by_dot.from(start);
             for (_, path) in later.take_while(|(dot, _)| dot.replica == span.replica) {
                 paths.push(path.clone());
             }
@@ -144,7 +150,8 @@ impl Texts {
         }
     }
 
-    /// Changes a text. `added` must contain the highest dot of each replica that the change adds.
+    /// Changes a text. `added` has one span for each replica whose characters the change adds, in order, and that
+    /// span ends with the highest of their dots.
     pub(super) fn edit(
         &mut self,
         path: &Path,
@@ -167,17 +174,25 @@ impl Texts {
         let mut newest = core::mem::take(&mut text.newest);
         if after.content == 0 {
             for (replica, counter) in newest.iter() {
-                self.by_dot.remove(self.slot(Dot::new(replica, counter)));
+                self.unlist(Dot::new(replica, counter));
             }
             return self.by_path.remove(path.as_ref());
         }
+        let mut authors = VersionVector::new();
         for span in added {
             let known = newest.get(span.replica);
             if known < span.last {
                 self.advance(path, known, span.end());
-                newest.raise(span.replica, span.last);
+                // Many new authors are joined in one pass.
+                let vector = if known == 0 {
+                    &mut authors
+                } else {
+                    &mut newest
+                };
+                vector.raise(span.replica, span.last);
             }
         }
+        newest.join(&authors);
         self.by_path.make(path.as_ref()).newest = newest;
     }
 
@@ -186,14 +201,14 @@ impl Texts {
         &mut self,
         fragments: Fragments,
         seen: &VersionVector,
-        deletions: &[Deletion],
+        deletions: Vec<Deletion>,
         listener: Listener<'_>,
     ) {
         for fragment in fragments.all {
             let seen = fragment.spans.within(seen);
             self.join(fragment, &seen, listener);
         }
-        for deletion in deletions {
+        for deletion in &Deletion::by_text(deletions) {
             self.kill(deletion, listener);
         }
     }
@@ -219,14 +234,10 @@ impl Texts {
 
     /// Adds characters with new dots.
     pub(super) fn add(&mut self, path: &Path, mut pieces: Vec<Piece>, listener: Listener<'_>) {
-        self.edit(
-            path,
-            &spans_of(&pieces),
-            listener,
-            &mut |layers, observer| {
-                layers.add(core::mem::take(&mut pieces), observer);
-            },
-        );
+        let added: Vec<Span> = spans_of(&pieces).extents().collect();
+        self.edit(path, &added, listener, &mut |layers, observer| {
+            layers.add(core::mem::take(&mut pieces), observer);
+        });
     }
 
     pub(super) fn kill(&mut self, deletion: &Deletion, listener: Listener<'_>) {
@@ -237,11 +248,13 @@ impl Texts {
 
     /// The dots beyond a version that characters may have.
     pub(super) fn beyond(&self, since: &VersionVector) -> Spans {
-        let (mut newest, mut rest) = (VersionVector::new(), &self.by_dot[..]);
-        while let Some((first, _)) = rest.first() {
-            let count = rest.partition_point(|(dot, _)| dot.replica == first.replica);
-            newest.raise(first.replica, rest[count - 1].0.counter);
-            rest = &rest[count..];
+        let (mut newest, mut next) = (VersionVector::new(), Spot::default());
+        while let Some(&(Dot { replica, .. }, _)) = self.by_dot.get(next) {
+            // No character has this counter.
+            let (Ok(end) | Err(end)) = self.find(Dot::new(replica, u64::MAX));
+            next = end;
+            let last = self.by_dot.before(next);
+            newest.raise(replica, last.map_or(0, |(dot, _)| dot.counter));
         }
         Spans::between(since, &newest)
     }
@@ -288,20 +301,26 @@ impl Texts {
 
     /// Replaces a text's entry with the counter `known`, if it has one, by a later dot of the same replica.
     fn advance(&mut self, path: &Path, known: u64, dot: Dot) {
-        let mut slot = self.slot(dot);
-        if known > 0 {
-            slot -= 1;
-            if self.by_dot[slot].0.counter == known {
-                self.by_dot[slot].0 = dot;
-                return;
+        let (Ok(spot) | Err(spot)) = self.find(dot);
+        let old = Dot::new(dot.replica, known);
+        // While one user types, the entry keeps its place.
+        match self.by_dot.before_mut(spot) {
+            Some(entry) if entry.0 == old => entry.0 = dot,
+            _ => {
+                self.by_dot.insert(spot, (dot, path.clone()));
+                self.unlist(old);
             }
-            self.by_dot.remove(self.slot(Dot::new(dot.replica, known)));
         }
-        self.by_dot.insert(slot, (dot, path.clone()));
     }
 
-    fn slot(&self, dot: Dot) -> usize {
-        self.by_dot.partition_point(|entry| entry.0 < dot)
+    fn unlist(&mut self, dot: Dot) {
+        if let Ok(spot) = self.find(dot) {
+            self.by_dot.remove(spot);
+        }
+    }
+
+    fn find(&self, dot: Dot) -> Result<Spot, Spot> {
+        self.by_dot.search(|entry| entry.0.cmp(&dot))
     }
 }
 

@@ -19,6 +19,9 @@ pub(in crate::crdt) const LIMIT: u64 = 1 << 59;
 pub(in crate::crdt) struct Group {
     /// The group of the parent; `None` at the top level.
     pub(super) parent: Option<Arc<Group>>,
+    /// An ancestor whose depth depends only on this group's. Jumps and parents reach any ancestor in O(log depth)
+    /// steps (Myers, *An applicative random-access stack*, 1983).
+    jump: Option<Arc<Group>>,
     /// The rank of the parent; zero at the top level.
     pub(super) anchor: i64,
     pub(super) lane: i64,
@@ -58,8 +61,17 @@ impl Group {
             Some(parent) => (parent.depth, parent.hash),
             None => (0, 0),
         };
+        let jump = parent.as_ref().map(|parent| {
+            // Two jumps of equal length are joined into one.
+            let joined = parent.jump.as_ref().and_then(|first| {
+                let second = first.jump.as_ref()?;
+                (depth - first.depth == first.depth - second.depth).then_some(second)
+            });
+            Arc::clone(joined.unwrap_or(parent))
+        });
         Arc::new(Self {
             parent,
+            jump,
             anchor,
             lane,
             depth: depth + 1,
@@ -89,8 +101,11 @@ impl Group {
 
 impl Drop for Group {
     fn drop(&mut self) {
+        // The parent keeps the target of the jump alive, so releasing the jump first frees nothing.
+        self.jump = None;
         let mut next = self.parent.take();
         while let Some(mut group) = next.and_then(Arc::into_inner) {
+            group.jump = None;
             next = group.parent.take();
         }
     }
@@ -128,17 +143,21 @@ impl<'a> At<'a> {
     }
 
     /// Both paths as seen from the deepest group that they have in common.
+    ///
+    /// O(log depth), plus a step for each common group of which they have separate copies.
     pub(super) fn fork(self, other: Self) -> (Branch<'a>, Branch<'a>) {
         let (mut own, mut theirs) = (self.branch(), other.branch());
-        for _ in other.group.depth..self.group.depth {
-            own.ascend();
-        }
-        for _ in self.group.depth..other.group.depth {
-            theirs.ascend();
-        }
+        own.ascend_to(other.group.depth);
+        theirs.ascend_to(self.group.depth);
         let mut fork = (own, theirs);
         // Equal groups from different messages are separate copies.
         while !own.is_in_same_copy(theirs) {
+            // Groups with different hashes differ, so the fork lies above them.
+            while let (Some(left), Some(right)) = (own.jump(), theirs.jump())
+                && left.hash != right.hash
+            {
+                (own.group, theirs.group) = (Some(left), Some(right));
+            }
             own.ascend();
             theirs.ascend();
             if own.rank != theirs.rank || own.lane != theirs.lane {
@@ -154,7 +173,7 @@ impl<'a> At<'a> {
     }
 }
 
-impl Branch<'_> {
+impl<'a> Branch<'a> {
     pub(super) fn depth(self) -> usize {
         self.group.map_or(0, |group| group.depth)
     }
@@ -164,6 +183,22 @@ impl Branch<'_> {
         if let Some(group) = self.group {
             (self.group, self.rank, self.lane) = (group.parent.as_ref(), group.anchor, group.lane);
         }
+    }
+
+    /// Moves up until the group is no deeper than `depth`.
+    #[inline]
+    pub(super) fn ascend_to(&mut self, depth: usize) {
+        while self.depth() > depth {
+            match self.jump().filter(|jump| jump.depth > depth) {
+                // The last step is to a parent, and sets the rank and the lane.
+                Some(jump) => self.group = Some(jump),
+                None => self.ascend(),
+            }
+        }
+    }
+
+    fn jump(self) -> Option<&'a Arc<Group>> {
+        self.group?.jump.as_ref()
     }
 
     /// The order of two branches from equal groups.

@@ -7,7 +7,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::chunk::{Chunk, Query};
-use super::position::{At, Branch};
+use super::position::{At, Branch, Position};
 use super::run::{Piece, Run, first_char_len};
 use super::spans::{Span, Spans};
 
@@ -136,7 +136,7 @@ impl Sequence {
 
     /// The characters that have one of these dots, in order.
     pub(super) fn select(&self, spans: &Spans) -> Vec<Piece> {
-        let (query, mut found) = (Query::new(spans), Vec::new());
+        let (query, mut found) = (Query::new(spans, self.chunks.len()), Vec::new());
         for chunk in &self.chunks {
             chunk.select(&query, &mut found);
         }
@@ -173,6 +173,47 @@ impl Sequence {
             gap.offset += 1;
         }
         Some(gap)
+    }
+
+    /// The UTF-16 index of a UTF-8 offset; `None` if that is beyond the end or inside a character.
+    pub(in crate::crdt) fn index_of(&self, offset: usize) -> Option<usize> {
+        self.convert(offset, |bytes, units| (bytes, units))
+    }
+
+    /// The UTF-8 offset of a UTF-16 index; `None` if that is beyond the end or inside a surrogate pair.
+    pub(in crate::crdt) fn offset_of(&self, index: usize) -> Option<usize> {
+        self.convert(index, |bytes, units| (units, bytes))
+    }
+
+    /// Converts the length of a prefix. `sides` orders a length in bytes and in code units as source and target.
+    fn convert(
+        &self,
+        mut rest: usize,
+        sides: impl Fn(usize, usize) -> (usize, usize),
+    ) -> Option<usize> {
+        let mut converted = 0;
+        let mut pass = |bytes: usize, units: usize| {
+            let (source, target) = sides(bytes, units);
+            let fits = source <= rest;
+            if fits {
+                (rest, converted) = (rest - source, converted + target);
+            }
+            fits
+        };
+        let chunk = self
+            .chunks
+            .iter()
+            .find(|chunk| !pass(chunk.text.len(), chunk.units));
+        let mut runs = chunk.into_iter().flat_map(Chunk::iter);
+        if let Some((_, mut text)) = runs.find(|(run, text)| !pass(text.len(), run.len())) {
+            // The run does not fit as a whole, so this stops inside it.
+            while let bytes = first_char_len(text)
+                && pass(bytes, 1 + bytes / 4)
+            {
+                text = &text[bytes..];
+            }
+        }
+        (rest == 0).then_some(converted)
     }
 
     /// The gap before a position, or where it would be.
@@ -298,6 +339,26 @@ impl Sequence {
         let (runs, index) = self.open(gap);
         self.chunks[gap.chunk].insert(index, run, text);
         self.rebalance(gap.chunk, runs);
+    }
+
+    /// Makes a run use this sequence's copies of the groups that both have.
+    ///
+    /// A comparison visits every group of which two positions have separate copies. `last` holds the previous run's
+    /// position before and after this call, so that the runs of one message pay for each such group once.
+    pub(super) fn adopt(&self, run: &mut Run, last: &mut Option<(Position, Position)>) {
+        let foreign = Position::from(run.at(0));
+        if let Some((before, after)) = last {
+            let mut common = after.at().branch();
+            common.ascend_to(before.at().fork(foreign.at()).0.depth());
+            if let Some(ancestor) = common.group {
+                run.group = run.group.sharing(ancestor);
+            }
+        }
+        let gap = self.find(run.at(0));
+        if let Some(ancestor) = self.nearest(run.at(0), gap, gap).1.group {
+            run.group = run.group.sharing(ancestor);
+        }
+        *last = Some((foreign, run.at(0).into()));
     }
 
     /// Removes the characters at the positions of a part that is present.

@@ -2,7 +2,7 @@
 
 use alloc::vec::Vec;
 
-use crate::crdt::version_vector::position;
+use crate::crdt::version_vector::{add_replicas, position};
 use crate::crdt::{Dot, ReplicaId, VersionVector};
 
 /// The dots of one replica from `first` to `last`, inclusive.
@@ -160,12 +160,8 @@ pub(in crate::crdt) fn order_of(spans: &[Span]) -> Vec<usize> {
     let (mut keys, mut replicas) = (Vec::with_capacity(spans.len()), Vec::new());
     for span in spans {
         keys.push(span.first);
-        if replicas.last() != Some(&span.replica)
-            && let Err(index) = position(&replicas, span.replica, |&replica| replica)
-        {
-            replicas.insert(index, span.replica);
-        }
     }
+    add_replicas(&mut replicas, &mut spans.iter().map(|span| span.replica));
     sort_by_keys(&mut order, &keys);
     if replicas.len() > 1 {
         for (key, span) in keys.iter_mut().zip(spans) {

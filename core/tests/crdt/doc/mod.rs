@@ -2,6 +2,9 @@
 //!
 //! These tests also run in WebAssembly, where `test` is another attribute.
 
+mod bare;
+#[cfg(not(target_family = "wasm"))]
+mod cost;
 mod counters;
 mod histories;
 mod links;
@@ -17,6 +20,7 @@ mod text_model;
 mod typed;
 mod undo;
 mod updates;
+mod utf8;
 
 use quorate::crdt::doc::{Doc, Held, Key, Place, Shape};
 use quorate::crdt::{News, PruneOptions, ReplicaId, Replicated};

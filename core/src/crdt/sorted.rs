@@ -1,0 +1,181 @@
+//! A sorted list in which an insertion or a removal moves only a few hundred numbers.
+//!
+//! A sorted vector takes quadratic time when its elements arrive in descending order, and a `BTreeMap` adds several
+//! kilobytes to the download for each element type. Here the elements stay where they were put. Only their slot
+//! numbers are kept in order, by code that all element types share.
+
+use alloc::vec::Vec;
+use core::cmp::Ordering;
+
+/// The most slots in a page.
+const PAGE: usize = 256;
+
+/// Elements in an order that the caller defines.
+#[derive(Clone, Debug)]
+pub(super) struct Sorted<T> {
+    slots: Vec<Option<T>>,
+    index: Index,
+}
+
+/// The place of an element, or the place where one belongs. Valid until the list changes.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Spot {
+    page: usize,
+    offset: usize,
+}
+
+#[derive(Clone, Debug, Default)]
+struct Index {
+    /// The occupied slots, in order. No page is empty.
+    pages: Vec<Vec<usize>>,
+    free: Vec<usize>,
+}
+
+impl<T> Sorted<T> {
+    pub(super) fn is_empty(&self) -> bool {
+        self.index.pages.is_empty()
+    }
+
+    /// Works like `binary_search_by` on a slice.
+    pub(super) fn search(&self, compare: impl Fn(&T) -> Ordering) -> Result<Spot, Spot> {
+        self.index
+            .search(&|slot| self.slots[slot].as_ref().map_or(Ordering::Less, &compare))
+    }
+
+    /// The first element at or after a spot.
+    pub(super) fn get(&self, spot: Spot) -> Option<&T> {
+        self.slots[self.index.slot(spot)?].as_ref()
+    }
+
+    /// The same for a change that keeps the order.
+    pub(super) fn get_mut(&mut self, spot: Spot) -> Option<&mut T> {
+        self.slots[self.index.slot(spot)?].as_mut()
+    }
+
+    /// The element before the spot of a search that found nothing.
+    pub(super) fn before(&self, Spot { page, offset }: Spot) -> Option<&T> {
+        let offset = offset.checked_sub(1)?;
+        self.get(Spot { page, offset })
+    }
+
+    /// The same for a change that keeps the order.
+    pub(super) fn before_mut(&mut self, Spot { page, offset }: Spot) -> Option<&mut T> {
+        let offset = offset.checked_sub(1)?;
+        self.get_mut(Spot { page, offset })
+    }
+
+    /// The elements from a spot on. The default spot is the start.
+    pub(super) fn from(&self, mut spot: Spot) -> impl Iterator<Item = &T> + Clone {
+        core::iter::from_fn(move || self.slots[self.index.advance(&mut spot)?].as_ref())
+    }
+
+    pub(super) fn insert(&mut self, spot: Spot, element: T) -> &mut T {
+        let number = self.index.insert(spot, self.slots.len());
+        if number == self.slots.len() {
+            self.slots.push(None);
+        }
+        self.slots[number].insert(element)
+    }
+
+    /// Removes the element that a search found.
+    pub(super) fn remove(&mut self, spot: Spot) -> Option<T> {
+        self.slots[self.index.remove(spot)].take()
+    }
+}
+
+impl<T> Default for Sorted<T> {
+    fn default() -> Self {
+        Self {
+            slots: Vec::new(),
+            index: Index::default(),
+        }
+    }
+}
+
+impl Index {
+    /// A place between two pages is reported as the end of the first.
+    fn search(&self, compare: &dyn Fn(usize) -> Ordering) -> Result<Spot, Spot> {
+        let [_, later @ ..] = &self.pages[..] else {
+            return Err(Spot::default());
+        };
+        let page = later.partition_point(|page| compare(page[0]).is_le());
+        self.pages[page]
+            .binary_search_by(|&slot| compare(slot))
+            .map(|offset| Spot { page, offset })
+            .map_err(|offset| Spot { page, offset })
+    }
+
+    fn slot(&self, mut spot: Spot) -> Option<usize> {
+        self.advance(&mut spot)
+    }
+
+    /// Returns the first slot at or after a spot, and moves the spot past it.
+    fn advance(&self, spot: &mut Spot) -> Option<usize> {
+        if spot.offset == self.pages.get(spot.page)?.len() {
+            (spot.page, spot.offset) = (spot.page + 1, 0);
+        }
+        let page = self.pages.get(spot.page)?;
+        spot.offset += 1;
+        Some(page[spot.offset - 1])
+    }
+
+    /// Puts a free slot at a spot, or else the slot `unused`, and returns it.
+    fn insert(&mut self, Spot { page, offset }: Spot, unused: usize) -> usize {
+        let slot = self.free.pop().unwrap_or(unused);
+        if self.pages.is_empty() {
+            self.pages.push(Vec::new());
+        }
+        let slots = &mut self.pages[page];
+        slots.insert(offset, slot);
+        if slots.len() > PAGE {
+            let half = slots[PAGE / 2..].to_vec();
+            slots.truncate(PAGE / 2);
+            self.pages.insert(page + 1, half);
+        }
+        slot
+    }
+
+    fn remove(&mut self, Spot { page, offset }: Spot) -> usize {
+        let slot = self.pages[page].remove(offset);
+        if self.pages[page].is_empty() {
+            self.pages.remove(page);
+        }
+        self.free.push(slot);
+        slot
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::Random;
+
+    #[test]
+    fn it_does_what_a_sorted_vector_does() {
+        let (mut random, mut sorted, mut model) = (Random::new(1), Sorted::default(), Vec::new());
+        for round in 0..30_000 {
+            // It grows first, and then shrinks to nothing.
+            let key = random.below(2_000);
+            let found = sorted.search(|other: &u64| other.cmp(&key));
+            let expected = model.binary_search(&key);
+            assert_eq!(found.is_ok(), expected.is_ok());
+            let ((Ok(spot) | Err(spot)), (Ok(index) | Err(index))) = (found, expected);
+            assert_eq!(sorted.get(spot), model.get(index));
+            assert!(
+                sorted
+                    .from(spot)
+                    .take(300)
+                    .eq(model[index..].iter().take(300))
+            );
+            if found.is_err() {
+                assert_eq!(sorted.before(spot), model[..index].last());
+                if round < 6_000 {
+                    model.insert(index, *sorted.insert(spot, key));
+                }
+            } else if round > 3_000 {
+                assert_eq!(sorted.remove(spot), Some(model.remove(index)));
+            }
+        }
+        assert!(sorted.is_empty() && sorted.slots.len() <= 2_000);
+    }
+}
