@@ -4,7 +4,7 @@
 
 use alloc::vec;
 use alloc::vec::Vec;
-use core::{mem, ptr};
+use core::ptr;
 
 use super::path_order::order_of;
 use super::{Dot, Live, LiveEvent, Path, PathRef};
@@ -82,37 +82,40 @@ impl<'a> LiveList<'a> {
 
     /// Their paths, sorted, each once.
     pub(super) fn paths(&self) -> Vec<&'a [u8]> {
-        let mut paths = Vec::with_capacity(self.by_path.len());
-        for same in self.by_path.chunk_by(have_one_path) {
-            paths.push(same[0].path.as_bytes());
+        let mut paths: Vec<&[u8]> = Vec::with_capacity(self.by_path.len());
+        for live in &self.by_path {
+            let path = live.path.as_bytes();
+            // The decoder gives the events at one path the same bytes, which then need no comparison.
+            if paths
+                .last()
+                .is_none_or(|&last| !ptr::eq(last, path) && last != path)
+            {
+                paths.push(path);
+            }
         }
         paths
     }
 
-    /// Copies, by dot. Those at one path share it: a message can repeat a long path at almost no cost.
+    /// Copies, by dot. Decoded events at one path share it: a message can repeat a long path at almost no cost.
     pub(super) fn to_events(&self) -> Vec<LiveEvent> {
-        let mut paths = Vec::with_capacity(self.by_path.len());
-        for same in self.by_path.chunk_by(have_one_path) {
-            let path = same[0].path.to_path();
-            for _ in 1..same.len() {
-                paths.push(path.clone());
-            }
-            paths.push(path);
+        let (mut paths, mut previous) = (Vec::<Path>::new(), &[][..]);
+        for live in &self.by_path {
+            let shared = paths
+                .last()
+                .filter(|_| ptr::eq(previous, live.path.as_bytes()));
+            paths.push(shared.map_or_else(|| live.path.to_path(), Path::clone));
+            previous = live.path.as_bytes();
         }
-        let copy = |&at: &u32| {
-            let live = self.by_path[at as usize];
-            LiveEvent {
+        let mut events = Vec::with_capacity(paths.len());
+        for &at in &self.by_dot {
+            let live = &self.by_path[at as usize];
+            events.push(LiveEvent {
                 dot: live.dot,
                 at: live.at,
-                path: mem::replace(&mut paths[at as usize], Path::root()),
+                path: paths[at as usize].clone(),
                 payload: live.payload.into(),
-            }
-        };
-        self.by_dot.iter().map(copy).collect()
+            });
+        }
+        events
     }
-}
-
-/// The decoder gives the events at one path the same bytes, which then need no comparison.
-fn have_one_path(one: &Live<'_>, other: &Live<'_>) -> bool {
-    ptr::eq(one.path.as_bytes(), other.path.as_bytes()) || one.path == other.path
 }

@@ -96,6 +96,7 @@ mod path_order;
 mod replica;
 mod replicated;
 mod report;
+mod rows;
 mod rules;
 mod sorted;
 mod stability;

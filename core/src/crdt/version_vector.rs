@@ -3,8 +3,8 @@
 use alloc::vec::Vec;
 use core::fmt;
 
+use super::rows::add_rows;
 use super::{Dot, ReplicaId};
-use crate::NodeId;
 
 /// The set of events that a replica has seen, as one counter per replica.
 ///
@@ -85,13 +85,7 @@ impl VersionVector {
     pub(super) fn raise_all(&mut self, dots: &[Dot]) {
         if dots.len() > FEW {
             let counted = dots.iter().filter(|dot| dot.counter > 0);
-            let replicas = &mut counted.map(|dot| dot.replica);
-            add_rows(
-                &mut self.entries,
-                replicas,
-                |entry| entry.0,
-                |replica| (replica, 0),
-            );
+            add_rows(&mut self.entries, &mut counted.map(|dot| dot.replica));
         }
         for dot in dots {
             self.raise(dot.replica, dot.counter);
@@ -261,70 +255,9 @@ pub(super) fn position<T>(
     }
 }
 
-/// Gives each of these replicas a row in a list that is sorted by replica, unless it has one.
-///
-/// The replicas may come in any order, and repeatedly. Inserting many rows one by one would take quadratic time.
-pub(super) fn add_rows<T>(
-    rows: &mut Vec<T>,
-    replicas: &mut dyn Iterator<Item = ReplicaId>,
-    of: impl Fn(&T) -> ReplicaId,
-    make: impl Fn(ReplicaId) -> T,
-) {
-    let (mut new, mut last) = (Vec::new(), None);
-    for replica in replicas {
-        // Replicas often come in runs, which need one search.
-        if last.replace(replica) != Some(replica) {
-            match position(rows, replica, &of) {
-                Ok(_) => {}
-                Err(at) if rows.len() - at <= FEW => rows.insert(at, make(replica)),
-                Err(_) => new.push(replica),
-            }
-        }
-    }
-    if new.is_empty() {
-        return;
-    }
-    let (new, mut unmoved) = (in_order(&new), rows.len());
-    for &replica in &new {
-        rows.push(make(replica));
-    }
-    for (before, &replica) in new.iter().enumerate().rev() {
-        while unmoved > 0 && of(&rows[unmoved - 1]) > replica {
-            unmoved -= 1;
-            rows.swap(unmoved, unmoved + before + 1);
-        }
-        rows[unmoved + before] = make(replica);
-    }
-}
-
-/// Adds replicas to a sorted list of distinct ones.
-pub(super) fn add_replicas(
-    sorted: &mut Vec<ReplicaId>,
-    replicas: &mut dyn Iterator<Item = ReplicaId>,
-) {
-    add_rows(sorted, replicas, |&replica| replica, |replica| replica);
-}
-
-/// The replicas in order, each once.
-#[expect(clippy::cast_possible_truncation, reason = "a rank has two halves")]
-fn in_order(replicas: &[ReplicaId]) -> Vec<ReplicaId> {
-    let (mut ranks, mut sorted) = (Vec::new(), Vec::new());
-    for &replica in replicas {
-        ranks.push(rank(replica));
-    }
-    ranks.sort_unstable();
-    for rank in ranks {
-        let (node, incarnation) = (NodeId((rank >> 64) as u64), rank as u64);
-        if sorted.last() != Some(&ReplicaId { node, incarnation }) {
-            sorted.push(ReplicaId { node, incarnation });
-        }
-    }
-    sorted
-}
-
 /// Both parts of an ID as one number, which takes half as long to compare.
 #[inline]
-fn rank(id: ReplicaId) -> u128 {
+pub(super) fn rank(id: ReplicaId) -> u128 {
     u128::from(id.node.0) << 64 | u128::from(id.incarnation)
 }
 

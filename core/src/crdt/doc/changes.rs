@@ -17,9 +17,10 @@ use super::repair::outermost;
 use super::sequence::Sequence;
 use super::text_diff::{TextDiff, TextOp, replacement};
 use super::{Doc, DocRule, Json, Place, Shape, Undo};
+use crate::crdt::encoding::sorted;
 use crate::crdt::path_order::order_of;
 use crate::crdt::text::{Run, distinct};
-use crate::crdt::{Kills, Live, Path, PathRef, Store};
+use crate::crdt::{Dot, Live, Path, PathRef, Store};
 
 /// Something that a step changed.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -82,8 +83,8 @@ struct Diff<'a> {
     doc: &'a Doc,
     /// Sorted by path.
     notes: Vec<&'a Note>,
-    /// The events that the step added.
-    added: Kills,
+    /// The events that the step added, sorted.
+    added: Vec<Dot>,
 }
 
 /// Which side of a [`Diff`] is read.
@@ -222,7 +223,7 @@ impl<'a> Diff<'a> {
                 added.push(note.event.dot);
             }
         }
-        let added = added.into_iter().collect();
+        let added = sorted(added);
         Self { doc, notes, added }
     }
 

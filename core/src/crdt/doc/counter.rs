@@ -12,7 +12,8 @@ use super::{Doc, DocError, Place};
 use crate::Micros;
 use crate::codec::hash;
 use crate::crdt::by_path::ByPath;
-use crate::crdt::{Dot, Kills, Live, Path, PathRef, ReplicaId};
+use crate::crdt::encoding::sorted;
+use crate::crdt::{Dot, Live, Path, PathRef, ReplicaId};
 
 /// Marks the time of an event as the identity of a restored amount. Real times are far below it.
 const RESTORED: u64 = 1 << 62;
@@ -52,10 +53,12 @@ impl Sums {
         if dots.is_empty() {
             return;
         }
-        let dots: Kills = dots.into_iter().collect();
-        let is_removed = |dot: &Dot| dots.binary_search(dot).is_ok();
-        self.removed
-            .extend(self.written.iter().map(|sum| sum.dot).filter(is_removed));
+        let dots = sorted(dots);
+        for sum in &self.written {
+            if dots.binary_search(&sum.dot).is_ok() {
+                self.removed.push(sum.dot);
+            }
+        }
     }
 }
 

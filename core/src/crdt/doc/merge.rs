@@ -108,26 +108,31 @@ impl Doc {
         if delta.upto.len() == store.context().len() {
             return News::Delta(delta);
         }
-        let mut needed = self.containers_of(&delta.live);
+        let mut needed = Vec::new();
+        let mut depend_on = |dot: Dot| {
+            if !delta.upto.contains(dot) {
+                needed.push(dot);
+            }
+        };
         for record in &delta.records {
-            needed.extend_from_slice(&record.kills);
+            record.kills.iter().copied().for_each(&mut depend_on);
         }
-        needed.retain(|&dot| !delta.upto.contains(dot));
+        self.visit_containers(&delta.live, &mut depend_on);
         delta.since.raise_all(&needed);
         delta.upto.raise_all(&needed);
         News::Delta(delta)
     }
 
-    /// An event for each container around these events. Without its container, an event would look like a leftover
-    /// of a deleted one.
-    fn containers_of(&self, events: &[LiveEvent]) -> Vec<Dot> {
+    /// Visits an event of each container around these events. Without its container, an event would look like a
+    /// leftover of a deleted one.
+    fn visit_containers(&self, events: &[LiveEvent], visit: &mut impl FnMut(Dot)) {
         let mut nested = Vec::new();
         for event in events {
             if layout::entries_around(event.path.as_ref()).next().is_some() {
                 nested.push(event.path.clone());
             }
         }
-        let (mut dots, mut previous) = (Vec::new(), &[][..]);
+        let mut previous = &[][..];
         for path in &distinct(nested) {
             let shared = common_prefix(previous, path.as_bytes());
             for entry in layout::entries_around(path.as_ref()) {
@@ -136,11 +141,12 @@ impl Doc {
                     continue;
                 }
                 let register = layout::register_path(entry);
-                dots.extend(self.store.live_under(&register).next().map(|live| live.dot));
+                if let Some(live) = self.store.live_under(&register).next() {
+                    visit(live.dot);
+                }
             }
             previous = path.as_bytes();
         }
-        dots
     }
 
     /// Merges without the [repair](Self::repair), for a caller that repairs later or must make no events.
@@ -255,8 +261,11 @@ impl Doc {
             if is_register(record.path.as_ref()) || self.store.context().contains(record.dot) {
                 continue;
             }
-            let kills = record.kills.iter();
-            own.extend(kills.filter(|dot| dot.replica == self.store.replica()));
+            for &dot in record.kills.iter() {
+                if dot.replica == self.store.replica() {
+                    own.push(dot);
+                }
+            }
         }
         own
     }

@@ -172,19 +172,16 @@ pub(super) fn net(notes: &[Note], only_local: bool) -> Vec<&Note> {
         }
         net.push(note);
     }
-    if may_cancel {
-        cancel_pairs(&mut net);
-    }
-    net
+    if may_cancel { without_pairs(&net) } else { net }
 }
 
 /// Drops each addition of an event together with its later removal. The notes are sorted by path, then by time.
-fn cancel_pairs(notes: &mut Vec<&Note>) {
+fn without_pairs<'a>(notes: &[&'a Note]) -> Vec<&'a Note> {
     let mut dots = Vec::new();
-    for note in &*notes {
+    for note in notes {
         dots.push(Span::of(note.event.dot));
     }
-    let (mut is_kept, mut added) = (vec![true; notes.len()], None::<usize>);
+    let (mut is_paired, mut added) = (vec![false; notes.len()], None::<usize>);
     for index in text::order_of(&dots) {
         let (note, event) = (notes[index], &notes[index].event);
         if note.is_added {
@@ -193,9 +190,14 @@ fn cancel_pairs(notes: &mut Vec<&Note>) {
             && note.run.is_none()
             && (notes[earlier].event.dot, &notes[earlier].event.path) == (event.dot, &event.path)
         {
-            (is_kept[earlier], is_kept[index]) = (false, false);
+            (is_paired[earlier], is_paired[index]) = (true, true);
         }
     }
-    let mut is_kept = is_kept.into_iter();
-    notes.retain(|_| is_kept.next() == Some(true));
+    let mut rest = Vec::new();
+    for (index, note) in notes.iter().enumerate() {
+        if !is_paired[index] {
+            rest.push(*note);
+        }
+    }
+    rest
 }

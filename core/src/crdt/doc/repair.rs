@@ -14,9 +14,10 @@ use super::notes::ALL;
 use super::register::REGISTER;
 use super::{Doc, DocError, DocRule, Held, Place};
 use crate::Micros;
+use crate::crdt::encoding::sorted;
 use crate::crdt::path_order::order_of;
 use crate::crdt::text::distinct;
-use crate::crdt::{Dot, Kills, LiveEvent, Path, Record};
+use crate::crdt::{Dot, LiveEvent, Path, Record};
 
 /// So many paths can always wait for a repair. In a large document more can, until searching all of it is cheaper.
 const MOST_WAITING: usize = 256;
@@ -182,7 +183,8 @@ struct Tombstones<'a> {
     path: &'a Path,
     /// Their own dots, sorted.
     dots: Vec<Dot>,
-    kills: Kills,
+    /// The dots that they remove, sorted.
+    kills: Vec<Dot>,
 }
 
 impl<'a> Tombstones<'a> {
@@ -196,7 +198,7 @@ impl<'a> Tombstones<'a> {
         Self {
             path: &records[indices[0]].path,
             dots,
-            kills: kills.into_iter().collect(),
+            kills: sorted(kills),
         }
     }
 
@@ -215,9 +217,11 @@ impl<'a> Tombstones<'a> {
 
 /// The paths that lie under none of the others, in order.
 pub(super) fn outermost(paths: Vec<Path>) -> Vec<Path> {
-    let mut paths = distinct(paths);
-    if paths.len() > 1 {
-        paths.dedup_by(|path, outer| path.is_under(outer));
+    let mut outermost = Vec::new();
+    for path in distinct(paths) {
+        if outermost.last().is_none_or(|outer| !path.is_under(outer)) {
+            outermost.push(path);
+        }
     }
-    paths
+    outermost
 }

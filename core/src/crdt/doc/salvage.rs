@@ -6,7 +6,6 @@ use super::counter::{is_restored, is_row};
 use super::layout::{parent, register_path};
 use super::notes::NONE;
 use super::register::check_times;
-use super::repair::outermost;
 use super::{Doc, DocError, Held, Place};
 use crate::Micros;
 use crate::crdt::text::{Deletion, Fragments, Texts};
@@ -82,17 +81,10 @@ impl Doc {
         let live = self.contents(&root);
         let mut places: Vec<Place> = live.filter_map(|live| Place::around(live.path)).collect();
         places.dedup();
-        let deleted = outermost(
-            self.store
-                .journal()
-                .map(|record| record.path.clone())
-                .collect(),
-        );
         for (entry, shape) in places.iter().flat_map(Place::enclosing) {
             let register = register_path(entry.as_ref());
-            let before = &deleted[..deleted.partition_point(|path| *path <= register)];
-            let is_deleted = before.last().is_some_and(|path| register.is_under(path));
-            if !is_deleted && !self.store.is_live_under(&register) {
+            let deletes = |record: &Record| register.is_under(&record.path);
+            if !self.store.is_live_under(&register) && !self.store.journal().any(deletes) {
                 // With the earliest time, it loses to any concurrent write.
                 self.write(Micros::ZERO, &register, &Held::Container(shape).to_value())?;
             }

@@ -9,7 +9,8 @@ use alloc::vec::Vec;
 use super::columns::{put_column, read_column};
 use crate::NodeId;
 use crate::codec::{DecodeError, Reader, Sink, put_varint};
-use crate::crdt::version_vector::{add_replicas, position};
+use crate::crdt::rows::add_rows;
+use crate::crdt::version_vector::position;
 use crate::crdt::{Dot, ReplicaId, VersionVector};
 
 /// The replicas that an encoding names.
@@ -55,7 +56,7 @@ impl ReplicaTable {
 
     /// Adds replicas of the state, before there are strangers.
     pub(super) fn add(&mut self, replicas: impl IntoIterator<Item = ReplicaId>) {
-        add_replicas(&mut self.replicas, &mut replicas.into_iter());
+        add_rows(&mut self.replicas, &mut replicas.into_iter());
         self.of_state = self.replicas.len();
     }
 

@@ -12,7 +12,8 @@ use core::{iter, mem};
 use super::page::{PAGE, Page, weight};
 use super::run::{Key, Keys, Slot};
 use crate::Micros;
-use crate::crdt::version_vector::{add_rows, position};
+use crate::crdt::rows::{self, add_rows};
+use crate::crdt::version_vector::position;
 use crate::crdt::{Dot, Live, PathRef, ReplicaId};
 
 /// The pages, and a row of them per replica.
@@ -30,7 +31,7 @@ pub(super) struct Dots {
 }
 
 /// The pages of one replica, by counter. A replica that is only [expected](Dots::expect) has none.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 struct Row {
     replica: ReplicaId,
     pages: Vec<usize>,
@@ -162,11 +163,7 @@ impl Dots {
 
     /// Makes the rows of these replicas in one pass.
     pub(super) fn expect(&mut self, replicas: &mut dyn Iterator<Item = ReplicaId>) {
-        let make = |replica| Row {
-            replica,
-            pages: Vec::new(),
-        };
-        add_rows(&mut self.rows, replicas, |row| row.replica, make);
+        add_rows(&mut self.rows, replicas);
     }
 
     /// Adds a dot. Its counter must lie above those of its replica's live dots.
@@ -213,7 +210,7 @@ impl Dots {
     /// Stores all dots anew, without the dead. Returns what has become of the slots.
     pub(super) fn compact(&mut self) -> impl Fn(Slot) -> Slot + use<> {
         let old = mem::take(self);
-        self.expect(&mut old.replicas());
+        self.expect(&mut old.pages.iter().filter_map(Page::live_replica));
         let mut starts = Vec::with_capacity(old.pages.len());
         let mut moved = Vec::with_capacity(old.pages.iter().map(Page::len).sum());
         // Pages were begun in the order of their counters. Each is freed as soon as it is copied.
@@ -337,6 +334,12 @@ impl Clone for Dots {
         self.rows.clone_from(&other.rows);
         (self.open, self.len) = (other.open, other.len);
         (self.used, self.wasted) = (other.used, other.wasted);
+    }
+}
+
+impl rows::Row for Row {
+    fn replica(&mut self) -> &mut ReplicaId {
+        &mut self.replica
     }
 }
 

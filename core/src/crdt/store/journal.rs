@@ -8,8 +8,9 @@ use core::mem;
 use alloc::vec::Vec;
 
 use super::blocks::Blocks;
+use crate::crdt::rows::add_rows;
 use crate::crdt::stepwise::stepwise;
-use crate::crdt::version_vector::{add_rows, position};
+use crate::crdt::version_vector::position;
 use crate::crdt::{Dot, Record, ReplicaId};
 
 /// The records.
@@ -76,8 +77,7 @@ impl Journal {
     /// Adds copies of records as [`push`](Self::push) does. One look-up per run of a replica's.
     pub(super) fn extend<'a>(&mut self, records: impl Iterator<Item = &'a Record> + Clone) {
         let replicas = &mut records.clone().map(|record| record.dot.replica);
-        let make = |replica| (replica, Blocks::default());
-        add_rows(&mut self.rows, replicas, |row| row.0, make);
+        add_rows(&mut self.rows, replicas);
         let mut records = records.peekable();
         while let Some(first) = records.peek() {
             let replica = first.dot.replica;

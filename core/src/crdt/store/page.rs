@@ -8,7 +8,7 @@ use alloc::vec::Vec;
 
 use super::counters::first_above;
 use crate::Micros;
-use crate::crdt::{Dot, Live, PathRef};
+use crate::crdt::{Dot, Live, PathRef, ReplicaId};
 
 /// The most dots of a page.
 pub(super) const PAGE: usize = 256;
@@ -119,6 +119,11 @@ impl Page {
     #[inline]
     pub(super) fn len(&self) -> usize {
         self.entries.len()
+    }
+
+    /// Its replica, unless all its dots are dead.
+    pub(super) fn live_replica(&self) -> Option<ReplicaId> {
+        (self.live > 0).then_some(self.first.replica)
     }
 
     /// The counter that it begins with.

@@ -2,7 +2,8 @@
 
 use alloc::vec::Vec;
 
-use crate::crdt::version_vector::{add_replicas, position};
+use crate::crdt::rows::add_rows;
+use crate::crdt::version_vector::position;
 use crate::crdt::{Dot, ReplicaId, VersionVector};
 
 /// The dots of one replica from `first` to `last`, inclusive.
@@ -161,7 +162,7 @@ pub(in crate::crdt) fn order_of(spans: &[Span]) -> Vec<usize> {
     for span in spans {
         keys.push(span.first);
     }
-    add_replicas(&mut replicas, &mut spans.iter().map(|span| span.replica));
+    add_rows(&mut replicas, &mut spans.iter().map(|span| span.replica));
     sort_by_keys(&mut order, &keys);
     if replicas.len() > 1 {
         for (key, span) in keys.iter_mut().zip(spans) {

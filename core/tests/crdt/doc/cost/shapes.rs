@@ -272,7 +272,7 @@ pub(super) fn counters_cleared(n: usize) -> Case {
     let add = |doc: &mut Doc| {
         counters
             .clone()
-            .for_each(|one| doc.increment(NOW, &one, 1).unwrap())
+            .for_each(|one| doc.increment(NOW, &one, 1).unwrap());
     };
     add(&mut server);
     let mut client = copy(&server, 2);
@@ -284,7 +284,7 @@ pub(super) fn counters_cleared(n: usize) -> Case {
 pub(super) fn a_counter_of_many_restored_amounts(n: usize) -> Case {
     let votes = top("v", Shape::Counter);
     let mut delta = crowd(&doc(1), 2..n, |doc, _| {
-        doc.increment(NOW, &votes, 1).unwrap()
+        doc.increment(NOW, &votes, 1).unwrap();
     });
     // In place of a time, undo marks an amount with the identity of the one that it restores.
     for (event, identity) in delta.live.iter_mut().zip(1 << 62..) {

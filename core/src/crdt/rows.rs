@@ -1,0 +1,141 @@
+//! Adds many rows at once to a list that is sorted by replica. One by one, that would take quadratic time.
+
+use alloc::vec::Vec;
+
+use super::ReplicaId;
+use super::version_vector::rank;
+use crate::NodeId;
+
+/// An element of such a list. Its default is an empty row.
+pub(super) trait Row: Default {
+    fn replica(&mut self) -> &mut ReplicaId;
+}
+
+/// A list of rows. It hides their type, so that the WebAssembly modules have one copy of [`add_rows`].
+pub(super) trait Rows {
+    /// The replica of the row at an index; `None` beyond the end.
+    fn replica(&mut self, index: usize) -> Option<&mut ReplicaId>;
+    fn count(&self) -> usize;
+    fn push_empty(&mut self);
+    fn exchange(&mut self, one: usize, other: usize);
+}
+
+/// Gives each of these replicas an empty row, unless it has one. They may come in any order, and repeatedly.
+pub(super) fn add_rows(rows: &mut dyn Rows, replicas: &mut dyn Iterator<Item = ReplicaId>) {
+    let (mut new, mut last) = (Vec::new(), None);
+    for replica in replicas {
+        // Replicas often come in runs, which need one search.
+        if last.replace(replica) == Some(replica) {
+            continue;
+        }
+        let index = first_from(rows, replica);
+        match rows.replica(index) {
+            Some(found) if *found == replica => {}
+            Some(_) => new.push(rank(replica)),
+            None => {
+                rows.push_empty();
+                name(rows, index, rank(replica));
+            }
+        }
+    }
+    new.sort_unstable();
+    new.dedup();
+    let mut unmoved = rows.count();
+    for _ in &new {
+        rows.push_empty();
+    }
+    // The empty rows sink to their places together, and the highest stays behind each time.
+    while let Some(highest) = new.pop() {
+        while unmoved > 0
+            && rows
+                .replica(unmoved - 1)
+                .is_some_and(|old| rank(*old) > highest)
+        {
+            unmoved -= 1;
+            rows.exchange(unmoved, unmoved + new.len() + 1);
+        }
+        name(rows, unmoved + new.len(), highest);
+    }
+}
+
+/// The index of the first row whose replica is not below this one.
+fn first_from(rows: &mut dyn Rows, replica: ReplicaId) -> usize {
+    let (mut low, mut high) = (0, rows.count());
+    while low < high {
+        let middle = low.midpoint(high);
+        if rows
+            .replica(middle)
+            .is_some_and(|other| rank(*other) < rank(replica))
+        {
+            low = middle + 1;
+        } else {
+            high = middle;
+        }
+    }
+    low
+}
+
+#[expect(clippy::cast_possible_truncation, reason = "a rank has two halves")]
+fn name(rows: &mut dyn Rows, index: usize, rank: u128) {
+    if let Some(replica) = rows.replica(index) {
+        (replica.node, replica.incarnation) = (NodeId((rank >> 64) as u64), rank as u64);
+    }
+}
+
+impl<T: Row> Rows for Vec<T> {
+    fn replica(&mut self, index: usize) -> Option<&mut ReplicaId> {
+        self.get_mut(index).map(T::replica)
+    }
+
+    fn count(&self) -> usize {
+        self.len()
+    }
+
+    fn push_empty(&mut self) {
+        self.push(T::default());
+    }
+
+    fn exchange(&mut self, one: usize, other: usize) {
+        self.swap(one, other);
+    }
+}
+
+impl Row for ReplicaId {
+    fn replica(&mut self) -> &mut ReplicaId {
+        self
+    }
+}
+
+impl<V: Default> Row for (ReplicaId, V) {
+    fn replica(&mut self) -> &mut ReplicaId {
+        &mut self.0
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use alloc::collections::BTreeMap;
+
+    use super::*;
+    use crate::Random;
+
+    #[test]
+    fn old_rows_keep_their_values_and_all_are_in_order() {
+        let (mut random, mut model) = (Random::new(1), BTreeMap::new());
+        let mut rows: Vec<(ReplicaId, u64)> = Vec::new();
+        for _ in 0..100 {
+            let draw = |_| ReplicaId {
+                node: NodeId(random.below(300)),
+                incarnation: random.below(2),
+            };
+            let replicas: Vec<ReplicaId> = (0..12).map(draw).collect();
+            add_rows(&mut rows, &mut replicas.iter().copied());
+            for replica in replicas {
+                model.entry(replica).or_insert(0);
+            }
+            assert!(rows.iter().copied().eq(model.clone()));
+            rows.iter_mut().for_each(|row| row.1 += 1);
+            model.values_mut().for_each(|value| *value += 1);
+        }
+    }
+}
