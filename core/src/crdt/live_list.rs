@@ -4,9 +4,10 @@
 
 use alloc::vec;
 use alloc::vec::Vec;
+use core::ptr;
 
 use super::path_order::order_of;
-use super::{Dot, Live, LiveEvent, PathRef};
+use super::{Dot, Live, LiveEvent, Path, PathRef};
 use crate::Micros;
 
 /// Events whose paths and payloads share one allocation.
@@ -68,11 +69,6 @@ impl<'a> LiveList<'a> {
         Self { by_path, by_dot }
     }
 
-    /// By dot.
-    pub(super) fn iter(&self) -> impl Iterator<Item = Live<'a>> + '_ {
-        self.by_dot.iter().map(|&at| self.by_path[at as usize])
-    }
-
     /// Their names, in order.
     pub(super) fn dots(&self) -> impl Iterator<Item = Dot> + '_ {
         self.by_dot.iter().map(|&at| self.by_path[at as usize].dot)
@@ -86,9 +82,40 @@ impl<'a> LiveList<'a> {
 
     /// Their paths, sorted, each once.
     pub(super) fn paths(&self) -> Vec<&'a [u8]> {
-        let paths = self.by_path.iter().map(|live| live.path.as_bytes());
-        let mut paths: Vec<&[u8]> = paths.collect();
-        paths.dedup();
+        let mut paths: Vec<&[u8]> = Vec::with_capacity(self.by_path.len());
+        for live in &self.by_path {
+            let path = live.path.as_bytes();
+            // The decoder gives the events at one path the same bytes, which then need no comparison.
+            if paths
+                .last()
+                .is_none_or(|&last| !ptr::eq(last, path) && last != path)
+            {
+                paths.push(path);
+            }
+        }
         paths
+    }
+
+    /// Copies, by dot. Decoded events at one path share it: a message can repeat a long path at almost no cost.
+    pub(super) fn to_events(&self) -> Vec<LiveEvent> {
+        let (mut paths, mut previous) = (Vec::<Path>::new(), &[][..]);
+        for live in &self.by_path {
+            let shared = paths
+                .last()
+                .filter(|_| ptr::eq(previous, live.path.as_bytes()));
+            paths.push(shared.map_or_else(|| live.path.to_path(), Path::clone));
+            previous = live.path.as_bytes();
+        }
+        let mut events = Vec::with_capacity(paths.len());
+        for &at in &self.by_dot {
+            let live = &self.by_path[at as usize];
+            events.push(LiveEvent {
+                dot: live.dot,
+                at: live.at,
+                path: paths[at as usize].clone(),
+                payload: live.payload.into(),
+            });
+        }
+        events
     }
 }

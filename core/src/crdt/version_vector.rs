@@ -3,6 +3,7 @@
 use alloc::vec::Vec;
 use core::fmt;
 
+use super::rows::add_rows;
 use super::{Dot, ReplicaId};
 
 /// The set of events that a replica has seen, as one counter per replica.
@@ -77,6 +78,17 @@ impl VersionVector {
             self.entries[at].1 = self.entries[at].1.max(counter);
         } else {
             self.insert(replica, counter);
+        }
+    }
+
+    /// Adds these events, which may come in any order, and the earlier ones of their replicas.
+    pub(super) fn raise_all(&mut self, dots: &[Dot]) {
+        if dots.len() > FEW {
+            let counted = dots.iter().filter(|dot| dot.counter > 0);
+            add_rows(&mut self.entries, &mut counted.map(|dot| dot.replica));
+        }
+        for dot in dots {
+            self.raise(dot.replica, dot.counter);
         }
     }
 
@@ -230,20 +242,23 @@ fn first_from(sorted: &[(ReplicaId, u64)], from: usize, replica: ReplicaId) -> u
 }
 
 /// Where a replica is in a list that is sorted by replica, or where it belongs.
-///
-/// Both parts of an id are compared as one number, which takes half as long as one by one.
 pub(super) fn position<T>(
     sorted: &[T],
     replica: ReplicaId,
     of: impl Fn(&T) -> ReplicaId,
 ) -> Result<usize, usize> {
-    let rank = |id: ReplicaId| u128::from(id.node.0) << 64 | u128::from(id.incarnation);
     let wanted = rank(replica);
     let at = sorted.partition_point(|entry| rank(of(entry)) < wanted);
     match sorted.get(at) {
         Some(entry) if of(entry) == replica => Ok(at),
         _ => Err(at),
     }
+}
+
+/// Both parts of an ID as one number, which takes half as long to compare.
+#[inline]
+pub(super) fn rank(id: ReplicaId) -> u128 {
+    u128::from(id.node.0) << 64 | u128::from(id.incarnation)
 }
 
 /// Up to where the events of each replica are in something, for a list of dots.
@@ -290,10 +305,15 @@ impl Clone for VersionVector {
 
 impl FromIterator<(ReplicaId, u64)> for VersionVector {
     fn from_iter<I: IntoIterator<Item = (ReplicaId, u64)>>(entries: I) -> Self {
-        let mut vector = Self::new();
+        let (mut vector, mut unordered) = (Self::new(), Vec::new());
         for (replica, counter) in entries {
-            vector.raise(replica, counter);
+            if vector.entries.last().is_none_or(|last| last.0 <= replica) {
+                vector.raise(replica, counter);
+            } else {
+                unordered.push(Dot { replica, counter });
+            }
         }
+        vector.raise_all(&unordered);
         vector
     }
 }

@@ -95,7 +95,8 @@ impl From<SyncError> for QuorateError {
             SyncError::TooLarge(_)
             | SyncError::PresenceTooLarge
             | SyncError::TooMuchPresence
-            | SyncError::TooManyReplicas => Code::TooLarge,
+            | SyncError::TooManyReplicas
+            | SyncError::TooMuchMetadata => Code::TooLarge,
             SyncError::Deleted => Code::Deleted,
             SyncError::StorageFailed => Code::StorageFailed,
             SyncError::Stuck => Code::SyncStuck,

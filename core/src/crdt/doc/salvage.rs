@@ -62,7 +62,7 @@ impl Doc {
         texts.merge(
             fragments.unwrap_or_default(),
             seen,
-            &deletions,
+            deletions,
             &mut |path, run, text, is_added| {
                 result = result.and(if is_added {
                     self.restore_text(path, run, text)
@@ -103,5 +103,6 @@ fn supersedes(record: &Record, live: Live<'_>) -> bool {
     } else {
         live.at <= record.at
     };
-    record.kills.contains(&live.dot) || (is_earlier && live.path.is_under(record.path.as_ref()))
+    record.kills.binary_search(&live.dot).is_ok()
+        || (is_earlier && live.path.is_under(record.path.as_ref()))
 }

@@ -12,6 +12,7 @@ use core::{iter, mem};
 use super::page::{PAGE, Page, weight};
 use super::run::{Key, Keys, Slot};
 use crate::Micros;
+use crate::crdt::rows::{self, add_rows};
 use crate::crdt::version_vector::position;
 use crate::crdt::{Dot, Live, PathRef, ReplicaId};
 
@@ -29,8 +30,8 @@ pub(super) struct Dots {
     wasted: usize,
 }
 
-/// The pages of one replica, by counter. There is at least one.
-#[derive(Debug)]
+/// The pages of one replica, by counter. A replica that is only [expected](Dots::expect) has none.
+#[derive(Debug, Default)]
 struct Row {
     replica: ReplicaId,
     pages: Vec<usize>,
@@ -160,6 +161,11 @@ impl Dots {
         self.pages[page].set_crowded(place, is_crowded);
     }
 
+    /// Makes the rows of these replicas in one pass.
+    pub(super) fn expect(&mut self, replicas: &mut dyn Iterator<Item = ReplicaId>) {
+        add_rows(&mut self.rows, replicas);
+    }
+
     /// Adds a dot. Its counter must lie above those of its replica's live dots.
     pub(super) fn insert(&mut self, live: Live<'_>) -> Slot {
         self.len += 1;
@@ -204,6 +210,7 @@ impl Dots {
     /// Stores all dots anew, without the dead. Returns what has become of the slots.
     pub(super) fn compact(&mut self) -> impl Fn(Slot) -> Slot + use<> {
         let old = mem::take(self);
+        self.expect(&mut old.pages.iter().filter_map(Page::live_replica));
         let mut starts = Vec::with_capacity(old.pages.len());
         let mut moved = Vec::with_capacity(old.pages.iter().map(Page::len).sum());
         // Pages were begun in the order of their counters. Each is freed as soon as it is copied.
@@ -241,7 +248,8 @@ impl Dots {
             pages.partition_point(has_begun)
         };
         let pages = &pages[begun.saturating_sub(1)..];
-        (pages, self.pages[pages[0]].first_above(since))
+        let first = pages.first().map(|&page| &self.pages[page]);
+        (pages, first.map_or(0, |page| page.first_above(since)))
     }
 
     /// The places of the live dots of some pages, from a place in the first on.
@@ -326,6 +334,12 @@ impl Clone for Dots {
         self.rows.clone_from(&other.rows);
         (self.open, self.len) = (other.open, other.len);
         (self.used, self.wasted) = (other.used, other.wasted);
+    }
+}
+
+impl rows::Row for Row {
+    fn replica(&mut self) -> &mut ReplicaId {
+        &mut self.replica
     }
 }
 

@@ -2,6 +2,7 @@
 
 use alloc::vec::Vec;
 
+use crate::crdt::rows::add_rows;
 use crate::crdt::version_vector::position;
 use crate::crdt::{Dot, ReplicaId, VersionVector};
 
@@ -160,12 +161,8 @@ pub(in crate::crdt) fn order_of(spans: &[Span]) -> Vec<usize> {
     let (mut keys, mut replicas) = (Vec::with_capacity(spans.len()), Vec::new());
     for span in spans {
         keys.push(span.first);
-        if replicas.last() != Some(&span.replica)
-            && let Err(index) = position(&replicas, span.replica, |&replica| replica)
-        {
-            replicas.insert(index, span.replica);
-        }
     }
+    add_rows(&mut replicas, &mut spans.iter().map(|span| span.replica));
     sort_by_keys(&mut order, &keys);
     if replicas.len() > 1 {
         for (key, span) in keys.iter_mut().zip(spans) {
