@@ -12,11 +12,11 @@ const IN_WORKSPACE: &[&str] = &[
     "src/fuzz",
     "../Cargo.lock",
     "../core/src",
-    "../json/src",
-    "../lincheck/src",
-    "../replay/src",
+    "../sim/json/src",
+    "../sim/lincheck/src",
+    "../sim/replay/src",
     "../sim/src",
-    "../testkit/src",
+    "../sim/testkit/src",
 ];
 
 /// A packaged crate has no libraries beside it, but its lock file has their checksums.

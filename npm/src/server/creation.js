@@ -1,4 +1,4 @@
-// Whether and how a document that does not exist is created. `core/src/crdt/sync/template.rs` has the rules by which
+// Whether and how a document that does not exist is created. `core/crdt/src/sync/template.rs` has the rules by which
 // a client's copy is recognized.
 
 import { sessionOf } from "../doc/session.js";

@@ -3,14 +3,14 @@
 
 pub use wasm_bindgen_test::wasm_bindgen_test as test;
 
-#[path = "../../../core/tests/vectors/seed_threshold.rs"]
+#[path = "../../../core/autoscale/tests/vectors/seed_threshold.rs"]
 mod seed_threshold;
 
-#[path = "../../../core/tests/autoscale/every/digest.rs"]
+#[path = "../../../core/autoscale/tests/autoscale/every/digest.rs"]
 mod digest;
-#[path = "../../../core/tests/autoscale/every/fleets.rs"]
+#[path = "../../../core/autoscale/tests/autoscale/every/fleets.rs"]
 mod fleets;
-#[path = "../../../core/tests/autoscale/every/policies.rs"]
+#[path = "../../../core/autoscale/tests/autoscale/every/policies.rs"]
 mod policies;
 
 /// The rule gives the same answers here as natively.

@@ -2,11 +2,11 @@
 
 pub use wasm_bindgen_test::wasm_bindgen_test as test;
 
-#[path = "../../../core/tests/autoscale/hpa/logs.rs"]
+#[path = "../../../core/autoscale/tests/autoscale/hpa/logs.rs"]
 mod logs;
-#[path = "../../../core/tests/autoscale/hpa/proposals.rs"]
+#[path = "../../../core/autoscale/tests/autoscale/hpa/proposals.rs"]
 mod proposals;
-#[path = "../../../core/tests/autoscale/hpa/reconciles.rs"]
+#[path = "../../../core/autoscale/tests/autoscale/hpa/reconciles.rs"]
 mod reconciles;
-#[path = "../../../core/tests/autoscale/hpa/table.rs"]
+#[path = "../../../core/autoscale/tests/autoscale/hpa/table.rs"]
 mod table;

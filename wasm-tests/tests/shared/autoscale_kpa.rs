@@ -2,5 +2,5 @@
 
 pub use wasm_bindgen_test::wasm_bindgen_test as test;
 
-#[path = "../../../core/tests/autoscale/kpa/vectors.rs"]
+#[path = "../../../core/autoscale/tests/autoscale/kpa/vectors.rs"]
 mod vectors;

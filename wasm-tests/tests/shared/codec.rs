@@ -2,5 +2,5 @@
 
 pub use wasm_bindgen_test::wasm_bindgen_test as test;
 
-#[path = "../../../core/tests/crdt/codec/corpus.rs"]
+#[path = "../../../core/crdt/tests/crdt/codec/corpus.rs"]
 pub mod corpus;

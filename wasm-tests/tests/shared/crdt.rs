@@ -2,7 +2,7 @@
 
 pub use wasm_bindgen_test::wasm_bindgen_test as test;
 
-#[path = "../../../core/tests/crdt/sets/counterexamples.rs"]
+#[path = "../../../core/crdt/tests/crdt/sets/counterexamples.rs"]
 pub mod counterexamples;
-#[path = "../../../core/tests/crdt/sets/values.rs"]
+#[path = "../../../core/crdt/tests/crdt/sets/values.rs"]
 pub mod values;

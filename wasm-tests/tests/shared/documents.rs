@@ -2,5 +2,5 @@
 
 pub use wasm_bindgen_test::wasm_bindgen_test as test;
 
-#[path = "../../../core/tests/crdt/doc/mod.rs"]
+#[path = "../../../core/crdt/tests/crdt/doc/mod.rs"]
 pub mod doc;

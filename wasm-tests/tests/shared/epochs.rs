@@ -2,19 +2,19 @@
 
 pub use wasm_bindgen_test::wasm_bindgen_test as test;
 
-#[path = "../../../core/tests/crdt/epochs/cluster.rs"]
+#[path = "../../../core/crdt/tests/crdt/epochs/cluster.rs"]
 pub mod cluster;
-#[path = "../../../core/tests/crdt/epochs/counterexamples.rs"]
+#[path = "../../../core/crdt/tests/crdt/epochs/counterexamples.rs"]
 pub mod counterexamples;
-#[path = "../../../core/tests/crdt/epochs/heal.rs"]
+#[path = "../../../core/crdt/tests/crdt/epochs/heal.rs"]
 pub mod heal;
-#[path = "../../../core/tests/crdt/epochs/histories.rs"]
+#[path = "../../../core/crdt/tests/crdt/epochs/histories.rs"]
 pub mod histories;
-#[path = "../../../core/tests/crdt/epochs/ledger.rs"]
+#[path = "../../../core/crdt/tests/crdt/epochs/ledger.rs"]
 pub mod ledger;
-#[path = "../../../core/tests/crdt/epochs/lives.rs"]
+#[path = "../../../core/crdt/tests/crdt/epochs/lives.rs"]
 pub mod lives;
-#[path = "../../../core/tests/crdt/epochs/returns.rs"]
+#[path = "../../../core/crdt/tests/crdt/epochs/returns.rs"]
 pub mod returns;
-#[path = "../../../core/tests/crdt/epochs/world.rs"]
+#[path = "../../../core/crdt/tests/crdt/epochs/world.rs"]
 pub mod world;

@@ -2,5 +2,5 @@
 
 pub use wasm_bindgen_test::wasm_bindgen_test as test;
 
-#[path = "../../../lincheck/tests/linearizability/verdicts.rs"]
+#[path = "../../../sim/lincheck/tests/linearizability/verdicts.rs"]
 pub mod verdicts;

@@ -2,7 +2,7 @@
 
 pub use wasm_bindgen_test::wasm_bindgen_test as test;
 
-#[path = "../../../core/tests/raft/wire/corpus.rs"]
+#[path = "../../../core/raft/tests/raft/wire/corpus.rs"]
 pub mod corpus;
-#[path = "../../../core/tests/raft/wire/samples.rs"]
+#[path = "../../../core/raft/tests/raft/wire/samples.rs"]
 pub mod samples;

@@ -2,15 +2,15 @@
 
 pub use wasm_bindgen_test::wasm_bindgen_test as test;
 
-#[path = "../../../core/tests/crdt/seed/exchange.rs"]
+#[path = "../../../core/crdt/tests/crdt/seed/exchange.rs"]
 pub mod exchange;
-#[path = "../../../core/tests/crdt/seed/flaws/mod.rs"]
+#[path = "../../../core/crdt/tests/crdt/seed/flaws/mod.rs"]
 pub mod flaws;
-#[path = "../../../core/tests/crdt/seed/instants.rs"]
+#[path = "../../../core/crdt/tests/crdt/seed/instants.rs"]
 pub mod instants;
-#[path = "../../../core/tests/crdt/seed/pruning.rs"]
+#[path = "../../../core/crdt/tests/crdt/seed/pruning.rs"]
 pub mod pruning;
-#[path = "../../../core/tests/crdt/seed/set.rs"]
+#[path = "../../../core/crdt/tests/crdt/seed/set.rs"]
 pub mod set;
 
 use instants::{DAY, MINUTE, morning};

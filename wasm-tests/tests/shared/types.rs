@@ -2,9 +2,9 @@
 
 pub use wasm_bindgen_test::wasm_bindgen_test as test;
 
-#[path = "../../../core/tests/crdt/types/counterexamples.rs"]
+#[path = "../../../core/crdt/tests/crdt/types/counterexamples.rs"]
 pub mod counterexamples;
-#[path = "../../../core/tests/crdt/types/subjects/mod.rs"]
+#[path = "../../../core/crdt/tests/crdt/types/subjects/mod.rs"]
 pub mod subjects;
-#[path = "../../../core/tests/crdt/types/world.rs"]
+#[path = "../../../core/crdt/tests/crdt/types/world.rs"]
 pub mod world;

@@ -11,7 +11,7 @@ use crate::subject::Subject;
 enum Entry {
     /// A glyph under its own name.
     Shape(GlyphKind),
-    /// A class of `styles/stage.css`, the text inside the sample, and the meaning.
+    /// A class of `web/styles/stage.css`, the text inside the sample, and the meaning.
     Sample(&'static str, &'static str, &'static str),
 }
 

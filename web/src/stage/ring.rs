@@ -59,7 +59,7 @@ const FEW: usize = 5;
 const MOST_ON_ONE_RING: usize = 16;
 
 /// The part of the stage that the nodes have: the rest is for the key, which has two lines, one on
-/// a low stage and none on a narrow one (`styles/stage.css` says the same).
+/// a low stage and none on a narrow one (`web/styles/stage.css` says the same).
 pub(super) fn room(extent: Extent) -> Rect {
     let key = match (extent.width < 528.0, extent.height < 352.0) {
         (true, _) => EDGE,

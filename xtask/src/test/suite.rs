@@ -187,7 +187,7 @@ impl Suite {
             Self::Compat => has("npm/package.json") && has(compat::PROGRAM),
             Self::Manual => has(javascript::MANUAL) && has(".git"),
             Self::Page => has("index.html"),
-            Self::E2e => has("e2e/package.json"),
+            Self::E2e => has("web/e2e/package.json"),
             Self::Size => has("npm/package.json") && has("index.html"),
             Self::Instructions => has("bench/kernels/base.toml"),
         }

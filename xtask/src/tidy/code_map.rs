@@ -2,7 +2,7 @@
 //!
 //! A map that is not checked shows what was planned. This one must name every member of the
 //! workspace and every module directory directly under its `src`, and may name nothing that is
-//! not there. A name counts if it is a path in code marks, such as `core/src/raft`.
+//! not there. A name counts if it is a path in code marks, such as `core/raft/src`.
 
 use std::collections::BTreeMap;
 
@@ -97,7 +97,7 @@ mod tests {
     fn problems(map: &str) -> Vec<String> {
         let tree = Tree::of(&[
             ("ARCHITECTURE.md", map),
-            ("core/src/raft/mod.rs", ""),
+            ("core/raft/src/lib.rs", ""),
             ("core/src/lib.rs", ""),
             ("docs/formats.md", ""),
         ]);
@@ -109,7 +109,7 @@ mod tests {
 
     #[test]
     fn a_complete_map_is_fine() {
-        let map = "# A\n\n## Code map\n\n- `core/`: kernel\n- `core/src/raft`: Raft\n- `docs/`\n\n\
+        let map = "# A\n\n## Code map\n\n- `core/`: kernel\n- `core/raft/src`: Raft\n- `docs/`\n\n\
                    ## Next\n\n`not/here`\n";
         assert_eq!(problems(map).len(), 0);
     }
@@ -121,7 +121,7 @@ mod tests {
             found,
             [
                 "ARCHITECTURE.md:6: `core/src/gossip` does not exist; remove it from the map",
-                "ARCHITECTURE.md:3: the code map does not name `core/src/raft`; say what it is",
+                "ARCHITECTURE.md:3: the code map does not name `core/raft/src`; say what it is",
             ]
         );
     }

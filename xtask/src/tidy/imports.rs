@@ -8,7 +8,7 @@ use super::tree::Tree;
 const BROWSER: [&str; 3] = ["wasm_bindgen", "js_sys", "web_sys"];
 
 /// Where the browser is.
-const HOME: [&str; 4] = ["engine/", "npm/", "web/", "wasm-tests/"];
+const HOME: [&str; 4] = ["web/engine/", "npm/", "web/", "wasm-tests/"];
 
 /// `wasm_bindgen`, `js_sys` and `web_sys` appear in the bindings, the page and their tests only.
 pub(super) fn browser_names_stay_in_browser_crates(tree: &Tree) -> Vec<Problem> {

@@ -24,11 +24,11 @@ const WORLD: [&str; 8] = [
 
 /// What may compute in floating point because it copies a system that does.
 const FLOATING: [&str; 5] = [
-    "core/src/autoscale/policy/hpa/",
-    "core/src/autoscale/policy/kpa/",
-    "core/src/autoscale/policy/nomad/",
-    "core/src/autoscale/policy/wpa/",
-    "core/src/autoscale/policy/double.rs",
+    "core/autoscale/src/policy/hpa/",
+    "core/autoscale/src/policy/kpa/",
+    "core/autoscale/src/policy/nomad/",
+    "core/autoscale/src/policy/wpa/",
+    "core/autoscale/src/policy/double.rs",
 ];
 
 /// `crdt`, `raft` and `autoscale` do not name each other.
@@ -94,17 +94,17 @@ mod tests {
     fn raft_may_not_name_the_sets() {
         let tree = Tree::of(&[
             (
-                "core/src/raft/log.rs",
+                "core/raft/src/log.rs",
                 "//! Unlike `crdt`.\nuse crate::{crdt::Dot, NodeId};",
             ),
             ("core/src/raft.rs", "use super::autoscale;"),
-            ("core/src/crdt/dot.rs", "use crate::crdt::VersionVector;"),
+            ("core/crdt/src/dot.rs", "use crate::crdt::VersionVector;"),
             ("core/src/lib.rs", "pub mod crdt; pub mod raft;"),
         ]);
         let problems = parts_do_not_know_each_other(&tree);
         let lines: Vec<String> = problems.iter().map(ToString::to_string).collect();
         assert_eq!(lines.len(), 2, "{lines:?}");
-        assert!(lines[0].starts_with("core/src/raft/log.rs:2: `raft` must not know `crdt`"));
+        assert!(lines[0].starts_with("core/raft/src/log.rs:2: `raft` must not know `crdt`"));
     }
 
     #[test]

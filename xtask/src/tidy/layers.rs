@@ -10,26 +10,26 @@ use super::tree::{SourceFile, Tree};
 /// there is no cycle. A single file is listed where a cycle could pass through it.
 const LAYERS: [(&str, &str); 12] = [
     ("cli/src", "decide scale fuzz mutants"),
-    ("core/src/autoscale", "guard policy controller"),
+    ("core/autoscale/src", "guard policy controller"),
     (
-        "core/src/crdt",
+        "core/crdt/src",
         "text store stability membership encoding types keyspace replica seed doc sync",
     ),
     (
-        "core/src/raft",
+        "core/raft/src",
         "membership progress leader encoding sessions",
     ),
-    ("engine/src", "protocol builder run"),
+    ("web/engine/src", "protocol builder run"),
     (
         "npm/src",
         "crdt simulation autoscale manifests doc editors disk sync react server raft",
     ),
-    ("replay/src", "load cloud comparison sweep report"),
+    ("sim/replay/src", "load cloud comparison sweep report"),
     (
         "sim/src",
         "values.rs scenario sets disk machine clients network observer environment.rs node world wire history lab fuzz shrink gallery",
     ),
-    ("testkit/src", "consensus cluster"),
+    ("sim/testkit/src", "consensus cluster"),
     ("web/src", "canvas runbar stage timeline panel builder"),
     ("xtask/src", "tools tidy bench test"),
     ("core/src", "codec crdt raft autoscale"),

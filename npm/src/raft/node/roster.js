@@ -1,4 +1,4 @@
-// Stores the kernel's roster in `node.json`. The rules for excluding a node are in `core/src/raft/roster.rs`.
+// Stores the kernel's roster in `node.json`. The rules for excluding a node are in `core/raft/src/roster.rs`.
 
 import { createHash, randomBytes } from "node:crypto";
 

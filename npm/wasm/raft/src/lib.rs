@@ -1,0 +1,162 @@
+//! Raft for JavaScript: one member of a group as a function of what happens to it, and sessions.
+//!
+//! The kernel's door is kept as it is: an input and the time go in, and what the host has to do comes out.
+//! Messages and records are the kernel's own formats, so a host only moves bytes.
+//!
+//! - `config`: which member it is; `input`: what happens to it; `effects`: what its host has to do.
+//! - `status`: what it is at the moment; `kernel`: the variant that `RaftNode` uses.
+//! - `sessions`: commands that are executed once.
+//! - `exact`: numbers that JavaScript has no exact form for; `refusal`: errors with their codes.
+
+mod config;
+mod effects;
+mod exact;
+mod input;
+mod kernel;
+mod refusal;
+mod sessions;
+mod status;
+
+use quorate::{Micros, raft};
+use wasm_bindgen::JsValue;
+use wasm_bindgen::prelude::wasm_bindgen;
+
+pub use kernel::NodeKernel;
+pub use sessions::Sessions;
+
+use crate::argument;
+use crate::error::QuorateError;
+use crate::plain::plain;
+use config::Founding;
+
+/// The types of the data are written by hand and travel with the package.
+#[wasm_bindgen(typescript_custom_section)]
+const IMPORTED_TYPES: &str = r#"
+import type { Bytes } from "../../../src/raft/types.js";
+import type {
+  RaftConfig, RaftEffects, RaftInput, RaftStatus, SessionCall, SessionLimits, SessionOutcome,
+} from "./raft/types.js";
+"#;
+
+#[wasm_bindgen]
+extern "C" {
+    /// Milliseconds by a clock that never runs backwards.
+    #[wasm_bindgen(js_namespace = performance, js_name = now)]
+    fn monotonic() -> f64;
+}
+
+/// One member of a Raft group, without I/O.
+///
+/// You provide networking, storage and timers. `step` takes an input and returns the effects to perform.
+#[wasm_bindgen]
+#[derive(Debug)]
+pub struct Raft {
+    member: raft::Raft,
+    /// What the disk of a new member has to begin with.
+    founding: Option<raft::Snapshot>,
+    journal_bytes: usize,
+}
+
+#[wasm_bindgen]
+impl Raft {
+    /// Creates a member from its journal. Omit `disk` for a new member. Then call `step({ do: "tick" })`.
+    /// `now` is in microseconds.
+    ///
+    /// A damaged journal throws `bad-bytes` with the offset in `error.byte`. Do not truncate it and restart:
+    /// the member could lose votes or entries that it has acknowledged.
+    #[wasm_bindgen(constructor)]
+    pub fn new(
+        #[wasm_bindgen(unchecked_param_type = "RaftConfig")] config: &JsValue,
+        #[wasm_bindgen(unchecked_optional_param_type = "Uint8Array")] disk: &JsValue,
+        #[wasm_bindgen(unchecked_optional_param_type = "number")] now: &JsValue,
+    ) -> Result<Raft, JsValue> {
+        let (config, Founding { group, applied }) = config::read(config)?;
+        let disk = if disk.is_undefined() {
+            Vec::new()
+        } else {
+            argument::bytes(disk, "disk")?
+        };
+        let (mut restored, journal_bytes) =
+            raft::Restored::replay(&disk).map_err(refusal::of_journal)?;
+        exact::check_restored(&restored)?;
+        let founding = (journal_bytes == 0).then(|| raft::Snapshot {
+            membership: group,
+            ..raft::Snapshot::default()
+        });
+        if let Some(founding) = &founding {
+            restored.snapshot = founding.clone();
+        }
+        restored.applied_index = restored.applied_index.max(applied);
+        Ok(Self {
+            member: raft::Raft::new(config, restored, moment(now)?).map_err(QuorateError::from)?,
+            founding,
+            journal_bytes,
+        })
+    }
+
+    /// Processes one input and returns the effects that you must perform. `now` is in microseconds and
+    /// defaults to `performance.now()`.
+    #[wasm_bindgen(unchecked_return_type = "RaftEffects")]
+    pub fn step(
+        &mut self,
+        #[wasm_bindgen(unchecked_param_type = "RaftInput")] input: &JsValue,
+        #[wasm_bindgen(unchecked_optional_param_type = "number")] now: &JsValue,
+    ) -> Result<JsValue, QuorateError> {
+        let input = input::read(input)?;
+        self.member.step(moment(now)?, input)?;
+        plain(&effects::take(&mut self.member, &mut self.founding))
+    }
+
+    /// The time of the next `{ do: "tick" }` in microseconds, or `undefined` if no timer is needed. Read it
+    /// after every step.
+    #[wasm_bindgen(getter, js_name = nextDeadline, unchecked_return_type = "number | undefined")]
+    pub fn next_deadline(&self) -> Result<JsValue, QuorateError> {
+        match self.member.next_deadline() {
+            Some(deadline) => plain(&deadline),
+            None => Ok(JsValue::UNDEFINED),
+        }
+    }
+
+    /// The ID of the current leader, which may be this member, or `undefined` if none is known.
+    #[wasm_bindgen(getter, unchecked_return_type = "number | undefined")]
+    pub fn leader(&self) -> Result<JsValue, QuorateError> {
+        match self.member.leader() {
+            Some(leader) => plain(&leader),
+            None => Ok(JsValue::UNDEFINED),
+        }
+    }
+
+    /// The length of the intact part of `disk`. The rest is a torn write: truncate it before you append.
+    #[wasm_bindgen(getter, js_name = journalBytes, unchecked_return_type = "number")]
+    pub fn journal_bytes(&self) -> Result<JsValue, QuorateError> {
+        plain(&self.journal_bytes)
+    }
+
+    /// Returns the member's role, term, log indices and membership.
+    #[wasm_bindgen(unchecked_return_type = "RaftStatus")]
+    pub fn status(&self) -> Result<JsValue, QuorateError> {
+        plain(&status::of(&self.member))
+    }
+
+    /// Returns a new journal without the compacted entries. It includes every `persist` record so far, so it
+    /// replaces both the file and all pending writes.
+    #[wasm_bindgen(unchecked_return_type = "Bytes")]
+    pub fn journal(&self) -> Vec<u8> {
+        self.member.journal_after(0)
+    }
+}
+
+/// A time, or the present one if it is left out.
+fn moment(now: &JsValue) -> Result<Micros, QuorateError> {
+    let now = argument::optional_whole(now, "now")?;
+    Ok(now.map_or_else(present, Micros))
+}
+
+#[allow(
+    clippy::cast_possible_truncation,
+    clippy::cast_sign_loss,
+    reason = "it is not negative, and far below 2^53"
+)]
+fn present() -> Micros {
+    Micros((monotonic() * 1000.0) as u64)
+}
