@@ -97,20 +97,20 @@
 //! | `hmac` | Message authentication with HMAC-SHA256 |
 //! | `schema` | JSON Schema for autoscaling policies; implies `serde` |
 //! | `mutants` | Injected bugs, for checking that a test suite detects them |
+//!
+//! # Crates
+//!
+//! This crate re-exports `quorate-crdt`, `quorate-raft`, `quorate-autoscale` and `quorate-base`. If you need only one
+//! part, you can depend on it and on `quorate-base` instead, and compile less.
 #![no_std]
 #![forbid(unsafe_code)]
+#![cfg_attr(docsrs, feature(doc_cfg))]
 
-extern crate alloc;
-
-pub mod autoscale;
-pub mod codec;
-pub mod crdt;
-pub mod raft;
-
-mod node;
-mod random;
-mod time;
-
-pub use node::NodeId;
-pub use random::Random;
-pub use time::Micros;
+#[doc(inline)]
+pub use quorate_autoscale as autoscale;
+#[doc(inline)]
+pub use quorate_base::{Micros, NodeId, Random, codec};
+#[doc(inline)]
+pub use quorate_crdt as crdt;
+#[doc(inline)]
+pub use quorate_raft as raft;

@@ -32,4 +32,4 @@ macro_rules! checked {
     };
 }
 
-pub(in crate::autoscale) use checked;
+pub(crate) use checked;

@@ -10,12 +10,12 @@ use core::fmt;
 use crate::Micros;
 
 /// Micro-nodes in one milli-node.
-pub(in crate::autoscale) const MICRO_PER_MILLI: i64 = 1_000;
+pub(crate) const MICRO_PER_MILLI: i64 = 1_000;
 /// Microseconds in one minute, the unit of time of a trend.
-pub(in crate::autoscale) const MICROS_PER_MINUTE: i64 = 60_000_000;
+pub(crate) const MICROS_PER_MINUTE: i64 = 60_000_000;
 
 /// `value · numerator / denominator`, truncated toward zero, the product exact.
-pub(in crate::autoscale) const fn scaled(value: i64, numerator: i64, denominator: i64) -> i64 {
+pub(crate) const fn scaled(value: i64, numerator: i64, denominator: i64) -> i64 {
     if value == 0 || numerator == 0 {
         // No backlog, no regret, no trend: most of the time, and a division takes its time.
         return 0;
@@ -30,7 +30,7 @@ pub(in crate::autoscale) const fn scaled(value: i64, numerator: i64, denominator
 }
 
 /// Milli-nodes as micro-nodes.
-pub(in crate::autoscale) const fn micro(milli: i64) -> i64 {
+pub(crate) const fn micro(milli: i64) -> i64 {
     if CHECKS_ARE_CALLS && is_small(milli) {
         return milli * MICRO_PER_MILLI;
     }
@@ -47,7 +47,7 @@ const fn is_small(value: i64) -> bool {
 }
 
 /// `value` times so many thousandths, truncated toward zero.
-pub(in crate::autoscale) const fn per_mille(value: i64, thousandths: i64) -> i64 {
+pub(crate) const fn per_mille(value: i64, thousandths: i64) -> i64 {
     scaled(value, thousandths, 1_000)
 }
 
@@ -56,19 +56,19 @@ pub(in crate::autoscale) const fn per_mille(value: i64, thousandths: i64) -> i64
 ///
 /// The rational weight is the backward Euler step of a first-order lag: it stays between 0 and 1
 /// however long the step is, and needs no `exp`. `dt` is at least one microsecond.
-pub(in crate::autoscale) const fn smoothed(average: i64, sample: i64, tau: i64, dt: i64) -> i64 {
+pub(crate) const fn smoothed(average: i64, sample: i64, tau: i64, dt: i64) -> i64 {
     let distance = sample.saturating_sub(average);
     average.saturating_add(scaled(distance, dt, tau.saturating_add(dt)))
 }
 
 /// `value / divisor`, rounded up, as a number of nodes; zero for what is negative.
-pub(in crate::autoscale) fn ceil_nodes(value: i64, divisor: i64) -> u32 {
+pub(crate) fn ceil_nodes(value: i64, divisor: i64) -> u32 {
     let whole = value / divisor + i64::from(value % divisor > 0);
     u32::try_from(whole.max(0)).unwrap_or(u32::MAX)
 }
 
 /// A span as a signed number of microseconds.
-pub(in crate::autoscale) fn signed(span: Micros) -> i64 {
+pub(crate) fn signed(span: Micros) -> i64 {
     i64::try_from(span.0).unwrap_or(i64::MAX)
 }
 
@@ -77,7 +77,7 @@ pub(in crate::autoscale) fn signed(span: Micros) -> i64 {
     clippy::cast_possible_truncation,
     reason = "both ends are checked before the cast"
 )]
-pub(in crate::autoscale) const fn saturated(value: i128) -> i64 {
+pub(crate) const fn saturated(value: i128) -> i64 {
     if value > i64::MAX as i128 {
         i64::MAX
     } else if value < i64::MIN as i128 {
@@ -88,7 +88,7 @@ pub(in crate::autoscale) const fn saturated(value: i128) -> i64 {
 }
 
 /// Thousandths as a decimal number, without zeros at its end: `7.412`, `0.5`, `3`.
-pub(in crate::autoscale) struct Milli(pub(in crate::autoscale) i64);
+pub(crate) struct Milli(pub(crate) i64);
 
 impl fmt::Display for Milli {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -105,7 +105,7 @@ impl fmt::Display for Milli {
 
 /// A number of parts as a decimal number, rounded toward zero: `7.41`, and `+7.41` with `{:+}`.
 #[derive(Clone, Copy)]
-pub(in crate::autoscale) struct Decimal {
+pub(crate) struct Decimal {
     parts: i128,
     /// A whole has ten to this power of parts.
     places: u32,
@@ -114,7 +114,7 @@ pub(in crate::autoscale) struct Decimal {
 }
 
 impl Decimal {
-    pub(in crate::autoscale) fn new(parts: impl Into<i128>, places: u32, shown: u32) -> Self {
+    pub(crate) fn new(parts: impl Into<i128>, places: u32, shown: u32) -> Self {
         Self {
             parts: parts.into(),
             places,

@@ -54,6 +54,11 @@
 //!
 //! Strategies that reproduce another autoscaler use floating point where the original does. They
 //! use only operations that give the same result on every platform.
+#![no_std]
+#![forbid(unsafe_code)]
+#![cfg_attr(docsrs, feature(doc_cfg))]
+
+extern crate alloc;
 
 pub mod controller;
 pub mod guard;
@@ -80,6 +85,8 @@ mod saved;
 mod state;
 mod words;
 
+use quorate_base::{Micros, NodeId, Random};
+
 pub use action::Action;
 pub use change::{Change, Counterfactual};
 pub use decision::{BindingRule, Chain, Decision, Evaluation};
@@ -105,7 +112,6 @@ pub use state::State;
 pub use words::{Step, StepName};
 
 use self::counterfactual::Made;
-use crate::Micros;
 
 /// Decides how many nodes the fleet in `observation` should have at time `now`.
 ///

@@ -12,8 +12,8 @@ use alloc::string::String;
 use core::fmt;
 
 use crate::Micros;
-use crate::autoscale::checked::checked;
-use crate::autoscale::words::{Percent, words};
+use crate::checked::checked;
+use crate::words::{Percent, words};
 
 /// One quantity of one node, as known at the time of the observation.
 ///

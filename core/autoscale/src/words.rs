@@ -19,7 +19,7 @@ macro_rules! words {
     };
 }
 
-pub(in crate::autoscale) use words;
+pub(crate) use words;
 
 /// One step of the chain, ready to be shown.
 #[derive(Clone, Debug, PartialEq, Eq)]

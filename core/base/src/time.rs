@@ -50,7 +50,8 @@ impl Micros {
 
     /// So many spans like this one after the other.
     #[must_use]
-    pub(crate) const fn times(self, count: u64) -> Self {
+    #[doc(hidden)]
+    pub const fn times(self, count: u64) -> Self {
         if self.0.leading_zeros() + count.leading_zeros() >= u64::BITS {
             // The product fits for certain; checking it is a call of its own in WebAssembly.
             return Self(self.0 * count);

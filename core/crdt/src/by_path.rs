@@ -1,7 +1,7 @@
 //! Values by path, such as the lists and the texts of a document.
 
 use super::sorted::{Sorted, Spot};
-use crate::crdt::{Path, PathRef};
+use crate::{Path, PathRef};
 
 /// Values by path.
 #[derive(Clone, Debug, Default)]

@@ -75,6 +75,11 @@
 //!
 //! Almeida, Shoker and Baquero, *Delta state replicated data types* (2018). Bieniusa et al., *An optimized
 //! conflict-free replicated set* (2012).
+#![no_std]
+#![forbid(unsafe_code)]
+#![cfg_attr(docsrs, feature(doc_cfg))]
+
+extern crate alloc;
 
 pub mod doc;
 pub mod keyspace;
@@ -106,6 +111,8 @@ mod store_rules;
 mod text;
 mod types;
 mod version_vector;
+
+use quorate_base::{Micros, NodeId, Random, codec};
 
 pub use delta::{ApplyError, Delta, FullState, LiveEvent};
 pub use dot::{Dot, ReplicaId};

@@ -8,7 +8,7 @@ use core::cmp::Ordering;
 /// To compare two paths is to wait for two far pieces of memory. So eight bytes of each, those
 /// behind what all share, are sorted with the place in one number. Where these are the same, the
 /// next eight decide.
-pub(in crate::crdt) fn order_of(paths: &[&[u8]]) -> Vec<usize> {
+pub(crate) fn order_of(paths: &[&[u8]]) -> Vec<usize> {
     let place = |rank: &u128| usize::try_from(rank & LOW).expect("it is a place in `paths`");
     let mut ranks: Vec<u128> = (0..paths.len()).map(|place| place as u128).collect();
     // Ranges still to be sorted, and how many bytes all paths in each share at least.
@@ -54,7 +54,7 @@ fn head(path: &[u8]) -> u64 {
 
 /// The order of two byte strings. In WebAssembly, the standard comparison takes one byte at a time.
 #[inline]
-pub(in crate::crdt) fn compare(mut a: &[u8], mut b: &[u8]) -> Ordering {
+pub(crate) fn compare(mut a: &[u8], mut b: &[u8]) -> Ordering {
     while cfg!(target_family = "wasm")
         && let (Some((head_a, rest_a)), Some((head_b, rest_b))) =
             (a.split_first_chunk(), b.split_first_chunk())
@@ -67,7 +67,7 @@ pub(in crate::crdt) fn compare(mut a: &[u8], mut b: &[u8]) -> Ordering {
 
 /// How many bytes both start with, eight at a time where there are as many.
 #[inline]
-pub(in crate::crdt) fn common_prefix(a: &[u8], b: &[u8]) -> usize {
+pub(crate) fn common_prefix(a: &[u8], b: &[u8]) -> usize {
     let len = a.len().min(b.len());
     let (a, b) = (&a[..len], &b[..len]);
     let (Some(last_a), Some(last_b)) = (a.last_chunk(), b.last_chunk()) else {
@@ -88,8 +88,8 @@ pub(in crate::crdt) fn common_prefix(a: &[u8], b: &[u8]) -> usize {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::Path;
     use crate::Random;
-    use crate::crdt::Path;
 
     #[test]
     fn the_order_of_paths_is_that_of_a_stable_sort() {

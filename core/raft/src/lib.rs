@@ -122,6 +122,15 @@
 //! - A node forgets its vote only when it moves to a higher term.
 //! - A candidate counts votes by the newest membership in its log. A leader counts replicas by the
 //!   membership that elected it, or by a later one that it has applied.
+#![no_std]
+#![forbid(unsafe_code)]
+#![cfg_attr(docsrs, feature(doc_cfg))]
+#![expect(
+    clippy::inline_always,
+    reason = "a fourth of the instructions per entry went into calls within a step"
+)]
+
+extern crate alloc;
 
 // Layout. Data structures: `quorum`, `membership`, `progress`, `entry`, `log`. The state machine: `door`
 // (all input validation, before the first change), `receive`, `role`, `election`, `follower`, `applied`,
@@ -130,10 +139,6 @@
 //
 // Each entry takes about a dozen very short steps in a group of three. So the common path of each
 // frequent input is inlined into one function, and rare paths are kept out of line.
-#![expect(
-    clippy::inline_always,
-    reason = "a fourth of the instructions per entry went into calls within a step"
-)]
 
 mod applied;
 pub mod audit;
@@ -164,6 +169,8 @@ pub mod sessions;
 mod snapshot;
 mod storage;
 
+use quorate_base::{Micros, NodeId, Random, codec};
+
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
@@ -191,7 +198,6 @@ use self::membership::History;
 use self::reads::FollowerReads;
 use self::role::RoleState;
 use self::storage::Storage;
-use crate::{Micros, NodeId, Random};
 
 /// One node of a Raft group.
 ///

@@ -326,7 +326,7 @@ fn slot_of(place: u64) -> usize {
 #[cfg(test)]
 mod tests {
     use super::{Boundary, Log, SEGMENT};
-    use crate::raft::entry::{Entry, EntryKind};
+    use crate::entry::{Entry, EntryKind};
     use alloc::sync::Arc;
     use alloc::vec::Vec;
 

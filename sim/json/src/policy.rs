@@ -4,7 +4,7 @@
 //! and an error in one of its settings then ends at `strategy`. Here the strategy is read as the type
 //! that its `kind` names.
 
-use quorate::autoscale::{Policy, Strategy};
+use quorate_autoscale::{Policy, Strategy};
 use serde::de::DeserializeOwned;
 use serde_json::{Map, Value};
 

@@ -7,7 +7,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use quorate::Random;
+use quorate_base::Random;
 
 use super::history::{History, Outcome, Recorder};
 use super::register::{Answer, Call, Register, Value};

@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use quorate::Micros;
+use quorate_base::Micros;
 
 /// Nodes that were ordered together.
 #[derive(Clone, Copy, Debug)]

@@ -1,7 +1,7 @@
 //! The fleet and the service that a recorded load is played against.
 
-use quorate::Micros;
-use quorate::autoscale::Bounds;
+use quorate_autoscale::Bounds;
+use quorate_base::Micros;
 use serde::{Deserialize, Serialize};
 
 use super::arithmetic::{product, scaled_up};

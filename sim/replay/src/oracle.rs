@@ -5,7 +5,7 @@
 //! every other start costs a start-up time. It never misses a demand, so it is a bound on the
 //! cost of zero under-provisioned minutes, and a scaler that misses some may cost less.
 
-use quorate::Micros;
+use quorate_base::Micros;
 
 use super::arithmetic::wide_product;
 

@@ -7,12 +7,12 @@
 
 use std::collections::BTreeMap;
 
-use quorate::autoscale::quorate::{BACKLOG, SERVED};
-use quorate::autoscale::{
+use quorate_autoscale::quorate::{BACKLOG, SERVED};
+use quorate_autoscale::{
     Executed, Metric, MetricName, NodeSample, NodeState, Observation, Policy, PolicyError, State,
     target,
 };
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 
 use super::arithmetic::scaled;
 use super::{Scaler, Tick, reads_metric};

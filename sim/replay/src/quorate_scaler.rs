@@ -3,7 +3,7 @@
 //! A search through thousands of settings needs the numbers and nothing around them. What a
 //! fleet would really do, guards and all, is another adapter's business.
 
-use quorate::autoscale::quorate::{Quorate, QuorateState, Tick as QuorateTick};
+use quorate_autoscale::quorate::{Quorate, QuorateState, Tick as QuorateTick};
 
 use super::{Scaler, Tick};
 

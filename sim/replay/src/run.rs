@@ -1,6 +1,6 @@
 //! The replay itself, one tick after the other.
 
-use quorate::Micros;
+use quorate_base::Micros;
 
 use super::arithmetic::product;
 use super::fleet::Fleet;

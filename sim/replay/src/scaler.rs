@@ -1,6 +1,6 @@
 //! What a scaler sees of a tick.
 
-use quorate::Micros;
+use quorate_base::Micros;
 
 use super::arithmetic::{product, scaled};
 

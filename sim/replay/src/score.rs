@@ -8,7 +8,7 @@
 
 use std::fmt;
 
-use quorate::Micros;
+use quorate_base::Micros;
 
 use super::arithmetic::narrow;
 use super::tally::{PARTS, Tally};

@@ -1,6 +1,6 @@
 //! The sums of which a score is made, tick by tick.
 
-use quorate::Micros;
+use quorate_base::Micros;
 
 /// A whole, in the unit in which relative deviations are added up.
 pub(super) const PARTS: u64 = 1_000_000_000;

@@ -3,8 +3,8 @@
 //! To a policy such a metric is one whose source is down, and most then keep every node that there is. The score
 //! says that the policy is expensive; the recording is the reason.
 
-use quorate::autoscale::hpa::HpaMetric;
-use quorate::autoscale::{MetricName, Policy, Signal, Strategy};
+use quorate_autoscale::hpa::HpaMetric;
+use quorate_autoscale::{MetricName, Policy, Signal, Strategy};
 
 use super::policy_scaler::{FLEET_METRICS, RPS};
 

@@ -4,7 +4,7 @@
 //! the reader with text. Here every finding is a value: which invariant, at which event, about which nodes,
 //! and what a person should read.
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 
 use super::Invariant;
 

@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 use core::fmt;
 
 use super::order_id::OrderId;
-use crate::autoscale::Decision;
+use crate::Decision;
 use crate::{Micros, NodeId};
 
 /// What follows from one input. The host saves first if it must, then carries out the orders.

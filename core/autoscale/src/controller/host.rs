@@ -6,7 +6,7 @@
 use core::fmt;
 
 use super::OrderId;
-use crate::autoscale::Observation;
+use crate::Observation;
 use crate::{Micros, NodeId};
 
 /// Knows the nodes and their readings.

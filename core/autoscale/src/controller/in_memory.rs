@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 use core::cell::RefCell;
 
 use super::{MetricProvider, OrderId, ScalingExecutor};
-use crate::autoscale::{Metric, NodeSample, NodeState, Observation};
+use crate::{Metric, NodeSample, NodeState, Observation};
 use crate::{Micros, NodeId};
 
 /// A table of nodes. Clones are handles of the same fleet.

@@ -4,8 +4,8 @@ use alloc::borrow::Cow;
 use alloc::vec::Vec;
 
 use super::{ControllerSettings, Effect, Event, Failure, OrderId};
-use crate::autoscale::rules::Rules;
-use crate::autoscale::{Action, Decision, NodeState, Observation, Rule};
+use crate::rules::Rules;
+use crate::{Action, Decision, NodeState, Observation, Rule};
 use crate::{Micros, NodeId};
 
 /// One order removes at most so many nodes; the rest follows. It names each of them.

@@ -1,7 +1,7 @@
 //! How patient a controller is.
 
 use crate::Micros;
-use crate::autoscale::history::{History, HistoryError};
+use crate::history::{History, HistoryError};
 
 /// The times of a controller.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

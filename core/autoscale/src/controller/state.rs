@@ -7,7 +7,7 @@ use super::ControllerSettingsError;
 use super::backoff::Backoff;
 use super::order::{OpenOrder, Phase};
 use crate::Micros;
-use crate::autoscale::{Action, State};
+use crate::{Action, State};
 
 /// The memory of a [`Controller`](super::Controller).
 #[derive(Clone, Debug, Default, PartialEq)]

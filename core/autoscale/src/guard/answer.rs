@@ -2,8 +2,8 @@
 
 use super::{Bounds, GuardNumbers, GuardReason, GuardVerdict};
 use crate::Micros;
-use crate::autoscale::rules::Rules;
-use crate::autoscale::{Action, Executed, Fleet, Observation, Rule};
+use crate::rules::Rules;
+use crate::{Action, Executed, Fleet, Observation, Rule};
 
 /// What the guards look at.
 #[derive(Clone, Copy, Debug)]

@@ -5,7 +5,7 @@
 //! clock was zero.
 
 use crate::Micros;
-use crate::autoscale::words::words;
+use crate::words::words;
 
 pub(super) const HOUR: u64 = 3_600_000_000;
 pub(super) const DAY: u64 = 24 * HOUR;

@@ -14,9 +14,9 @@ use alloc::vec::Vec;
 use super::answer::Answer;
 use super::{GuardNumbers, GuardReason, GuardVerdict};
 use crate::Micros;
-use crate::autoscale::checked::checked;
-use crate::autoscale::rules::Rules;
-use crate::autoscale::{Action, Executed, Rule};
+use crate::checked::checked;
+use crate::rules::Rules;
+use crate::{Action, Executed, Rule};
 
 /// More windows than this are refused: each evaluation goes through the log for every one.
 const MAX_WINDOWS: usize = 8;

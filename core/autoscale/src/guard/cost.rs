@@ -17,9 +17,9 @@ use super::answer::Answer;
 use super::calendar::{Calendar, CostPeriod, DAY, HOUR};
 use super::{Bounds, GuardNumbers, GuardReason, GuardVerdict};
 use crate::Micros;
-use crate::autoscale::checked::checked;
-use crate::autoscale::rules::Rules;
-use crate::autoscale::{Executed, Fleet, Rule};
+use crate::checked::checked;
+use crate::rules::Rules;
+use crate::{Executed, Fleet, Rule};
 
 /// What a node costs and what may be spent, unchecked. Money is in thousandths of any unit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -17,10 +17,10 @@ use super::answer::Answer;
 use super::doubt::Doubt;
 use super::{GuardNumbers, GuardReason, GuardVerdict};
 use crate::Micros;
-use crate::autoscale::checked::checked;
-use crate::autoscale::fixed::saturated;
-use crate::autoscale::rules::Rules;
-use crate::autoscale::{Metric, MetricName, NodeSample, NodeState, Observation, Resource, Rule};
+use crate::checked::checked;
+use crate::fixed::saturated;
+use crate::rules::Rules;
+use crate::{Metric, MetricName, NodeSample, NodeState, Observation, Resource, Rule};
 
 /// More pairs than this are refused: each evaluation adds all of them up.
 const MAX_DISAGREEMENTS: usize = 16;

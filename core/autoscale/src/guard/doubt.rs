@@ -4,7 +4,7 @@ use core::fmt;
 
 use super::reason::GuardReason;
 use crate::Micros;
-use crate::autoscale::words::Percent;
+use crate::words::Percent;
 
 /// What is wrong with the metrics.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

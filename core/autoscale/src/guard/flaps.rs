@@ -14,8 +14,8 @@ use alloc::vec::Vec;
 use super::answer::Answer;
 use super::{GuardNumbers, GuardReason, GuardVerdict};
 use crate::Micros;
-use crate::autoscale::checked::checked;
-use crate::autoscale::{Action, Executed, Rule};
+use crate::checked::checked;
+use crate::{Action, Executed, Rule};
 
 /// More flaps than this are no budget.
 const MAX_FLAPS: u32 = 64;

@@ -9,7 +9,7 @@ use super::calendar::Calendar;
 use super::freeze_direction::FreezeDirection;
 use super::{GuardNumbers, GuardReason, GuardVerdict};
 use crate::Micros;
-use crate::autoscale::{Action, Rule};
+use crate::{Action, Rule};
 
 const DAY: u64 = 24 * 3_600_000_000;
 const WEEK: u64 = 7 * DAY;

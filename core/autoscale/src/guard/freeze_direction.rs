@@ -1,7 +1,7 @@
 //! What a freeze window forbids.
 
-use crate::autoscale::Action;
-use crate::autoscale::words::words;
+use crate::Action;
+use crate::words::words;
 
 /// What a freeze window forbids.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

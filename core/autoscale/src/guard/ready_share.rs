@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 use super::answer::{Answer, GuardInput};
 use super::{GuardNumbers, GuardReason, GuardVerdict};
 use crate::NodeId;
-use crate::autoscale::{NodeState, Observation, Rule};
+use crate::{NodeState, Observation, Rule};
 
 /// So many nodes that are not ready are named.
 const MAX_NAMED: usize = 8;

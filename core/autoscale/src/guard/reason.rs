@@ -1,6 +1,6 @@
 //! What a guard objects to.
 
-use crate::autoscale::words::words;
+use crate::words::words;
 
 /// What a guard objects to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

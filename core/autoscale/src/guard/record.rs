@@ -5,10 +5,10 @@ use alloc::vec::Vec;
 use core::fmt;
 
 use super::{Bounds, CostPeriod, Doubt, FreezeDirection, GuardReason};
-use crate::autoscale::fixed::Decimal;
-use crate::autoscale::words::{Nodes, Percent, Span};
-use crate::autoscale::{Step, StepName};
+use crate::fixed::Decimal;
+use crate::words::{Nodes, Percent, Span};
 use crate::{Micros, NodeId};
+use crate::{Step, StepName};
 
 /// One verdict per guard that is set, in the order in which they were asked.
 ///

@@ -8,9 +8,9 @@ use super::{
 };
 use crate::Micros;
 #[cfg(feature = "mutants")]
-use crate::autoscale::Rule;
-use crate::autoscale::checked::checked;
-use crate::autoscale::rules::Rules;
+use crate::Rule;
+use crate::checked::checked;
+use crate::rules::Rules;
 
 /// More freeze windows than this are refused: each evaluation looks at all of them.
 const MAX_FREEZE_WINDOWS: usize = 64;
@@ -142,7 +142,7 @@ impl Guards {
     }
 
     /// The rules that are kept.
-    pub(in crate::autoscale) const fn rules(&self) -> Rules {
+    pub(crate) const fn rules(&self) -> Rules {
         self.rules
     }
 }

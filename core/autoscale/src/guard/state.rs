@@ -11,8 +11,8 @@ use super::cost::Spending;
 use super::distrust::Readings;
 use super::flaps::FlapLog;
 use crate::Micros;
-use crate::autoscale::rules::Rules;
-use crate::autoscale::{Executed, Rule};
+use crate::rules::Rules;
+use crate::{Executed, Rule};
 
 /// The memory of [`Guards`].
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

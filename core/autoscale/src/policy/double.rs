@@ -9,7 +9,7 @@
     clippy::cast_precision_loss,
     reason = "the copied systems convert their integers to doubles in the same way"
 )]
-pub(in crate::autoscale) const fn from_i64(x: i64) -> f64 {
+pub(crate) const fn from_i64(x: i64) -> f64 {
     x as f64
 }
 
@@ -18,7 +18,7 @@ pub(in crate::autoscale) const fn from_i64(x: i64) -> f64 {
     clippy::cast_possible_truncation,
     reason = "truncation and saturation are what is asked for"
 )]
-pub(in crate::autoscale) const fn to_i64(x: f64) -> i64 {
+pub(crate) const fn to_i64(x: f64) -> i64 {
     x as i64
 }
 
@@ -27,12 +27,12 @@ pub(in crate::autoscale) const fn to_i64(x: f64) -> i64 {
     clippy::cast_possible_truncation,
     reason = "truncation and saturation are what is asked for"
 )]
-pub(in crate::autoscale) const fn to_i32(x: f64) -> i32 {
+pub(crate) const fn to_i32(x: f64) -> i32 {
     x as i32
 }
 
 /// A number of pods, which the copied systems count in 32 bits with a sign.
-pub(in crate::autoscale) fn to_pods(x: f64) -> u32 {
+pub(crate) fn to_pods(x: f64) -> u32 {
     to_i32(x).max(0).unsigned_abs()
 }
 

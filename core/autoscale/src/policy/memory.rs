@@ -12,7 +12,7 @@ use super::wpa::WpaState;
 #[derive(Clone, Debug, Default, PartialEq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
-pub(in crate::autoscale) enum StrategyState {
+pub(crate) enum StrategyState {
     /// Nothing yet, or nothing at all.
     #[default]
     None,

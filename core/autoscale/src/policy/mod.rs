@@ -125,7 +125,7 @@ impl Policy {
     }
 
     /// The rules that it keeps.
-    pub(in crate::autoscale) const fn rules(&self) -> Rules {
+    pub(crate) const fn rules(&self) -> Rules {
         self.guards.rules()
     }
 }

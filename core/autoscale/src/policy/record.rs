@@ -13,8 +13,8 @@ use super::quorate::{QuorateRecord, QuorateRule};
 use super::step_scaling::{StepScalingRecord, StepScalingRule};
 use super::threshold::{ThresholdRecord, ThresholdRule};
 use super::wpa::{WpaRecord, WpaRule};
-use crate::autoscale::words::words;
-use crate::autoscale::{Step, StepName};
+use crate::words::words;
+use crate::{Step, StepName};
 
 /// Every number of one evaluation.
 #[derive(Clone, Debug, PartialEq)]

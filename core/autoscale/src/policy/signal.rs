@@ -7,8 +7,8 @@
 use core::fmt;
 
 use super::Input;
-use crate::autoscale::fixed::saturated;
-use crate::autoscale::{Fleet, Level, Metric, MetricName, NodeState, Observation, Resource};
+use crate::fixed::saturated;
+use crate::{Fleet, Level, Metric, MetricName, NodeState, Observation, Resource};
 
 /// The fleet's metric of the work that was served.
 const SERVED: &str = "served";
@@ -45,7 +45,7 @@ impl Signal {
     }
 
     /// True if a fleet without nodes could be woken by it: it is measured elsewhere.
-    pub(in crate::autoscale) fn outlives_nodes(&self, observation: &Observation) -> bool {
+    pub(crate) fn outlives_nodes(&self, observation: &Observation) -> bool {
         let is_measured = |name| observation.metric(name) != Metric::Absent;
         match self {
             Self::Fleet(name) => is_measured(name.as_str()),
@@ -55,7 +55,7 @@ impl Signal {
     }
 
     /// What a query for it would return: a quantity of the fleet as it is, any other per ready node.
-    pub(in crate::autoscale) const fn measured(&self, seen: &Seen) -> i64 {
+    pub(crate) const fn measured(&self, seen: &Seen) -> i64 {
         match self {
             Self::Fleet(_) => seen.total,
             _ => seen.average,
@@ -63,7 +63,7 @@ impl Signal {
     }
 
     /// What is known of it; `None` if nothing is. O(1), O(n) for a quantity that nodes report.
-    pub(in crate::autoscale) fn read(&self, input: &Input<'_>) -> Option<Seen> {
+    pub(crate) fn read(&self, input: &Input<'_>) -> Option<Seen> {
         let fleet = input.fleet;
         match self {
             Self::Cpu => average(fleet.cpu, fleet),

@@ -14,8 +14,8 @@ use super::record::StrategyRecord;
 use super::step_scaling::StepScaling;
 use super::threshold::Threshold;
 use super::wpa::Wpa;
+use crate::Executed;
 use crate::Micros;
-use crate::autoscale::Executed;
 
 /// Makes the enum and the names in files out of one list.
 macro_rules! strategies {
@@ -94,7 +94,7 @@ impl Strategy {
     }
 
     /// Notes in its memory that one of its decisions was carried out.
-    pub(in crate::autoscale) fn executed(&self, state: &mut StrategyState, change: Executed) {
+    pub(crate) fn executed(&self, state: &mut StrategyState, change: Executed) {
         match self {
             Self::Quorate(quorate) => quorate.executed(state.quorate(), change),
             // Its cooldown is kept with the last action, and Knative remembers none.
@@ -108,11 +108,7 @@ impl Strategy {
 
     /// Evaluates, with the memory of this strategy; a memory of another one is replaced.
     #[inline]
-    pub(in crate::autoscale) fn evaluate(
-        &self,
-        state: &mut StrategyState,
-        input: &Input<'_>,
-    ) -> StrategyRecord {
+    pub(crate) fn evaluate(&self, state: &mut StrategyState, input: &Input<'_>) -> StrategyRecord {
         match self {
             Self::Quorate(quorate) => {
                 StrategyRecord::Quorate(quorate.evaluate_input(state.quorate(), input))

@@ -25,7 +25,8 @@ const LONGEST: usize = 64;
 const TABLE_BITS: u32 = 13;
 
 /// The compact form of a frame, or the frame itself if that is no longer.
-pub(crate) fn compact(frame: Vec<u8>) -> Vec<u8> {
+#[doc(hidden)]
+pub fn compact(frame: Vec<u8>) -> Vec<u8> {
     let mut out = Vec::from(&frame[..KEPT]);
     out.push(COMPACT);
     let mut last_seen = vec![0; 1 << TABLE_BITS];
@@ -50,7 +51,8 @@ pub(crate) fn compact(frame: Vec<u8>) -> Vec<u8> {
 }
 
 /// The frame that bytes stand for: themselves, unless they are compact. Its checksum is still to be verified.
-pub(crate) fn expand(bytes: &[u8]) -> Result<Cow<'_, [u8]>, DecodeError> {
+#[doc(hidden)]
+pub fn expand(bytes: &[u8]) -> Result<Cow<'_, [u8]>, DecodeError> {
     if !matches!(bytes, [b'Q', b'R', _, COMPACT, ..]) {
         return Ok(Cow::Borrowed(bytes));
     }

@@ -17,13 +17,16 @@ const WORD: u32 = 1 << 16;
 
 /// A column that has not been decoded yet.
 #[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct Coded<'a> {
+#[doc(hidden)]
+pub struct Coded<'a> {
     /// The length after decoding, which the size of the body does not bound.
-    pub(crate) len: usize,
+    #[doc(hidden)]
+    pub len: usize,
     body: &'a [u8],
 }
 
-pub(crate) fn put_coded(out: &mut Vec<u8>, bytes: &[u8]) {
+#[doc(hidden)]
+pub fn put_coded(out: &mut Vec<u8>, bytes: &[u8]) {
     let (frequencies, mut starts, mut body) = (frequencies(bytes), [0; 257], Vec::new());
     for (symbol, &frequency) in frequencies.iter().enumerate() {
         starts[symbol + 1] = starts[symbol] + frequency;
@@ -57,7 +60,8 @@ pub(crate) fn put_coded(out: &mut Vec<u8>, bytes: &[u8]) {
 }
 
 impl<'a> Coded<'a> {
-    pub(crate) fn read(reader: &mut Reader<'a>) -> Option<Self> {
+    #[doc(hidden)]
+    pub fn read(reader: &mut Reader<'a>) -> Option<Self> {
         let len = usize::try_from(reader.varint().ok()?).ok()?;
         Some(Self {
             len,
@@ -65,7 +69,8 @@ impl<'a> Coded<'a> {
         })
     }
 
-    pub(crate) fn decode(self) -> Option<Vec<u8>> {
+    #[doc(hidden)]
+    pub fn decode(self) -> Option<Vec<u8>> {
         if self.body.len() == self.len {
             return Some(self.body.to_vec());
         }

@@ -1,7 +1,7 @@
 //! The binary format of stored data and messages.
 //!
 //! To save or send a built-in type, call its own `encode` method, such as
-//! [`Replicated::encode`](crate::crdt::Replicated::encode). Use this module to encode your own data in the same
+//! `crdt::Replicated::encode`. Use this module to encode your own data in the same
 //! format, or to split and authenticate messages.
 //!
 //! The format is canonical: equal values have equal bytes. Integers are minimal LEB128 varints, collections are
@@ -39,7 +39,8 @@
 //! the feature `hmac`, the module `seal` authenticates messages.
 
 mod compact;
-pub(crate) mod entropy;
+#[doc(hidden)]
+pub mod entropy;
 mod error;
 mod fragments;
 mod reader;
@@ -51,7 +52,8 @@ use alloc::vec::Vec;
 
 use xxhash_rust::xxh3::xxh3_64_with_seed;
 
-pub(crate) use compact::{compact, expand};
+#[doc(hidden)]
+pub use compact::{compact, expand};
 pub use error::DecodeError;
 pub use fragments::{Assembler, FragmentError, Fragments, Limits};
 pub use reader::Reader;
@@ -123,27 +125,32 @@ const HEADER: usize = 4;
 const TEXT: u8 = 64;
 /// The header of a packed image.
 const PACKED: [u8; HEADER] = [MAGIC[0], MAGIC[1], Kind::Image as u8, 129];
-pub(crate) const TRAILER: usize = 4;
+#[doc(hidden)]
+pub const TRAILER: usize = 4;
 /// Room for one small change, so that its frame does not grow byte by byte.
 const SMALL_FRAME: usize = 128;
 
 /// The XXH3 of some bytes, through the code that frames need anyway.
-pub(crate) fn hash(bytes: &[u8]) -> u64 {
+#[doc(hidden)]
+pub fn hash(bytes: &[u8]) -> u64 {
     xxh3_64_with_seed(bytes, 0)
 }
 
 /// A difference, either way round, as a number that is small if it is.
-pub(crate) fn zigzag(difference: u64) -> u64 {
+#[doc(hidden)]
+pub fn zigzag(difference: u64) -> u64 {
     (difference << 1) ^ (difference >> 63).wrapping_neg()
 }
 
 /// The difference again.
-pub(crate) fn unzigzag(value: u64) -> u64 {
+#[doc(hidden)]
+pub fn unzigzag(value: u64) -> u64 {
     (value >> 1) ^ (value & 1).wrapping_neg()
 }
 
 /// Marks a frame as one that holds text, which releases without text then refuse as an unknown version.
-pub(crate) fn mark_text(mut frame: Vec<u8>, has_text: bool) -> Vec<u8> {
+#[doc(hidden)]
+pub fn mark_text(mut frame: Vec<u8>, has_text: bool) -> Vec<u8> {
     if has_text {
         frame[HEADER - 1] |= TEXT;
         frame.truncate(frame.len() - TRAILER);
@@ -153,19 +160,22 @@ pub(crate) fn mark_text(mut frame: Vec<u8>, has_text: bool) -> Vec<u8> {
 }
 
 /// Whether a plain or compact frame is marked as holding text.
-pub(crate) fn has_text(frame: &[u8]) -> bool {
+#[doc(hidden)]
+pub fn has_text(frame: &[u8]) -> bool {
     compact::version(frame).is_some_and(|version| version & TEXT != 0)
 }
 
 /// Returns the frame of a packed image.
-pub(crate) fn frame_packed(body: &[u8]) -> Vec<u8> {
+#[doc(hidden)]
+pub fn frame_packed(body: &[u8]) -> Vec<u8> {
     let mut frame = [&PACKED, body].concat();
     frame.extend_from_slice(&trailer(hash(&frame)));
     frame
 }
 
 /// Checks the frame of a packed image, and returns a reader for its body. `None` for any other bytes.
-pub(crate) fn unframe_packed(bytes: &[u8]) -> Result<Option<Reader<'_>>, DecodeError> {
+#[doc(hidden)]
+pub fn unframe_packed(bytes: &[u8]) -> Result<Option<Reader<'_>>, DecodeError> {
     let (content, trailer) = bytes.split_at(bytes.len().saturating_sub(TRAILER));
     if !content.starts_with(&PACKED) {
         return Ok(None);

@@ -7,14 +7,14 @@ use alloc::vec::Vec;
 
 use super::layout::row_path;
 use super::{Doc, Place, Shape};
-use crate::crdt::live_list::LiveList;
-use crate::crdt::types::layout::load;
-use crate::crdt::{
+use crate::live_list::LiveList;
+use crate::types::layout::load;
+use crate::{
     EncodingError, GCounter, Layout, LiveEvent, LoadError, OrSet, Path, PathRef, ReplicaId, Store,
 };
 
 impl Doc {
-    /// Reads a set of texts or a counter that [`encode`](crate::crdt::Replicated::encode) wrote, as the
+    /// Reads a set of texts or a counter that [`encode`](crate::Replicated::encode) wrote, as the
     /// container `name` of a document; `None` if the name begins with a zero byte.
     ///
     /// An empty state is read as a set.

@@ -3,7 +3,7 @@
 use alloc::vec::Vec;
 
 use super::{Place, Shape};
-use crate::crdt::Path;
+use crate::Path;
 
 /// The entries around the last place, from the outermost, each with its shape and the result of its check.
 ///

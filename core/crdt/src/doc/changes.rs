@@ -17,10 +17,10 @@ use super::repair::outermost;
 use super::sequence::Sequence;
 use super::text_diff::{TextDiff, TextOp, replacement};
 use super::{Doc, DocRule, Json, Place, Shape, Undo};
-use crate::crdt::encoding::sorted;
-use crate::crdt::path_order::order_of;
-use crate::crdt::text::{Run, distinct};
-use crate::crdt::{Dot, Live, Path, PathRef, Store};
+use crate::encoding::sorted;
+use crate::path_order::order_of;
+use crate::text::{Run, distinct};
+use crate::{Dot, Live, Path, PathRef, Store};
 
 /// Something that a step changed.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -148,7 +148,7 @@ impl Doc {
     }
 
     /// Forgets what changed since the last call.
-    pub(in crate::crdt) fn discard_changes(&mut self) {
+    pub(crate) fn discard_changes(&mut self) {
         self.notes.iter_mut().for_each(Vec::clear);
     }
 

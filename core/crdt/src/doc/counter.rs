@@ -10,10 +10,10 @@ use super::layout::{self, Part, amount, part_of, row_path};
 use super::notes::NONE;
 use super::{Doc, DocError, Place};
 use crate::Micros;
+use crate::by_path::ByPath;
 use crate::codec::hash;
-use crate::crdt::by_path::ByPath;
-use crate::crdt::encoding::sorted;
-use crate::crdt::{Dot, Live, Path, PathRef, ReplicaId};
+use crate::encoding::sorted;
+use crate::{Dot, Live, Path, PathRef, ReplicaId};
 
 /// Marks the time of an event as the identity of a restored amount. Real times are far below it.
 const RESTORED: u64 = 1 << 62;
@@ -79,7 +79,7 @@ impl Doc {
     }
 
     /// Whether this replica holds restored amounts. Version 0.1.0 would overwrite them if it took the ID over.
-    pub(in crate::crdt) fn holds_restored_amounts(&self) -> bool {
+    pub(crate) fn holds_restored_amounts(&self) -> bool {
         let own = self.store.replica();
         let mut live = self.store.iter();
         live.any(|live| live.dot.replica == own && is_restored(live) && is_row(live.path))

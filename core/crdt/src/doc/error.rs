@@ -1,7 +1,7 @@
 //! Why something was not done to a document.
 
 use super::shape::Shape;
-use crate::crdt::{ClockExhausted, StoreError, WriteError};
+use crate::{ClockExhausted, StoreError, WriteError};
 
 /// The reason why an edit failed. The document is unchanged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]

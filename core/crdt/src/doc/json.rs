@@ -11,7 +11,7 @@ use core::fmt::Write as _;
 const DEPTH_MAX: usize = 256;
 
 /// Whether the text is one JSON value, without space around it.
-pub(in crate::crdt) fn is_json(text: &str) -> bool {
+pub(crate) fn is_json(text: &str) -> bool {
     let mut rest = Rest(text.as_bytes());
     let is_padded = |end: Option<&u8>| end.is_none_or(u8::is_ascii_whitespace);
     !is_padded(text.as_bytes().first())
@@ -21,7 +21,7 @@ pub(in crate::crdt) fn is_json(text: &str) -> bool {
 }
 
 /// The elements of a JSON array, as text; `None` if the text is no array.
-pub(in crate::crdt) fn elements(array: &str) -> Option<Vec<&str>> {
+pub(crate) fn elements(array: &str) -> Option<Vec<&str>> {
     let mut rest = Rest(array.as_bytes());
     let mut elements = Vec::new();
     rest.space();
@@ -41,7 +41,7 @@ pub(in crate::crdt) fn elements(array: &str) -> Option<Vec<&str>> {
 }
 
 /// Writes a text as a JSON string.
-pub(in crate::crdt) fn put_string(out: &mut String, text: &str) {
+pub(crate) fn put_string(out: &mut String, text: &str) {
     out.push('"');
     let is_plain = |&byte: &u8| byte >= b' ' && byte != b'"' && byte != b'\\';
     if text.as_bytes().iter().all(is_plain) {

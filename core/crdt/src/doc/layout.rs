@@ -26,8 +26,8 @@ use super::register::{REGISTER, is_register, value_of};
 use super::shape::Shape;
 use crate::NodeId;
 use crate::codec::{Reader, put_varint};
-use crate::crdt::types::layout::check;
-use crate::crdt::{
+use crate::types::layout::check;
+use crate::{
     Delta, ForeignEvent, FullState, Kind, Layout, Live, LiveEvent, Path, PathRef, Record,
     ReplicaId, Store, text,
 };

@@ -8,11 +8,11 @@ use super::notes::text_listener;
 use super::register::{check_times, is_register};
 use super::{Doc, DocRule};
 use crate::Micros;
-use crate::crdt::path_order::common_prefix;
-use crate::crdt::store::Amounts;
-use crate::crdt::text::{Listener, distinct};
-use crate::crdt::types::alone::own_store;
-use crate::crdt::{
+use crate::path_order::common_prefix;
+use crate::store::Amounts;
+use crate::text::{Listener, distinct};
+use crate::types::alone::own_store;
+use crate::{
     Answer, AnswerError, ApplyError, Delta, Dot, FullState, Layout, Live, LiveEvent, MergeReport,
     News, ReconcileError, Record, ReplicaId, Replicated, Store, VersionVector,
 };
@@ -150,10 +150,7 @@ impl Doc {
     }
 
     /// Merges without the [repair](Self::repair), for a caller that repairs later or must make no events.
-    pub(in crate::crdt) fn join_unrepaired(
-        &mut self,
-        news: &News,
-    ) -> Result<MergeReport, ApplyError> {
+    pub(crate) fn join_unrepaired(&mut self, news: &News) -> Result<MergeReport, ApplyError> {
         match news {
             News::Delta(delta) => self.merge_delta(delta),
             News::Full(full) => self.merge_full(full),
@@ -161,7 +158,7 @@ impl Doc {
     }
 
     /// Fails if a sync response shows that two different events have one dot.
-    pub(in crate::crdt) fn check_answer(&self, answer: &Answer) -> Result<(), AnswerError> {
+    pub(crate) fn check_answer(&self, answer: &Answer) -> Result<(), AnswerError> {
         self.store.check_names(answer, Store::foreseen_text)?;
         let (News::Delta(Delta { live, .. }) | News::Full(FullState { live, .. })) = &answer.news;
         let has_text = !self.store.texts.is_empty() || live.iter().any(LiveEvent::is_text);
@@ -175,7 +172,7 @@ impl Doc {
 
     /// Fails if an event or a character of a message has the dot of a different one here. Merging would skip it as a
     /// duplicate.
-    pub(in crate::crdt) fn check_clash(&self, live: &[LiveEvent]) -> Result<(), AnswerError> {
+    pub(crate) fn check_clash(&self, live: &[LiveEvent]) -> Result<(), AnswerError> {
         match self.store.clash(live) {
             None => Ok(()),
             dot => Err(AnswerError::Clash { dot }),
@@ -184,7 +181,7 @@ impl Doc {
 
     /// Fails if a new tombstone names an event that is live outside the tombstone's path. Its author meant another
     /// event with the same dot, and merging would remove this one.
-    pub(in crate::crdt) fn check_removals(&self, news: &News) -> Result<(), AnswerError> {
+    pub(crate) fn check_removals(&self, news: &News) -> Result<(), AnswerError> {
         let (News::Delta(Delta { records, .. }) | News::Full(FullState { records, .. })) = news;
         for record in records {
             if self.context().contains(record.dot) {

@@ -6,10 +6,10 @@ use alloc::vec::Vec;
 use super::layout::{is_container, item_entry};
 use super::{Doc, DocError, DocRule};
 use crate::Micros;
-use crate::crdt::path_order::order_of;
-use crate::crdt::stepwise::stepwise;
-use crate::crdt::text::{self, Run, Span, placeholder};
-use crate::crdt::{Dot, Live, LiveEvent, Path};
+use crate::path_order::order_of;
+use crate::stepwise::stepwise;
+use crate::text::{self, Run, Span, placeholder};
+use crate::{Dot, Live, LiveEvent, Path};
 
 /// An event that became live, or stopped being live.
 #[derive(Clone, Debug)]

@@ -8,10 +8,10 @@ use super::layout::{self, item_of, moved_path};
 use super::read::held_at;
 use super::register::{REGISTER, value_at};
 use super::sequence::Sequence;
-use crate::crdt::by_path::ByPath;
-use crate::crdt::path_order::compare;
-use crate::crdt::text::distinct;
-use crate::crdt::{Path, PathRef};
+use crate::by_path::ByPath;
+use crate::path_order::compare;
+use crate::text::distinct;
+use crate::{Path, PathRef};
 
 impl Doc {
     /// Updates the position of an item after an event at this path was added or removed. Other paths are ignored.

@@ -14,10 +14,10 @@ use super::packed_list::{Allowance, PackedList, PlainItem, put_list};
 use super::register::REGISTER;
 use crate::codec::entropy::{Coded, put_coded};
 use crate::codec::{self, DecodeError, Reader, put_varint};
-use crate::crdt::live_list::LiveBuffer;
-use crate::crdt::text::{Span, Spans};
-use crate::crdt::version_vector::position;
-use crate::crdt::{EncodingError, Live, Path, ReplicaId, Store, VersionVector};
+use crate::live_list::LiveBuffer;
+use crate::text::{Span, Spans};
+use crate::version_vector::position;
+use crate::{EncodingError, Live, Path, ReplicaId, Store, VersionVector};
 
 /// Shorter lists do not repay the tables of their columns.
 const FEWEST_ITEMS: usize = 64;
@@ -35,7 +35,7 @@ pub(super) struct Packed<'a> {
 
 impl Doc {
     /// Encodes the document in the fewest bytes: long lists of plain values take less than half of what they take with
-    /// [`encode_compact`](crate::crdt::Replicated::encode_compact). [`load`](Self::load) reads the result, and
+    /// [`encode_compact`](crate::Replicated::encode_compact). [`load`](Self::load) reads the result, and
     /// releases without this method refuse it.
     pub fn encode_packed(&self) -> Vec<u8> {
         let replicas = replicas_of(self.store.context());

@@ -7,11 +7,11 @@ use super::register::REGISTER;
 use crate::Micros;
 use crate::codec::entropy::{Coded, put_coded};
 use crate::codec::{Reader, put_bytes, put_varint, unzigzag, zigzag};
-use crate::crdt::live_list::{BufferedEvent, LiveBuffer};
-use crate::crdt::path::{END, check_segments};
-use crate::crdt::path_order::common_prefix;
-use crate::crdt::text::{Span, order_of};
-use crate::crdt::{Dot, Path, ReplicaId};
+use crate::live_list::{BufferedEvent, LiveBuffer};
+use crate::path::{END, check_segments};
+use crate::path_order::common_prefix;
+use crate::text::{Span, order_of};
+use crate::{Dot, Path, ReplicaId};
 
 /// The JSON of each item, preceded by [`NEXT`].
 const VALUES: usize = 0;

@@ -3,7 +3,7 @@
 use super::error::DocError;
 use super::layout::{DEPTH_MAX, ITEM, Part, item_segment, parent, part_of, prefix, shape_of_key};
 use super::shape::Shape;
-use crate::crdt::{Kind, Path, PathRef};
+use crate::{Kind, Path, PathRef};
 
 /// Where a container is in its document, whether something is in it or not.
 ///

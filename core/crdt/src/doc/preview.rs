@@ -5,8 +5,8 @@ use alloc::vec::Vec;
 
 use super::packed::Packed;
 use super::{Doc, Json, Place, Shape};
-use crate::crdt::text::{Sequence, is_text_path, visible_text};
-use crate::crdt::{Path, Store};
+use crate::text::{Sequence, is_text_path, visible_text};
+use crate::{Path, Store};
 
 /// A preview pays off only if texts and packed lists take this many bytes, and this many for each other value.
 const FEWEST_BYTES: usize = 1_024;

@@ -11,9 +11,9 @@ use super::layout::{Held, shape_of_key};
 use super::register::{REGISTER, Written, value_at};
 use super::sequence::{Item, Sequence};
 use super::{Doc, Key, Place, Shape};
-use crate::crdt::path::END;
-use crate::crdt::types::ew_flag;
-use crate::crdt::{Kind, Path, PathRef, Store};
+use crate::path::END;
+use crate::types::ew_flag;
+use crate::{Kind, Path, PathRef, Store};
 
 /// Data of a document as JSON.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -10,7 +10,7 @@ use alloc::vec::Vec;
 
 use crate::Micros;
 use crate::codec::{Reader, put_varint};
-use crate::crdt::{ForeignEvent, Kind, Live, LiveEvent, Path, PathRef, ReplicaId, Stamp, Store};
+use crate::{ForeignEvent, Kind, Live, LiveEvent, Path, PathRef, ReplicaId, Stamp, Store};
 
 /// How the path of a register ends.
 pub(super) const REGISTER: [u8; 3] = [Kind::Register as u8, 0, 1];

@@ -14,10 +14,10 @@ use super::notes::ALL;
 use super::register::REGISTER;
 use super::{Doc, DocError, DocRule, Held, Place};
 use crate::Micros;
-use crate::crdt::encoding::sorted;
-use crate::crdt::path_order::order_of;
-use crate::crdt::text::distinct;
-use crate::crdt::{Dot, LiveEvent, Path, Record};
+use crate::encoding::sorted;
+use crate::path_order::order_of;
+use crate::text::distinct;
+use crate::{Dot, LiveEvent, Path, Record};
 
 /// So many paths can always wait for a repair. In a large document more can, until searching all of it is cheaper.
 const MOST_WAITING: usize = 256;

@@ -78,7 +78,7 @@ impl Doc {
         self.broken = Some(rule);
     }
 
-    pub(in crate::crdt) fn keeps(&self, rule: DocRule) -> bool {
+    pub(crate) fn keeps(&self, rule: DocRule) -> bool {
         self.broken != Some(rule)
     }
 }
@@ -89,7 +89,7 @@ impl Doc {
         clippy::unused_self,
         reason = "with the feature `mutants` it depends on the document"
     )]
-    pub(in crate::crdt) const fn keeps(&self, _: DocRule) -> bool {
+    pub(crate) const fn keeps(&self, _: DocRule) -> bool {
         true
     }
 }

@@ -8,14 +8,14 @@ use super::notes::NONE;
 use super::register::check_times;
 use super::{Doc, DocError, Held, Place};
 use crate::Micros;
-use crate::crdt::text::{Deletion, Fragments, Texts};
-use crate::crdt::{Delta, Layout as _, Live, LiveEvent, Path, Record, VersionVector};
+use crate::text::{Deletion, Fragments, Texts};
+use crate::{Delta, Layout as _, Live, LiveEvent, Path, Record, VersionVector};
 
 impl Doc {
     /// Makes the edits of updates again, as events of this replica, although they build on events that are missing.
     ///
     /// Merging them as they are would mark the missing events as seen, and other replicas would never send them.
-    pub(in crate::crdt) fn salvage(&mut self, updates: &[Delta]) -> Result<(), DocError> {
+    pub(crate) fn salvage(&mut self, updates: &[Delta]) -> Result<(), DocError> {
         let is_valid =
             |delta: &&Delta| Self::check_delta(delta).is_ok() && check_times(&delta.live).is_ok();
         // A row holds a running sum, so only its last event counts.

@@ -9,8 +9,8 @@ use alloc::boxed::Box;
 use alloc::vec::Vec;
 use core::cmp::Ordering;
 
-use crate::crdt::path_order::compare;
-use crate::crdt::sorted::{Sorted, Spot};
+use crate::path_order::compare;
+use crate::sorted::{Sorted, Spot};
 
 /// The most items in a run.
 const RUN: usize = 256;

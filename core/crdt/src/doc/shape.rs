@@ -2,7 +2,7 @@
 
 use core::fmt;
 
-use crate::crdt::{Kind, text};
+use crate::{Kind, text};
 
 /// What a container is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

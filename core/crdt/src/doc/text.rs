@@ -6,8 +6,8 @@ use alloc::vec::Vec;
 use super::notes::{Filter, text_listener};
 use super::{Doc, DocError, DocRule, Place, Shape};
 use crate::Micros;
-use crate::crdt::Path;
-use crate::crdt::text::{Gap, Parts, Piece, Position, Run, Sequence, Writer};
+use crate::Path;
+use crate::text::{Gap, Parts, Piece, Position, Run, Sequence, Writer};
 
 /// A place in a text that follows edits. It stays valid after its character was deleted and pruned.
 ///

@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 
 use super::notes::Note;
 use super::read::text;
-use crate::crdt::text::{Parts, Run, Sequence};
+use crate::text::{Parts, Run, Sequence};
 
 /// One part of a change to a text. Apply the parts in order, from the start of the text. Lengths count UTF-16 code
 /// units. For a Rust string, use [`apply`](Self::apply) or [`to_utf8`](Self::to_utf8).

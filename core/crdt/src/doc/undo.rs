@@ -11,7 +11,7 @@ use super::notes::{ALL, Filter, NONE, Note, net};
 use super::text_diff::TextDiff;
 use super::{Doc, DocError, DocRule, Place};
 use crate::Micros;
-use crate::crdt::{Dot, Live, Path};
+use crate::{Dot, Live, Path};
 
 /// What reverts the local edits of one step. See [`Doc::undo`].
 #[derive(Clone, Debug, Default)]
@@ -29,7 +29,7 @@ impl Undo {
     }
 
     /// Whether the step only wrote values that were there already.
-    pub(in crate::crdt) fn changes_nothing(&self) -> bool {
+    pub(crate) fn changes_nothing(&self) -> bool {
         let mut paths = self.notes.chunk_by(|a, b| a.event.path == b.event.path);
         paths.all(|notes| {
             if notes[0].run.is_some() {
@@ -103,7 +103,7 @@ impl Doc {
 
     /// Reverts steps, the last one first, without making that part of the current step. Sets `redo` to what
     /// reverts it in turn. Needs [`watch`](Self::watch).
-    pub(in crate::crdt) fn revert(
+    pub(crate) fn revert(
         &mut self,
         now: Micros,
         steps: &[Undo],

@@ -14,7 +14,7 @@ use super::register::{latest_time, payload};
 use super::{Doc, DocError, DocRule, Key, Place, Shape};
 use crate::Micros;
 use crate::codec::hash;
-use crate::crdt::{Live, Path, ReplicaId};
+use crate::{Live, Path, ReplicaId};
 
 /// If a new position would be longer than this, the items around it are spread out. That takes hundreds of insertions,
 /// each between the ones before. The neighbours with positions up to `ROOMY` bytes stay.

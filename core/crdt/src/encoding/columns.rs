@@ -12,7 +12,7 @@
 use alloc::vec::Vec;
 
 use crate::codec::{DecodeError, Reader, Sink, put_varint};
-pub(in crate::crdt) use crate::codec::{unzigzag, zigzag};
+pub(crate) use crate::codec::{unzigzag, zigzag};
 
 const BLOCK: usize = 64;
 const FEW: usize = 8;

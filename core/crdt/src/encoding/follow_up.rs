@@ -7,8 +7,8 @@ use alloc::vec::Vec;
 
 use super::single::{is_single, put_single};
 use super::times::Clock;
+use crate::Live;
 use crate::codec::{DecodeError, Reader, Sink as _, put_varint};
-use crate::crdt::Live;
 
 /// No flags, and one replica of which there is news.
 const ONE_REPLICA: [u8; 2] = [0, 1];

@@ -5,12 +5,12 @@ use alloc::vec::Vec;
 use super::replicas::{NamedReplicas, ReplicaTable, put_counters, read_replica};
 use super::sync::read_hash;
 use super::{Delta, EncodingError, FullState, VersionVector};
+use crate::Epoch;
 use crate::Micros;
 use crate::codec::{self, DecodeError, Frame, Kind, Reader, Sink as _, put_bytes, put_varint};
-use crate::crdt::Epoch;
-use crate::crdt::greeting::{Answer, Greeting, News};
+use crate::greeting::{Answer, Greeting, News};
 
-/// What tells them from the messages of [`SyncMessage`](crate::crdt::SyncMessage).
+/// What tells them from the messages of [`SyncMessage`](crate::SyncMessage).
 const GREETING: u8 = 16;
 const ANSWER: u8 = 17;
 
@@ -96,7 +96,7 @@ impl News {
 }
 
 /// How many replicas a version or an update claims to name. It reads only the head, and checks nothing.
-pub(in crate::crdt) fn count_named_replicas(frame: &[u8]) -> Option<u64> {
+pub(crate) fn count_named_replicas(frame: &[u8]) -> Option<u64> {
     let body = |kind, frame| Some(Frame::open(kind, frame).ok()?.unverified());
     let mut update = frame;
     if let Some(mut reader) = body(Kind::Sync, frame) {

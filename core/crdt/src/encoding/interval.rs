@@ -4,7 +4,7 @@ use alloc::borrow::Cow;
 use alloc::vec::Vec;
 
 use super::live::LiveDots;
-use crate::crdt::{Delta, Epoch, Live, Record, ReplicaId, Store, VersionVector};
+use crate::{Delta, Epoch, Live, Record, ReplicaId, Store, VersionVector};
 
 /// The parts of a [`Delta`], without a copy of what is in them.
 #[derive(Debug)]

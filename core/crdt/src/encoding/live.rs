@@ -15,9 +15,9 @@ use super::single::{Single, is_single, put_single};
 use super::times::{Clock, TimeColumn, Times};
 use crate::Micros;
 use crate::codec::{DecodeError, Reader, Sink, put_varint};
-use crate::crdt::live_list::LiveList;
-use crate::crdt::path_order::order_of;
-use crate::crdt::{Dot, Live, LiveEvent, PathRef, Store, VersionVector};
+use crate::live_list::LiveList;
+use crate::path_order::order_of;
+use crate::{Dot, Live, LiveEvent, PathRef, Store, VersionVector};
 
 /// Live dots to be written. That takes them in two orders.
 #[derive(Clone, Debug)]

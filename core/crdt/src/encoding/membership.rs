@@ -11,10 +11,8 @@ use core::ops::RangeInclusive;
 
 use super::replicas::{put_replica, put_vector, read_next_replica, read_replica, read_vector};
 use crate::codec::{self, DecodeError, Kind, Reader, Sink, put_varint};
-use crate::crdt::stability::is_range;
-use crate::crdt::{
-    Entry, Epoch, Expiry, Member, PruneCertificate, ReplicaId, Table, VersionVector,
-};
+use crate::stability::is_range;
+use crate::{Entry, Epoch, Expiry, Member, PruneCertificate, ReplicaId, Table, VersionVector};
 
 impl Entry {
     /// The entry as bytes.

@@ -3,8 +3,8 @@
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
+use crate::ReplicaId;
 use crate::codec::{DecodeError, Reader};
-use crate::crdt::ReplicaId;
 
 /// The replicas that both sides can call by a number.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

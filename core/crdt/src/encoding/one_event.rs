@@ -10,7 +10,7 @@ use super::replicas::{put_replica, read_replica};
 use super::single::{Single, is_single, put_single};
 use super::times::Clock;
 use crate::codec::{Reader, put_varint};
-use crate::crdt::{Delta, Dot, Epoch, Record};
+use crate::{Delta, Dot, Epoch, Record};
 
 /// Follows the event: no further replicas, and no records.
 const NO_RECORD: [u8; 2] = [0, 0];
@@ -97,8 +97,8 @@ pub(super) fn read(mut reader: Reader<'_>) -> Option<Delta> {
 mod tests {
     use super::super::{Interval, put_interval};
     use super::*;
-    use crate::crdt::{Path, ReplicaId, Store, Write};
     use crate::{Micros, NodeId, Random};
+    use crate::{Path, ReplicaId, Store, Write};
 
     #[test]
     fn it_writes_and_reads_what_the_columns_do() {

@@ -1,6 +1,6 @@
 //! What others lack, written down from where it lies.
 //!
-//! A [`Delta`](crate::crdt::Delta) and a [`FullState`](crate::crdt::FullState) are copies of all that is in them,
+//! A [`Delta`](crate::Delta) and a [`FullState`](crate::FullState) are copies of all that is in them,
 //! to be looked at, cut or told in a session. Where they are only written down, making and freeing the copy takes
 //! half as long as the writing.
 
@@ -11,8 +11,8 @@ use super::interval::Interval;
 use super::live::LiveDots;
 use super::{put_interval, put_remembered, put_replica, table_of_state};
 use crate::codec::{self, Kind, put_varint};
-use crate::crdt::greeting::{Greeting, joints};
-use crate::crdt::{Record, Store, VersionVector};
+use crate::greeting::{Greeting, joints};
+use crate::{Record, Store, VersionVector};
 
 /// A delta, a full state, or one of them in an answer, as bytes.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -10,10 +10,10 @@ use alloc::vec::Vec;
 use core::iter;
 
 use super::columns::{Packer, read_column};
+use crate::Path;
 use crate::codec::{DecodeError, Reader, Sink, put_varint};
-use crate::crdt::Path;
-use crate::crdt::path::check_segments;
-use crate::crdt::path_order::common_prefix;
+use crate::path::check_segments;
+use crate::path_order::common_prefix;
 
 /// How many bytes paths may share with the ones before them from here on.
 #[derive(Debug)]

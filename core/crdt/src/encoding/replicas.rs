@@ -9,9 +9,9 @@ use alloc::vec::Vec;
 use super::columns::{put_column, read_column};
 use crate::NodeId;
 use crate::codec::{DecodeError, Reader, Sink, put_varint};
-use crate::crdt::rows::add_rows;
-use crate::crdt::version_vector::position;
-use crate::crdt::{Dot, ReplicaId, VersionVector};
+use crate::rows::add_rows;
+use crate::version_vector::position;
+use crate::{Dot, ReplicaId, VersionVector};
 
 /// The replicas that an encoding names.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -202,7 +202,7 @@ impl NamedReplicas {
 
 /// Dots in their order. Each is sorted as one number, as everything is: another sort for dots would be
 /// four kilobytes more in a module that people download.
-pub(in crate::crdt) fn sorted(dots: Vec<Dot>) -> Vec<Dot> {
+pub(crate) fn sorted(dots: Vec<Dot>) -> Vec<Dot> {
     if dots.is_sorted() {
         return dots;
     }
@@ -260,12 +260,12 @@ impl From<ReplicaId> for Named {
     }
 }
 
-pub(in crate::crdt) fn put_replica(out: &mut impl Sink, replica: ReplicaId) {
+pub(crate) fn put_replica(out: &mut impl Sink, replica: ReplicaId) {
     put_varint(out, replica.node.0);
     put_varint(out, replica.incarnation);
 }
 
-pub(in crate::crdt) fn read_replica(reader: &mut Reader<'_>) -> Result<ReplicaId, DecodeError> {
+pub(crate) fn read_replica(reader: &mut Reader<'_>) -> Result<ReplicaId, DecodeError> {
     Ok(ReplicaId {
         node: NodeId(reader.varint()?),
         incarnation: reader.varint()?,
@@ -273,7 +273,7 @@ pub(in crate::crdt) fn read_replica(reader: &mut Reader<'_>) -> Result<ReplicaId
 }
 
 /// The next key of a sorted list.
-pub(in crate::crdt) fn read_next_replica(
+pub(crate) fn read_next_replica(
     reader: &mut Reader<'_>,
     previous: Option<ReplicaId>,
 ) -> Result<ReplicaId, DecodeError> {
@@ -286,7 +286,7 @@ pub(in crate::crdt) fn read_next_replica(
 }
 
 /// A vector that stands alone, without a table.
-pub(in crate::crdt) fn put_vector(out: &mut impl Sink, vector: &VersionVector) {
+pub(crate) fn put_vector(out: &mut impl Sink, vector: &VersionVector) {
     put_varint(out, vector.len() as u64);
     for (replica, counter) in vector.iter() {
         put_replica(out, replica);
@@ -294,7 +294,7 @@ pub(in crate::crdt) fn put_vector(out: &mut impl Sink, vector: &VersionVector) {
     }
 }
 
-pub(in crate::crdt) fn read_vector(reader: &mut Reader<'_>) -> Result<VersionVector, DecodeError> {
+pub(crate) fn read_vector(reader: &mut Reader<'_>) -> Result<VersionVector, DecodeError> {
     let mut entries: Vec<(ReplicaId, u64)> = Vec::new();
     for _ in 0..reader.count(3)? {
         let replica = read_next_replica(reader, entries.last().map(|entry| entry.0))?;

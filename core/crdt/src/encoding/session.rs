@@ -25,7 +25,7 @@ use super::single::Single;
 use super::times::Clock;
 use super::{EncodingError, put_interval};
 use crate::codec::{self, DecodeError, Frame, Kind, Reader, Sink, put_varint};
-use crate::crdt::{
+use crate::{
     ApplyError, Delta, Dot, Epoch, Live, LiveEvent, Record, ReplicaId, Store, VersionVector,
 };
 

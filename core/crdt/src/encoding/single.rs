@@ -9,7 +9,7 @@ use super::paths::{put_only_path, read_only_path};
 use super::times::Clock;
 use crate::Micros;
 use crate::codec::{DecodeError, Reader, Sink as _, put_varint};
-use crate::crdt::{Dot, Live, LiveEvent, Path, Payload, ReplicaId};
+use crate::{Dot, Live, LiveEvent, Path, Payload, ReplicaId};
 
 /// A live dot as it was read.
 pub(super) struct Single {

@@ -8,7 +8,7 @@ use alloc::vec::Vec;
 
 use super::{EncodingError, put_vector, read_vector};
 use crate::codec::{self, Kind, Reader, Sink as _, put_bytes, put_varint};
-use crate::crdt::{Delta, Digest, Epoch, FullState, SyncMessage, Table};
+use crate::{Delta, Digest, Epoch, FullState, SyncMessage, Table};
 
 const ACK: u8 = 0;
 const DIGEST: u8 = 1;

@@ -4,8 +4,8 @@ use alloc::vec::Vec;
 
 use super::columns::{Column, Packer, read_column, unzigzag, zigzag};
 use crate::Micros;
+use crate::ReplicaId;
 use crate::codec::{DecodeError, Reader, put_varint};
-use crate::crdt::ReplicaId;
 
 /// The time that the next section counts from: where the one before it began.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

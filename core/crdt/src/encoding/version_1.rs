@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 use super::replicas::{read_next_replica, read_replica};
 use crate::Micros;
 use crate::codec::{DecodeError, Reader};
-use crate::crdt::{
+use crate::{
     Delta, Dot, Epoch, FullState, Kills, LiveEvent, Path, Record, ReplicaId, VersionVector,
 };
 

@@ -12,8 +12,8 @@ use super::paths::{DEPTH_MAX, is_reserved, object_path, value_path};
 use super::registry::Registry;
 use super::tags;
 use crate::Micros;
-use crate::crdt::types::{counter, ew_flag, lww_register, mv_register, pn_counter};
-use crate::crdt::{Event, HybridClock, MapMut, Path, SetMut, Store, Write};
+use crate::types::{counter, ew_flag, lww_register, mv_register, pn_counter};
+use crate::{Event, HybridClock, MapMut, Path, SetMut, Store, Write};
 
 /// Does an operation to the object under a key, at `now`.
 ///

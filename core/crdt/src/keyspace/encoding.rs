@@ -16,8 +16,8 @@ use alloc::vec::Vec;
 use super::operation::Operation;
 use super::paths::DEPTH_MAX;
 use super::tags::{TagName, TagValue};
+use crate::Kind;
 use crate::codec::{self, DecodeError, Reader, Sink, put_bytes, put_varint};
-use crate::crdt::Kind;
 
 const ADD: u8 = 0;
 const REMOVE: u8 = 1;

@@ -6,7 +6,7 @@ use super::kind::KeyKind;
 use super::operation::OperationName;
 use super::paths::DEPTH_MAX;
 use super::tags::TagName;
-use crate::crdt::{ClockExhausted, CounterError, StoreError, WriteError};
+use crate::{ClockExhausted, CounterError, StoreError, WriteError};
 
 /// Why an operation was refused. Store and clock are unchanged.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]

@@ -2,7 +2,7 @@
 
 use core::fmt;
 
-use crate::crdt::Kind;
+use crate::Kind;
 
 /// What a key holds. The number is its segment in the path; those of a map's kinds are the same.
 ///

@@ -17,8 +17,8 @@ use super::kind::KeyKind;
 use super::paths::{DEPTH_MAX, is_reserved};
 use super::place::Place;
 use super::tags;
-use crate::crdt::types::lww_register;
-use crate::crdt::{
+use crate::types::lww_register;
+use crate::{
     HybridClock, Kind, Layout, LiveEvent, OrMap, PathRef, PnCounter, ReplicaId, Stamp, Store,
 };
 
@@ -72,7 +72,7 @@ impl Layout for Keyspace<'_> {
 }
 
 /// Whether a live event at this path carries the stamp of a [`HybridClock`]: a write to a register
-/// or a tag. A door that judges skew gives it to [`newest_stamp`](crate::crdt::newest_stamp).
+/// or a tag. A door that judges skew gives it to [`newest_stamp`](crate::newest_stamp).
 pub fn is_stamped(path: PathRef<'_>) -> bool {
     let mut segments = path.segments();
     segments.next();

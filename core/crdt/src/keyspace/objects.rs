@@ -6,7 +6,7 @@ use super::kind::KeyKind;
 use super::paths::{after, is_reserved, tag_path, value_path};
 use super::place::fact_of;
 use super::tags::{Fact, Schema, Tag, TagName, resolve};
-use crate::crdt::{Path, Store};
+use crate::{Path, Store};
 
 /// The keys that start with these bytes. Every object is one jump.
 pub(super) fn keys_under<'a>(

@@ -10,10 +10,10 @@ use alloc::vec::Vec;
 use core::fmt;
 
 use super::tags::{TagName, TagValue};
-use crate::crdt::Kind;
+use crate::Kind;
 
 /// A change of an object. Elements, keys and values are bytes, as in the store; for typed ones see
-/// [`Element`](crate::crdt::Element).
+/// [`Element`](crate::Element).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Operation {
     /// Adds an element to a set.

@@ -4,7 +4,7 @@ use alloc::vec::Vec;
 
 use super::kind::KeyKind;
 use super::tags::TagName;
-use crate::crdt::{Kind, Path};
+use crate::{Kind, Path};
 
 /// The key of the schema of tags. Keys that start with a zero byte are the keyspace's own.
 pub(super) const SCHEMA: &[u8] = b"\0schema";

@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 use super::kind::KeyKind;
 use super::paths::SCHEMA;
 use super::tags::{Fact, TagName};
-use crate::crdt::{Live, PathRef};
+use crate::{Live, PathRef};
 
 /// What an event of a keyspace is about.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -9,8 +9,8 @@ use super::query::{Query, matches};
 use super::registry::Registry;
 use super::tags::{Fact, Schema, Tag, TagName};
 use super::value::{Value, value_of};
-use crate::crdt::types::{counter, ew_flag, lww_register, mv_register, pn_counter};
-use crate::crdt::{Element, MapRef, SetRef, Store};
+use crate::types::{counter, ew_flag, lww_register, mv_register, pn_counter};
+use crate::{Element, MapRef, SetRef, Store};
 
 /// The objects in a store, to be read.
 ///

@@ -10,8 +10,8 @@ use super::kind::KeyKind;
 use super::objects::tags_of;
 use super::paths::{DEPTH_MAX, value_path};
 use super::tags::{Tag, TagName};
-use crate::crdt::types::{counter, ew_flag, lww_register, mv_register, pn_counter};
-use crate::crdt::{Kind, MapRef, Path, SetRef, Store};
+use crate::types::{counter, ew_flag, lww_register, mv_register, pn_counter};
+use crate::{Kind, MapRef, Path, SetRef, Store};
 
 /// What a key holds. Elements, keys and values are bytes, in their order.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 use core::fmt;
 
 use super::{Epoch, Expiry, Member, Table};
-use crate::crdt::{ReplicaId, VersionVector};
+use crate::{ReplicaId, VersionVector};
 
 /// One change of the membership, as the log carries it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -22,7 +22,7 @@ pub enum Entry {
     },
     /// What is seen of a fenced replica is agreed.
     ///
-    /// A conditional commit: only by [`Acks::closable`](crate::crdt::Acks::closable) is it known
+    /// A conditional commit: only by [`Acks::closable`](crate::Acks::closable) is it known
     /// that every active replica holds exactly these events, and only as long as the epoch lasts.
     Close {
         /// Who.
@@ -188,7 +188,7 @@ impl Table {
     /// thing more. A replica that was admitted is active at once, but it can hand over nothing until it has
     /// joined the state of a member. If the last members that can are fenced before that, all replicas wait
     /// for each other, for good. So a fence needs another active replica that is known to have `entered`
-    /// this table; [`Acks::entered`](crate::crdt::Acks::entered) of any member lists those. A fence that is
+    /// this table; [`Acks::entered`](crate::Acks::entered) of any member lists those. A fence that is
     /// refused as [`LastActive`](EntryRefused::LastActive) may be tried again when other replicas have
     /// reported, which takes a round or two.
     ///

@@ -7,7 +7,7 @@
 use alloc::collections::BTreeMap;
 
 use super::{Epoch, Member};
-use crate::crdt::{Dot, ReplicaId, VersionVector};
+use crate::{Dot, ReplicaId, VersionVector};
 
 /// Every replica that was ever admitted, with its standing.
 ///
@@ -19,9 +19,9 @@ use crate::crdt::{Dot, ReplicaId, VersionVector};
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Table {
     /// Zero without a list.
-    pub(in crate::crdt) epoch: Epoch,
+    pub(crate) epoch: Epoch,
     /// `None`: unmanaged. At least one is active after epoch zero.
-    pub(in crate::crdt) members: Option<BTreeMap<ReplicaId, Member>>,
+    pub(crate) members: Option<BTreeMap<ReplicaId, Member>>,
 }
 
 impl Table {

@@ -3,7 +3,7 @@
 use core::fmt;
 
 use super::{Replica, ReplicaError};
-use crate::crdt::{ApplyError, EntryRefused, ReplicaId, SyncMessage};
+use crate::{ApplyError, EntryRefused, ReplicaId, SyncMessage};
 
 /// A problem that a replica cannot fix by itself. See [`Replica::alarm`].
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -14,8 +14,8 @@ pub enum Alarm {
     ///
     /// If more events are `claimed` than were `made` here, it is certain: another process uses the id, or
     /// this one was rolled back. The id is then used up, as
-    /// [`Store::is_superseded`](crate::crdt::Store::is_superseded) says, and
-    /// [`Store::reincarnate`](crate::crdt::Store::reincarnate) goes on under another.
+    /// [`Store::is_superseded`](crate::Store::is_superseded) says, and
+    /// [`Store::reincarnate`](crate::Store::reincarnate) goes on under another.
     OwnId {
         /// The id.
         replica: ReplicaId,

@@ -9,8 +9,8 @@
 
 use super::{Change, Mutation, Replica, ReplicaError};
 use crate::Micros;
-use crate::crdt::keyspace::Operation;
-use crate::crdt::{PruneCertificate, PruneOptions, PruneReport, PruneTrigger};
+use crate::keyspace::Operation;
+use crate::{PruneCertificate, PruneOptions, PruneReport, PruneTrigger};
 
 /// What one write can add at most beyond its content: a live dot and the record of one killed dot.
 const WRITE: usize = 128;

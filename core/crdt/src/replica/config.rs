@@ -4,9 +4,9 @@ use alloc::vec::Vec;
 
 use crate::Micros;
 #[cfg(feature = "mutants")]
-use crate::crdt::Rule;
-use crate::crdt::keyspace::Registry;
-use crate::crdt::{PruneOptions, ReplicaId, Store};
+use crate::Rule;
+use crate::keyspace::Registry;
+use crate::{PruneOptions, ReplicaId, Store};
 
 /// How a replica behaves.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -35,7 +35,7 @@ pub struct ReplicaConfig {
     pub pending_events: usize,
     /// How many bytes of metadata it may hold after any step: beyond, records are forgotten and then writes
     /// refused. What others wrote is always taken in.
-    /// See [`SizeReport::metadata`](crate::crdt::SizeReport::metadata).
+    /// See [`SizeReport::metadata`](crate::SizeReport::metadata).
     pub metadata_budget: Option<usize>,
     /// How far ahead of the own clock a register's stamp may be before its message is refused.
     pub max_clock_skew: Micros,

@@ -5,8 +5,8 @@ use alloc::vec::Vec;
 
 use super::Envelope;
 use crate::Micros;
-use crate::crdt::keyspace::KeyspaceError;
-use crate::crdt::{
+use crate::keyspace::KeyspaceError;
+use crate::{
     ApplyError, Delta, EnterError, Entry, Epoch, Event, FullState, MergeReport, PruneCertificate,
     PruneReport, ReadmitError, ReplicaId, Stamp, StoreError, Table, VersionVector,
 };

@@ -4,7 +4,7 @@ use alloc::sync::Arc;
 
 use super::peers::Peers;
 use super::{Change, Replica, ReplicaError};
-use crate::crdt::{Entered, Entry, EntryRefused, Epoch, NotClosable, ReplicaId, Rule};
+use crate::{Entered, Entry, EntryRefused, Epoch, NotClosable, ReplicaId, Rule};
 
 impl Replica {
     pub(super) fn enter(&mut self, index: Epoch, entry: Entry) -> Result<(), ReplicaError> {

@@ -2,7 +2,7 @@
 
 use alloc::sync::Arc;
 
-use crate::crdt::{Delta, Epoch, FullState, ReplicaId, Table, VersionVector};
+use crate::{Delta, Epoch, FullState, ReplicaId, Table, VersionVector};
 
 /// What replicas tell each other.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -14,7 +14,7 @@ use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use super::{Alarm, Replica};
-use crate::crdt::{Entry, ReplicaId, Table};
+use crate::{Entry, ReplicaId, Table};
 
 /// After so many rounds without a word from a member, contacts are greeted as well.
 const SILENCE: u64 = 4;

@@ -5,7 +5,7 @@
 
 use alloc::collections::VecDeque;
 
-use crate::crdt::{Delta, VersionVector};
+use crate::{Delta, VersionVector};
 
 /// The buffer.
 #[derive(Clone, Debug, Default)]

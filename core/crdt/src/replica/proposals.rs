@@ -7,7 +7,7 @@
 use alloc::vec::Vec;
 use core::mem::discriminant;
 
-use crate::crdt::Entry;
+use crate::Entry;
 
 /// The longest pause between two copies, in rounds.
 const LONGEST_PAUSE: u64 = 16;

@@ -10,8 +10,8 @@ use core::mem;
 
 use super::peers::Peers;
 use super::{Alarm, Change, Replica, ReplicaError, SyncMessage};
-use crate::crdt::keyspace::{self, Keyspace};
-use crate::crdt::{
+use crate::keyspace::{self, Keyspace};
+use crate::{
     Acks, ApplyError, EnterError, Entry, EntryRefused, Epoch, FullState, Layout, ReadmitError,
     ReplicaId, Table, VersionVector,
 };

@@ -7,8 +7,8 @@ use xxhash_rust::xxh3::xxh3_64;
 use super::{Change, Digest, Envelope, Replica, ReplicaError, SyncMessage};
 use crate::Micros;
 use crate::codec::put_varint;
-use crate::crdt::keyspace::{self, Keyspace};
-use crate::crdt::{
+use crate::keyspace::{self, Keyspace};
+use crate::{
     ApplyError, Delta, Epoch, FullState, Layout, LiveEvent, MergeReport, PruneTrigger, ReplicaId,
     Store, VersionVector, newest_stamp,
 };

@@ -10,7 +10,7 @@ use alloc::string::{String, ToString};
 use super::tombstone_or_set::timestamp_key;
 use super::{Timestamp, TombstoneOrSet};
 use crate::Micros;
-use crate::crdt::{Dot, OrSet, Path, ReplicaId, Replicated, StoreError};
+use crate::{Dot, OrSet, Path, ReplicaId, Replicated, StoreError};
 
 /// A set in the seed's form, and what did not fit into it.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -4,7 +4,7 @@
 //! the local clock for that, so a replica that was away for longer brings the element back, and
 //! after compaction brings back tags that a later removal has never seen. Nothing here can repair
 //! that: what is missing is the knowledge of what was seen, which
-//! [`OrSet`](crate::crdt::OrSet) keeps in its version vector. What can be done is to say so, and
+//! [`OrSet`](crate::OrSet) keeps in its version vector. What can be done is to say so, and
 //! [`TombstonePruneReport::uncovered`] does.
 
 use alloc::collections::{BTreeMap, BTreeSet};
@@ -13,7 +13,7 @@ use alloc::vec::Vec;
 
 use super::tombstone_or_set::{TagSets, timestamp_key};
 use super::{Timestamp, TombstoneOrSet, TombstonePruneOptions, TombstonePruneReport};
-use crate::crdt::Compaction;
+use crate::Compaction;
 
 /// Which removals the active nodes are known to have.
 ///

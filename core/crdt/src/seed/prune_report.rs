@@ -2,7 +2,7 @@
 
 use super::Timestamp;
 use crate::Micros;
-use crate::crdt::{Compaction, PruneOptions, PruneTrigger};
+use crate::{Compaction, PruneOptions, PruneTrigger};
 
 /// What the seed's rule looks at.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

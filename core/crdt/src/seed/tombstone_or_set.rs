@@ -5,7 +5,7 @@ use alloc::format;
 use alloc::string::{String, ToString};
 
 use super::{Timestamp, TombstonePruneOptions, TombstonePruneReport};
-use crate::crdt::{Compaction, PruneOptions};
+use crate::{Compaction, PruneOptions};
 use crate::{Micros, Random};
 
 /// The seed's add-wins set: two sets of tags that only grow, and when each tag was removed.

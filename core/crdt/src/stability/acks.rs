@@ -5,7 +5,7 @@ use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use crate::crdt::{Epoch, Member, ReplicaId, Table, VersionVector};
+use crate::{Epoch, Member, ReplicaId, Table, VersionVector};
 
 /// One row per replica: the last version vector it reported as *durable*, in one epoch.
 ///
@@ -74,7 +74,7 @@ impl Acks {
     }
 
     /// Goes on to another table with the rows as they are: where a rule is broken.
-    pub(in crate::crdt) fn carry(&mut self, table: &Table) {
+    pub(crate) fn carry(&mut self, table: &Table) {
         self.epoch = self.epoch.max(table.epoch());
     }
 

@@ -5,7 +5,7 @@ use core::ops::RangeInclusive;
 
 use super::Acks;
 use super::acks::meet;
-use crate::crdt::{Epoch, ReplicaId, Table, VersionVector};
+use crate::{Epoch, ReplicaId, Table, VersionVector};
 
 /// What a pruning forgot, and the reports by which no replica needs it.
 ///
@@ -249,7 +249,7 @@ fn push_range(
 }
 
 /// Whether there is a counter in it, and only such as an event can have.
-pub(in crate::crdt) fn is_range(range: &RangeInclusive<u64>) -> bool {
+pub(crate) fn is_range(range: &RangeInclusive<u64>) -> bool {
     1 <= *range.start() && range.start() <= range.end()
 }
 

@@ -17,5 +17,5 @@ mod acks;
 mod certificate;
 
 pub use acks::{Acks, NotClosable};
-pub(in crate::crdt) use certificate::is_range;
+pub(crate) use certificate::is_range;
 pub use certificate::{CertificateError, PruneCertificate};

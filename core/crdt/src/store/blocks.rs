@@ -8,8 +8,8 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::counters::first_above;
-use crate::crdt::Record;
-use crate::crdt::stepwise::stepwise;
+use crate::Record;
+use crate::stepwise::stepwise;
 
 /// The records.
 #[derive(Clone, Debug, Default)]
@@ -145,7 +145,7 @@ mod tests {
     use alloc::vec;
 
     use super::*;
-    use crate::crdt::{Dot, Kills, Path, ReplicaId};
+    use crate::{Dot, Kills, Path, ReplicaId};
     use crate::{Micros, Random};
 
     fn record(counter: u64) -> Record {

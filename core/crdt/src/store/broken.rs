@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 
 use super::Store;
 use super::journal::Journal;
-use crate::crdt::{
+use crate::{
     Epoch, FullState, LiveEvent, MergeReport, Path, Record, ReplicaId, Rule, Table, VersionVector,
     Write,
 };
@@ -29,14 +29,14 @@ impl Store {
 
     /// Breaks [`Rule::CounterOutlivesEvents`]: forgets the own events after the last live one.
     #[cfg(feature = "mutants")]
-    pub(in crate::crdt) fn count_on_from_live(&mut self) {
+    pub(crate) fn count_on_from_live(&mut self) {
         let live = self.live.above(self.replica, 0).last();
         self.forget_beyond(self.replica, live.map_or(0, |live| live.dot.counter));
     }
 
     /// Breaks [`Rule::FencedIsNotHeard`]: whether a sender is heard whom the table has fenced, or who
     /// has not entered it.
-    pub(in crate::crdt) fn hears_although_fenced(&self, sender: ReplicaId, epoch: Epoch) -> bool {
+    pub(crate) fn hears_although_fenced(&self, sender: ReplicaId, epoch: Epoch) -> bool {
         !self.keeps(Rule::FencedIsNotHeard) && epoch <= self.epoch() && self.table.is_open(sender)
     }
 

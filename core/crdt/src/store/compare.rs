@@ -4,7 +4,7 @@ use core::cmp::Ordering;
 
 use super::live::LiveSet;
 use super::run::Slot;
-use crate::crdt::{MergeReport, PathRef};
+use crate::{MergeReport, PathRef};
 
 /// Walks along the paths of both. Reports what vanishes and what comes where one takes over the other, but for the
 /// names of new dots.

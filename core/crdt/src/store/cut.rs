@@ -12,14 +12,14 @@
 //! carried is gone here. So the cut is raised until it holds.
 //!
 //! A cut is not causal: it may have an event and not all that its author had seen. See
-//! [`ReplicaConfig::batch_events`](crate::crdt::ReplicaConfig::batch_events) for what a reader may see.
+//! [`ReplicaConfig::batch_events`](crate::ReplicaConfig::batch_events) for what a reader may see.
 
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 use core::ops::RangeInclusive;
 
 use super::Store;
-use crate::crdt::{Delta, Dot, Record, ReplicaId, Rule, VersionVector};
+use crate::{Delta, Dot, Record, ReplicaId, Rule, VersionVector};
 
 impl Store {
     /// What a replica that has seen `since` lacks, or a first part of that: about `limit` events, more

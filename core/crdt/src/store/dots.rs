@@ -12,9 +12,9 @@ use core::{iter, mem};
 use super::page::{PAGE, Page, weight};
 use super::run::{Key, Keys, Slot};
 use crate::Micros;
-use crate::crdt::rows::{self, add_rows};
-use crate::crdt::version_vector::position;
-use crate::crdt::{Dot, Live, PathRef, ReplicaId};
+use crate::rows::{self, add_rows};
+use crate::version_vector::position;
+use crate::{Dot, Live, PathRef, ReplicaId};
 
 /// The pages, and a row of them per replica.
 #[derive(Debug, Default)]
@@ -363,7 +363,7 @@ mod tests {
     use alloc::vec;
 
     use super::*;
-    use crate::crdt::{LiveEvent, Path};
+    use crate::{LiveEvent, Path};
     use crate::{NodeId, Random};
 
     /// Now and then as long as an entry can say, or a page can hold, or longer.

@@ -4,7 +4,7 @@ use alloc::vec::Vec;
 
 use super::{Live, Store};
 use crate::Micros;
-use crate::crdt::{Dot, Path};
+use crate::{Dot, Path};
 
 /// What a store can say about a path.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -1,13 +1,13 @@
 //! Greetings, answers to them, and the search for two events of one name. What is found when is in
-//! [`greeting`](crate::crdt::greeting).
+//! [`greeting`](crate::greeting).
 
 use alloc::vec::Vec;
 
 use super::Store;
 use super::live::hashes;
 use crate::Micros;
-use crate::crdt::greeting::{Answer, AnswerError, Greeting, News};
-use crate::crdt::{Delta, Dot, Kills, VersionVector};
+use crate::greeting::{Answer, AnswerError, Greeting, News};
+use crate::{Delta, Dot, Kills, VersionVector};
 
 impl Store {
     /// What to greet another replica with. O(replicas).
@@ -43,7 +43,7 @@ impl Store {
     }
 
     /// Whether there is anything to tell the replica that greets.
-    pub(in crate::crdt) fn has_news_for(&self, greeting: &Greeting) -> bool {
+    pub(crate) fn has_news_for(&self, greeting: &Greeting) -> bool {
         match self.basis(greeting) {
             Some(since) => !since.covers(&self.context),
             None => !self.is_told_by(greeting),
@@ -51,13 +51,13 @@ impl Store {
     }
 
     /// What the news for a replica may build on; `None` if it is to be told everything.
-    pub(in crate::crdt) fn basis<'a>(&self, greeting: &'a Greeting) -> Option<&'a VersionVector> {
+    pub(crate) fn basis<'a>(&self, greeting: &'a Greeting) -> Option<&'a VersionVector> {
         let is_usable = greeting.epoch == self.epoch() && greeting.context != self.context;
         is_usable.then_some(&greeting.context)
     }
 
     /// Whether the greeting is that of a replica with the same state.
-    pub(in crate::crdt) fn is_told_by(&self, greeting: &Greeting) -> bool {
+    pub(crate) fn is_told_by(&self, greeting: &Greeting) -> bool {
         greeting.epoch == self.epoch()
             && greeting.content == self.content_hash()
             && greeting.context == self.context
@@ -68,7 +68,7 @@ impl Store {
     /// What the answer cannot be joined for, in another way, is left to the join. O(news · log n).
     ///
     /// `foreseen_text` is [`foreseen`](Self::foreseen) for texts.
-    pub(in crate::crdt) fn check_names(
+    pub(crate) fn check_names(
         &self,
         answer: &Answer,
         foreseen_text: fn(&Self, &Delta) -> Option<u64>,
@@ -78,8 +78,7 @@ impl Store {
         if news.epoch() != self.epoch() || news.context().get(self.replica) > made {
             return Ok(());
         }
-        let (News::Delta(Delta { live, .. }) | News::Full(crate::crdt::FullState { live, .. })) =
-            news;
+        let (News::Delta(Delta { live, .. }) | News::Full(crate::FullState { live, .. })) = news;
         let mut held = self.held();
         for event in live {
             // Nothing here has the name of an event that was not seen.
@@ -110,7 +109,7 @@ impl Store {
     }
 
     /// When an event was made; `None` if nothing is left of it.
-    pub(in crate::crdt) fn made_at(&self, dot: Dot) -> Option<Micros> {
+    pub(crate) fn made_at(&self, dot: Dot) -> Option<Micros> {
         let live = self.get(dot).map(|live| live.at);
         live.or_else(|| self.journal.get(dot).map(|record| record.at))
     }

@@ -12,10 +12,10 @@ use alloc::vec::Vec;
 
 use super::live::{LiveSet, Removal};
 use super::{Live, Standing, Store};
-use crate::crdt::delta::validate_entries;
-use crate::crdt::live_list::LiveList;
-use crate::crdt::version_vector::Bounds;
-use crate::crdt::{
+use crate::delta::validate_entries;
+use crate::live_list::LiveList;
+use crate::version_vector::Bounds;
+use crate::{
     ApplyError, Delta, Dot, Epoch, FullState, Kills, LiveEvent, MergeReport, Path, Record,
     ReplicaId, Rule, Table, VersionVector,
 };
@@ -157,7 +157,7 @@ impl Store {
 
     /// Puts decoded parts together: what is live, and a full state beside it. Refuses what breaks K or P
     /// between them.
-    pub(in crate::crdt) fn assemble(
+    pub(crate) fn assemble(
         replica: ReplicaId,
         table: Arc<Table>,
         retired: Option<Epoch>,
@@ -238,7 +238,7 @@ impl Store {
 
     /// Our live dots that the sender has seen, as its table reads it, and does not list: they are
     /// dead.
-    pub(in crate::crdt) fn not_listed(&self, full: &FullState, table: &Table) -> Kills {
+    pub(crate) fn not_listed(&self, full: &FullState, table: &Table) -> Kills {
         let mut listed = full.live.iter().map(|event| event.dot).peekable();
         let mut is_listed = |dot: Dot| {
             while let Some(next) = listed.peek() {

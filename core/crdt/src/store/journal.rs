@@ -8,10 +8,10 @@ use core::mem;
 use alloc::vec::Vec;
 
 use super::blocks::Blocks;
-use crate::crdt::rows::add_rows;
-use crate::crdt::stepwise::stepwise;
-use crate::crdt::version_vector::position;
-use crate::crdt::{Dot, Record, ReplicaId};
+use crate::rows::add_rows;
+use crate::stepwise::stepwise;
+use crate::version_vector::position;
+use crate::{Dot, Record, ReplicaId};
 
 /// The records.
 #[derive(Clone, Debug, Default)]

@@ -13,11 +13,11 @@ use super::dots::Dots;
 use super::order::{Order, Start};
 use super::page::PAGE;
 use super::run::{Key, Keys, Slot};
+use crate::Live;
 use crate::Micros;
-use crate::crdt::Live;
-use crate::crdt::live_list::LiveList;
-use crate::crdt::stepwise::stepwise;
-use crate::crdt::{Dot, Kills, Path, PathRef, ReplicaId};
+use crate::live_list::LiveList;
+use crate::stepwise::stepwise;
+use crate::{Dot, Kills, Path, PathRef, ReplicaId};
 
 /// The live dots.
 #[derive(Debug, Default)]

@@ -10,11 +10,11 @@ use alloc::vec::Vec;
 
 use super::compare::compare;
 use super::{Live, Store};
-use crate::crdt::delta::validate_entries;
-use crate::crdt::rules::Rules;
-use crate::crdt::stepwise::stepwise;
-use crate::crdt::version_vector::Bounds;
-use crate::crdt::{ApplyError, MergeReport, Path, Record, VersionVector};
+use crate::delta::validate_entries;
+use crate::rules::Rules;
+use crate::stepwise::stepwise;
+use crate::version_vector::Bounds;
+use crate::{ApplyError, MergeReport, Path, Record, VersionVector};
 
 impl Store {
     /// Joins all that another replica knows. The same as applying its delta, or its full state where
@@ -101,7 +101,7 @@ impl Store {
     }
 
     /// What is live here and not in `seen`, by dot.
-    pub(in crate::crdt) fn live_beyond<'a>(
+    pub(crate) fn live_beyond<'a>(
         &'a self,
         seen: &'a VersionVector,
     ) -> impl Iterator<Item = Live<'a>> + 'a {
@@ -110,7 +110,7 @@ impl Store {
     }
 
     /// The records kept here of events not in `seen`, by dot.
-    pub(in crate::crdt) fn records_beyond<'a>(
+    pub(crate) fn records_beyond<'a>(
         &'a self,
         seen: &'a VersionVector,
     ) -> impl Iterator<Item = &'a Record> + 'a {

@@ -39,7 +39,7 @@ use alloc::vec::Vec;
 
 pub use explain::{Explanation, Removal};
 pub use prune::{Compaction, PruneOptions, PruneReport, PruneTrigger};
-pub(in crate::crdt) use reconcile::Amounts;
+pub(crate) use reconcile::Amounts;
 pub use retirement::{EnterError, Entered, ReadmitError};
 pub use size::SizeReport;
 

@@ -10,7 +10,7 @@ use alloc::vec::Vec;
 use core::cell::Cell;
 
 use super::run::{Entry, Key, Keys, Place, Run, Slot};
-use crate::crdt::stepwise::stepwise;
+use crate::stepwise::stepwise;
 
 /// The slots, sorted by path and dot.
 #[derive(Debug, Default)]
@@ -275,7 +275,7 @@ mod tests {
 
     use super::*;
     use crate::Random;
-    use crate::crdt::{Dot, ReplicaId};
+    use crate::{Dot, ReplicaId};
 
     /// Slots that stand for themselves, in a form with long shared prefixes.
     struct Names(Vec<Vec<u8>>);

@@ -8,7 +8,7 @@ use alloc::vec::Vec;
 
 use super::counters::first_above;
 use crate::Micros;
-use crate::crdt::{Dot, Live, PathRef, ReplicaId};
+use crate::{Dot, Live, PathRef, ReplicaId};
 
 /// The most dots of a page.
 pub(super) const PAGE: usize = 256;

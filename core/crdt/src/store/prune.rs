@@ -10,7 +10,7 @@ use alloc::vec::Vec;
 
 use super::Store;
 use crate::Micros;
-use crate::crdt::{Dot, ReplicaId, VersionVector};
+use crate::{Dot, ReplicaId, VersionVector};
 
 /// Which records may go.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -28,7 +28,7 @@ pub struct PruneOptions {
     pub frontier: Option<VersionVector>,
 }
 
-/// What becomes of an element of a [classic set](crate::crdt::seed::TombstoneOrSet) that is present and
+/// What becomes of an element of a [classic set](crate::seed::TombstoneOrSet) that is present and
 /// has removed tags of sufficient age.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Compaction {

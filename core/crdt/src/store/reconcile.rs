@@ -9,26 +9,26 @@
 use alloc::vec::Vec;
 
 use super::{Live, Store, StoreError};
-use crate::crdt::greeting::ReconcileError;
-use crate::crdt::{
+use crate::greeting::ReconcileError;
+use crate::{
     ApplyError, Delta, Dot, FullState, Kills, Path, PathRef, Record, ReplicaId, VersionVector,
     Write,
 };
 
 /// What adds up, and so must not be made anew where it comes again by itself.
-pub(in crate::crdt) struct Amounts {
+pub(crate) struct Amounts {
     /// Whether it is at this path.
-    pub(in crate::crdt) are_at: fn(PathRef<'_>) -> bool,
+    pub(crate) are_at: fn(PathRef<'_>) -> bool,
     /// Where one lies that is made anew under another id.
-    pub(in crate::crdt) under: fn(PathRef<'_>, ReplicaId) -> Path,
+    pub(crate) under: fn(PathRef<'_>, ReplicaId) -> Path,
     /// What is known of replicas other than the own one, beyond what the other side has seen.
-    pub(in crate::crdt) of_others: Option<Delta>,
+    pub(crate) of_others: Option<Delta>,
 }
 
 impl Store {
     /// Takes the state of another replica, and makes anew, as `replica`, what was shown beyond it, with the
     /// times that it had.
-    pub(in crate::crdt) fn reconcile(
+    pub(crate) fn reconcile(
         &mut self,
         replica: ReplicaId,
         theirs: &FullState,
@@ -40,7 +40,7 @@ impl Store {
     }
 
     /// The result of [`reconcile`](Self::reconcile), as a new store without text.
-    pub(in crate::crdt) fn reconciled(
+    pub(crate) fn reconciled(
         &self,
         replica: ReplicaId,
         theirs: &FullState,
@@ -90,7 +90,7 @@ impl Store {
 
     /// Refuses an id that either side has used, and members of a table: a new id has to be admitted
     /// there, and [`reincarnate`](Self::reincarnate) begins that.
-    pub(in crate::crdt) fn check_unused(
+    pub(crate) fn check_unused(
         &self,
         replica: ReplicaId,
         theirs: &FullState,
@@ -109,7 +109,7 @@ impl Store {
 
     /// What is known here of other replicas, beyond what `theirs` contains. `None` if the journal no
     /// longer says.
-    pub(in crate::crdt) fn news_of_others(&self, theirs: &VersionVector) -> Option<Delta> {
+    pub(crate) fn news_of_others(&self, theirs: &VersionVector) -> Option<Delta> {
         let mut news = self.delta_since(theirs)?;
         let (own, known) = (self.replica, theirs.get(self.replica));
         let upto = news.upto.iter();

@@ -15,7 +15,7 @@ use alloc::vec::Vec;
 
 use super::join::check_sender;
 use super::{Standing, Store};
-use crate::crdt::{
+use crate::{
     ApplyError, Dot, Entry, EntryRefused, Epoch, Event, Expiry, FullState, Member, MergeReport,
     Path, ReplicaId, Rule, StoreError, Table, VersionVector,
 };
@@ -177,7 +177,7 @@ impl Store {
     }
 
     /// Takes it from a disk that the id is used up.
-    pub(in crate::crdt) fn supersede(&mut self) {
+    pub(crate) fn supersede(&mut self) {
         self.standing = Standing::Superseded;
     }
 
@@ -232,7 +232,7 @@ impl Store {
     }
 
     /// What a request to be readmitted says was seen here.
-    pub(in crate::crdt) fn readmission_vector(&self) -> VersionVector {
+    pub(crate) fn readmission_vector(&self) -> VersionVector {
         let seen = self.table.expand(&self.context);
         if self.keeps(Rule::ReadmittedKeepsDots) {
             return seen;
@@ -297,7 +297,7 @@ impl Store {
 
     /// Takes back an event of this replica from a disk, as [`redo`](Self::redo) does. Where the agreement on a
     /// closed replica is broken on purpose, it may have killed what the table calls unseen.
-    pub(in crate::crdt) fn redo_own(&mut self, event: &Event) -> Result<(), StoreError> {
+    pub(crate) fn redo_own(&mut self, event: &Event) -> Result<(), StoreError> {
         match self.redo(event) {
             Err(StoreError::KillsUnseen { .. }) if !self.checks_agreement() => {
                 self.incorporate(event, None);

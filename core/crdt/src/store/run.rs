@@ -7,8 +7,8 @@
 use alloc::boxed::Box;
 use alloc::vec::Vec;
 
-use crate::crdt::Dot;
-use crate::crdt::path_order::common_prefix;
+use crate::Dot;
+use crate::path_order::common_prefix;
 
 /// A place in a table that is kept elsewhere.
 pub(super) type Slot = u32;

@@ -7,11 +7,11 @@ use alloc::vec::Vec;
 
 use super::{Store, StoreError};
 use crate::Micros;
-use crate::crdt::live_list::{LiveBuffer, LiveList};
-use crate::crdt::text::{
+use crate::live_list::{LiveBuffer, LiveList};
+use crate::text::{
     Deletion, Fragments, Gap, LIMIT, Listener, Piece, Run, Span, Spans, Texts, order_of, spans_of,
 };
-use crate::crdt::{
+use crate::{
     ApplyError, Delta, Dot, FullState, Live, LiveEvent, MergeReport, Path, Record, ReplicaId,
     VersionVector,
 };
@@ -29,7 +29,7 @@ impl Store {
     }
 
     /// Fails if a decoded state has text.
-    pub(in crate::crdt) fn expect_no_text(
+    pub(crate) fn expect_no_text(
         live: &mut LiveList<'_>,
         _: &LiveBuffer,
         _: &dyn Fn(Dot) -> bool,
@@ -41,7 +41,7 @@ impl Store {
     }
 
     /// Completes a decoded state with the events that its image omits, and takes the text events out.
-    pub(in crate::crdt) fn extract_text<'a>(
+    pub(crate) fn extract_text<'a>(
         live: &mut LiveList<'a>,
         omitted: &'a LiveBuffer,
         seen: &dyn Fn(Dot) -> bool,
@@ -62,7 +62,7 @@ impl Store {
     }
 
     /// The next dot, if there are enough for `count` characters.
-    pub(in crate::crdt) fn next_text_dot(&self, count: usize) -> Result<Dot, StoreError> {
+    pub(crate) fn next_text_dot(&self, count: usize) -> Result<Dot, StoreError> {
         self.check_sound()?;
         let dot = self.next_dot()?;
         let fits = dot.counter.saturating_add(count as u64) < LIMIT;
@@ -72,7 +72,7 @@ impl Store {
     }
 
     /// Inserts a run that has the next dots of this replica, and whose positions belong into a gap.
-    pub(in crate::crdt) fn insert_text(
+    pub(crate) fn insert_text(
         &mut self,
         path: &Path,
         gap: Gap,
@@ -89,7 +89,7 @@ impl Store {
     }
 
     /// Deletes the characters at the positions of these pieces, as one event. Returns whether there were any.
-    pub(in crate::crdt) fn delete_text(
+    pub(crate) fn delete_text(
         &mut self,
         at: Micros,
         path: &Path,
@@ -126,7 +126,7 @@ impl Store {
     }
 
     /// [`apply`](Self::apply) for a document.
-    pub(in crate::crdt) fn apply_with_text(
+    pub(crate) fn apply_with_text(
         &mut self,
         delta: &Delta,
         listener: Listener<'_>,
@@ -150,7 +150,7 @@ impl Store {
     }
 
     /// [`apply_full`](Self::apply_full) for a document. Only a mutant leaves out `deletes`.
-    pub(in crate::crdt) fn apply_full_with_text(
+    pub(crate) fn apply_full_with_text(
         &mut self,
         full: &FullState,
         deletes: bool,
@@ -170,13 +170,13 @@ impl Store {
         Ok(report)
     }
 
-    pub(in crate::crdt) fn fragments_of(&self, full: &FullState) -> Result<Fragments, ApplyError> {
+    pub(crate) fn fragments_of(&self, full: &FullState) -> Result<Fragments, ApplyError> {
         Fragments::of(&full.live)?.inside(&|dot| self.table.seen(dot, &full.context))
     }
 
     /// Fills the texts of a store that [`reconciled`](Self::reconciled) made of `before` and `theirs`, with the
     /// characters that keep their dots. Returns the texts of `theirs`.
-    pub(in crate::crdt) fn reconcile_text(
+    pub(crate) fn reconcile_text(
         &mut self,
         before: &Self,
         theirs: &FullState,

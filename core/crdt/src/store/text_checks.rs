@@ -5,12 +5,12 @@
 use alloc::vec::Vec;
 
 use super::Store;
-use crate::crdt::text::{Deletion, Fragments, Span, Spans, hash_of, spans_of};
-use crate::crdt::{Delta, Dot, FullState, LiveEvent, News, VersionVector};
+use crate::text::{Deletion, Fragments, Span, Spans, hash_of, spans_of};
+use crate::{Delta, Dot, FullState, LiveEvent, News, VersionVector};
 
 impl Store {
     /// A dot that is live both here and in a message, as different events or characters.
-    pub(in crate::crdt) fn clash(&self, live: &[LiveEvent]) -> Option<Dot> {
+    pub(crate) fn clash(&self, live: &[LiveEvent]) -> Option<Dot> {
         // A text event with a new dot can still hold known characters of other replicas.
         let is_suspect = |event: &LiveEvent| event.is_text() || self.context.contains(event.dot);
         if !live.iter().any(is_suspect) {
@@ -52,7 +52,7 @@ impl Store {
 
     /// The hash that the texts must have at the sender of a delta, if no ID was reused. `None` if characters that are
     /// live there may have been deleted here.
-    pub(in crate::crdt) fn foreseen_text(&self, delta: &Delta) -> Option<u64> {
+    pub(crate) fn foreseen_text(&self, delta: &Delta) -> Option<u64> {
         let mut own = self.records_beyond(&delta.upto).filter_map(Deletion::of);
         if own.any(|deletion| !deletion.spans.within(&delta.upto).is_empty()) {
             return None;
@@ -71,7 +71,7 @@ impl Store {
     }
 
     /// Whether a full state would remove a character without having a new tombstone for it.
-    pub(in crate::crdt) fn removes_text_silently(&self, full: &FullState) -> bool {
+    pub(crate) fn removes_text_silently(&self, full: &FullState) -> bool {
         self.fragments_of(full).is_ok_and(|listed| {
             let explained = self.removed_by(self.unseen_deletions(&full.records));
             !self
@@ -85,7 +85,7 @@ impl Store {
     /// with this one on which of the `shared` dots are live.
     ///
     /// Under a reused ID it may not, because a tombstone removes characters only from its own text.
-    pub(in crate::crdt) fn agrees_on(
+    pub(crate) fn agrees_on(
         &self,
         shared: &Spans,
         live: &[LiveEvent],
@@ -126,7 +126,7 @@ impl Store {
     }
 
     /// The size of the texts after merging an update. O(size), because it merges into a copy.
-    pub(in crate::crdt) fn text_size_after(&self, news: &News) -> usize {
+    pub(crate) fn text_size_after(&self, news: &News) -> usize {
         let (News::Delta(Delta { live, .. }) | News::Full(FullState { live, .. })) = news;
         let fragments = Fragments::of(live).unwrap_or_default();
         let deletions = match news {

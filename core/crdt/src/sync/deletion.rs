@@ -4,7 +4,7 @@
 //! of a replica in that version descends from the deleted document.
 
 use super::{SyncError, SyncedDoc};
-use crate::crdt::{Greeting, Replicated, VersionVector};
+use crate::{Greeting, Replicated, VersionVector};
 
 impl SyncedDoc {
     /// Makes all links refuse copies of a deleted document, given its last [`version`](Self::version).

@@ -1,7 +1,7 @@
 //! Why an update, a message or stored data was refused.
 
 use crate::codec::DecodeError;
-use crate::crdt::{AnswerError, ApplyError, EncodingError, ReconcileError};
+use crate::{AnswerError, ApplyError, EncodingError, ReconcileError};
 
 /// Why an update, a message or stored data was refused.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]

@@ -2,7 +2,7 @@
 
 use alloc::vec::Vec;
 
-use crate::crdt::doc::{Patch, Place, TextOp};
+use crate::doc::{Patch, Place, TextOp};
 
 /// A number of your choice that says who caused a step. It is passed on with events and selects steps for undo.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]

@@ -4,7 +4,7 @@ use alloc::vec::Vec;
 
 use super::{Event, HistoryId, Origin, SyncedDoc};
 use crate::Micros;
-use crate::crdt::doc::{DocError, Place, Undo};
+use crate::doc::{DocError, Place, Undo};
 
 /// Which steps a history records, and how.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -68,7 +68,7 @@ impl SyncedDoc {
     }
 
     /// Reverts the last group of steps, as a step with this origin. Returns whether there was one. See
-    /// [`Doc::undo`](crate::crdt::doc::Doc::undo) for what happens to other replicas' edits.
+    /// [`Doc::undo`](crate::doc::Doc::undo) for what happens to other replicas' edits.
     pub fn undo(&mut self, now: Micros, id: HistoryId, origin: Origin) -> Result<bool, DocError> {
         self.revert(now, id, origin, UNDO)
     }

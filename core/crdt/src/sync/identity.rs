@@ -3,7 +3,7 @@
 //! Every ID that wrote stays in the document. A session that ends can therefore hand its ID to one later session.
 
 use super::SyncedDoc;
-use crate::crdt::{Dot, ReplicaId, Replicated, VersionVector};
+use crate::{Dot, ReplicaId, Replicated, VersionVector};
 
 impl SyncedDoc {
     /// Stops writing under the current replica ID and returns its last event, from which one other session may

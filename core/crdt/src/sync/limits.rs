@@ -3,8 +3,8 @@
 use super::link::Link;
 use super::message::{CHUNK, LAST_CHUNK, PRESENCE, Update};
 use super::{SyncError, SyncedDoc};
-use crate::crdt::Replicated;
-use crate::crdt::encoding::count_named_replicas;
+use crate::Replicated;
+use crate::encoding::count_named_replicas;
 
 /// How many replica IDs a message may name beyond those of the document. Every session that wrote has at most one.
 const NEW_REPLICAS: usize = 1 << 16;

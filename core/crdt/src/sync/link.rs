@@ -10,8 +10,8 @@ use super::message::{
 };
 use super::outbox::{CHUNK_BYTES, Outbox};
 use super::stream::Stream;
-use crate::crdt::doc::{Doc, DocRule};
-use crate::crdt::{Delta, Greeting, Replicated, VersionVector};
+use crate::doc::{Doc, DocRule};
+use crate::{Delta, Greeting, Replicated, VersionVector};
 
 /// After this many sync requests in a row that changed nothing, a link gives up.
 const MOST_REQUESTS: u8 = 32;

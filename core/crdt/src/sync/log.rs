@@ -21,8 +21,8 @@ use super::message::Update;
 use crate::NodeId;
 use crate::codec::hash;
 use crate::codec::{DecodeError, Kind};
-use crate::crdt::doc::Doc;
-use crate::crdt::{Delta, EncodingError, News, ReplicaId, Replicated};
+use crate::doc::Doc;
+use crate::{Delta, EncodingError, News, ReplicaId, Replicated};
 
 const FORMAT: u8 = 2;
 const LENGTH: usize = 4;

@@ -8,7 +8,7 @@ use super::message::{Update, event_weight};
 use super::pending::Pending;
 use super::{Origin, SyncError, SyncedDoc};
 use crate::Micros;
-use crate::crdt::{
+use crate::{
     AnswerError, ApplyError, Delta, FullState, Greeting, News, Replicated, Store, VersionVector,
 };
 

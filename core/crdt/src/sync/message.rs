@@ -5,7 +5,7 @@
 
 use alloc::vec::Vec;
 
-use crate::crdt::{Answer, Delta, EncodingError, Live, LiveEvent, News};
+use crate::{Answer, Delta, EncodingError, Live, LiveEvent, News};
 
 /// A sync request, with a version. The receiver replies with what is missing and with [`VERSION`].
 pub(super) const HELLO: u8 = 1;
@@ -95,7 +95,7 @@ pub(super) fn weight(delta: &Delta) -> usize {
     live.chain(records).sum::<usize>() + 64 * delta.upto.len()
 }
 
-/// What a live event adds to the [size](crate::crdt::Store::size) of a store.
+/// What a live event adds to the [size](crate::Store::size) of a store.
 pub(super) fn event_weight(live: Live<'_>) -> usize {
     32 + live.path.as_bytes().len() + live.payload.len()
 }

@@ -9,8 +9,8 @@ use alloc::vec::Vec;
 
 use super::message::{CHUNK, LAST_CHUNK, PRESENCE, PRESENCE_BYTES, UPDATE, encode_update, weight};
 use super::stream::Stream;
-use crate::crdt::doc::Doc;
-use crate::crdt::{Delta, VersionVector};
+use crate::doc::Doc;
+use crate::{Delta, VersionVector};
 
 /// The most content of one message, where the other side takes chunks.
 pub(super) const CHUNK_BYTES: usize = 32 << 10;

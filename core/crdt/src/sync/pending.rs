@@ -7,8 +7,8 @@ use core::cmp::Ordering;
 
 use super::event::Source;
 use super::message::{Update, weight};
-use crate::crdt::version_vector::position;
-use crate::crdt::{News, ReplicaId, VersionVector};
+use crate::version_vector::position;
+use crate::{News, ReplicaId, VersionVector};
 
 /// Updates wait up to this many bytes. Further ones are dropped, and come again with the next sync.
 const MOST_BYTES: usize = 64 << 20;

@@ -16,8 +16,8 @@ use super::{Event, LinkId, LinkOptions, Role, SyncError, SyncedDoc};
 use crate::Micros;
 use crate::codec::DecodeError;
 use crate::codec::hash;
-use crate::crdt::doc::DocRule;
-use crate::crdt::{Answer, Greeting, News, Replicated};
+use crate::doc::DocRule;
+use crate::{Answer, Greeting, News, Replicated};
 
 impl SyncedDoc {
     /// Adds a connection to another replica. Call [`start`](Self::start) when it is open.

@@ -7,8 +7,8 @@ use alloc::vec::Vec;
 use super::message::Update;
 use super::{Origin, StoreLayout, SyncError, SyncedDoc};
 use crate::Micros;
+use crate::Replicated;
 use crate::codec::hash;
-use crate::crdt::Replicated;
 
 /// Merges records into one. Records that build on a missing one are returned beside it, unchanged.
 ///

@@ -20,9 +20,9 @@ use core::mem;
 use super::message::{Update, encode_update};
 use super::{Origin, StoreId, StoreLayout, SyncError, SyncedDoc};
 use crate::Micros;
-use crate::crdt::doc::DocRule;
-use crate::crdt::text::Spans;
-use crate::crdt::{AnswerError, News, Record, ReplicaId, Replicated, VersionVector};
+use crate::doc::DocRule;
+use crate::text::Spans;
+use crate::{AnswerError, News, Record, ReplicaId, Replicated, VersionVector};
 
 /// The approximate cost of a row in the database, apart from its update.
 const ROW_OVERHEAD: usize = 128;

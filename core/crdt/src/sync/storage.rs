@@ -9,8 +9,8 @@ use alloc::vec::Vec;
 use super::message::{Update, encode_update};
 use super::{Origin, StoreId, SyncError, SyncedDoc, log};
 use crate::Micros;
-use crate::crdt::doc::DocRule;
-use crate::crdt::{News, Replicated, VersionVector};
+use crate::doc::DocRule;
+use crate::{News, Replicated, VersionVector};
 
 /// A log is rewritten when it is this many times as large as its snapshot, and at least this large.
 const GROWTH: usize = 4;
@@ -206,7 +206,7 @@ impl SyncedDoc {
         }
     }
 
-    /// The [revision](crate::crdt::doc::Doc::revision) up to which the document is durable in a store.
+    /// The [revision](crate::doc::Doc::revision) up to which the document is durable in a store.
     pub fn stored_revision(&self, store: StoreId) -> u64 {
         let writer = self.writers.iter().find(|writer| writer.id == store);
         writer.map_or(0, |writer| writer.stored)

@@ -17,9 +17,9 @@ use xxhash_rust::xxh3::xxh3_64_with_seed;
 use super::message::STREAM;
 use crate::Micros;
 use crate::codec::{DecodeError, Reader, put_bytes, put_varint};
-use crate::crdt::encoding::{put_replica, read_replica, unzigzag, zigzag};
-use crate::crdt::path_order::common_prefix;
-use crate::crdt::{Delta, Dot, LiveEvent, Path, Record, ReplicaId};
+use crate::encoding::{put_replica, read_replica, unzigzag, zigzag};
+use crate::path_order::common_prefix;
+use crate::{Delta, Dot, LiveEvent, Path, Record, ReplicaId};
 
 /// Flags of the kind: the stream starts here, and the update is the next event of one replica.
 const FIRST: u8 = 1;

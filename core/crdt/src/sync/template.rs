@@ -8,8 +8,8 @@ use super::limits::check_named_replicas;
 use super::message::{HELLO, PRESENCE};
 use super::{Origin, SyncError, SyncedDoc};
 use crate::codec::hash;
-use crate::crdt::doc::Doc;
-use crate::crdt::{Delta, Greeting, ReplicaId, Replicated, VersionVector};
+use crate::doc::Doc;
+use crate::{Delta, Greeting, ReplicaId, Replicated, VersionVector};
 use crate::{Micros, NodeId, Random};
 
 /// What a client has when it asks for a document that a server lacks.

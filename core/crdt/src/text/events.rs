@@ -12,45 +12,45 @@ use super::layers::Layers;
 use super::spans::{Span, Spans};
 use crate::Micros;
 use crate::codec::{Reader, put_varint};
-use crate::crdt::path_order::order_of;
-use crate::crdt::{ApplyError, Dot, ForeignEvent, Live, LiveEvent, Path, PathRef, Record};
+use crate::path_order::order_of;
+use crate::{ApplyError, Dot, ForeignEvent, Live, LiveEvent, Path, PathRef, Record};
 
 /// The last segment of a text's path. No UTF-8 starts with its first byte.
-pub(in crate::crdt) const SEGMENT: [u8; 2] = [0xfc, b'T'];
+pub(crate) const SEGMENT: [u8; 2] = [0xfc, b'T'];
 const PATH_END: [u8; 6] = [0, 1, SEGMENT[0], SEGMENT[1], 0, 1];
 
 /// The characters of a text event.
-pub(in crate::crdt) struct Fragment {
-    pub(in crate::crdt) path: Path,
-    pub(in crate::crdt) layers: Layers,
-    pub(in crate::crdt) spans: Spans,
+pub(crate) struct Fragment {
+    pub(crate) path: Path,
+    pub(crate) layers: Layers,
+    pub(crate) spans: Spans,
     pub(super) newest_writer: u64,
 }
 
 /// The text events of a message, decoded.
 #[derive(Default)]
-pub(in crate::crdt) struct Fragments {
-    pub(in crate::crdt) all: Vec<Fragment>,
+pub(crate) struct Fragments {
+    pub(crate) all: Vec<Fragment>,
     /// The dots of all their characters.
-    pub(in crate::crdt) spans: Spans,
+    pub(crate) spans: Spans,
 }
 
 /// The characters that a tombstone removes from a text.
-pub(in crate::crdt) struct Deletion {
-    pub(in crate::crdt) path: Path,
-    pub(in crate::crdt) spans: Spans,
+pub(crate) struct Deletion {
+    pub(crate) path: Path,
+    pub(crate) spans: Spans,
 }
 
-pub(in crate::crdt) fn is_text_path(path: PathRef<'_>) -> bool {
+pub(crate) fn is_text_path(path: PathRef<'_>) -> bool {
     path.as_bytes().last_chunk() == Some(&PATH_END)
 }
 
 impl Live<'_> {
-    pub(in crate::crdt) fn is_text(&self) -> bool {
+    pub(crate) fn is_text(&self) -> bool {
         self.at == Micros::ZERO && !self.payload.is_empty() && is_text_path(self.path)
     }
 
-    pub(in crate::crdt) fn refusal(&self, expected: &'static str) -> ApplyError {
+    pub(crate) fn refusal(&self, expected: &'static str) -> ApplyError {
         let (dot, path) = (self.dot, self.path.to_path());
         ApplyError::Foreign(ForeignEvent {
             dot,
@@ -61,18 +61,18 @@ impl Live<'_> {
 }
 
 impl LiveEvent {
-    pub(in crate::crdt) fn is_text(&self) -> bool {
+    pub(crate) fn is_text(&self) -> bool {
         self.at == Micros::ZERO && Live::from(self).is_text()
     }
 }
 
 impl Record {
-    pub(in crate::crdt) fn deletes_text(&self) -> bool {
+    pub(crate) fn deletes_text(&self) -> bool {
         is_text_path(self.path.as_ref().above(1))
     }
 
     /// Whether this tombstone deletes all the characters of an earlier one, and so may have replaced it.
-    pub(in crate::crdt) fn absorbs(&self, earlier: &Self) -> bool {
+    pub(crate) fn absorbs(&self, earlier: &Self) -> bool {
         let (Some(own), Some(other)) = (Deletion::of(self), Deletion::of(earlier)) else {
             return false;
         };
@@ -83,7 +83,7 @@ impl Record {
 }
 
 impl Fragments {
-    pub(in crate::crdt) fn of(events: &[LiveEvent]) -> Result<Self, ApplyError> {
+    pub(crate) fn of(events: &[LiveEvent]) -> Result<Self, ApplyError> {
         if !events.iter().any(LiveEvent::is_text) {
             return Ok(Self::default());
         }
@@ -91,7 +91,7 @@ impl Fragments {
     }
 
     /// Decodes the text events among the live events of a message, and checks that no dot occurs twice.
-    pub(in crate::crdt) fn among(events: &[Live<'_>]) -> Result<Self, ApplyError> {
+    pub(crate) fn among(events: &[Live<'_>]) -> Result<Self, ApplyError> {
         let disjoint = |spans: &[Span]| match Spans::with_duplicate(spans) {
             (_, Some(dot)) => Err(ApplyError::OutOfOrder { dot }),
             (spans, None) => Ok(spans),
@@ -128,7 +128,7 @@ impl Fragments {
     }
 
     /// Checks that every character lies in the interval that the message covers.
-    pub(in crate::crdt) fn inside(self, covers: &dyn Fn(Dot) -> bool) -> Result<Self, ApplyError> {
+    pub(crate) fn inside(self, covers: &dyn Fn(Dot) -> bool) -> Result<Self, ApplyError> {
         for span in self.spans.extents() {
             for dot in [span.start(), span.end()] {
                 if !covers(dot) {
@@ -142,7 +142,7 @@ impl Fragments {
 
 impl Deletion {
     /// `None` for a tombstone that does not concern a text.
-    pub(in crate::crdt) fn of(record: &Record) -> Option<Self> {
+    pub(crate) fn of(record: &Record) -> Option<Self> {
         let lengths = record.deletes_text().then(|| record.path.last())??;
         let (mut lengths, mut spans) = (Reader::new(&lengths), Vec::new());
         for &last in record.kills.iter() {
@@ -160,7 +160,7 @@ impl Deletion {
     }
 
     /// One deletion for each text, by path. Finding the characters takes a pass over the text, so it is done once.
-    pub(in crate::crdt) fn by_text(deletions: Vec<Self>) -> Vec<Self> {
+    pub(crate) fn by_text(deletions: Vec<Self>) -> Vec<Self> {
         if deletions.len() < 2 {
             return deletions;
         }
@@ -186,7 +186,7 @@ impl Deletion {
         joined
     }
 
-    pub(in crate::crdt) fn to_record(&self, dot: Dot, at: Micros) -> Record {
+    pub(crate) fn to_record(&self, dot: Dot, at: Micros) -> Record {
         let (mut lengths, mut kills) = (Vec::new(), Vec::new());
         for span in self.spans.iter() {
             put_varint(&mut lengths, span.last - span.first + 1);

@@ -21,8 +21,8 @@ use super::run::{Piece, Run, is_boundary};
 use super::sequence::Sequence;
 use crate::NodeId;
 use crate::codec::{Reader, put_bytes, put_varint, unzigzag, zigzag};
-use crate::crdt::sorted::Sorted;
-use crate::crdt::{Dot, ReplicaId};
+use crate::sorted::Sorted;
+use crate::{Dot, ReplicaId};
 
 /// The writers that a payload has named so far.
 struct Writers {
@@ -87,16 +87,16 @@ pub(super) fn decode(payload: &[u8], replica: ReplicaId) -> Option<(Layers, u64)
 }
 
 /// The string that the payload of a whole text reads as.
-pub(in crate::crdt) fn visible_text(payload: &[u8]) -> Option<&str> {
+pub(crate) fn visible_text(payload: &[u8]) -> Option<&str> {
     str::from_utf8(Reader::new(payload).bytes().ok()?).ok()
 }
 
 impl Position {
-    pub(in crate::crdt) fn put(&self, out: &mut Vec<u8>) {
+    pub(crate) fn put(&self, out: &mut Vec<u8>) {
         Writers::new(ReplicaId::default()).put_position(out, None, self.at());
     }
 
-    pub(in crate::crdt) fn decode(bytes: &[u8]) -> Option<Self> {
+    pub(crate) fn decode(bytes: &[u8]) -> Option<Self> {
         let mut reader = Reader::new(bytes);
         let (position, _) = Writers::new(ReplicaId::default()).read_position(&mut reader, None)?;
         (reader.rest() == 0).then_some(position)

@@ -15,17 +15,17 @@ use super::spans::{Span, Spans, order_of};
 const SHALLOW: usize = 32;
 
 /// Receives the characters that appear (`true`) and disappear (`false`).
-pub(in crate::crdt) type Observer<'a> = &'a mut dyn FnMut(&Run, &[u8], bool);
+pub(crate) type Observer<'a> = &'a mut dyn FnMut(&Run, &[u8], bool);
 
 #[derive(Clone, Debug, Default)]
-pub(in crate::crdt) struct Layers(pub(super) Vec<Sequence>);
+pub(crate) struct Layers(pub(super) Vec<Sequence>);
 
 impl Layers {
-    pub(in crate::crdt) fn visible(&self) -> &Sequence {
+    pub(crate) fn visible(&self) -> &Sequence {
         self.0.first().unwrap_or(Sequence::EMPTY)
     }
 
-    pub(in crate::crdt) fn totals(&self) -> Totals {
+    pub(crate) fn totals(&self) -> Totals {
         let mut sum = Totals::default();
         for totals in self.0.iter().map(Sequence::totals) {
             sum.hash = sum.hash.wrapping_add(totals.hash);
@@ -36,7 +36,7 @@ impl Layers {
     }
 
     /// The dots of all runs, in no particular order.
-    pub(in crate::crdt) fn spans(&self) -> Vec<Span> {
+    pub(crate) fn spans(&self) -> Vec<Span> {
         let mut spans = Vec::new();
         for layer in &self.0 {
             layer.list_spans(&mut spans);
@@ -45,7 +45,7 @@ impl Layers {
     }
 
     /// The characters that have one of these dots.
-    pub(in crate::crdt) fn select(&self, spans: &Spans) -> Vec<Piece> {
+    pub(crate) fn select(&self, spans: &Spans) -> Vec<Piece> {
         let mut pieces = Vec::new();
         for layer in &self.0 {
             pieces.append(&mut layer.select(spans));
@@ -54,12 +54,12 @@ impl Layers {
     }
 
     /// Inserts characters at new positions, all of which belong into a gap of the visible text.
-    pub(in crate::crdt) fn insert(&mut self, gap: Gap, run: Run, text: &[u8]) {
+    pub(crate) fn insert(&mut self, gap: Gap, run: Run, text: &[u8]) {
         self.layer(0).insert(gap, run, text);
     }
 
     /// Adds characters with new dots.
-    pub(in crate::crdt) fn add(&mut self, pieces: Vec<Piece>, observer: Observer<'_>) {
+    pub(crate) fn add(&mut self, pieces: Vec<Piece>, observer: Observer<'_>) {
         let (mut duplicates, mut adopted) = (Vec::new(), None);
         for mut piece in pieces {
             let visible = self.layer(0);
@@ -114,7 +114,7 @@ impl Layers {
     }
 
     /// Removes the characters that have one of these dots. Their duplicates move up.
-    pub(in crate::crdt) fn kill(&mut self, spans: &Spans, observer: Observer<'_>) {
+    pub(crate) fn kill(&mut self, spans: &Spans, observer: Observer<'_>) {
         let has_duplicates = self.0.len() > 1;
         let erased = self.erase(&self.select(spans), observer);
         if has_duplicates {
@@ -125,11 +125,7 @@ impl Layers {
     }
 
     /// Removes and returns everything at the positions of these pieces.
-    pub(in crate::crdt) fn erase(
-        &mut self,
-        pieces: &[Piece],
-        observer: Observer<'_>,
-    ) -> Vec<Piece> {
+    pub(crate) fn erase(&mut self, pieces: &[Piece], observer: Observer<'_>) -> Vec<Piece> {
         self.erase_from(0, pieces, observer)
     }
 
@@ -168,7 +164,7 @@ impl Layers {
 }
 
 /// The dots of some pieces.
-pub(in crate::crdt) fn spans_of(pieces: &[Piece]) -> Spans {
+pub(crate) fn spans_of(pieces: &[Piece]) -> Spans {
     Spans::new(&run_spans(pieces))
 }
 

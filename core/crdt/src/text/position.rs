@@ -13,10 +13,10 @@ use core::cmp::Ordering;
 use core::fmt;
 
 /// Lanes, ranks and the counters of characters stay below this, so that their differences cannot overflow.
-pub(in crate::crdt) const LIMIT: u64 = 1 << 59;
+pub(crate) const LIMIT: u64 = 1 << 59;
 
 /// The siblings in one lane. Positions share their groups, and a group is freed with its last descendant.
-pub(in crate::crdt) struct Group {
+pub(crate) struct Group {
     /// The group of the parent; `None` at the top level.
     pub(super) parent: Option<Arc<Group>>,
     /// An ancestor whose depth depends only on this group's. Jumps and parents reach any ancestor in O(log depth)
@@ -33,14 +33,14 @@ pub(in crate::crdt) struct Group {
 
 /// The position of a character.
 #[derive(Clone, Debug)]
-pub(in crate::crdt) struct Position {
+pub(crate) struct Position {
     pub(super) group: Arc<Group>,
     pub(super) rank: i64,
 }
 
 /// A borrowed position.
 #[derive(Clone, Copy, Debug)]
-pub(in crate::crdt) struct At<'a> {
+pub(crate) struct At<'a> {
     pub(super) group: &'a Arc<Group>,
     pub(super) rank: i64,
 }
@@ -118,7 +118,7 @@ impl fmt::Debug for Group {
 }
 
 impl Position {
-    pub(in crate::crdt) fn at(&self) -> At<'_> {
+    pub(crate) fn at(&self) -> At<'_> {
         At {
             group: &self.group,
             rank: self.rank,
@@ -167,7 +167,7 @@ impl<'a> At<'a> {
         fork
     }
 
-    pub(in crate::crdt) fn compare(self, other: Self) -> Ordering {
+    pub(crate) fn compare(self, other: Self) -> Ordering {
         let (own, theirs) = self.fork(other);
         own.compare(theirs)
     }

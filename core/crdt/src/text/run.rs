@@ -8,11 +8,11 @@ use alloc::vec::Vec;
 
 use super::position::{At, Group, Position, mix};
 use super::spans::Span;
-use crate::crdt::Dot;
+use crate::Dot;
 
 /// The positions and dots of up to 255 bytes of text. The limit keeps every search within a run short.
 #[derive(Clone, Debug)]
-pub(in crate::crdt) struct Run {
+pub(crate) struct Run {
     pub(super) group: Arc<Group>,
     /// The rank of the first character.
     pub(super) rank: i64,
@@ -26,9 +26,9 @@ pub(in crate::crdt) struct Run {
 
 /// A run with its characters.
 #[derive(Clone, Debug)]
-pub(in crate::crdt) struct Piece {
-    pub(in crate::crdt) run: Run,
-    pub(in crate::crdt) text: Vec<u8>,
+pub(crate) struct Piece {
+    pub(crate) run: Run,
+    pub(crate) text: Vec<u8>,
 }
 
 impl Run {
@@ -70,7 +70,7 @@ impl Run {
         Self::take(start, self.dot_at(from), &mut &text[byte(from)..byte(to)])
     }
 
-    pub(in crate::crdt) fn at(&self, offset: u8) -> At<'_> {
+    pub(crate) fn at(&self, offset: u8) -> At<'_> {
         At {
             group: &self.group,
             rank: self.rank + i64::from(offset),
@@ -78,11 +78,11 @@ impl Run {
     }
 
     /// The length in UTF-16 code units.
-    pub(in crate::crdt) fn len(&self) -> usize {
+    pub(crate) fn len(&self) -> usize {
         self.units.into()
     }
 
-    pub(in crate::crdt) fn last(&self) -> At<'_> {
+    pub(crate) fn last(&self) -> At<'_> {
         self.at(self.chars - 1)
     }
 
@@ -91,7 +91,7 @@ impl Run {
         Dot::new(self.dot.replica, self.dot.counter.wrapping_add_signed(by))
     }
 
-    pub(in crate::crdt) fn span(&self) -> Span {
+    pub(crate) fn span(&self) -> Span {
         let more = u64::from(self.chars - 1);
         let first = self
             .dot
@@ -105,7 +105,7 @@ impl Run {
     }
 
     /// The same positions under the dots from `first` on.
-    pub(in crate::crdt) fn renumbered(mut self, first: Dot) -> Self {
+    pub(crate) fn renumbered(mut self, first: Dot) -> Self {
         self.dot = first;
         if self.rank < 0 {
             self.dot.counter += u64::from(self.chars - 1);

@@ -18,7 +18,7 @@ const NODE_BYTES: usize = 48;
 
 /// Characters with distinct positions.
 #[derive(Clone, Debug, Default)]
-pub(in crate::crdt) struct Sequence {
+pub(crate) struct Sequence {
     /// No chunk is empty.
     chunks: Vec<Chunk>,
     units: usize,
@@ -29,50 +29,50 @@ pub(in crate::crdt) struct Sequence {
 
 /// Sums that are kept up to date with every edit.
 #[derive(Clone, Copy, Debug, Default)]
-pub(in crate::crdt) struct Totals {
-    pub(in crate::crdt) hash: u64,
+pub(crate) struct Totals {
+    pub(crate) hash: u64,
     /// Bytes of UTF-8.
-    pub(in crate::crdt) content: usize,
+    pub(crate) content: usize,
     /// Bytes of runs and groups.
-    pub(in crate::crdt) metadata: usize,
+    pub(crate) metadata: usize,
 }
 
 /// The place before a character, or the end. Valid until the sequence changes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(in crate::crdt) struct Gap {
+pub(crate) struct Gap {
     chunk: usize,
     run: usize,
     offset: u8,
 }
 
 /// A part of a run whose positions a sequence has all, or not at all.
-pub(in crate::crdt) struct Part<'a> {
-    pub(in crate::crdt) run: Run,
-    pub(in crate::crdt) text: &'a [u8],
-    pub(in crate::crdt) gap: Gap,
+pub(crate) struct Part<'a> {
+    pub(crate) run: Run,
+    pub(crate) text: &'a [u8],
+    pub(crate) gap: Gap,
     /// What the sequence has at these positions.
-    pub(in crate::crdt) present: Option<Piece>,
+    pub(crate) present: Option<Piece>,
 }
 
 /// Divides a run into [`Part`]s. The sequence may change between them.
-pub(in crate::crdt) struct Parts<'a> {
+pub(crate) struct Parts<'a> {
     run: &'a Run,
     text: &'a [u8],
     done: u8,
 }
 
 impl Totals {
-    pub(in crate::crdt) fn size(self) -> usize {
+    pub(crate) fn size(self) -> usize {
         self.content + self.metadata
     }
 }
 
 impl<'a> Parts<'a> {
-    pub(in crate::crdt) fn of(run: &'a Run, text: &'a [u8]) -> Self {
+    pub(crate) fn of(run: &'a Run, text: &'a [u8]) -> Self {
         Self { run, text, done: 0 }
     }
 
-    pub(in crate::crdt) fn next_in(&mut self, sequence: &Sequence) -> Option<Part<'a>> {
+    pub(crate) fn next_in(&mut self, sequence: &Sequence) -> Option<Part<'a>> {
         let (run, from) = (self.run, self.done);
         let gap = (from < run.chars).then(|| sequence.find(run.at(from)))?;
         self.done = sequence
@@ -91,7 +91,7 @@ impl<'a> Parts<'a> {
 }
 
 impl Sequence {
-    pub(in crate::crdt) const EMPTY: &Self = &Self {
+    pub(crate) const EMPTY: &Self = &Self {
         chunks: Vec::new(),
         units: 0,
         recent: (0, 0),
@@ -103,23 +103,23 @@ impl Sequence {
     };
 
     /// The length in UTF-16 code units.
-    pub(in crate::crdt) fn len(&self) -> usize {
+    pub(crate) fn len(&self) -> usize {
         self.units
     }
 
-    pub(in crate::crdt) fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         self.units == 0
     }
 
-    pub(in crate::crdt) fn totals(&self) -> Totals {
+    pub(crate) fn totals(&self) -> Totals {
         self.totals
     }
 
-    pub(in crate::crdt) fn iter(&self) -> impl Iterator<Item = (&Run, &[u8])> {
+    pub(crate) fn iter(&self) -> impl Iterator<Item = (&Run, &[u8])> {
         self.chunks.iter().flat_map(Chunk::iter)
     }
 
-    pub(in crate::crdt) fn text(&self) -> String {
+    pub(crate) fn text(&self) -> String {
         let mut text = Vec::with_capacity(self.totals.content);
         for chunk in &self.chunks {
             text.extend_from_slice(&chunk.text);
@@ -144,7 +144,7 @@ impl Sequence {
     }
 
     /// The gap at an index; `None` if that is beyond the end or inside a surrogate pair.
-    pub(in crate::crdt) fn seek(&self, mut index: usize) -> Option<Gap> {
+    pub(crate) fn seek(&self, mut index: usize) -> Option<Gap> {
         let mut gap = Gap::default();
         if let Some(rest) = index.checked_sub(self.recent.1) {
             (gap.chunk, index) = (self.recent.0, rest);
@@ -176,12 +176,12 @@ impl Sequence {
     }
 
     /// The UTF-16 index of a UTF-8 offset; `None` if that is beyond the end or inside a character.
-    pub(in crate::crdt) fn index_of(&self, offset: usize) -> Option<usize> {
+    pub(crate) fn index_of(&self, offset: usize) -> Option<usize> {
         self.convert(offset, |bytes, units| (bytes, units))
     }
 
     /// The UTF-8 offset of a UTF-16 index; `None` if that is beyond the end or inside a surrogate pair.
-    pub(in crate::crdt) fn offset_of(&self, index: usize) -> Option<usize> {
+    pub(crate) fn offset_of(&self, index: usize) -> Option<usize> {
         self.convert(index, |bytes, units| (units, bytes))
     }
 
@@ -217,7 +217,7 @@ impl Sequence {
     }
 
     /// The gap before a position, or where it would be.
-    pub(in crate::crdt) fn find(&self, position: At<'_>) -> Gap {
+    pub(crate) fn find(&self, position: At<'_>) -> Gap {
         let chunk = self.recent.0;
         if let Some((run, offset)) = self
             .chunks
@@ -236,7 +236,7 @@ impl Sequence {
         Gap { chunk, run, offset }
     }
 
-    pub(in crate::crdt) fn index(&self, gap: Gap) -> usize {
+    pub(crate) fn index(&self, gap: Gap) -> usize {
         let mut index = self.start_of(gap.chunk);
         if let Some(chunk) = self.chunks.get(gap.chunk) {
             for run in &chunk.runs[..gap.run] {
@@ -248,7 +248,7 @@ impl Sequence {
         index
     }
 
-    pub(in crate::crdt) fn before(&self, gap: Gap) -> Option<At<'_>> {
+    pub(crate) fn before(&self, gap: Gap) -> Option<At<'_>> {
         Some(match (gap.run, gap.offset) {
             (0, 0) => self.chunks[gap.chunk.checked_sub(1)?].runs.last()?.last(),
             (run, 0) => self.chunks[gap.chunk].runs[run - 1].last(),
@@ -256,12 +256,12 @@ impl Sequence {
         })
     }
 
-    pub(in crate::crdt) fn after(&self, gap: Gap) -> Option<At<'_>> {
+    pub(crate) fn after(&self, gap: Gap) -> Option<At<'_>> {
         Some(self.chunks.get(gap.chunk)?.runs[gap.run].at(gap.offset))
     }
 
     /// The gap after a number of characters of the run at a gap.
-    pub(in crate::crdt) fn skip(&self, mut gap: Gap, chars: u8) -> Gap {
+    pub(crate) fn skip(&self, mut gap: Gap, chars: u8) -> Gap {
         let runs = &self.chunks[gap.chunk].runs;
         gap.offset += chars;
         if gap.offset == runs[gap.run].chars {
@@ -274,7 +274,7 @@ impl Sequence {
     }
 
     /// The characters between two gaps.
-    pub(in crate::crdt) fn range(&self, mut from: Gap, to: Gap) -> Vec<Piece> {
+    pub(crate) fn range(&self, mut from: Gap, to: Gap) -> Vec<Piece> {
         let mut pieces = Vec::new();
         while from != to {
             let is_last = (from.chunk, from.run) == (to.chunk, to.run);
@@ -292,7 +292,7 @@ impl Sequence {
         pieces
     }
 
-    pub(in crate::crdt) fn pieces(&self) -> Vec<Piece> {
+    pub(crate) fn pieces(&self) -> Vec<Piece> {
         let (start, chunk) = (Gap::default(), self.chunks.len());
         self.range(start, Gap { chunk, ..start })
     }
@@ -322,7 +322,7 @@ impl Sequence {
     }
 
     /// Inserts a run, all of whose positions belong into the gap.
-    pub(in crate::crdt) fn insert(&mut self, mut gap: Gap, mut run: Run, text: &[u8]) {
+    pub(crate) fn insert(&mut self, mut gap: Gap, mut run: Run, text: &[u8]) {
         let (own, shared) = self.nearest(run.at(0), gap, gap);
         let new_groups = run.group.depth - shared.depth();
         if let Some(ancestor) = shared.group.filter(|_| !own.is_in_same_copy(shared)) {
@@ -362,7 +362,7 @@ impl Sequence {
     }
 
     /// Removes the characters at the positions of a part that is present.
-    pub(in crate::crdt) fn remove(&mut self, part: &Part<'_>) {
+    pub(crate) fn remove(&mut self, part: &Part<'_>) {
         let (gap, chars) = (part.gap, part.run.chars);
         let first = self.after(gap).expect("the part is present");
         let (_, shared) = self.nearest(first, gap, self.skip(gap, chars));
@@ -377,7 +377,7 @@ impl Sequence {
     }
 
     /// Removes the characters at the positions of a run, and appends them to `removed`.
-    pub(in crate::crdt) fn erase(&mut self, run: &Run, text: &[u8], removed: &mut Vec<Piece>) {
+    pub(crate) fn erase(&mut self, run: &Run, text: &[u8], removed: &mut Vec<Piece>) {
         let mut parts = Parts::of(run, text);
         while let Some(mut part) = parts.next_in(self) {
             if let Some(present) = part.present.take() {

@@ -2,24 +2,24 @@
 
 use alloc::vec::Vec;
 
-use crate::crdt::rows::add_rows;
-use crate::crdt::version_vector::position;
-use crate::crdt::{Dot, ReplicaId, VersionVector};
+use crate::rows::add_rows;
+use crate::version_vector::position;
+use crate::{Dot, ReplicaId, VersionVector};
 
 /// The dots of one replica from `first` to `last`, inclusive.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(in crate::crdt) struct Span {
-    pub(in crate::crdt) replica: ReplicaId,
-    pub(in crate::crdt) first: u64,
-    pub(in crate::crdt) last: u64,
+pub(crate) struct Span {
+    pub(crate) replica: ReplicaId,
+    pub(crate) first: u64,
+    pub(crate) last: u64,
 }
 
 /// Sorted spans that neither overlap nor touch.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(in crate::crdt) struct Spans(Vec<Span>);
+pub(crate) struct Spans(Vec<Span>);
 
 impl Span {
-    pub(in crate::crdt) fn of(Dot { replica, counter }: Dot) -> Self {
+    pub(crate) fn of(Dot { replica, counter }: Dot) -> Self {
         Self {
             replica,
             first: counter,
@@ -27,23 +27,23 @@ impl Span {
         }
     }
 
-    pub(in crate::crdt) fn start(self) -> Dot {
+    pub(crate) fn start(self) -> Dot {
         Dot::new(self.replica, self.first)
     }
 
-    pub(in crate::crdt) fn end(self) -> Dot {
+    pub(crate) fn end(self) -> Dot {
         Dot::new(self.replica, self.last)
     }
 }
 
 impl Spans {
     /// The union of spans in any order.
-    pub(in crate::crdt) fn new(spans: &[Span]) -> Self {
+    pub(crate) fn new(spans: &[Span]) -> Self {
         Self::with_duplicate(spans).0
     }
 
     /// The union, and a dot that several of the spans contain.
-    pub(in crate::crdt) fn with_duplicate(spans: &[Span]) -> (Self, Option<Dot>) {
+    pub(crate) fn with_duplicate(spans: &[Span]) -> (Self, Option<Dot>) {
         if let [only] = spans {
             return (Self(Vec::from([*only])), None);
         }
@@ -67,7 +67,7 @@ impl Spans {
     }
 
     /// The dots that `upto` contains and `since` does not.
-    pub(in crate::crdt) fn between(since: &VersionVector, upto: &VersionVector) -> Self {
+    pub(crate) fn between(since: &VersionVector, upto: &VersionVector) -> Self {
         let mut spans = Vec::new();
         for (replica, known) in upto.beyond(since) {
             spans.push(Span {
@@ -80,17 +80,17 @@ impl Spans {
     }
 
     /// The spans that share a dot with `span`.
-    pub(in crate::crdt) fn overlapping(&self, span: Span) -> &[Span] {
+    pub(crate) fn overlapping(&self, span: Span) -> &[Span] {
         let rest = &self[self.partition_point(|own| own.end() < span.start())..];
         let overlaps = |own: &&Span| own.first <= span.last && own.replica == span.replica;
         &rest[..rest.iter().take_while(overlaps).count()]
     }
 
-    pub(in crate::crdt) fn has(&self, dot: Dot) -> bool {
+    pub(crate) fn has(&self, dot: Dot) -> bool {
         !self.overlapping(Span::of(dot)).is_empty()
     }
 
-    pub(in crate::crdt) fn minus(&self, other: &Self) -> Self {
+    pub(crate) fn minus(&self, other: &Self) -> Self {
         let mut rest = Vec::new();
         'spans: for mut span in self.iter().copied() {
             for hole in other.overlapping(span) {
@@ -109,7 +109,7 @@ impl Spans {
     }
 
     /// The dots that a version contains.
-    pub(in crate::crdt) fn within(&self, version: &VersionVector) -> Self {
+    pub(crate) fn within(&self, version: &VersionVector) -> Self {
         let mut spans = Vec::new();
         for span in self.by_replica() {
             let known = version.get(span[0].replica);
@@ -122,7 +122,7 @@ impl Spans {
     }
 
     /// For each replica, the span from its first dot to its last.
-    pub(in crate::crdt) fn extents(&self) -> impl Iterator<Item = Span> + '_ {
+    pub(crate) fn extents(&self) -> impl Iterator<Item = Span> + '_ {
         self.by_replica().map(|spans| Span {
             last: spans[spans.len() - 1].last,
             ..spans[0]
@@ -147,7 +147,7 @@ impl core::ops::Deref for Spans {
 }
 
 /// The indices of spans in the order of their first dots. Many are radix-sorted by counter, then by replica.
-pub(in crate::crdt) fn order_of(spans: &[Span]) -> Vec<usize> {
+pub(crate) fn order_of(spans: &[Span]) -> Vec<usize> {
     let mut order: Vec<usize> = (0..spans.len()).collect();
     if spans.len() <= 16 {
         for mut index in 1..spans.len() {

@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 
 use super::position::{At, Group, LIMIT, Position};
 use super::run::{Piece, Run, first_char_len};
-use crate::crdt::{Dot, Path, ReplicaId};
+use crate::{Dot, Path, ReplicaId};
 
 /// How many deletions a writer remembers.
 const DELETIONS: usize = 16;
@@ -19,8 +19,8 @@ const SHORTCUT: usize = 16;
 
 /// The local state of one editing session. It is never stored.
 #[derive(Clone, Debug)]
-pub(in crate::crdt) struct Writer {
-    pub(in crate::crdt) replica: ReplicaId,
+pub(crate) struct Writer {
+    pub(crate) replica: ReplicaId,
     /// A generation above those of all known writers, and 32 random bits. It is not derived from the replica ID, so
     /// positions stay unique if an ID is reused.
     number: i64,
@@ -33,7 +33,7 @@ pub(in crate::crdt) struct Writer {
 }
 
 impl Writer {
-    pub(in crate::crdt) fn new(replica: ReplicaId, newest_writer: u64, random: u64) -> Self {
+    pub(crate) fn new(replica: ReplicaId, newest_writer: u64, random: u64) -> Self {
         let generation = ((newest_writer >> 32) + 1).min((LIMIT >> 32) - 1);
         Self {
             replica,
@@ -43,12 +43,12 @@ impl Writer {
         }
     }
 
-    pub(in crate::crdt) fn number(&self) -> u64 {
+    pub(crate) fn number(&self) -> u64 {
         self.number.cast_unsigned()
     }
 
     /// A run between two adjacent characters for the start of `text`, which is removed from `text`.
-    pub(in crate::crdt) fn write<'a>(
+    pub(crate) fn write<'a>(
         &mut self,
         path: &Path,
         (left, right): (Option<At<'_>>, Option<At<'_>>),
@@ -90,12 +90,7 @@ impl Writer {
 
     /// Remembers a deletion before the character `right`. Backspacing over what was just typed does not count, or every
     /// typo would lengthen the path.
-    pub(in crate::crdt) fn note_deletion(
-        &mut self,
-        path: &Path,
-        deleted: &[Piece],
-        right: Option<At<'_>>,
-    ) {
+    pub(crate) fn note_deletion(&mut self, path: &Path, deleted: &[Piece], right: Option<At<'_>>) {
         let first = deleted[0].run.at(0);
         if deleted
             .iter()

@@ -5,24 +5,24 @@
 /// Reading a type from bytes, and comparing two values: equal states are equal, whatever is kept beside them.
 macro_rules! stands_alone {
     ($type:ident $(<$element:ident>)?) => {
-        impl $(<$element: $crate::crdt::Element>)? $type $(<$element>)? {
-            /// Opens the output of [`encode`](crate::crdt::Replicated::encode) under a new replica ID.
+        impl $(<$element: $crate::Element>)? $type $(<$element>)? {
+            /// Opens the output of [`encode`](crate::Replicated::encode) under a new replica ID.
             ///
-            /// Get the ID from [`ReplicaId::fresh`](crate::crdt::ReplicaId::fresh). Fails if the state already has
+            /// Get the ID from [`ReplicaId::fresh`](crate::ReplicaId::fresh). Fails if the state already has
             /// events from that ID.
             pub fn load(
                 bytes: &[u8],
-                replica: $crate::crdt::ReplicaId,
-            ) -> Result<Self, $crate::crdt::LoadError> {
-                $crate::crdt::types::layout::load::<Self>(bytes, replica).map(Self::of)
+                replica: $crate::ReplicaId,
+            ) -> Result<Self, $crate::LoadError> {
+                $crate::types::layout::load::<Self>(bytes, replica).map(Self::of)
             }
 
-            /// Opens the output of [`encode`](crate::crdt::Replicated::encode) under the saved replica ID.
+            /// Opens the output of [`encode`](crate::Replicated::encode) under the saved replica ID.
             ///
             /// **Deprecated for a state that may be opened twice:** use [`load`](Self::load) instead.
-            /// [`Replicated`](crate::crdt::Replicated) explains when it is safe to keep the ID.
-            pub fn decode(bytes: &[u8]) -> Result<Self, $crate::crdt::LoadError> {
-                $crate::crdt::types::layout::read::<Self>(bytes).map(Self::of)
+            /// [`Replicated`](crate::Replicated) explains when it is safe to keep the ID.
+            pub fn decode(bytes: &[u8]) -> Result<Self, $crate::LoadError> {
+                $crate::types::layout::read::<Self>(bytes).map(Self::of)
             }
         }
 
@@ -36,17 +36,17 @@ macro_rules! stands_alone {
     };
 }
 
-/// The store of a [`Replicated`](crate::crdt::Replicated) type.
+/// The store of a [`Replicated`](crate::Replicated) type.
 macro_rules! own_store {
     () => {
-        fn store(&self) -> &$crate::crdt::Store {
+        fn store(&self) -> &$crate::Store {
             &self.store
         }
 
-        fn store_mut(&mut self) -> &mut $crate::crdt::Store {
+        fn store_mut(&mut self) -> &mut $crate::Store {
             &mut self.store
         }
     };
 }
 
-pub(in crate::crdt) use {own_store, stands_alone};
+pub(crate) use {own_store, stands_alone};

@@ -12,13 +12,13 @@
 use alloc::boxed::Box;
 
 use crate::Micros;
-use crate::crdt::{Event, Path, Store, StoreError, Write};
+use crate::{Event, Path, Store, StoreError, Write};
 
 /// The counter at `path`: the sum of all amounts that no reset took away.
 ///
 /// 128 bits hold the sum of any number of 64-bit amounts there can be. O(increments since the last
 /// reset).
-pub(in crate::crdt) fn value(store: &Store, path: &Path) -> i128 {
+pub(crate) fn value(store: &Store, path: &Path) -> i128 {
     store
         .live_at(path)
         .filter_map(|live| parse(live.payload))
@@ -27,7 +27,7 @@ pub(in crate::crdt) fn value(store: &Store, path: &Path) -> i128 {
 }
 
 /// Adds an amount to the counter at `path`; nothing is no event.
-pub(in crate::crdt) fn increment(
+pub(crate) fn increment(
     store: &mut Store,
     now: Micros,
     path: &Path,

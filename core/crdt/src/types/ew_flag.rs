@@ -7,7 +7,7 @@
 use super::alone::{own_store, stands_alone};
 use super::layout::{Layout, is_root};
 use crate::Micros;
-use crate::crdt::{Event, Path, PathRef, Payload, ReplicaId, Replicated, Store, StoreError, Write};
+use crate::{Event, Path, PathRef, Payload, ReplicaId, Replicated, Store, StoreError, Write};
 
 /// An enable-wins flag: enabling wins over a concurrent disabling.
 ///
@@ -76,22 +76,18 @@ impl Layout for EwFlag {
 }
 
 /// Whether the flag at `path` is up.
-pub(in crate::crdt) fn is_enabled(store: &Store, path: &Path) -> bool {
+pub(crate) fn is_enabled(store: &Store, path: &Path) -> bool {
     store.live_at(path).next().is_some()
 }
 
 /// Puts the flag at `path` up.
-pub(in crate::crdt) fn enable(
-    store: &mut Store,
-    now: Micros,
-    path: &Path,
-) -> Result<Event, StoreError> {
+pub(crate) fn enable(store: &mut Store, now: Micros, path: &Path) -> Result<Event, StoreError> {
     let event = store.record(now, path, Write::Put(Payload::default()))?;
     Ok(event.expect("an enabling always changes something"))
 }
 
 /// Takes the flag at `path` down; `None` if it was down.
-pub(in crate::crdt) fn disable(
+pub(crate) fn disable(
     store: &mut Store,
     now: Micros,
     path: &Path,

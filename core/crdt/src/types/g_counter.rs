@@ -6,7 +6,7 @@ use super::known_row::{KnownRow, replicated_counter};
 use super::layout::Layout;
 use super::row::{self, is_row, own_row, row_path, rows};
 use crate::Micros;
-use crate::crdt::{Event, Path, PathRef, ReplicaId, Store, StoreError, Write};
+use crate::{Event, Path, PathRef, ReplicaId, Store, StoreError, Write};
 
 /// A grow-only counter.
 ///
@@ -14,7 +14,7 @@ use crate::crdt::{Event, Path, PathRef, ReplicaId, Store, StoreError, Write};
 /// If a replica loses updates that it has already sent, it must continue under a new [`ReplicaId`], or counts are
 /// lost.
 ///
-/// The counter cannot be reset. The counters in a [`Doc`](crate::crdt::doc::Doc) or an [`OrMap`](super::OrMap) can.
+/// The counter cannot be reset. The counters in a [`Doc`](crate::doc::Doc) or an [`OrMap`](super::OrMap) can.
 ///
 /// ```
 /// use quorate::crdt::{GCounter, ReplicaId, Replicated};
@@ -87,12 +87,12 @@ impl Layout for GCounter {
 }
 
 /// The counter at `path`: what all its rows sum up to.
-pub(in crate::crdt) fn value(store: &Store, path: &Path) -> u128 {
+pub(crate) fn value(store: &Store, path: &Path) -> u128 {
     rows(store, path).filter_map(parse).map(u128::from).sum()
 }
 
 /// Adds to the row of the store's own replica in the counter at `path`.
-pub(in crate::crdt) fn increment(
+pub(crate) fn increment(
     store: &mut Store,
     now: Micros,
     path: &Path,

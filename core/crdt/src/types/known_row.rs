@@ -11,7 +11,7 @@ use core::iter;
 
 use super::row::row_path;
 use crate::Micros;
-use crate::crdt::{
+use crate::{
     Dot, FullState, LiveEvent, Path, Payload, ReconcileError, ReplicaId, Store, VersionVector,
     Write,
 };
@@ -29,28 +29,28 @@ pub(super) struct KnownRow {
 /// What a counter is whose rows are sums: it has the fields `store` and `known`.
 macro_rules! replicated_counter {
     ($counter:ident) => {
-        $crate::crdt::types::alone::stands_alone!($counter);
+        $crate::types::alone::stands_alone!($counter);
 
         impl $counter {
-            fn of(store: $crate::crdt::Store) -> Self {
+            fn of(store: $crate::Store) -> Self {
                 let known = KnownRow::of(&store);
                 Self { store, known }
             }
         }
 
-        impl $crate::crdt::Replicated for $counter {
-            $crate::crdt::types::alone::own_store!();
+        impl $crate::Replicated for $counter {
+            $crate::types::alone::own_store!();
 
             /// What was counted here since the counter was read, or since another replica had the same, is
             /// made anew under the new id. Where that cannot be told from the rest any more,
-            /// [an error](crate::crdt::ReconcileError::Rows) names both values.
+            /// [an error](crate::ReconcileError::Rows) names both values.
             fn reconcile(
                 &mut self,
                 now: $crate::Micros,
-                replica: $crate::crdt::ReplicaId,
-                theirs: &$crate::crdt::FullState,
-            ) -> Result<(), $crate::crdt::ReconcileError> {
-                Self::check_full(theirs).map_err($crate::crdt::ApplyError::from)?;
+                replica: $crate::ReplicaId,
+                theirs: &$crate::FullState,
+            ) -> Result<(), $crate::ReconcileError> {
+                Self::check_full(theirs).map_err($crate::ApplyError::from)?;
                 self.known
                     .reconcile(&mut self.store, now, replica, theirs)?;
                 self.confirmed();

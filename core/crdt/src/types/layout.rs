@@ -4,9 +4,9 @@
 //! would be a counter at zero that goes on counting in another replica's state; a delta that came to
 //! the wrong door would put events into a set that no method ever shows. So a type says what its
 //! events look like, and what comes from outside is held against that: saved bytes by every `decode`,
-//! messages by [`Replicated`](crate::crdt::Replicated), before anything of them is joined.
+//! messages by [`Replicated`](crate::Replicated), before anything of them is joined.
 
-use crate::crdt::{
+use crate::{
     Delta, Dot, EncodingError, ForeignEvent, FullState, Live, LiveEvent, Path, PathRef, Record,
     ReplicaId, Store, VersionVector,
 };
@@ -72,19 +72,19 @@ pub(super) fn check_beyond<T: Layout + ?Sized>(
 }
 
 /// Reads a store all of whose events are of the type, to go on under the same id.
-pub(in crate::crdt) fn read<T: Layout + ?Sized>(bytes: &[u8]) -> Result<Store, LoadError> {
+pub(crate) fn read<T: Layout + ?Sized>(bytes: &[u8]) -> Result<Store, LoadError> {
     check_store::<T>(Store::decode(bytes).map_err(LoadError::Encoding)?)
 }
 
 /// Reads a store all of whose events are of the type, to go on under another id.
-pub(in crate::crdt) fn load<T: Layout + ?Sized>(
+pub(crate) fn load<T: Layout + ?Sized>(
     bytes: &[u8],
     replica: ReplicaId,
 ) -> Result<Store, LoadError> {
     check_store::<T>(Store::load(bytes, replica).map_err(LoadError::Encoding)?)
 }
 
-pub(in crate::crdt) fn check_store<T: Layout + ?Sized>(store: Store) -> Result<Store, LoadError> {
+pub(crate) fn check_store<T: Layout + ?Sized>(store: Store) -> Result<Store, LoadError> {
     match first_misfit::<T>(store.iter_by_dot()).or_else(|| misplaced::<T>(store.journal())) {
         Some(event) => Err(LoadError::Foreign(event)),
         None => Ok(store),
@@ -96,7 +96,7 @@ pub(super) fn is_root(path: PathRef<'_>) -> bool {
     path.as_bytes().is_empty()
 }
 
-pub(in crate::crdt) fn check<T: Layout + ?Sized>(
+pub(crate) fn check<T: Layout + ?Sized>(
     live: &[LiveEvent],
     records: &[Record],
 ) -> Result<(), ForeignEvent> {

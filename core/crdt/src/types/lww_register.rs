@@ -19,7 +19,7 @@ use super::element::{AsElement, Element};
 use super::hybrid_clock::{ClockExhausted, HybridClock, Stamp};
 use super::layout::{Layout, is_root};
 use crate::Micros;
-use crate::crdt::{
+use crate::{
     Dot, Event, Live, LiveEvent, Path, PathRef, ReplicaId, Replicated, Rule, Store, StoreError,
     Write,
 };
@@ -178,12 +178,12 @@ pub fn newest_stamp(
 }
 
 /// The last value of the register at `path`; `None` if there is none, or if it is no `V`.
-pub(in crate::crdt) fn value<V: Element>(store: &Store, path: &Path) -> Option<V> {
+pub(crate) fn value<V: Element>(store: &Store, path: &Path) -> Option<V> {
     winner(store, path).and_then(|winner| V::from_bytes(winner.value))
 }
 
 /// The write that shows at `path`: the highest by stamp, replica and bytes.
-pub(in crate::crdt) fn winner<'a>(store: &'a Store, path: &'a Path) -> Option<Winner<&'a [u8]>> {
+pub(crate) fn winner<'a>(store: &'a Store, path: &'a Path) -> Option<Winner<&'a [u8]>> {
     store
         .live_at(path)
         .filter_map(parse)
@@ -191,7 +191,7 @@ pub(in crate::crdt) fn winner<'a>(store: &'a Store, path: &'a Path) -> Option<Wi
 }
 
 /// Writes to the register at `path`, with a stamp above all that are there.
-pub(in crate::crdt) fn write(
+pub(crate) fn write(
     store: &mut Store,
     clock: &mut HybridClock,
     now: Micros,
@@ -219,7 +219,7 @@ pub(in crate::crdt) fn write(
 }
 
 /// Takes note of the stamps in a message that was joined.
-pub(in crate::crdt) fn observe_events(
+pub(crate) fn observe_events(
     clock: &mut HybridClock,
     live: &[LiveEvent],
     is_register: impl Fn(PathRef<'_>) -> bool,

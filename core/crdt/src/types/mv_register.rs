@@ -12,7 +12,7 @@ use super::alone::{own_store, stands_alone};
 use super::element::{AsElement, Element};
 use super::layout::{Layout, is_root};
 use crate::Micros;
-use crate::crdt::{Dot, Event, Path, PathRef, ReplicaId, Replicated, Store, StoreError, Write};
+use crate::{Dot, Event, Path, PathRef, ReplicaId, Replicated, Store, StoreError, Write};
 
 /// A multi-value register, which keeps all concurrent writes.
 ///
@@ -123,7 +123,7 @@ impl Sibling<&[u8]> {
 }
 
 /// The writes at `path` that no other write has seen, in the order of values, then of dots.
-pub(in crate::crdt) fn siblings<'a>(store: &'a Store, path: &'a Path) -> Vec<Sibling<&'a [u8]>> {
+pub(crate) fn siblings<'a>(store: &'a Store, path: &'a Path) -> Vec<Sibling<&'a [u8]>> {
     let mut siblings: Vec<Sibling<&[u8]>> = store
         .live_at(path)
         .map(|live| Sibling {
@@ -137,7 +137,7 @@ pub(in crate::crdt) fn siblings<'a>(store: &'a Store, path: &'a Path) -> Vec<Sib
 }
 
 /// The values of the register at `path`, in the order of their bytes; equal ones once.
-pub(in crate::crdt) fn values<V: Element>(store: &Store, path: &Path) -> Vec<V> {
+pub(crate) fn values<V: Element>(store: &Store, path: &Path) -> Vec<V> {
     let mut siblings = siblings(store, path);
     siblings.dedup_by_key(|sibling| sibling.value);
     siblings
@@ -147,7 +147,7 @@ pub(in crate::crdt) fn values<V: Element>(store: &Store, path: &Path) -> Vec<V> 
 }
 
 /// Writes to the register at `path`.
-pub(in crate::crdt) fn write(
+pub(crate) fn write(
     store: &mut Store,
     now: Micros,
     path: &Path,

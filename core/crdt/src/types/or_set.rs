@@ -11,7 +11,7 @@ use super::alone::stands_alone;
 use super::element::{AsElement, Element};
 use super::layout::{Layout, check_beyond, is_root};
 use crate::Micros;
-use crate::crdt::{
+use crate::{
     ApplyError, Dot, Event, MergeReport, Path, PathRef, Payload, ReplicaId, Replicated, Store,
     StoreError, Write,
 };
@@ -21,7 +21,7 @@ use crate::crdt::{
 /// Metadata is O(elements + replicas), plus tombstones that you can prune at any time. An element normally has one
 /// dot, and a removed element has none.
 ///
-/// This is a low-level type. For application data, prefer a [`Doc`](crate::crdt::doc::Doc).
+/// This is a low-level type. For application data, prefer a [`Doc`](crate::doc::Doc).
 ///
 /// ```
 /// use quorate::crdt::{OrSet, ReplicaId, Replicated};
@@ -187,7 +187,7 @@ impl<E: Element> Layout for OrSet<E> {
 
 impl<'a, E: Element> SetRef<'a, E> {
     /// The set whose elements lie right under `path`.
-    pub(in crate::crdt) fn new(store: &'a Store, path: Path) -> Self {
+    pub(crate) fn new(store: &'a Store, path: Path) -> Self {
         Self {
             store,
             path,
@@ -210,7 +210,7 @@ impl<'a, E: Element> SetRef<'a, E> {
 
 impl<'a, E: Element> SetMut<'a, E> {
     /// The set whose elements lie right under `path`, to be written to at `now`.
-    pub(in crate::crdt) fn new(store: &'a mut Store, now: Micros, path: Path) -> Self {
+    pub(crate) fn new(store: &'a mut Store, now: Micros, path: Path) -> Self {
         Self {
             store,
             now,

@@ -10,7 +10,7 @@ use super::known_row::{KnownRow, replicated_counter};
 use super::layout::Layout;
 use super::row::{self, is_row, own_row, row_path, rows};
 use crate::Micros;
-use crate::crdt::{Event, Path, PathRef, ReplicaId, Store, Write};
+use crate::{Event, Path, PathRef, ReplicaId, Store, Write};
 
 /// A counter that supports increments and decrements.
 ///
@@ -18,7 +18,7 @@ use crate::crdt::{Event, Path, PathRef, ReplicaId, Store, Write};
 /// If a replica loses updates that it has already sent, it must continue under a new [`ReplicaId`], or counts are
 /// lost.
 ///
-/// The counter cannot be reset. The counters in a [`Doc`](crate::crdt::doc::Doc) or an [`OrMap`](super::OrMap) can.
+/// The counter cannot be reset. The counters in a [`Doc`](crate::doc::Doc) or an [`OrMap`](super::OrMap) can.
 ///
 /// ```
 /// use quorate::crdt::{PnCounter, ReplicaId, Replicated};
@@ -87,7 +87,7 @@ impl Layout for PnCounter {
 }
 
 /// The counter at `path`: what all its rows sum up to.
-pub(in crate::crdt) fn value(store: &Store, path: &Path) -> i128 {
+pub(crate) fn value(store: &Store, path: &Path) -> i128 {
     rows(store, path)
         .filter_map(Row::parse)
         .map(|row| i128::from(row.increments) - i128::from(row.decrements))
@@ -95,7 +95,7 @@ pub(in crate::crdt) fn value(store: &Store, path: &Path) -> i128 {
 }
 
 /// Adds to the increments of the store's own replica in the counter at `path`.
-pub(in crate::crdt) fn increment(
+pub(crate) fn increment(
     store: &mut Store,
     now: Micros,
     path: &Path,
@@ -110,7 +110,7 @@ pub(in crate::crdt) fn increment(
 }
 
 /// Adds to the decrements of the store's own replica in the counter at `path`.
-pub(in crate::crdt) fn decrement(
+pub(crate) fn decrement(
     store: &mut Store,
     now: Micros,
     path: &Path,

@@ -10,7 +10,7 @@
 //! are lost; the old row stays. Rows are never folded into one.
 
 use crate::NodeId;
-use crate::crdt::{Path, PathRef, ReplicaId, Store};
+use crate::{Path, PathRef, ReplicaId, Store};
 
 /// A node and an incarnation, eight bytes each.
 const SEGMENT: usize = 16;

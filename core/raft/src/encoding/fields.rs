@@ -1,10 +1,10 @@
 //! What messages and records have in common: numbers, hashes, positions in a log, snapshots.
 
 use crate::codec::{DecodeError, Reader, Sink, put_varint};
-use crate::raft::limits::COUNT_LIMIT;
-use crate::raft::log::Boundary;
-use crate::raft::membership::Membership;
-use crate::raft::snapshot::Snapshot;
+use crate::limits::COUNT_LIMIT;
+use crate::log::Boundary;
+use crate::membership::Membership;
+use crate::snapshot::Snapshot;
 
 pub(super) fn write_snapshot(snapshot: &Snapshot, out: &mut impl Sink) {
     write_boundary(&snapshot.position, out);

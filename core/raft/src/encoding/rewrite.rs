@@ -34,7 +34,7 @@ impl Raft {
 
     /// The record that marks all writes requested so far as complete. It repeats the hard state.
     ///
-    /// [`Restored::replay`](crate::raft::Restored::replay) cannot tell damage in the last write from
+    /// [`Restored::replay`](crate::Restored::replay) cannot tell damage in the last write from
     /// an interrupted write, and discards it. To have such damage reported, take the seal together
     /// with the records of a write, and append it once they are durable. The seal needs no sync of
     /// its own, because no data is lost with it.

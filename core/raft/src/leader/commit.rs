@@ -7,14 +7,14 @@
 
 use super::Raft;
 use super::leadership::Member;
-use crate::raft::entry::Entry;
-use crate::raft::role::RoleState;
-use crate::raft::rules::Rule;
+use crate::entry::Entry;
+use crate::role::RoleState;
+use crate::rules::Rule;
 
 impl Raft {
     /// This node's own log has become durable further.
     #[inline(always)]
-    pub(in crate::raft) fn count_own_log(&mut self) {
+    pub(crate) fn count_own_log(&mut self) {
         let (own, counted) = (self.config.id, self.counted_index());
         let RoleState::Leader(leadership) = &mut self.role_state else {
             return;
@@ -86,7 +86,7 @@ impl Raft {
 
     /// Whether this leader has committed an entry of its own term: only then does its commit
     /// index cover everything that earlier leaders committed.
-    pub(in crate::raft) fn has_committed_in_term(&self) -> bool {
+    pub(crate) fn has_committed_in_term(&self) -> bool {
         self.log.term_at(self.commit_index) == Some(self.term)
     }
 

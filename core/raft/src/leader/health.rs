@@ -1,9 +1,9 @@
 //! Which members respond to the leader, and whether they are enough for a membership change.
 
 use super::Raft;
-use crate::raft::error::StepError;
-use crate::raft::membership::MembershipChange;
-use crate::raft::quorum::Tally;
+use crate::error::StepError;
+use crate::membership::MembershipChange;
+use crate::quorum::Tally;
 use crate::{Micros, NodeId};
 
 impl Raft {

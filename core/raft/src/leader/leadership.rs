@@ -4,13 +4,13 @@ use alloc::vec::Vec;
 
 use super::reads::LeaderReads;
 use super::transfer::Transfer;
-use crate::raft::config::Config;
-use crate::raft::progress::Progress;
+use crate::config::Config;
+use crate::progress::Progress;
 use crate::{Micros, NodeId};
 
 /// What only a leader keeps.
 #[derive(Clone, Debug)]
-pub(in crate::raft) struct Leadership {
+pub(crate) struct Leadership {
     /// All members, in the order of their names; this node too, unless it was removed.
     pub(super) members: Vec<Member>,
     /// Whether this node is a full voter of the membership by which it counts.
@@ -54,7 +54,7 @@ pub(super) struct Member {
 
 impl Leadership {
     /// When the leader wants its next tick.
-    pub(in crate::raft) fn next_deadline(&self, config: &Config) -> Micros {
+    pub(crate) fn next_deadline(&self, config: &Config) -> Micros {
         let mut deadline = self.heartbeat_deadline;
         if config.check_quorum {
             deadline = deadline.min(self.quorum_deadline);
@@ -66,13 +66,13 @@ impl Leadership {
     }
 
     /// Whether all members have everything up to `last_index`, and nothing is pending.
-    pub(in crate::raft) fn is_idle(&self, last_index: u64) -> bool {
+    pub(crate) fn is_idle(&self, last_index: u64) -> bool {
         let has_all = |member: &Member| member.progress.match_index == last_index;
         self.members.iter().all(has_all) && self.transfer.is_none() && self.reads.is_empty()
     }
 
     /// The timers run again, as if every member had just been heard.
-    pub(in crate::raft) fn woken(&mut self, now: Micros) {
+    pub(crate) fn woken(&mut self, now: Micros) {
         self.heartbeat_deadline = now;
         for member in &mut self.members {
             member.progress.last_heard = now;
@@ -80,7 +80,7 @@ impl Leadership {
     }
 
     /// The place of `id` among the members.
-    pub(in crate::raft) fn position(&self, id: NodeId) -> Option<usize> {
+    pub(crate) fn position(&self, id: NodeId) -> Option<usize> {
         self.members.iter().position(|member| member.id == id)
     }
 

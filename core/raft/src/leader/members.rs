@@ -5,12 +5,12 @@ use alloc::vec::Vec;
 use super::Raft;
 use super::leadership::Member;
 use crate::NodeId;
-use crate::raft::config::{RemovalPolicy, Validation};
-use crate::raft::effects::RoleChangeReason;
-use crate::raft::error::StepError;
-use crate::raft::membership::{MembershipChange, Standing};
-use crate::raft::progress::Progress;
-use crate::raft::rules::Rule;
+use crate::config::{RemovalPolicy, Validation};
+use crate::effects::RoleChangeReason;
+use crate::error::StepError;
+use crate::membership::{MembershipChange, Standing};
+use crate::progress::Progress;
+use crate::rules::Rule;
 
 impl Raft {
     /// A member of which nothing is known but that it is one.
@@ -38,7 +38,7 @@ impl Raft {
     }
 
     /// Whether a change of membership may be proposed to this leader, given as bytes.
-    pub(in crate::raft) fn admit_change_bytes(&self, payload: &[u8]) -> Result<(), StepError> {
+    pub(crate) fn admit_change_bytes(&self, payload: &[u8]) -> Result<(), StepError> {
         let change = MembershipChange::decode(payload).map_err(|_| StepError::BrokenChange {
             from: self.config.id,
         })?;
@@ -48,7 +48,7 @@ impl Raft {
     /// Whether a change of membership may be proposed to this leader: one at a time, and only what
     /// fits. An election leaves entries behind that may be changes, so a new leader waits until it
     /// has applied them, and with them an entry of its own: the bug of 2015 was not to.
-    pub(in crate::raft) fn admit_change(&self, change: &MembershipChange) -> Result<(), StepError> {
+    pub(crate) fn admit_change(&self, change: &MembershipChange) -> Result<(), StepError> {
         if self.config.validation == Validation::Off {
             return Ok(());
         }
@@ -64,7 +64,7 @@ impl Raft {
     }
 
     /// The membership has changed by entries that were applied: they count from now on.
-    pub(in crate::raft) fn membership_changed(&mut self) {
+    pub(crate) fn membership_changed(&mut self) {
         let applied_index = self.applied_index;
         let Some(leadership) = self.leadership_mut() else {
             return;
@@ -102,7 +102,7 @@ impl Raft {
     }
 
     /// Whether this node, if it leads, does so only until a voter has everything that it has.
-    pub(in crate::raft) fn is_leaving(&self) -> bool {
+    pub(crate) fn is_leaving(&self) -> bool {
         self.config.removal == RemovalPolicy::StepDown
             && self
                 .leadership()

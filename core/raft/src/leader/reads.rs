@@ -9,9 +9,9 @@ use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 
 use super::Raft;
-use crate::raft::effects::Read;
-use crate::raft::message::Body;
-use crate::raft::rules::Rule;
+use crate::effects::Read;
+use crate::message::Body;
+use crate::rules::Rule;
 use crate::{Micros, NodeId};
 
 /// The reads that wait to be confirmed.
@@ -55,7 +55,7 @@ impl LeaderReads {
 
 impl Raft {
     /// A node, perhaps this one, asks for a read.
-    pub(in crate::raft) fn confirm_read(&mut self, from: NodeId, id: u64) {
+    pub(crate) fn confirm_read(&mut self, from: NodeId, id: u64) {
         if !self.has_committed_in_term() {
             if let Some(leadership) = self.leadership_mut() {
                 leadership.reads.postponed.push((from, id));
@@ -83,12 +83,7 @@ impl Raft {
     }
 
     /// The member at a place has answered a heartbeat.
-    pub(in crate::raft) fn receive_heartbeat_reply(
-        &mut self,
-        at: usize,
-        round: u64,
-        sent_at: Micros,
-    ) {
+    pub(crate) fn receive_heartbeat_reply(&mut self, at: usize, round: u64, sent_at: Micros) {
         let Some(progress) = self.heard_at(at) else {
             return;
         };
@@ -119,7 +114,7 @@ impl Raft {
     }
 
     /// The reads that will never be confirmed, because this node stops leading.
-    pub(in crate::raft) fn abandon_waiting_reads(&mut self) {
+    pub(crate) fn abandon_waiting_reads(&mut self) {
         let Some(leadership) = self.leadership_mut() else {
             return;
         };

@@ -11,12 +11,12 @@ use core::ops::Range;
 use super::Raft;
 use super::leadership::Member;
 use crate::NodeId;
-use crate::raft::entry::Entries;
-use crate::raft::membership::Standing;
-use crate::raft::message::{Body, Message};
-use crate::raft::progress::ProgressState;
-use crate::raft::role::RoleState;
-use crate::raft::snapshot::{SnapshotContent, SnapshotOutcome};
+use crate::entry::Entries;
+use crate::membership::Standing;
+use crate::message::{Body, Message};
+use crate::progress::ProgressState;
+use crate::role::RoleState;
+use crate::snapshot::{SnapshotContent, SnapshotOutcome};
 
 /// How much of the log members may be sent.
 #[derive(Clone, Copy)]
@@ -49,7 +49,7 @@ impl Raft {
 
     /// The member at a place matches up to `match_index`.
     #[inline(always)]
-    pub(in crate::raft) fn receive_accepted(&mut self, at: usize, match_index: u64) {
+    pub(crate) fn receive_accepted(&mut self, at: usize, match_index: u64) {
         let (first_index, last_index) = (self.log.first_index(), self.log.last_index());
         let Some(progress) = self.heard_at(at) else {
             return;
@@ -75,7 +75,7 @@ impl Raft {
 
     /// A member does not have the index before an append. Both sides skip the terms that
     /// cannot agree: the follower those after its hint, the leader those above the hint's term.
-    pub(in crate::raft) fn receive_rejected(
+    pub(crate) fn receive_rejected(
         &mut self,
         from: NodeId,
         rejected_index: u64,
@@ -115,7 +115,7 @@ impl Raft {
     }
 
     /// The host tells how the sending of a snapshot ended.
-    pub(in crate::raft) fn snapshot_sent(&mut self, to: NodeId, outcome: SnapshotOutcome) {
+    pub(crate) fn snapshot_sent(&mut self, to: NodeId, outcome: SnapshotOutcome) {
         if let Some(progress) = self.progress_mut(to)
             && progress.state == ProgressState::Snapshot
         {
@@ -124,7 +124,7 @@ impl Raft {
     }
 
     /// The host tells that messages to `peer` get lost.
-    pub(in crate::raft) fn unreachable(&mut self, peer: NodeId) {
+    pub(crate) fn unreachable(&mut self, peer: NodeId) {
         if let Some(progress) = self.progress_mut(peer) {
             progress.unreachable();
         }

@@ -6,11 +6,11 @@
 //! transfer fails, and to the new leader if it succeeds.
 
 use super::Raft;
-use crate::raft::config::Forwarding;
-use crate::raft::entry::EntryKind;
-use crate::raft::membership::Standing;
-use crate::raft::message::Body;
-use crate::raft::progress::ProgressState;
+use crate::config::Forwarding;
+use crate::entry::EntryKind;
+use crate::membership::Standing;
+use crate::message::Body;
+use crate::progress::ProgressState;
 use crate::{Micros, NodeId};
 
 /// A transfer that is going on.
@@ -29,12 +29,12 @@ impl Raft {
     }
 
     /// Whether leadership can go to `to`.
-    pub(in crate::raft) fn is_transferable(&self, to: NodeId) -> bool {
+    pub(crate) fn is_transferable(&self, to: NodeId) -> bool {
         self.counted_membership().standing(to) == Standing::Voter
     }
 
     /// Starts a transfer, in place of any other, or passes the wish on.
-    pub(in crate::raft) fn transfer_leadership(&mut self, to: NodeId) {
+    pub(crate) fn transfer_leadership(&mut self, to: NodeId) {
         let deadline = self.now + self.config.election_timeout;
         let Some(leadership) = self.leadership_mut() else {
             if let Some(leader) = self.leader {
@@ -117,7 +117,7 @@ impl Raft {
     }
 
     /// Sends what was kept back to the new leader.
-    pub(in crate::raft) fn forward_kept(&mut self) {
+    pub(crate) fn forward_kept(&mut self) {
         if self.kept.is_empty() {
             return;
         }

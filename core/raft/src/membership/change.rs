@@ -12,7 +12,7 @@ use alloc::vec::Vec;
 
 use super::{Membership, Standing, has, insert, remove};
 use crate::NodeId;
-use crate::raft::limits::MAX_VOTERS;
+use crate::limits::MAX_VOTERS;
 
 /// A change to one member of the group.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -108,10 +108,7 @@ impl Membership {
     }
 
     /// The membership after `change` where that is in a log already, valid or not.
-    pub(in crate::raft) fn after(
-        &self,
-        change: &MembershipChange,
-    ) -> Result<Self, MembershipError> {
+    pub(crate) fn after(&self, change: &MembershipChange) -> Result<Self, MembershipError> {
         match (change.is_leave(), self.is_joint()) {
             (true, true) => self.left().checked(),
             (true, false) => Err(MembershipError::NotJoint),

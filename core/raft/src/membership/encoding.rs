@@ -65,7 +65,7 @@ impl MembershipChange {
 impl Membership {
     /// Writes the lists, each with its length, and whether a joint configuration is left by
     /// itself.
-    pub(in crate::raft) fn write(&self, sink: &mut impl Sink) {
+    pub(crate) fn write(&self, sink: &mut impl Sink) {
         let lists = [
             &self.incoming,
             &self.outgoing,
@@ -84,14 +84,14 @@ impl Membership {
 
     /// Reads what [`Membership::write`] wrote, and nothing that no group can be. Without any member it is
     /// what a node knows that waits to be added.
-    pub(in crate::raft) fn read(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
+    pub(crate) fn read(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         let start = reader.offset();
         Self::read_lists(reader)?.possible(start)
     }
 
     /// Reads a membership from a disk. A group that was founded by a joint change of an empty one used to
     /// be written as one that leaves a joint configuration by itself, and was in none.
-    pub(in crate::raft) fn read_stored(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
+    pub(crate) fn read_stored(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         let start = reader.offset();
         let mut membership = Self::read_lists(reader)?;
         if !membership.incoming.is_empty() {

@@ -11,7 +11,7 @@ use super::{Membership, MembershipChange};
 
 /// The membership of the last snapshot, and one for every change in the log after it.
 #[derive(Clone, Debug)]
-pub(in crate::raft) struct History {
+pub(crate) struct History {
     /// Each with the index since which it holds, in order. Never empty.
     steps: VecDeque<(u64, Membership)>,
     /// How many of them, counted from the end, are not applied.
@@ -22,7 +22,7 @@ pub(in crate::raft) struct History {
 
 impl History {
     /// The history that begins with a snapshot at `index`.
-    pub(in crate::raft) fn since(index: u64, membership: &Membership) -> Self {
+    pub(crate) fn since(index: u64, membership: &Membership) -> Self {
         Self {
             steps: VecDeque::from([(index, membership.clone())]),
             unapplied: 0,
@@ -31,25 +31,25 @@ impl History {
     }
 
     /// The membership as of the applied index.
-    pub(in crate::raft) fn applied(&self) -> &Membership {
+    pub(crate) fn applied(&self) -> &Membership {
         &self.applied
     }
 
     /// The membership after the last change in the log, and since which index it holds.
-    pub(in crate::raft) fn newest(&self) -> (u64, &Membership) {
+    pub(crate) fn newest(&self) -> (u64, &Membership) {
         let (since, membership) = self.steps.back().expect("a snapshot has a membership");
         (*since, membership)
     }
 
     /// The membership after the last change at or before `index`.
-    pub(in crate::raft) fn as_of(&self, index: u64) -> &Membership {
+    pub(crate) fn as_of(&self, index: u64) -> &Membership {
         let later = self.steps.partition_point(|(since, _)| *since <= index);
         &self.steps[later.saturating_sub(1)].1
     }
 
     /// A change was appended at `index`. One that does not fit, which only a leader without validation
     /// appends, changes nothing on any node.
-    pub(in crate::raft) fn append(&mut self, index: u64, change: &MembershipChange) {
+    pub(crate) fn append(&mut self, index: u64, change: &MembershipChange) {
         if let Ok(next) = self.newest().1.after(change) {
             self.steps.push_back((index, next));
             self.unapplied += 1;
@@ -57,7 +57,7 @@ impl History {
     }
 
     /// The log was cut: entries from `index` on are void. What is applied is never among them.
-    pub(in crate::raft) fn truncate(&mut self, index: u64) {
+    pub(crate) fn truncate(&mut self, index: u64) {
         while self.unapplied > 0 && self.newest().0 >= index {
             self.steps.pop_back();
             self.unapplied -= 1;
@@ -66,7 +66,7 @@ impl History {
 
     /// Whether a change at or before `index` is not applied.
     #[inline(always)]
-    pub(in crate::raft) fn changes_by(&self, index: u64) -> bool {
+    pub(crate) fn changes_by(&self, index: u64) -> bool {
         self.unapplied > 0 && self.next_change() <= index
     }
 
@@ -76,7 +76,7 @@ impl History {
     }
 
     /// Everything up to `index` is applied.
-    pub(in crate::raft) fn apply(&mut self, index: u64) {
+    pub(crate) fn apply(&mut self, index: u64) {
         while self.changes_by(index) {
             self.unapplied -= 1;
         }
@@ -85,7 +85,7 @@ impl History {
     }
 
     /// The membership as of `index`, which is applied; those before it are forgotten.
-    pub(in crate::raft) fn forget_before(&mut self, index: u64) -> Membership {
+    pub(crate) fn forget_before(&mut self, index: u64) -> Membership {
         while self.steps.get(1).is_some_and(|(since, _)| *since <= index) {
             self.steps.pop_front();
         }

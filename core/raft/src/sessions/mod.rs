@@ -75,7 +75,7 @@ pub struct Sessions {
     by_name: BTreeMap<u64, Session>,
     /// The name of every session by the index at which it was last used.
     by_use: BTreeMap<u64, u64>,
-    /// Breaks [`Rule::SessionsApplyOnce`](crate::raft::Rule::SessionsApplyOnce).
+    /// Breaks [`Rule::SessionsApplyOnce`](crate::Rule::SessionsApplyOnce).
     #[cfg(feature = "mutants")]
     applies_repeats: bool,
 }
@@ -190,9 +190,9 @@ impl Sessions {
 
     /// Sessions that execute a repeated command again, if that is the rule to break.
     #[cfg(feature = "mutants")]
-    pub fn breaking(limits: Limits, rule: crate::raft::Rule) -> Self {
+    pub fn breaking(limits: Limits, rule: crate::Rule) -> Self {
         Self {
-            applies_repeats: rule == crate::raft::Rule::SessionsApplyOnce,
+            applies_repeats: rule == crate::Rule::SessionsApplyOnce,
             ..Self::new(limits)
         }
     }

@@ -1,19 +1,19 @@
 //! A policy with its memory.
 
 use js_sys::{Array, WeakMap};
-use quorate::Micros;
-use quorate::autoscale::{Decision, Executed, Policy, Saved, State, decide};
+use quorate_autoscale::{Decision, Executed, Policy, Saved, State, decide};
+use quorate_base::Micros;
 use quorate_json as json;
 use wasm_bindgen::prelude::wasm_bindgen;
 use wasm_bindgen::{JsCast, JsValue};
 
 use super::observation::observation;
-use crate::argument::{self, Fields};
-use crate::clock::moment;
-use crate::error::{Code, QuorateError};
-use crate::json::stringify;
-use crate::plain::plain;
-use crate::tree::tree;
+use quorate_wasm::argument::{self, Fields};
+use quorate_wasm::clock::moment;
+use quorate_wasm::error::{Code, QuorateError};
+use quorate_wasm::json::stringify;
+use quorate_wasm::plain::plain;
+use quorate_wasm::tree::tree;
 
 /// Decides how many nodes a fleet needs, and explains why. You collect the metrics and resize the fleet.
 #[wasm_bindgen]
@@ -35,7 +35,7 @@ impl Autoscaler {
         #[wasm_bindgen(unchecked_optional_param_type = "string | object")] saved: &JsValue,
     ) -> Result<Autoscaler, QuorateError> {
         Ok(Self {
-            policy: crate::policy::policy(policy, "policy")?,
+            policy: quorate_wasm::policy::policy(policy, "policy")?,
             saved: memory(saved)?,
             words: WeakMap::new(),
         })

@@ -3,7 +3,7 @@
 //! Everything that `quorate decide` reads is read here, and three things may be shorter: a node without a
 //! number gets the next one, a node without a state is ready, and a value may be a plain number.
 
-use quorate::autoscale::Observation;
+use quorate_autoscale::Observation;
 use quorate_json::{self as json, FieldError};
 use serde_json::{Map, Value, json};
 
@@ -12,7 +12,7 @@ const VALUES: [&str; 3] = ["cpu", "memory", "queue"];
 
 /// Reads the fleet that `text` shows.
 pub(super) fn observation(text: &str) -> Result<Observation, FieldError> {
-    let mut tree = crate::tree::tree(text)?;
+    let mut tree = quorate_wasm::tree::tree(text)?;
     if let Some(Value::Array(nodes)) = tree.get_mut("nodes") {
         let mut next = 0;
         for (at, node) in nodes.iter_mut().enumerate() {

@@ -1,7 +1,7 @@
 //! Recorded load against policies.
 
 use js_sys::Array;
-use quorate::autoscale::Policy;
+use quorate_autoscale::Policy;
 use quorate_json as json;
 use quorate_replay::Model;
 use quorate_replay::comparison::{Figures, Recording};
@@ -9,13 +9,13 @@ use quorate_replay::load::Refinement;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
 
-use crate::argument::{Fields, shown};
-use crate::error::{Code, QuorateError};
-use crate::json::stringify;
-use crate::plain::plain;
-use crate::policy::policy;
-use crate::trace;
-use crate::tree::tree;
+use quorate_wasm::argument::{Fields, shown};
+use quorate_wasm::error::{Code, QuorateError};
+use quorate_wasm::json::stringify;
+use quorate_wasm::plain::plain;
+use quorate_wasm::policy::policy;
+use quorate_wasm::trace;
+use quorate_wasm::tree::tree;
 
 /// What may be said of the fleet.
 const FLEET: [&str; 6] = [

@@ -8,9 +8,9 @@
 //! Whatever does not depend on the type of the value is a function of its own, because the rest is in the
 //! module once for each type.
 
-use quorate::Micros;
-use quorate::codec::{Frame, Kind};
-use quorate::crdt::{
+use quorate_base::Micros;
+use quorate_base::codec::{Frame, Kind};
+use quorate_crdt::{
     Event, FullState, Greeting, LoadError, MergeReport, PruneReport, ReplicaId, Replicated, Store,
     VersionVector,
 };
@@ -19,9 +19,9 @@ use wasm_bindgen::JsValue;
 use super::replica::{Draw, chosen};
 use super::update::{Outgoing, Update};
 use super::{prune, version};
-use crate::argument::{self, Fields};
-use crate::clock::moment;
-use crate::error::{Code, QuorateError};
+use quorate_wasm::argument::{self, Fields};
+use quorate_wasm::clock::moment;
+use quorate_wasm::error::{Code, QuorateError};
 
 /// A value, and the replica that writes to it here.
 #[derive(Debug)]

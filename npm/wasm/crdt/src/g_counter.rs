@@ -1,14 +1,14 @@
 //! The grow-only counter, for JavaScript.
 
-use quorate::crdt;
+use quorate_crdt as crdt;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
 
 use super::document::Document;
 use super::prune;
 use super::record::{number, record};
-use crate::argument;
-use crate::error::QuorateError;
+use quorate_wasm::argument;
+use quorate_wasm::error::QuorateError;
 
 /// A grow-only counter. This is a low-level type; most programs should use `Doc`.
 #[wasm_bindgen]

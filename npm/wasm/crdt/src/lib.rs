@@ -10,7 +10,6 @@ mod g_counter;
 mod or_set;
 mod prune;
 mod record;
-mod refusal;
 mod replica;
 mod update;
 mod version;
@@ -28,3 +27,8 @@ import type {
   Bytes, CounterMergeReport, DecodeOptions, MergeReport, PruneOptions, PruneReport, ReplicaOptions, Update, Version,
 } from "./types.js";
 "#;
+
+/// Smaller and faster than the default allocator. An edit makes a few dozen small allocations.
+#[cfg(target_family = "wasm")]
+#[global_allocator]
+static ALLOCATOR: talc::wasm::WasmDynamicTalc = talc::wasm::new_wasm_dynamic_allocator();

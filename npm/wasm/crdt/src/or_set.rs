@@ -1,14 +1,14 @@
 //! The add-wins set of strings, for JavaScript.
 
-use quorate::crdt::{self, Dot, MergeReport, Path};
+use quorate_crdt::{self as crdt, Dot, MergeReport, Path};
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
 
 use super::document::Document;
 use super::prune;
 use super::record::{number, record, texts};
-use crate::argument;
-use crate::error::QuorateError;
+use quorate_wasm::argument;
+use quorate_wasm::error::QuorateError;
 
 /// An observed-remove set of strings: an addition wins over a concurrent removal. This is a low-level type;
 /// most programs should use `Doc`.

@@ -1,14 +1,14 @@
 //! Pruning: its options come in, its report goes out.
 
-use quorate::Micros;
-use quorate::crdt::{PruneOptions, PruneReport};
+use quorate_base::Micros;
+use quorate_crdt::{PruneOptions, PruneReport};
 use wasm_bindgen::JsValue;
 
 use super::record::{number, record};
 use super::version;
-use crate::argument::{Fields, optional_whole};
-use crate::clock::moment;
-use crate::error::QuorateError;
+use quorate_wasm::argument::{Fields, optional_whole};
+use quorate_wasm::clock::moment;
+use quorate_wasm::error::QuorateError;
 
 /// What a pruning did.
 pub(super) fn show(report: &PruneReport) -> Result<JsValue, QuorateError> {

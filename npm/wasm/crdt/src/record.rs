@@ -5,8 +5,8 @@
 use js_sys::{Array, Object, Reflect};
 use wasm_bindgen::JsValue;
 
-use crate::argument::MAX_SAFE_INTEGER;
-use crate::error::{Code, QuorateError};
+use quorate_wasm::argument::MAX_SAFE_INTEGER;
+use quorate_wasm::error::{Code, QuorateError};
 
 /// An object with these fields.
 pub(super) fn record(fields: &[(&str, JsValue)]) -> JsValue {

@@ -1,13 +1,13 @@
 //! Which replica one is.
 
 use js_sys::Uint8Array;
-use quorate::crdt::ReplicaId;
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
+use quorate_crdt::ReplicaId;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
 
-use crate::argument::{self, Fields};
-use crate::error::QuorateError;
+use quorate_wasm::argument::{self, Fields};
+use quorate_wasm::error::QuorateError;
 
 /// Something random, of which a document makes what is its own.
 pub(super) struct Draw(u64);

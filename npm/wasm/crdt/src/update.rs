@@ -6,13 +6,13 @@
 //! know is which numbers JavaScript has no exact form for.
 
 use js_sys::Uint8Array;
-use quorate::crdt::{Answer, Greeting, News, NewsBytes, Store, VersionVector};
+use quorate_crdt::{Answer, Greeting, News, NewsBytes, Store, VersionVector};
 use wasm_bindgen::JsValue;
 
 use super::record::{number, record};
 use super::version::check_counters;
-use crate::argument;
-use crate::error::QuorateError;
+use quorate_wasm::argument;
+use quorate_wasm::error::QuorateError;
 
 /// An update that came in.
 #[derive(Debug)]

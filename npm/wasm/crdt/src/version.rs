@@ -4,13 +4,13 @@
 //! logged, compared and sent as JSON; a program never has to look into one.
 
 use js_sys::Object;
-use quorate::NodeId;
-use quorate::crdt::{Dot, ReplicaId, VersionVector};
+use quorate_base::NodeId;
+use quorate_crdt::{Dot, ReplicaId, VersionVector};
 use wasm_bindgen::JsValue;
 
 use super::record::{number, set};
-use crate::argument::{self, MAX_SAFE_INTEGER};
-use crate::error::{Code, QuorateError};
+use quorate_wasm::argument::{self, MAX_SAFE_INTEGER};
+use quorate_wasm::error::{Code, QuorateError};
 
 /// A version as a plain object.
 pub(super) fn show(version: &VersionVector) -> Result<JsValue, QuorateError> {

@@ -1,7 +1,7 @@
 //! Autoscaling policies as files of other systems, and back, for JavaScript.
 
 use js_sys::Array;
-use quorate::Micros;
+use quorate_base::Micros;
 use quorate_replay::cloud::hpa::{
     self, Identity, MetricIdentifier, MetricSource, NodeSize, ObjectReference,
 };
@@ -10,9 +10,9 @@ use serde::Serialize;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
 
-use crate::argument::{self, Fields};
-use crate::error::{Code, QuorateError};
-use crate::plain::plain;
+use quorate_wasm::argument::{self, Fields};
+use quorate_wasm::error::{Code, QuorateError};
+use quorate_wasm::plain::plain;
 
 /// The types of the data are written by hand and travel with the package.
 #[wasm_bindgen(typescript_custom_section)]
@@ -27,7 +27,7 @@ const SIZE: [&str; 2] = ["node_cpu", "node_memory"];
 /// A policy of another system.
 #[derive(Serialize)]
 struct Manifest<'a> {
-    policy: &'a quorate::autoscale::Policy,
+    policy: &'a quorate_autoscale::Policy,
     name: &'a str,
     namespace: Option<&'a str>,
     target: Target<'a>,
@@ -127,7 +127,7 @@ pub fn write_manifest(
     #[wasm_bindgen(unchecked_param_type = "Policy | StrategyName")] policy: &JsValue,
     #[wasm_bindgen(unchecked_param_type = "ManifestOptions")] options: &JsValue,
 ) -> Result<JsValue, QuorateError> {
-    let policy = crate::policy::policy(policy, "policy")?;
+    let policy = quorate_wasm::policy::policy(policy, "policy")?;
     let known = [
         "to",
         "name",

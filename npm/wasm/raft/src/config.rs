@@ -1,12 +1,12 @@
 //! The name of a member, its group at the start, and its settings.
 
 use js_sys::Array;
-use quorate::raft::{Config, Forwarding, Membership, ReadPolicy, RemovalPolicy};
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
+use quorate_raft::{Config, Forwarding, Membership, ReadPolicy, RemovalPolicy};
 use wasm_bindgen::{JsCast, JsValue};
 
-use crate::argument::{self, Fields, shown};
-use crate::error::QuorateError;
+use quorate_wasm::argument::{self, Fields, shown};
+use quorate_wasm::error::QuorateError;
 
 const FIELDS: [&str; 18] = [
     "id",

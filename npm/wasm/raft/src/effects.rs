@@ -1,11 +1,11 @@
 //! What a host has to do after a step, as plain data.
 
-use quorate::raft::{
+use quorate_raft::{
     Body, EntryKind, Message, Persist, Raft, Record, Role, Snapshot, SnapshotContent,
 };
 use serde::Serialize;
 
-use crate::plain::{as_bytes, as_optional_bytes};
+use quorate_wasm::plain::{as_bytes, as_optional_bytes};
 
 /// The effects of a step.
 #[derive(Serialize)]

@@ -3,11 +3,11 @@
 //! If one was found when an answer is written, the step would be done and its effects lost. So all that can
 //! enter a member is looked through at the door. Every index counts on from one of these.
 
-use quorate::NodeId;
-use quorate::raft::{Body, EntryKind, Membership, MembershipChange, Message, Restored, Snapshot};
+use quorate_base::NodeId;
+use quorate_raft::{Body, EntryKind, Membership, MembershipChange, Message, Restored, Snapshot};
 
-use crate::argument::MAX_SAFE_INTEGER;
-use crate::error::{Code, QuorateError};
+use quorate_wasm::argument::MAX_SAFE_INTEGER;
+use quorate_wasm::error::{Code, QuorateError};
 
 /// Refuses a message that would bring a number in.
 pub(super) fn check_message(message: &Message) -> Result<(), QuorateError> {
@@ -66,12 +66,12 @@ fn check(numbers: impl IntoIterator<Item = u64>) -> Result<(), QuorateError> {
 
 #[cfg(test)]
 mod tests {
-    use quorate::NodeId;
-    use quorate::raft::{Body, MemberChange, MembershipChange, Message};
-    use quorate::raft::{Boundary, EntryKind, Membership, Snapshot, SnapshotContent};
+    use quorate_base::NodeId;
+    use quorate_raft::{Body, MemberChange, MembershipChange, Message};
+    use quorate_raft::{Boundary, EntryKind, Membership, Snapshot, SnapshotContent};
 
     use super::check_message;
-    use crate::argument::MAX_SAFE_INTEGER;
+    use quorate_wasm::argument::MAX_SAFE_INTEGER;
 
     fn is_exact(from: u64, term: u64, body: Body) -> bool {
         let (from, to) = (NodeId(from), NodeId(1));

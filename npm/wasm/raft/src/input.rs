@@ -1,15 +1,15 @@
 //! What happens to a member.
 
 use js_sys::Array;
-use quorate::NodeId;
-use quorate::raft::{Input, MemberChange, MembershipChange, Message, SnapshotOutcome, Transition};
+use quorate_base::NodeId;
+use quorate_raft::{Input, MemberChange, MembershipChange, Message, SnapshotOutcome, Transition};
 use std::sync::Arc;
 use wasm_bindgen::{JsCast, JsValue};
 
 use super::config::nodes;
 use super::exact;
-use crate::argument::{self, Fields, property, shown};
-use crate::error::{Code, QuorateError};
+use quorate_wasm::argument::{self, Fields, property, shown};
+use quorate_wasm::error::{Code, QuorateError};
 
 const KINDS: &str = "tick, receive, propose, propose_batch, change_members, read, transfer, campaign, \
                      forget_leader, quiesce, persisted, applied, snapshot_taken, compact, snapshot_sent, \

@@ -17,22 +17,23 @@ mod refusal;
 mod sessions;
 mod status;
 
-use quorate::{Micros, raft};
+use quorate_base::Micros;
+use quorate_raft as raft;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
 
 pub use kernel::NodeKernel;
 pub use sessions::Sessions;
 
-use crate::argument;
-use crate::error::QuorateError;
-use crate::plain::plain;
 use config::Founding;
+use quorate_wasm::argument;
+use quorate_wasm::error::QuorateError;
+use quorate_wasm::plain::plain;
 
 /// The types of the data are written by hand and travel with the package.
 #[wasm_bindgen(typescript_custom_section)]
 const IMPORTED_TYPES: &str = r#"
-import type { Bytes } from "../../../src/raft/types.js";
+import type { Bytes } from "./types.js";
 import type {
   RaftConfig, RaftEffects, RaftInput, RaftStatus, SessionCall, SessionLimits, SessionOutcome,
 } from "./raft/types.js";

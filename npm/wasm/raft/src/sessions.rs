@@ -3,14 +3,14 @@
 use std::sync::Arc;
 
 use js_sys::{Function, Uint8Array};
-use quorate::raft::sessions::{self, Call, Command, Limits, Outcome, SessionError};
+use quorate_raft::sessions::{self, Call, Command, Limits, Outcome, SessionError};
 use serde::Serialize;
 use wasm_bindgen::prelude::wasm_bindgen;
 use wasm_bindgen::{JsCast, JsValue};
 
-use crate::argument::{self, Fields, shown};
-use crate::error::{Code, QuorateError};
-use crate::plain::{as_optional_bytes, plain};
+use quorate_wasm::argument::{self, Fields, shown};
+use quorate_wasm::error::{Code, QuorateError};
+use quorate_wasm::plain::{as_optional_bytes, plain};
 
 /// A table of client sessions, which makes each command execute at most once. It is part of the replicated
 /// state.

@@ -1,7 +1,7 @@
 //! What a member is at the moment, as plain data.
 
-use quorate::NodeId;
-use quorate::raft::{Membership, Raft, Role, Standing};
+use quorate_base::NodeId;
+use quorate_raft::{Membership, Raft, Role, Standing};
 use serde::Serialize;
 
 #[derive(Serialize)]

@@ -5,12 +5,6 @@
 //! here.
 
 use js_sys::{Array, Map, Number, Reflect};
-#[cfg(any(
-    feature = "autoscale",
-    feature = "crdt",
-    feature = "raft",
-    feature = "simulation"
-))]
 use js_sys::{ArrayBuffer, Uint8Array};
 use wasm_bindgen::prelude::wasm_bindgen;
 use wasm_bindgen::{JsCast, JsValue};
@@ -18,13 +12,13 @@ use wasm_bindgen::{JsCast, JsValue};
 use crate::error::QuorateError;
 
 /// The largest whole number below which every whole number is exact in JavaScript: 2^53 − 1.
-pub(crate) const MAX_SAFE_INTEGER: u64 = (1 << 53) - 1;
+pub const MAX_SAFE_INTEGER: u64 = (1 << 53) - 1;
 
 /// The longest piece of a refused text that is shown, in characters.
 const SHOWN: usize = 40;
 
 /// A whole number from 0 to [`MAX_SAFE_INTEGER`].
-pub(crate) fn whole(value: &JsValue, name: &str) -> Result<u64, QuorateError> {
+pub fn whole(value: &JsValue, name: &str) -> Result<u64, QuorateError> {
     let number = value.as_f64().filter(|number| *number >= 0.0);
     match number {
         #[allow(
@@ -41,20 +35,14 @@ pub(crate) fn whole(value: &JsValue, name: &str) -> Result<u64, QuorateError> {
 }
 
 /// A whole number, unless it is left out.
-pub(crate) fn optional_whole(value: &JsValue, name: &str) -> Result<Option<u64>, QuorateError> {
+pub fn optional_whole(value: &JsValue, name: &str) -> Result<Option<u64>, QuorateError> {
     (!value.is_undefined())
         .then(|| whole(value, name))
         .transpose()
 }
 
 /// True or false; false if it is left out.
-#[cfg(any(
-    feature = "autoscale",
-    feature = "crdt",
-    feature = "raft",
-    feature = "simulation"
-))]
-pub(crate) fn optional_flag(value: &JsValue, name: &str) -> Result<bool, QuorateError> {
+pub fn optional_flag(value: &JsValue, name: &str) -> Result<bool, QuorateError> {
     let flag = if value.is_undefined() {
         Some(false)
     } else {
@@ -69,13 +57,7 @@ pub(crate) fn optional_flag(value: &JsValue, name: &str) -> Result<bool, Quorate
 }
 
 /// A text that has one form as bytes.
-#[cfg(any(
-    feature = "autoscale",
-    feature = "crdt",
-    feature = "manifests",
-    feature = "simulation"
-))]
-pub(crate) fn text(value: &JsValue, name: &str) -> Result<String, QuorateError> {
+pub fn text(value: &JsValue, name: &str) -> Result<String, QuorateError> {
     let wanted = format!("{name} must be a string");
     let Some(string) = value.dyn_ref::<js_sys::JsString>() else {
         return Err(QuorateError::bad_argument(format!(
@@ -93,13 +75,7 @@ pub(crate) fn text(value: &JsValue, name: &str) -> Result<String, QuorateError> 
 /// Bytes: a `Uint8Array`, or another view of a buffer such as Node's `Buffer`.
 ///
 /// Not by `instanceof`, which fails for arrays from another realm, such as a test runner's.
-#[cfg(any(
-    feature = "autoscale",
-    feature = "crdt",
-    feature = "raft",
-    feature = "simulation"
-))]
-pub(crate) fn bytes(value: &JsValue, name: &str) -> Result<Vec<u8>, QuorateError> {
+pub fn bytes(value: &JsValue, name: &str) -> Result<Vec<u8>, QuorateError> {
     if !ArrayBuffer::is_view(value) {
         let what = format!("{name} must be a Uint8Array, not {}", shown(value));
         return Err(QuorateError::bad_argument(what));
@@ -118,14 +94,15 @@ pub(crate) fn bytes(value: &JsValue, name: &str) -> Result<Vec<u8>, QuorateError
 /// A plain object whose fields all have names that are known.
 ///
 /// A misspelled option that is ignored makes a call that looks right and does something else.
-pub(crate) struct Fields<'a> {
+#[derive(Debug)]
+pub struct Fields<'a> {
     object: &'a JsValue,
     name: &'static str,
 }
 
 impl<'a> Fields<'a> {
     /// Takes an object with at most the `known` fields.
-    pub(crate) fn of(
+    pub fn of(
         object: &'a JsValue,
         name: &'static str,
         known: &[&str],
@@ -141,13 +118,13 @@ impl<'a> Fields<'a> {
     }
 
     /// A field; `undefined` if it is left out.
-    pub(crate) fn get(&self, key: &str) -> Result<JsValue, QuorateError> {
+    pub fn get(&self, key: &str) -> Result<JsValue, QuorateError> {
         property(self.object, self.name, key)
     }
 }
 
 /// The names of an object's own fields.
-pub(crate) fn keys(object: &JsValue, name: &str) -> Result<Vec<String>, QuorateError> {
+pub fn keys(object: &JsValue, name: &str) -> Result<Vec<String>, QuorateError> {
     let refuse = || {
         let what = format!("{name} must be a plain object, not {}", shown(object));
         QuorateError::bad_argument(what)
@@ -161,7 +138,7 @@ pub(crate) fn keys(object: &JsValue, name: &str) -> Result<Vec<String>, QuorateE
 }
 
 /// A field of an object; `undefined` if there is none.
-pub(crate) fn property(object: &JsValue, name: &str, key: &str) -> Result<JsValue, QuorateError> {
+pub fn property(object: &JsValue, name: &str, key: &str) -> Result<JsValue, QuorateError> {
     Reflect::get(object, &key.into()).map_err(|thrown| {
         let what = format!("{name}.{key} cannot be read: {}", shown(&thrown));
         QuorateError::bad_argument(what)
@@ -169,7 +146,7 @@ pub(crate) fn property(object: &JsValue, name: &str, key: &str) -> Result<JsValu
 }
 
 /// A value in a few words, for an error.
-pub(crate) fn shown(value: &JsValue) -> String {
+pub fn shown(value: &JsValue) -> String {
     if let Some(text) = value.as_string() {
         let is_long = text.chars().count() > SHOWN;
         let start: String = text.chars().take(SHOWN).collect();
@@ -192,5 +169,5 @@ pub(crate) fn shown(value: &JsValue) -> String {
 extern "C" {
     /// A value as its own words.
     #[wasm_bindgen(js_name = String)]
-    pub(crate) fn string_of(value: &JsValue) -> String;
+    pub fn string_of(value: &JsValue) -> String;
 }

@@ -1,6 +1,6 @@
 //! The time of the page or process. The kernel has no clock.
 
-use quorate::Micros;
+use quorate_base::Micros;
 use wasm_bindgen::JsValue;
 
 use crate::argument::optional_whole;
@@ -8,13 +8,13 @@ use crate::error::QuorateError;
 
 /// The time in microseconds that the caller gives; that of `Date.now()`, which counts milliseconds, and
 /// `offset` if it is left out.
-pub(crate) fn moment(value: &JsValue, offset: Micros) -> Result<Micros, QuorateError> {
+pub fn moment(value: &JsValue, offset: Micros) -> Result<Micros, QuorateError> {
     let given = optional_whole(value, "now")?;
     Ok(given.map_or_else(|| clock() + offset, Micros))
 }
 
 /// The time of `Date.now()`.
-pub(crate) fn clock() -> Micros {
+pub fn clock() -> Micros {
     #[allow(
         clippy::cast_possible_truncation,
         clippy::cast_sign_loss,

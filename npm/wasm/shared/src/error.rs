@@ -56,25 +56,18 @@ pub enum Code {
     /// A number in the answer is beyond 2^53 − 1 and has no exact form in JavaScript.
     NumberTooLarge,
     /// A document would grow beyond its limit.
-    #[cfg(feature = "crdt")]
     TooLarge,
     /// A server cannot store a document at the moment.
-    #[cfg(feature = "crdt")]
     StorageFailed,
     /// Repeated sync requests did not make two documents equal.
-    #[cfg(feature = "crdt")]
     SyncStuck,
     /// No leader is known. Nothing was done; try again.
-    #[cfg(feature = "raft")]
     NoLeader,
     /// Only the leader does that. The message names it.
-    #[cfg(feature = "raft")]
     NotLeader,
     /// As much is under way as may be. Nothing was done; try again.
-    #[cfg(feature = "raft")]
     Busy,
     /// A message says what no member that keeps the rules says to this one.
-    #[cfg(feature = "raft")]
     BadMessage,
 }
 
@@ -89,7 +82,7 @@ impl QuorateError {
     }
 
     /// An argument that has the wrong type or is out of range.
-    pub(crate) fn bad_argument(message: impl Into<String>) -> Self {
+    pub fn bad_argument(message: impl Into<String>) -> Self {
         Self::new(Code::BadArgument, message)
     }
 
@@ -130,25 +123,18 @@ impl Code {
             Self::BadMemory => "bad-memory",
             Self::BadManifest => "bad-manifest",
             Self::NumberTooLarge => "number-too-large",
-            #[cfg(feature = "crdt")]
             Self::TooLarge => "too-large",
-            #[cfg(feature = "crdt")]
             Self::StorageFailed => "storage-failed",
-            #[cfg(feature = "crdt")]
             Self::SyncStuck => "sync-stuck",
-            #[cfg(feature = "raft")]
             Self::NoLeader => "no-leader",
-            #[cfg(feature = "raft")]
             Self::NotLeader => "not-leader",
-            #[cfg(feature = "raft")]
             Self::Busy => "busy",
-            #[cfg(feature = "raft")]
             Self::BadMessage => "bad-message",
         }
     }
 }
 
-#[wasm_bindgen(raw_module = "../../../src/error.js")]
+#[wasm_bindgen(raw_module = "./error.js")]
 extern "C" {
     /// The class as scripts see it.
     #[wasm_bindgen(js_name = QuorateError)]

@@ -9,7 +9,7 @@ use wasm_bindgen::JsValue;
 use crate::argument::shown;
 
 /// An object as JSON, or why it has none.
-pub(crate) fn stringify(value: &JsValue, name: &str) -> Result<String, String> {
+pub fn stringify(value: &JsValue, name: &str) -> Result<String, String> {
     if !value.is_object() || Array::is_array(value) {
         return Err(format!("{name} must be an object, not {}", shown(value)));
     }

@@ -10,28 +10,23 @@ use crate::error::{Code, QuorateError};
 const SERIALIZER: Serializer = Serializer::json_compatible().serialize_bytes_as_arrays(false);
 
 /// The value as a plain object.
-pub(crate) fn plain<T: Serialize>(value: &T) -> Result<JsValue, QuorateError> {
+pub fn plain<T: Serialize>(value: &T) -> Result<JsValue, QuorateError> {
     value
         .serialize(&SERIALIZER)
         .map_err(|error| QuorateError::new(Code::NumberTooLarge, error.to_string()))
 }
 
 /// Writes a field as bytes, and not as a list of numbers.
-#[cfg(feature = "raft")]
-pub(crate) fn as_bytes<S: serde::Serializer>(
-    bytes: &[u8],
-    serializer: S,
-) -> Result<S::Ok, S::Error> {
+pub fn as_bytes<S: serde::Serializer>(bytes: &[u8], serializer: S) -> Result<S::Ok, S::Error> {
     serializer.serialize_bytes(bytes)
 }
 
 /// The same for a field that may be left out.
-#[cfg(feature = "raft")]
 #[allow(
     clippy::ref_option,
     reason = "serde calls it with a reference to the field"
 )]
-pub(crate) fn as_optional_bytes<S: serde::Serializer>(
+pub fn as_optional_bytes<S: serde::Serializer>(
     bytes: &Option<Vec<u8>>,
     serializer: S,
 ) -> Result<S::Ok, S::Error> {

@@ -1,6 +1,6 @@
 //! An autoscaling policy comes in: an object, or the name of a strategy.
 
-use quorate::autoscale::{Guards, Policy, Strategy};
+use quorate_autoscale::{Guards, Policy, Strategy};
 use quorate_json as json;
 use wasm_bindgen::JsValue;
 
@@ -10,7 +10,7 @@ use crate::json::stringify;
 use crate::tree::tree;
 
 /// Reads the policy that `name` of a call is.
-pub(crate) fn policy(value: &JsValue, name: &str) -> Result<Policy, QuorateError> {
+pub fn policy(value: &JsValue, name: &str) -> Result<Policy, QuorateError> {
     let refuse = |what: String| QuorateError::new(Code::BadPolicy, what);
     if let Some(kind) = value.as_string() {
         let strategy = Strategy::of_kind(&kind).ok_or_else(|| {

@@ -16,7 +16,7 @@ use crate::argument::{self, Fields, shown};
 use crate::error::{Code, QuorateError};
 
 /// The fields of a trace.
-pub(crate) const FIELDS: [&str; 9] = [
+pub const FIELDS: [&str; 9] = [
     "name", "bytes", "column", "numbers", "series", "sum", "dates", "decimal", "times",
 ];
 
@@ -48,7 +48,7 @@ const WORDS: [(&str, &str, Choice); 15] = [
 ];
 
 /// Reads the trace that has these fields.
-pub(crate) fn trace(fields: &Fields<'_>) -> Result<Trace, QuorateError> {
+pub fn trace(fields: &Fields<'_>) -> Result<Trace, QuorateError> {
     let name = argument::text(&fields.get("name")?, "trace.name")?;
     let bytes = argument::bytes(&fields.get("bytes")?, "trace.bytes")?;
     let open = |choices: &Choices| Trace::open(&name, Cursor::new(&bytes), choices, &mut |_| {});

@@ -16,7 +16,7 @@ use crate::argument;
 const DEEPEST: usize = 128;
 
 /// The tree of a text, or why it has none.
-pub(crate) fn tree(text: &str) -> Result<Value, FieldError> {
+pub fn tree(text: &str) -> Result<Value, FieldError> {
     engine(text)?;
     Text { rest: text }.value(DEEPEST)
 }

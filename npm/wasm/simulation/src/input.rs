@@ -6,10 +6,10 @@ use quorate_sim::load::{LoadSpec, Trace, TraceSpec};
 use quorate_sim::{Action, Focus, Scenario, ScenarioError, presets};
 use wasm_bindgen::JsValue;
 
-use crate::argument::{self, Fields, shown};
-use crate::error::{Code, QuorateError};
-use crate::json::stringify;
-use crate::trace;
+use quorate_wasm::argument::{self, Fields, shown};
+use quorate_wasm::error::{Code, QuorateError};
+use quorate_wasm::json::stringify;
+use quorate_wasm::trace;
 
 /// A scenario: an object, its JSON, or the name of a preset.
 pub(super) fn scenario(value: &JsValue) -> Result<Scenario, QuorateError> {

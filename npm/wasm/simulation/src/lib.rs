@@ -4,17 +4,16 @@
 //! here, so that a scenario of the page, of the command line and of a script are the same text.
 
 mod input;
-mod refusal;
 
-use quorate::Micros;
+use quorate_base::Micros;
 use quorate_sim::{Lab, Scenario, presets};
 use serde::Serialize;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
 
-use crate::argument;
-use crate::error::QuorateError;
-use crate::plain::plain;
+use quorate_wasm::argument;
+use quorate_wasm::error::QuorateError;
+use quorate_wasm::plain::plain;
 
 /// The types of the data are written by hand and travel with the package.
 #[wasm_bindgen(typescript_custom_section)]

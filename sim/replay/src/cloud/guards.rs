@@ -1,7 +1,7 @@
 //! What no cloud has: the guards beyond the bounds.
 
-use quorate::autoscale::Guards;
-use quorate::autoscale::guard::GuardSettings;
+use quorate_autoscale::Guards;
+use quorate_autoscale::guard::GuardSettings;
 
 use super::Note;
 

@@ -7,8 +7,8 @@
 //! Sources: the template reference of `Microsoft.Insights/autoscalesettings`, 2022-10-01, and the
 //! supported metrics of `Microsoft.Compute/virtualMachineScaleSets`.
 
-use quorate::Micros;
-use quorate::autoscale::Policy;
+use quorate_autoscale::Policy;
+use quorate_base::Micros;
 use serde::Serialize;
 
 use super::ec2::Unitless;

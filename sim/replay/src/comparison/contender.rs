@@ -1,7 +1,7 @@
 //! A policy that takes part in a comparison.
 
-use quorate::Micros;
-use quorate::autoscale::Policy;
+use quorate_autoscale::Policy;
+use quorate_base::Micros;
 
 use super::super::PolicyScaler;
 use super::error::ComparisonError;

@@ -4,8 +4,8 @@
 //! whole, work is in thousandths of what a node does in a tick: a reader in JavaScript, whose
 //! numbers end at 53 bits, gets what was computed and not its neighbour.
 
-use quorate::Micros;
-use quorate::autoscale::Policy;
+use quorate_autoscale::Policy;
+use quorate_base::Micros;
 use serde::{Deserialize, Serialize};
 
 use super::super::arithmetic::narrow;

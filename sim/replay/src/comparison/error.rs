@@ -1,6 +1,6 @@
 //! Why policies cannot be compared, or a tick not be explained.
 
-use quorate::autoscale::PolicyError;
+use quorate_autoscale::PolicyError;
 
 use super::super::ModelError;
 

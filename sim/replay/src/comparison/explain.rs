@@ -7,7 +7,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use quorate::autoscale::{Decision, decide};
+use quorate_autoscale::{Decision, decide};
 
 use super::super::{Model, PolicyScaler, Replay, Scaler, Tick};
 use super::contender::{Contender, scaler};

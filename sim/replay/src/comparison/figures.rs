@@ -2,7 +2,7 @@
 //!
 //! `quorate scale --json` prints them and the npm package returns them; the field names are stable.
 
-use quorate::autoscale::Policy;
+use quorate_autoscale::Policy;
 use serde::Serialize;
 
 use super::super::{Model, PolicyScaler, Scaler, Tick, replay};

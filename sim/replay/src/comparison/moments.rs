@@ -7,7 +7,7 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, VecDeque};
 
-use quorate::Micros;
+use quorate_base::Micros;
 use serde::{Deserialize, Serialize};
 
 /// What a policy did, as far as it is worth a question. Every list is in order of time.

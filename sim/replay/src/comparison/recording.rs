@@ -4,7 +4,7 @@
 //! same counts against the same peak; a trace that is cut a second time with another option
 //! compares two loads.
 
-use quorate::Micros;
+use quorate_base::Micros;
 
 use crate::load::{Refinement, RefinementError, Ticks, Trace};
 

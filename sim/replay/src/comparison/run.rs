@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use quorate::Micros;
+use quorate_base::Micros;
 
 use super::super::tally::Tally;
 use super::super::{Model, PolicyScaler, Replay, Scaler, Tick};

@@ -1,6 +1,6 @@
 //! One policy's replay at full resolution, for a viewer that zooms in and asks about single decisions.
 
-use quorate::autoscale::{Decision, decide};
+use quorate_autoscale::{Decision, decide};
 
 use super::super::arithmetic::product;
 use super::super::{Model, PolicyScaler, Replay, Scaler, Tick};

@@ -4,7 +4,7 @@ use core::fmt;
 use std::sync::Arc;
 
 use jiff::civil::DateTime;
-use quorate::Micros;
+use quorate_base::Micros;
 
 use super::{Diurnal, FlashCrowd, LoadSpec, Trace, TraceSpec};
 

@@ -4,7 +4,7 @@
 //! build and a browser, and one bit is enough to send two runs apart. The day is therefore drawn
 //! with the rational approximation of Bhāskara I (7th century), which needs integers only.
 
-use quorate::Micros;
+use quorate_base::Micros;
 
 /// Day and night.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

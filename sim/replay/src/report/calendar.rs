@@ -5,7 +5,7 @@
 
 use jiff::SignedDuration;
 use jiff::civil::DateTime;
-use quorate::Micros;
+use quorate_base::Micros;
 
 use super::axis::Place;
 

@@ -23,7 +23,7 @@ mod sections;
 mod table;
 mod text;
 
-use quorate::Micros;
+use quorate_base::Micros;
 
 use super::comparison::Comparison;
 use super::sweep::Sweep;

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use quorate::Micros;
+use quorate_base::Micros;
 
 /// `12,345`.
 #[derive(Clone, Copy, Debug)]

@@ -91,7 +91,9 @@ impl std::fmt::Display for Bucket<'_> {
         if *bucket_ticks == 1 {
             return f.write_str("Every tick is drawn.");
         }
-        let span = Span(quorate::Micros(interval.0.saturating_mul(*bucket_ticks)));
+        let span = Span(quorate_base::Micros(
+            interval.0.saturating_mul(*bucket_ticks),
+        ));
         write!(
             f,
             "Each step covers {span} and shows the peak of needed nodes and the range of ready nodes."

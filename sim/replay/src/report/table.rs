@@ -1,6 +1,6 @@
 //! The tables: scores, what is behind a chart, moments, and the points of a search.
 
-use quorate::Micros;
+use quorate_base::Micros;
 
 use super::super::comparison::{Breach, Comparison, Moment, PolicyRun, Words};
 use super::super::sweep::{Axes, Sweep, plain};

@@ -1,6 +1,6 @@
 //! A policy with other values at some places.
 
-use quorate::autoscale::Policy;
+use quorate_autoscale::Policy;
 use serde_json::Value;
 
 use super::error::SweepError;

@@ -1,7 +1,7 @@
 //! What came of a search.
 
-use quorate::Micros;
-use quorate::autoscale::Policy;
+use quorate_autoscale::Policy;
+use quorate_base::Micros;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use quorate::autoscale::Policy;
+use quorate_autoscale::Policy;
 use serde_json::Value;
 
 use super::super::comparison::{Progress, Recording, TraceFacts};

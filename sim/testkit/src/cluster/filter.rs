@@ -2,8 +2,8 @@
 
 use std::collections::VecDeque;
 
-use quorate::NodeId;
-use quorate::raft::{Body, Message};
+use quorate_base::NodeId;
+use quorate_raft::{Body, Message};
 
 /// The messages between two nodes, of one kind; what is `None` may be anything.
 #[derive(Clone, Debug, Default)]

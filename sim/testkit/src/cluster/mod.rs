@@ -16,11 +16,11 @@ mod run;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
-use quorate::raft::{
+use quorate_base::{Micros, NodeId};
+use quorate_raft::{
     Config, Effects, Entry, EntryKind, Input, Membership, MembershipChange, Message, Persist, Raft,
     Record, Restored, Role, Snapshot, StepError, Validation,
 };
-use quorate::{Micros, NodeId};
 
 use crate::consensus::Consensus;
 use crate::{Invariant, Ledger};

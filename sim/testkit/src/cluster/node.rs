@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use quorate::raft::{
+use quorate_raft::{
     Config, Entries, Persist, PersistPart, Raft, Read, Record, Restored, RoleChange,
 };
 

@@ -3,8 +3,8 @@
 use std::collections::VecDeque;
 use std::mem;
 
-use quorate::raft::{Body, Input, Message, Role, StepError};
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
+use quorate_raft::{Body, Input, Message, Role, StepError};
 
 use super::{Cluster, Selector};
 

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use quorate::NodeId;
-use quorate::raft::{EntryKind, Raft, Role};
+use quorate_base::NodeId;
+use quorate_raft::{EntryKind, Raft, Role};
 
 use super::membership::after;
 use super::mirror::Committed;

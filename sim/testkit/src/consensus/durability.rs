@@ -5,8 +5,8 @@
 //! crash comes. Here it is seen when the message leaves: what it promises must be on the disk by
 //! then.
 
-use quorate::NodeId;
-use quorate::raft::{Body, Boundary, Message, PersistPart, Raft, Restored, Verdict};
+use quorate_base::NodeId;
+use quorate_raft::{Body, Boundary, Message, PersistPart, Raft, Restored, Verdict};
 
 use super::mirror::{Committed, Durable, Write};
 use super::{Consensus, Finding, Ledger, Link, Tail};

@@ -1,7 +1,7 @@
 //! Election Safety, votes, and elections that nothing called for.
 
-use quorate::raft::Role;
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
+use quorate_raft::Role;
 
 use super::commits::LeaderTerm;
 use super::{Consensus, Finding, Host, Ledger};

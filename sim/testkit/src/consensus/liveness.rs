@@ -1,7 +1,7 @@
 //! What must become of a cluster whose faults are over.
 
-use quorate::raft::Role;
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
+use quorate_raft::Role;
 
 use super::quorum::list;
 use super::{Consensus, Finding, Host, Ledger};

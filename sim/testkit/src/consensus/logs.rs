@@ -1,7 +1,7 @@
 //! Leader Append-Only, Log Matching, and what makes a log well-formed.
 
-use quorate::NodeId;
-use quorate::raft::{Boundary, EntryKind, Persist, Raft, Role};
+use quorate_base::NodeId;
+use quorate_raft::{Boundary, EntryKind, Persist, Raft, Role};
 
 use super::{Consensus, Finding, Ledger, Link, Tail};
 use crate::Invariant;

@@ -11,8 +11,8 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use quorate::NodeId;
-use quorate::raft::{Entry, EntryKind, Membership, MembershipChange, Raft, Role};
+use quorate_base::NodeId;
+use quorate_raft::{Entry, EntryKind, Membership, MembershipChange, Raft, Role};
 
 use super::quorum::{is_quorum, list};
 use super::{Consensus, Finding, Ledger};

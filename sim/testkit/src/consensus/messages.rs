@@ -1,7 +1,7 @@
 //! What messages say, against what their senders are.
 
-use quorate::NodeId;
-use quorate::raft::{Body, Entry, Message, Progress, Raft, Role, SnapshotContent, Standing};
+use quorate_base::NodeId;
+use quorate_raft::{Body, Entry, Message, Progress, Raft, Role, SnapshotContent, Standing};
 
 use super::{Consensus, Finding, Ledger, Link};
 use crate::Invariant;

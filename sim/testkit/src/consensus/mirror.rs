@@ -7,8 +7,8 @@
 
 use std::collections::VecDeque;
 
-use quorate::NodeId;
-use quorate::raft::{Entry, EntryKind, HardState, Role};
+use quorate_base::NodeId;
+use quorate_raft::{Entry, EntryKind, HardState, Role};
 use xxhash_rust::xxh3::xxh3_64_with_seed;
 
 use super::membership::Made;

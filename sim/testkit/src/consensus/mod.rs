@@ -26,8 +26,8 @@ mod tests;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use quorate::raft::{Effects, Membership, Persist, Raft, Role, RoleChangeReason};
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
+use quorate_raft::{Effects, Membership, Persist, Raft, Role, RoleChangeReason};
 
 use self::commits::LeaderTerm;
 use self::elections::Churn;

@@ -1,7 +1,7 @@
 //! Indices that only grow, in the order in which they must stand.
 
-use quorate::NodeId;
-use quorate::raft::{Effects, Progress, Raft, Role, Standing};
+use quorate_base::NodeId;
+use quorate_raft::{Effects, Progress, Raft, Role, Standing};
 
 use super::{Finding, Host, Ledger};
 use crate::Invariant;

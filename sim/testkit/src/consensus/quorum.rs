@@ -1,7 +1,7 @@
 //! Groups of nodes: whether they are a majority, and their names.
 
-use quorate::NodeId;
-use quorate::raft::Membership;
+use quorate_base::NodeId;
+use quorate_raft::Membership;
 
 /// Whether the nodes are a majority of the voters, of both halves if there are two.
 pub(super) fn is_quorum(group: &Membership, nodes: &[NodeId]) -> bool {

@@ -14,8 +14,8 @@
 //! of the voters after the change, too: a node that is left with an entry that its leader could not commit
 //! waits for the new voters, and rightly so.
 
-use quorate::raft::{Membership, Role};
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
+use quorate_raft::{Membership, Role};
 
 use super::quorum::{is_quorum, list};
 use super::{Consensus, Finding, Ledger};

@@ -1,6 +1,6 @@
 //! Reads that do not go through the log.
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 
 use super::{Consensus, Finding, Ledger};
 use crate::Invariant;

@@ -14,7 +14,7 @@ use libm::ceil;
 
 use super::event::{EventLog, Events};
 use crate::Micros;
-use crate::autoscale::policy::double::to_i32;
+use crate::policy::double::to_i32;
 
 /// How far one policy lets the fleet change within its period.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -10,7 +10,7 @@ use alloc::string::{String, ToString};
 use super::limit::LimitReason;
 use super::pod::ConditionStatus;
 use super::proposal::MetricError;
-use crate::autoscale::words::words;
+use crate::words::words;
 
 /// What an HPA says about itself.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

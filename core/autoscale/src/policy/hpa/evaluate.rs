@@ -18,8 +18,8 @@ use super::record::{HpaRecord, MetricRecord, Outcome, PodCounts};
 use super::settings::{Hpa, HpaMetric};
 use super::sums::PodSums;
 use crate::Micros;
-use crate::autoscale::policy::Input;
-use crate::autoscale::{Executed, Metric, MetricName, NodeSample, NodeState, Rule};
+use crate::policy::Input;
+use crate::{Executed, Metric, MetricName, NodeSample, NodeState, Rule};
 
 /// What a node has of CPU and of memory.
 const REQUEST: i64 = 1_000;
@@ -27,11 +27,7 @@ const REQUEST: i64 = 1_000;
 impl Hpa {
     /// Evaluates the fleet, and notes the recommendation in `state`. O(m n + l) for m metrics, n
     /// samples and l entries in the logs.
-    pub(in crate::autoscale) fn evaluate(
-        &self,
-        state: &mut HpaState,
-        input: &Input<'_>,
-    ) -> HpaRecord {
+    pub(crate) fn evaluate(&self, state: &mut HpaState, input: &Input<'_>) -> HpaRecord {
         let target = Target {
             current: replicas(input.current),
             bounds: ReplicaBounds {
@@ -154,7 +150,7 @@ impl Hpa {
 
 impl HpaState {
     /// Notes that a decision of `hpa` was carried out.
-    pub(in crate::autoscale) fn executed(&mut self, hpa: &Hpa, change: Executed) {
+    pub(crate) fn executed(&mut self, hpa: &Hpa, change: Executed) {
         let behavior = hpa.spec.behavior.as_ref();
         self.written(
             behavior,
@@ -244,7 +240,7 @@ mod tests {
         Executed, Hpa, HpaMetric, HpaRecord, HpaState, Input, Metric, MetricName, NodeSample,
         NodeState, ResourceName,
     };
-    use crate::autoscale::{Bounds, Fleet, Observation};
+    use crate::{Bounds, Fleet, Observation};
     use crate::{Micros, NodeId};
 
     const NOW: Micros = Micros::from_secs(10_000);
@@ -282,7 +278,7 @@ mod tests {
             interval: Micros::from_secs(15),
             last_action: None,
             was_stopped: false,
-            rules: crate::autoscale::rules::Rules::default(),
+            rules: crate::rules::Rules::default(),
         };
         hpa.evaluate(state, &input)
     }

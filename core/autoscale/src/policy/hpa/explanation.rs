@@ -11,9 +11,9 @@ use super::proposal::{Basis, Usage};
 use super::reconcile::Course;
 use super::record::{HpaRecord, HpaRule, MetricRecord, Outcome};
 use super::settings::HpaMetric;
-use crate::autoscale::fixed::Milli;
-use crate::autoscale::words::{Nodes, join, side, steps_in_words};
-use crate::autoscale::{Step, StepName};
+use crate::fixed::Milli;
+use crate::words::{Nodes, join, side, steps_in_words};
+use crate::{Step, StepName};
 
 impl HpaRecord {
     /// Proposals, winner, stabilization and limits, in words.

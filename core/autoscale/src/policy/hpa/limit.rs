@@ -10,7 +10,7 @@ use core::fmt;
 use super::behavior::Behavior;
 use super::event::Events;
 use crate::Micros;
-use crate::autoscale::policy::double::to_i32;
+use crate::policy::double::to_i32;
 
 /// The smallest and the largest size, in replicas.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

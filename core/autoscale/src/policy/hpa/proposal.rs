@@ -14,8 +14,8 @@ use libm::ceil;
 
 use super::sums::PodSums;
 use super::tolerance::Tolerance;
-use crate::autoscale::fixed::saturated;
-use crate::autoscale::policy::double::{from_i64, to_i32, to_i64};
+use crate::fixed::saturated;
+use crate::policy::double::{from_i64, to_i32, to_i64};
 
 /// What one metric wants, and the number from which it follows.
 #[derive(Clone, Copy, Debug, PartialEq)]

@@ -9,8 +9,8 @@ use super::proposal::{Basis, MetricError, Proposal, Usage};
 use super::reconcile::Course;
 use super::settings::HpaMetric;
 use super::sums::PodSums;
-use crate::autoscale::policy::double::to_i64;
-use crate::autoscale::words::words;
+use crate::policy::double::to_i64;
+use crate::words::words;
 
 /// One evaluation of an [`Hpa`](super::Hpa).
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -14,10 +14,10 @@ use super::limit::ScaleUpLimit;
 use super::pod::{ResourceName, StartUp};
 use super::reconcile::Spec;
 use super::tolerance::Tolerance;
+use crate::MetricName;
 use crate::Micros;
-use crate::autoscale::MetricName;
-use crate::autoscale::checked::checked;
-use crate::autoscale::words::words;
+use crate::checked::checked;
+use crate::words::words;
 
 /// The numbers of an [`Hpa`], unchecked.
 ///

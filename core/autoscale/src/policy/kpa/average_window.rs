@@ -13,7 +13,7 @@ use libm::round;
 
 use super::NotFinite;
 use crate::Micros;
-use crate::autoscale::policy::double::from_i64;
+use crate::policy::double::from_i64;
 
 /// How the buckets of a window become one number.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

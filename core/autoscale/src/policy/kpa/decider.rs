@@ -8,8 +8,8 @@ use libm::{ceil, floor};
 
 use super::DelayWindow;
 use crate::Micros;
-use crate::autoscale::policy::double::{from_i64, to_i32, to_pods};
-use crate::autoscale::words::words;
+use crate::policy::double::{from_i64, to_i32, to_pods};
+use crate::words::words;
 
 /// What a decider works with; plain numbers, unchecked (Knative's `DeciderSpec`).
 #[derive(Clone, Copy, Debug, PartialEq)]

@@ -10,10 +10,10 @@ use libm::floor;
 use super::record::{KpaRecord, Reading, Sleep};
 use super::{Activity, AverageWindow, Kpa, Load, State, ZeroDecision};
 use crate::Micros;
-use crate::autoscale::Rule;
-use crate::autoscale::policy::Input;
-use crate::autoscale::policy::double::{from_i64, to_i64};
-use crate::autoscale::policy::signal::Seen;
+use crate::Rule;
+use crate::policy::Input;
+use crate::policy::double::{from_i64, to_i64};
+use crate::policy::signal::Seen;
 
 /// The most buckets of a window.
 const MAX_BUCKETS: u64 = 3_600;
@@ -50,11 +50,7 @@ impl KpaState {
 
 impl Kpa {
     /// Takes a sample and makes one tick. O(buckets since the last evaluation).
-    pub(in crate::autoscale) fn evaluate(
-        &self,
-        state: &mut KpaState,
-        input: &Input<'_>,
-    ) -> KpaRecord {
+    pub(crate) fn evaluate(&self, state: &mut KpaState, input: &Input<'_>) -> KpaRecord {
         let now = input.now;
         let windows = self.windows(&mut state.windows, input.interval);
         let seen = self.settings().signal.read(input);

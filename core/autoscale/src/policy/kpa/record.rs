@@ -7,10 +7,10 @@ use core::fmt;
 
 use super::{Mode, Tick, ZeroDecision};
 use crate::Micros;
-use crate::autoscale::fixed::Milli;
-use crate::autoscale::policy::signal::Seen;
-use crate::autoscale::words::{Nodes, Span, steps_in_words, words};
-use crate::autoscale::{Step, StepName};
+use crate::fixed::Milli;
+use crate::policy::signal::Seen;
+use crate::words::{Nodes, Span, steps_in_words, words};
+use crate::{Step, StepName};
 
 /// One evaluation of a [`Kpa`](super::Kpa).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -6,10 +6,10 @@
 
 use super::{Aggregation, Decider, DeciderSpec, ScaleToZero, SpecError};
 use crate::Micros;
-use crate::autoscale::checked::checked;
-use crate::autoscale::policy::double::from_i64;
-use crate::autoscale::policy::signal::Signal;
-use crate::autoscale::words::words;
+use crate::checked::checked;
+use crate::policy::double::from_i64;
+use crate::policy::signal::Signal;
+use crate::words::words;
 
 /// The numbers of a [`Kpa`], unchecked.
 ///

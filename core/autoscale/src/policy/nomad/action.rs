@@ -3,8 +3,8 @@
 use alloc::vec::Vec;
 use core::fmt;
 
-use crate::autoscale::fixed::Decimal;
-use crate::autoscale::words::words;
+use crate::fixed::Decimal;
+use crate::words::words;
 
 /// The count that stands for "nothing is really done" in a dry run.
 pub const DRY_RUN_COUNT: i64 = -1;

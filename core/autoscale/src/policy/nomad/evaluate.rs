@@ -6,9 +6,9 @@ use super::merge::winner;
 use super::record::{CheckRecord, NomadRecord};
 use super::{Check, Direction, Handler, Nomad, NomadCheck, Offer, OnError, Vote, on_error};
 use crate::Micros;
-use crate::autoscale::policy::Input;
-use crate::autoscale::policy::double::from_i64;
-use crate::autoscale::{Executed, Rule};
+use crate::policy::Input;
+use crate::policy::double::from_i64;
+use crate::{Executed, Rule};
 
 /// The most samples of one check; older ones are forgotten.
 const MAX_SAMPLES: usize = 64;
@@ -41,7 +41,7 @@ impl NomadState {
     }
 
     /// Notes that a decision of `nomad` was carried out.
-    pub(in crate::autoscale) fn executed(&mut self, nomad: &Nomad, change: Executed) {
+    pub(crate) fn executed(&mut self, nomad: &Nomad, change: Executed) {
         let direction = Direction::between(i64::from(change.from), i64::from(change.to));
         self.handler.granted();
         self.handler
@@ -51,11 +51,7 @@ impl NomadState {
 
 impl Nomad {
     /// Runs all checks and merges their votes. O(checks² + samples).
-    pub(in crate::autoscale) fn evaluate(
-        &self,
-        state: &mut NomadState,
-        input: &Input<'_>,
-    ) -> NomadRecord {
+    pub(crate) fn evaluate(&self, state: &mut NomadState, input: &Input<'_>) -> NomadRecord {
         let checks = &self.settings().checks;
         state.series.resize_with(checks.len(), Series::default);
         let records: Vec<CheckRecord> = checks

@@ -5,9 +5,9 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use super::{Action, Offer, Reason};
-use crate::autoscale::fixed::Milli;
-use crate::autoscale::words::{Span, join, steps_in_words, words};
-use crate::autoscale::{Step, StepName};
+use crate::fixed::Milli;
+use crate::words::{Span, join, steps_in_words, words};
+use crate::{Step, StepName};
 
 /// One evaluation of a [`Nomad`](super::Nomad).
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -6,8 +6,8 @@ use alloc::vec::Vec;
 
 use super::{Check, Cooldowns, OnError, StrategyError, TargetValue};
 use crate::Micros;
-use crate::autoscale::checked::checked;
-use crate::autoscale::policy::signal::Signal;
+use crate::checked::checked;
+use crate::policy::signal::Signal;
 
 /// The numbers of a [`Nomad`], unchecked.
 ///

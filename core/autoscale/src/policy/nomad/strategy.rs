@@ -6,7 +6,7 @@
 use libm::{ceil, floor};
 
 use super::{Action, Direction, Reason};
-use crate::autoscale::policy::double::{from_i64, to_i64};
+use crate::policy::double::{from_i64, to_i64};
 
 /// Keeps a metric at a target, by proportion (`target-value`).
 ///

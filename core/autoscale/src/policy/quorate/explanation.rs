@@ -5,9 +5,9 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use super::{QuorateRecord, QuorateRule, Season, Sight};
-use crate::autoscale::fixed::{Decimal, Milli};
-use crate::autoscale::words::{Nodes, Span, words};
-use crate::autoscale::{Step, StepName};
+use crate::fixed::{Decimal, Milli};
+use crate::words::{Nodes, Span, words};
+use crate::{Step, StepName};
 
 impl QuorateRecord {
     /// Demand, forecast, season if there is one, headroom, mode, need and hold, in words.

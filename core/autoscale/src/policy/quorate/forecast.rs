@@ -10,7 +10,7 @@ use alloc::collections::VecDeque;
 
 use super::QuorateSettings;
 use crate::Micros;
-use crate::autoscale::fixed::{MICROS_PER_MINUTE, scaled, signed, smoothed};
+use crate::fixed::{MICROS_PER_MINUTE, scaled, signed, smoothed};
 
 /// The most forecasts that wait for their time.
 const MAX_OUTSTANDING: u64 = 64;

@@ -9,7 +9,7 @@ use alloc::collections::VecDeque;
 
 use super::QuorateSettings;
 use crate::Micros;
-use crate::autoscale::fixed::{per_mille, scaled, signed};
+use crate::fixed::{per_mille, scaled, signed};
 
 /// The most needs that are remembered.
 const MAX_NEEDS: u64 = 240;

@@ -46,10 +46,10 @@ pub use state::QuorateState;
 pub use wiring::{BACKLOG, SERVED};
 
 use crate::Micros;
-use crate::autoscale::checked::checked;
-use crate::autoscale::fixed::{MICRO_PER_MILLI, ceil_nodes, micro, per_mille, scaled, signed};
-use crate::autoscale::rules::Rules;
-use crate::autoscale::{Executed, Rule};
+use crate::checked::checked;
+use crate::fixed::{MICRO_PER_MILLI, ceil_nodes, micro, per_mille, scaled, signed};
+use crate::rules::Rules;
+use crate::{Executed, Rule};
 use season::Span;
 
 /// The policy with settings that make sense.

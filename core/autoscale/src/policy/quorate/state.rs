@@ -5,9 +5,9 @@ use super::Tick;
 use super::forecast::Forecaster;
 use super::hold::{self, Needs};
 use super::season::Day;
+use crate::Executed;
 use crate::Micros;
-use crate::autoscale::Executed;
-use crate::autoscale::fixed::{micro, scaled};
+use crate::fixed::{micro, scaled};
 
 /// The memory of a [`Quorate`](super::Quorate): plain data, at most some 300 small entries
 /// however long it runs, and as many again with a season.

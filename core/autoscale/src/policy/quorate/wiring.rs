@@ -8,9 +8,9 @@
 
 use super::{Quorate, QuorateRecord, QuorateState, Tick};
 use crate::Micros;
-use crate::autoscale::fixed::{scaled, signed};
-use crate::autoscale::policy::Input;
-use crate::autoscale::{Executed, Fleet, Level, Observation, Rule};
+use crate::fixed::{scaled, signed};
+use crate::policy::Input;
+use crate::{Executed, Fleet, Level, Observation, Rule};
 
 /// The metric of the fleet with the work that was served in the interval, in milli-nodes: 1,000 is
 /// what one node can do in the interval.
@@ -20,7 +20,7 @@ pub const BACKLOG: &str = "backlog";
 
 impl Quorate {
     /// Steps 1 to 11 for a fleet as it was seen. O(1) beyond what counting the fleet costs.
-    pub(in crate::autoscale) fn evaluate_input(
+    pub(crate) fn evaluate_input(
         &self,
         state: &mut QuorateState,
         input: &Input<'_>,

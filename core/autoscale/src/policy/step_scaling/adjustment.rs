@@ -1,6 +1,6 @@
 //! From a step to a capacity.
 
-use crate::autoscale::fixed::saturated;
+use crate::fixed::saturated;
 
 /// How a step is meant.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -6,7 +6,7 @@
 
 use alloc::vec::Vec;
 
-use crate::autoscale::checked::checked;
+use crate::checked::checked;
 
 /// One band and its step. Bounds are thousandths of the metric's unit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -5,8 +5,8 @@ use alloc::vec::Vec;
 use super::record::{PolicyRecord, StepScalingRecord};
 use super::{AlarmState, Capacity, Group, StepPolicy, StepScaling, WarmUp};
 use crate::Micros;
-use crate::autoscale::policy::Input;
-use crate::autoscale::{Executed, Rule};
+use crate::policy::Input;
+use crate::{Executed, Rule};
 
 /// What a [`StepScaling`] remembers. Its size depends on the settings alone.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -23,7 +23,7 @@ pub struct StepScalingState {
 
 impl StepScalingState {
     /// Notes that a decision of `scaling` was carried out.
-    pub(in crate::autoscale) fn executed(&mut self, scaling: &StepScaling, change: Executed) {
+    pub(crate) fn executed(&mut self, scaling: &StepScaling, change: Executed) {
         let until = change.at + scaling.settings().instance_warmup;
         self.warm_up
             .launched(change.to.saturating_sub(change.from), until);
@@ -36,7 +36,7 @@ impl StepScalingState {
 impl StepScaling {
     /// Evaluates all alarms and takes the largest capacity of those that are on. O(p + n) for p
     /// policies and n samples.
-    pub(in crate::autoscale) fn evaluate(
+    pub(crate) fn evaluate(
         &self,
         state: &mut StepScalingState,
         input: &Input<'_>,

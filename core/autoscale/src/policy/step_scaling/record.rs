@@ -6,9 +6,9 @@ use alloc::vec::Vec;
 
 use super::{GroupRule, GroupStep};
 use crate::Micros;
-use crate::autoscale::fixed::Milli;
-use crate::autoscale::words::{Nodes, Span, join, steps_in_words, words};
-use crate::autoscale::{Step, StepName};
+use crate::fixed::Milli;
+use crate::words::{Nodes, Span, join, steps_in_words, words};
+use crate::{Step, StepName};
 
 /// One evaluation of a [`StepScaling`](super::StepScaling).
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -5,8 +5,8 @@ use alloc::vec::Vec;
 
 use super::{Adjustment, AdjustmentType, Alarm, Bands, Comparison, StepAdjustment};
 use crate::Micros;
-use crate::autoscale::checked::checked;
-use crate::autoscale::policy::signal::Signal;
+use crate::checked::checked;
+use crate::policy::signal::Signal;
 
 /// The numbers of a [`StepScaling`], unchecked.
 ///

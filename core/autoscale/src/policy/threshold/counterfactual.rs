@@ -6,11 +6,11 @@
 //! answered, and a change that leads to the same answer is not offered.
 
 use super::{Proposal, Reading, Threshold, ThresholdRecord, ThresholdRule, Verdict};
-use crate::autoscale::{Bounds, Change, Level, Resource};
+use crate::{Bounds, Change, Level, Resource};
 
 impl Threshold {
     /// The smallest change that speaks to the rule of `record`, and what the rule answers then.
-    pub(in crate::autoscale) fn after_smallest_change(
+    pub(crate) fn after_smallest_change(
         &self,
         reading: &Reading,
         record: &ThresholdRecord,

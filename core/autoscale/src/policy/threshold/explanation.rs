@@ -6,8 +6,8 @@ use alloc::vec::Vec;
 use core::fmt;
 
 use super::{Proposal, ThresholdRecord, ThresholdRule, Verdict};
-use crate::autoscale::words::{Span, join, side, steps_in_words};
-use crate::autoscale::{Resource, Step, StepName};
+use crate::words::{Span, join, side, steps_in_words};
+use crate::{Resource, Step, StepName};
 
 impl ThresholdRecord {
     /// Proposals, winner and cooldown, in words.
@@ -33,7 +33,7 @@ impl ThresholdRecord {
     }
 
     /// The high resources, each below its threshold: `CPU below 80% and memory below 85%`.
-    pub(in crate::autoscale) fn fallen(&self) -> String {
+    pub(crate) fn fallen(&self) -> String {
         let high = self
             .proposals
             .iter()
@@ -51,7 +51,7 @@ impl ThresholdRecord {
     }
 
     /// What is not low yet, at its lower threshold.
-    pub(in crate::autoscale) fn lowered(&self) -> String {
+    pub(crate) fn lowered(&self) -> String {
         let rest = self
             .proposals
             .iter()

@@ -21,9 +21,9 @@ mod rule;
 pub use rule::{Cooldown, Proposal, Reading, ThresholdRecord, ThresholdRule, Verdict, Winner};
 
 use crate::Micros;
-use crate::autoscale::Resource;
-use crate::autoscale::checked::checked;
-use crate::autoscale::policy::Input;
+use crate::Resource;
+use crate::checked::checked;
+use crate::policy::Input;
 
 /// The numbers of a [`Threshold`], unchecked.
 ///
@@ -112,7 +112,7 @@ impl Threshold {
     }
 
     /// Applies the rule to what was seen.
-    pub(in crate::autoscale) fn evaluate_input(&self, input: &Input<'_>) -> ThresholdRecord {
+    pub(crate) fn evaluate_input(&self, input: &Input<'_>) -> ThresholdRecord {
         let reading = Reading {
             current: input.current,
             ..Reading::of(input.fleet, since_last_action(input))

@@ -7,8 +7,8 @@ use core::fmt;
 
 use super::{Band, Threshold};
 use crate::Micros;
-use crate::autoscale::rules::Rules;
-use crate::autoscale::{Fleet, Level, Resource, Rule};
+use crate::rules::Rules;
+use crate::{Fleet, Level, Resource, Rule};
 
 /// The numbers that the rule looks at.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -6,9 +6,9 @@ use super::record::{MetricRecord, Outcome, WpaRecord};
 use super::{
     Availability, Outside, Position, Regime, Scale, Status, Usage, Wpa, WpaMetric, reconcile,
 };
-use crate::autoscale::policy::Input;
-use crate::autoscale::rules::Rules;
-use crate::autoscale::{Executed, Rule};
+use crate::policy::Input;
+use crate::rules::Rules;
+use crate::{Executed, Rule};
 
 /// What a [`Wpa`] remembers.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -25,7 +25,7 @@ impl WpaState {
     }
 
     /// Notes that a decision was carried out. Every change counts, in both directions.
-    pub(in crate::autoscale) const fn executed(&mut self, change: Executed) {
+    pub(crate) const fn executed(&mut self, change: Executed) {
         self.status.last_scale = Some(change.at);
     }
 }
@@ -33,11 +33,7 @@ impl WpaState {
 impl Wpa {
     /// Asks every metric, takes the largest proposal and sees whether it is time. O(m + n) for m
     /// metrics and n samples.
-    pub(in crate::autoscale) fn evaluate(
-        &self,
-        state: &mut WpaState,
-        input: &Input<'_>,
-    ) -> WpaRecord {
+    pub(crate) fn evaluate(&self, state: &mut WpaState, input: &Input<'_>) -> WpaRecord {
         let fleet = input.fleet;
         let availability = Availability {
             ready: fleet.ready,

@@ -2,8 +2,8 @@
 
 use libm::floor;
 
-use crate::autoscale::policy::double::{from_i64, to_pods};
-use crate::autoscale::words::words;
+use crate::policy::double::{from_i64, to_pods};
+use crate::words::words;
 
 /// Ends and velocity limits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -9,9 +9,9 @@ use super::{
     Countdown, LimitReason, NotAvailable, Permission, Position, Proposal, ReconcileRule,
     Reconciled, Regime,
 };
-use crate::autoscale::fixed::Milli;
-use crate::autoscale::words::{Nodes, Span, join, steps_in_words, words};
-use crate::autoscale::{Step, StepName};
+use crate::fixed::Milli;
+use crate::words::{Nodes, Span, join, steps_in_words, words};
+use crate::{Step, StepName};
 
 /// One evaluation of a [`Wpa`](super::Wpa).
 #[derive(Clone, Debug, PartialEq, Eq)]

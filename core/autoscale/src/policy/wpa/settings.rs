@@ -4,10 +4,10 @@ use alloc::vec;
 use alloc::vec::Vec;
 
 use super::{Limits, Patience, WatermarkError, Watermarks};
+use crate::Bounds;
 use crate::Micros;
-use crate::autoscale::Bounds;
-use crate::autoscale::checked::checked;
-use crate::autoscale::policy::signal::Signal;
+use crate::checked::checked;
+use crate::policy::signal::Signal;
 
 /// The numbers of a [`Wpa`], unchecked.
 ///

@@ -2,8 +2,8 @@
 
 use libm::{ceil, floor};
 
-use crate::autoscale::fixed::per_mille;
-use crate::autoscale::policy::double::{from_i64, to_i64, to_pods};
+use crate::fixed::per_mille;
+use crate::policy::double::{from_i64, to_i64, to_pods};
 
 /// What the metric is compared as.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

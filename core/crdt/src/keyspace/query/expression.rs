@@ -5,7 +5,7 @@ use alloc::vec;
 use alloc::vec::Vec;
 use core::ops::{Bound, Not, RangeBounds};
 
-use crate::crdt::keyspace::tags::{TagName, TagValue};
+use crate::keyspace::tags::{TagName, TagValue};
 
 /// Which objects to find.
 ///

@@ -11,12 +11,12 @@ use alloc::vec::Vec;
 
 use super::expression::{Query, ValueRange};
 use super::selection::{Key, Selection};
-use crate::crdt::keyspace::kind::KeyKind;
-use crate::crdt::keyspace::objects::{keys_under, tag_of, tags_of};
-use crate::crdt::keyspace::paths::{SCHEMA, is_reserved, mode_path, tag_path, value_path};
-use crate::crdt::keyspace::place::Place;
-use crate::crdt::keyspace::tags::{TagName, TagValue};
-use crate::crdt::{Dot, Event, MergeReport, Store};
+use crate::keyspace::kind::KeyKind;
+use crate::keyspace::objects::{keys_under, tag_of, tags_of};
+use crate::keyspace::paths::{SCHEMA, is_reserved, mode_path, tag_path, value_path};
+use crate::keyspace::place::Place;
+use crate::keyspace::tags::{TagName, TagValue};
+use crate::{Dot, Event, MergeReport, Store};
 
 /// An inverted index of the tags in a store: which objects have which tag, saying what.
 ///

@@ -3,11 +3,11 @@
 //! It is what an index is held against, and what is right where queries are rare.
 
 use super::expression::Query;
-use crate::crdt::Store;
-use crate::crdt::keyspace::objects::tag_of;
+use crate::Store;
+use crate::keyspace::objects::tag_of;
 
 /// Whether the object under the key is among those that the query finds.
-pub(in crate::crdt::keyspace) fn matches(store: &Store, key: &[u8], query: &Query) -> bool {
+pub(in crate::keyspace) fn matches(store: &Store, key: &[u8], query: &Query) -> bool {
     match query {
         Query::Exists(name) => tag_of(store, key, name).is_some(),
         Query::Within(name, range) => tag_of(store, key, name)

@@ -13,7 +13,7 @@ use alloc::vec::Vec;
 use super::value::TagValue;
 use crate::Micros;
 use crate::codec::{Reader, put_bytes, put_varint};
-use crate::crdt::{Dot, Live, Stamp};
+use crate::{Dot, Live, Stamp};
 
 /// One thing that was said under one name, and that no replica which saw it has replaced or taken away.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -39,7 +39,7 @@ pub struct Fact {
 
 impl Fact {
     /// The fact that a live event is; `None` if it is something else.
-    pub(in crate::crdt::keyspace) fn of(live: Live<'_>) -> Option<Self> {
+    pub(in crate::keyspace) fn of(live: Live<'_>) -> Option<Self> {
         let (stamp, said) = Stamp::split(live.payload)?;
         let said = Said::parse(said)?;
         Some(Self {
@@ -56,7 +56,7 @@ impl Fact {
 }
 
 /// Whether a live event of a tag can carry the payload.
-pub(in crate::crdt::keyspace) fn is_fact(payload: &[u8]) -> bool {
+pub(in crate::keyspace) fn is_fact(payload: &[u8]) -> bool {
     Stamp::split(payload).is_some_and(|(_, said)| Said::parse(said).is_some())
 }
 

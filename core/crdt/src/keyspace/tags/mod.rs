@@ -29,8 +29,8 @@ mod value;
 use super::error::KeyspaceError;
 use super::paths::tag_path;
 use crate::Micros;
-use crate::crdt::types::lww_register;
-use crate::crdt::{Event, HybridClock, Store, StoreError, Write};
+use crate::types::lww_register;
+use crate::{Event, HybridClock, Store, StoreError, Write};
 
 pub use fact::Fact;
 pub use name::{TagName, TagNameError};

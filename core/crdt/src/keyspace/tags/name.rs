@@ -63,7 +63,7 @@ impl TagName {
     }
 
     /// The name that a segment of a path is; `None` if it is none.
-    pub(in crate::crdt::keyspace) fn from_bytes(bytes: &[u8]) -> Option<Self> {
+    pub(in crate::keyspace) fn from_bytes(bytes: &[u8]) -> Option<Self> {
         Self::new(core::str::from_utf8(bytes).ok()?).ok()
     }
 

@@ -75,7 +75,7 @@ impl Tag {
     }
 
     /// What it can be found by: its values, and the items of those that are lists. Sorted, each once.
-    pub(in crate::crdt::keyspace) fn terms(&self) -> Vec<TagValue> {
+    pub(in crate::keyspace) fn terms(&self) -> Vec<TagValue> {
         let mut terms = self.values.clone();
         for value in &self.values {
             if let TagValue::List(items) = value {
@@ -89,7 +89,7 @@ impl Tag {
 }
 
 /// What the facts amount to in a mode, whatever order they come in; `None` without any.
-pub(in crate::crdt::keyspace) fn resolve(
+pub(in crate::keyspace) fn resolve(
     facts: impl IntoIterator<Item = Fact>,
     mode: MergeMode,
 ) -> Option<Tag> {

@@ -5,12 +5,10 @@
 //! context has seen the modes by the same one.
 
 use crate::Micros;
-use crate::crdt::keyspace::kind::KeyKind;
-use crate::crdt::keyspace::paths::{SCHEMA, mode_path, value_path};
-use crate::crdt::types::lww_register;
-use crate::crdt::{
-    Event, HybridClock, MapRef, PathRef, Stamp, Store, StoreError, Write, WriteError,
-};
+use crate::keyspace::kind::KeyKind;
+use crate::keyspace::paths::{SCHEMA, mode_path, value_path};
+use crate::types::lww_register;
+use crate::{Event, HybridClock, MapRef, PathRef, Stamp, Store, StoreError, Write, WriteError};
 
 use super::name::TagName;
 use super::resolve::MergeMode;
@@ -89,13 +87,13 @@ pub fn clear_merge_mode(
 }
 
 /// Whether a live event under a reserved key is a mode.
-pub(in crate::crdt::keyspace) fn is_mode(path: PathRef<'_>, payload: &[u8]) -> bool {
+pub(in crate::keyspace) fn is_mode(path: PathRef<'_>, payload: &[u8]) -> bool {
     let mode = Stamp::split(payload).and_then(|(_, mode)| MergeMode::of_bytes(mode));
     is_mode_path(path) && mode.is_some()
 }
 
 /// Whether a mode can lie there.
-pub(in crate::crdt::keyspace) fn is_mode_path(path: PathRef<'_>) -> bool {
+pub(in crate::keyspace) fn is_mode_path(path: PathRef<'_>) -> bool {
     let name = path.segments().nth(2).unwrap_or_default();
     let expected = mode_path(TagName::from_bytes(&name).as_ref());
     path == expected.as_ref()

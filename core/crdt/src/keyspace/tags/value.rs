@@ -4,7 +4,7 @@ use alloc::vec::Vec;
 use core::fmt;
 
 use super::scalar::Scalar;
-use crate::crdt::Path;
+use crate::Path;
 
 /// What a tag says: one value, or a list of them. Single values come before lists.
 ///
@@ -62,7 +62,7 @@ impl TagValue {
     }
 
     /// A number for its type, in the order of the types.
-    pub(in crate::crdt::keyspace) fn rank(&self) -> u8 {
+    pub(in crate::keyspace) fn rank(&self) -> u8 {
         match self {
             Self::One(scalar) => scalar.rank(),
             Self::List(_) => LIST,
@@ -95,7 +95,7 @@ impl fmt::Display for TagValue {
 mod tests {
     use super::*;
     use crate::Micros;
-    use crate::crdt::keyspace::Number;
+    use crate::keyspace::Number;
     use alloc::string::ToString;
 
     #[test]

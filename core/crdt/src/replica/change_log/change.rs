@@ -6,8 +6,8 @@ use alloc::vec::Vec;
 use super::record::{First, first, record};
 use crate::Micros;
 use crate::codec::{DecodeError, Reader, Sink, put_bytes, put_varint};
-use crate::crdt::encoding::{put_replica, put_vector, read_replica, read_vector};
-use crate::crdt::{
+use crate::encoding::{put_replica, put_vector, read_replica, read_vector};
+use crate::{
     Change, Delta, Dot, EncodingError, Entry, Epoch, Event, FullState, Kills, Path, Table,
 };
 
@@ -21,8 +21,8 @@ const READMITTED: u8 = 7;
 
 impl Change {
     /// The change as bytes, for a host that keeps each in a place of its own, such as a row of a database.
-    /// All changes of one [`Persist`](crate::crdt::Persist) have to be written together or not at all;
-    /// a [`ChangeLog`](crate::crdt::ChangeLog) sees to that.
+    /// All changes of one [`Persist`](crate::Persist) have to be written together or not at all;
+    /// a [`ChangeLog`](crate::ChangeLog) sees to that.
     pub fn encode(&self) -> Vec<u8> {
         let mut content = Vec::new();
         put_change(&mut content, self);

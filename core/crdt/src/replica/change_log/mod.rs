@@ -18,7 +18,7 @@ use self::change::{put_change, read_change};
 use self::record::{First, first, is_anywhere_in, record};
 use super::{Change, Persist, Replica, ReplicaError};
 use crate::codec::{DecodeError, Reader, Sink as _, put_bytes, put_varint};
-use crate::crdt::{EncodingError, Store};
+use crate::{EncodingError, Store};
 
 /// What a change log says.
 ///

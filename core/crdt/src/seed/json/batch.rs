@@ -12,7 +12,7 @@ use serde::{Deserialize, Deserializer, Serialize};
 use super::{JsonLimits, SeedJsonError, decode_base64, encode_base64, parse_instant, write};
 #[cfg(feature = "hmac")]
 use crate::codec::seal;
-use crate::crdt::seed::Timestamp;
+use crate::seed::Timestamp;
 
 /// One value of the keyspace, whole.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -5,7 +5,7 @@ use core::fmt;
 
 #[cfg(feature = "hmac")]
 use crate::codec::seal::SealError;
-use crate::crdt::seed::TimestampError;
+use crate::seed::TimestampError;
 
 /// Why a document was refused. Nothing of it was taken over.
 #[derive(Debug)]

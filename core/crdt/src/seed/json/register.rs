@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 use serde::{Deserialize, Serialize};
 
 use super::{JsonLimits, SeedJsonError, decode_base64, encode_base64, parse_instant, read, write};
-use crate::crdt::seed::Timestamp;
+use crate::seed::Timestamp;
 
 /// A value with who wrote it and when, by the wall clock there.
 ///

@@ -8,8 +8,8 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::{JsonLimits, SeedJsonError, read, write};
-use crate::crdt::seed::tombstone_or_set::TagSets;
-use crate::crdt::seed::{Timestamp, TombstoneOrSet};
+use crate::seed::tombstone_or_set::TagSets;
+use crate::seed::{Timestamp, TombstoneOrSet};
 
 #[derive(Default, Deserialize)]
 #[serde(rename_all = "camelCase")]

@@ -22,8 +22,8 @@ use super::message::PRESENCE_BYTES;
 use super::{Event, LinkId, Origin, SyncError, SyncedDoc};
 use crate::Micros;
 use crate::codec::Reader;
-use crate::crdt::doc::DocError;
-use crate::crdt::doc::json::{is_json, put_string};
+use crate::doc::DocError;
+use crate::doc::json::{is_json, put_string};
 
 /// The own state is repeated after this many ticks.
 const REPEAT_TICKS: u8 = 2;

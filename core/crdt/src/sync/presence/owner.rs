@@ -10,7 +10,7 @@ use alloc::vec::Vec;
 use super::participant::{Participant, parse};
 use super::{bad_list, parse_list};
 use crate::Micros;
-use crate::crdt::sync::{LinkId, Origin, SyncError, SyncedDoc};
+use crate::sync::{LinkId, Origin, SyncError, SyncedDoc};
 
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Claim {
@@ -81,7 +81,7 @@ impl SyncedDoc {
         }
     }
 
-    /// Returns the owners of the participants in the bytes of an [`Event::Presence`](crate::crdt::sync::Event) or of
+    /// Returns the owners of the participants in the bytes of an [`Event::Presence`](crate::sync::Event) or of
     /// [`encode_presence`](Self::encode_presence). Another server of this document passes both to
     /// [`apply_owned_presence`](Self::apply_owned_presence).
     pub fn presence_owners(&self, bytes: &[u8]) -> String {

@@ -5,8 +5,8 @@ use alloc::vec::Vec;
 
 use super::owner::Claim;
 use crate::codec::hash;
-use crate::crdt::doc::json::elements;
-use crate::crdt::sync::event::Source;
+use crate::doc::json::elements;
+use crate::sync::event::Source;
 
 /// JavaScript counts exactly up to here.
 pub(super) const CLOCK_LIMIT: u64 = 1 << 53;

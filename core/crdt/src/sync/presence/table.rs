@@ -8,7 +8,7 @@ use super::owner::Claim;
 use super::participant::{Participant, close, key_of};
 
 #[derive(Debug)]
-pub(in crate::crdt::sync) struct Presence {
+pub(in crate::sync) struct Presence {
     /// The first is this replica.
     pub(super) all: Vec<Participant>,
     /// The positions of the others in `all`, sorted by their keys.
@@ -20,7 +20,7 @@ pub(in crate::crdt::sync) struct Presence {
 }
 
 impl Presence {
-    pub(in crate::crdt::sync) fn new(random: u64) -> Self {
+    pub(in crate::sync) fn new(random: u64) -> Self {
         let id = format!("\"{:x}\"", random >> 16);
         let own = Participant {
             key: key_of(&id),
@@ -37,7 +37,7 @@ impl Presence {
     }
 
     /// Everyone who is here, as a message; `None` if there are no participants.
-    pub(in crate::crdt::sync) fn encode(&self, with_own: bool) -> Option<Vec<u8>> {
+    pub(in crate::sync) fn encode(&self, with_own: bool) -> Option<Vec<u8>> {
         let mut list = String::new();
         for participant in &self.all[usize::from(!with_own)..] {
             if participant.state.is_some() {
@@ -48,14 +48,14 @@ impl Presence {
     }
 
     /// A message that says that this replica has left; `None` if it is not here.
-    pub(in crate::crdt::sync) fn farewell(&self) -> Option<Vec<u8>> {
+    pub(in crate::sync) fn farewell(&self) -> Option<Vec<u8>> {
         let (own, mut list) = (&self.all[0], String::new());
         own.state.as_ref()?;
         own.put(&mut list, false);
         close(list)
     }
 
-    pub(in crate::crdt::sync) fn size(&self) -> usize {
+    pub(in crate::sync) fn size(&self) -> usize {
         let size = |it: &Participant| {
             size_of::<Participant>() + it.id.len() + it.state.as_ref().map_or(0, String::len)
         };
@@ -63,7 +63,7 @@ impl Presence {
     }
 
     /// Makes the next announcement win over a departure that others remember.
-    pub(in crate::crdt::sync) fn advance(&mut self) {
+    pub(in crate::sync) fn advance(&mut self) {
         self.all[0].clock += 1;
     }
 

@@ -14,10 +14,10 @@
 use alloc::vec::Vec;
 use core::fmt;
 
-use crate::crdt::types::counter;
-use crate::crdt::types::element::AsElement;
-use crate::crdt::types::hybrid_clock::Stamp;
-use crate::crdt::{Path, PathRef};
+use crate::types::counter;
+use crate::types::element::AsElement;
+use crate::types::hybrid_clock::Stamp;
+use crate::{Path, PathRef};
 
 /// What a field of a map holds. The number is its segment in the path: the first letter of what
 /// comes to mind, so that a path can be read.
@@ -87,7 +87,7 @@ impl Kind {
     }
 
     /// The kind that a segment stands for.
-    pub(in crate::crdt) fn of_segment(segment: &[u8]) -> Option<Self> {
+    pub(crate) fn of_segment(segment: &[u8]) -> Option<Self> {
         let [byte] = *segment else {
             return None;
         };
@@ -95,7 +95,7 @@ impl Kind {
     }
 
     /// Where the field of this kind lies in the map at `map`.
-    pub(in crate::crdt) fn field<K>(self, map: &Path, key: &(impl AsElement<K> + ?Sized)) -> Path {
+    pub(crate) fn field<K>(self, map: &Path, key: &(impl AsElement<K> + ?Sized)) -> Path {
         map.child(&key.element_bytes()).child(&[self as u8])
     }
 

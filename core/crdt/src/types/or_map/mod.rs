@@ -20,8 +20,8 @@ use super::hybrid_clock::{HybridClock, Stamp};
 use super::layout::Layout;
 use super::lww_register::observe_events;
 use crate::Micros;
-use crate::crdt::store::Amounts;
-use crate::crdt::{
+use crate::store::Amounts;
+use crate::{
     ApplyError, FullState, LiveEvent, Path, PathRef, ReconcileError, ReplicaId, Replicated, Store,
 };
 
@@ -35,7 +35,7 @@ pub use write::MapMut;
 /// everything under it that this replica has seen, at any depth. Concurrent writes survive. For example, a removed
 /// counter keeps only the concurrent increments.
 ///
-/// This is a low-level type. For application data, prefer a [`Doc`](crate::crdt::doc::Doc), which also has lists.
+/// This is a low-level type. For application data, prefer a [`Doc`](crate::doc::Doc), which also has lists.
 ///
 /// ```
 /// use quorate::crdt::{OrMap, ReplicaId, Replicated};

@@ -4,10 +4,10 @@ use alloc::vec::Vec;
 use core::marker::PhantomData;
 
 use super::kind::{Kind, name_of};
-use crate::crdt::types::element::{AsElement, Element};
-use crate::crdt::types::or_set::SetRef;
-use crate::crdt::types::{counter, ew_flag, lww_register, mv_register};
-use crate::crdt::{Path, Store};
+use crate::types::element::{AsElement, Element};
+use crate::types::or_set::SetRef;
+use crate::types::{counter, ew_flag, lww_register, mv_register};
+use crate::{Path, Store};
 
 /// A map inside a store, to be read.
 ///
@@ -21,7 +21,7 @@ pub struct MapRef<'a, K> {
 
 impl<'a, K: Element> MapRef<'a, K> {
     /// The map whose keys lie right under `path`.
-    pub(in crate::crdt) fn new(store: &'a Store, path: Path) -> Self {
+    pub(crate) fn new(store: &'a Store, path: Path) -> Self {
         Self {
             store,
             path,

@@ -5,12 +5,12 @@ use core::marker::PhantomData;
 use super::kind::Kind;
 use super::read::MapRef;
 use crate::Micros;
-use crate::crdt::types::element::{AsElement, Element};
-use crate::crdt::types::hybrid_clock::HybridClock;
-use crate::crdt::types::lww_register::{self, WriteError};
-use crate::crdt::types::or_set::SetMut;
-use crate::crdt::types::{counter, ew_flag, mv_register};
-use crate::crdt::{Event, Path, Store, StoreError, Write};
+use crate::types::element::{AsElement, Element};
+use crate::types::hybrid_clock::HybridClock;
+use crate::types::lww_register::{self, WriteError};
+use crate::types::or_set::SetMut;
+use crate::types::{counter, ew_flag, mv_register};
+use crate::{Event, Path, Store, StoreError, Write};
 
 /// A map inside a store, to be written to at one moment.
 ///
@@ -28,7 +28,7 @@ pub struct MapMut<'a, K> {
 
 impl<'a, K: Element> MapMut<'a, K> {
     /// The map whose keys lie right under `path`, to be written to at `now`.
-    pub(in crate::crdt) fn new(
+    pub(crate) fn new(
         store: &'a mut Store,
         clock: &'a mut HybridClock,
         now: Micros,

@@ -1,8 +1,8 @@
 //! How scripts name containers, keys and items.
 
-use quorate::crdt::doc::{Key, Place, Shape};
+use quorate_crdt::doc::{Key, Place, Shape};
 
-use crate::error::QuorateError;
+use quorate_wasm::error::QuorateError;
 
 pub(super) fn shape_of(letter: u8) -> Result<Shape, QuorateError> {
     Ok(match letter {

@@ -1,15 +1,15 @@
 //! Reading and editing containers.
 
 use js_sys::{Array, Uint8Array};
-use quorate::crdt::doc::{DocError, Held, Key, Place, Shape};
+use quorate_crdt::doc::{DocError, Held, Key, Place, Shape};
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
 
 use super::DocState;
 use super::address::{Name, address, id, read_id, read_place, shape_of};
 use super::json::show;
-use crate::argument;
-use crate::error::QuorateError;
+use quorate_wasm::argument;
+use quorate_wasm::error::QuorateError;
 
 #[wasm_bindgen]
 impl DocState {

@@ -1,14 +1,14 @@
 //! Undo histories.
 
 use js_sys::Array;
-use quorate::Micros;
-use quorate::crdt::sync::{HistoryId, HistoryOptions, Origin};
+use quorate_base::Micros;
+use quorate_crdt::sync::{HistoryId, HistoryOptions, Origin};
 use wasm_bindgen::prelude::wasm_bindgen;
 
 use super::DocState;
 use super::address::read_place;
-use crate::argument;
-use crate::error::QuorateError;
+use quorate_wasm::argument;
+use quorate_wasm::error::QuorateError;
 
 #[wasm_bindgen]
 impl DocState {

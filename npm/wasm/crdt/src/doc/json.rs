@@ -1,7 +1,7 @@
 //! Data and changes on their way to JavaScript, as JSON text.
 
 use js_sys::{Array, Uint8Array};
-use quorate::crdt::doc::{Json, Patch, Place, Step, TextOp};
+use quorate_crdt::doc::{Json, Patch, Place, Step, TextOp};
 use wasm_bindgen::JsValue;
 
 use super::address::{address, id};

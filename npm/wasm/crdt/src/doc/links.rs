@@ -1,12 +1,12 @@
 //! Connections and presence.
 
-use quorate::crdt::sync::{LinkId, LinkOptions, Origin, Role};
+use quorate_crdt::sync::{LinkId, LinkOptions, Origin, Role};
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
 
 use super::{DocState, number, to_js};
-use crate::argument;
-use crate::error::QuorateError;
+use quorate_wasm::argument;
+use quorate_wasm::error::QuorateError;
 
 /// In the order of `ROLES` in `sync/link.js`.
 const ROLES: [Role; 5] = [

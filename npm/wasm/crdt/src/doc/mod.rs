@@ -16,20 +16,20 @@ mod stores;
 mod text;
 
 use js_sys::Uint8Array;
-use quorate::codec::{Frame, Kind};
-use quorate::crdt::doc::{Doc, Place};
-use quorate::crdt::sync::shared::SharedLog;
-use quorate::crdt::sync::{Event, Origin, SyncedDoc};
-use quorate::crdt::{ReplicaId, Replicated};
-use quorate::{Micros, NodeId};
+use quorate_base::codec::{Frame, Kind};
+use quorate_base::{Micros, NodeId};
+use quorate_crdt::doc::{Doc, Place};
+use quorate_crdt::sync::shared::SharedLog;
+use quorate_crdt::sync::{Event, Origin, SyncedDoc};
+use quorate_crdt::{ReplicaId, Replicated};
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
 
 use super::replica::{Draw, chosen};
 use super::version;
-use crate::argument;
-use crate::clock::clock;
-use crate::error::QuorateError;
+use quorate_wasm::argument;
+use quorate_wasm::clock::clock;
+use quorate_wasm::error::QuorateError;
 
 /// A document with its links, stores and histories.
 #[wasm_bindgen]

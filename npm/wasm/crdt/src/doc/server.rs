@@ -1,10 +1,10 @@
 //! What only a server needs: templates, permanent deletion, and the owners of presence.
 
-use quorate::crdt::sync::{Arrival, LinkId, Origin, SyncedDoc};
+use quorate_crdt::sync::{Arrival, LinkId, Origin, SyncedDoc};
 use wasm_bindgen::prelude::wasm_bindgen;
 
 use super::{DocState, Draw};
-use crate::error::QuorateError;
+use quorate_wasm::error::QuorateError;
 
 #[wasm_bindgen]
 impl DocState {

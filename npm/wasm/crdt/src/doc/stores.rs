@@ -1,14 +1,14 @@
 //! Logs and records.
 
 use js_sys::{Array, Reflect};
-use quorate::crdt::sync::{Origin, StoreId, StoreLayout, SyncError, log, records};
+use quorate_crdt::sync::{Origin, StoreId, StoreLayout, SyncError, log, records};
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
 
 use super::{DocState, number, to_js};
-use crate::argument;
-use crate::crdt::replica::Draw;
-use crate::error::QuorateError;
+use crate::replica::Draw;
+use quorate_wasm::argument;
+use quorate_wasm::error::QuorateError;
 
 #[wasm_bindgen]
 impl DocState {

@@ -1,11 +1,11 @@
 //! Reading and editing text.
 
-use quorate::crdt::doc::{Cursor, Stick};
+use quorate_crdt::doc::{Cursor, Stick};
 use wasm_bindgen::prelude::wasm_bindgen;
 
 use super::DocState;
 use super::address::{id, read_id, read_place};
-use crate::error::QuorateError;
+use quorate_wasm::error::QuorateError;
 
 #[wasm_bindgen]
 impl DocState {

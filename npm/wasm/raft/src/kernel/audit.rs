@@ -1,15 +1,15 @@
 //! The audits of a `RaftNode`, converted for JavaScript. Kind 0 compares results, and kind 1 snapshots.
 
-use quorate::NodeId;
-use quorate::codec::{DecodeError, Reader, put_varint};
-use quorate::raft::audit::Digest;
+use quorate_base::NodeId;
+use quorate_base::codec::{DecodeError, Reader, put_varint};
+use quorate_raft::audit::Digest;
 use serde::Serialize;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
 
 use super::{NodeKernel, whole};
-use crate::error::{Code, QuorateError};
-use crate::plain::plain;
+use quorate_wasm::error::{Code, QuorateError};
+use quorate_wasm::plain::plain;
 
 /// How many digests of each kind are kept for each member.
 pub(super) const WINDOWS: [usize; 2] = [4096, 16];

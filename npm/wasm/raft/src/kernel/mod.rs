@@ -8,11 +8,11 @@ mod heap;
 mod outbox;
 mod roster;
 
-use quorate::raft::audit::Audit;
-use quorate::raft::roster::{DiskId, Roster};
-use quorate::raft::sessions::{Call, Command};
-use quorate::raft::{EntryKind, Input, Message, Record, Role};
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
+use quorate_raft::audit::Audit;
+use quorate_raft::roster::{DiskId, Roster};
+use quorate_raft::sessions::{Call, Command};
+use quorate_raft::{EntryKind, Input, Message, Record, Role};
 use serde::Serialize;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
@@ -20,8 +20,8 @@ use wasm_bindgen::prelude::wasm_bindgen;
 use self::outbox::Outbox;
 use super::effects::Outgoing;
 use super::{Raft, exact, input, present};
-use crate::error::{Code, QuorateError};
-use crate::plain::{as_bytes, plain};
+use quorate_wasm::error::{Code, QuorateError};
+use quorate_wasm::plain::{as_bytes, plain};
 
 /// A member with its roster and its audits.
 #[wasm_bindgen]

@@ -2,7 +2,7 @@
 //!
 //! Raft tolerates lost messages, so dropping one is always safe.
 
-use quorate::raft::{Body, Message};
+use quorate_raft::{Body, Message};
 
 #[derive(Debug, Default)]
 pub(super) struct Outbox {

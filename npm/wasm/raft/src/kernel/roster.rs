@@ -1,14 +1,14 @@
 //! The roster of a `RaftNode`, converted for JavaScript.
 
-use quorate::NodeId;
-use quorate::raft::roster::{Disk, DiskId, ReceiveError};
+use quorate_base::NodeId;
+use quorate_raft::roster::{Disk, DiskId};
 use serde::Serialize;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
 
 use super::{NodeKernel, whole};
-use crate::error::{Code, QuorateError};
-use crate::plain::plain;
+use quorate_wasm::error::QuorateError;
+use quorate_wasm::plain::plain;
 
 #[derive(Serialize)]
 struct Contents<'a> {
@@ -70,14 +70,5 @@ impl NodeKernel {
     #[wasm_bindgen(js_name = rosterSaved)]
     pub fn roster_saved(&mut self) {
         self.roster.saved();
-    }
-}
-
-impl From<ReceiveError> for QuorateError {
-    fn from(error: ReceiveError) -> Self {
-        match error {
-            ReceiveError::Step(error) => error.into(),
-            error => Self::new(Code::ActionRefused, error.to_string()),
-        }
     }
 }

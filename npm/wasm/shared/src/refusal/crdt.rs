@@ -1,8 +1,8 @@
 //! Refusals of the kernel, with their codes.
 
-use quorate::crdt::doc::DocError;
-use quorate::crdt::sync::SyncError;
-use quorate::crdt::{
+use quorate_crdt::doc::DocError;
+use quorate_crdt::sync::SyncError;
+use quorate_crdt::{
     AnswerError, ApplyError, CounterError, EncodingError, LoadError, ReconcileError, StoreError,
 };
 

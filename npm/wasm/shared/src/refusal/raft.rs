@@ -1,17 +1,17 @@
 //! Refusals of the kernel, with their codes.
 
-use js_sys::Reflect;
-use quorate::raft::{ConfigError, JournalError, StepError};
-use wasm_bindgen::JsValue;
+use quorate_raft::roster::ReceiveError;
+use quorate_raft::{ConfigError, StepError};
 
 use crate::error::{Code, QuorateError};
 
-/// A journal that is refused. The error has the byte, as only this module needs it.
-pub(super) fn of_journal(error: JournalError) -> JsValue {
-    let refused = JsValue::from(QuorateError::new(Code::BadBytes, error.to_string()));
-    let is_set = Reflect::set(&refused, &"byte".into(), &JsValue::from(error.byte));
-    debug_assert!(is_set.is_ok(), "an error is an object");
-    refused
+impl From<ReceiveError> for QuorateError {
+    fn from(error: ReceiveError) -> Self {
+        match error {
+            ReceiveError::Step(error) => error.into(),
+            error => Self::new(Code::ActionRefused, error.to_string()),
+        }
+    }
 }
 
 impl From<ConfigError> for QuorateError {

@@ -11,8 +11,8 @@
 mod document;
 mod step_scaling;
 
-use quorate::Micros;
-use quorate::autoscale::{Policy, Strategy};
+use quorate_autoscale::{Policy, Strategy};
+use quorate_base::Micros;
 use serde_json::Value;
 
 use self::document::{

@@ -1,6 +1,6 @@
 //! The policy that copies EC2 comes out as it is.
 
-use quorate::autoscale::step_scaling::{
+use quorate_autoscale::step_scaling::{
     AdjustmentType, Comparison, StepPolicy as Settings, StepScalingSettings,
 };
 

@@ -4,11 +4,11 @@
 //! acts most like it, and every setting that is lost on the way is noted: an export that looks
 //! complete and is not is worse than none.
 
-use quorate::Micros;
-use quorate::autoscale::hpa::{
+use quorate_autoscale::hpa::{
     self, BehaviorSettings, DirectionSettings, HpaMetric, HpaSettings, ResourceName,
 };
-use quorate::autoscale::{Guards, MetricName};
+use quorate_autoscale::{Guards, MetricName};
+use quorate_base::Micros;
 
 use super::NodeSize;
 use super::manifest::{

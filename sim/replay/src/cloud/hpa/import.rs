@@ -1,10 +1,10 @@
 //! From a [`Manifest`] to the settings of the policy that copies Kubernetes.
 
-use quorate::Micros;
-use quorate::autoscale::hpa::{
+use quorate_autoscale::hpa::{
     self, BehaviorSettings, DirectionSettings, Hpa, HpaMetric, HpaSettings, ResourceName,
 };
-use quorate::autoscale::{Bounds, MetricName};
+use quorate_autoscale::{Bounds, MetricName};
+use quorate_base::Micros;
 
 use super::manifest::{
     Behavior, Manifest, MetricSource, MetricSpec, MetricTarget, ScalingPolicyKind, ScalingRules,

@@ -25,8 +25,8 @@ pub use manifest::{
     ObjectReference, ScalingPolicy, ScalingPolicyKind, ScalingRules, SelectPolicy,
 };
 
-use quorate::autoscale::hpa::{Hpa, HpaSettings, ResourceName};
-use quorate::autoscale::{Bounds, Guards, Policy, PolicyError, Strategy};
+use quorate_autoscale::hpa::{Hpa, HpaSettings, ResourceName};
+use quorate_autoscale::{Bounds, Guards, Policy, PolicyError, Strategy};
 
 use super::choose::{self, Candidate, Format};
 use super::sketch::Sketch;

@@ -1,11 +1,11 @@
 //! The autoscaler of Kubernetes that acts most like another policy.
 
-use quorate::Micros;
-use quorate::autoscale::MetricName;
-use quorate::autoscale::hpa::{
+use quorate_autoscale::MetricName;
+use quorate_autoscale::hpa::{
     BehaviorSettings, DirectionSettings, Hpa, HpaMetric, HpaSettings, ResourceName, ScalingPolicy,
     ScalingPolicyKind, SelectPolicy,
 };
+use quorate_base::Micros;
 
 use crate::cloud::Note;
 use crate::cloud::sketch::{Ladder, MINUTE, Shape, Signal, Sketch, Source, Unit};

@@ -1,7 +1,7 @@
 //! Converts a CloudWatch alarm and the action that it invokes to step policies.
 
-use quorate::autoscale::Signal;
-use quorate::autoscale::step_scaling::{
+use quorate_autoscale::Signal;
+use quorate_autoscale::step_scaling::{
     AdjustmentType, Alarm, BandError, Bands, Comparison, StepAdjustment, StepPolicy,
 };
 

@@ -2,12 +2,12 @@
 //!
 //! Templates and the output of [`ec2::export`](crate::cloud::ec2::export) both use the field names of the AWS API.
 
-use quorate::Micros;
-use quorate::autoscale::hpa::{Hpa, HpaMetric, HpaSettings, ResourceName, SelectPolicy};
-use quorate::autoscale::step_scaling::{
+use quorate_autoscale::hpa::{Hpa, HpaMetric, HpaSettings, ResourceName, SelectPolicy};
+use quorate_autoscale::step_scaling::{
     AdjustmentType, StepAdjustment, StepScaling, StepScalingSettings,
 };
-use quorate::autoscale::{Policy, Signal, Strategy};
+use quorate_autoscale::{Policy, Signal, Strategy};
+use quorate_base::Micros;
 
 use super::alarm::{self, Action};
 use super::bounded;

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use quorate::autoscale::Policy;
+use quorate_autoscale::Policy;
 
 use super::aws::{self, Rule};
 use crate::cloud::choose::{Candidate, Format};

@@ -3,9 +3,9 @@
 //! A setting comes from the revision's annotation, or else from the `config-autoscaler` in the same file, or else
 //! from Knative's default. The target follows `ResolveMetricTarget` in Knative Serving.
 
-use quorate::autoscale::hpa::{Hpa, HpaMetric, HpaSettings, ResourceName};
-use quorate::autoscale::kpa::{Aggregation, Kpa, KpaSettings, ScaleToZero};
-use quorate::autoscale::{Policy, Signal, Strategy};
+use quorate_autoscale::hpa::{Hpa, HpaMetric, HpaSettings, ResourceName};
+use quorate_autoscale::kpa::{Aggregation, Kpa, KpaSettings, ScaleToZero};
+use quorate_autoscale::{Policy, Signal, Strategy};
 
 use super::{IGNORED, bounded};
 use crate::cloud::hpa::NodeSize;

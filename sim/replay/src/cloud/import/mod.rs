@@ -11,8 +11,8 @@ mod watermarks;
 
 pub use detect::{is_manifest, is_policy};
 
-use quorate::Micros;
-use quorate::autoscale::{Bounds, Guards, Policy, Strategy};
+use quorate_autoscale::{Bounds, Guards, Policy, Strategy};
+use quorate_base::Micros;
 
 use super::choose::{self, Candidate, Format};
 use super::hpa::{Identity, Manifest, MetricSource, NodeSize};

@@ -1,10 +1,10 @@
 //! Imports the `scaling` blocks of a Nomad job or of a Nomad Autoscaler policy file.
 
-use quorate::autoscale::nomad::{
+use quorate_autoscale::nomad::{
     Check, FixedValue, Nomad, NomadCheck, NomadSettings, OnError, PassThrough, TargetValue, Tier,
     TierChange,
 };
-use quorate::autoscale::{Policy, Signal, Strategy};
+use quorate_autoscale::{Policy, Signal, Strategy};
 
 use super::hcl::LABEL;
 use super::{IGNORED, bounded};

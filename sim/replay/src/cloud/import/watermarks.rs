@@ -1,11 +1,11 @@
 //! Imports Datadog's `WatermarkPodAutoscaler`, version `v1alpha1`.
 
-use quorate::Micros;
-use quorate::autoscale::hpa::ResourceName;
-use quorate::autoscale::wpa::{
+use quorate_autoscale::hpa::ResourceName;
+use quorate_autoscale::wpa::{
     Algorithm, Converge, Patience, Watermarks, Wpa, WpaMetric, WpaSettings,
 };
-use quorate::autoscale::{Policy, Signal, Strategy};
+use quorate_autoscale::{Policy, Signal, Strategy};
+use quorate_base::Micros;
 
 use super::{IGNORED, bounded};
 use crate::cloud::hpa::{Identity, NodeSize};

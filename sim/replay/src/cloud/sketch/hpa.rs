@@ -1,6 +1,6 @@
 //! A proportional rule as steps.
 
-use quorate::autoscale::hpa::{HpaMetric, HpaSettings, ResourceName};
+use quorate_autoscale::hpa::{HpaMetric, HpaSettings, ResourceName};
 
 use super::{MINUTE, Signal, Sketch, Source, proportional_down, proportional_up};
 use crate::cloud::Note;

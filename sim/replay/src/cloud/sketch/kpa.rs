@@ -1,6 +1,6 @@
 //! The part of Knative's autoscaler that looks at an average.
 
-use quorate::autoscale::kpa::KpaSettings;
+use quorate_autoscale::kpa::KpaSettings;
 
 use super::{MINUTE, Signal, Sketch, Source, proportional_down, proportional_up};
 use crate::cloud::Note;

@@ -12,8 +12,8 @@ mod step_scaling;
 mod threshold;
 mod wpa;
 
-use ::quorate::Micros;
-use ::quorate::autoscale::{MetricName, Policy, Signal as Looked, Strategy};
+use ::quorate_autoscale::{MetricName, Policy, Signal as Looked, Strategy};
+use ::quorate_base::Micros;
 
 use super::{Note, guards};
 

@@ -1,6 +1,6 @@
 //! Nomad's checks, each on its own.
 
-use quorate::autoscale::nomad::{Check, NomadCheck, NomadSettings, TargetValue, Tier, TierChange};
+use quorate_autoscale::nomad::{Check, NomadCheck, NomadSettings, TargetValue, Tier, TierChange};
 
 use super::{Ladder, Signal, Sketch, Source, Unit, proportional_down, proportional_up};
 use crate::cloud::Note;

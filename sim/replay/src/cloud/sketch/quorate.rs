@@ -1,6 +1,6 @@
 //! The part of the Quorate policy that a fixed utilization can stand for.
 
-use quorate::autoscale::quorate::QuorateSettings;
+use quorate_autoscale::quorate::QuorateSettings;
 
 use super::{MINUTE, Signal, Sketch, Source, proportional_down, proportional_up};
 use crate::cloud::Note;

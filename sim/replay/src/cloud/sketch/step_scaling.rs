@@ -1,6 +1,6 @@
 //! Step policies, for systems that are not EC2.
 
-use quorate::autoscale::step_scaling::{
+use quorate_autoscale::step_scaling::{
     AdjustmentType, Comparison, StepAdjustment, StepPolicy, StepScalingSettings,
 };
 

@@ -1,6 +1,6 @@
 //! Two thresholds per resource are what clouds have words for.
 
-use quorate::autoscale::{Resource, ThresholdSettings};
+use quorate_autoscale::{Resource, ThresholdSettings};
 
 use super::{Ladder, Signal, Sketch, Source, Unit};
 use crate::cloud::Note;

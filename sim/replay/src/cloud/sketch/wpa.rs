@@ -1,7 +1,7 @@
 //! Two watermarks: proportional beyond them, nothing between.
 
-use quorate::Micros;
-use quorate::autoscale::wpa::{Patience, WpaMetric, WpaSettings};
+use quorate_autoscale::wpa::{Patience, WpaMetric, WpaSettings};
+use quorate_base::Micros;
 
 use super::{Signal, Sketch, Source, proportional_down, proportional_up};
 use crate::cloud::Note;

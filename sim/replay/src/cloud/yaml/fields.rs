@@ -2,7 +2,7 @@
 
 use std::fmt::Display;
 
-use quorate::autoscale::MetricName;
+use quorate_autoscale::MetricName;
 
 use super::{Node, Value};
 use crate::cloud::Note;

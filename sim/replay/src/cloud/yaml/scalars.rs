@@ -1,6 +1,6 @@
 //! Reads fields as numbers, durations and keywords. Each reader returns `None` for an absent field.
 
-use quorate::Micros;
+use quorate_base::Micros;
 
 use super::{Fields, as_text};
 use crate::cloud::quantity::millionths;

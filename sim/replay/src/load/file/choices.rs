@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use quorate::Micros;
+use quorate_base::Micros;
 
 use crate::load::trace::{BadRows, Combine, Limits, ReadOptions, SeriesChoice, TraceError};
 

@@ -1,6 +1,6 @@
 //! Requests one by one, as logs have them, counted into steps.
 
-use quorate::Micros;
+use quorate_base::Micros;
 
 use super::choices::Choices;
 use crate::load::trace::{Clock, Content, Instant, Sums, TraceError};

@@ -3,7 +3,7 @@
 use std::fmt;
 
 use jiff::civil::DateTime;
-use quorate::Micros;
+use quorate_base::Micros;
 
 use super::choices::Meaning;
 use crate::load::trace::Clock;

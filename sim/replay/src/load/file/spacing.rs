@@ -1,6 +1,6 @@
 //! How rows are spaced in time, and how rows that miss their step are put on it.
 
-use quorate::Micros;
+use quorate_base::Micros;
 
 use crate::load::trace::{Content, Instant, MAX_COUNT_MILLI, Row};
 

@@ -4,8 +4,8 @@
 //! before it, the unit of the counts, and the counts. Links hold these bytes, so they stay readable.
 
 use jiff::Timestamp;
-use quorate::Micros;
-use quorate::codec::{DecodeError, Reader, put_varint};
+use quorate_base::Micros;
+use quorate_base::codec::{DecodeError, Reader, put_varint};
 
 use super::{Instant, MAX_COUNT_MILLI, Row, Trace, TraceHash, distances, most_common_distance};
 

@@ -3,7 +3,7 @@
 use jiff::Timestamp;
 use jiff::civil::DateTime;
 use jiff::tz::Offset;
-use quorate::Micros;
+use quorate_base::Micros;
 
 /// How times are written.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

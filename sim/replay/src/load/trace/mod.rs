@@ -39,7 +39,7 @@ use std::collections::BTreeMap;
 use std::io::Cursor;
 
 use jiff::civil::DateTime;
-use quorate::Micros;
+use quorate_base::Micros;
 
 use super::{Choices, OpenError};
 

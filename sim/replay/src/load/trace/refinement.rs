@@ -7,7 +7,7 @@
 //! A gap is not played by default: the ticks on both sides follow each other. Filling it adds
 //! load that was not measured.
 
-use quorate::Micros;
+use quorate_base::Micros;
 
 /// How a trace is cut into ticks.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

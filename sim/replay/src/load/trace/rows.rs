@@ -1,6 +1,6 @@
 //! Rows in the order in which they come, under the rules of [`super::options`].
 
-use quorate::Micros;
+use quorate_base::Micros;
 
 use super::error::FieldFault;
 #[cfg(feature = "all-traces")]

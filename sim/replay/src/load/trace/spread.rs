@@ -3,7 +3,7 @@
 //! Rounding each part on its own loses requests or makes some up. Here the sums up to each part are
 //! rounded, and a part is the difference of two of them.
 
-use quorate::Random;
+use quorate_base::Random;
 
 /// The most draws for one count.
 const MAX_PARCELS: u64 = 1 << 20;

@@ -3,7 +3,7 @@
 //! A pipeline of two stages, neither of which holds more than one step: the rows with their gaps
 //! filled or not, and each step taken apart or several added up.
 
-use quorate::{Micros, Random};
+use quorate_base::{Micros, Random};
 
 use super::refinement::{
     GapRule, Interpolation, MAX_PARTS, MAX_TICKS, Refinement, RefinementError,

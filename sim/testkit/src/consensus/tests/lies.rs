@@ -1,10 +1,10 @@
 //! Elections, logs, commits, memberships and messages that cannot be.
 
-use quorate::raft::{
+use quorate_base::{Micros, NodeId};
+use quorate_raft::{
     Body, Effects, Entries, Entry, EntryKind, HardState, Input, MemberChange, Membership,
     MembershipChange, Message, Persist, SnapshotContent,
 };
-use quorate::{Micros, NodeId};
 
 use super::super::commits::LeaderTerm;
 use super::super::mirror::{Link, Tail};

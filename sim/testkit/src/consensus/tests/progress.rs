@@ -1,6 +1,6 @@
 //! Progress where a quorum is well and connected, and terms that grow without a reason.
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 
 use super::super::elections::Churn;
 use super::super::{Disturbance, Reach};

@@ -1,7 +1,7 @@
 //! What nodes have promised and their disks do not have, and what need not be kept.
 
-use quorate::Micros;
-use quorate::raft::{Body, Verdict};
+use quorate_base::Micros;
+use quorate_raft::{Body, Verdict};
 
 use super::super::Consensus;
 use super::super::mirror::{Link, Tail};

@@ -7,7 +7,7 @@
 use alloc::collections::VecDeque;
 
 use crate::Micros;
-use crate::autoscale::fixed::per_mille;
+use crate::fixed::per_mille;
 
 /// The length of a bucket.
 const BUCKET: Micros = Micros::from_secs(300);
@@ -24,7 +24,7 @@ const RATIO: core::ops::RangeInclusive<i128> = 500..=2_000;
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
-pub(in crate::autoscale::policy::quorate) struct Day {
+pub(in crate::policy::quorate) struct Day {
     /// The number of the newest bucket, which is still open; the first one after time zero is 0.
     newest: u64,
     /// Ascending by time, one after the other, the last is `newest`; at most [`BUCKETS`]. `None`
@@ -55,7 +55,7 @@ struct Bucket {
 impl Day {
     /// True if nothing was ever seen.
     #[cfg(feature = "serde")]
-    pub(in crate::autoscale::policy::quorate) fn is_empty(&self) -> bool {
+    pub(in crate::policy::quorate) fn is_empty(&self) -> bool {
         self.buckets.is_empty()
     }
 

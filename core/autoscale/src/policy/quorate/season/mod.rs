@@ -30,7 +30,7 @@ mod day;
 pub(super) use day::Day;
 
 use crate::Micros;
-use crate::autoscale::fixed::per_mille;
+use crate::fixed::per_mille;
 
 /// How much of the daily season is believed. In JSON every field may be left out.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

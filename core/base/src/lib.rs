@@ -1,0 +1,18 @@
+//! The types that all parts of Quorate share: time, node IDs, seeded randomness and the binary encoding.
+//!
+//! The crate `quorate` re-exports all of them.
+#![no_std]
+#![forbid(unsafe_code)]
+#![cfg_attr(docsrs, feature(doc_cfg))]
+
+extern crate alloc;
+
+pub mod codec;
+
+mod node;
+mod random;
+mod time;
+
+pub use node::NodeId;
+pub use random::Random;
+pub use time::Micros;
