@@ -134,8 +134,10 @@ mod tests {
                 model.entry(replica).or_insert(0);
             }
             assert!(rows.iter().copied().eq(model.clone()));
-            rows.iter_mut().for_each(|row| row.1 += 1);
-            model.values_mut().for_each(|value| *value += 1);
+            for (row, value) in rows.iter_mut().zip(model.values_mut()) {
+                row.1 += 1;
+                *value += 1;
+            }
         }
     }
 }

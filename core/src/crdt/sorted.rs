@@ -159,7 +159,7 @@ mod tests {
             let found = sorted.search(|other: &u64| other.cmp(&key));
             let expected = model.binary_search(&key);
             assert_eq!(found.is_ok(), expected.is_ok());
-            let ((Ok(spot) | Err(spot)), (Ok(index) | Err(index))) = (found, expected);
+            let (Ok(spot) | Err(spot), Ok(index) | Err(index)) = (found, expected);
             assert_eq!(sorted.get(spot), model.get(index));
             assert!(
                 sorted

@@ -15,6 +15,9 @@ use core::fmt;
 /// Lanes, ranks and the counters of characters stay below this, so that their differences cannot overflow.
 pub(in crate::crdt) const LIMIT: u64 = 1 << 59;
 
+/// So many steps up a path are faster one by one than with jumps.
+const NEAR: usize = 16;
+
 /// The siblings in one lane. Positions share their groups, and a group is freed with its last descendant.
 pub(in crate::crdt) struct Group {
     /// The group of the parent; `None` at the top level.
@@ -149,15 +152,12 @@ impl<'a> At<'a> {
         let (mut own, mut theirs) = (self.branch(), other.branch());
         own.ascend_to(other.group.depth);
         theirs.ascend_to(self.group.depth);
+        if own.depth() > NEAR {
+            own.skip_differences(&mut theirs);
+        }
         let mut fork = (own, theirs);
         // Equal groups from different messages are separate copies.
         while !own.is_in_same_copy(theirs) {
-            // Groups with different hashes differ, so the fork lies above them.
-            while let (Some(left), Some(right)) = (own.jump(), theirs.jump())
-                && left.hash != right.hash
-            {
-                (own.group, theirs.group) = (Some(left), Some(right));
-            }
             own.ascend();
             theirs.ascend();
             if own.rank != theirs.rank || own.lane != theirs.lane {
@@ -188,17 +188,37 @@ impl<'a> Branch<'a> {
     /// Moves up until the group is no deeper than `depth`.
     #[inline]
     pub(super) fn ascend_to(&mut self, depth: usize) {
-        while self.depth() > depth {
-            match self.jump().filter(|jump| jump.depth > depth) {
-                // The last step is to a parent, and sets the rank and the lane.
-                Some(jump) => self.group = Some(jump),
-                None => self.ascend(),
-            }
+        if self.depth() > depth + NEAR {
+            self.jump_towards(depth);
+        }
+        for _ in depth..self.depth() {
+            self.ascend();
         }
     }
 
-    fn jump(self) -> Option<&'a Arc<Group>> {
-        self.group?.jump.as_ref()
+    /// Moves to the group just below `depth`. The rank and the lane are invalid until the next ascent.
+    #[inline(never)]
+    fn jump_towards(&mut self, depth: usize) {
+        while let Some(group) = self.group.filter(|group| group.depth > depth + 1) {
+            let jump = group.jump.as_ref().filter(|jump| jump.depth > depth);
+            self.group = jump.or(group.parent.as_ref());
+        }
+    }
+
+    /// Moves two branches of one depth up for as long as their groups have different hashes. Their fork lies above, so
+    /// they ascend again, which sets the rank and the lane.
+    #[inline(never)]
+    fn skip_differences(&mut self, other: &mut Self) {
+        let differ = |one: &'a Option<Arc<Group>>, other: &'a Option<Arc<Group>>| {
+            let both = one.as_ref().zip(other.as_ref());
+            both.filter(|(one, other)| one.hash != other.hash)
+        };
+        while let (Some(own), Some(theirs)) = (self.group, other.group)
+            && let Some(above) =
+                differ(&own.jump, &theirs.jump).or(differ(&own.parent, &theirs.parent))
+        {
+            (self.group, other.group) = (Some(above.0), Some(above.1));
+        }
     }
 
     /// The order of two branches from equal groups.
@@ -219,4 +239,47 @@ impl<'a> Branch<'a> {
 pub(super) fn mix(number: u64) -> u64 {
     let product = number.wrapping_mul(0xd6e8_feb8_6659_fd93);
     product ^ product >> 29
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::Random;
+
+    /// The lane and the rank of each step, from the top. Paths compare as these lists do, with a final zero.
+    fn steps(at: At<'_>) -> Vec<i64> {
+        let (mut branch, mut steps) = (at.branch(), Vec::from([0]));
+        while let Some(group) = branch.group {
+            steps.extend([branch.rank, group.lane]);
+            branch.ascend();
+        }
+        steps.reverse();
+        steps
+    }
+
+    #[test]
+    fn deep_positions_compare_like_their_steps_in_any_copy() {
+        let mut random = Random::new(1);
+        let mut groups = Vec::from([Group::new(None, 0, 1)]);
+        for _ in 0..1_000 {
+            // Mostly a chain, with branches. Two equal children are separate copies of one group.
+            let parent = &groups[groups.len() - 1 - random.index(groups.len().min(4))];
+            let lane = [-1, 1][random.index(2)];
+            groups.push(Group::new(Some(Arc::clone(parent)), parent.lane, lane));
+        }
+        for index in 0..200 {
+            let root = Group::new(None, 0, 1);
+            groups.push(groups[5 * index].sharing(&root));
+        }
+        for _ in 0..5_000 {
+            let [one, other] = [(); 2].map(|()| {
+                let group = &groups[random.index(groups.len())];
+                At {
+                    group,
+                    rank: group.lane,
+                }
+            });
+            assert_eq!(one.compare(other), steps(one).cmp(&steps(other)));
+        }
+    }
 }
