@@ -11,7 +11,10 @@ use xxhash_rust::xxh3::Xxh3;
 const IN_WORKSPACE: &[&str] = &[
     "src/fuzz",
     "../Cargo.lock",
-    "../core/src",
+    "../core/autoscale/src",
+    "../core/base/src",
+    "../core/crdt/src",
+    "../core/raft/src",
     "../sim/json/src",
     "../sim/lincheck/src",
     "../sim/replay/src",

@@ -21,6 +21,8 @@
 //! - [`Lab`]: one run with its history, that can be sought, edited and looked at.
 //! - [`sets`]: the latest edits, merges and prunes of the replicated set.
 //! - [`Snapshot`]: the state of a run at one moment, for display.
+#![warn(clippy::missing_errors_doc)]
+#![cfg_attr(docsrs, feature(doc_cfg))]
 
 pub mod fuzz;
 #[cfg(feature = "mutants")]

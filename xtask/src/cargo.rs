@@ -17,9 +17,15 @@ const TRACES: &str = "quorate-lincheck/traces,quorate-replay/traces";
 /// The WebAssembly target.
 pub(crate) const WASM: &str = "wasm32-unknown-unknown";
 
+/// The programs of the page, without the workbench.
+pub(crate) const LABORATORY: [&str; 2] = ["--bin=quorate-web", "--bin=quorate-engine"];
+
 /// The libraries that do the work of a simulation.
-const LIBRARIES: [&str; 6] = [
-    "quorate",
+const LIBRARIES: [&str; 9] = [
+    "quorate-autoscale",
+    "quorate-base",
+    "quorate-crdt",
+    "quorate-raft",
     "quorate-json",
     "quorate-lincheck",
     "quorate-replay",
@@ -89,12 +95,12 @@ pub(crate) const fn page(profile: Profile) -> [&'static str; 8] {
 }
 
 /// The arguments that set the optimization level of the libraries in a profile. The level is a TOML value.
-pub(crate) fn optimized_at(profile: &str, level: &str) -> [String; 6] {
+pub(crate) fn optimized_at(profile: &str, level: &str) -> [String; 9] {
     LIBRARIES.map(|name| format!("--config=profile.{profile}.package.{name}.opt-level={level}"))
 }
 
 /// The arguments for a build whose tests take less time than optimizing it would.
-pub(crate) fn unoptimized() -> [String; 6] {
+pub(crate) fn unoptimized() -> [String; 9] {
     optimized_at("dev", "0")
 }
 
@@ -110,7 +116,7 @@ mod tests {
             format!("data-cargo-profile-release=\"{}\"", Profile::Release.name()),
             "data-cargo-features=\"mutants\"".to_owned(),
         ] {
-            assert_eq!(page.matches(&attribute).count(), 3, "{attribute}");
+            assert_eq!(page.matches(&attribute).count(), 2, "{attribute}");
         }
     }
 }

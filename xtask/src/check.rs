@@ -13,7 +13,7 @@ use crate::workspace::Workspace;
 
 /// The crates that have code for WebAssembly only. The page has none, so it is linted natively.
 const WASM_CRATES: [&str; 4] = [
-    "--package=quorate-wasm",
+    "--package=quorate-wasm*",
     "--package=wasm-tests",
     "--package=quorate-engine",
     "--features=quorate-engine/mutants",
@@ -97,7 +97,7 @@ fn lint_scripts(workspace: &Workspace, tools: &Toolbox) -> Result<(), Error> {
                 "--config=npm/eslint.config.js",
                 "--ignore-pattern=bench/target",
             ])
-            .args(["npm", "bench", "e2e", "web"])
+            .args(["npm", "bench", "web"])
             .current_dir(workspace.root()),
     )
 }

@@ -18,7 +18,9 @@ mod schema;
 mod size;
 mod test;
 mod tidy;
+mod times;
 mod tools;
+mod workbench;
 mod workspace;
 
 use std::process::ExitCode;
@@ -60,6 +62,11 @@ enum Command {
     Size,
     /// Measure our own sets beside those of other libraries
     Bench(bench::Options),
+    /// Measure the build and test times of CONTRIBUTING.md, each in a fresh clone
+    Times(times::Options),
+    /// Build the Scaling workbench; trunk runs this
+    #[command(hide = true)]
+    Workbench(workbench::Options),
     /// Install every tool and print the line that puts them on PATH
     Tools(tools::Options),
 }
@@ -89,6 +96,8 @@ fn run(command: &Command, workspace: &Workspace) -> Result<(), Error> {
         Command::Schema => schema::write(workspace),
         Command::Size => size::run(workspace),
         Command::Bench(options) => bench::run(workspace, options),
+        Command::Times(options) => times::run(workspace, options),
+        Command::Workbench(options) => workbench::run(workspace, options),
         Command::Tools(options) => tools::print_path(workspace, options),
     }
 }

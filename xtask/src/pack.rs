@@ -36,8 +36,8 @@ pub(crate) const fn tools(profile: Profile) -> &'static [Tool] {
 struct Module {
     /// The name of its generated files.
     name: &'static str,
-    /// The feature of the crate that it consists of.
-    feature: &'static str,
+    /// Its directory in `npm/wasm`.
+    directory: &'static str,
     /// How far the compiler optimises the crates of this project, as a TOML value.
     compiled: &'static str,
     /// How large a function may be and still be inlined when the module is linked, in place of the level's default.
@@ -51,7 +51,7 @@ const MODULES: [Module; 5] = [
     // Whole campaigns may run in it: fast, and larger for it. At `3` it is larger still, and no faster.
     Module {
         name: "quorate_simulation",
-        feature: "simulation",
+        directory: "simulation",
         compiled: "2",
         inlined: None,
         optimised: &["-O3"],
@@ -59,28 +59,28 @@ const MODULES: [Module; 5] = [
     // Optimized for size, with the smallest functions inlined. At `s` it is a seventh larger and hardly faster.
     Module {
         name: "quorate",
-        feature: "crdt",
+        directory: "crdt",
         compiled: "'z'",
         inlined: Some(15),
         optimised: &["-O3", KEEP_REPETITIONS],
     },
     Module {
         name: "quorate_autoscale",
-        feature: "autoscale",
+        directory: "autoscale",
         compiled: "'z'",
         inlined: None,
         optimised: &["-Oz"],
     },
     Module {
         name: "quorate_manifests",
-        feature: "manifests",
+        directory: "manifests",
         compiled: "'z'",
         inlined: None,
         optimised: &["-Oz"],
     },
     Module {
         name: "quorate_raft",
-        feature: "raft",
+        directory: "raft",
         compiled: "'z'",
         inlined: None,
         optimised: &["-Oz"],
@@ -163,7 +163,7 @@ fn build(
     for (file, bytes) in kept {
         fs::write(&file, bytes).map_err(Error::file(&file))?;
     }
-    // Cargo compiles one module at a time, and the last step of that takes one core.
+    // For a release, Cargo compiles one module at a time, and the last step of that takes one core.
     thread::scope(|scope| {
         let mut finishing = Vec::new();
         for module in wanted {
@@ -234,46 +234,36 @@ fn generated(dist: &Path, modules: &[&Module]) -> Result<Vec<(PathBuf, Vec<u8>)>
         .collect()
 }
 
-/// Compiles a module, and returns a copy that the next one does not replace.
+/// Compiles a module, and returns its file.
 fn compile(workspace: &Workspace, module: &Module, profile: Profile) -> Result<PathBuf, Error> {
     let mut cargo = cargo::command(workspace);
     let mut directory = workspace.target();
-    match profile {
-        Profile::Development => cargo.arg("build").args(cargo::page(profile)),
-        Profile::Release => {
-            // Cargo locks its directory, and the page is linked at the same time.
-            directory.push("npm-build");
-            cargo
-                .args([
-                    "rustc",
-                    "--target",
-                    cargo::WASM,
-                    "--profile",
-                    profile.name(),
-                ])
-                .args(cargo::optimized_at(profile.name(), module.compiled))
-                // The crate is a Rust library, too, for its tests; built as both it would go without link-time
-                // optimisation.
-                .args(["--crate-type", "cdylib", "--target-dir"])
-                .arg(&directory)
+    if profile == Profile::Development {
+        // The first call builds all modules, with the page's features, and so with the page's kernel.
+        cargo.arg("build").args(cargo::page(profile));
+        cargo.args(["--package=quorate-wasm-*", "--lib"]);
+    } else {
+        // Cargo locks its directory, and the page is linked at the same time.
+        directory.push("npm-build");
+        cargo
+            .args([
+                "rustc",
+                "--target",
+                cargo::WASM,
+                "--profile",
+                profile.name(),
+            ])
+            .args(cargo::optimized_at(profile.name(), module.compiled))
+            .arg(format!("--package=quorate-wasm-{}", module.directory))
+            .arg("--target-dir")
+            .arg(&directory);
+        if let Some(threshold) = module.inlined {
+            cargo.args(["--", &format!("-Cllvm-args=-inline-threshold={threshold}")]);
         }
-    };
-    cargo
-        .args([
-            "--package",
-            "quorate-wasm",
-            "--lib",
-            "--no-default-features",
-        ])
-        .arg(format!("--features=quorate-wasm/{}", module.feature));
-    if let (Profile::Release, Some(threshold)) = (profile, module.inlined) {
-        cargo.args(["--", &format!("-Cllvm-args=-inline-threshold={threshold}")]);
     }
     process::run(&mut cargo)?;
-    let compiled = directory.join(cargo::WASM).join(profile.name());
-    let kept = compiled.join(format!("{}.wasm", module.name));
-    copy(&compiled.join("quorate_wasm.wasm"), &kept)?;
-    Ok(kept)
+    let file = format!("quorate_wasm_{}.wasm", module.directory);
+    Ok(directory.join(cargo::WASM).join(profile.name()).join(file))
 }
 
 fn bind(module: &Path, name: &str, dist: &Path, tools: &Toolbox) -> Result<(), Error> {

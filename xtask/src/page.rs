@@ -11,6 +11,7 @@ use crate::cargo::{self, Profile};
 use crate::error::Error;
 use crate::process;
 use crate::tools::{Tool, Toolbox};
+use crate::workbench;
 use crate::workspace::Workspace;
 
 /// What a build of the page needs.
@@ -100,7 +101,8 @@ fn install_while_compiling(workspace: &Workspace, profile: Profile) -> Result<To
             process::label_output(Some("page"));
             let mut cargo = cargo::command(workspace);
             // Trunk reports a compile error again, and then waits for the fix.
-            let _ = process::run(cargo.args(["build", "--locked"]).args(cargo::page(profile)));
+            cargo.args(["build", "--locked"]).args(cargo::page(profile));
+            let _ = process::run(cargo.args(cargo::LABORATORY));
         });
         Toolbox::complete(workspace, tools(profile))
     })
@@ -115,6 +117,7 @@ fn with_preview_at(page: &str, url: &str) -> String {
 fn trunk(workspace: &Workspace, tools: &Toolbox, action: &str, profile: Profile) -> Command {
     let mut trunk = tools.command("trunk");
     trunk.arg(action).current_dir(workspace.root());
+    workbench::prepare_hook(&mut trunk, action == "serve");
     if profile == Profile::Release {
         trunk.arg("--release");
     }

@@ -40,7 +40,9 @@ fn the_lock_file_and_every_library_of_the_simulator_count() {
         .lines()
         .filter_map(|line| line.strip_prefix("quorate-")?.split(['.', ' ']).next());
     let sources = libraries
-        .chain(["core", "sim", "cli"])
+        .map(|name| format!("sim/{name}"))
+        .chain(["autoscale", "base", "crdt", "raft"].map(|name| format!("core/{name}")))
+        .chain(["sim".into(), "cli".into()])
         .map(|name| format!("{name}/src/fuzz/a.rs"));
     for path in sources.chain(["Cargo.lock".into()]) {
         let with = |text| hash("id-edit", &[("sim/src/lib.rs", ""), (&path, text)]);

@@ -6,8 +6,10 @@ use std::io::Write as _;
 use std::path::PathBuf;
 use std::process::{Command, Output, Stdio};
 
-pub(crate) const FLASH_DAY: &str =
-    concat!(env!("CARGO_MANIFEST_DIR"), "/../replay/data/flash_day.csv");
+pub(crate) const FLASH_DAY: &str = concat!(
+    env!("CARGO_MANIFEST_DIR"),
+    "/../sim/replay/data/flash_day.csv"
+);
 
 /// What came of a run.
 #[derive(Debug)]

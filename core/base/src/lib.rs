@@ -3,6 +3,8 @@
 //! The crate `quorate` re-exports all of them.
 #![no_std]
 #![forbid(unsafe_code)]
+#![deny(clippy::float_arithmetic)]
+#![warn(clippy::missing_errors_doc)]
 #![cfg_attr(docsrs, feature(doc_cfg))]
 
 extern crate alloc;

@@ -124,6 +124,8 @@
 //!   membership that elected it, or by a later one that it has applied.
 #![no_std]
 #![forbid(unsafe_code)]
+#![deny(clippy::float_arithmetic)]
+#![warn(clippy::missing_errors_doc)]
 #![cfg_attr(docsrs, feature(doc_cfg))]
 #![expect(
     clippy::inline_always,

@@ -14,6 +14,8 @@
 //!
 //! [`policy`] reads autoscaling policies, [`tagged`] enums whose variant a field names, and [`read`] every
 //! other type that serde knows.
+#![warn(clippy::missing_errors_doc)]
+#![cfg_attr(docsrs, feature(doc_cfg))]
 
 mod field_error;
 mod policy;

@@ -37,6 +37,8 @@
 //! - [`check`]: the verdict, with a [`Witness`] that a person can follow.
 //! - [`mod@format`]: histories as files: JSON lines, and Jepsen's EDN, JSON and logs.
 //! - [`generate`]: histories from a seed, for tests and measurements.
+#![warn(clippy::missing_errors_doc)]
+#![cfg_attr(docsrs, feature(doc_cfg))]
 
 pub mod format;
 pub mod generate;

@@ -11,7 +11,7 @@ use quorate_lincheck::format::{Format, Recorded};
 use quorate_lincheck::{DEFAULT_STEPS, Verdict};
 
 fn folder() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("../../shared/data/histories")
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared/data/histories")
 }
 
 #[test]

@@ -42,6 +42,8 @@
 //! Ticks follow each other without gaps, in the order of the rows. Everything is an integer, so
 //! that a score is the same on every platform, and the memory that a replay needs does not
 //! depend on its length.
+#![warn(clippy::missing_errors_doc)]
+#![cfg_attr(docsrs, feature(doc_cfg))]
 
 pub mod cloud;
 pub mod comparison;

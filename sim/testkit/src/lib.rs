@@ -5,6 +5,8 @@
 //! - [`Consensus`]: the properties of Raft, checked after every step. The simulator watches its runs with it,
 //!   too.
 //! - [`Ledger`]: what checkers found, by [`Invariant`].
+#![warn(clippy::missing_errors_doc)]
+#![cfg_attr(docsrs, feature(doc_cfg))]
 
 mod chunks;
 mod cluster;

@@ -76,7 +76,7 @@ pub(super) fn run_consumers(context: &Context, consumers: &[PathBuf]) -> Ran {
 
 /// The Playwright specs against `dist/`, which their own configuration serves.
 pub(super) fn end_to_end(context: &Context) -> Ran {
-    let directory = context.workspace.path("e2e");
+    let directory = context.workspace.path("web/e2e");
     context
         .tools
         .install_locked(&directory)

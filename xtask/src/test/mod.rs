@@ -19,7 +19,7 @@ use crate::error::Error;
 use crate::report::Report;
 use crate::tools::{Tool, Toolbox};
 use crate::workspace::Workspace;
-use crate::{bench, pack, page, process, size};
+use crate::{bench, pack, page, process, size, times};
 use context::{Context, Ran, before_counting};
 use suite::{Lane, Suite};
 
@@ -32,7 +32,7 @@ pub(crate) struct Options {
     /// The default suites without these
     #[arg(long, value_enum, num_args = 1.., value_name = "SUITES", conflicts_with = "suites")]
     except: Vec<Suite>,
-    /// Test release builds of the page and the npm package; the suite `size` implies this
+    /// Test release builds of the page and the npm package; the suites `size` and `install` imply this
     #[arg(long)]
     release: bool,
     #[arg(skip)]
@@ -61,7 +61,8 @@ impl Options {
     }
 
     fn profile(&self) -> Profile {
-        Profile::release_if(self.release || self.suites.contains(&Suite::Size))
+        let needs_release = |suite: &Suite| matches!(suite, Suite::Size | Suite::Install);
+        Profile::release_if(self.release || self.suites.iter().any(needs_release))
     }
 }
 
@@ -181,6 +182,7 @@ impl Context<'_> {
             Suite::Manual => manual::run(self),
             Suite::E2e => javascript::end_to_end(self),
             Suite::Size => size::measure(self.workspace).map_err(before_counting),
+            Suite::BuildTime => times::check_first_build(self.workspace).map_err(before_counting),
             Suite::Instructions => bench::compare(self.workspace).map_err(before_counting),
             Suite::Fuzz | Suite::Package | Suite::Page => Ok(Counts::default()),
         }

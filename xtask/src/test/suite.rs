@@ -47,6 +47,8 @@ pub(crate) enum Suite {
     Fuzz,
     /// Download sizes against their budgets (release only)
     Size,
+    /// The CPU time of the first build of the page, against a reference build (release only)
+    BuildTime,
 }
 
 /// Suites that run one after the other. Lanes run side by side, so that a core compiles while a browser test waits.
@@ -58,13 +60,13 @@ pub(super) enum Lane {
     Package,
     /// The page, and the tests that share its build.
     Page,
-    /// Suites that need both builds. They start when the other lanes have ended.
+    /// Suites that need both builds, or an idle machine. They start when the other lanes have ended.
     Last,
 }
 
 impl Suite {
     /// What `cargo xtask release-check` runs, on release builds.
-    pub(super) const RELEASE_CHECK: [Self; 9] = [
+    pub(super) const RELEASE_CHECK: [Self; 10] = [
         Self::Consumers,
         Self::Bundlers,
         Self::RustPeer,
@@ -74,6 +76,7 @@ impl Suite {
         Self::WasmPack,
         Self::Fuzz,
         Self::Size,
+        Self::BuildTime,
     ];
 
     pub(crate) fn name(self) -> &'static str {
@@ -94,6 +97,7 @@ impl Suite {
             Self::Page => "page",
             Self::E2e => "e2e",
             Self::Size => "size",
+            Self::BuildTime => "build-time",
             Self::Instructions => "instructions",
         }
     }
@@ -109,6 +113,7 @@ impl Suite {
                 | Self::WasmPack
                 | Self::Fuzz
                 | Self::Size
+                | Self::BuildTime
         )
     }
 
@@ -125,7 +130,7 @@ impl Suite {
             | Self::Compat
             | Self::Manual => Lane::Package,
             Self::Page | Self::E2e | Self::WasmNode | Self::WasmChrome => Lane::Page,
-            Self::Size => Lane::Last,
+            Self::Size | Self::BuildTime => Lane::Last,
         }
     }
 
@@ -145,6 +150,7 @@ impl Suite {
                 Tool::WasmPack,
                 Tool::Node,
             ],
+            Self::BuildTime => &[Tool::WasmTarget],
             Self::Instructions => &[Tool::Valgrind],
             Self::Package => pack::tools(profile),
             Self::Page => page::tools(profile),
@@ -186,6 +192,7 @@ impl Suite {
             Self::Install => has(install::MANUAL) && has(".git"),
             Self::Compat => has("npm/package.json") && has(compat::PROGRAM),
             Self::Manual => has(javascript::MANUAL) && has(".git"),
+            Self::BuildTime => has(".git"),
             Self::Page => has("index.html"),
             Self::E2e => has("web/e2e/package.json"),
             Self::Size => has("npm/package.json") && has("index.html"),

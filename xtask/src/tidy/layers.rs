@@ -8,7 +8,7 @@ use super::tree::{SourceFile, Tree};
 
 /// For each directory, its folders from the lowest layer to the highest. A folder may import only those before it, so
 /// there is no cycle. A single file is listed where a cycle could pass through it.
-const LAYERS: [(&str, &str); 12] = [
+const LAYERS: [(&str, &str); 11] = [
     ("cli/src", "decide scale fuzz mutants"),
     ("core/autoscale/src", "guard policy controller"),
     (
@@ -22,7 +22,7 @@ const LAYERS: [(&str, &str); 12] = [
     ("web/engine/src", "protocol builder run"),
     (
         "npm/src",
-        "crdt simulation autoscale manifests doc editors disk sync react server raft",
+        "autoscale manifests doc editors disk sync react server raft",
     ),
     ("sim/replay/src", "load cloud comparison sweep report"),
     (
@@ -32,7 +32,6 @@ const LAYERS: [(&str, &str); 12] = [
     ("sim/testkit/src", "consensus cluster"),
     ("web/src", "canvas runbar stage timeline panel builder"),
     ("xtask/src", "tools tidy bench test"),
-    ("core/src", "codec crdt raft autoscale"),
 ];
 
 /// Every folder is in the table, and imports only from lower layers.

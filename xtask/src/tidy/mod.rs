@@ -4,10 +4,7 @@
 //! read it. Each rule here is one named function over the text of the checkout; a problem says
 //! where it is and what to do.
 
-mod code_map;
 mod documents;
-mod imports;
-mod kernel;
 mod layers;
 mod leftovers;
 mod lengths;
@@ -51,21 +48,14 @@ impl fmt::Display for Problem {
 /// A named rule.
 type Check = (&'static str, fn(&Tree) -> Vec<Problem>);
 
-const CHECKS: [Check; 15] = [
+const CHECKS: [Check; 11] = [
     ("dependency-directions", manifest::dependency_directions),
-    (
-        "browser-names",
-        imports::browser_names_stay_in_browser_crates,
-    ),
-    ("kernel-islands", kernel::parts_do_not_know_each_other),
-    ("kernel-without-world", kernel::names_nothing_of_the_world),
     ("layers", layers::folders_import_downwards),
     ("module-heads", lengths::every_module_has_a_head),
     ("file-lengths", lengths::files_are_short),
     ("line-lengths", lengths::lines_are_short),
     ("leftovers", leftovers::nothing_is_left_over),
     ("machine-paths", leftovers::no_path_of_one_machine),
-    ("code-map", code_map::names_exactly_what_exists),
     ("documents", documents::required_documents_exist),
     ("links", documents::relative_links_resolve),
     ("named-paths", documents::named_paths_exist),

@@ -26,6 +26,9 @@ pub(super) fn install(package: &str, version: &str, prefix: &Path) -> bool {
 }
 
 fn manager() -> Option<PathBuf> {
+    if std::env::var_os("QUORATE_TOOLS_FROM_SOURCE").is_some() {
+        return None;
+    }
     MANAGERS.into_iter().find_map(process::find_on_path)
 }
 

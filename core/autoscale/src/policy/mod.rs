@@ -11,14 +11,19 @@
 //! A host needs [`Policy`] and [`Strategy`]; [`StrategyRecord`] and what is in it are for tools that explain a
 //! decision.
 
+#[allow(clippy::float_arithmetic, reason = "the modelled system uses floats")]
 pub mod hpa;
+#[allow(clippy::float_arithmetic, reason = "the modelled system uses floats")]
 pub mod kpa;
+#[allow(clippy::float_arithmetic, reason = "the modelled system uses floats")]
 pub mod nomad;
 pub mod quorate;
 pub mod step_scaling;
 pub mod threshold;
+#[allow(clippy::float_arithmetic, reason = "the modelled system uses floats")]
 pub mod wpa;
 
+#[allow(clippy::float_arithmetic, reason = "the modelled system uses floats")]
 mod double;
 mod input;
 mod memory;

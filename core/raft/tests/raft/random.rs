@@ -58,7 +58,7 @@ fn nodes_of_different_settings_work_together() {
 }
 
 /// Seeds of one's own choice, each under every read policy, as in
-/// `QUORATE_SEEDS=0..100000 cargo test --release -p quorate --test raft asked_for -- --nocapture`.
+/// `QUORATE_SEEDS=0..100000 cargo test --release -p quorate-raft --test raft asked_for -- --nocapture`.
 #[test]
 fn histories_of_changing_groups_that_are_asked_for() {
     let asked = std::env::var("QUORATE_SEEDS").unwrap_or_else(|_| "1000..1010".into());

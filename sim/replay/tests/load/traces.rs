@@ -8,7 +8,7 @@ use quorate_replay::load::{Gaps, LoadCurve, LoadSpec, Trace, TraceSpec};
 
 fn read(name: &str) -> Trace {
     let path = Path::new(env!("CARGO_MANIFEST_DIR"))
-        .join("../../shared/data/traces")
+        .join("../../../shared/data/traces")
         .join(name);
     let bytes = std::fs::read(&path).unwrap();
     Trace::parse(name, &bytes).unwrap()

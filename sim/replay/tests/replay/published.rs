@@ -15,7 +15,7 @@ use crate::seasons::SEASONS;
 use crate::traces::{self, Part, Series, WORLD_CUP_SPLIT};
 
 static SERIES: LazyLock<Vec<Series>> = LazyLock::new(|| {
-    let directory = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../shared/data/traces");
+    let directory = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared/data/traces");
     traces::all(&directory).unwrap()
 });
 

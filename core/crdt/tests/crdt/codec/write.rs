@@ -1,6 +1,6 @@
 //! Writes the corpus anew, for a format that changed on purpose.
 //!
-//! `QUORATE_WRITE_CORPUS=1 cargo test -p quorate --test codec`. Bytes that were released stay: they
+//! `QUORATE_WRITE_CORPUS=1 cargo test -p quorate-crdt --test crdt codec`. Bytes that were released stay: they
 //! become a fixture of their version.
 
 use std::path::Path;

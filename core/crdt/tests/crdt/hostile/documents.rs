@@ -193,7 +193,7 @@ fn changed_input_is_refused_or_leaves_a_sound_document() {
 /// A seed that is refused, for example after a change of format, would leave the fuzzer at the first check.
 #[test]
 fn the_fuzz_seeds_are_accepted() {
-    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/fuzz/document-seeds");
+    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../fuzz/document-seeds");
     for (selector, entry) in (0..).zip(ENTRIES) {
         let name = format!("{entry:?}")
             .to_lowercase()
