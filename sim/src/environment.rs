@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use quorate::{Micros, NodeId, Random};
 
+use crate::change::Listener;
 use crate::clients::is_client;
 use crate::disk::SyncMode;
 use crate::fault_model::{Assumption, Breach, FaultLog, Loss};
@@ -17,7 +18,6 @@ use crate::queue::{Event, Queue};
 use crate::scenario::{DiskSpec, Scenario};
 use crate::sets::SetActivity;
 use crate::situation::Situations;
-use crate::watch::SetWatcher;
 
 /// How often the service works and is measured.
 pub(crate) const SERVE_INTERVAL: Micros = Micros::from_secs(1);
@@ -39,7 +39,7 @@ pub(crate) struct Environment {
     pub(crate) situations: Situations,
     pub(crate) recording: Recording,
     pub(crate) notices: Vec<Notice>,
-    pub(crate) watcher: Option<Box<dyn SetWatcher>>,
+    pub(crate) watcher: Option<Box<dyn Listener>>,
     /// Present in a run that was created with recording on. It is also kept up to date while such a run is replayed.
     pub(crate) set_activity: Option<SetActivity>,
 }

@@ -38,6 +38,7 @@ pub mod watch;
 pub mod wire;
 
 mod action_error;
+mod change;
 mod clients;
 mod clock;
 mod decisions;

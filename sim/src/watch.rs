@@ -7,11 +7,11 @@ use std::any::Any;
 use std::fmt::Debug;
 use std::panic::{RefUnwindSafe, UnwindSafe};
 
-use quorate::crdt::{Effects, Replica};
+use quorate::crdt::Replica;
 use quorate::{Micros, NodeId};
 
-use crate::scenario::PruneSpec;
-use crate::values::set_path;
+pub use crate::change::Change;
+use crate::change::Listener;
 use crate::world::World;
 
 /// Follows the replicas of a run. Install one with [`Lab::watch_sets`](crate::Lab::watch_sets).
@@ -35,30 +35,17 @@ impl Clone for Box<dyn SetWatcher> {
     }
 }
 
-/// One step that changed a replica.
-#[derive(Debug)]
-#[non_exhaustive]
-pub struct Change<'a> {
-    /// The simulated time.
-    pub now: Micros,
-    /// The replica's node.
-    pub node: NodeId,
-    /// The replica after the step.
-    pub replica: &'a Replica,
-    /// What the kernel reported.
-    pub effects: &'a Effects,
-    /// The bytes of its tombstones before the step.
-    pub journal_before: usize,
-    /// The pruning settings.
-    pub settings: &'a PruneSpec,
-}
+impl Listener for Box<dyn SetWatcher> {
+    fn on_change(&mut self, change: &Change<'_>) {
+        self.replica_changed(change);
+    }
 
-impl Change<'_> {
-    /// The element that the step added or removed, if it was a local write to the set.
-    pub fn element(&self) -> Option<String> {
-        let path = &self.effects.event.as_ref()?.path;
-        let name = path.last().filter(|_| path.is_under(&set_path()))?;
-        Some(String::from_utf8_lossy(&name).into_owned())
+    fn boxed_clone(&self) -> Box<dyn Listener> {
+        Box::new(self.duplicate())
+    }
+
+    fn bytes(&self) -> usize {
+        self.footprint()
     }
 }
 
@@ -87,7 +74,8 @@ impl<'a> Cluster<'a> {
 
     /// The installed watcher, if it has this type.
     pub fn watcher<T: SetWatcher>(self) -> Option<&'a T> {
-        let watcher: &dyn Any = self.0.env.watcher.as_deref()?;
+        let listener: &dyn Any = self.0.env.watcher.as_deref()?;
+        let watcher: &dyn Any = &**listener.downcast_ref::<Box<dyn SetWatcher>>()?;
         watcher.downcast_ref()
     }
 }
@@ -95,9 +83,12 @@ impl<'a> Cluster<'a> {
 impl World {
     /// Shows the cluster to the watcher, if there is one.
     pub(crate) fn show_to_watcher(&mut self) {
-        if let Some(mut watcher) = self.env.watcher.take() {
-            watcher.inspect(Cluster(self));
-            self.env.watcher = Some(watcher);
+        if let Some(mut listener) = self.env.watcher.take() {
+            let any: &mut dyn Any = &mut *listener;
+            if let Some(watcher) = any.downcast_mut::<Box<dyn SetWatcher>>() {
+                watcher.inspect(Cluster(self));
+            }
+            self.env.watcher = Some(listener);
         }
     }
 }

@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use crate::runbar::PlayButton;
+use crate::play_button::PlayButton;
 use crate::state::LabState;
 use crate::url;
 

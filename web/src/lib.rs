@@ -45,6 +45,7 @@ pub mod moment;
 pub mod notice_bar;
 pub mod paged;
 pub mod panel;
+pub mod play_button;
 pub mod runbar;
 pub mod save;
 pub mod seen;

@@ -7,7 +7,6 @@
 
 use std::collections::BTreeMap;
 
-use quorate_autoscale::quorate::{BACKLOG, SERVED};
 use quorate_autoscale::{
     Executed, Metric, MetricName, NodeSample, NodeState, Observation, Policy, PolicyError, State,
     target,
@@ -15,15 +14,8 @@ use quorate_autoscale::{
 use quorate_base::{Micros, NodeId};
 
 use super::arithmetic::scaled;
-use super::{Scaler, Tick, reads_metric};
-
-/// What the fleet as a whole reports, in alphabetical order: work that waits (milli-nodes),
-/// requests that arrived or still wait, requests that arrived (thousandths), work that was done
-/// (milli-nodes).
-pub(super) const FLEET_METRICS: [&str; 4] = [BACKLOG, "concurrency", "requests", SERVED];
-
-/// Requests per second. It costs a division on every tick, so only a policy that reads it gets it.
-pub(super) const RPS: &str = "rps";
+use super::unmeasured::{FLEET_METRICS, RPS, reads_metric};
+use super::{Scaler, Tick};
 
 /// A [`Policy`] whose decisions are carried out at once.
 ///

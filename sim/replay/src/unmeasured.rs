@@ -4,9 +4,16 @@
 //! says that the policy is expensive; the recording is the reason.
 
 use quorate_autoscale::hpa::HpaMetric;
+use quorate_autoscale::quorate::{BACKLOG, SERVED};
 use quorate_autoscale::{MetricName, Policy, Signal, Strategy};
 
-use super::policy_scaler::{FLEET_METRICS, RPS};
+/// What the fleet as a whole reports, in alphabetical order: work that waits (milli-nodes),
+/// requests that arrived or still wait, requests that arrived (thousandths), work that was done
+/// (milli-nodes).
+pub(super) const FLEET_METRICS: [&str; 4] = [BACKLOG, "concurrency", "requests", SERVED];
+
+/// Requests per second. It costs a division on every tick, so only a policy that reads it gets it.
+pub(super) const RPS: &str = "rps";
 
 /// What a replay measures, in words.
 pub const MEASURED: &str = "cpu, memory and queue per node, and requests, rps, concurrency, served and backlog for the \

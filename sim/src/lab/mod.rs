@@ -105,7 +105,7 @@ impl Lab {
     /// Installs a watcher of the replicated sets. A run that has begun is replayed, so that the watcher sees all of it.
     #[doc(hidden)]
     pub fn watch_sets(&mut self, watcher: fn() -> Box<dyn SetWatcher>) {
-        let install = |world: &mut World| world.env.watcher = Some(watcher());
+        let install = |world: &mut World| world.env.watcher = Some(Box::new(watcher()));
         let (now, events) = (self.now(), self.events());
         self.checkpoints.truncate(0);
         self.checkpoints.change(install);

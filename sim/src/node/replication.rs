@@ -9,6 +9,7 @@ use quorate::crdt::{
 use quorate::{Micros, NodeId};
 
 use super::{FRESH, Node};
+use crate::change::Change;
 use crate::environment::Environment;
 use crate::machine::WorkerState;
 use crate::network::Parcel;
@@ -17,7 +18,6 @@ use crate::queue::NodeEvent;
 use crate::sets::{Before, Step};
 use crate::situation::Situation;
 use crate::values::{counter_path, element_of, is_register};
-use crate::watch::Change;
 
 impl Node {
     /// Takes one step of the replica: writes and sends what it asks for. The entries that it wants in the
@@ -53,7 +53,7 @@ impl Node {
         if let (Some(watcher), Some(journal_before)) = (&mut env.watcher, journal_before)
             && is_change(&effects)
         {
-            watcher.replica_changed(&Change {
+            watcher.on_change(&Change {
                 now: env.now,
                 node: self.id,
                 replica,

@@ -137,7 +137,7 @@ impl World {
         FLAT + self.running() * OBSERVED
             + nodes
             + self.env.network.footprint()
-            + self.env.watcher.as_ref().map_or(0, |it| it.footprint())
+            + self.env.watcher.as_ref().map_or(0, |it| it.bytes())
             + self.env.queue.len() * size_of::<(Micros, u64, Event)>()
     }
 

@@ -17,7 +17,6 @@ use crate::state::LabState;
 
 use summary::{Badge, Totals};
 use tools::{BuildButton, FileButton, Seed, SpeedScale};
-pub use transport::PlayButton;
 use transport::{Clock, Transport};
 
 /// The run bar.

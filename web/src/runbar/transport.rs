@@ -5,6 +5,7 @@ use quorate::Micros;
 
 use crate::format;
 use crate::icon::{Icon, IconName};
+use crate::play_button::PlayButton;
 use crate::protocol::{Direction, Request};
 use crate::state::LabState;
 
@@ -42,31 +43,6 @@ pub(super) fn Transport() -> impl IntoView {
                 edge="edge"
             />
         </div>
-    }
-}
-
-/// Runs or pauses.
-#[component]
-pub fn PlayButton() -> impl IntoView {
-    let state = expect_context::<LabState>();
-    let run_icon = Signal::derive(move || {
-        if state.running.get() {
-            IconName::Pause
-        } else {
-            IconName::Play
-        }
-    });
-    let run_label = move || if state.running.get() { "Pause" } else { "Run" };
-    view! {
-        <button
-            class="btn icon run"
-            type="button"
-            aria-label=run_label
-            title="Run or pause (Space)"
-            on:click=move |_| state.toggle_running()
-        >
-            <Icon name=run_icon />
-        </button>
     }
 }
 

@@ -3,7 +3,7 @@
 use quorate::Micros;
 use quorate_sim::{FlightKind, FlightView, Snapshot};
 
-use super::details::draw_delta_labels;
+use super::details::{DeltaLabel, draw_delta_labels};
 use super::ground::{timer_radius, timer_width};
 use super::ring::Density;
 use super::scene::Scene;
@@ -27,13 +27,6 @@ const READ_IN: u64 = 24;
 pub(super) struct Captions {
     /// Those that are under way for so long.
     shortest: Micros,
-}
-
-/// The label of a delta that has just been merged.
-#[derive(Clone, Debug, PartialEq)]
-pub(super) struct DeltaLabel {
-    pub(super) area: Rect,
-    pub(super) text: String,
 }
 
 /// Draws the timers and messages of `snapshot` over `scene`. The labels of deltas come last, so nothing covers them.

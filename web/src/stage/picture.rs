@@ -7,10 +7,10 @@ use leptos::html::Div;
 use leptos::prelude::*;
 use quorate::Micros;
 
+use super::details::DeltaLabel;
 use super::hit::Hits;
 use super::key::Key;
 use super::message_hit::MessageHits;
-use super::motion::DeltaLabel;
 use super::ring::Ring;
 use super::scene::{Laid, Scene};
 use super::trip::Motion;

@@ -27,7 +27,7 @@ const LAYERS: [(&str, &str); 11] = [
     ("sim/replay/src", "load cloud comparison sweep report"),
     (
         "sim/src",
-        "values.rs scenario sets disk machine clients network observer environment.rs node world wire history lab fuzz shrink gallery",
+        "values.rs scenario sets disk machine clients network observer change.rs environment.rs node world watch.rs wire history lab fuzz shrink gallery",
     ),
     ("sim/testkit/src", "consensus cluster"),
     ("web/src", "canvas runbar stage timeline panel builder"),

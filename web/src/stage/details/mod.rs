@@ -14,11 +14,10 @@ use leptos::prelude::*;
 use quorate::{Micros, NodeId};
 
 pub(super) use card::Report;
-pub(super) use paint::draw_delta_labels;
+pub(super) use paint::{DeltaLabel, draw_delta_labels};
 
 use self::card::Space;
 use self::recent::Recent;
-use super::motion::DeltaLabel;
 use super::scene::Laid;
 use crate::canvas::{Palette, Sheet};
 use crate::state::LabState;

@@ -7,7 +7,6 @@ use super::recent::Delivery;
 use crate::canvas::{Align, Color, Dash, Font, GlyphKind, Pen, Point, Rect, Stroke, real};
 use crate::stage::density::{Density, ROW};
 use crate::stage::ground::{draw_body, timer_radius, timer_width};
-use crate::stage::motion::DeltaLabel;
 use crate::stage::ring::{Place, Ring};
 use crate::stage::trip::Trip;
 
@@ -241,6 +240,13 @@ fn draw_arrow(pen: &mut Pen<'_>, trip: &Trip) {
     let [left, right] = [-4.0, 4.0].map(|side| base.moved(trip.direction.right(), side));
     pen.line(Stroke::solid(accent, 1.5), trip.start, base);
     pen.fill_polygon(&[base.moved(trip.direction, 8.0), left, right], accent);
+}
+
+/// The label of a delta that has just been merged.
+#[derive(Clone, Debug, PartialEq)]
+pub(in crate::stage) struct DeltaLabel {
+    area: Rect,
+    text: String,
 }
 
 /// Gives each delivery's label the free place nearest to the receiver.
