@@ -1,6 +1,6 @@
 // How long a visitor waits for the first picture, how long the page works per frame, and what it looks like.
 //
-//   cargo xtask build && cd e2e && npm ci && npm run measure [-- DIRECTORY FOR SCREENSHOTS]
+//   cargo xtask build && cd web/e2e && npm ci && npm run measure [-- DIRECTORY FOR SCREENSHOTS]
 import { chromium, expect } from "@playwright/test";
 import { atRest, LAUNCH } from "./browser.mjs";
 import { scenario } from "./fleet.mjs";

@@ -1,6 +1,6 @@
 // The memory of the page's two programs while a run grows to a hundred million events. It takes a quarter of an hour.
 //
-//   cargo xtask build && cd e2e && npm ci && npm run memory [-- faults]
+//   cargo xtask build && cd web/e2e && npm ci && npm run memory [-- faults]
 import { readFile } from "node:fs/promises";
 import { chromium, expect } from "@playwright/test";
 import { LAUNCH } from "./browser.mjs";

@@ -1,6 +1,6 @@
 // Makes the picture of the page for README.md: the merge after a partition in which a concurrent add wins.
 //
-//   cargo xtask build && cd e2e && npm ci && npm run picture
+//   cargo xtask build && cd web/e2e && npm ci && npm run picture
 import { chromium, expect } from "@playwright/test";
 import { writeFile } from "node:fs/promises";
 import { fileURLToPath } from "node:url";

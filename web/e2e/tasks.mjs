@@ -1,6 +1,6 @@
 // The longest task of the page's thread after each thing that a user does, from a trace of the browser.
 //
-//   cargo xtask build && cd e2e && npm ci && npm run tasks
+//   cargo xtask build && cd web/e2e && npm ci && npm run tasks
 //
 // The clock also counts the time in which the thread waits for a core. The time on the processor is the page's work.
 import { chromium, expect } from "@playwright/test";

@@ -19,6 +19,11 @@ const CLONE: &str = r#"git clone --quiet "$SOURCE" checkout && cd checkout && mk
     cp -R "$TARBALLS" target/npm && cp -R "$SOURCE/npm/dist" npm/dist && git add --force npm/dist &&
     git -c user.name=test -c user.email=test@example.org commit --quiet --message "Add the built package""#;
 
+/// Packages every crate that can be published, and looks for both licences in each.
+const PACKAGE: &str = r#"cargo package --quiet --workspace --no-verify --exclude 'quorate-wasm*' --exclude quorate-engine \
+    --exclude quorate-web --exclude quorate-split --exclude wasm-tests --exclude xtask &&
+    for crate in target/package/*.crate; do [ "$(tar tf "$crate" | grep -c /LICENSE-)" = 2 ] || exit; done"#;
+
 /// For each heading of the manual: how to create a project, and how to use what was installed in it.
 const PRODUCTS: [(&str, &str, &str); 3] = [
     (
@@ -60,7 +65,11 @@ pub(super) fn run(context: &Context) -> Ran {
 fn run_in(context: &Context, manual: &str, folder: &Path) -> Result<Counts, Error> {
     shell(context, CLONE, folder)?;
     let checkout = folder.join("checkout");
-    let mut counts = Counts::default();
+    shell(context, PACKAGE, &checkout)?;
+    let mut counts = Counts {
+        passed: 1,
+        failed: 0,
+    };
     for (heading, create, use_it) in PRODUCTS {
         for Method { install, prepare } in methods(manual, heading) {
             let project: PathBuf =

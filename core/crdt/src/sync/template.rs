@@ -9,7 +9,7 @@ use super::message::{HELLO, PRESENCE};
 use super::{Origin, SyncError, SyncedDoc};
 use crate::codec::hash;
 use crate::doc::Doc;
-use crate::{Delta, Greeting, ReplicaId, Replicated, VersionVector};
+use crate::{Delta, Greeting, News, ReplicaId, Replicated, VersionVector};
 use crate::{Micros, NodeId, Random};
 
 /// What a client has when it asks for a document that a server lacks.
@@ -71,14 +71,15 @@ impl SyncedDoc {
             incarnation: self.doc.greeting().content >> 16 | 1,
         };
         let nothing = Doc::new(replica).store().full_state();
-        self.doc
-            .reconcile(Self::TEMPLATE_TIME, replica, &nothing)
-            .expect("the ID is unused");
+        let renamed = self.doc.reconcile(Self::TEMPLATE_TIME, replica, &nothing);
+        // `expect` would put the code that prints these errors into the download.
+        assert!(renamed.is_ok(), "the ID is unused");
         if self.doc.context().is_empty() {
             // An event without contents shows that the document was filled.
             let mut mark = Delta::default();
             mark.upto.raise(ReplicaId::first(node), 1);
-            self.doc.apply(&mark).expect("it depends on nothing");
+            let marked = self.doc.join_unrepaired(&News::Delta(mark));
+            assert!(marked.is_ok(), "it depends on nothing");
         }
         self.random = Random::new(seed);
         self.doc.salt = self.random.next_u64();
