@@ -101,7 +101,7 @@ pub(crate) fn optimized_at(profile: &str, level: &str) -> [String; 9] {
 
 /// The arguments for a build whose tests take less time than optimizing it would.
 pub(crate) fn unoptimized() -> [String; 9] {
-    optimized_at("dev", "0")
+    optimized_at("test", "0")
 }
 
 #[cfg(test)]
