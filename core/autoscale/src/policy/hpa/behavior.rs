@@ -16,25 +16,25 @@ use super::event::{EventLog, Events};
 use crate::Micros;
 use crate::policy::double::to_i32;
 
-/// How far one policy lets the fleet change within its period.
+/// A limit on how much the replica count may change within a period.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schema", schemars(inline))]
 #[cfg_attr(feature = "serde", serde(deny_unknown_fields))]
 pub struct ScalingPolicy {
-    /// What `value` counts.
+    /// The unit of `value`: pods or percent.
     pub kind: ScalingPolicyKind,
-    /// Pods, or percent of the pods at the start of the period.
+    /// The largest change, in pods or in percent of the pods at the start of the period.
     #[cfg_attr(feature = "schema", schemars(range(min = 1)))]
     pub value: i32,
-    /// The period.
+    /// The period over which changes are counted.
     #[cfg_attr(feature = "serde", serde(rename = "period_micros"))]
     #[cfg_attr(feature = "schema", schemars(range(min = 1, max = super::Hpa::MAX_PERIOD.0)))]
     pub period: Micros,
 }
 
-/// What a [`ScalingPolicy`] counts.
+/// The unit of a scaling policy's value: pods or percent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -43,43 +43,43 @@ pub struct ScalingPolicy {
 pub enum ScalingPolicyKind {
     /// A number of pods.
     Pods,
-    /// Percent of the pods that there were at the start of the period.
+    /// A percentage of the pod count at the start of the period.
     Percent,
 }
 
-/// Which of several policies counts.
+/// The choice of which scaling policy applies when a direction has several.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schema", schemars(inline))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum SelectPolicy {
-    /// The one that allows the largest change.
+    /// Use the policy that allows the largest change.
     #[default]
     Max,
-    /// The one that allows the smallest change.
+    /// Use the policy that allows the smallest change.
     Min,
-    /// None: no change in this direction at all.
+    /// Allow no scaling in this direction.
     Disabled,
 }
 
-/// The rules of one direction.
+/// The stabilization window and rate limits for one scaling direction.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(deny_unknown_fields))]
 pub struct ScalingRules {
-    /// How far stabilization looks back.
+    /// How long past recommendations are considered when scaling in this direction.
     #[cfg_attr(feature = "serde", serde(rename = "stabilization_window_micros"))]
     pub stabilization_window: Micros,
-    /// Which of the policies counts.
+    /// The choice of which policy in `policies` applies.
     #[cfg_attr(feature = "serde", serde(rename = "select_policy"))]
     pub select: SelectPolicy,
-    /// How fast the fleet may change.
+    /// The limits on the rate of change in this direction.
     pub policies: Vec<ScalingPolicy>,
 }
 
 impl ScalingRules {
-    /// What the API fills in for growth: at once, by 4 pods or 100 % per 15 s, whichever is more.
+    /// Returns Kubernetes' default scale-up rules: no stabilization, and 4 pods or 100% per 15 s, whichever is more.
     pub fn default_up() -> Self {
         let period = Micros::from_secs(15);
         Self {
@@ -100,8 +100,9 @@ impl ScalingRules {
         }
     }
 
-    /// What the API fills in for shrinking: down to the highest recommendation of the last five
-    /// minutes (the flag of the controller), by 100 % per 15 s.
+    /// Returns Kubernetes' default scale-down rules: a five-minute stabilization window and 100% per 15 s.
+    ///
+    /// The window is the default of the controller's flag.
     pub fn default_down() -> Self {
         Self {
             stabilization_window: Micros::from_secs(300),
@@ -114,7 +115,7 @@ impl ScalingRules {
         }
     }
 
-    /// The longest period of the policies; zero if there are none.
+    /// Returns the longest period of any policy, or zero if there are no policies.
     pub fn longest_period(&self) -> Micros {
         self.policies
             .iter()
@@ -123,8 +124,9 @@ impl ScalingRules {
             .unwrap_or(Micros::ZERO)
     }
 
-    /// The size up to which the fleet may grow from `current` at `now`. It may lie below
-    /// `current`; a caller that applies it must not shrink the fleet for that.
+    /// Returns the largest replica count that the policies allow when scaling up from `current` at `now`.
+    ///
+    /// The result may be below `current`. Do not scale down because of that.
     pub fn scale_up_limit(&self, current: i32, events: &Events, now: Micros) -> i32 {
         let limits = self.policies.iter().map(|policy| {
             let start = events.at_start_of(policy.period, current, now);
@@ -143,8 +145,9 @@ impl ScalingRules {
         }
     }
 
-    /// The size down to which the fleet may shrink from `current` at `now`. It may lie above
-    /// `current`; a caller that applies it must not grow the fleet for that.
+    /// Returns the smallest replica count that the policies allow when scaling down from `current` at `now`.
+    ///
+    /// The result may be above `current`. Do not scale up because of that.
     pub fn scale_down_limit(&self, current: i32, events: &Events, now: Micros) -> i32 {
         let limits = self.policies.iter().map(|policy| {
             let start = events.at_start_of(policy.period, current, now);
@@ -164,9 +167,9 @@ impl ScalingRules {
 }
 
 impl EventLog {
-    /// Notes `change` replicas in the direction of this log, carried out at `now`.
+    /// Records that `change` replicas were added or removed at `now`.
     ///
-    /// Without `rules` nothing is ever asked of the log, so nothing is noted. O(n).
+    /// Does nothing if `rules` is `None`, because no rate limit reads the log then. O(n).
     pub fn store(&mut self, rules: Option<&ScalingRules>, change: i32, now: Micros) {
         if let Some(rules) = rules {
             self.note(rules.longest_period(), change, now);
@@ -174,17 +177,17 @@ impl EventLog {
     }
 }
 
-/// The rules of both directions.
+/// The scale-up and scale-down rules of an HPA (its `behavior` field).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Behavior {
-    /// How the fleet may grow.
+    /// The rules for scaling up.
     pub scale_up: ScalingRules,
-    /// How it may shrink.
+    /// The rules for scaling down.
     pub scale_down: ScalingRules,
 }
 
 impl Default for Behavior {
-    /// What the API fills in for a `behavior` that is there and says nothing.
+    /// Returns Kubernetes' defaults for an empty `behavior`.
     fn default() -> Self {
         Self {
             scale_up: ScalingRules::default_up(),

@@ -12,17 +12,19 @@ use super::pod::ConditionStatus;
 use super::proposal::MetricError;
 use crate::words::words;
 
-/// What an HPA says about itself.
+/// The three status conditions that an HPA reports.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
 pub struct Conditions {
-    /// Whether it can fetch and change the size, and whether something holds it back from doing
-    /// so now. `None` before the first evaluation.
+    /// The `AbleToScale` condition: whether the HPA can read and update the replica count, and whether stabilization
+    /// applies.
+    ///
+    /// `None` before the first evaluation.
     pub able_to_scale: Option<AbleToScale>,
-    /// Whether it can compute a size.
+    /// The `ScalingActive` condition: whether the HPA can compute a replica count.
     pub scaling_active: Option<ScalingActive>,
-    /// Whether a limit changed the size it wanted.
+    /// The `ScalingLimited` condition: whether a bound or rate limit changed the desired replica count.
     pub scaling_limited: Option<ScalingLimited>,
 }
 
@@ -31,27 +33,27 @@ pub struct Conditions {
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum AbleToScale {
-    /// The current size is known.
+    /// The current replica count was read successfully.
     SucceededGetScale,
-    /// The current size is not known.
+    /// The current replica count could not be read.
     FailedGetScale,
     /// Stabilization did not change the recommendation.
     ReadyForNewScale,
-    /// Lower recommendations of the recent past hold growth back.
+    /// Lower recent recommendations restrict the scale-up.
     ScaleUpStabilized,
-    /// Higher recommendations of the recent past hold shrinking back.
+    /// Higher recent recommendations restrict the scale-down.
     ScaleDownStabilized,
-    /// The new size was written.
+    /// The replica count was updated.
     SucceededRescale {
-        /// The new size.
+        /// The new replica count.
         to: i32,
     },
-    /// The new size could not be written.
+    /// The replica count could not be updated.
     FailedUpdateScale,
 }
 
 impl AbleToScale {
-    /// Whether the condition holds with this reason.
+    /// Returns the condition's status: `False` if reading or updating the replica count failed, otherwise `True`.
     pub const fn status(self) -> ConditionStatus {
         match self {
             Self::FailedGetScale | Self::FailedUpdateScale => ConditionStatus::False,
@@ -59,7 +61,7 @@ impl AbleToScale {
         }
     }
 
-    /// The reason as Kubernetes spells it.
+    /// Returns the reason string that Kubernetes uses, such as `ReadyForNewScale`.
     pub const fn reason(self) -> &'static str {
         match self {
             Self::SucceededGetScale => "SucceededGetScale",
@@ -72,7 +74,7 @@ impl AbleToScale {
         }
     }
 
-    /// The message beside it.
+    /// Returns the human-readable message for this condition.
     pub fn message(self) -> String {
         match self {
             Self::SucceededGetScale => {
@@ -103,32 +105,32 @@ impl AbleToScale {
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum ScalingActive {
-    /// A metric gave a size.
+    /// A replica count was computed from a metric.
     ValidMetricFound {
-        /// Its index in the list of metrics.
+        /// The metric's index in the list of metrics.
         metric: u32,
     },
-    /// The fleet is at zero and its minimum is not: it was switched off by hand.
+    /// Autoscaling is off because the workload was scaled to zero manually.
     ScalingDisabled,
-    /// The target does not say which pods are its own.
+    /// The workload's pod selector is missing or invalid.
     InvalidSelector,
     /// Another autoscaler claims the same pods.
     AmbiguousSelector,
-    /// A metric failed, and without it nothing can be done.
+    /// A metric failed, so no replica count could be computed.
     FailedMetric {
-        /// The first that failed, as an index into the list of metrics.
+        /// The index of the first failed metric in the list of metrics.
         metric: u32,
-        /// What kind of metric it is.
+        /// The source type of the failed metric.
         source: MetricSource,
-        /// Why it failed.
+        /// The reason why the metric failed.
         error: MetricError,
     },
-    /// There is no metric at all.
+    /// No metric is configured.
     NoMetrics,
 }
 
 impl ScalingActive {
-    /// Whether the condition holds with this reason.
+    /// Returns the condition's status: `True` if a replica count was computed, otherwise `False`.
     pub const fn status(self) -> ConditionStatus {
         match self {
             Self::ValidMetricFound { .. } => ConditionStatus::True,
@@ -136,7 +138,7 @@ impl ScalingActive {
         }
     }
 
-    /// The reason as Kubernetes spells it.
+    /// Returns the reason string that Kubernetes uses, such as `ValidMetricFound`.
     pub const fn reason(self) -> &'static str {
         match self {
             Self::ValidMetricFound { .. } => "ValidMetricFound",
@@ -152,7 +154,7 @@ impl ScalingActive {
         }
     }
 
-    /// The message beside it; `name` tells what the metric with an index is called.
+    /// Returns the human-readable message for this condition. `name` maps a metric's index to its name.
     pub fn message(self, name: impl FnOnce(u32) -> String) -> String {
         match self {
             Self::ValidMetricFound { metric } => format!(
@@ -178,25 +180,25 @@ impl ScalingActive {
     }
 }
 
-/// Where a metric comes from.
+/// The Kubernetes source type of a metric.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum MetricSource {
-    /// A resource of the pods.
+    /// The CPU or memory usage of the pods.
     Resource,
-    /// A resource of one container of each pod.
+    /// The CPU or memory usage of one container in each pod.
     ContainerResource,
     /// A custom metric of the pods.
     Pods,
-    /// A metric of one other object.
+    /// A metric that describes another Kubernetes object.
     Object,
     /// A metric from outside the cluster.
     External,
 }
 
 impl MetricSource {
-    /// The reason of `ScalingActive` when a metric of this kind fails.
+    /// Returns the `ScalingActive` reason that is reported when a metric of this source type fails.
     pub const fn failure(self) -> &'static str {
         match self {
             Self::Resource => "FailedGetResourceMetric",
@@ -216,12 +218,12 @@ words!(MetricSource {
     External => "external metric",
 });
 
-/// The condition `ScalingLimited`.
+/// The `ScalingLimited` condition: whether a bound or rate limit changed the desired replica count.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct ScalingLimited {
-    /// Whether a limit changed the size.
+    /// Whether a limit changed the desired replica count.
     pub status: ConditionStatus,
-    /// Which one.
+    /// The limit that applied, if any.
     pub reason: LimitReason,
 }

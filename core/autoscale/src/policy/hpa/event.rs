@@ -11,20 +11,20 @@ use alloc::vec::Vec;
 
 use crate::Micros;
 
-/// One change that was carried out.
+/// A completed change of the replica count.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct ScaleEvent {
-    /// Replicas added, or removed; never negative in a log that was kept here.
+    /// The number of replicas added or removed. Never negative in events that this module records.
     pub change: i32,
-    /// When.
+    /// The time of the change.
     #[cfg_attr(feature = "serde", serde(rename = "at_micros"))]
     pub at: Micros,
-    /// No period reaches back to it, so its slot may be used again.
+    /// Whether the event is older than every policy period, so that its slot may be reused.
     pub outdated: bool,
 }
 
-/// The changes in one direction, in slots that are used again.
+/// A bounded log of recent scale events in one direction, used to enforce rate limits.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(
@@ -37,23 +37,22 @@ pub struct EventLog {
 }
 
 impl EventLog {
-    /// The most changes that are remembered. No fleet changes every second of an hour;
-    /// beyond it the oldest entry makes room.
+    /// The maximum number of events in the log. When the log is full, a new event replaces the oldest.
     pub const CAPACITY: usize = 4096;
 
-    /// A log with these entries, in this order; all but the last [`Self::CAPACITY`] are dropped.
+    /// Creates a log from `entries`, keeping their order and only the last [`Self::CAPACITY`] of them.
     pub fn new(mut entries: Vec<ScaleEvent>) -> Self {
         let surplus = entries.len().saturating_sub(Self::CAPACITY);
         entries.drain(..surplus);
         Self { entries }
     }
 
-    /// The entries in the order of their slots.
+    /// Returns the events in storage order, which need not be chronological.
     pub fn entries(&self) -> &[ScaleEvent] {
         &self.entries
     }
 
-    /// The changes younger than `period`, summed up; stops at the ends of the range. O(n).
+    /// Returns the total replica change of the events younger than `period`. The sum saturates. O(n).
     pub fn change_within(&self, period: Micros, now: Micros) -> i32 {
         self.entries
             .iter()
@@ -105,19 +104,19 @@ impl From<EventLog> for Vec<ScaleEvent> {
     }
 }
 
-/// The changes of a fleet in both directions.
+/// The logs of recent scale-up and scale-down events.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
 pub struct Events {
-    /// Replicas added.
+    /// The log of scale-up events.
     pub up: EventLog,
-    /// Replicas removed.
+    /// The log of scale-down events.
     pub down: EventLog,
 }
 
 impl Events {
-    /// How many replicas there were at the start of `period`, if there are `current` now.
+    /// Returns the replica count `period` before `now`, given that it is `current` now.
     pub fn at_start_of(&self, period: Micros, current: i32, now: Micros) -> i32 {
         let added = i64::from(self.up.change_within(period, now));
         let removed = i64::from(self.down.change_within(period, now));

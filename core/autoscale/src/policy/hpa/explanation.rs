@@ -16,7 +16,7 @@ use crate::words::{Nodes, join, side, steps_in_words};
 use crate::{Step, StepName};
 
 impl HpaRecord {
-    /// Proposals, winner, stabilization and limits, in words.
+    /// Returns the steps that explain the decision: proposals, winning metric, stabilization and limits.
     pub fn steps(&self) -> Vec<Step> {
         let mut steps = Vec::with_capacity(4);
         if !self.metrics.is_empty() {
@@ -36,7 +36,7 @@ impl HpaRecord {
         steps_in_words(self.binding_step(), steps)
     }
 
-    /// The metric that won, or why none did.
+    /// Returns a description of the metric that determined the size, or of why no metric did.
     pub fn evidence(&self) -> String {
         match self.course {
             Course::ByMetrics { metric, .. } => self

@@ -12,25 +12,25 @@ use super::event::Events;
 use crate::Micros;
 use crate::policy::double::to_i32;
 
-/// The smallest and the largest size, in replicas.
+/// The minimum and maximum replica counts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct ReplicaBounds {
-    /// `minReplicas`.
+    /// The minimum replica count (`minReplicas`).
     pub min: i32,
-    /// `maxReplicas`.
+    /// The maximum replica count (`maxReplicas`).
     pub max: i32,
 }
 
-/// What was made of the recommendation, and which limit bound it.
+/// A replica count after bounds and rate limits, with the limit that applied.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Limited {
-    /// The size that is allowed.
+    /// The replica count after limiting.
     pub replicas: i32,
-    /// Why it is not another.
+    /// The limit that applied, if any.
     pub reason: LimitReason,
-    /// The size up or down to which the rate of change allowed to go; `None` if it was not asked.
+    /// The furthest replica count that the rate limit allowed, or `None` if no rate limit was checked.
     pub rate_limit: Option<i32>,
 }
 
@@ -38,20 +38,20 @@ pub struct Limited {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum LimitReason {
-    /// Nothing bound.
+    /// No limit applied.
     DesiredWithinRange,
-    /// The minimum.
+    /// The desired count was below the minimum replica count.
     TooFewReplicas,
-    /// The maximum.
+    /// The desired count was above the maximum replica count.
     TooManyReplicas,
-    /// The rate of growth.
+    /// The scale-up rate limit applied.
     ScaleUpLimit,
-    /// The rate of shrinking.
+    /// The scale-down rate limit applied.
     ScaleDownLimit,
 }
 
 impl LimitReason {
-    /// As Kubernetes spells it.
+    /// Returns the reason string that Kubernetes uses, such as `TooFewReplicas`.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::DesiredWithinRange => "DesiredWithinRange",
@@ -62,7 +62,7 @@ impl LimitReason {
         }
     }
 
-    /// The message that Kubernetes writes beside it.
+    /// Returns the human-readable message that Kubernetes reports for this reason.
     pub const fn message(self) -> &'static str {
         match self {
             Self::DesiredWithinRange => "the desired count is within the acceptable range",
@@ -88,7 +88,7 @@ impl fmt::Display for LimitReason {
     }
 }
 
-/// How fast a fleet grows that has no `behavior`: to `max(factor * current, minimum)`.
+/// The scale-up limit of an HPA without a `behavior`: at most `max(factor * current, minimum)` replicas.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct ScaleUpLimit {
     /// Finite.
@@ -98,20 +98,21 @@ pub struct ScaleUpLimit {
 }
 
 impl ScaleUpLimit {
-    /// A fleet grows to `factor` times its size, and to at least `minimum`. `None` unless both are
-    /// finite.
+    /// Creates a limit that allows growth to `factor` times the current replicas or to `minimum`, whichever is larger.
+    ///
+    /// Returns `None` unless both numbers are finite.
     pub fn new(factor: f64, minimum: f64) -> Option<Self> {
         (factor.is_finite() && minimum.is_finite()).then_some(Self { factor, minimum })
     }
 
-    /// The limit for a fleet of `current` replicas.
+    /// Returns the largest replica count that one scale-up from `current` may reach.
     pub fn of(self, current: i32) -> i32 {
         to_i32((self.factor * f64::from(current)).max(self.minimum))
     }
 }
 
 impl Default for ScaleUpLimit {
-    /// The constants of the controller: twice the fleet, or four.
+    /// Returns the controller's limit: twice the current replicas or four, whichever is larger.
     fn default() -> Self {
         Self {
             factor: 2.0,
@@ -120,7 +121,7 @@ impl Default for ScaleUpLimit {
     }
 }
 
-/// Brings `desired` within `bounds` and under the default limit on growth.
+/// Clamps `desired` to `bounds` and to the scale-up limit of an HPA without a `behavior`.
 pub fn limit_by_default(
     current: i32,
     desired: i32,
@@ -147,8 +148,7 @@ pub fn limit_by_default(
     }
 }
 
-/// Brings `desired` within `bounds` and within what the policies of `behavior` allow after
-/// `events`.
+/// Clamps `desired` to `bounds` and to the rate limits of `behavior`, given the recent scale `events`.
 pub fn limit_by_behavior(
     current: i32,
     desired: i32,

@@ -1,11 +1,10 @@
 //! The algorithm of Kubernetes' Horizontal Pod Autoscaler (`autoscaling/v2`).
 //!
-//! The fleet is sized in proportion to how far each metric is off its target; the largest
-//! proposal wins, recent recommendations hold shrinking back, and rates limit the change. What
-//! makes it hard to copy is not the formula but its edges: which pods a metric may speak for, what
-//! a missing sample means in which direction, where a ratio is rounded, when a log slot is used
-//! again. Each step is a function of its own, with its state and the time as arguments, so that it
-//! can be held against the tables of the original.
+//! Each metric proposes a size in proportion to its distance from the target. The largest proposal wins, recent
+//! recommendations delay a scale-down, and rate limits restrict the change. The edge cases follow Kubernetes too: which
+//! pods count for a metric, how missing samples are treated in each direction, where ratios are rounded, and when log
+//! slots are reused. Each step is a separate function that takes its state and the time as arguments, so you can check
+//! it against Kubernetes' test tables.
 //!
 //! | step | here |
 //! |---|---|
@@ -30,7 +29,7 @@
 //! # Ok::<(), quorate::autoscale::hpa::MetricError>(())
 //! ```
 //!
-//! [`Hpa`] puts them together for a fleet of nodes; its [`HpaRecord`] keeps every number.
+//! [`Hpa`] combines these steps for a fleet of nodes, and [`HpaRecord`] holds the intermediate values.
 //!
 //! Replica counts are `i32`, as in the Kubernetes API; what exceeds them stops at the end of the
 //! range. Metric values are milli-units. Ratios are IEEE doubles like those of the original, with
@@ -39,8 +38,8 @@
 //!
 //! # Choosing types
 //!
-//! A host needs [`Hpa`] and its settings. The records, rules and reasons are for tools that explain a decision; the
-//! stages and what they take and return, for programs that hold one of them against the original.
+//! To run the strategy, you need only [`Hpa`] and its settings. Use the records, rules and reasons to explain a
+//! decision, and the individual steps to compare results with Kubernetes.
 
 mod behavior;
 mod condition;

@@ -12,19 +12,19 @@ use alloc::vec::Vec;
 
 use crate::Micros;
 
-/// What the kubelet reports about the life of a pod.
+/// The lifecycle phase of a pod, as reported by the kubelet.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum Phase {
-    /// Accepted, not all containers run yet.
+    /// The pod was accepted, but not all of its containers are running yet.
     Pending,
-    /// Bound to a machine, at least one container runs.
+    /// The pod is bound to a machine, and at least one container is running.
     #[default]
     Running,
-    /// All containers ended well. Terminal.
+    /// All containers exited successfully. This phase is terminal.
     Succeeded,
-    /// A container ended badly. Terminal.
+    /// A container exited with a failure. This phase is terminal.
     Failed,
 }
 
@@ -32,11 +32,11 @@ pub enum Phase {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum ConditionStatus {
-    /// It holds.
+    /// The condition holds.
     True,
-    /// It does not.
+    /// The condition does not hold.
     False,
-    /// Unknown.
+    /// It is unknown whether the condition holds.
     Unknown,
 }
 
@@ -52,16 +52,16 @@ pub struct Readiness {
     pub changed_at: Micros,
 }
 
-/// One value of one pod.
+/// One metric sample of one pod.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Sample {
-    /// Milli-units: 1,000 is one core, or one of whatever is measured.
+    /// The measured value in milli-units: 1,000 is one core, or one unit of the metric.
     pub value: i64,
-    /// The end of the window over which it was measured.
+    /// The end time of the measurement window.
     #[cfg_attr(feature = "serde", serde(rename = "at_micros"))]
     pub at: Micros,
-    /// How long that window was.
+    /// The length of the measurement window.
     #[cfg_attr(feature = "serde", serde(rename = "window_micros"))]
     pub window: Micros,
 }
@@ -71,23 +71,25 @@ pub struct Sample {
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default, deny_unknown_fields))]
 pub struct Pod {
-    /// Where it is in its life.
+    /// The pod's lifecycle phase.
     pub phase: Phase,
-    /// It was told to go (`deletionTimestamp` is set).
+    /// Whether the pod is being deleted (`deletionTimestamp` is set).
     pub deleting: bool,
-    /// When the kubelet saw it first; `None` as long as it did not.
+    /// The time when the kubelet first saw the pod, or `None` if it has not yet.
     #[cfg_attr(feature = "serde", serde(rename = "started_at_micros"))]
     pub started_at: Option<Micros>,
-    /// `None` as long as the pod has no `Ready` condition.
+    /// The pod's `Ready` condition, or `None` if it has none yet.
     pub readiness: Option<Readiness>,
-    /// What it requests of the resource, in milli-units; only utilisation asks for it.
+    /// The pod's resource request in milli-units. Only utilization metrics use it.
     pub request: Option<i64>,
-    /// `None` if the metric is missing for this pod.
+    /// The pod's metric sample, or `None` if the metric is missing for this pod.
     pub sample: Option<Sample>,
 }
 
 impl Pod {
-    /// Whether it counts as ready where a total is spread over pods: it runs and says so.
+    /// Returns whether the pod is running and its `Ready` condition is true.
+    ///
+    /// Metrics that are totals are spread over these pods.
     pub fn is_ready(&self) -> bool {
         self.phase == Phase::Running
             && self
@@ -111,7 +113,7 @@ pub enum ResourceName {
 }
 
 impl ResourceName {
-    /// As Kubernetes spells it.
+    /// Returns the resource name that Kubernetes uses: `cpu` or `memory`.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Cpu => "cpu",
@@ -120,38 +122,38 @@ impl ResourceName {
     }
 }
 
-/// What a metric may make of a pod.
+/// The classification of a pod that determines how its sample counts towards a metric.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum PodClass {
-    /// Its sample counts.
+    /// The pod has a usable sample.
     Ready,
-    /// It exists, but its sample says nothing yet.
+    /// The pod is pending or still starting, so its sample is not used.
     Unready,
-    /// It has no sample.
+    /// The pod has no sample.
     Missing,
-    /// It is on its way out, or gone.
+    /// The pod is being deleted or has terminated.
     Ignored,
 }
 
-/// The flags of the controller that concern pods which start.
+/// The controller flags that determine when a starting pod's CPU samples are used.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default, deny_unknown_fields))]
 pub struct StartUp {
-    /// How long after its start the CPU samples of a pod are looked at closely
+    /// The time after a pod starts during which only CPU samples taken while it was ready are used
     /// (`--horizontal-pod-autoscaler-cpu-initialization-period`).
     #[cfg_attr(feature = "serde", serde(rename = "cpu_initialization_period_micros"))]
     pub cpu_initialization_period: Micros,
-    /// A pod that turned unready within this time after its start was never ready
+    /// The time after a pod starts within which turning unready counts as never having been ready
     /// (`--horizontal-pod-autoscaler-initial-readiness-delay`).
     #[cfg_attr(feature = "serde", serde(rename = "initial_readiness_delay_micros"))]
     pub initial_readiness_delay: Micros,
 }
 
 impl StartUp {
-    /// The class of `pod` for a metric of `resource` at `now`.
+    /// Classifies `pod` as ready, unready, missing or ignored for a metric of `resource` at `now`.
     pub fn classify(&self, pod: &Pod, resource: Option<ResourceName>, now: Micros) -> PodClass {
         if pod.deleting || matches!(pod.phase, Phase::Succeeded | Phase::Failed) {
             return PodClass::Ignored;
@@ -187,7 +189,7 @@ impl StartUp {
 }
 
 impl Default for StartUp {
-    /// The production flags: 5 minutes and 30 seconds.
+    /// Returns Kubernetes' defaults: 5 minutes of CPU initialization and 30 seconds of readiness delay.
     fn default() -> Self {
         Self {
             cpu_initialization_period: Micros::from_secs(300),
@@ -199,17 +201,19 @@ impl Default for StartUp {
 /// The pods of a workload by class, as indexes into the slice that was classified.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Grouping {
-    /// How many pods have a sample that counts.
+    /// The number of pods with a usable sample.
     pub ready_count: usize,
-    /// Ascending.
+    /// The indexes of the unready pods, in ascending order.
     pub unready: Vec<usize>,
-    /// Ascending.
+    /// The indexes of the pods without a sample, in ascending order.
     pub missing: Vec<usize>,
-    /// Ascending.
+    /// The indexes of the deleted and terminated pods, in ascending order.
     pub ignored: Vec<usize>,
 }
 
-/// Classifies all `pods` for a metric of `resource` (`None` for a custom one) at `now`. O(n).
+/// Groups `pods` into ready, unready, missing and ignored for a metric of `resource` at `now`.
+///
+/// Pass `None` as the resource of a custom metric. O(n).
 ///
 /// To make a proposal, [`PodSums`](super::PodSums) is enough and needs no lists.
 pub fn classify(

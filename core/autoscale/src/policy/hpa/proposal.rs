@@ -17,52 +17,55 @@ use super::tolerance::Tolerance;
 use crate::fixed::saturated;
 use crate::policy::double::{from_i64, to_i32, to_i64};
 
-/// What one metric wants, and the number from which it follows.
+/// The replica count that one metric proposes, with the measurement behind it.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Proposal {
     /// The size of the fleet that would bring the metric to its target.
     pub replicas: i32,
-    /// What was measured.
+    /// The measured usage.
     pub usage: Usage,
-    /// Measured over wanted, before anything was filled in; zero where the fleet is empty.
+    /// The ratio of usage to target, before values are assumed for missing and unready pods.
+    ///
+    /// Zero for a per-pod target on a total if there are no pods.
     pub ratio: f64,
-    /// How `replicas` came about.
+    /// The rule by which `replicas` was computed.
     pub basis: Basis,
 }
 
-/// What was measured, in the form in which the target is stated.
+/// A metric's measured value, in the same form as its target.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum Usage {
-    /// Use of what the pods request.
+    /// Usage relative to the pods' resource requests.
     Utilization {
-        /// Percent of the requests, rounded down.
+        /// The usage in percent of the requests, rounded down.
         percent: i32,
-        /// Milli-units per pod, rounded down.
+        /// The average usage per pod in milli-units, rounded down.
         average: i64,
     },
-    /// Milli-units per pod.
+    /// The average value per pod, in milli-units.
     Average(i64),
-    /// Milli-units in total.
+    /// The total value, in milli-units.
     Total(i64),
 }
 
-/// The rule by which a proposal came about.
+/// The rule by which a proposed replica count was computed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum Basis {
-    /// The ratio is within the tolerance: no change.
+    /// The usage ratio is within the tolerance, so the replica count is unchanged.
     Tolerated,
-    /// The ratio times the pods that count.
+    /// The proposal is the usage ratio times the number of ready pods.
     Proportional,
-    /// The ratio after missing and unready pods were filled in, times all pods that then count.
+    /// The proposal is proportional to the usage ratio after assuming cautious values for missing and unready pods.
     FilledIn,
-    /// With missing and unready pods filled in the ratio is within the tolerance, or points the
-    /// other way, or the pods that count contradict it: no change.
+    /// The replica count is unchanged because assuming cautious values for missing and unready pods cancels the change.
+    ///
+    /// The adjusted ratio is within the tolerance, points the other way, or gives a count that contradicts it.
     FilledInHolds,
-    /// The total divided by the target, independent of the size of the fleet.
+    /// The proposal is the total divided by the target, regardless of the current replica count.
     Total,
 }
 
@@ -71,36 +74,42 @@ pub enum Basis {
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum MetricError {
-    /// The source of the metric gave no answer.
+    /// The metric source returned no value.
     #[error("the source of the metric gave no answer")]
     Unavailable,
-    /// The kind of the metric is not known.
+    /// The metric's source type is unknown.
     #[error("unknown metric source type")]
     UnknownSource,
-    /// No pod reported anything.
+    /// No pod reported a sample.
     #[error("no metrics returned from the metrics source")]
     NoSamples,
-    /// There is no pod.
+    /// The workload has no pods.
     #[error("no pods returned by selector while calculating replica count")]
     NoPods,
-    /// Only pods reported whose samples do not count, because they start or leave.
+    /// All samples came from pods that are starting or terminating.
     #[error("did not receive metrics for targeted pods (pods might be unready)")]
     NoUsableSamples,
-    /// The samples are not of pods that exist, or these pods request nothing.
+    /// The samples belong to unknown pods, or to pods whose requests add up to zero.
     #[error("no metrics returned matched known pods")]
     NoSamplesOfKnownPods,
-    /// A pod does not state a request, so it is not known what 100 % is.
+    /// A pod has no resource request, so its utilization cannot be computed.
     #[error("missing request of a pod")]
     MissingRequest,
-    /// Nothing can be compared with a target that is not above zero.
+    /// The target is zero or negative.
     #[error("the target must be above zero")]
     TargetNotPositive,
 }
 
-/// The proposal of a resource whose use is compared with what the pods request:
-/// `target_percent` of it. Resource and container resource metrics alike.
+/// Proposes a replica count that brings resource usage to `target_percent` of the pods' requests.
+///
+/// Use it for both resource and container resource metrics.
 ///
 /// `sums` must come from [`PodSums::for_utilization`] with the same target. O(1).
+///
+/// # Errors
+///
+/// Fails if the target is not positive, there are no pods or no usable samples, a pod has no request, or the requests
+/// of the ready pods add up to zero.
 pub fn propose_utilization(
     sums: &PodSums,
     target_percent: i32,
@@ -137,8 +146,14 @@ pub fn propose_utilization(
     })
 }
 
-/// The proposal of a value per pod that is compared with `target`, both in milli-units: a custom
-/// metric, or a resource with an average value. `sums` come from [`PodSums::for_average`]. O(1).
+/// Proposes a replica count that brings the average value per pod to `target`, in milli-units.
+///
+/// Use it for a custom metric, or for a resource with an average value. `sums` must come from [`PodSums::for_average`].
+/// O(1).
+///
+/// # Errors
+///
+/// Fails if the target is not positive, or if there are no pods or no usable samples.
 pub fn propose_average(
     sums: &PodSums,
     target: i64,
@@ -172,11 +187,17 @@ pub fn propose_average(
     })
 }
 
-/// The proposal of a total (of an object, or the sum of external values) that is compared with
-/// `target`, both in milli-units: the ratio times the pods that are ready.
+/// Proposes a replica count by multiplying the number of ready pods by `total / target`.
+///
+/// `total` is an object metric or the sum of external values. Both it and `target` are in milli-units.
 ///
 /// `ready_pods` is `None` if there is no pod at all. An empty fleet is scaled to the ratio itself,
 /// with no tolerance, or it could never leave zero.
+///
+/// # Errors
+///
+/// Fails if the target is not positive, or if `ready_pods` is `None` while `current` is not zero and the ratio is
+/// outside the tolerance.
 pub fn propose_total(
     total: i64,
     target: i64,
@@ -204,11 +225,14 @@ pub fn propose_total(
     })
 }
 
-/// The proposal of a total that is compared with a `target` per pod, both in milli-units: the
-/// total divided by the target.
+/// Proposes a replica count by dividing `total` by the per-pod `target`, both in milli-units.
 ///
 /// `status_replicas` is how many pods there are (not how many are wanted); only the tolerance
 /// depends on it.
+///
+/// # Errors
+///
+/// Fails if the target is not positive.
 pub fn propose_average_of_total(
     total: i64,
     target: i64,
@@ -238,8 +262,7 @@ pub fn propose_average_of_total(
     })
 }
 
-/// The sum of external values that are compared with a value, in milli-units; stops at the ends of
-/// the range.
+/// Returns the saturating sum of external metric values for a `value` target, in milli-units.
 pub fn sum_of_values(values: &[i64]) -> i64 {
     let mut sum = 0_i64;
     for &value in values {
@@ -253,9 +276,9 @@ pub fn sum_of_values(values: &[i64]) -> i64 {
     sum
 }
 
-/// The sum of external values that are compared with an average value, in milli-units.
+/// Returns the saturating sum of external metric values for an `averageValue` target, in milli-units.
 ///
-/// The original takes every negative sum for an overflow, and so does this.
+/// As in Kubernetes, a negative running sum counts as an overflow and gives `i64::MAX`.
 pub fn sum_of_average_values(values: &[i64]) -> i64 {
     let mut sum = 0_i64;
     for &value in values {

@@ -15,18 +15,18 @@ use alloc::vec::Vec;
 
 use crate::Micros;
 
-/// What was recommended, and when.
+/// A recommended replica count with its timestamp.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Recommendation {
-    /// The size that the metrics wanted, before stabilization and limits.
+    /// The replica count that the metrics proposed, before stabilization and limits.
     pub replicas: i32,
-    /// When they did.
+    /// The time of the recommendation.
     #[cfg_attr(feature = "serde", serde(rename = "at_micros"))]
     pub at: Micros,
 }
 
-/// The recommendations of the recent past, in slots that are used again.
+/// A bounded log of recent replica recommendations, used for stabilization windows.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(
@@ -39,24 +39,25 @@ pub struct RecommendationLog {
 }
 
 impl RecommendationLog {
-    /// The most recommendations that are remembered. An evaluation every second fills an hour's
-    /// window to less than this; beyond it the oldest one makes room.
+    /// The maximum number of recommendations in the log.
+    ///
+    /// This is enough for one evaluation per second over an hour. When the log is full, a new entry replaces the
+    /// oldest.
     pub const CAPACITY: usize = 4096;
 
-    /// A log with these entries, in this order; all but the last [`Self::CAPACITY`] are dropped.
+    /// Creates a log from `entries`, keeping their order and only the last [`Self::CAPACITY`] of them.
     pub fn new(mut entries: Vec<Recommendation>) -> Self {
         let surplus = entries.len().saturating_sub(Self::CAPACITY);
         entries.drain(..surplus);
         Self { entries }
     }
 
-    /// The entries in the order of their slots.
+    /// Returns the recommendations in storage order, which need not be chronological.
     pub fn entries(&self) -> &[Recommendation] {
         &self.entries
     }
 
-    /// The highest of `desired` and the recommendations younger than `window`; `desired` is
-    /// noted. O(n).
+    /// Records `desired` and returns the highest recommendation younger than `window`, including `desired`. O(n).
     pub fn stabilize(&mut self, desired: i32, window: Micros, now: Micros) -> i32 {
         let mut highest = desired;
         let mut reusable = None;
@@ -71,8 +72,10 @@ impl RecommendationLog {
         highest
     }
 
-    /// The size nearest to `current` between the lowest recommendation of the `up` window and the
-    /// highest of the `down` window, `desired` counted into both; `desired` is noted. O(n).
+    /// Records `desired` and returns the replica count after scale-up and scale-down stabilization.
+    ///
+    /// The result is `current`, clamped between the lowest recommendation in the `up` window and the highest in the
+    /// `down` window. Both windows include `desired`. O(n).
     pub fn stabilize_both_ways(
         &mut self,
         current: i32,
@@ -127,11 +130,11 @@ impl From<RecommendationLog> for Vec<Recommendation> {
     }
 }
 
-/// How far a stabilization looks back, per direction.
+/// The lengths of the scale-up and scale-down stabilization windows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Windows {
-    /// The fleet grows to no more than was wanted all through this time.
+    /// The scale-up window: the fleet grows to at most the lowest recommendation within this time.
     pub up: Micros,
-    /// The fleet shrinks to no less than was wanted at any moment of this time.
+    /// The scale-down window: the fleet shrinks no further than the highest recommendation within this time.
     pub down: Micros,
 }

@@ -31,53 +31,58 @@ use crate::Micros;
 /// One metric and its target, as known at the moment of a reconcile.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct MetricReading {
-    /// Where it comes from.
+    /// The metric's source type.
     pub source: MetricSource,
-    /// What it says.
+    /// The metric's value and target.
     pub value: MetricValue,
 }
 
-/// What a metric says, and with what it is compared. All values are milli-units.
+/// A metric's measurement together with its target. All values are in milli-units.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum MetricValue {
-    /// Use of what the pods request, see [`propose_utilization`].
+    /// Resource usage relative to the pods' requests; see [`propose_utilization`].
     Utilization {
-        /// From [`PodSums::for_utilization`] with the same target.
+        /// The pod sums, created by [`PodSums::for_utilization`] with the same target.
         sums: PodSums,
-        /// `averageUtilization`, percent.
+        /// The target utilization in percent (`averageUtilization`).
         target_percent: i32,
     },
     /// A value per pod, see [`propose_average`].
     Average {
-        /// From [`PodSums::for_average`].
+        /// The pod sums, created by [`PodSums::for_average`].
         sums: PodSums,
-        /// `averageValue`.
+        /// The target value per pod, in milli-units (`averageValue`).
         target: i64,
     },
     /// One total for all pods, see [`propose_total`].
     Total {
-        /// The total.
+        /// The measured total, in milli-units.
         total: i64,
-        /// `value`.
+        /// The target for the total, in milli-units (`value`).
         target: i64,
-        /// Pods that are ready; `None` if there are no pods.
+        /// The number of ready pods, or `None` if there are no pods.
         ready_pods: Option<u32>,
     },
-    /// One total that is spread over the pods, see [`propose_average_of_total`].
+    /// A total with a per-pod target; see [`propose_average_of_total`].
     AverageOfTotal {
-        /// The total.
+        /// The measured total, in milli-units.
         total: i64,
-        /// `averageValue`.
+        /// The target value per pod, in milli-units (`averageValue`).
         target: i64,
-        /// How many pods there are.
+        /// The number of pods that exist.
         status_replicas: i32,
     },
-    /// The metric could not be had.
+    /// The metric could not be fetched.
     Failed(MetricError),
 }
 
 impl MetricReading {
-    /// What this metric alone would make of a fleet of `current` replicas. O(1).
+    /// Returns the replica count that this metric alone proposes for `current` replicas. O(1).
+    ///
+    /// # Errors
+    ///
+    /// Fails if the metric could not be fetched, its target is not positive, or it lacks the pods, usable samples or
+    /// requests that its kind needs.
     pub fn propose(&self, current: i32, tolerance: Tolerance) -> Result<Proposal, MetricError> {
         match self.value {
             MetricValue::Utilization {
@@ -102,35 +107,35 @@ impl MetricReading {
     }
 }
 
-/// What an HPA is told to do, apart from its metrics.
+/// The configuration of an HPA, apart from its metrics and replica bounds.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Spec {
-    /// How far a metric may be off.
+    /// How far a metric may deviate from its target without causing scaling.
     pub tolerance: Tolerance,
-    /// `behavior`; without it the two defaults below apply.
+    /// The scale-up and scale-down rules. If `None`, `downscale_stabilization` and `scale_up_limit` apply.
     pub behavior: Option<Behavior>,
-    /// How long a high recommendation holds the fleet up if there is no behavior
-    /// (`--horizontal-pod-autoscaler-downscale-stabilization`, 5 minutes).
+    /// The scale-down stabilization window that applies without a `behavior`
+    /// (`--horizontal-pod-autoscaler-downscale-stabilization`, 5 minutes by default).
     pub downscale_stabilization: Micros,
-    /// How fast the fleet grows if there is no behavior.
+    /// The scale-up limit that applies without a `behavior`.
     pub scale_up_limit: ScaleUpLimit,
 }
 
-/// The workload at the moment of a reconcile.
+/// The workload that an HPA scales, as seen at the start of a reconcile.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Target {
-    /// How many replicas are wanted (`spec.replicas`).
+    /// The workload's current replica setting (`spec.replicas`).
     pub current: i32,
-    /// Between which sizes it may be scaled.
+    /// The minimum and maximum replica counts.
     pub bounds: ReplicaBounds,
-    /// Whether it is known which pods are its own.
+    /// Whether the workload's pod selector is valid.
     pub selector: Selector,
 }
 
-/// Whether a workload and its pods belong together.
+/// The validity of a workload's pod selector.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Selector {
-    /// They do, and to no other object.
+    /// The selector is valid, and no other autoscaler selects the same pods.
     #[default]
     Valid,
     /// The workload has no selector, or one that cannot be read.
@@ -139,22 +144,24 @@ pub enum Selector {
     Ambiguous,
 }
 
-/// What an HPA remembers.
+/// The state that an HPA keeps between evaluations.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
 pub struct HpaState {
-    /// `None` before the first reconcile, which notes the size that it finds as a recommendation:
-    /// a controller that has just started must not shrink a fleet at once.
+    /// The recent recommendations, or `None` before the first reconcile.
+    ///
+    /// The first reconcile records the current size as a recommendation, so that a newly started controller does not
+    /// scale down immediately.
     pub recommendations: Option<RecommendationLog>,
-    /// What was carried out.
+    /// The recent scale events, which count towards the rate limits.
     pub events: Events,
-    /// What it last said about itself.
+    /// The most recently reported status conditions.
     pub conditions: Conditions,
 }
 
 impl HpaState {
-    /// The change `from` to `to` was carried out at `now`.
+    /// Records that the replica count was changed from `from` to `to` at `now`.
     pub fn written(&mut self, behavior: Option<&Behavior>, from: i32, to: i32, now: Micros) {
         self.conditions.able_to_scale = Some(AbleToScale::SucceededRescale { to });
         if self.is_disabled() {
@@ -170,12 +177,12 @@ impl HpaState {
         }
     }
 
-    /// The change could not be carried out. It counts towards no limit.
+    /// Records that updating the replica count failed. The attempt counts towards no rate limit.
     pub const fn write_failed(&mut self) {
         self.conditions.able_to_scale = Some(AbleToScale::FailedUpdateScale);
     }
 
-    /// The current size could not be had, so there is nothing to reconcile.
+    /// Records that the current replica count could not be read, so no reconcile is possible.
     pub const fn scale_unavailable(&mut self) {
         self.conditions.able_to_scale = Some(AbleToScale::FailedGetScale);
     }
@@ -185,62 +192,62 @@ impl HpaState {
     }
 }
 
-/// What came of a reconcile, with every number on the way.
+/// The result of one HPA reconcile, with its intermediate values.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Reconciliation {
-    /// The size before.
+    /// The replica count before the reconcile.
     pub current: i32,
-    /// The size that is to be written; `current` if nothing is.
+    /// The replica count to set. Equal to `current` if there is no change.
     pub replicas: i32,
-    /// How that came about.
+    /// The path by which the reconcile arrived at `replicas`.
     pub course: Course,
-    /// What each metric proposed, in the order of the metrics; empty if none was asked.
+    /// Each metric's proposal, in the order of the metrics. Empty if the metrics were not evaluated.
     pub proposals: Vec<Result<Proposal, MetricError>>,
-    /// What the HPA says about itself before anything is written.
+    /// The HPA's status conditions before the new replica count is applied.
     pub conditions: Conditions,
 }
 
 impl Reconciliation {
-    /// Whether a new size is to be written.
+    /// Returns whether the reconcile changes the replica count.
     pub const fn rescales(&self) -> bool {
         self.replicas != self.current
     }
 }
 
-/// The way that a reconcile took.
+/// The path by which a reconcile arrived at its replica count.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum Course {
-    /// Switched off: someone else scaled the workload to zero.
+    /// Autoscaling is off because the workload was scaled to zero externally.
     Disabled,
-    /// Above the maximum: brought down to it.
+    /// The workload was above the maximum replica count and is scaled down to it.
     AboveMaximum {
-        /// The maximum.
+        /// The maximum replica count.
         max: i32,
     },
-    /// Below the minimum: brought up to it.
+    /// The workload was below the minimum replica count and is scaled up to it.
     BelowMinimum {
-        /// The minimum.
+        /// The minimum replica count.
         min: i32,
     },
-    /// No size could be computed: held.
+    /// No replica count could be computed, so the current count is kept.
     Failed,
-    /// By the metrics.
+    /// The replica count was computed from the metrics.
     ByMetrics {
-        /// The metric whose proposal won, as an index into the list.
+        /// The index of the metric whose proposal won.
         metric: u32,
-        /// What it wanted, at least zero.
+        /// The winning proposal, raised to zero if it was negative.
         desired: i32,
-        /// What stabilization made of it.
+        /// The replica count after stabilization.
         stabilized: i32,
-        /// What the limits made of that.
+        /// The replica count after bounds and rate limits, with the limit that applied.
         limited: Limited,
     },
 }
 
 impl Course {
-    /// The size to which it leads from `current`.
+    /// Returns the resulting replica count, given the `current` count.
     pub const fn replicas(self, current: i32) -> i32 {
         match self {
             Self::Disabled | Self::Failed => current,
@@ -250,8 +257,9 @@ impl Course {
         }
     }
 
-    /// What Kubernetes notes as the reason of a change to another size than `current`: the
-    /// `SuccessfulRescale` event. `name` tells what the metric with an index is called.
+    /// Returns the reason that Kubernetes reports in the `SuccessfulRescale` event for a change from `current`.
+    ///
+    /// `name` maps a metric's index to its name. The reason is empty if no bound or metric asked for a change.
     pub fn rescale_reason(self, current: i32, name: impl FnOnce(u32) -> String) -> String {
         match self {
             Self::AboveMaximum { .. } => {
@@ -271,8 +279,9 @@ impl Course {
     }
 }
 
-/// Decides at `now` what becomes of `target`, given its `metrics`. O(m + l) for m metrics and l
-/// entries in the logs.
+/// Runs one HPA evaluation and returns the new replica count for `target`, given its `metrics` at `now`.
+///
+/// After you apply the change, call [`HpaState::written`]. O(m + l) for m metrics and l log entries.
 pub fn reconcile(
     spec: &Spec,
     state: &mut HpaState,

@@ -12,29 +12,29 @@ use super::sums::PodSums;
 use crate::policy::double::to_i64;
 use crate::words::words;
 
-/// One evaluation of an [`Hpa`](super::Hpa).
+/// The result and intermediate values of one [`Hpa`](super::Hpa) evaluation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct HpaRecord {
-    /// The size before.
+    /// The fleet size before the evaluation.
     pub current: u32,
-    /// The size that it wants.
+    /// The fleet size that the strategy proposes.
     pub nodes: u32,
-    /// How that came about.
+    /// The path by which the evaluation arrived at `nodes`.
     pub course: Course,
-    /// What each metric proposed; empty if none was asked.
+    /// Each metric's proposal. Empty if the metrics were not evaluated.
     pub metrics: Vec<MetricRecord>,
-    /// What it says about itself, before anything is written.
+    /// The HPA's status conditions before the new size is applied.
     pub conditions: Conditions,
 }
 
 impl HpaRecord {
-    /// The answer before the guards.
+    /// Returns the proposed fleet size, before guards are applied.
     pub const fn nodes(&self) -> u32 {
         self.nodes
     }
 
-    /// The rule that bound.
+    /// Returns the rule that determined the proposed size.
     pub fn rule(&self) -> HpaRule {
         let Course::ByMetrics {
             metric,
@@ -86,15 +86,15 @@ impl HpaRecord {
     }
 }
 
-/// What one metric alone would make of the fleet.
+/// The evaluation of one HPA metric: its target, node counts and proposal.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct MetricRecord {
     /// The metric and its target.
     pub metric: HpaMetric,
-    /// Of how many nodes it knows; zero for a metric of the fleet as a whole.
+    /// The number of nodes in each class. All zero for a fleet-wide metric.
     pub pods: PodCounts,
-    /// What came of it.
+    /// The metric's proposal, or the reason why it failed.
     pub outcome: Outcome,
 }
 
@@ -109,26 +109,27 @@ impl MetricRecord {
     }
 }
 
-/// What came of a metric.
+/// The result of evaluating one metric: a proposed size or an error.
 ///
 /// The ratio is kept as a whole number: a double does not survive the way through JSON.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum Outcome {
-    /// A size.
+    /// The metric proposed a size.
     Proposed {
         /// The size that would bring the metric to its target.
         replicas: i32,
-        /// What was measured.
+        /// The measured usage.
         usage: Usage,
-        /// Measured over wanted, before anything was filled in, in millionths rounded towards
-        /// zero.
+        /// The ratio of usage to target in millionths, before values are assumed for missing and unready nodes.
+        ///
+        /// It is rounded towards zero.
         ratio_millionths: i64,
-        /// How `replicas` came about.
+        /// The rule by which `replicas` was computed.
         basis: Basis,
     },
-    /// No size.
+    /// The metric could not propose a size.
     Failed(MetricError),
 }
 
@@ -143,17 +144,17 @@ impl From<Proposal> for Outcome {
     }
 }
 
-/// The nodes of a metric by class.
+/// The numbers of ready, unready, missing and ignored nodes for one metric.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct PodCounts {
-    /// Their samples count.
+    /// The number of nodes with a usable sample.
     pub ready: u32,
-    /// Their samples say nothing yet.
+    /// The number of nodes that are still starting, whose samples are not used.
     pub unready: u32,
-    /// They have no sample.
+    /// The number of nodes without a sample.
     pub missing: u32,
-    /// They are on their way out, or gone.
+    /// The number of nodes that are draining or gone.
     pub ignored: u32,
 }
 
@@ -168,32 +169,32 @@ impl PodCounts {
     }
 }
 
-/// The rule of an HPA without which its answer would have been another one.
+/// The rule that determined the size proposed by an HPA.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum HpaRule {
-    /// The metric that wants the largest fleet.
+    /// The target of the metric with the largest proposal determined the size.
     Target,
-    /// That metric is close enough to its target.
+    /// The winning metric is within the tolerance of its target.
     Tolerance,
-    /// Nodes without a sample, or with one that does not count, were filled in.
+    /// Cautious values were assumed for nodes without a usable sample.
     IncompleteMetric,
-    /// Lower recommendations of the recent past.
+    /// Lower recommendations in the scale-up stabilization window restricted the size.
     ScaleUpWindow,
-    /// Higher recommendations of the recent past.
+    /// Higher recommendations in the scale-down stabilization window kept the size up.
     ScaleDownWindow,
-    /// How fast the fleet may grow.
+    /// The scale-up rate limit applied.
     ScaleUpLimit,
-    /// How fast it may shrink.
+    /// The scale-down rate limit applied.
     ScaleDownLimit,
-    /// The smallest fleet.
+    /// The minimum fleet size applied.
     Minimum,
-    /// The largest fleet.
+    /// The maximum fleet size applied.
     Maximum,
-    /// A metric failed without which nothing can be done.
+    /// A metric failed, so the size is unchanged.
     FailedMetric,
-    /// The fleet is at zero, and only another system can wake it.
+    /// The fleet was scaled to zero externally, so autoscaling is off.
     Disabled,
 }
 

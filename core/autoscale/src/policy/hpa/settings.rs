@@ -19,37 +19,37 @@ use crate::Micros;
 use crate::checked::checked;
 use crate::words::words;
 
-/// The numbers of an [`Hpa`], unchecked.
+/// The unvalidated settings of the Kubernetes HPA strategy.
 ///
-/// In JSON every field may be left out, and times are microseconds. The smallest and the largest
-/// fleet are not here but in the guards.
+/// In JSON, every field is optional and times are in microseconds. Set the minimum and maximum fleet size in the
+/// guards.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "serde", serde(default, deny_unknown_fields))]
 pub struct HpaSettings {
-    /// What is to be brought to which target; the largest proposal wins.
+    /// The metrics and their targets. The largest proposal wins.
     #[cfg_attr(feature = "schema", schemars(length(min = 1, max = Hpa::MAX_METRICS)))]
     pub metrics: Vec<HpaMetric>,
-    /// How fast the fleet may change; without it the controller's defaults apply.
+    /// The scale-up and scale-down rules. If omitted, the controller's defaults apply.
     pub behavior: Option<BehaviorSettings>,
-    /// How far a metric may be off its target, in millionths, where the behavior does not say.
+    /// How far a metric may deviate from its target without scaling, in millionths, unless `behavior` overrides it.
     pub tolerance_millionths: u32,
-    /// How far a shrinking fleet looks back where the behavior does not say.
+    /// The scale-down stabilization window, unless `behavior` overrides it.
     #[cfg_attr(feature = "serde", serde(rename = "downscale_stabilization_micros"))]
     #[cfg_attr(feature = "schema", schemars(range(max = Hpa::MAX_WINDOW.0)))]
     pub downscale_stabilization: Micros,
-    /// How long after its start the CPU samples of a node are looked at closely.
+    /// The time after a node starts during which only CPU samples taken while it was ready are used.
     #[cfg_attr(feature = "serde", serde(rename = "cpu_initialization_period_micros"))]
     pub cpu_initialization_period: Micros,
-    /// A node that turned unready within this time after its start was never ready.
+    /// The time after a node starts within which turning unready counts as never having been ready.
     #[cfg_attr(feature = "serde", serde(rename = "initial_readiness_delay_micros"))]
     pub initial_readiness_delay: Micros,
 }
 
 impl Default for HpaSettings {
-    /// What the API and the controller use: CPU at 80 %, no behavior, a tolerance of 0.1, five
-    /// minutes of stabilization and of CPU initialization, 30 s of initial readiness delay.
+    /// Returns Kubernetes' defaults: CPU at 80%, no behavior, a tolerance of 0.1, five minutes of stabilization and of
+    /// CPU initialization, and 30 s of initial readiness delay.
     fn default() -> Self {
         let StartUp {
             cpu_initialization_period,
@@ -75,51 +75,50 @@ impl Default for HpaSettings {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "serde", serde(tag = "type", rename_all = "snake_case"))]
 pub enum HpaMetric {
-    /// A resource, in percent of what a node has (`Resource` with `averageUtilization`).
+    /// CPU or memory usage in percent of a node's capacity (`Resource` with `averageUtilization`).
     Utilization {
-        /// Which.
+        /// The resource to measure.
         resource: ResourceName,
-        /// Percent of a node.
+        /// The target usage, in percent of a node's capacity.
         #[cfg_attr(feature = "schema", schemars(range(min = 1)))]
         target_percent: i32,
     },
-    /// A resource, per node (`Resource` with `averageValue`).
+    /// Average CPU or memory usage per node (`Resource` with `averageValue`).
     ResourceAverage {
-        /// Which.
+        /// The resource to measure.
         resource: ResourceName,
-        /// Per mille of a node.
+        /// The target usage, in thousandths of a node's capacity.
         #[cfg_attr(feature = "schema", schemars(range(min = 1)))]
         target: i64,
     },
-    /// A quantity that each node reports (`Pods` with `averageValue`); `queue` is the queue.
+    /// A metric that each node reports (`Pods` with `averageValue`). The name `queue` selects the request queue.
     NodeAverage {
-        /// Which.
+        /// The name of the metric.
         name: MetricName,
-        /// Per node.
+        /// The target value per node, in thousandths.
         #[cfg_attr(feature = "schema", schemars(range(min = 1)))]
         target: i64,
     },
-    /// A quantity of the fleet as a whole (`Object` or `External` with `value`).
+    /// A fleet-wide metric with a target for its total (`Object` or `External` with `value`).
     FleetValue {
-        /// Which.
+        /// The name of the metric.
         name: MetricName,
-        /// In total.
+        /// The target for the total, in thousandths.
         #[cfg_attr(feature = "schema", schemars(range(min = 1)))]
         target: i64,
     },
-    /// A quantity of the fleet as a whole, spread over its nodes (`Object` or `External` with
-    /// `averageValue`).
+    /// A fleet-wide metric with a per-node target (`Object` or `External` with `averageValue`).
     FleetAverage {
-        /// Which.
+        /// The name of the metric.
         name: MetricName,
-        /// Per node.
+        /// The target value per node, in thousandths.
         #[cfg_attr(feature = "schema", schemars(range(min = 1)))]
         target: i64,
     },
 }
 
 impl HpaMetric {
-    /// The target, in the unit of the metric.
+    /// Returns the target: a percentage for utilization metrics, otherwise milli-units.
     pub fn target(&self) -> i64 {
         match *self {
             Self::Utilization { target_percent, .. } => i64::from(target_percent),
@@ -130,7 +129,7 @@ impl HpaMetric {
         }
     }
 
-    /// What kind of metric Kubernetes would call it.
+    /// Returns the Kubernetes source type of this metric.
     pub const fn source(&self) -> MetricSource {
         match self {
             Self::Utilization { .. } | Self::ResourceAverage { .. } => MetricSource::Resource,
@@ -139,7 +138,7 @@ impl HpaMetric {
         }
     }
 
-    /// Whether it is known only as long as there are nodes.
+    /// Returns whether measuring this metric requires at least one node.
     pub const fn needs_a_node(&self) -> bool {
         !matches!(self, Self::FleetValue { .. } | Self::FleetAverage { .. })
     }
@@ -163,36 +162,36 @@ impl fmt::Display for HpaMetric {
     }
 }
 
-/// How fast the fleet may change, where it differs from what the API fills in.
+/// Overrides of Kubernetes' default scale-up and scale-down rules.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schema", schemars(inline))]
 #[cfg_attr(feature = "serde", serde(default, deny_unknown_fields))]
 pub struct BehaviorSettings {
-    /// When it grows.
+    /// The overrides for scaling up.
     pub scale_up: DirectionSettings,
-    /// When it shrinks.
+    /// The overrides for scaling down.
     pub scale_down: DirectionSettings,
 }
 
-/// The rules of one direction, where they differ from what the API fills in.
+/// Overrides of Kubernetes' default rules for one scaling direction.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schema", schemars(rename = "HpaDirection"))]
 #[cfg_attr(feature = "serde", serde(default, deny_unknown_fields))]
 pub struct DirectionSettings {
-    /// How far stabilization looks back; at most an hour.
+    /// How long past recommendations are considered. At most one hour.
     #[cfg_attr(feature = "serde", serde(rename = "stabilization_window_micros"))]
     #[cfg_attr(feature = "schema", schemars(range(max = Hpa::MAX_WINDOW.0)))]
     pub stabilization_window: Option<Micros>,
-    /// Which of the policies counts.
+    /// The choice of which policy in `policies` applies.
     pub select_policy: Option<SelectPolicy>,
-    /// How fast the fleet may change; at least one policy.
+    /// The limits on the rate of change. If given, the list must not be empty.
     #[cfg_attr(feature = "schema", schemars(length(min = 1, max = Hpa::MAX_POLICIES)))]
     pub policies: Option<Vec<ScalingPolicy>>,
-    /// How far a metric may be off in this direction, in millionths.
+    /// How far a metric may deviate from its target in this direction without scaling, in millionths.
     pub tolerance_millionths: Option<u32>,
 }
 
@@ -208,7 +207,7 @@ impl DirectionSettings {
     }
 }
 
-/// An HPA whose settings make sense.
+/// The Kubernetes Horizontal Pod Autoscaler strategy, with validated settings.
 #[derive(Clone, Debug, PartialEq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -227,16 +226,32 @@ pub struct Hpa {
 }
 
 impl Hpa {
-    /// The most metrics.
+    /// The maximum number of metrics.
     pub const MAX_METRICS: usize = 32;
-    /// The most policies in one direction.
+    /// The maximum number of scaling policies per direction.
     pub const MAX_POLICIES: usize = 32;
-    /// The longest period of a policy, as in the API.
+    /// The longest period of a scaling policy: 30 minutes, as in Kubernetes.
     pub const MAX_PERIOD: Micros = Micros::from_secs(1_800);
-    /// The longest stabilization window, as in the API.
+    /// The longest stabilization window: one hour, as in Kubernetes.
     pub const MAX_WINDOW: Micros = Micros::from_secs(3_600);
 
-    /// An HPA with these settings.
+    /// Validates `settings` and creates the strategy.
+    ///
+    /// ```
+    /// use quorate::autoscale::hpa::{Hpa, HpaMetric, HpaSettings, ResourceName};
+    /// use quorate::autoscale::{Bounds, Guards, Policy, Strategy};
+    ///
+    /// let cpu = HpaMetric::Utilization { resource: ResourceName::Cpu, target_percent: 60 };
+    /// let hpa = Hpa::new(HpaSettings { metrics: vec![cpu], ..HpaSettings::default() })?;
+    /// let policy = Policy::new(Strategy::Hpa(hpa), Guards::within(Bounds::new(2, 20)?))?;
+    /// assert_eq!(policy.evaluation_interval().as_secs(), 15);
+    /// # Ok::<(), Box<dyn core::error::Error>>(())
+    /// ```
+    ///
+    /// # Errors
+    ///
+    /// Fails if a list of metrics or policies is empty or too long, a target, policy value or period is not positive,
+    /// or a period or stabilization window exceeds its maximum.
     pub fn new(settings: HpaSettings) -> Result<Self, HpaError> {
         check_metrics(&settings.metrics)?;
         if let Some(behavior) = &settings.behavior {
@@ -256,7 +271,7 @@ impl Hpa {
         })
     }
 
-    /// True if it learns of the load from nodes alone, so that an empty fleet stays empty.
+    /// Returns whether every metric is measured on nodes, so that the strategy cannot scale up from zero.
     pub fn needs_a_node(&self) -> bool {
         self.settings.metrics.iter().all(HpaMetric::needs_a_node)
     }
@@ -336,7 +351,7 @@ fn check_direction(direction: Direction, rules: &DirectionSettings) -> Result<()
     Ok(())
 }
 
-/// One side of a behavior.
+/// A scaling direction: up or down.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Direction {
     /// More replicas.
@@ -350,10 +365,10 @@ words!(Direction {
     Down => "behavior.scale_down",
 });
 
-/// Why settings of an [`Hpa`] make no sense.
+/// Invalid settings for an [`Hpa`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum HpaError {
-    /// There is nothing to go by.
+    /// The list of metrics is empty.
     #[error("metrics must name at least one metric")]
     NoMetrics,
     /// More metrics than [`Hpa::MAX_METRICS`].
@@ -368,14 +383,13 @@ pub enum HpaError {
         most = Hpa::MAX_WINDOW.as_secs()
     )]
     WindowTooLong(Direction),
-    /// A list of policies is there and empty; to forbid a direction, its select policy is
-    /// `disabled`.
+    /// A list of policies is present but empty. To forbid a direction, set its select policy to `disabled`.
     #[error("{0}.policies must have at least one policy")]
     NoPolicies(Direction),
     /// More policies than [`Hpa::MAX_POLICIES`].
     #[error("{0}.policies has {1} entries; the limit is {most}", most = Hpa::MAX_POLICIES)]
     TooManyPolicies(Direction, usize),
-    /// The policy with this index allows no change at all.
+    /// The value of the policy with this index is zero or negative.
     #[error("{0}.policies[{1}].value must be above 0")]
     PolicyValue(Direction, usize),
     /// The period of the policy with this index is zero, or longer than [`Hpa::MAX_PERIOD`].

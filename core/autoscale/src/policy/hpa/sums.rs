@@ -10,7 +10,7 @@
 use super::pod::{Pod, PodClass, ResourceName, StartUp};
 use crate::Micros;
 
-/// Counts and sums of the pods of a workload for one metric.
+/// The pod counts, usage sums and request sums from which one metric's proposal is computed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct PodSums {
     /// All pods, of every class.
@@ -42,12 +42,12 @@ pub(super) struct ClassSum {
 }
 
 impl PodSums {
-    /// No pod yet, for a metric that is compared with an average value.
+    /// Creates empty sums for an average-value metric.
     pub fn for_average() -> Self {
         Self::for_utilization(0)
     }
 
-    /// No pod yet, for a metric that is compared with `target_percent` of the requests.
+    /// Creates empty sums for a utilization metric with a target of `target_percent` of the requests.
     ///
     /// A missing pod is taken to use its whole request when the fleet might shrink, or the target
     /// where that is higher.
@@ -81,7 +81,7 @@ impl PodSums {
         self.add_alike(1, class, usage, request);
     }
 
-    /// Adds `pods` pods that are exactly alike, see [`add`](Self::add). O(1).
+    /// Adds `pods` identical pods at once; see [`add`](Self::add). O(1).
     pub fn add_alike(
         &mut self,
         pods: u32,
@@ -109,14 +109,15 @@ impl PodSums {
         }
     }
 
-    /// Adds the sample of a pod that is not listed, in milli-units. The system that is copied
-    /// counts it as a replica, and for average values takes its usage too.
+    /// Adds a sample, in milli-units, from a pod that is not in the workload's pod list.
+    ///
+    /// Kubernetes counts such a pod as a replica, and includes its usage in average values.
     pub fn add_foreign(&mut self, usage: i64) {
         self.samples = self.samples.saturating_add(1);
         self.foreign.add(1, usage, 0);
     }
 
-    /// How many pods are in `class`.
+    /// Returns the number of pods in `class`.
     pub const fn pods(&self, class: PodClass) -> u32 {
         match class {
             PodClass::Ready => self.ready.pods,
@@ -130,7 +131,7 @@ impl PodSums {
         }
     }
 
-    /// How many pods there are, of every class.
+    /// Returns the total number of pods in all classes.
     pub const fn listed(&self) -> u32 {
         self.listed
     }

@@ -4,10 +4,9 @@
 //! is not enough either: too few nodes hurt at once, too many only cost, so the two sides are set
 //! apart (KEP-4951).
 
-/// The ratio of usage to target that is close enough to one, per direction.
+/// The range around a usage-to-target ratio of 1 in which an HPA does not scale.
 ///
-/// The comparison is that of the copied system, in doubles: `1 - down <= ratio <= 1 + up`, both
-/// ends included.
+/// As in Kubernetes, the comparison uses doubles and includes both ends: `1 - down <= ratio <= 1 + up`.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Tolerance {
     /// Finite.
@@ -17,12 +16,12 @@ pub struct Tolerance {
 }
 
 impl Tolerance {
-    /// Ratios from `1 - down` to `1 + up` change nothing. `None` unless both are finite.
+    /// Creates a tolerance that accepts ratios from `1 - down` to `1 + up`. Returns `None` unless both are finite.
     pub fn new(down: f64, up: f64) -> Option<Self> {
         (down.is_finite() && up.is_finite()).then_some(Self { down, up })
     }
 
-    /// The tolerances in millionths, as settings state them. 100,000 gives the same double as 0.1.
+    /// Creates a tolerance from values in millionths, the unit of the settings. 100,000 gives the same double as 0.1.
     pub fn from_millionths(down: u32, up: u32) -> Self {
         Self {
             down: f64::from(down) / 1e6,
@@ -30,17 +29,17 @@ impl Tolerance {
         }
     }
 
-    /// How far a ratio may lie below one.
+    /// Returns how far the usage ratio may fall below 1 without causing a scale-down.
     pub const fn down(self) -> f64 {
         self.down
     }
 
-    /// How far a ratio may lie above one.
+    /// Returns how far the usage ratio may rise above 1 without causing a scale-up.
     pub const fn up(self) -> f64 {
         self.up
     }
 
-    /// Whether `ratio` is close enough to one.
+    /// Returns whether the usage-to-target `ratio` is within the tolerance.
     pub fn contains(self, ratio: f64) -> bool {
         (1.0 - self.down) <= ratio && ratio <= (1.0 + self.up)
     }

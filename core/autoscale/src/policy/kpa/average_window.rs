@@ -15,7 +15,7 @@ use super::NotFinite;
 use crate::Micros;
 use crate::policy::double::from_i64;
 
-/// How the buckets of a window become one number.
+/// The method for averaging the buckets of a metric window.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -25,7 +25,7 @@ pub enum Aggregation {
     /// All buckets weigh the same.
     #[default]
     Linear,
-    /// Newer buckets weigh more, each a fixed factor more than the one before it.
+    /// Newer buckets weigh more: each by a fixed factor more than the previous bucket.
     WeightedExponential,
 }
 
@@ -41,7 +41,7 @@ const NEGLECTED_WEIGHT: f64 = 1.0 - 0.9999;
 /// The smallest share of the newest bucket, lest a long window become the plain average.
 const SMALLEST_SHARE: f64 = 0.2;
 
-/// A ring of buckets, and what was written into it when.
+/// A sliding-window average of samples, kept in fixed-width time buckets.
 #[derive(Clone, Debug, PartialEq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(try_from = "StoredWindow"))]
@@ -66,7 +66,11 @@ pub struct AverageWindow {
 }
 
 impl AverageWindow {
-    /// An empty window in buckets of `granularity`, 1 s in Knative.
+    /// Creates an empty window of length `window`, with buckets of width `granularity` (1 s in Knative).
+    ///
+    /// # Errors
+    ///
+    /// Fails if `window` or `granularity` is zero, or if the window needs more than 3,600 buckets.
     pub fn new(
         window: Micros,
         granularity: Micros,
@@ -90,24 +94,28 @@ impl AverageWindow {
         }
     }
 
-    /// The width of a bucket.
+    /// Returns the time span of one bucket.
     pub const fn granularity(&self) -> Micros {
         self.granularity
     }
 
-    /// How many buckets there are.
+    /// Returns the number of buckets.
     pub const fn buckets(&self) -> u64 {
         self.buckets.len() as u64
     }
 
-    /// True if it was made with these arguments.
+    /// Returns whether the window was created with this length, granularity and aggregation.
     pub fn is_like(&self, window: Micros, granularity: Micros, aggregation: Aggregation) -> bool {
         (self.window, self.granularity, self.aggregation) == (window, granularity, aggregation)
     }
 
-    /// Adds `value` to the bucket of `at`. O(buckets since the last sample).
+    /// Adds the sample `value` to the bucket that contains the time `at`. O(buckets since the last sample).
     ///
     /// Two values in one bucket add up. A value that is older than the window is dropped.
+    ///
+    /// # Errors
+    ///
+    /// Fails if `value` is infinite or NaN.
     pub fn record(&mut self, at: Micros, value: f64) -> Result<(), NotFinite> {
         if !value.is_finite() {
             return Err(NotFinite);
@@ -134,13 +142,13 @@ impl AverageWindow {
         Ok(())
     }
 
-    /// True if nothing was recorded within the window before `now`: there is nothing to scale on.
+    /// Returns whether no sample was recorded within the window that ends at `now`.
     pub fn is_empty(&self, now: Micros) -> bool {
         self.written
             .is_none_or(|(_, last)| self.span(self.bucket(now).saturating_sub(last)) > self.window)
     }
 
-    /// The average at `now`; zero if there is none.
+    /// Returns the average over the window that ends at `now`, or zero if it has no samples.
     pub fn average(&self, now: Micros) -> f64 {
         let Some((first, last)) = self.written else {
             return 0.0;
@@ -261,16 +269,16 @@ fn real(count: u64) -> f64 {
     from_i64(i64::try_from(count).unwrap_or(i64::MAX))
 }
 
-/// Why a window is not one.
+/// Invalid parameters or saved state for an averaging window.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum WindowError {
-    /// The window or its buckets have no length.
+    /// The window length or the bucket width is zero.
     #[error("a window and its buckets must be longer than 0")]
     Empty,
-    /// More buckets than an hour has seconds.
+    /// The window needs more than 3,600 buckets.
     #[error("the window has {0} buckets; the limit is {MAX_BUCKETS}")]
     TooManyBuckets(u64),
-    /// What was stored of a window contradicts itself.
+    /// The saved window is inconsistent.
     #[error("the saved window is inconsistent")]
     Inconsistent,
 }

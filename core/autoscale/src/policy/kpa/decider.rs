@@ -11,51 +11,52 @@ use crate::Micros;
 use crate::policy::double::{from_i64, to_i32, to_pods};
 use crate::words::words;
 
-/// What a decider works with; plain numbers, unchecked (Knative's `DeciderSpec`).
+/// The unvalidated parameters of a [`Decider`] (Knative's `DeciderSpec`).
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct DeciderSpec {
-    /// The load that one pod should carry.
+    /// The target load per pod.
     pub target: f64,
-    /// The load that one pod can carry.
+    /// The maximum load that one pod can handle.
     pub total_per_pod: f64,
     /// Spare capacity to keep for bursts, in units of load; -1 for unlimited.
     pub target_burst_capacity: f64,
-    /// How many times the ready pods must be needed to panic.
+    /// The ratio of needed pods to ready pods at which panic mode starts.
     pub panic_threshold: f64,
-    /// By which factor the pods may grow in one tick.
+    /// The largest factor by which the pod count may grow in one tick.
     pub max_scale_up_rate: f64,
-    /// By which factor they may shrink in one tick.
+    /// The largest factor by which the pod count may shrink in one tick.
     pub max_scale_down_rate: f64,
-    /// How long the load must be back to normal before a panic ends.
+    /// How long the load must stay below the panic threshold before panic mode ends.
     pub stable_window: Micros,
-    /// How long fewer pods must have been enough before they are fewer. Counts when the
-    /// [`State`] is made.
+    /// How long a lower pod count must have been sufficient before scaling down.
+    ///
+    /// It is read only when the [`State`] is created.
     pub scale_down_delay: Micros,
-    /// Whether requests can still arrive. Without, the way down is neither limited nor delayed.
+    /// Whether requests can still reach the pods. If `false`, a scale-down is neither limited nor delayed.
     pub reachable: bool,
-    /// The fewest pods unless there are none.
+    /// The minimum pod count whenever there is any load.
     pub activation_scale: u32,
 }
 
-/// A [`DeciderSpec`] whose numbers make sense.
+/// Knative's scaling calculation, which turns the stable and panic load averages into a pod count.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Decider {
     /// All numbers finite; `target`, the rates and the threshold positive.
     spec: DeciderSpec,
 }
 
-/// What one tick sees.
+/// The input of one decider tick: the ready pods and the two load averages.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Load {
-    /// Pods that serve.
+    /// The number of ready pods.
     pub ready_pods: u32,
     /// The load of the whole fleet, averaged over the stable window.
     pub stable: f64,
-    /// The same over the panic window.
+    /// The load of the whole fleet, averaged over the panic window.
     pub panic: f64,
 }
 
-/// What a decider remembers between two ticks.
+/// The state that a [`Decider`] keeps between ticks.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
@@ -69,7 +70,7 @@ pub struct State {
 }
 
 impl State {
-    /// The state of a decider that is created at `now` while `ready_pods` are ready.
+    /// Creates the state of a decider that starts at `now` with `ready_pods` ready pods.
     ///
     /// With more than one pod it starts in panic: a restarted autoscaler has lost its averages,
     /// and must not remove anything until it has new ones.
@@ -81,7 +82,7 @@ impl State {
         }
     }
 
-    /// The same state in a panic that began at `since` and has asked for `max_pods`.
+    /// Returns this state in panic mode, entered at `since` and with a peak of `max_pods` desired pods.
     #[must_use]
     pub fn in_panic(self, since: Micros, max_pods: u32) -> Self {
         Self {
@@ -91,7 +92,7 @@ impl State {
         }
     }
 
-    /// Whether it panics.
+    /// Returns the current mode: stable or panic.
     pub const fn mode(&self) -> Mode {
         match self.panic_since {
             Some(_) => Mode::Panic,
@@ -99,12 +100,12 @@ impl State {
         }
     }
 
-    /// When the panic began or was last extended.
+    /// Returns when panic mode began or was last extended, or `None` in stable mode.
     pub const fn panic_since(&self) -> Option<Micros> {
         self.panic_since
     }
 
-    /// The most pods that the panic asked for.
+    /// Returns the highest pod count desired during the current panic.
     pub const fn max_panic_pods(&self) -> u32 {
         self.max_panic_pods
     }
@@ -120,51 +121,58 @@ impl State {
     }
 }
 
-/// Whether removals are off.
+/// The mode of the Knative autoscaler: stable or panic.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum Mode {
-    /// The slow average decides.
+    /// The stable-window average determines the pod count.
     #[default]
     Stable,
-    /// The larger of both decides, and nothing is removed.
+    /// The larger of the stable and panic averages determines the pod count, and no pod is removed.
     Panic,
 }
 
-/// Every number of one tick, in the order in which they are made.
+/// The result and intermediate values of one decider tick, in the order in which they are computed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Tick {
-    /// Pods that serve.
+    /// The number of ready pods.
     pub ready_pods: u32,
-    /// The pods that the stable load needs, before any limit.
+    /// The pod count needed for the stable-window load, before any limit.
     pub stable_needed: u32,
-    /// The pods that the panic load needs, before any limit.
+    /// The pod count needed for the panic-window load, before any limit.
     pub panic_needed: u32,
-    /// The most pods that the rate allows.
+    /// The highest pod count that the scale-up rate allows.
     pub max_scale_up: u32,
-    /// The fewest pods that the rate allows.
+    /// The lowest pod count that the scale-down rate allows.
     pub max_scale_down: u32,
-    /// `stable_needed` within the rates, and not below the activation scale unless zero.
+    /// The pod count for the stable window after applying the rate limits and the activation scale.
     pub stable: u32,
-    /// `panic_needed` within the rates, and not below the activation scale unless zero.
+    /// The pod count for the panic window after applying the rate limits and the activation scale.
     pub panic: u32,
     /// Whether `panic_needed` is at least the threshold times the ready pods.
     pub over_panic_threshold: bool,
     /// The mode that this tick was decided in.
     pub mode: Mode,
-    /// The answer before the scale-down delay.
+    /// The desired pod count before the scale-down delay is applied.
     pub undelayed: u32,
-    /// The answer.
+    /// The final desired pod count.
     pub desired: u32,
-    /// The capacity that is left beside the load and the wanted burst. Negative: requests should
-    /// go through a buffer. 0 if no burst is wanted, -1 if an unlimited one is.
+    /// The capacity left after subtracting the load and the target burst capacity.
+    ///
+    /// A negative value means that requests should be buffered. It is 0 if the target burst capacity is zero, and -1 if
+    /// that is unlimited.
     pub excess_burst: i32,
 }
 
 impl Decider {
-    /// A decider with these numbers.
+    /// Validates `spec` and creates a decider.
+    ///
+    /// # Errors
+    ///
+    /// Fails if a number is not finite, the target, panic threshold or a rate is not positive, or a capacity is
+    /// negative. The burst capacity may be -1.
     pub fn new(spec: DeciderSpec) -> Result<Self, SpecError> {
         let positive = [
             (SpecField::Target, spec.target),
@@ -188,7 +196,7 @@ impl Decider {
         Ok(Self { spec })
     }
 
-    /// The numbers.
+    /// Returns the decider's parameters.
     pub const fn spec(&self) -> &DeciderSpec {
         &self.spec
     }
@@ -199,7 +207,11 @@ impl Decider {
         self
     }
 
-    /// One tick. O(1) amortized; `state` is unchanged by a load that is refused.
+    /// Computes the desired pod count for `load` at `now`, and updates `state`. O(1) amortized.
+    ///
+    /// # Errors
+    ///
+    /// Fails if a load average is infinite or NaN. `state` is then unchanged.
     pub fn tick(&self, state: &mut State, load: &Load, now: Micros) -> Result<Tick, NotFinite> {
         if !(load.stable.is_finite() && load.panic.is_finite()) {
             return Err(NotFinite);
@@ -276,20 +288,20 @@ fn is_unlimited(burst: f64) -> bool {
     to_i32(burst) == -1 && floor(burst) >= burst
 }
 
-/// A number of a [`DeciderSpec`].
+/// The name of a [`DeciderSpec`] field that failed validation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SpecField {
-    /// `target`.
+    /// The `target` field.
     Target,
-    /// `total_per_pod`.
+    /// The `total_per_pod` field.
     TotalPerPod,
-    /// `target_burst_capacity`.
+    /// The `target_burst_capacity` field.
     TargetBurstCapacity,
-    /// `panic_threshold`.
+    /// The `panic_threshold` field.
     PanicThreshold,
-    /// `max_scale_up_rate`.
+    /// The `max_scale_up_rate` field.
     MaxScaleUpRate,
-    /// `max_scale_down_rate`.
+    /// The `max_scale_down_rate` field.
     MaxScaleDownRate,
 }
 
@@ -302,18 +314,18 @@ words!(SpecField {
     MaxScaleDownRate => "max_scale_down_rate",
 });
 
-/// Why a [`DeciderSpec`] makes no sense.
+/// An invalid value in a [`DeciderSpec`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum SpecError {
-    /// Must be a finite number above zero.
+    /// The field is not a finite number above zero.
     #[error("{0} must be a number above 0")]
     NotPositive(SpecField),
-    /// Must be a finite number and not below zero; the burst capacity may be -1, too.
+    /// The field is negative or not finite. The burst capacity may be -1, which means unlimited.
     #[error("{0} must be a number and not negative")]
     Negative(SpecField),
 }
 
-/// A load is infinite or not a number.
+/// The error for a load value that is infinite or NaN.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("the load is not a finite number")]
 pub struct NotFinite;

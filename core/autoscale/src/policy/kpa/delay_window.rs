@@ -13,7 +13,7 @@ use crate::Micros;
 /// The time between two ticks of Knative's autoscaler, and the width of a bucket.
 pub const TICK_INTERVAL: Micros = Micros::from_secs(2);
 
-/// The maximum over a sliding window of time.
+/// A sliding-window maximum of desired pod counts, which implements the scale-down delay.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct DelayWindow {
@@ -24,8 +24,9 @@ pub struct DelayWindow {
 }
 
 impl DelayWindow {
-    /// A window of this length; `None` without a delay. A window of one bucket would not be the
-    /// same as none: of two answers in one bucket it takes the larger, not the later.
+    /// Creates a window of length `delay`, or returns `None` if `delay` is zero.
+    ///
+    /// A one-bucket window differs from no window: of two counts in the same bucket, it returns the larger.
     pub fn new(delay: Micros) -> Option<Self> {
         (delay > Micros::ZERO).then(|| Self {
             buckets: delay.0.div_ceil(TICK_INTERVAL.0),
@@ -33,7 +34,7 @@ impl DelayWindow {
         })
     }
 
-    /// Adds the answer of `now` and returns the largest of the window.
+    /// Records the pod count desired at `now`, and returns the largest count in the window.
     ///
     /// A clock that goes backwards stays in the newest bucket.
     pub fn record(&mut self, now: Micros, pods: u32) -> u32 {

@@ -18,7 +18,7 @@ use crate::policy::signal::Seen;
 /// The most buckets of a window.
 const MAX_BUCKETS: u64 = 3_600;
 
-/// What a [`Kpa`] remembers. Its size depends on the settings alone.
+/// The state that a [`Kpa`] keeps between evaluations. Its size depends only on the settings.
 #[derive(Clone, Debug, Default, PartialEq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
@@ -42,7 +42,7 @@ struct Windows {
 }
 
 impl KpaState {
-    /// What the decider remembers, once there was an evaluation.
+    /// Returns the decider's state, or `None` before the first evaluation with load data.
     pub const fn decider(&self) -> Option<&State> {
         self.decider.as_ref()
     }

@@ -15,7 +15,7 @@
 //! | a removal waits until it was wanted for the whole delay | `delay_window` |
 //! | the last pod goes only when requests are buffered elsewhere | `scale_to_zero` |
 //!
-//! [`Kpa`] puts them together for a fleet of nodes; its [`KpaRecord`] keeps every number.
+//! [`Kpa`] combines these stages for a fleet of nodes, and [`KpaRecord`] holds the intermediate values.
 //!
 //! Knative computes in IEEE doubles, and so does this copy, with the same operations in the same
 //! order. After `knative/serving`, `pkg/autoscaler/scaling/autoscaler.go`,
@@ -23,8 +23,8 @@
 //!
 //! # Choosing types
 //!
-//! A host needs [`Kpa`] and its settings. The records, rules and reasons are for tools that explain a decision; the
-//! stages and what they take and return, for programs that hold one of them against the original.
+//! To run the strategy, you need only [`Kpa`] and its settings. Use the records, rules and reasons to explain a
+//! decision, and the individual stages to compare results with Knative.
 
 mod average_window;
 mod decider;

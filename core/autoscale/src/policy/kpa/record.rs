@@ -12,23 +12,23 @@ use crate::policy::signal::Seen;
 use crate::words::{Nodes, Span, steps_in_words, words};
 use crate::{Step, StepName};
 
-/// One evaluation of a [`Kpa`](super::Kpa).
+/// The result and intermediate values of one [`Kpa`](super::Kpa) evaluation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct KpaRecord {
-    /// The size before.
+    /// The fleet size before the evaluation.
     pub current: u32,
-    /// The load as it was seen.
+    /// The current load sample, or `None` if it is missing.
     pub seen: Option<Seen>,
-    /// The averages and the tick; `None` if there was no load in the whole stable window.
+    /// The load averages and the decider's result, or `None` if the stable window has no samples.
     pub reading: Option<Reading>,
-    /// What became of a wish for no nodes, where that is allowed.
+    /// The scale-to-zero decision, present if no nodes are needed and the bounds allow zero.
     pub sleep: Option<Sleep>,
-    /// The size that it wants.
+    /// The fleet size that the strategy proposes.
     pub nodes: u32,
 }
 
-/// The two averages and what came of them.
+/// The stable and panic load averages, with the decider's result for them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Reading {
@@ -36,40 +36,40 @@ pub struct Reading {
     pub stable: i64,
     /// The load over the panic window, in thousandths, rounded down.
     pub panic: i64,
-    /// Every number of the tick.
+    /// The decider's result and intermediate values.
     pub tick: Tick,
 }
 
-/// What became of a wish for no nodes.
+/// The scale-to-zero outcome of an evaluation that needs no nodes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Sleep {
-    /// What was decided.
+    /// The scale-to-zero decision.
     pub decision: ZeroDecision,
 }
 
-/// The rule that decided.
+/// The rule that determined the size proposed by the Knative strategy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum KpaRule {
-    /// The load over the stable window.
+    /// The average load over the stable window determined the size.
     StableWindow,
-    /// The load over the panic window, which was larger.
+    /// The average load over the panic window needed more nodes and determined the size.
     PanicWindow,
-    /// A panic removes nothing.
+    /// Panic mode prevented a scale-down.
     Panic,
-    /// One step up may not be larger.
+    /// The maximum scale-up rate limited the size.
     MaxScaleUpRate,
-    /// One step down may not be larger.
+    /// The maximum scale-down rate limited the size.
     MaxScaleDownRate,
-    /// If there are any nodes, there are this many.
+    /// The size was raised to the activation scale, the minimum for a fleet with any load.
     ActivationScale,
-    /// More nodes were needed within the delay.
+    /// More nodes were needed within the scale-down delay, so they are kept.
     ScaleDownDelay,
-    /// The way from one node to none.
+    /// The scale-to-zero procedure determined the size.
     ScaleToZero,
-    /// There was no load to be seen in the whole stable window.
+    /// The stable window has no load samples, so the size is unchanged.
     MissingData,
 }
 
@@ -86,12 +86,12 @@ words!(KpaRule {
 });
 
 impl KpaRecord {
-    /// The answer before the guards.
+    /// Returns the proposed fleet size, before guards are applied.
     pub const fn nodes(&self) -> u32 {
         self.nodes
     }
 
-    /// The rule that bound.
+    /// Returns the rule that determined the proposed size.
     pub fn rule(&self) -> KpaRule {
         match (&self.reading, &self.sleep) {
             (None, _) => KpaRule::MissingData,
@@ -100,7 +100,7 @@ impl KpaRecord {
         }
     }
 
-    /// The load, the two needs, the mode, the rates and the delay, in words.
+    /// Returns the steps that explain the decision: load, proposals, rate limits, mode and scale-down delay.
     pub fn steps(&self) -> Vec<Step> {
         let mut steps = Vec::with_capacity(6);
         steps.push((StepName::Demand, self.demand_step()));
@@ -117,7 +117,9 @@ impl KpaRecord {
         steps_in_words(binding_step(self.rule()), steps)
     }
 
-    /// The averages and what they need: `the average load of 7.412 needs 11 nodes, and …`.
+    /// Returns a description of the two load averages and the node count that each needs.
+    ///
+    /// For example: `the average load of 7.412 needs 11 nodes, and …`.
     pub fn evidence(&self) -> String {
         match &self.reading {
             None => String::from("no load was reported during the stable window"),
@@ -156,7 +158,7 @@ impl KpaRecord {
 }
 
 impl Tick {
-    /// The rule without which the answer would have been another one.
+    /// Returns the rule that determined the desired pod count.
     pub fn rule(&self) -> KpaRule {
         if self.desired != self.undelayed {
             return KpaRule::ScaleDownDelay;
@@ -262,7 +264,7 @@ impl fmt::Display for Sleep {
 }
 
 impl ZeroDecision {
-    /// How long nothing changes, if that is known.
+    /// Returns the remaining wait, or `None` if the decision involves no wait or its length is unknown.
     pub const fn remaining(&self) -> Option<Micros> {
         match self {
             Self::KeepOne { remaining } => Some(*remaining),

@@ -7,22 +7,22 @@
 
 use crate::Micros;
 
-/// How, and whether, the last pod goes. The defaults are Knative's.
+/// The settings for removing the last pod when there is no load. The defaults are Knative's.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schema", schemars(inline))]
 #[cfg_attr(feature = "serde", serde(default, deny_unknown_fields))]
 pub struct ScaleToZero {
-    /// Without, one pod stays.
+    /// Whether the fleet may scale to zero. If `false`, one pod stays.
     pub enabled: bool,
-    /// How long requests must have gone through the buffer before the last pod goes.
+    /// How long requests must have been routed through the request buffer before the last pod is removed.
     #[cfg_attr(feature = "serde", serde(rename = "grace_period_micros"))]
     pub grace_period: Micros,
-    /// How long the last pod stays after the load is gone, at least.
+    /// The minimum time that the last pod is kept after the load is gone.
     #[cfg_attr(feature = "serde", serde(rename = "pod_retention_micros"))]
     pub pod_retention: Micros,
-    /// How long a start may take before it counts as failed.
+    /// How long scaling up from zero may take before it counts as failed.
     #[cfg_attr(feature = "serde", serde(rename = "activation_timeout_micros"))]
     pub activation_timeout: Micros,
 }
@@ -39,53 +39,53 @@ impl Default for ScaleToZero {
     }
 }
 
-/// Where the pods are between asleep and serving.
+/// The activity state of a workload that can scale to zero: activating, active or inactive.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum Activity {
-    /// Pods were ordered and none serves yet.
+    /// Pods were requested, but none is ready yet.
     Activating {
-        /// Since when.
+        /// The time when activation began.
         since: Micros,
     },
-    /// There is load.
+    /// The workload is serving load.
     Active {
-        /// Since when.
+        /// The time when the workload became active.
         since: Micros,
     },
-    /// The load is gone.
+    /// The workload has no load.
     Inactive {
-        /// Since when.
+        /// The time when the workload became inactive.
         since: Micros,
-        /// Since when requests go through the buffer; `None` while that is not confirmed.
+        /// The time since which requests are routed through the buffer, or `None` until that is confirmed.
         buffered_since: Option<Micros>,
     },
 }
 
-/// What happens when no pod is needed.
+/// The next step of the scale-to-zero procedure.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum ZeroDecision {
-    /// There should be this many pods.
+    /// Scale to this number of pods.
     Scale(u32),
-    /// There should be one until the stable window has seen no load at all.
+    /// Keep one pod until the workload has been active for a whole stable window.
     KeepOne {
-        /// How long that still takes.
+        /// The time for which the last pod must still be kept.
         remaining: Micros,
     },
-    /// Requests should go through the buffer from now on; the pods stay for the moment.
+    /// Route requests through the buffer from now on, and keep the pods for now.
     Deactivate,
-    /// Nothing changes yet.
+    /// Keep the current pod count and wait.
     Wait {
-        /// How long, if that is known.
+        /// The remaining wait, or `None` if it is unknown.
         remaining: Option<Micros>,
     },
 }
 
 impl ScaleToZero {
-    /// What becomes of `desired` pods. Everything but zero passes.
+    /// Decides whether to scale to zero at `now`. A `desired` count above zero is passed through unchanged.
     pub fn decide(
         &self,
         desired: u32,
@@ -146,8 +146,9 @@ impl ScaleToZero {
     }
 }
 
-/// `pods` within Knative's bounds, in which a largest number of zero means that there is none.
-/// Of crossed bounds the lower one counts for fewer pods, the upper one for more.
+/// Clamps `pods` to Knative's bounds, where a `max_pods` of zero means no upper limit.
+///
+/// If the bounds are crossed, `min_pods` is checked first.
 pub const fn apply_bounds(min_pods: u32, max_pods: u32, pods: u32) -> u32 {
     if pods < min_pods {
         min_pods

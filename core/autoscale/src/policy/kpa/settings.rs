@@ -11,62 +11,62 @@ use crate::policy::double::from_i64;
 use crate::policy::signal::Signal;
 use crate::words::words;
 
-/// The numbers of a [`Kpa`], unchecked.
+/// The unvalidated settings of the Knative Pod Autoscaler strategy.
 ///
-/// In JSON every field may be left out, and times are microseconds. Loads are thousandths of the
-/// signal's unit.
+/// In JSON, every field is optional and times are in microseconds. Loads are in thousandths of the signal's unit.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "serde", serde(default, deny_unknown_fields))]
 pub struct KpaSettings {
-    /// What is taken for the load.
+    /// The signal that measures the load.
     pub signal: Signal,
     /// The load that one node can carry (`container-concurrency-target-default`).
     #[cfg_attr(feature = "schema", schemars(range(min = 1)))]
     pub capacity_per_node: i64,
-    /// How much of that it should carry, in percent
-    /// (`container-concurrency-target-percentage`).
+    /// The target load per node, in percent of its capacity (`container-concurrency-target-percentage`).
     #[cfg_attr(feature = "schema", schemars(range(min = 1, max = 100)))]
     pub target_percentage: u32,
-    /// Spare capacity to keep for bursts; -1 for unlimited (`target-burst-capacity`). It says
-    /// whether requests should go through a buffer, and changes no number of nodes.
+    /// The spare capacity to keep for bursts, or -1 for unlimited (`target-burst-capacity`). It determines whether
+    /// requests should be buffered, and does not affect the node count.
     #[cfg_attr(feature = "schema", schemars(range(min = -1)))]
     pub target_burst_capacity: i64,
-    /// The stable window; whole seconds in Knative, from 6 s to an hour.
+    /// The length of the stable averaging window, from 6 s to one hour. Knative uses whole seconds.
     #[cfg_attr(feature = "serde", serde(rename = "stable_window_micros"))]
     #[cfg_attr(
         feature = "schema",
         schemars(range(min = 6_000_000, max = 3_600_000_000_u64))
     )]
     pub stable_window: Micros,
-    /// The panic window in percent of the stable one, from 1 to 100.
+    /// The length of the panic window in percent of the stable window, from 1 to 100.
     #[cfg_attr(feature = "schema", schemars(range(min = 1, max = 100)))]
     pub panic_window_percentage: u32,
-    /// How many times the ready nodes must be needed to panic, in percent; above 100.
+    /// The ratio of needed nodes to ready nodes at which panic mode starts, in percent, from 110 to 1,000.
     #[cfg_attr(feature = "schema", schemars(range(min = 110, max = 1_000)))]
     pub panic_threshold_percentage: u32,
-    /// By which factor the fleet may grow at once, in thousandths; above 1,000.
+    /// The largest factor by which the fleet may grow in one step, in thousandths. Must be above 1,000.
     #[cfg_attr(feature = "schema", schemars(range(min = 1_001)))]
     pub max_scale_up_rate: i64,
-    /// By which factor the fleet may shrink at once, in thousandths; above 1,000.
+    /// The largest factor by which the fleet may shrink in one step, in thousandths. Must be above 1,000.
     #[cfg_attr(feature = "schema", schemars(range(min = 1_001)))]
     pub max_scale_down_rate: i64,
-    /// How long fewer nodes must have been enough before they are fewer; up to an hour.
+    /// How long a lower node count must have been sufficient before scaling down. At most one hour.
     #[cfg_attr(feature = "serde", serde(rename = "scale_down_delay_micros"))]
     #[cfg_attr(feature = "schema", schemars(range(max = 3_600_000_000_u64)))]
     pub scale_down_delay: Micros,
-    /// The fewest nodes unless there are none.
+    /// The minimum node count whenever there is any load.
     pub activation_scale: u32,
-    /// How the samples of a window become one number.
+    /// The method for averaging the samples in a window.
     pub aggregation: Aggregation,
-    /// How, and whether, the last node goes.
+    /// The settings for removing the last node when there is no load.
     pub scale_to_zero: ScaleToZero,
 }
 
 impl Default for KpaSettings {
-    /// Knative's: 70 % of what a node can carry, 60 s and a tenth of that, panic at 200 %, up a
-    /// thousandfold, down by half, a burst of 2.11 nodes (211 requests at 100 per pod), no delay.
+    /// Returns Knative's defaults.
+    ///
+    /// These are a target of 70%, a stable window of 60 s, a panic window of 6 s, panic at 200%, scaling up by at most
+    /// a factor of 1,000 and down by at most half, a burst of 2.11 nodes (211 requests at 100 per pod), and no delay.
     fn default() -> Self {
         Self {
             signal: Signal::Work,
@@ -86,7 +86,7 @@ impl Default for KpaSettings {
     }
 }
 
-/// The Knative pod autoscaler with settings that make sense.
+/// The Knative Pod Autoscaler strategy, with validated settings.
 #[derive(Clone, Debug, PartialEq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -105,7 +105,22 @@ impl Kpa {
     /// How often Knative's autoscaler evaluates.
     pub const USUAL_INTERVAL: Micros = super::TICK_INTERVAL;
 
-    /// An autoscaler with these settings.
+    /// Validates `settings` and creates the strategy.
+    ///
+    /// ```
+    /// use quorate::autoscale::kpa::{Kpa, KpaSettings};
+    /// use quorate::autoscale::{Bounds, Guards, Policy, Strategy};
+    ///
+    /// let kpa = Kpa::new(KpaSettings { target_percentage: 60, ..KpaSettings::default() })?;
+    /// // This strategy can scale to zero.
+    /// let policy = Policy::new(Strategy::Kpa(kpa), Guards::within(Bounds::new(0, 20)?))?;
+    /// assert_eq!(policy.evaluation_interval(), Kpa::USUAL_INTERVAL);
+    /// # Ok::<(), Box<dyn core::error::Error>>(())
+    /// ```
+    ///
+    /// # Errors
+    ///
+    /// Fails if the stable window, the scale-down delay, a percentage, a rate or a capacity is out of range.
     pub fn new(settings: KpaSettings) -> Result<Self, KpaError> {
         let hour = Micros::from_secs(3_600);
         if settings.stable_window < Micros::from_secs(6) || settings.stable_window > hour {
@@ -140,7 +155,7 @@ impl Kpa {
         Ok(Self { settings, decider })
     }
 
-    /// True if the load is known only where there are nodes.
+    /// Returns whether measuring the load signal requires at least one node.
     pub const fn needs_a_node(&self) -> bool {
         self.settings.signal.needs_a_node()
     }
@@ -179,14 +194,14 @@ impl Default for Kpa {
 
 checked!(KpaSettings => Kpa, KpaError);
 
-/// A percentage of a [`KpaSettings`].
+/// The name of a percentage field of [`KpaSettings`] that is out of range.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Percentage {
-    /// `target_percentage`, 1 to 100.
+    /// The `target_percentage` field, which must be from 1 to 100.
     Target,
-    /// `panic_window_percentage`, 1 to 100.
+    /// The `panic_window_percentage` field, which must be from 1 to 100.
     PanicWindow,
-    /// `panic_threshold_percentage`, 110 to 1,000.
+    /// The `panic_threshold_percentage` field, which must be from 110 to 1,000.
     PanicThreshold,
 }
 
@@ -196,7 +211,7 @@ words!(Percentage {
     PanicThreshold => "panic_threshold_percentage must be from 110 to 1000",
 });
 
-/// Why settings of a [`Kpa`] make no sense.
+/// Invalid settings for a [`Kpa`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum KpaError {
     /// The stable window is shorter than 6 s or longer than an hour.
@@ -208,15 +223,15 @@ pub enum KpaError {
     /// A percentage is out of its range.
     #[error("{which}, not {percentage}")]
     Percentage {
-        /// Which.
+        /// The setting that is out of range.
         which: Percentage,
-        /// What it is.
+        /// The rejected value, in percent.
         percentage: u32,
     },
-    /// A rate of at most one allows no change.
+    /// A scaling rate is at most 1,000 thousandths, which would allow no change.
     #[error("a scaling rate must be above 1000 thousandths, not {0}")]
     Rate(i64),
-    /// A number that the decider refuses.
+    /// A decider parameter derived from the settings is invalid.
     #[error(transparent)]
     Spec(SpecError),
 }

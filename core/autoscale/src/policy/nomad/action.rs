@@ -6,25 +6,25 @@ use core::fmt;
 use crate::fixed::Decimal;
 use crate::words::words;
 
-/// The count that stands for "nothing is really done" in a dry run.
+/// The placeholder count that marks an action as a dry run, which changes nothing.
 pub const DRY_RUN_COUNT: i64 = -1;
 
-/// A direction of scaling, from the riskiest to the safest.
+/// A scaling direction, ordered from the riskiest (down) to the safest (up).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum Direction {
-    /// Fewer.
+    /// Scale down.
     Down,
-    /// As many as now.
+    /// Keep the current count.
     #[default]
     None,
-    /// More.
+    /// Scale up.
     Up,
 }
 
 impl Direction {
-    /// The direction from one count to another.
+    /// Returns the direction of a change from `current` to `wanted`.
     pub const fn between(current: i64, wanted: i64) -> Self {
         if wanted > current {
             Self::Up
@@ -42,43 +42,44 @@ words!(Direction {
     Up => "up",
 });
 
-/// Why an action has its count. The words are Nomad's.
+/// The reason for an action's count. It displays with Nomad's wording.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum Reason {
-    /// The metric is this many times its target.
+    /// The count was scaled by the ratio of the metric to its target.
     Factor {
-        /// Where to.
+        /// The scaling direction.
         direction: Direction,
-        /// The metric divided by its target, or the metric itself if the target is zero; in
-        /// millionths, which is as far as Nomad writes it.
+        /// The metric divided by its target, in millionths (the precision that Nomad prints).
+        ///
+        /// If the target is zero, this is the metric itself.
         factor_micro: i64,
     },
-    /// Enough samples lie within the bounds of the step.
+    /// Enough samples lie within the bounds of a threshold check.
     WithinBounds {
-        /// Where to.
+        /// The scaling direction.
         direction: Direction,
     },
-    /// The metric is the count.
+    /// A pass-through check used the metric's value as the count.
     MetricIs {
-        /// Where to.
+        /// The scaling direction.
         direction: Direction,
-        /// The metric, without its fraction.
+        /// The metric's value, truncated to an integer.
         metric: i64,
     },
-    /// The count is fixed.
+    /// A fixed-value check set the count.
     FixedValue {
-        /// Where to.
+        /// The scaling direction.
         direction: Direction,
-        /// The count.
+        /// The configured fixed count.
         fixed: i64,
     },
-    /// The count was outside the limits.
+    /// The count was clamped to the minimum or maximum.
     Capped {
-        /// The count before.
+        /// The count before clamping.
         from: i64,
-        /// The count now.
+        /// The count after clamping.
         to: i64,
     },
 }
@@ -109,37 +110,36 @@ impl fmt::Display for Reason {
     }
 }
 
-/// What happened to an action on its way.
+/// An action's metadata: its count before capping, earlier reasons and dry-run count.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
 pub struct Meta {
     /// The count before it was capped, if it was (`count.original`; `count.capped` is true then).
     pub count_original: Option<i64>,
-    /// The reasons that later ones have replaced, oldest first (`reason_history`).
+    /// The action's earlier reasons, oldest first (`reason_history`).
     pub reason_history: Vec<Reason>,
-    /// The count that is not set because this is a dry run (`dry_run.count`).
+    /// The count that would have been set if this were not a dry run (`dry_run.count`).
     pub dry_run_count: Option<i64>,
 }
 
-/// What a check wants done.
+/// A scaling action proposed by a check: a count, a direction and a reason.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
 pub struct Action {
-    /// How many there should be. Means nothing without a direction; [`DRY_RUN_COUNT`] in a dry
-    /// run.
+    /// The desired count. It is meaningless if the direction is `None`, and [`DRY_RUN_COUNT`] in a dry run.
     pub count: i64,
-    /// Where that is from the current count.
+    /// The scaling direction, relative to the current count.
     pub direction: Direction,
-    /// Why; `None` without a direction.
+    /// The reason for the count, or `None` if the action changes nothing.
     pub reason: Option<Reason>,
-    /// What happened to it on its way.
+    /// Metadata about capping, earlier reasons and dry runs.
     pub meta: Meta,
 }
 
 impl Action {
-    /// Nothing is to be done.
+    /// The action that changes nothing.
     pub const NONE: Self = Self {
         count: 0,
         direction: Direction::None,
@@ -161,15 +161,17 @@ impl Action {
         }
     }
 
-    /// The count, if there is a direction.
+    /// Returns the desired count, or `None` if the action has no scaling direction.
     pub fn wanted(&self) -> Option<i64> {
         (self.direction != Direction::None).then_some(self.count)
     }
 
-    /// Brings the count within the limits and keeps its reason. The direction stays: a check that
-    /// wants more of a fleet that is at its limit still votes for more. A dry run is not capped.
+    /// Clamps the count to `min..=max`, and moves the previous reason to the history if the count changes.
     ///
-    /// Of crossed limits the lower one is tested first.
+    /// The direction is unchanged, so a check that wants to grow a fleet at its maximum still votes for scaling up. A
+    /// dry run is not capped.
+    ///
+    /// If the limits are crossed, `min` is checked first.
     pub fn cap(&mut self, min: i64, max: i64) {
         let capped = if self.count < min {
             min
@@ -189,7 +191,7 @@ impl Action {
         self.count = capped;
     }
 
-    /// Makes this an action that changes nothing but is told about.
+    /// Turns the action into a dry run, which is reported but does not change the count.
     pub const fn set_dry_run(&mut self) {
         self.meta.dry_run_count = Some(self.count);
         self.count = DRY_RUN_COUNT;

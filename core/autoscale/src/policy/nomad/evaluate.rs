@@ -13,7 +13,7 @@ use crate::{Executed, Rule};
 /// The most samples of one check; older ones are forgotten.
 const MAX_SAMPLES: usize = 64;
 
-/// What a [`Nomad`] remembers. Its size depends on the settings alone.
+/// The state that a [`Nomad`] strategy keeps between evaluations. Its size depends only on the settings.
 #[derive(Clone, Debug, Default, PartialEq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
@@ -35,7 +35,7 @@ struct Series {
 }
 
 impl NomadState {
-    /// Where the policy is between idle and cooldown.
+    /// Returns the handler, which tracks whether the policy is idle, waiting, scaling or in cooldown.
     pub const fn handler(&self) -> &Handler {
         &self.handler
     }

@@ -11,22 +11,23 @@
 use super::{Action, Direction};
 use crate::Micros;
 
-/// How long nothing is done after an action. In JSON the time after a way up is the other one if it is
-/// left out.
+/// The waiting times after scaling actions.
+///
+/// In JSON, the scale-up cooldown defaults to the general cooldown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(from = "WrittenCooldowns"))]
 pub struct Cooldowns {
-    /// After every action but a way up.
+    /// The cooldown after every action except a scale-up.
     #[cfg_attr(feature = "serde", serde(rename = "cooldown_micros"))]
     pub cooldown: Micros,
-    /// After a way up; mostly shorter, so that a surge is followed.
+    /// The cooldown after a scale-up. It is usually shorter, so that the fleet can follow a surge.
     #[cfg_attr(feature = "serde", serde(rename = "cooldown_on_scale_up_micros"))]
     pub cooldown_on_scale_up: Micros,
 }
 
 impl Cooldowns {
-    /// The same time after every action.
+    /// Creates cooldowns of the same length for both directions.
     pub const fn both(cooldown: Micros) -> Self {
         Self {
             cooldown,
@@ -34,7 +35,7 @@ impl Cooldowns {
         }
     }
 
-    /// The time after an action in this direction.
+    /// Returns the cooldown that follows an action in `direction`.
     pub const fn after(self, direction: Direction) -> Micros {
         match direction {
             Direction::Up => self.cooldown_on_scale_up,
@@ -72,46 +73,46 @@ impl From<WrittenCooldowns> for Cooldowns {
     }
 }
 
-/// Where a policy is.
+/// The phase of a policy's handler: idle, waiting, scaling or in cooldown.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum HandlerState {
-    /// Ready to act.
+    /// No action is pending, and a new action may start.
     #[default]
     Idle,
-    /// An action waits for its turn.
+    /// An action is waiting for its turn to execute.
     WaitingTurn,
     /// An action is being carried out.
     Scaling,
-    /// An action was carried out.
+    /// An action has completed and started a cooldown.
     Cooldown {
-        /// It lasts up to and including this moment.
+        /// The last instant of the cooldown, inclusive.
         until: Micros,
     },
 }
 
-/// What becomes of an action.
+/// The handler's response to a proposed action.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum Offer {
-    /// It does nothing, so nothing is done.
+    /// The action changes nothing and is ignored.
     NotNeeded,
-    /// It comes too early and is dropped.
+    /// The action is not executed because a cooldown is active.
     OnCooldown {
-        /// How long the cooldown still lasts.
+        /// The remaining cooldown time.
         remaining: Micros,
     },
-    /// It replaces the one that waits.
+    /// The action replaces another action that is waiting for its turn.
     Waiting,
-    /// Another one is being carried out.
+    /// Another action is currently being executed.
     Scaling,
-    /// It waits for its turn from now on.
+    /// The action is accepted and now waits for its turn to execute.
     RequestSlot,
 }
 
-/// The states of one policy, and the action that is next.
+/// The state machine that queues a policy's scaling actions and enforces its cooldown.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
@@ -122,10 +123,10 @@ pub struct Handler {
 }
 
 impl Handler {
-    /// A handler for a target that was last scaled at `last_event`.
+    /// Creates a handler for a target that was last scaled at `last_event`.
     ///
-    /// It is not known in which direction that was, so the shorter cooldown counts from then on.
-    /// This is what makes a restart harmless.
+    /// The direction of that event is unknown, so the shorter cooldown applies from then on. A restart therefore does
+    /// not skip the cooldown.
     pub fn created(cooldowns: Cooldowns, last_event: Option<Micros>, now: Micros) -> Self {
         let shorter = cooldowns.cooldown.min(cooldowns.cooldown_on_scale_up);
         let state = match last_event.map(|at| at + shorter) {
@@ -135,19 +136,19 @@ impl Handler {
         Self { state, next: None }
     }
 
-    /// Where the policy is.
+    /// Returns the current phase: idle, waiting, scaling or in cooldown.
     pub const fn state(&self) -> HandlerState {
         self.state
     }
 
-    /// The newest action that was needed.
+    /// Returns the most recently offered scaling action, or `None` if none was offered since the last success.
     pub const fn next_action(&self) -> Option<&Action> {
         self.next.as_ref()
     }
 
-    /// Takes the action that the checks agreed on.
+    /// Submits the checks' winning action, and returns whether it is queued, blocked or unnecessary.
     ///
-    /// A cooldown ends *after* its last moment, and only when there is something to do.
+    /// A cooldown includes its last instant. The handler leaves it only when a later action needs a change.
     pub fn offer(&mut self, action: Action, now: Micros) -> Offer {
         if action.direction == Direction::None {
             return Offer::NotNeeded;
@@ -166,8 +167,7 @@ impl Handler {
         }
     }
 
-    /// It is the turn of the waiting action, which is returned: the newest one. `None` if none
-    /// waits.
+    /// Starts executing the newest waiting action and returns it, or returns `None` if no action is waiting.
     pub fn granted(&mut self) -> Option<&Action> {
         if self.state != HandlerState::WaitingTurn {
             return None;
@@ -176,7 +176,7 @@ impl Handler {
         self.next.as_ref()
     }
 
-    /// The action was carried out.
+    /// Records that the action completed at `now`, and starts the cooldown for `direction`.
     pub fn succeeded(&mut self, direction: Direction, cooldowns: Cooldowns, now: Micros) {
         self.state = HandlerState::Cooldown {
             until: now + cooldowns.after(direction),
@@ -184,7 +184,7 @@ impl Handler {
         self.next = None;
     }
 
-    /// The turn did not come in time, or the action failed.
+    /// Records that the action failed or timed out waiting for its turn, and makes the handler idle.
     pub fn failed(&mut self) {
         self.state = HandlerState::Idle;
     }

@@ -12,29 +12,30 @@ use super::{Action, Direction};
 #[cfg_attr(feature = "schema", schemars(inline))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum OnError {
-    /// The check does not vote.
+    /// Ignore the failed check and use the other checks.
     #[default]
     Ignore,
-    /// Nothing is done at all.
+    /// Abort the evaluation without scaling.
     Fail,
 }
 
-/// What to do if a check fails: what the check says, else what the policy says, else ignore it.
+/// Returns how to handle a failed check: the check's setting, otherwise the policy's, otherwise `Ignore`.
 pub fn on_error(check: Option<OnError>, policy: Option<OnError>) -> OnError {
     check.or(policy).unwrap_or_default()
 }
 
-/// The vote of one check.
+/// One check's proposed action and group, as input to [`merge()`].
 #[derive(Clone, Copy, Debug)]
 pub struct Vote<'a> {
-    /// The group of the check; empty if it stands alone.
+    /// The name of the check's group, or an empty string if it has no group.
     pub group: &'a str,
-    /// What it wants; `None` if it has nothing to say.
+    /// The action that the check proposes, or `None` if it has no result.
     pub action: Option<&'a Action>,
 }
 
-/// The one of two actions that goes first: up before none before down, then the higher count.
-/// Of equals the first.
+/// Returns the safer of two actions: scaling up beats no change, which beats scaling down.
+///
+/// For the same direction, the higher count wins. A tie goes to `first`.
 pub fn preempt<'a>(first: &'a Action, second: &'a Action) -> &'a Action {
     if second_goes_first(first, second) {
         second
@@ -43,10 +44,10 @@ pub fn preempt<'a>(first: &'a Action, second: &'a Action) -> &'a Action {
     }
 }
 
-/// The number of the vote that wins; `None` if there is no vote.
+/// Returns the index of the vote with the safest action, or `None` if no vote has an action.
 ///
-/// Within a named group, votes for staying count only if all vote so. Of equal votes the earliest
-/// wins. O(n²) for n votes, of which there are few.
+/// Within a named group, votes for no change count only if the whole group votes that way. A tie goes to the earliest
+/// vote. O(n²) for n votes.
 pub fn merge(votes: &[Vote<'_>]) -> Option<usize> {
     winner(votes.len(), |at| votes[at])
 }

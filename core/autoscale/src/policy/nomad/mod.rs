@@ -1,10 +1,9 @@
 //! The algorithm of the Nomad Autoscaler: each check proposes a size, and the safest one wins.
 //!
-//! One formula over all metrics hides which of them asked for what. Here every check has one
-//! metric and one strategy and proposes a count for itself; the proposals are capped to the
-//! limits one by one and then merged: a way up beats staying, staying beats a way down, and of
-//! two counts in the same direction the larger one wins. Checks that look at the same thing can
-//! form a group, in which votes for staying count only if there is no other vote.
+//! Each check has one metric and one strategy, and proposes its own count, so you can see which metric asked for what.
+//! The proposals are capped to the limits one by one and then merged: scaling up beats no change, no change beats
+//! scaling down, and the larger of two counts in the same direction wins. Related checks can form a group, in which
+//! votes for no change count only if there is no other vote.
 //!
 //! | stage | file |
 //! |---|---|
@@ -13,7 +12,7 @@
 //! | the safest of several actions | `merge` |
 //! | idle, waiting, scaling, cooldown | `handler` |
 //!
-//! [`Nomad`] puts them together for a fleet of nodes; its [`NomadRecord`] keeps every number.
+//! [`Nomad`] combines these stages for a fleet of nodes, and [`NomadRecord`] holds the intermediate values.
 //!
 //! Nomad computes counts in IEEE doubles, noise included: 100 plus 10 % is 111, because
 //! 100 * 1.1 is a little more than 110 and is rounded up. This copy does the same. After
@@ -22,8 +21,8 @@
 //!
 //! # Choosing types
 //!
-//! A host needs [`Nomad`] and its settings. The records, rules and reasons are for tools that explain a decision; the
-//! stages and what they take and return, for programs that hold one of them against the original.
+//! To run the strategy, you need only [`Nomad`] and its settings. Use the records, rules and reasons to explain a
+//! decision, and the individual stages to compare results with Nomad.
 
 mod action;
 mod evaluate;

@@ -9,56 +9,56 @@ use crate::fixed::Milli;
 use crate::words::{Span, join, steps_in_words, words};
 use crate::{Step, StepName};
 
-/// One evaluation of a [`Nomad`](super::Nomad).
+/// The result and intermediate values of one [`Nomad`](super::Nomad) evaluation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct NomadRecord {
-    /// The size before.
+    /// The fleet size before the evaluation.
     pub current: u32,
-    /// What each check says, in the order of the checks.
+    /// Each check's result, in the order of the checks.
     pub checks: Vec<CheckRecord>,
-    /// The number of the check that had no data and stopped everything.
+    /// The index of the check whose missing data aborted the evaluation, if any.
     pub failed: Option<usize>,
-    /// The number of the check that won; `None` if none had anything to say.
+    /// The index of the winning check, or `None` if no check had a result or the evaluation was aborted.
     pub winner: Option<usize>,
-    /// What became of its action.
+    /// The handler's response to the winning action.
     pub offer: Offer,
-    /// The size that it wants.
+    /// The fleet size that the strategy proposes.
     pub nodes: u32,
 }
 
-/// One check.
+/// The result of one check in one evaluation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct CheckRecord {
-    /// The newest value, in thousandths; `None` if there is none now.
+    /// The signal's current value in thousandths, or `None` if it is missing.
     pub value: Option<i64>,
-    /// How many samples there are within the query window.
+    /// The number of samples within the query window.
     pub samples: u32,
-    /// What it wants; `None` without samples.
+    /// The action that the check proposes, or `None` if it needs samples and has none.
     pub action: Option<Action>,
 }
 
-/// The rule that decided.
+/// The rule that determined the size proposed by the Nomad strategy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum NomadRule {
-    /// A metric against its target.
+    /// A target-value check determined the size.
     TargetValue,
-    /// Enough samples in a tier.
+    /// A threshold check had enough samples within its bounds and determined the size.
     Threshold,
-    /// A metric that is the count.
+    /// A pass-through check used its metric's value as the size.
     PassThrough,
-    /// A count that is fixed.
+    /// A fixed-value check determined the size.
     FixedValue,
-    /// The limits of the count.
+    /// The size was clamped to the minimum or maximum.
     Limits,
     /// The safest check wants no change.
     NoChange,
-    /// The last action is too recent.
+    /// The cooldown after the last scaling action is still active.
     Cooldown,
-    /// A check had no data, and without it nothing may be done.
+    /// A check had no data and aborted the evaluation.
     FailedCheck,
     /// No check has any data.
     MissingData,
@@ -77,17 +77,17 @@ words!(NomadRule {
 });
 
 impl NomadRecord {
-    /// The answer before the guards.
+    /// Returns the proposed fleet size, before guards are applied.
     pub const fn nodes(&self) -> u32 {
         self.nodes
     }
 
-    /// What the winning check wants.
+    /// Returns the action of the winning check, or `None` if no check won.
     pub fn winning_action(&self) -> Option<&Action> {
         self.checks.get(self.winner?)?.action.as_ref()
     }
 
-    /// The rule that bound.
+    /// Returns the rule that determined the proposed size.
     pub fn rule(&self) -> NomadRule {
         if self.failed.is_some() {
             return NomadRule::FailedCheck;
@@ -108,7 +108,7 @@ impl NomadRecord {
         }
     }
 
-    /// The votes, the winner and the cooldown, in words.
+    /// Returns the steps that explain the decision: votes, winning check and cooldown.
     pub fn steps(&self) -> Vec<Step> {
         let binding = match self.rule() {
             NomadRule::FailedCheck | NomadRule::MissingData => StepName::Proposals,
@@ -123,7 +123,7 @@ impl NomadRecord {
         steps_in_words(binding, steps)
     }
 
-    /// The check that decided, and its reason.
+    /// Returns a description of the check that failed or won, or of all checks if none did.
     pub fn evidence(&self) -> String {
         match self.failed.or(self.winner) {
             Some(at) => self.check(at),

@@ -9,33 +9,33 @@ use crate::Micros;
 use crate::checked::checked;
 use crate::policy::signal::Signal;
 
-/// The numbers of a [`Nomad`], unchecked.
+/// The unvalidated settings of the Nomad Autoscaler strategy.
 ///
-/// In JSON every field may be left out, and times are microseconds; the cooldown after a way up is then
-/// the other one. The limits of the counts are the bounds in the guards.
+/// In JSON, every field is optional and times are in microseconds. Set the minimum and maximum fleet size in the
+/// guards.
 #[derive(Clone, Debug, PartialEq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schema", schemars(!from, default, deny_unknown_fields))]
 #[cfg_attr(feature = "serde", serde(from = "WrittenSettings"))]
 pub struct NomadSettings {
-    /// What is looked at, and by which strategy. At least one, at most [`Nomad::MAX_CHECKS`].
+    /// The checks, each with a signal and a strategy. There must be 1 to 64.
     #[cfg_attr(feature = "schema", schemars(length(min = 1, max = Nomad::MAX_CHECKS)))]
     pub checks: Vec<NomadCheck>,
-    /// How long nothing is done after every action but a way up.
+    /// The cooldown after every action except a scale-up.
     #[cfg_attr(feature = "serde", serde(rename = "cooldown_micros"))]
     pub cooldown: Micros,
-    /// How long nothing is done after a way up; a policy that leaves it out means the other cooldown.
+    /// The cooldown after a scale-up. If omitted, the general cooldown applies.
     #[cfg_attr(feature = "serde", serde(rename = "cooldown_on_scale_up_micros"))]
     #[cfg_attr(feature = "schema", schemars(with = "Option<Micros>"))]
     pub cooldown_on_scale_up: Micros,
-    /// What to do if a check has no data and does not say itself what then. Nomad ends the evaluation
-    /// since version 0.4.8, and so does a policy that leaves it out.
+    /// How to handle a check that has no data and no `on_error` of its own. The default aborts the evaluation, as Nomad
+    /// does since version 0.4.8.
     pub on_check_error: OnError,
 }
 
 impl Default for NomadSettings {
-    /// CPU at 70 %, five minutes of cooldown, no action while a check has no data.
+    /// Returns a CPU target of 70%, five-minute cooldowns, and no scaling while a check has no data.
     fn default() -> Self {
         let Cooldowns {
             cooldown,
@@ -102,33 +102,33 @@ impl From<WrittenSettings> for NomadSettings {
     }
 }
 
-/// One check. Its samples are in the unit of the signal: a CPU of 70 % is 0.7.
+/// A check that applies one strategy to one signal. Samples are in the signal's unit: 70% CPU is 0.7.
 #[derive(Clone, Debug, PartialEq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schema", schemars(inline))]
 #[cfg_attr(feature = "serde", serde(deny_unknown_fields))]
 pub struct NomadCheck {
-    /// Checks with the same name here vote together; empty to stand alone.
+    /// The name of the group of checks that vote together. Empty for no group.
     #[cfg_attr(feature = "serde", serde(default))]
     pub group: String,
-    /// What is looked at.
+    /// The signal that the check measures.
     pub signal: Signal,
-    /// How far back samples are looked at.
+    /// How long samples are kept for the check.
     #[cfg_attr(
         feature = "serde",
         serde(default = "usual_window", rename = "query_window_micros")
     )]
     pub query_window: Micros,
-    /// What is made of them.
+    /// The strategy that turns the samples into a proposed count.
     pub strategy: Check,
-    /// What to do without samples; `None` to leave that to the policy.
+    /// How to handle a lack of samples. If omitted, `on_check_error` applies.
     #[cfg_attr(feature = "serde", serde(default))]
     pub on_error: Option<OnError>,
 }
 
 impl NomadCheck {
-    /// A check on its own, over the samples of a minute.
+    /// Creates an ungrouped check with a query window of one minute.
     pub const fn new(signal: Signal, strategy: Check) -> Self {
         Self {
             group: String::new(),
@@ -144,7 +144,7 @@ const fn usual_window() -> Micros {
     Micros::from_secs(60)
 }
 
-/// The Nomad Autoscaler with settings that make sense.
+/// The Nomad Autoscaler strategy, with validated settings.
 #[derive(Clone, Debug, PartialEq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -161,10 +161,26 @@ impl Nomad {
     /// How often Nomad's agent evaluates a policy.
     pub const USUAL_INTERVAL: Micros = Micros::from_secs(10);
 
-    /// The most checks of a policy.
+    /// The maximum number of checks in a policy.
     pub const MAX_CHECKS: usize = 64;
 
-    /// A policy with these settings.
+    /// Validates `settings` and creates the strategy.
+    ///
+    /// ```
+    /// use quorate::autoscale::Signal;
+    /// use quorate::autoscale::nomad::{Check, Nomad, NomadCheck, NomadSettings, TargetValue};
+    ///
+    /// let check = NomadCheck::new(Signal::Cpu, Check::TargetValue(TargetValue::new(0.5)));
+    /// let nomad = Nomad::new(NomadSettings { checks: vec![check], ..NomadSettings::default() })?;
+    /// // Four nodes at 75% CPU must become six to reach 50%.
+    /// let action = nomad.settings().checks[0].strategy.run(4, &[0.75]);
+    /// assert_eq!(action.wanted(), Some(6));
+    /// # Ok::<(), quorate::autoscale::nomad::NomadError>(())
+    /// ```
+    ///
+    /// # Errors
+    ///
+    /// Fails if there are no checks or more than [`Self::MAX_CHECKS`], or if a check's strategy is invalid.
     pub fn new(settings: NomadSettings) -> Result<Self, NomadError> {
         let count = settings.checks.len();
         if count == 0 || count > Self::MAX_CHECKS {
@@ -178,14 +194,14 @@ impl Nomad {
         Ok(Self { settings })
     }
 
-    /// True if every check learns of the load from nodes alone.
+    /// Returns whether every check depends on node metrics, so that the strategy cannot scale up from zero.
     pub fn needs_a_node(&self) -> bool {
         self.settings.checks.iter().all(|check| {
             check.signal.needs_a_node() && !matches!(check.strategy, Check::FixedValue(_))
         })
     }
 
-    /// Both cooldowns.
+    /// Returns the general and scale-up cooldowns.
     pub const fn cooldowns(&self) -> Cooldowns {
         Cooldowns {
             cooldown: self.settings.cooldown,
@@ -202,18 +218,18 @@ impl Default for Nomad {
 
 checked!(NomadSettings => Nomad, NomadError);
 
-/// Why settings of a [`Nomad`] make no sense.
+/// Invalid settings for a [`Nomad`] strategy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NomadError {
     /// There is no check, or more than [`Nomad::MAX_CHECKS`].
     #[error("checks has {0} entries; it needs 1 to {most}", most = Nomad::MAX_CHECKS)]
     Checks(usize),
-    /// A strategy is refused.
+    /// A check's strategy is invalid.
     #[error("checks[{check}].strategy: {error}")]
     Strategy {
-        /// The number of its check, from zero.
+        /// The zero-based index of the check.
         check: usize,
-        /// Why.
+        /// The reason why the strategy is invalid.
         error: StrategyError,
     },
 }

@@ -8,93 +8,93 @@ use libm::{ceil, floor};
 use super::{Action, Direction, Reason};
 use crate::policy::double::{from_i64, to_i64};
 
-/// Keeps a metric at a target, by proportion (`target-value`).
+/// A check strategy that scales proportionally to keep a metric at a target (`target-value`).
 ///
-/// With a target of zero the metric itself is the factor: agents for a queue that should be empty.
+/// With a target of zero, the metric itself is the scaling factor. This suits a queue that should be empty.
 #[derive(Clone, Copy, Debug, PartialEq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schema", schemars(inline))]
 #[cfg_attr(feature = "serde", serde(deny_unknown_fields))]
 pub struct TargetValue {
-    /// What the metric should be.
+    /// The target value of the metric.
     pub target: f64,
-    /// How far the factor may be from 1 without anything being done; 0.01 is usual.
+    /// How far the ratio of metric to target may deviate from 1 without scaling. The default is 0.01.
     #[cfg_attr(feature = "serde", serde(default = "usual_threshold"))]
     pub threshold: f64,
-    /// The most that are added at once.
+    /// The maximum number of nodes added in one action.
     #[cfg_attr(feature = "serde", serde(default))]
     #[cfg_attr(feature = "schema", schemars(range(min = 0)))]
     pub max_scale_up: Option<i64>,
-    /// The most that are removed at once.
+    /// The maximum number of nodes removed in one action.
     #[cfg_attr(feature = "serde", serde(default))]
     #[cfg_attr(feature = "schema", schemars(range(min = 0)))]
     pub max_scale_down: Option<i64>,
 }
 
-/// Takes one step if enough samples lie in a range (`threshold`).
+/// A check strategy that changes the count when enough samples lie within a range (`threshold`).
 #[derive(Clone, Copy, Debug, PartialEq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schema", schemars(inline))]
 #[cfg_attr(feature = "serde", serde(deny_unknown_fields))]
 pub struct Tier {
-    /// A sample is in the range from here on.
+    /// The inclusive lower bound of the range, if any.
     #[cfg_attr(feature = "serde", serde(default))]
     pub lower_bound: Option<f64>,
-    /// A sample is in the range below this.
+    /// The exclusive upper bound of the range, if any.
     #[cfg_attr(feature = "serde", serde(default))]
     pub upper_bound: Option<f64>,
-    /// The step.
+    /// The change to apply to the count when the check triggers.
     pub change: TierChange,
-    /// How many samples must lie in the range; 5 is usual.
+    /// The number of samples that must lie within the range to trigger the change. The default is 5.
     #[cfg_attr(feature = "serde", serde(default = "usual_trigger"))]
     pub within_bounds_trigger: u32,
 }
 
-/// What a [`Tier`] does to the count.
+/// The change that a threshold check applies to the count.
 #[derive(Clone, Copy, Debug, PartialEq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schema", schemars(inline))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum TierChange {
-    /// Adds it; negative to remove.
+    /// Adds this number of nodes. A negative number removes nodes.
     Delta(i64),
-    /// Adds this many percent, rounded up, which takes away less than it adds.
+    /// Changes the count by this percentage, rounding the new count up.
     Percentage(f64),
-    /// Sets it. Not negative.
+    /// Sets the count to this value, which must not be negative.
     Value(#[cfg_attr(feature = "schema", schemars(range(min = 0)))] i64),
 }
 
-/// Always the same count (`fixed-value`).
+/// A check strategy that always proposes the same count (`fixed-value`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schema", schemars(inline))]
 #[cfg_attr(feature = "serde", serde(deny_unknown_fields))]
 pub struct FixedValue {
-    /// The count.
+    /// The node count to propose.
     #[cfg_attr(feature = "schema", schemars(range(min = 0)))]
     pub fixed: i64,
 }
 
-/// The metric is the count (`pass-through`).
+/// A check strategy that uses the metric's value as the count (`pass-through`).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schema", schemars(rename = "NomadLimits"))]
 #[cfg_attr(feature = "serde", serde(default, deny_unknown_fields))]
 pub struct PassThrough {
-    /// The most that are added at once.
+    /// The maximum number of nodes added in one action.
     #[cfg_attr(feature = "schema", schemars(range(min = 0)))]
     pub max_scale_up: Option<i64>,
-    /// The most that are removed at once.
+    /// The maximum number of nodes removed in one action.
     #[cfg_attr(feature = "schema", schemars(range(min = 0)))]
     pub max_scale_down: Option<i64>,
 }
 
-/// One of the strategies.
+/// The strategy by which a Nomad check turns samples into a proposed count.
 #[derive(Clone, Copy, Debug, PartialEq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -103,16 +103,20 @@ pub struct PassThrough {
 pub enum Check {
     /// Keeps a metric at a target.
     TargetValue(TargetValue),
-    /// Takes a step if enough samples lie in a range.
+    /// Changes the count when enough samples lie within a range.
     Threshold(Tier),
-    /// Always the same count.
+    /// Always proposes the same count.
     FixedValue(FixedValue),
-    /// The metric is the count.
+    /// Uses the metric's value as the count.
     PassThrough(PassThrough),
 }
 
 impl Check {
-    /// Refuses numbers that make no sense.
+    /// Validates the strategy's parameters.
+    ///
+    /// # Errors
+    ///
+    /// Fails if a number is not finite, a count or step limit is negative, or a threshold check has no bound.
     pub fn validate(&self) -> Result<(), StrategyError> {
         match self {
             Self::TargetValue(strategy) => strategy.validate(),
@@ -125,7 +129,7 @@ impl Check {
         }
     }
 
-    /// Runs the strategy.
+    /// Returns the action that the strategy proposes for the current `count` and the `samples`, oldest first.
     pub fn run(&self, count: i64, samples: &[f64]) -> Action {
         match self {
             Self::TargetValue(strategy) => strategy.run(count, samples),
@@ -137,7 +141,7 @@ impl Check {
 }
 
 impl TargetValue {
-    /// The usual strategy for this target.
+    /// Creates a strategy for `target` with a threshold of 0.01 and no step limits.
     pub const fn new(target: f64) -> Self {
         Self {
             target,
@@ -154,7 +158,7 @@ impl TargetValue {
         not_negative(self.max_scale_up, self.max_scale_down)
     }
 
-    /// The metric divided by the target, or the metric if the target is zero.
+    /// Returns the scaling factor: `metric` divided by the target, or `metric` itself if the target is zero.
     pub fn factor(&self, metric: f64) -> f64 {
         if self.target.abs() > 0.0 {
             metric / self.target
@@ -163,7 +167,7 @@ impl TargetValue {
         }
     }
 
-    /// Acts on the newest sample.
+    /// Returns the action that scales `count` by the ratio of the newest finite sample to the target.
     pub fn run(&self, count: i64, samples: &[f64]) -> Action {
         let Some(metric) = newest(samples) else {
             return Action::NONE;
@@ -197,8 +201,9 @@ impl TargetValue {
     }
 }
 
-/// Where a factor leads: nowhere within `threshold` around 1. From a count of zero there is only
-/// a way up.
+/// Returns the scaling direction for `factor`, with no change if it is within `threshold` of 1.
+///
+/// If `count` is zero, any positive factor means scaling up, and any other factor means no change.
 pub fn direction(count: i64, factor: f64, threshold: f64) -> Direction {
     if count == 0 {
         if factor > 0.0 {
@@ -233,7 +238,7 @@ impl Tier {
         }
     }
 
-    /// Acts on all samples.
+    /// Returns the action that applies the tier's change to `count` if enough `samples` lie within its bounds.
     pub fn run(&self, count: i64, samples: &[f64]) -> Action {
         let within = samples.iter().filter(|sample| self.contains(**sample));
         let enough = usize::try_from(self.within_bounds_trigger).unwrap_or(usize::MAX);
@@ -268,7 +273,7 @@ impl TierChange {
 }
 
 impl FixedValue {
-    /// Acts on nothing but the count.
+    /// Returns the action that changes `count` to the fixed value.
     pub fn run(&self, count: i64) -> Action {
         let fixed = self.fixed;
         match Direction::between(count, fixed) {
@@ -279,7 +284,7 @@ impl FixedValue {
 }
 
 impl PassThrough {
-    /// Acts on the newest sample.
+    /// Returns the action that changes `count` to the newest finite sample's value, within the step limits.
     pub fn run(&self, count: i64, samples: &[f64]) -> Action {
         let Some(sample) = newest(samples) else {
             return Action::NONE;
@@ -344,19 +349,19 @@ const fn usual_trigger() -> u32 {
     5
 }
 
-/// Why the numbers of a strategy make no sense.
+/// Invalid parameters for a check's strategy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum StrategyError {
-    /// A number is infinite or not a number.
+    /// A parameter is infinite or NaN.
     #[error("numbers must be finite")]
     NotFinite,
-    /// A step has neither a lower nor an upper bound.
+    /// A threshold check has neither a lower nor an upper bound.
     #[error("a step needs lower_bound or upper_bound")]
     NoBound,
     /// A fixed count is negative.
     #[error("a fixed count must not be negative")]
     NegativeCount,
-    /// A largest step is negative.
+    /// The `max_scale_up` or `max_scale_down` limit is negative.
     #[error("max_scale_up and max_scale_down must not be negative")]
     NegativeStep,
 }

@@ -2,47 +2,47 @@
 
 use crate::fixed::saturated;
 
-/// How a step is meant.
+/// Whether an adjustment is relative, absolute or a percentage.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schema", schemars(inline))]
 pub enum AdjustmentType {
-    /// Added to the capacity; negative to remove.
+    /// Adds the value to the capacity. A negative value removes instances.
     #[default]
     ChangeInCapacity,
-    /// The capacity itself.
+    /// Sets the capacity to the value.
     ExactCapacity,
-    /// A percentage of the capacity, added to it; negative to remove.
+    /// Changes the capacity by this percentage. A negative value removes instances.
     PercentChangeInCapacity,
 }
 
-/// A step that can be applied to any capacity.
+/// A capacity adjustment: a relative change, an exact capacity or a percentage.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Adjustment {
-    /// How `value` is meant.
+    /// Whether `value` is relative, absolute or a percentage.
     pub adjustment_type: AdjustmentType,
-    /// The step.
+    /// The size of the adjustment, in instances or percent.
     pub value: i64,
-    /// The fewest instances that a percentage other than zero comes to.
+    /// The minimum number of instances that a non-zero percentage adds or removes.
     pub min_adjustment_magnitude: u32,
 }
 
-/// What an [`Adjustment`] makes of a capacity.
+/// The result of applying an [`Adjustment`] to a capacity.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Adjusted {
     /// The change before rounding, in thousandths of an instance.
     pub change_milli: i64,
-    /// The change in instances.
+    /// The change after rounding, in whole instances.
     pub change: i64,
-    /// The capacity afterwards; not below zero.
+    /// The capacity after the adjustment, which is never below zero.
     pub capacity: u32,
 }
 
 impl Adjustment {
-    /// Applies the step to `current`. O(1), saturating.
+    /// Applies the adjustment to the `current` capacity. O(1), saturating.
     pub fn apply(&self, current: u32) -> Adjusted {
         let exact = match self.adjustment_type {
             AdjustmentType::ChangeInCapacity => i128::from(self.value) * 1_000,
@@ -73,9 +73,9 @@ impl Adjustment {
     }
 }
 
-/// Rounds a change in thousandths of an instance to instances, as documented: above 1 down,
-/// between 0 and 1 to 1, and mirrored below zero. So a percentage always does something, and never
-/// more than it says.
+/// Rounds a change in thousandths of an instance to whole instances, as EC2 Auto Scaling does.
+///
+/// The change is rounded towards zero, except that a non-zero change of less than one instance becomes 1 or -1.
 pub const fn round_change(milli: i64) -> i64 {
     let toward_zero = milli / 1_000;
     if toward_zero == 0 {

@@ -1,39 +1,39 @@
 //! The alarm that invokes a policy: a comparison that must hold for some periods.
 
-/// On which side of the threshold the alarm goes off.
+/// The comparison of a metric with its threshold that triggers an alarm.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schema", schemars(inline))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum Comparison {
-    /// `GreaterThanOrEqualToThreshold`.
+    /// The metric is at or above the threshold (`GreaterThanOrEqualToThreshold`).
     AtOrAbove,
-    /// `GreaterThanThreshold`.
+    /// The metric is above the threshold (`GreaterThanThreshold`).
     Above,
-    /// `LessThanOrEqualToThreshold`.
+    /// The metric is at or below the threshold (`LessThanOrEqualToThreshold`).
     AtOrBelow,
-    /// `LessThanThreshold`.
+    /// The metric is below the threshold (`LessThanThreshold`).
     Below,
 }
 
-/// When a policy is invoked. Values are thousandths of the metric's unit.
+/// An alarm that triggers a step policy when a metric breaches a threshold.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schema", schemars(inline))]
 #[cfg_attr(feature = "serde", serde(deny_unknown_fields))]
 pub struct Alarm {
-    /// What the metric is compared with.
+    /// The threshold, in thousandths of the metric's unit.
     pub threshold: i64,
-    /// How.
+    /// The comparison that counts as a breach of the threshold.
     pub comparison: Comparison,
-    /// How many evaluations in a row must breach; zero counts as one.
+    /// The number of consecutive breaching evaluations that triggers the alarm. Zero counts as one.
     #[cfg_attr(feature = "serde", serde(default = "one"))]
     pub evaluation_periods: u32,
 }
 
-/// What an alarm remembers.
+/// The state that an alarm keeps between evaluations: its count of consecutive breaches.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
@@ -43,14 +43,14 @@ pub struct AlarmState {
 }
 
 impl AlarmState {
-    /// How many evaluations in a row have breached.
+    /// Returns the number of consecutive breaching evaluations, up to the number that triggers the alarm.
     pub const fn breaches(&self) -> u32 {
         self.breaches
     }
 }
 
 impl Alarm {
-    /// True if `metric` breaches.
+    /// Returns whether `metric` breaches the alarm's threshold.
     pub const fn is_breached_by(&self, metric: i64) -> bool {
         match self.comparison {
             Comparison::AtOrAbove => metric >= self.threshold,
@@ -60,13 +60,14 @@ impl Alarm {
         }
     }
 
-    /// How far `metric` lies above the threshold; negative below it.
+    /// Returns `metric` minus the threshold, which is negative if the metric is below the threshold.
     pub const fn breach(&self, metric: i64) -> i64 {
         metric.saturating_sub(self.threshold)
     }
 
-    /// Counts one evaluation and returns whether the alarm is on. Without a metric there is not
-    /// enough data, and the count begins anew.
+    /// Records one evaluation and returns whether the alarm is firing.
+    ///
+    /// A missing metric counts as insufficient data and resets the breach count.
     pub fn observe(&self, state: &mut AlarmState, metric: Option<i64>) -> bool {
         let needed = self.evaluation_periods.max(1);
         state.breaches = match metric {

@@ -8,24 +8,25 @@ use alloc::vec::Vec;
 
 use crate::checked::checked;
 
-/// One band and its step. Bounds are thousandths of the metric's unit.
+/// A metric range (band) and its capacity adjustment. Bounds are relative to the alarm threshold, in thousandths of the
+/// metric's unit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schema", schemars(inline))]
 #[cfg_attr(feature = "serde", serde(deny_unknown_fields))]
 pub struct StepAdjustment {
-    /// `MetricIntervalLowerBound`; `None` is negative infinity.
+    /// The lower bound, relative to the alarm threshold (`MetricIntervalLowerBound`). Unbounded if omitted.
     #[cfg_attr(feature = "serde", serde(default))]
     pub lower_bound: Option<i64>,
-    /// `MetricIntervalUpperBound`; `None` is positive infinity.
+    /// The upper bound, relative to the alarm threshold (`MetricIntervalUpperBound`). Unbounded if omitted.
     #[cfg_attr(feature = "serde", serde(default))]
     pub upper_bound: Option<i64>,
-    /// `ScalingAdjustment`.
+    /// The capacity adjustment for this band, in instances or percent (`ScalingAdjustment`).
     pub adjustment: i64,
 }
 
-/// Bands without gaps and overlaps, in ascending order.
+/// The metric ranges (bands) of a step policy, in ascending order and without gaps or overlaps.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -40,10 +41,15 @@ pub struct Bands {
 }
 
 impl Bands {
-    /// The most bands of a policy.
+    /// The maximum number of bands in a policy.
     pub const MAX: usize = 20;
 
-    /// These bands, in any order, checked by the rules of the API reference.
+    /// Sorts `bands` and validates them by the rules of the EC2 Auto Scaling API.
+    ///
+    /// # Errors
+    ///
+    /// Fails if there are no bands or more than [`Self::MAX`], a band is empty or has no bound, bands overlap or leave
+    /// a gap, or the outermost band on either side of the threshold is not open-ended.
     pub fn new(mut bands: Vec<StepAdjustment>) -> Result<Self, BandError> {
         if bands.is_empty() {
             return Err(BandError::None);
@@ -82,13 +88,14 @@ impl Bands {
         Ok(Self { bands })
     }
 
-    /// The bands in ascending order.
+    /// Returns the bands in ascending order.
     pub fn as_slice(&self) -> &[StepAdjustment] {
         &self.bands
     }
 
-    /// The number of the band into which a metric falls that lies `breach` above the threshold
-    /// (negative: below). O(bands).
+    /// Returns the index of the band that contains `breach`, the metric minus the threshold, or `None` if no band does.
+    ///
+    /// O(bands).
     ///
     /// Exactly at the threshold both neighbours apply; the upper one is taken.
     pub fn find(&self, breach: i64) -> Option<usize> {
@@ -110,32 +117,32 @@ impl Bands {
 
 checked!(Vec<StepAdjustment> => Bands.bands, BandError);
 
-/// Why bands are not those of one policy.
+/// An invalid set of bands for a step policy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum BandError {
-    /// There is no band.
+    /// The list of bands is empty.
     #[error("a step policy needs at least one band")]
     None,
-    /// There are more than [`Bands::MAX`].
+    /// There are more than [`Bands::MAX`] bands.
     #[error("a step policy has {0} bands; the limit is {most}", most = Bands::MAX)]
     TooMany(usize),
     /// A band has no bound at all.
     #[error("a band needs a lower or an upper bound")]
     Unbounded,
-    /// A band ends before it begins.
+    /// A band's lower bound is not below its upper bound.
     #[error("the band from {lower} to {upper} is empty")]
     Empty {
-        /// Its lower bound.
+        /// The band's lower bound.
         lower: i64,
-        /// Its upper bound.
+        /// The band's upper bound.
         upper: i64,
     },
     /// Two bands overlap, or there is a gap between them.
     #[error("bands must be contiguous: one ends at {upper:?} and the next begins at {lower:?}")]
     NotAdjacent {
-        /// The upper bound of the first.
+        /// The upper bound of the lower band.
         upper: Option<i64>,
-        /// The lower bound of the second.
+        /// The lower bound of the next band.
         lower: Option<i64>,
     },
     /// There are bands below the threshold and none without a lower bound.

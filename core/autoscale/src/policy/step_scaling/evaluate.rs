@@ -8,7 +8,7 @@ use crate::Micros;
 use crate::policy::Input;
 use crate::{Executed, Rule};
 
-/// What a [`StepScaling`] remembers. Its size depends on the settings alone.
+/// The state that a [`StepScaling`] strategy keeps between evaluations. Its size depends only on the settings.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]

@@ -10,21 +10,21 @@ use alloc::collections::VecDeque;
 use super::{Adjusted, Adjustment};
 use crate::Micros;
 
-/// The capacity of a group.
+/// The instance counts of an Auto Scaling group: desired, in service, warming up and terminating.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Capacity {
-    /// What is wanted: the desired capacity as last set.
+    /// The desired capacity as last set.
     pub desired: u32,
-    /// Instances that serve and have warmed up.
+    /// The number of instances that are in service and have warmed up.
     pub in_service: u32,
-    /// Instances that start or warm up.
+    /// The number of instances that are starting or warming up.
     pub warming: u32,
-    /// Instances that terminate.
+    /// The number of instances that are terminating.
     pub terminating: u32,
 }
 
 impl Capacity {
-    /// A group in which nothing is on its way.
+    /// Creates the counts for a group with `capacity` instances in service and none warming up or terminating.
     pub const fn settled(capacity: u32) -> Self {
         Self {
             desired: capacity,
@@ -35,49 +35,51 @@ impl Capacity {
     }
 }
 
-/// What limits a group.
+/// The size limits of an Auto Scaling group.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Group {
-    /// The smallest capacity.
+    /// The minimum number of instances.
     pub min_size: u32,
-    /// The largest capacity.
+    /// The maximum number of instances.
     pub max_size: u32,
 }
 
-/// Which rule decided about a step.
+/// The rule that determined a group's desired capacity after an adjustment.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum GroupRule {
-    /// The step of the band.
+    /// The band's adjustment was applied.
     Step,
-    /// What is on its way already is enough.
+    /// A change in progress already covers the adjustment.
     InProgress,
-    /// No way in while instances warm up.
+    /// Scaling in is blocked while instances are warming up.
     WarmingUp,
-    /// The smallest capacity.
+    /// The capacity was raised to the group's minimum size.
     MinSize,
-    /// The largest capacity.
+    /// The capacity was lowered to the group's maximum size.
     MaxSize,
 }
 
-/// A step and what it comes to.
+/// The result of applying an adjustment to an Auto Scaling group.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct GroupStep {
-    /// The capacity that the step was applied to.
+    /// The capacity that the adjustment was applied to.
     pub base: u32,
-    /// What the step makes of it.
+    /// The adjustment's result, before the group's limits and changes in progress are considered.
     pub adjusted: Adjusted,
-    /// The desired capacity afterwards.
+    /// The group's new desired capacity.
     pub desired: u32,
-    /// The rule that decided.
+    /// The rule that determined the desired capacity.
     pub rule: GroupRule,
 }
 
 impl Group {
-    /// Applies a step. O(1).
+    /// Applies `adjustment` to the group, accounting for its size limits and for warming and terminating instances.
+    ///
+    /// O(1).
     pub fn step(self, adjustment: &Adjustment, capacity: &Capacity) -> GroupStep {
         let running = capacity.in_service;
         let outward = adjustment.apply(running);
@@ -131,7 +133,7 @@ impl Group {
     }
 }
 
-/// Which instances still warm up, for a host that does not know.
+/// A tracker of the instances that are still warming up, for hosts that do not track this themselves.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
@@ -141,10 +143,10 @@ pub struct WarmUp {
 }
 
 impl WarmUp {
-    /// The most launches that are told apart; the oldest ones are taken together.
+    /// The maximum number of launches tracked separately. Beyond it, the oldest launches are merged.
     pub const MAX: usize = 64;
 
-    /// Notes that `instances` were launched and will have warmed up at `until`.
+    /// Records that `instances` were launched and will finish warming up at `until`.
     pub fn launched(&mut self, instances: u32, until: Micros) {
         if instances == 0 {
             return;
@@ -160,7 +162,7 @@ impl WarmUp {
         self.until.push_back((until.max(last), instances));
     }
 
-    /// Notes that `instances` went away; the newest go first.
+    /// Records that `instances` were terminated, removing the newest first.
     pub fn terminated(&mut self, mut instances: u32) {
         while let Some((_, newest)) = self.until.back_mut() {
             if *newest > instances {
@@ -172,7 +174,7 @@ impl WarmUp {
         }
     }
 
-    /// How many still warm up at `now`.
+    /// Returns the number of instances still warming up at `now`, and forgets those that have finished.
     pub fn warming(&mut self, now: Micros) -> u32 {
         while self.until.front().is_some_and(|&(until, _)| until <= now) {
             self.until.pop_front();

@@ -1,8 +1,7 @@
 //! Amazon EC2 step scaling: the step size depends on how far a metric is past an alarm threshold.
 //!
-//! One step for every breach is too small for a flood and too large for a drizzle. Here the
-//! distance between the metric and the threshold of its alarm selects a band, and the band a
-//! step: a number of instances, a percentage of the capacity, or an exact capacity.
+//! The distance between the metric and its alarm's threshold selects a band, so a larger breach can cause a larger
+//! step. Each band has an adjustment: a number of instances, a percentage of the capacity, or an exact capacity.
 //!
 //! | stage | file |
 //! |---|---|
@@ -11,8 +10,7 @@
 //! | what a step makes of a capacity, and how that is rounded | `adjustment` |
 //! | instances that warm up or terminate, bounds | `group` |
 //!
-//! [`StepScaling`] puts them together for a fleet of nodes; its [`StepScalingRecord`] keeps every
-//! number.
+//! [`StepScaling`] combines these stages for a fleet of nodes, and [`StepScalingRecord`] holds the intermediate values.
 //!
 //! All of it is integer arithmetic: metrics are thousandths, percentages are of whole instances
 //! and rounded as documented, which is neither down nor up. After the Amazon EC2 Auto Scaling
@@ -20,8 +18,8 @@
 //!
 //! # Choosing types
 //!
-//! A host needs [`StepScaling`] and its settings. The records, rules and reasons are for tools that explain a
-//! decision; the stages and what they take and return, for programs that hold one of them against the original.
+//! To run the strategy, you need only [`StepScaling`] and its settings. Use the records and rules to explain a
+//! decision, and the individual stages to compare results with EC2 Auto Scaling.
 
 mod adjustment;
 mod alarm;

@@ -10,59 +10,59 @@ use crate::fixed::Milli;
 use crate::words::{Nodes, Span, join, steps_in_words, words};
 use crate::{Step, StepName};
 
-/// One evaluation of a [`StepScaling`](super::StepScaling).
+/// The result and intermediate values of one [`StepScaling`](super::StepScaling) evaluation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct StepScalingRecord {
-    /// The size before.
+    /// The fleet size before the evaluation.
     pub current: u32,
-    /// Nodes of these that start or warm up.
+    /// The number of current nodes that are starting or warming up.
     pub warming: u32,
-    /// What each policy says, in their order.
+    /// Each step policy's result, in the order of the policies.
     pub policies: Vec<PolicyRecord>,
-    /// The number of the policy that won; `None` if no alarm is on.
+    /// The index of the winning policy, or `None` if no firing alarm has a matching band.
     pub winner: Option<usize>,
-    /// How long the cooldown still lasts.
+    /// The remaining cooldown time.
     #[cfg_attr(feature = "serde", serde(rename = "cooldown_micros"))]
     pub cooldown: Micros,
-    /// The size that it wants.
+    /// The fleet size that the strategy proposes.
     pub nodes: u32,
 }
 
-/// One policy.
+/// The result of one step policy in one evaluation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct PolicyRecord {
     /// The metric, in thousandths; `None` if there is not enough data.
     pub value: Option<i64>,
-    /// How far it lies above the threshold.
+    /// The metric minus the alarm threshold, in thousandths, or `None` if there is not enough data.
     pub breach: Option<i64>,
-    /// How many evaluations in a row have breached.
+    /// The number of consecutive evaluations that breached the threshold.
     pub breaches: u32,
-    /// The number of the band, if the alarm is on.
+    /// The index of the matching band, if the alarm is firing and a band matches.
     pub band: Option<usize>,
-    /// What the band's step comes to.
+    /// The result of applying the matching band's adjustment, if a band matches.
     pub step: Option<GroupStep>,
 }
 
-/// The rule that decided.
+/// The rule that determined the size proposed by step scaling.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum StepScalingRule {
-    /// The step of a band.
+    /// The adjustment of the matching band determined the size.
     Band,
-    /// What is on its way already is enough.
+    /// A change in progress already covers the adjustment.
     InProgress,
-    /// Nothing goes while nodes warm up.
+    /// No node is removed while nodes are warming up.
     WarmingUp,
-    /// The smallest group.
+    /// The size was raised to the group's minimum.
     MinSize,
-    /// The largest group.
+    /// The size was lowered to the group's maximum.
     MaxSize,
-    /// The last change is too recent.
+    /// The cooldown after the last change is still active.
     Cooldown,
-    /// No alarm is on, or none has a band for its breach.
+    /// No alarm is firing, or no firing alarm has a matching band.
     NoAlarm,
     /// No alarm has data.
     MissingData,
@@ -80,17 +80,17 @@ words!(StepScalingRule {
 });
 
 impl StepScalingRecord {
-    /// The answer before the guards.
+    /// Returns the proposed fleet size, before guards are applied.
     pub const fn nodes(&self) -> u32 {
         self.nodes
     }
 
-    /// The step of the policy that won.
+    /// Returns the result of the winning policy's adjustment, or `None` if no policy won.
     pub fn winning_step(&self) -> Option<&GroupStep> {
         self.policies.get(self.winner?)?.step.as_ref()
     }
 
-    /// The rule that bound.
+    /// Returns the rule that determined the proposed size.
     pub fn rule(&self) -> StepScalingRule {
         let Some(step) = self.winning_step() else {
             let is_blind = self.policies.iter().all(|policy| policy.value.is_none());
@@ -112,7 +112,7 @@ impl StepScalingRecord {
         }
     }
 
-    /// The alarms, the step and the cooldown, in words.
+    /// Returns the steps that explain the decision: alarms, winning adjustment, bounds and cooldown.
     pub fn steps(&self) -> Vec<Step> {
         let binding = match self.rule() {
             StepScalingRule::NoAlarm | StepScalingRule::MissingData => StepName::Proposals,
@@ -133,7 +133,7 @@ impl StepScalingRecord {
         steps_in_words(binding, steps)
     }
 
-    /// The alarm that won, or all of them.
+    /// Returns a description of the winning alarm, or of all alarms if none won.
     pub fn evidence(&self) -> String {
         match self.winner {
             Some(number) => self.alarm(number),

@@ -8,45 +8,45 @@ use crate::Micros;
 use crate::checked::checked;
 use crate::policy::signal::Signal;
 
-/// The numbers of a [`StepScaling`], unchecked.
+/// The unvalidated settings of the EC2 step scaling strategy.
 ///
-/// In JSON every field may be left out, and times are microseconds. The smallest and the largest
-/// group are the bounds in the guards.
+/// In JSON, every field is optional and times are in microseconds. Set the minimum and maximum fleet size in the
+/// guards.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "serde", serde(default, deny_unknown_fields))]
 pub struct StepScalingSettings {
-    /// Alarms and what they do. If several go off, the largest capacity wins. At least one, at
-    /// most [`StepScaling::MAX_POLICIES`].
+    /// The step policies, each with an alarm and its bands. If several alarms fire, the largest capacity wins. There
+    /// must be 1 to 50.
     #[cfg_attr(feature = "schema", schemars(length(min = 1, max = StepScaling::MAX_POLICIES)))]
     pub policies: Vec<StepPolicy>,
     /// How long an instance warms up after it was ordered (`EstimatedInstanceWarmup`).
     #[cfg_attr(feature = "serde", serde(rename = "instance_warmup_micros"))]
     pub instance_warmup: Micros,
-    /// How long no policy is invoked after a change. Zero for step scaling, which has none; 300 s
-    /// is the default of simple scaling.
+    /// The time after a change during which no policy is applied. Use zero for step scaling, which has no cooldown.
+    /// Simple scaling defaults to 300 s.
     #[cfg_attr(feature = "serde", serde(rename = "cooldown_micros"))]
     pub cooldown: Micros,
 }
 
-/// One alarm and its bands.
+/// A step scaling policy: an alarm, and the capacity adjustments for each size of breach.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schema", schemars(inline))]
 #[cfg_attr(feature = "serde", serde(deny_unknown_fields))]
 pub struct StepPolicy {
-    /// What the alarm looks at.
+    /// The signal that the alarm monitors.
     pub signal: Signal,
-    /// When it goes off.
+    /// The alarm that triggers the policy.
     pub alarm: Alarm,
-    /// How the steps are meant.
+    /// Whether the adjustments are relative, absolute or percentages.
     #[cfg_attr(feature = "serde", serde(default))]
     pub adjustment_type: AdjustmentType,
-    /// Which breach gets which step.
+    /// The ranges of breach sizes, each with its capacity adjustment.
     pub bands: Bands,
-    /// The fewest instances that a percentage other than zero comes to.
+    /// The minimum number of instances that a non-zero percentage adds or removes.
     #[cfg_attr(feature = "serde", serde(default))]
     pub min_adjustment_magnitude: u32,
 }
@@ -63,9 +63,10 @@ impl StepPolicy {
 }
 
 impl Default for StepScalingSettings {
-    /// The steps of the worked example in the User Guide, on CPU: 10 % of the capacity from 60 %
-    /// on and 30 % from 70 % on, and the same the other way at 40 % and 30 %. Five minutes of
-    /// warm-up.
+    /// Returns the worked example of the EC2 Auto Scaling User Guide, applied to CPU.
+    ///
+    /// It adds 10% of the capacity from 60% CPU and 30% from 70%, and removes the same shares at 40% and 30%. The
+    /// warm-up takes five minutes.
     fn default() -> Self {
         Self {
             policies: vec![
@@ -109,7 +110,7 @@ fn percent_of_capacity(
     }
 }
 
-/// EC2 step scaling with settings that make sense.
+/// The Amazon EC2 step scaling strategy, with validated settings.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -123,13 +124,28 @@ pub struct StepScaling {
 }
 
 impl StepScaling {
-    /// How often an alarm is evaluated.
+    /// The default interval between alarm evaluations: 60 seconds.
     pub const USUAL_INTERVAL: Micros = Micros::from_secs(60);
 
-    /// The most policies of a group.
+    /// The maximum number of step policies in a group.
     pub const MAX_POLICIES: usize = 50;
 
-    /// A group with these settings.
+    /// Validates `settings` and creates the strategy.
+    ///
+    /// ```
+    /// use quorate::autoscale::step_scaling::{StepScaling, StepScalingSettings};
+    ///
+    /// let scaling = StepScaling::new(StepScalingSettings::default())?;
+    /// // By default, 75% CPU falls into the band that adds 30% of the capacity.
+    /// let policy = &scaling.settings().policies[0];
+    /// let band = policy.bands.find(policy.alarm.breach(750));
+    /// assert_eq!(band.map(|band| policy.bands.as_slice()[band].adjustment), Some(30));
+    /// # Ok::<(), quorate::autoscale::step_scaling::StepScalingError>(())
+    /// ```
+    ///
+    /// # Errors
+    ///
+    /// Fails if there are no policies or more than [`Self::MAX_POLICIES`], or if an exact capacity is negative.
     pub fn new(settings: StepScalingSettings) -> Result<Self, StepScalingError> {
         let count = settings.policies.len();
         if count == 0 || count > Self::MAX_POLICIES {
@@ -145,7 +161,7 @@ impl StepScaling {
         Ok(Self { settings })
     }
 
-    /// True if every alarm looks at nodes alone.
+    /// Returns whether every alarm depends on node metrics, so that the strategy cannot scale up from zero.
     pub fn needs_a_node(&self) -> bool {
         let mut policies = self.settings.policies.iter();
         policies.all(|policy| policy.signal.needs_a_node())
@@ -160,7 +176,7 @@ impl Default for StepScaling {
 
 checked!(StepScalingSettings => StepScaling, StepScalingError);
 
-/// Why settings of a [`StepScaling`] make no sense.
+/// Invalid settings for a [`StepScaling`] strategy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum StepScalingError {
     /// There is no policy, or more than [`StepScaling::MAX_POLICIES`].
@@ -169,7 +185,7 @@ pub enum StepScalingError {
     /// An exact capacity is negative.
     #[error("policies[{policy}] sets a negative capacity")]
     NegativeCapacity {
-        /// The number of its policy, from zero.
+        /// The zero-based index of the policy.
         policy: usize,
     },
 }

@@ -10,7 +10,7 @@ use crate::words::{Span, join, side, steps_in_words};
 use crate::{Resource, Step, StepName};
 
 impl ThresholdRecord {
-    /// Proposals, winner and cooldown, in words.
+    /// Returns the steps that explain the decision: proposals, winning rule and cooldown.
     pub fn steps(&self) -> Vec<Step> {
         let steps = [
             (StepName::Proposals, self.proposals_step()),
@@ -20,7 +20,7 @@ impl ThresholdRecord {
         steps_in_words(self.binding_step(), steps)
     }
 
-    /// The proposals that speak for the winning rule.
+    /// Returns a description of the resource levels that support the winning rule.
     pub fn evidence(&self) -> String {
         let wanted = match self.winner.rule {
             ThresholdRule::UpThreshold(_) => Verdict::High,

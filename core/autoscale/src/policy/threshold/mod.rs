@@ -1,18 +1,16 @@
 //! A simple strategy with an upper and a lower threshold per resource, and one cooldown.
 //!
-//! The rule of the system that this project grew out of (its `ProductionAutoScaler`): one
-//! resource that is high is enough to add half of the fleet, all must be low to remove one node,
-//! and nothing happens for a minute after an action. It is easy to foresee and slow to hurt. Its
-//! weak sides are kept on purpose, for comparison: the step does not depend on how far the
-//! threshold was passed, and a scale-in delays the scale-out that a burst needs.
+//! One high resource is enough to grow the fleet by half. All resources must be low to remove one node. By default,
+//! nothing happens for a minute after an action. This is the rule of the legacy `ProductionAutoScaler`. It is
+//! predictable and cautious, and keeps two weaknesses for comparison: the step does not depend on how far the threshold
+//! was exceeded, and a scale-in delays the scale-out that a burst needs.
 //!
-//! What the original does not know is added around the rule without changing it: only ready nodes
-//! are averaged, and missing data never removes a node.
+//! Two safeguards surround the rule: only ready nodes are averaged, and missing data never removes a node.
 //!
 //! # Choosing types
 //!
-//! A host needs [`Threshold`] and its settings. The proposals and the winner among them are for tools that
-//! explain a decision.
+//! To run the strategy, you need only [`Threshold`] and its settings. Use the proposals and the winner to explain a
+//! decision.
 
 mod counterfactual;
 mod explanation;
@@ -25,27 +23,27 @@ use crate::Resource;
 use crate::checked::checked;
 use crate::policy::Input;
 
-/// The numbers of a [`Threshold`], unchecked.
+/// The unvalidated settings of the threshold strategy.
 ///
-/// In JSON every field may be left out, and times are microseconds.
+/// In JSON, every field is optional and times are in microseconds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "serde", serde(default, deny_unknown_fields))]
 pub struct ThresholdSettings {
-    /// Average CPU that is high, per mille of one node.
+    /// The upper threshold for average CPU usage, in thousandths of a node's capacity.
     pub cpu_up: i64,
-    /// Average CPU that is low, per mille of one node.
+    /// The lower threshold for average CPU usage, in thousandths of a node's capacity.
     pub cpu_down: i64,
-    /// Average memory that is high, per mille of one node.
+    /// The upper threshold for average memory usage, in thousandths of a node's capacity.
     pub memory_up: i64,
-    /// Average memory that is low, per mille of one node.
+    /// The lower threshold for average memory usage, in thousandths of a node's capacity.
     pub memory_down: i64,
-    /// Waiting requests per node that are many, in whole requests.
+    /// The upper threshold for queued requests per node, in whole requests.
     pub queue_up: i64,
-    /// Waiting requests per node that are few, in whole requests.
+    /// The lower threshold for queued requests per node, in whole requests.
     pub queue_down: i64,
-    /// The time after an action in which there is no other.
+    /// The minimum time between two scaling actions.
     #[cfg_attr(feature = "serde", serde(rename = "cooldown_micros"))]
     pub cooldown: Micros,
 }
@@ -86,7 +84,7 @@ struct Band {
     down: i64,
 }
 
-/// The threshold policy with settings that make sense.
+/// A strategy that scales when CPU, memory or queue length crosses a threshold, with validated settings.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -100,7 +98,28 @@ pub struct Threshold {
 }
 
 impl Threshold {
-    /// A policy with these settings.
+    /// Validates `settings` and creates the strategy.
+    ///
+    /// ```
+    /// use quorate::autoscale::threshold::Reading;
+    /// use quorate::autoscale::{Level, Threshold, ThresholdSettings};
+    ///
+    /// let threshold = Threshold::new(ThresholdSettings { cpu_up: 700, ..ThresholdSettings::default() })?;
+    /// let record = threshold.evaluate(&Reading {
+    ///     current: 4,
+    ///     cpu: Level::Complete(750),
+    ///     memory: Level::Complete(500),
+    ///     queue_total: Level::Complete(0),
+    ///     queue_nodes: 4,
+    ///     since_last_action: None,
+    /// });
+    /// assert_eq!(record.nodes, 6); // CPU is above 70%, so the fleet grows by half.
+    /// # Ok::<(), quorate::autoscale::ThresholdError>(())
+    /// ```
+    ///
+    /// # Errors
+    ///
+    /// Fails if a resource's lower threshold is not below its upper threshold.
     pub fn new(settings: ThresholdSettings) -> Result<Self, ThresholdError> {
         for resource in Resource::ALL {
             let Band { up, down } = settings.band(resource);
@@ -128,21 +147,21 @@ fn since_last_action(input: &Input<'_>) -> Option<Micros> {
 
 checked!(ThresholdSettings => Threshold, ThresholdError);
 
-/// Why settings of a [`Threshold`] make no sense.
+/// Invalid settings for a [`Threshold`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ThresholdError {
-    /// A level could be high and low at once, or the fleet would swing without end.
+    /// A resource's lower threshold is not below its upper threshold, which would make the fleet oscillate.
     #[error(
         "{resource}_down ({}) must be below {resource}_up ({})",
         .resource.amount(*.down),
         .resource.amount(*.up)
     )]
     Crossed {
-        /// Whose thresholds.
+        /// The resource whose thresholds are invalid.
         resource: Resource,
-        /// The upper one.
+        /// The upper threshold.
         up: i64,
-        /// The lower one, which is not below it.
+        /// The lower threshold, which is at or above the upper threshold.
         down: i64,
     },
 }

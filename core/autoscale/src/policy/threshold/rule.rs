@@ -10,26 +10,27 @@ use crate::Micros;
 use crate::rules::Rules;
 use crate::{Fleet, Level, Resource, Rule};
 
-/// The numbers that the rule looks at.
+/// The input of the threshold rule: fleet size, resource levels and the time since the last action.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Reading {
-    /// The size of the fleet: the nodes that were ordered.
+    /// The current fleet size, counting every node that was requested.
     pub current: u32,
     /// Average CPU of the ready nodes, per mille of one node.
     pub cpu: Level,
     /// Average memory of the ready nodes, per mille of one node.
     pub memory: Level,
-    /// Thousandths of requests that wait, all told.
+    /// The total number of queued requests, in thousandths.
     pub queue_total: Level,
-    /// The nodes on which they wait: the queue per node is the integer quotient of the two, in whole
-    /// requests.
+    /// The number of nodes that `queue_total` covers.
+    ///
+    /// The queue length per node is the quotient of the two, rounded down to whole requests.
     pub queue_nodes: u32,
     /// The time since an action was last carried out, if there was one.
     pub since_last_action: Option<Micros>,
 }
 
 impl Reading {
-    /// The numbers of a classified fleet in which as many nodes are as were ordered.
+    /// Creates a reading from `fleet`, using the fleet's observed size as the current size.
     pub const fn of(fleet: &Fleet, since_last_action: Option<Micros>) -> Self {
         Self {
             current: fleet.size(),
@@ -56,23 +57,23 @@ impl Reading {
     }
 }
 
-/// What the rule says, with its intermediate numbers.
+/// The result and intermediate values of one evaluation of the threshold rule.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct ThresholdRecord {
-    /// What each resource alone would want, in the order of [`Resource::ALL`].
+    /// Each resource's proposal, in the order of [`Resource::ALL`].
     pub proposals: [Proposal; 3],
-    /// What they come to together.
+    /// The combined result of the proposals, before the cooldown.
     pub winner: Winner,
-    /// Whether that is allowed already.
+    /// The state of the cooldown at the time of the evaluation.
     pub cooldown: Cooldown,
-    /// The answer.
+    /// The proposed fleet size, after the cooldown is applied.
     pub nodes: u32,
-    /// The rule that decided.
+    /// The rule that determined the proposed size.
     pub rule: ThresholdRule,
 }
 
-/// The rule that decided.
+/// The rule that determined the size proposed by the threshold strategy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -84,9 +85,9 @@ pub enum ThresholdRule {
     DownThresholds,
     /// No resource is high and not all are low.
     WithinRange,
-    /// Nothing seen is above its lower threshold, but not every ready node was seen.
+    /// No reported level is above its lower threshold, but some data is missing, so no node is removed.
     MissingData,
-    /// The last action is too recent.
+    /// The cooldown after the last scaling action is still active.
     Cooldown,
 }
 
@@ -102,25 +103,25 @@ impl fmt::Display for ThresholdRule {
     }
 }
 
-/// What one resource alone would want.
+/// The fleet size that one resource alone proposes, with its level and thresholds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Proposal {
-    /// Which resource.
+    /// The resource that makes this proposal.
     pub resource: Resource,
-    /// Its level; for the queue, whole requests per node.
+    /// The measured level, in thousandths of a node's capacity or, for the queue, whole requests per node.
     pub level: Level,
-    /// High from here on.
+    /// The upper threshold: a level at or above it is high.
     pub up: i64,
-    /// Low down to here.
+    /// The lower threshold: a level at or below it is low.
     pub down: i64,
-    /// Where the level lies.
+    /// The position of the level relative to the thresholds.
     pub verdict: Verdict,
-    /// The size of the fleet that follows, before the cooldown.
+    /// The fleet size that this resource proposes, before the cooldown.
     pub nodes: u32,
 }
 
-/// Where a level lies between its thresholds.
+/// The position of a resource's level relative to its thresholds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -129,49 +130,49 @@ pub enum Verdict {
     High,
     /// Between the thresholds.
     Between,
-    /// At or below the lower threshold on every ready node's word.
+    /// At or below the lower threshold, with every ready node reporting.
     Low,
-    /// Unknown, or low on the word of some ready nodes only: too little to remove a node.
+    /// Unknown, or low with only some ready nodes reporting, which is not enough to remove a node.
     Unproven,
 }
 
-/// What the proposals come to, before the cooldown.
+/// The combined result of all resources' proposals, before the cooldown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Winner {
-    /// The size of the fleet that it wants.
+    /// The proposed fleet size, before the cooldown.
     pub nodes: u32,
-    /// The rule by which.
+    /// The rule that determined this size.
     pub rule: ThresholdRule,
 }
 
-/// The time since the last action against the time that must pass.
+/// A cooldown's length and the time elapsed since the last scaling action.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Cooldown {
     /// The time that must pass between two actions.
     #[cfg_attr(feature = "serde", serde(rename = "length_micros"))]
     pub length: Micros,
-    /// The time that has passed; `None` if there was no action yet.
+    /// The time since the last scaling action, or `None` if there was none yet.
     #[cfg_attr(feature = "serde", serde(rename = "since_last_action_micros"))]
     pub since_last_action: Option<Micros>,
 }
 
 impl Cooldown {
-    /// How long it still lasts. Zero from the moment on at which exactly its length has passed.
+    /// Returns the remaining cooldown time, which is zero once the full length has elapsed.
     pub fn remaining(self) -> Micros {
         self.since_last_action
             .map_or(Micros::ZERO, |since| self.length.since(since))
     }
 
-    /// True while no action is allowed.
+    /// Returns whether the cooldown still blocks scaling.
     pub fn is_active(self) -> bool {
         self.remaining() > Micros::ZERO
     }
 }
 
 impl Threshold {
-    /// Applies the rule. O(1), allocates nothing.
+    /// Applies the threshold rule to `reading` and returns the proposed size with its reasons. O(1), no allocation.
     pub fn evaluate(&self, reading: &Reading) -> ThresholdRecord {
         self.evaluate_keeping(reading, Rules::default())
     }

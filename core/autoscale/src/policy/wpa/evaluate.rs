@@ -10,7 +10,7 @@ use crate::policy::Input;
 use crate::rules::Rules;
 use crate::{Executed, Rule};
 
-/// What a [`Wpa`] remembers.
+/// The state that a [`Wpa`] keeps between evaluations.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
@@ -19,7 +19,7 @@ pub struct WpaState {
 }
 
 impl WpaState {
-    /// When it last scaled, and since when metrics are outside.
+    /// Returns the times of the last scaling action and of the current watermark crossings.
     pub const fn status(&self) -> &Status {
         &self.status
     }

@@ -5,35 +5,38 @@ use libm::floor;
 use crate::policy::double::{from_i64, to_pods};
 use crate::words::words;
 
-/// Ends and velocity limits.
+/// The replica bounds and the limits on the size of one scaling step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Limits {
-    /// The smallest count. With zero, the way down has no velocity limit either.
+    /// The minimum replica count. If it is zero, a scale-down has no velocity limit, but one pod stays.
     pub min: u32,
-    /// The largest count.
+    /// The maximum replica count.
     pub max: u32,
-    /// The largest step up in thousandths of a percent of the current count, at least one pod;
-    /// zero forbids the way up.
+    /// The largest scale-up step, in thousandths of a percent of the current count.
+    ///
+    /// A step of one pod is always allowed, except that zero forbids scaling up.
     pub scale_up_factor: i64,
-    /// The same for the way down.
+    /// The largest scale-down step, in thousandths of a percent of the current count.
+    ///
+    /// A step of one pod is always allowed, except that zero forbids scaling down.
     pub scale_down_factor: i64,
 }
 
-/// Which limit applied. The names are those of the condition `ScalingLimited`.
+/// The limit that was applied to a proposal, named as in the `ScalingLimited` condition.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum LimitReason {
-    /// None.
+    /// No limit applied.
     DesiredWithinRange,
-    /// The largest step up.
+    /// The scale-up velocity limit applied.
     ScaleUpLimit,
-    /// The largest step down.
+    /// The scale-down velocity limit applied.
     ScaleDownLimit,
-    /// The smallest count.
+    /// The proposal was below the minimum replica count.
     TooFewReplicas,
-    /// The largest count.
+    /// The proposal was above the maximum replica count.
     TooManyReplicas,
 }
 
@@ -45,18 +48,18 @@ words!(LimitReason {
     TooManyReplicas => "TooManyReplicas",
 });
 
-/// A count within the limits.
+/// A replica count after velocity limits and bounds, with the limit that applied.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Normalized {
-    /// The count.
+    /// The replica count after limiting.
     pub replicas: u32,
     /// The limit that applied.
     pub reason: LimitReason,
 }
 
 impl Limits {
-    /// The largest count that the velocity allows.
+    /// Returns the highest replica count that one scale-up from `current` may reach.
     pub fn scale_up_limit(&self, current: u32) -> u32 {
         if self.scale_up_factor == 0 {
             return current;
@@ -65,7 +68,7 @@ impl Limits {
         to_pods(current + step(self.scale_up_factor, current))
     }
 
-    /// The smallest count that the velocity allows.
+    /// Returns the lowest replica count that one scale-down from `current` may reach.
     pub fn scale_down_limit(&self, current: u32) -> u32 {
         if self.scale_down_factor == 0 {
             return current;
@@ -74,10 +77,10 @@ impl Limits {
         to_pods(current - step(self.scale_down_factor, current))
     }
 
-    /// Brings `desired` within the velocity limits and then between the ends.
+    /// Clamps `desired` to the velocity limits and then to the replica bounds.
     ///
-    /// A way down that would end above what is ready at all is given up: the pods that are not
-    /// ready are missing already.
+    /// A velocity-limited scale-down is cancelled if it would end above the number of `ready` pods, unless none is
+    /// ready. The unready pods are already missing capacity.
     pub fn normalize(&self, current: u32, desired: u32, ready: u32) -> Normalized {
         let (fewest, reason) = self.fewest(current, desired, ready);
         if desired < fewest {

@@ -1,10 +1,10 @@
 //! The algorithm of Datadog's Watermark Pod Autoscaler: scales when a metric leaves the range
 //! between two watermarks.
 //!
-//! A single target makes every small deviation a reason to act. Between two watermarks nothing
-//! happens; outside, the count is brought back *to the watermark that was crossed*, no faster than
-//! a percentage of what is there, no sooner than a forbidden window after the last change, and
-//! only if the metric has been outside for long enough.
+//! Between the two watermarks, nothing happens by default, so small deviations cause no scaling. Outside them, the
+//! count changes to bring the metric back *to the watermark that was crossed*. Each step is limited to a percentage of
+//! the current count, waits for a forbidden window after the last change, and requires the metric to have been outside
+//! for long enough.
 //!
 //! | stage | file |
 //! |---|---|
@@ -14,7 +14,7 @@
 //! | forbidden windows and delays | `patience` |
 //! | the whole step with its short cuts | `reconcile` |
 //!
-//! [`Wpa`] puts them together for a fleet of nodes; its [`WpaRecord`] keeps every number.
+//! [`Wpa`] combines these stages for a fleet of nodes, and [`WpaRecord`] holds the intermediate values.
 //!
 //! The original computes in IEEE doubles between `i32` counts, and so does this copy. After
 //! `DataDog/watermarkpodautoscaler`, `controllers/datadoghq/replica_calculator.go` and
@@ -22,8 +22,8 @@
 //!
 //! # Choosing types
 //!
-//! A host needs [`Wpa`] and its settings. The records, rules and reasons are for tools that explain a decision; the
-//! stages and what they take and return, for programs that hold one of them against the original.
+//! To run the strategy, you need only [`Wpa`] and its settings. Use the records, rules and reasons to explain a
+//! decision, and the individual stages to compare results with Datadog's controller.
 
 mod evaluate;
 mod limits;

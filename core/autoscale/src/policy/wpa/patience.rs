@@ -9,29 +9,31 @@ use core::cmp::Ordering;
 use super::watermark::Outside;
 use crate::Micros;
 
-/// Forbidden windows and delays.
+/// The waiting times before scaling: cooldowns after a change, and delays after a watermark is crossed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schema", schemars(inline))]
 #[cfg_attr(feature = "serde", serde(default, deny_unknown_fields))]
 pub struct Patience {
-    /// No way up for this long after any change.
+    /// The time after any change during which scaling up is forbidden.
     #[cfg_attr(feature = "serde", serde(rename = "upscale_forbidden_window_micros"))]
     pub upscale_forbidden_window: Micros,
-    /// No way down for this long after any change.
+    /// The time after any change during which scaling down is forbidden.
     #[cfg_attr(feature = "serde", serde(rename = "downscale_forbidden_window_micros"))]
     pub downscale_forbidden_window: Micros,
-    /// How long a metric must be above its high watermark; zero for not at all. Whole seconds.
+    /// How long a metric must stay above its high watermark before scaling up. Compared in whole seconds; zero means no
+    /// delay.
     #[cfg_attr(feature = "serde", serde(rename = "upscale_delay_micros"))]
     pub upscale_delay: Micros,
-    /// How long a metric must be below its low watermark; zero for not at all. Whole seconds.
+    /// How long a metric must stay below its low watermark before scaling down. Compared in whole seconds; zero means
+    /// no delay.
     #[cfg_attr(feature = "serde", serde(rename = "downscale_delay_micros"))]
     pub downscale_delay: Micros,
 }
 
 impl Default for Patience {
-    /// A minute for the way up, five for the way down, no delays.
+    /// Returns forbidden windows of one minute for scaling up and five for scaling down, with no delays.
     fn default() -> Self {
         Self {
             upscale_forbidden_window: Micros::from_secs(60),
@@ -42,7 +44,7 @@ impl Default for Patience {
     }
 }
 
-/// What is remembered between two evaluations.
+/// The times of the last scaling action and of the current watermark crossings.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
@@ -50,66 +52,68 @@ pub struct Status {
     /// When the count was last changed.
     #[cfg_attr(feature = "serde", serde(rename = "last_scale_micros"))]
     pub last_scale: Option<Micros>,
-    /// Since when some metric is above its high watermark; `None` if none is.
+    /// The time since which some metric has been above its high watermark, or `None` if none is.
     #[cfg_attr(feature = "serde", serde(rename = "above_since_micros"))]
     pub above_since: Option<Micros>,
-    /// Since when some metric is below its low watermark; `None` if none is.
+    /// The time since which some metric has been below its low watermark, or `None` if none is.
     #[cfg_attr(feature = "serde", serde(rename = "below_since_micros"))]
     pub below_since: Option<Micros>,
 }
 
 impl Status {
-    /// Notes where the metrics are at `now`. A break starts the time anew.
+    /// Records whether any metric is outside its watermarks at `now`.
+    ///
+    /// A direction's timer resets when no metric is beyond that watermark.
     pub fn observe(&mut self, outside: Outside, now: Micros) {
         self.above_since = outside.above.then(|| self.above_since.unwrap_or(now));
         self.below_since = outside.below.then(|| self.below_since.unwrap_or(now));
     }
 }
 
-/// Whether the metrics ask for the change.
+/// Whether all metrics are within their watermarks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum Regime {
-    /// All are within their watermarks; a change only converges, and is not delayed.
+    /// All metrics are within their watermarks. A change only converges towards a watermark and is not delayed.
     Stable,
-    /// Some metric is outside.
+    /// At least one metric is outside its watermarks.
     Unstable,
 }
 
-/// How long each direction is still forbidden by the last change.
+/// The time remaining in the scale-up and scale-down forbidden windows.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Countdown {
-    /// The way up.
+    /// The time until scaling up is allowed again.
     pub up: Micros,
-    /// The way down.
+    /// The time until scaling down is allowed again.
     pub down: Micros,
 }
 
-/// Whether a change may be made.
+/// Whether the forbidden windows and delays allow a change of the replica count.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum Permission {
-    /// It may.
+    /// The change is allowed.
     Granted,
-    /// There is no change.
+    /// The desired count equals the current count.
     NoChange,
-    /// The last change is too recent.
+    /// The change is blocked because the last change is too recent.
     ForbiddenWindow {
-        /// For how long still.
+        /// The time remaining in the forbidden window.
         remaining: Micros,
     },
-    /// The metric has not been outside for long enough.
+    /// The metric has not been outside its watermarks for long enough.
     Delayed {
-        /// For how long still; `None` if it is not outside at all.
+        /// The remaining delay, or `None` if no metric has crossed the watermark in this direction.
         remaining: Option<Micros>,
     },
 }
 
 impl Patience {
-    /// How long each direction is still forbidden.
+    /// Returns the time remaining at `now` in each direction's forbidden window.
     pub fn countdown(&self, status: &Status, now: Micros) -> Countdown {
         let Some(last) = status.last_scale else {
             return Countdown::default();
@@ -121,7 +125,7 @@ impl Patience {
         }
     }
 
-    /// Whether the count may go from `current` to `desired` at `now`.
+    /// Returns whether the replica count may change from `current` to `desired` at `now`.
     ///
     /// The very first change is always allowed, as in the original, delays or not.
     pub fn permission(

@@ -3,23 +3,28 @@
 //! With half of the pods gone the usage per ready pod says nothing about the load, so below a
 //! share of ready pods nothing is done at all (`minAvailableReplicaPercentage`).
 
-/// The pods of one evaluation.
+/// The pod counts for checking whether enough pods are ready to scale on their metrics.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Availability {
-    /// Pods that count as ready.
+    /// The number of ready pods.
     pub ready: u32,
-    /// All pods that are looked at.
+    /// The total number of pods considered.
     pub pods: u32,
-    /// Pods that were ordered.
+    /// The requested replica count.
     pub current: u32,
 }
 
 impl Availability {
-    /// The pods to compute with: as many as are ready, but not more than were ordered (some may
-    /// belong to another object).
+    /// Checks that enough pods are ready, and returns the ready count to use in calculations.
+    ///
+    /// The result is at most `current`, because some ready pods may belong to another object.
     ///
     /// `min_percentage` is the smallest share of ready pods, in whole percent; the share is
     /// rounded down before it is compared.
+    ///
+    /// # Errors
+    ///
+    /// Fails if there are no pods, no pod is ready, or the share of ready pods is below `min_percentage`.
     pub fn check(&self, min_percentage: u32) -> Result<u32, NotAvailable> {
         if self.pods == 0 {
             return Err(NotAvailable::NoPods);
@@ -40,7 +45,7 @@ impl Availability {
     }
 }
 
-/// Why nothing can be said.
+/// The reason why too few pods are available for an evaluation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -54,9 +59,9 @@ pub enum NotAvailable {
     /// The share of ready pods is too small.
     #[error("only {percentage}% of the pods are ready, and {min_percentage}% are required")]
     TooFewReady {
-        /// The share, in whole percent.
+        /// The share of ready pods, in whole percent.
         percentage: u32,
-        /// The smallest share.
+        /// The minimum required share of ready pods, in percent.
         min_percentage: u32,
     },
 }

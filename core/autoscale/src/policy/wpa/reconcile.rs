@@ -6,35 +6,35 @@
 use super::{Limits, Normalized, Patience, Permission, Regime, Status};
 use crate::Micros;
 
-/// The counts of one evaluation.
+/// The requested, existing, ready and proposed pod counts for one evaluation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Scale {
-    /// Pods that should exist, as last written. Zero switches the autoscaler off.
+    /// The most recently requested replica count. Zero disables the autoscaler.
     pub ordered: u32,
-    /// Pods that exist.
+    /// The number of pods that exist.
     pub current: u32,
-    /// Pods that count as ready.
+    /// The number of ready pods.
     pub ready: u32,
-    /// What the metrics propose.
+    /// The replica count that the metrics propose.
     pub proposed: u32,
 }
 
-/// The rule that decided.
+/// The rule that determined the replica count of a reconcile.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum ReconcileRule {
-    /// The proposal, as limited.
+    /// The metrics' proposal was applied, within the limits.
     Proposal,
-    /// It is too early, or there is nothing to change.
+    /// The count is unchanged because a forbidden window or delay is active, or no change is needed.
     Permission,
-    /// The target is switched off.
+    /// Autoscaling is disabled because the requested replica count is zero.
     Disabled,
-    /// More pods than allowed.
+    /// The pod count was above the maximum and is lowered to it.
     AboveMax,
-    /// Fewer pods than allowed.
+    /// The pod count was below the minimum and is raised to it.
     BelowMin,
-    /// No pods, and one is needed.
+    /// No pods exist, so the count is raised to one.
     FromZero,
 }
 
@@ -42,17 +42,17 @@ pub enum ReconcileRule {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Reconciled {
-    /// The proposal within the limits.
+    /// The proposal after velocity limits and bounds.
     pub normalized: Normalized,
-    /// Whether it may be made.
+    /// Whether the forbidden windows and delays allow the change.
     pub permission: Permission,
-    /// How many pods there should be.
+    /// The final desired replica count.
     pub desired: u32,
-    /// The rule that decided.
+    /// The rule that determined the desired replica count.
     pub rule: ReconcileRule,
 }
 
-/// One evaluation.
+/// Computes the desired replica count by applying bounds, velocity limits and waiting times to a proposal.
 pub fn reconcile(
     limits: &Limits,
     patience: &Patience,

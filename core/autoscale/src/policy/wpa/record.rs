@@ -13,80 +13,80 @@ use crate::fixed::Milli;
 use crate::words::{Nodes, Span, join, steps_in_words, words};
 use crate::{Step, StepName};
 
-/// One evaluation of a [`Wpa`](super::Wpa).
+/// The result and intermediate values of one [`Wpa`](super::Wpa) evaluation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct WpaRecord {
-    /// The size before.
+    /// The fleet size before the evaluation.
     pub current: u32,
-    /// The nodes that were computed with; zero if too few are ready.
+    /// The number of ready nodes used in the calculation, or zero if too few are ready.
     pub ready: u32,
-    /// What each metric says, in the order of the metrics.
+    /// Each metric's value and proposal, in the order of the metrics.
     pub metrics: Vec<MetricRecord>,
-    /// What came of it.
+    /// The reconcile result, or the reason why no size could be computed.
     pub outcome: Outcome,
-    /// The size that it wants.
+    /// The fleet size that the strategy proposes.
     pub nodes: u32,
 }
 
-/// One metric.
+/// One metric's value and proposal in one evaluation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct MetricRecord {
-    /// The metric as it is summed up or averaged, in thousandths.
+    /// The metric's total or average value in thousandths, or `None` if it is missing.
     pub sum: Option<i64>,
-    /// What it wants; `None` without data or ready nodes.
+    /// The metric's proposal, or `None` if there is no data or too few nodes are ready.
     pub proposal: Option<Proposal>,
 }
 
-/// What came of the proposals.
+/// The result of combining the metrics' proposals, or the reason why that was not possible.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum Outcome {
-    /// A step, or a reason to wait.
+    /// The largest proposal was checked against the limits and waiting times.
     Reconciled {
-        /// The largest proposal.
+        /// The largest replica count that any metric proposed.
         proposed: u32,
         /// Whether any metric is outside its watermarks.
         regime: Regime,
-        /// The step.
+        /// The result of applying the limits and waiting times.
         step: Reconciled,
-        /// How long each direction is still forbidden.
+        /// The time remaining in each direction's forbidden window.
         countdown: Countdown,
     },
     /// Too few nodes are ready.
     NotAvailable(NotAvailable),
-    /// A metric is missing, and without it nothing is done.
+    /// A metric is missing, so the size is unchanged.
     MissingData,
 }
 
-/// The rule that decided.
+/// The rule that determined the size proposed by the watermark strategy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum WpaRule {
-    /// A metric above its high watermark.
+    /// A metric above its high watermark determined the size.
     HighWatermark,
-    /// All metrics below their low watermarks, or within.
+    /// A metric below its low watermark determined the size.
     LowWatermark,
-    /// One step towards a watermark.
+    /// The metrics are within their watermarks, and the size moves one step to converge on a watermark.
     Convergence,
     /// All metrics are within their watermarks.
     WithinWatermarks,
-    /// One step up may not be larger.
+    /// The scale-up velocity limit applied.
     ScaleUpLimit,
-    /// One step down may not be larger.
+    /// The scale-down velocity limit applied.
     ScaleDownLimit,
-    /// The smallest count.
+    /// The minimum replica count applied.
     MinReplicas,
-    /// The largest count.
+    /// The maximum replica count applied.
     MaxReplicas,
-    /// The last change is too recent.
+    /// Scaling is forbidden because the last change is too recent.
     ForbiddenWindow,
-    /// The metric has not been outside for long enough.
+    /// The metric has not been outside its watermarks for long enough.
     Delay,
-    /// There are no nodes, and one is needed, or none is wanted.
+    /// The fleet is empty: either one node is started, or autoscaling is disabled.
     FromZero,
     /// Too few nodes are ready.
     NotAvailable,
@@ -111,12 +111,12 @@ words!(WpaRule {
 });
 
 impl WpaRecord {
-    /// The answer before the guards.
+    /// Returns the proposed fleet size, before guards are applied.
     pub const fn nodes(&self) -> u32 {
         self.nodes
     }
 
-    /// The rule that bound.
+    /// Returns the rule that determined the proposed size.
     pub fn rule(&self) -> WpaRule {
         let Outcome::Reconciled { regime, step, .. } = &self.outcome else {
             return match self.outcome {
@@ -161,7 +161,7 @@ impl WpaRecord {
             .map_or(Position::Within, |proposal| proposal.position)
     }
 
-    /// The proposals, the limits and the windows, in words.
+    /// Returns the steps that explain the decision: proposals, limits and waiting times.
     pub fn steps(&self) -> Vec<Step> {
         let mut steps = Vec::with_capacity(3);
         steps.push((StepName::Proposals, self.proposals_step()));
@@ -178,7 +178,7 @@ impl WpaRecord {
         steps_in_words(binding_step(self.rule()), steps)
     }
 
-    /// Every metric against its watermarks, or why there is nothing to say.
+    /// Returns a description of each metric relative to its watermarks, or of why too few nodes are available.
     pub fn evidence(&self) -> String {
         match self.outcome {
             Outcome::NotAvailable(reason) => reason.to_string(),

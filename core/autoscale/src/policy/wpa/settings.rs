@@ -9,35 +9,36 @@ use crate::Micros;
 use crate::checked::checked;
 use crate::policy::signal::Signal;
 
-/// The numbers of a [`Wpa`], unchecked.
+/// The unvalidated settings of the Watermark Pod Autoscaler strategy.
 ///
-/// In JSON every field may be left out, and times are microseconds. The smallest and the largest
-/// count are the bounds in the guards.
+/// In JSON, every field is optional and times are in microseconds. Set the minimum and maximum fleet size in the
+/// guards.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "serde", serde(default, deny_unknown_fields))]
 pub struct WpaSettings {
-    /// What is kept between which watermarks; the largest proposal wins. At least one, at most
-    /// [`Wpa::MAX_METRICS`].
+    /// The metrics and their watermarks. The largest proposal wins. There must be 1 to 64.
     #[cfg_attr(feature = "schema", schemars(length(min = 1, max = Wpa::MAX_METRICS)))]
     pub metrics: Vec<WpaMetric>,
-    /// The largest step up in thousandths of a percent, at least one node; zero forbids it.
+    /// The largest scale-up step in thousandths of a percent, but at least one node. Zero forbids scaling up.
     #[cfg_attr(feature = "schema", schemars(range(min = 0)))]
     pub scale_up_limit_factor: i64,
-    /// The largest step down in thousandths of a percent, below 100,000; zero forbids it.
+    /// The largest scale-down step in thousandths of a percent, below 100,000. Zero forbids scaling down.
     #[cfg_attr(feature = "schema", schemars(range(min = 0, max = 99_999)))]
     pub scale_down_limit_factor: i64,
-    /// The smallest share of ready nodes, in percent, with which anything is done.
+    /// The minimum share of ready nodes required for scaling, in percent.
     #[cfg_attr(feature = "schema", schemars(range(max = 100)))]
     pub min_available_replica_percentage: u32,
-    /// Forbidden windows and delays.
+    /// The waiting times before scaling: forbidden windows and delays.
     pub patience: Patience,
 }
 
 impl Default for WpaSettings {
-    /// CPU between 50 and 80 %; beyond that what the original fills in: 10 % of tolerance, 50 %
-    /// up and 20 % down at once, a minute and five minutes of forbidden windows, no delays.
+    /// Returns CPU watermarks of 50% and 80%, with Datadog's defaults for the other settings.
+    ///
+    /// These are a 10% tolerance, steps of at most 50% up and 20% down, forbidden windows of one minute up and five
+    /// minutes down, and no delays.
     fn default() -> Self {
         Self {
             metrics: vec![WpaMetric {
@@ -52,23 +53,23 @@ impl Default for WpaSettings {
     }
 }
 
-/// A quantity and its watermarks.
+/// A signal and the watermarks to keep it between.
 ///
-/// With the algorithm `absolute` the watermarks are compared with the quantity per ready node, or
-/// with the quantity of the fleet as it is; with `average` a total is divided by the ready nodes.
+/// The `absolute` algorithm compares the watermarks with the value per ready node, or with a fleet-wide value as it is.
+/// The `average` algorithm divides the total by the number of ready nodes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schema", schemars(inline))]
 #[cfg_attr(feature = "serde", serde(deny_unknown_fields))]
 pub struct WpaMetric {
-    /// The quantity.
+    /// The signal to measure.
     pub signal: Signal,
-    /// Its watermarks.
+    /// The low and high watermarks for the signal.
     pub watermarks: Watermarks,
 }
 
-/// The Watermark Pod Autoscaler with settings that make sense.
+/// Datadog's Watermark Pod Autoscaler strategy, with validated settings.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -82,13 +83,30 @@ pub struct Wpa {
 }
 
 impl Wpa {
-    /// How often the controller evaluates.
+    /// The default evaluation interval of Datadog's controller: 15 seconds.
     pub const USUAL_INTERVAL: Micros = Micros::from_secs(15);
 
-    /// The most metrics of a policy.
+    /// The maximum number of metrics in a policy.
     pub const MAX_METRICS: usize = 64;
 
-    /// An autoscaler with these settings.
+    /// Validates `settings` and creates the strategy.
+    ///
+    /// ```
+    /// use quorate::autoscale::Signal;
+    /// use quorate::autoscale::wpa::{Usage, Watermarks, Wpa, WpaMetric, WpaSettings};
+    ///
+    /// let cpu = WpaMetric { signal: Signal::Cpu, watermarks: Watermarks::new(400, 600) };
+    /// let wpa = Wpa::new(WpaSettings { metrics: vec![cpu], ..WpaSettings::default() })?;
+    /// // Four nodes at 90% CPU must become six to reach the high watermark of 60%.
+    /// let usage = Usage { sum: 900, ready: 4, current: 4, min: 1, max: 20 };
+    /// assert_eq!(wpa.settings().metrics[0].watermarks.propose(&usage).replicas, 6);
+    /// # Ok::<(), quorate::autoscale::wpa::WpaError>(())
+    /// ```
+    ///
+    /// # Errors
+    ///
+    /// Fails if there are no metrics or more than [`Self::MAX_METRICS`], a metric's watermarks are invalid, or a limit
+    /// factor or the minimum ready percentage is out of range.
     pub fn new(settings: WpaSettings) -> Result<Self, WpaError> {
         let count = settings.metrics.len();
         if count == 0 || count > Self::MAX_METRICS {
@@ -113,7 +131,7 @@ impl Wpa {
         Ok(Self { settings })
     }
 
-    /// The limits within `bounds`.
+    /// Returns the configured velocity limits combined with the fleet size `bounds`.
     pub const fn limits(&self, bounds: Bounds) -> Limits {
         Limits {
             min: bounds.min_nodes(),
@@ -132,27 +150,27 @@ impl Default for Wpa {
 
 checked!(WpaSettings => Wpa, WpaError);
 
-/// Why settings of a [`Wpa`] make no sense.
+/// Invalid settings for a [`Wpa`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum WpaError {
     /// There is no metric, or more than [`Wpa::MAX_METRICS`].
     #[error("metrics has {0} entries; it needs 1 to {most}", most = Wpa::MAX_METRICS)]
     Metrics(usize),
-    /// Watermarks are refused.
+    /// A metric's watermarks are invalid.
     #[error("metrics[{metric}].watermarks: {error}")]
     Watermarks {
-        /// The number of their metric, from zero.
+        /// The zero-based index of the metric.
         metric: usize,
-        /// Why.
+        /// The reason why the watermarks are invalid.
         error: WatermarkError,
     },
-    /// The largest step up is negative.
+    /// The scale-up limit factor is negative.
     #[error("scale_up_limit_factor is {0}; it must not be negative")]
     ScaleUpFactor(i64),
-    /// The largest step down is negative or at least everything.
+    /// The scale-down limit factor is negative, or 100% or more.
     #[error("scale_down_limit_factor is {0}; it must be from 0 to 99999")]
     ScaleDownFactor(i64),
-    /// More than 100 %.
+    /// The minimum share of ready nodes is above 100%.
     #[error("min_available_replica_percentage is {0}; it must be at most 100")]
     Percentage(u32),
 }

@@ -5,28 +5,28 @@ use libm::{ceil, floor};
 use crate::fixed::per_mille;
 use crate::policy::double::{from_i64, to_i64, to_pods};
 
-/// What the metric is compared as.
+/// Whether a metric is compared with its watermarks directly or per ready pod.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schema", schemars(inline))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum Algorithm {
-    /// As it is: it is an average already, or grows with nothing but the load of one pod.
+    /// Compare the value directly. Use this for a value that is already an average or a per-pod value.
     #[default]
     Absolute,
-    /// Divided by the ready pods: it is a total.
+    /// Divide the value by the number of ready pods first. Use this for a total.
     Average,
 }
 
-/// What to do between the watermarks.
+/// The scaling behavior while a metric is between its watermarks.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schema", schemars(inline))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum Converge {
-    /// Nothing.
+    /// Keep the current count.
     #[default]
     No,
     /// Remove pods step by step, as long as the usage would stay below the high watermark.
@@ -35,54 +35,54 @@ pub enum Converge {
     LowWatermark,
 }
 
-/// Two watermarks and how to act on them. Metric values are thousandths.
+/// A metric's low and high watermarks and related scaling options. Metric values are in thousandths.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schema", schemars(inline))]
 #[cfg_attr(feature = "serde", serde(deny_unknown_fields))]
 pub struct Watermarks {
-    /// Too little below this.
+    /// The low watermark, in thousandths. A value below it causes a scale-down.
     #[cfg_attr(feature = "schema", schemars(range(min = 1)))]
     pub low: i64,
-    /// Too much above this.
+    /// The high watermark, in thousandths. A value above it causes a scale-up.
     #[cfg_attr(feature = "schema", schemars(range(min = 1)))]
     pub high: i64,
     /// How far beyond a watermark still counts as inside, in thousandths of the watermark.
     #[cfg_attr(feature = "serde", serde(default = "usual_tolerance"))]
     #[cfg_attr(feature = "schema", schemars(range(min = 0, max = 1_000)))]
     pub tolerance: i64,
-    /// What the metric is compared as.
+    /// Whether the metric is compared directly or per ready pod.
     #[cfg_attr(feature = "serde", serde(default))]
     pub algorithm: Algorithm,
-    /// Counts are multiples of this (`replicaScalingAbsoluteModulo`).
+    /// The number that proposed counts are rounded up to a multiple of (`replicaScalingAbsoluteModulo`).
     #[cfg_attr(feature = "serde", serde(default = "one"))]
     #[cfg_attr(feature = "schema", schemars(range(min = 1)))]
     pub modulo: u32,
-    /// What to do between the watermarks.
+    /// The scaling behavior while the metric is between the watermarks.
     #[cfg_attr(feature = "serde", serde(default))]
     pub converge: Converge,
-    /// Whether a usage of exactly zero is believed; otherwise nothing is done.
+    /// Whether a value of exactly zero is treated as valid. If not, the metric proposes the number of ready pods.
     #[cfg_attr(feature = "serde", serde(default))]
     pub tolerate_zero: bool,
 }
 
-/// What one evaluation of one metric sees.
+/// A metric's value and the pod counts needed to compute its proposal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Usage {
-    /// The metric, all told.
+    /// The metric's value in thousandths, before any division by the ready pods.
     pub sum: i64,
-    /// Pods that count as ready.
+    /// The number of ready pods.
     pub ready: u32,
-    /// Pods that were ordered.
+    /// The requested replica count.
     pub current: u32,
-    /// The smallest count, for convergence.
+    /// The minimum replica count, which limits convergence towards a watermark.
     pub min: u32,
-    /// The largest count, for convergence.
+    /// The maximum replica count, which limits convergence towards a watermark.
     pub max: u32,
 }
 
-/// Where the metric is.
+/// The position of a metric relative to its watermarks.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -96,26 +96,28 @@ pub enum Position {
     Above,
 }
 
-/// What one metric wants, with the numbers on the way.
+/// The replica count that one metric proposes, with its intermediate values.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Proposal {
-    /// What was compared, in whole thousandths; the comparison itself is exact.
+    /// The value compared with the watermarks, in whole thousandths. The comparison itself uses the unrounded value.
     pub utilization: i64,
-    /// The low watermark less the tolerance.
+    /// The low watermark minus the tolerance, in thousandths.
     pub low: i64,
-    /// The high watermark and the tolerance.
+    /// The high watermark plus the tolerance, in thousandths.
     pub high: i64,
-    /// Where the usage lies.
+    /// The position of the metric relative to the watermarks.
     pub position: Position,
-    /// The count that brings the usage back to the watermark, before it is made a multiple.
+    /// The replica count that brings the metric back to the watermark, before rounding to a multiple of `modulo`.
     pub exact: u32,
-    /// The count that is proposed; never against the direction.
+    /// The proposed replica count.
+    ///
+    /// It is never below the current count if the metric is too high, nor above it if the metric is too low.
     pub replicas: u32,
 }
 
 impl Watermarks {
-    /// Watermarks with the usual tolerance of 10 %.
+    /// Creates watermarks at `low` and `high`, in thousandths, with the default tolerance of 10%.
     pub const fn new(low: i64, high: i64) -> Self {
         Self {
             low,
@@ -128,7 +130,11 @@ impl Watermarks {
         }
     }
 
-    /// Refuses numbers that make no sense.
+    /// Validates the watermarks and their options.
+    ///
+    /// # Errors
+    ///
+    /// Fails if `low` is not positive, `high` is below `low`, `tolerance` is outside 0 to 1,000, or `modulo` is zero.
     pub const fn validate(&self) -> Result<(), WatermarkError> {
         if self.low <= 0 {
             Err(WatermarkError::LowNotPositive)
@@ -146,7 +152,7 @@ impl Watermarks {
         }
     }
 
-    /// What the metric wants.
+    /// Compares `usage` with the watermarks and returns the proposed replica count.
     pub fn propose(&self, usage: &Usage) -> Proposal {
         let compared = match self.algorithm {
             Algorithm::Absolute => from_i64(usage.sum),
@@ -231,8 +237,9 @@ impl Watermarks {
     }
 }
 
-/// The proposal of several metrics: the largest count, and whether any of them is outside.
-/// `None` without a metric.
+/// Returns the largest proposed count and whether any metric is outside its watermarks.
+///
+/// Returns `None` if `proposals` is empty.
 pub fn combine(proposals: &[Proposal]) -> Option<(u32, Outside)> {
     let replicas = proposals.iter().map(|proposal| proposal.replicas).max()?;
     let is = |position| proposals.iter().any(|each| each.position == position);
@@ -243,7 +250,7 @@ pub fn combine(proposals: &[Proposal]) -> Option<(u32, Outside)> {
     Some((replicas, outside))
 }
 
-/// Whether some metric is outside its watermarks. Both can be true, of different metrics.
+/// Whether any metric is above or below its watermarks. With several metrics, both can be true.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Outside {
@@ -276,24 +283,24 @@ const fn one() -> u32 {
     1
 }
 
-/// Why watermarks make no sense.
+/// Invalid watermark settings.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum WatermarkError {
-    /// The low watermark is zero or negative, and the way down divides by it.
+    /// The low watermark is zero or negative.
     #[error("the low watermark must be above 0")]
     LowNotPositive,
     /// The high watermark is below the low one.
     #[error("the high watermark ({high}) is below the low one ({low})")]
     Crossed {
-        /// The low one.
+        /// The low watermark, in thousandths.
         low: i64,
-        /// The high one.
+        /// The high watermark, in thousandths.
         high: i64,
     },
     /// The tolerance is not between 0 and 1,000 thousandths.
     #[error("tolerance must be from 0 to 1000 thousandths, not {0}")]
     Tolerance(i64),
-    /// Counts cannot be multiples of zero.
+    /// The `modulo` setting is zero.
     #[error("modulo must be at least 1")]
     NoModulo,
 }
