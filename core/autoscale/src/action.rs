@@ -5,16 +5,16 @@
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum Action {
-    /// More nodes.
+    /// Scale out: add nodes.
     Out,
-    /// Fewer nodes.
+    /// Scale in: remove nodes.
     In,
-    /// As many as now.
+    /// Keep the current number of nodes.
     None,
 }
 
 impl Action {
-    /// The direction from `current` to `target` nodes.
+    /// Returns the direction of a change from `current` to `target` nodes.
     pub const fn between(current: u32, target: u32) -> Self {
         if target > current {
             Self::Out

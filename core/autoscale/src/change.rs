@@ -1,56 +1,56 @@
-//! A change that would have led to another answer, as data.
+//! Hypothetical changes that would have led to another target size.
 
 use super::{GuardReason, Resource};
 use crate::Micros;
 
-/// A change, and the answer that it would have led to.
+/// A what-if result: a hypothetical change, and the target size that the policy would then choose.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Counterfactual {
-    /// What would have to be different.
+    /// The hypothetical change to the load, the time or the guards.
     pub change: Change,
-    /// The target then.
+    /// The target number of nodes under that change.
     pub target: u32,
 }
 
-/// Something that could have been different.
+/// A hypothetical change to the load, the time or the guards, used in what-if analysis.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 #[non_exhaustive]
 pub enum Change {
-    /// The cooldown is over. The target then may still be the current size.
+    /// The cooldown ends. The resulting target may still be the current size.
     CooldownOver {
-        /// How long that takes.
+        /// The time until the cooldown ends.
         #[cfg_attr(feature = "serde", serde(rename = "remaining_micros"))]
         remaining: Micros,
     },
-    /// Every resource that is high stays one unit below its upper threshold.
+    /// Every resource with high usage falls to one unit below its upper threshold.
     HighOnesFall,
-    /// This resource reaches `level`.
+    /// The usage of `resource` rises to `level`.
     Rises {
-        /// Which resource.
+        /// The resource whose usage rises.
         resource: Resource,
-        /// How far, in the unit of its threshold.
+        /// The new usage, in the unit of the resource's threshold.
         level: i64,
     },
-    /// Every resource is low on every ready node's word.
+    /// Every ready node reports low usage of every resource.
     AllLow,
-    /// All readings are this many thousandths of what they are.
+    /// The load changes: every metric is multiplied by `permille / 1000`.
     Load {
-        /// How many.
+        /// The new load, in thousandths of the observed load.
         permille: u32,
     },
-    /// This time passes, and everything else stays as it is.
+    /// Time passes while the load and the fleet stay the same.
     Later {
-        /// How long.
+        /// The amount of time that passes.
         #[cfg_attr(feature = "serde", serde(rename = "after_micros"))]
         after: Micros,
     },
-    /// The largest fleet has this size.
+    /// The `max_nodes` bound is set to this value.
     MaxNodes(u32),
-    /// The smallest fleet has this size.
+    /// The `min_nodes` bound is set to this value.
     MinNodes(u32),
-    /// This guard is not there.
+    /// The guard that reported this reason is disabled.
     Without(GuardReason),
 }

@@ -8,7 +8,7 @@
 macro_rules! checked {
     ($settings:ty => $checked:ident, $error:ty) => {
         impl $checked {
-            /// The settings.
+            /// Returns the validated settings.
             pub const fn settings(&self) -> &$settings {
                 &self.settings
             }

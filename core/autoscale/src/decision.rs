@@ -1,4 +1,4 @@
-//! The record of a decision: every number between the samples and the answer.
+//! The record of a decision: every number between the samples and the target size.
 //!
 //! A reason in one joined string cannot be tested, drawn or searched. A decision keeps its chain
 //! as data, names the one rule that was binding, and carries a counterfactual: a small change that
@@ -40,7 +40,7 @@ use crate::Micros;
 #[derive(Clone, Debug, PartialEq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Decision {
-    /// When it was made.
+    /// The time at which the decision was made.
     #[cfg_attr(feature = "serde", serde(rename = "at_micros"))]
     pub at: Micros,
     /// The requested size of the fleet at that time. Unless nodes are being replaced or were lost,
@@ -52,20 +52,20 @@ pub struct Decision {
     pub action: Action,
     /// The strategy rule or guard that determined the target.
     pub binding: BindingRule,
-    /// How the answer came about.
+    /// The intermediate results that led to the target: fleet summary, strategy record and guard verdicts.
     pub chain: Chain,
     /// A change that would have led to another target; `None` if no single change would.
     pub counterfactual: Option<Counterfactual>,
 }
 
-/// The rule that decided.
+/// The strategy rule or guard that determined the target size.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum BindingRule {
-    /// A rule of the strategy: nothing that came after changed its answer.
+    /// A rule of the strategy determined the target, and the guards left it unchanged.
     Strategy(StrategyRule),
-    /// A guard: it changed the answer, and none that came after did.
+    /// A guard determined the target: it was the last guard to change the strategy's proposal.
     Guard(GuardReason),
 }
 
@@ -78,25 +78,25 @@ impl fmt::Display for BindingRule {
     }
 }
 
-/// From the samples to the answer.
+/// The intermediate results of an evaluation, from the observed samples to the target size.
 #[derive(Clone, Debug, PartialEq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Chain {
-    /// The samples, counted and classified.
+    /// The node counts and resource usage, aggregated from the samples.
     pub fleet: Fleet,
-    /// What the strategy makes of them, with every number.
+    /// The strategy's proposed size, with every intermediate number.
     pub strategy: StrategyRecord,
-    /// What the guards make of that.
+    /// The verdict of each guard on the strategy's proposal.
     pub guards: GuardRecord,
 }
 
 impl Chain {
-    /// The size of the fleet that the strategy wants, before the guards.
+    /// Returns the number of nodes that the strategy proposed, before the guards were applied.
     pub fn proposed(&self) -> u32 {
         self.strategy.nodes()
     }
 
-    /// The rule that decided.
+    /// Returns the strategy rule or guard that determined the target size.
     pub fn binding(&self) -> BindingRule {
         self.guards.binding().map_or_else(
             || BindingRule::Strategy(self.strategy.rule()),
@@ -105,13 +105,13 @@ impl Chain {
     }
 }
 
-/// An answer and how it came about, without words and without what might have been.
+/// A target size with its intermediate results: a [`Decision`] without what-if analysis.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Evaluation {
-    /// How many nodes were ordered.
+    /// The requested number of nodes at the time of the evaluation.
     pub current: u32,
-    /// How many there should be.
+    /// The number of nodes that the fleet should have.
     pub target: u32,
-    /// How the answer came about.
+    /// The intermediate results that led to the target: fleet summary, strategy record and guard verdicts.
     pub chain: Chain,
 }

@@ -1,4 +1,4 @@
-//! The answer to one observation: the strategy is asked first, and the guards judge what it says.
+//! Evaluation of one observation: the strategy proposes a size, and the guards limit it.
 
 use super::ordered::Size;
 use super::policy::Input;
@@ -7,7 +7,9 @@ use super::{
 };
 use crate::Micros;
 
-/// The answer of [`decide`](super::decide) without what might have been. O(n) for n samples.
+/// Computes the target fleet size like [`decide`](super::decide), but without what-if analysis.
+///
+/// Takes O(n) time for n samples.
 #[inline]
 pub fn evaluate(
     policy: &Policy,
@@ -36,8 +38,9 @@ pub fn evaluate(
     )
 }
 
-/// The target of [`evaluate`] without how it came about: for replays of long traces, where to put the records
-/// together takes longer than some strategies do.
+/// Returns only the target number of nodes, without the intermediate results that [`evaluate`] records.
+///
+/// Use it to replay long traces, where building the records takes longer than some strategies do.
 pub fn target(policy: &Policy, state: &mut State, observation: &Observation, now: Micros) -> u32 {
     propose(policy, state, observation, now, |state, input, _, _| {
         let target = policy.guards.target(&mut state.guards, input);

@@ -2,15 +2,15 @@
 
 use crate::Micros;
 
-/// A change of the fleet's size that was carried out.
+/// A completed change of the fleet size.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Executed {
-    /// The size before.
+    /// The number of nodes before the change.
     pub from: u32,
-    /// The size after.
+    /// The number of nodes after the change.
     pub to: u32,
-    /// When.
+    /// The time of the change.
     #[cfg_attr(feature = "serde", serde(rename = "at_micros"))]
     pub at: Micros,
 }

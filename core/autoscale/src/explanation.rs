@@ -16,7 +16,7 @@ use super::{Action, BindingRule, Change, Counterfactual, Decision, Level, Resour
 use crate::Micros;
 
 impl Decision {
-    /// The steps from the samples to the target, each with a description.
+    /// Returns the steps that led from the samples to the target size, each with a description.
     pub fn steps(&self) -> Vec<Step> {
         let is_guarded = self.chain.guards.binding().is_some();
         let plain = |name, (detail, value)| Step {
@@ -37,7 +37,7 @@ impl Decision {
         steps
     }
 
-    /// The counterfactual as a sentence: a change that would have led to another target.
+    /// Returns a sentence that describes a change that would have led to another target size.
     pub fn what_would_change_it(&self) -> String {
         let Some(Counterfactual { change, target }) = self.counterfactual else {
             return String::from(

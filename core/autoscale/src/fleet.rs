@@ -8,7 +8,7 @@
 use super::fixed::saturated;
 use super::{Metric, NodeSample, NodeState, Observation, Resource};
 
-/// How far one resource is used across the ready nodes.
+/// The usage of one resource across the ready nodes, and whether all of them reported it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -16,15 +16,14 @@ pub enum Level {
     /// No ready node has a fresh value.
     #[default]
     Unknown,
-    /// From some of the ready nodes; the others are left out, they count neither as idle nor as
-    /// busy.
+    /// A value computed from only some of the ready nodes. Nodes without a fresh value count as neither idle nor busy.
     Partial(i64),
-    /// From every ready node, and there is at least one.
+    /// A value computed from all ready nodes, of which there is at least one.
     Complete(i64),
 }
 
 impl Level {
-    /// The number, complete or not.
+    /// Returns the value, whether partial or complete, or `None` if it is unknown.
     pub const fn value(self) -> Option<i64> {
         match self {
             Self::Unknown => None,
@@ -32,7 +31,7 @@ impl Level {
         }
     }
 
-    /// The same provenance with another number; unknown stays unknown.
+    /// Applies `change` to the value and keeps the variant. An unknown level stays unknown.
     #[must_use]
     pub fn map(self, change: impl FnOnce(i64) -> i64) -> Self {
         match self {
@@ -43,49 +42,48 @@ impl Level {
     }
 }
 
-/// How many nodes of any state came with which quality of data.
+/// The number of nodes with fresh, stale and absent metrics, counting nodes in every state.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct SampleCount {
-    /// Nodes with a fresh value for every resource.
+    /// The number of nodes with a fresh value for every resource.
     pub fresh: u32,
-    /// Nodes with at least one stale value.
+    /// The number of nodes with at least one stale value.
     pub stale: u32,
-    /// Nodes with no stale value, but at least one that was never reported.
+    /// The number of nodes with no stale value, but at least one resource that was never reported.
     pub absent: u32,
 }
 
-/// The classified fleet.
+/// A summary of an observation: the number of nodes in each state and the resource usage of the ready nodes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Fleet {
-    /// The quality of the samples.
+    /// The number of nodes with fresh, stale and absent metrics.
     pub samples: SampleCount,
-    /// Nodes that serve.
+    /// The number of nodes that serve requests.
     pub ready: u32,
-    /// Nodes that run and do not serve.
+    /// The number of nodes that are running but do not serve requests.
     pub unready: u32,
-    /// Nodes that were ordered and do not serve yet.
+    /// The number of nodes that were requested and do not serve requests yet.
     pub starting: u32,
-    /// Nodes that are leaving.
+    /// The number of nodes that are draining before their removal.
     pub draining: u32,
-    /// Nodes that were there and are not.
+    /// The number of observed nodes that no longer exist.
     pub gone: u32,
-    /// Average over the ready nodes with fresh values, rounded down to a whole per mille.
+    /// The average CPU usage of the ready nodes with fresh values, in thousandths of a node, rounded down.
     pub cpu: Level,
-    /// Average over the ready nodes with fresh values, rounded down to a whole per mille.
+    /// The average memory usage of the ready nodes with fresh values, in thousandths of a node, rounded down.
     pub memory: Level,
-    /// Sum over the ready nodes with fresh values, in milli-nodes; stops at the largest number
-    /// there is, as the next.
+    /// The total CPU usage of the ready nodes with fresh values, in thousandths of a node. The sum saturates.
     pub cpu_total: Level,
-    /// Sum over the ready nodes with fresh values, in thousandths of a request.
+    /// The total queue length of the ready nodes with fresh values, in thousandths of a request. The sum saturates.
     pub queue_total: Level,
-    /// Ready nodes whose queues make up `queue_total`.
+    /// The number of ready nodes whose queues are included in `queue_total`.
     pub queue_nodes: u32,
 }
 
 impl Fleet {
-    /// Counts and averages `observation`. O(n) for n samples.
+    /// Summarizes `observation` by counting its nodes and aggregating their metrics. Takes O(n) time for n samples.
     pub fn of(observation: &Observation) -> Self {
         let mut fleet = Self::default();
         let mut last_ready = None;
@@ -139,8 +137,8 @@ impl Fleet {
         self.queue_nodes = queue.nodes;
     }
 
-    /// How many nodes there are: the ready ones, those on their way, and those that should serve and
-    /// do not. During an update that may be more, or fewer, than were ordered.
+    /// Returns the number of ready, starting and unready nodes. During a rolling update, this can
+    /// differ from the requested size.
     pub const fn size(&self) -> u32 {
         self.ready
             .saturating_add(self.starting)

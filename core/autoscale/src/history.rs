@@ -1,14 +1,27 @@
 //! A fixed-size history of recent decisions.
 //!
-//! "Why did it do that last night?" is asked in the morning. A log that grows without end is turned
-//! off in the end, and one last status has been overwritten by then. A ring keeps the latest
-//! decisions whole, with every number, and says how many there have been.
+//! [`History`] keeps the latest decisions in full, so you can explain them later, and counts all decisions.
 
 use alloc::collections::VecDeque;
 
 use super::Decision;
 
-/// A ring of decisions, oldest first.
+/// A ring buffer of the most recent decisions, oldest first.
+///
+/// ```
+/// use quorate::Micros;
+/// use quorate::autoscale::history::History;
+/// use quorate::autoscale::{Observation, Policy, State, decide};
+///
+/// let (policy, mut state) = (Policy::default(), State::new());
+/// let mut history = History::new(2)?;
+/// for seconds in [0, 15, 30] {
+///     let now = Micros::from_secs(seconds);
+///     history.record(decide(&policy, &mut state, &Observation::default(), now));
+/// }
+/// assert_eq!((history.len(), history.recorded()), (2, 3));
+/// # Ok::<(), Box<dyn core::error::Error>>(())
+/// ```
 #[derive(Clone, Debug, PartialEq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(try_from = "UncheckedHistory"))]
@@ -22,10 +35,14 @@ pub struct History {
 }
 
 impl History {
-    /// The largest capacity: eleven days of one decision every 15 seconds.
+    /// The maximum capacity, which holds eleven days of decisions at one every 15 seconds.
     pub const MAX_CAPACITY: usize = 65_536;
 
-    /// An empty history that will keep the latest `capacity` decisions.
+    /// Creates an empty history that keeps the latest `capacity` decisions.
+    ///
+    /// # Errors
+    ///
+    /// Fails if `capacity` is 0 or above [`History::MAX_CAPACITY`].
     pub const fn new(capacity: usize) -> Result<Self, HistoryError> {
         if capacity == 0 || capacity > Self::MAX_CAPACITY {
             return Err(HistoryError::Capacity { given: capacity });
@@ -37,7 +54,7 @@ impl History {
         })
     }
 
-    /// Keeps `decision`, and forgets the oldest if there is no room. O(1).
+    /// Appends `decision`, dropping the oldest decision if the history is full. Takes O(1) time.
     pub fn record(&mut self, decision: Decision) {
         if self.decisions.len() == self.capacity {
             self.decisions.pop_front();
@@ -46,53 +63,53 @@ impl History {
         self.recorded = self.recorded.saturating_add(1);
     }
 
-    /// The decisions that are kept, oldest first.
+    /// Returns an iterator over the stored decisions, oldest first.
     pub fn iter(&self) -> impl DoubleEndedIterator<Item = &Decision> + ExactSizeIterator {
         self.decisions.iter()
     }
 
-    /// The last decision.
+    /// Returns the most recent decision, or `None` if the history is empty.
     pub fn latest(&self) -> Option<&Decision> {
         self.decisions.back()
     }
 
-    /// How many decisions are kept.
+    /// Returns the number of stored decisions.
     pub fn len(&self) -> usize {
         self.decisions.len()
     }
 
-    /// True before the first decision.
+    /// Returns `true` if the history holds no decisions.
     pub fn is_empty(&self) -> bool {
         self.decisions.is_empty()
     }
 
-    /// How many decisions are kept at most.
+    /// Returns the maximum number of decisions that the history stores.
     pub const fn capacity(&self) -> usize {
         self.capacity
     }
 
-    /// How many decisions there have ever been.
+    /// Returns the total number of decisions ever recorded, including dropped ones.
     pub const fn recorded(&self) -> u64 {
         self.recorded
     }
 }
 
-/// Why a history is not one.
+/// An invalid history capacity, or an inconsistent deserialized history.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum HistoryError {
-    /// It would keep nothing, or more than [`History::MAX_CAPACITY`].
+    /// The capacity is 0 or above [`History::MAX_CAPACITY`].
     #[error(
         "the history size is {given}; it must be from 1 to {}",
         History::MAX_CAPACITY
     )]
     Capacity {
-        /// What was asked for.
+        /// The rejected capacity.
         given: usize,
     },
-    /// It keeps more decisions than it may, or than there have been.
+    /// A deserialized history holds more decisions than its capacity or its recorded total.
     #[error("the history holds {kept} decisions, more than its capacity or total allows")]
     Overfull {
-        /// How many it keeps.
+        /// The number of decisions in the deserialized history.
         kept: usize,
     },
 }

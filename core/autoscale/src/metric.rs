@@ -15,29 +15,29 @@ use crate::Micros;
 use crate::checked::checked;
 use crate::words::{Percent, words};
 
-/// One quantity of one node, as known at the time of the observation.
+/// One measurement of a node or of the fleet, which is fresh, stale or absent.
 ///
-/// The unit is that of the [`Resource`].
+/// Values are in thousandths. [`Resource`] gives the units of CPU, memory and queue length.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum Metric {
-    /// The node never reported it.
+    /// The metric was never reported.
     #[default]
     Absent,
-    /// The last report is too old to act on.
+    /// The last reported value is too old to use in a decision.
     Stale {
-        /// What the node reported then.
+        /// The last reported value, in thousandths.
         value: i64,
-        /// How old the report is.
+        /// The age of the last report.
         age: Micros,
     },
-    /// A report that is young enough. Zero here means zero.
+    /// A value that is recent enough to use, in thousandths. Zero is a real measurement, not missing data.
     Fresh(i64),
 }
 
 impl Metric {
-    /// A report of `value` that is `age` old: stale once it is older than `max_age`.
+    /// Creates a metric from a reported `value`: stale if `age` exceeds `max_age`, and fresh otherwise.
     pub const fn reported(value: i64, age: Micros, max_age: Micros) -> Self {
         if age.0 > max_age.0 {
             Self::Stale { value, age }
@@ -46,7 +46,7 @@ impl Metric {
         }
     }
 
-    /// The value if it may be acted on.
+    /// Returns the value if it is fresh, or `None` if it is stale or absent.
     pub const fn fresh(self) -> Option<i64> {
         match self {
             Self::Fresh(value) => Some(value),
@@ -66,7 +66,7 @@ impl Metric {
         }
     }
 
-    /// The same quality with another value; what is absent stays absent.
+    /// Applies `change` to the value and keeps its freshness. An absent metric stays absent.
     #[must_use]
     pub fn map(self, change: impl FnOnce(i64) -> i64) -> Self {
         match self {
@@ -80,7 +80,7 @@ impl Metric {
     }
 }
 
-/// The quantities that a node reports.
+/// A built-in per-node metric: CPU, memory or queue length.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -88,16 +88,16 @@ impl Metric {
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 #[non_exhaustive]
 pub enum Resource {
-    /// Processor time in use, per mille of one node.
+    /// CPU usage, per mille of one node.
     Cpu,
-    /// Memory in use, per mille of one node.
+    /// Memory usage, per mille of one node.
     Memory,
-    /// Requests that wait on a node, in thousandths.
+    /// The number of requests queued on a node, in thousandths.
     Queue,
 }
 
 impl Resource {
-    /// Every resource, in the order in which the rules look at them.
+    /// All resources, in the order in which scaling rules check them.
     pub const ALL: [Self; 3] = [Self::Cpu, Self::Memory, Self::Queue];
 
     /// What a level of this resource measures.
@@ -140,7 +140,7 @@ impl fmt::Display for Amount {
     }
 }
 
-/// The name of a quantity beyond the three [`Resource`]s: `requests_per_second`, `served`.
+/// The name of a custom metric, such as `requests_per_second` or `served`.
 // Monitoring systems name their metrics in many ways, such as `job:mails_waiting:sum` or
 // `pubsub.googleapis.com|subscription|num_undelivered_messages`, and Kubernetes takes them all but
 // those with `/` or `%`. A `/` is allowed here.
@@ -155,10 +155,15 @@ pub struct MetricName(
 );
 
 impl MetricName {
-    /// The longest name, in bytes.
+    /// The maximum length of a metric name, in bytes.
     pub const MAX_LENGTH: usize = 255;
 
-    /// The name `name`.
+    /// Creates a validated metric name.
+    ///
+    /// # Errors
+    ///
+    /// Fails if `name` is empty, is longer than [`MetricName::MAX_LENGTH`] bytes, or contains `%`
+    /// or a control character.
     pub fn new(name: impl Into<String>) -> Result<Self, MetricNameError> {
         let name = name.into();
         let is_forbidden = |c: char| c == '%' || c.is_control();
@@ -174,7 +179,7 @@ impl MetricName {
         }
     }
 
-    /// The name.
+    /// Returns the name as a string slice.
     pub fn as_str(&self) -> &str {
         &self.0
     }
@@ -194,27 +199,27 @@ impl Borrow<str> for MetricName {
 
 checked!(String => MetricName.0, MetricNameError);
 
-/// Why a text is not the name of a metric.
+/// An invalid metric name.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum MetricNameError {
-    /// It has no characters.
+    /// The name is empty.
     #[error("a metric name must not be empty")]
     Empty,
-    /// It is longer than [`MetricName::MAX_LENGTH`].
+    /// The name is longer than [`MetricName::MAX_LENGTH`] bytes.
     #[error(
         "a metric name has {length} bytes; the limit is {}",
         MetricName::MAX_LENGTH
     )]
     TooLong {
-        /// How long it is, in bytes.
+        /// The length of the rejected name, in bytes.
         length: usize,
     },
-    /// It has a character that names do not have.
+    /// The name contains `%` or a control character.
     #[error("the metric name `{name}` has `%` or a control character at byte {at}")]
     Forbidden {
-        /// The text.
+        /// The rejected name.
         name: String,
-        /// Where the character is, in bytes.
+        /// The byte offset of the first forbidden character.
         at: usize,
     },
 }

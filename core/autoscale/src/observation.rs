@@ -14,40 +14,40 @@ use super::fixed::per_mille;
 use super::{Metric, MetricName, Resource};
 use crate::{Micros, NodeId};
 
-/// What a node is doing for the fleet.
+/// The lifecycle state of a node in the fleet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 #[non_exhaustive]
 pub enum NodeState {
-    /// Ordered and on its way: it counts towards the size of the fleet, but serves nothing yet.
+    /// The node was requested but does not serve requests yet. It counts toward the fleet size.
     Starting,
-    /// Serves requests.
+    /// The node serves requests.
     Ready,
-    /// Runs and is meant to serve, but does not: it fails its probes, or lost its data.
+    /// The node is running but does not serve requests, for example because it fails its probes or lost its data.
     Unready,
-    /// On its way out: it no longer counts, whatever it still serves.
+    /// The node is finishing its work before removal. It does not count toward the fleet size.
     Draining,
-    /// Was there and is not: it counts as nothing, but its name is still known.
+    /// The node no longer exists. Its ID is still known, but it does not count toward the fleet size.
     Gone,
 }
 
-/// One node, or several that are exactly alike, and what is known about it.
+/// The state and metrics of one node, or of several identical nodes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(deny_unknown_fields))]
 pub struct NodeSample {
-    /// Which node; the first of them if there are several.
+    /// The ID of the node, or of the first node if the sample represents several.
     pub node: NodeId,
-    /// How many nodes with consecutive ids from `node` on are exactly like this. At least one.
+    /// The number of identical nodes that this sample represents, with consecutive IDs from `node`. At least 1.
     #[cfg_attr(
         feature = "serde",
         serde(default = "one", skip_serializing_if = "is_one")
     )]
     pub count: u32,
-    /// What it is doing.
+    /// The lifecycle state of the node.
     pub state: NodeState,
-    /// When it was ordered, if that is known.
+    /// The time at which the node was requested, if known.
     #[cfg_attr(
         feature = "serde",
         serde(
@@ -57,7 +57,7 @@ pub struct NodeSample {
         )
     )]
     pub started_at: Option<Micros>,
-    /// When it came into its state, if that is known.
+    /// The time at which the node entered its current state, if known.
     #[cfg_attr(
         feature = "serde",
         serde(
@@ -67,7 +67,7 @@ pub struct NodeSample {
         )
     )]
     pub state_since: Option<Micros>,
-    /// When its metrics were read, if that is known; the time of the decision otherwise.
+    /// The time at which the metrics were read. `None` means the time of the decision.
     #[cfg_attr(
         feature = "serde",
         serde(
@@ -77,19 +77,19 @@ pub struct NodeSample {
         )
     )]
     pub sampled_at: Option<Micros>,
-    /// The span before `sampled_at` over which the processor time is averaged.
+    /// The period before `sampled_at` over which CPU usage is averaged.
     #[cfg_attr(feature = "serde", serde(default, rename = "window_micros"))]
     pub window: Micros,
-    /// Processor time in use, per mille of one node.
+    /// The node's CPU usage, in thousandths of one node.
     #[cfg_attr(feature = "serde", serde(default))]
     pub cpu: Metric,
-    /// Memory in use, per mille of one node.
+    /// The node's memory usage, in thousandths of one node.
     #[cfg_attr(feature = "serde", serde(default))]
     pub memory: Metric,
-    /// Requests that wait on this node, in thousandths.
+    /// The number of requests queued on the node, in thousandths.
     #[cfg_attr(feature = "serde", serde(default))]
     pub queue: Metric,
-    /// Whatever else it reports, in thousandths.
+    /// The node's custom metrics by name, in thousandths.
     #[cfg_attr(
         feature = "serde",
         serde(default, skip_serializing_if = "BTreeMap::is_empty")
@@ -98,7 +98,7 @@ pub struct NodeSample {
 }
 
 impl NodeSample {
-    /// A node about which nothing is known but its state.
+    /// Creates a sample of one node in `state`, with all metrics absent.
     pub const fn unmeasured(node: NodeId, state: NodeState) -> Self {
         Self {
             node,
@@ -115,7 +115,7 @@ impl NodeSample {
         }
     }
 
-    /// What is known about `resource` on this node.
+    /// Returns the node's metric for `resource`.
     pub const fn metric(&self, resource: Resource) -> Metric {
         match resource {
             Resource::Cpu => self.cpu,
@@ -124,7 +124,7 @@ impl NodeSample {
         }
     }
 
-    /// What is known about the quantity `name` on this node.
+    /// Returns the node's custom metric `name`, or [`Metric::Absent`] if there is none.
     pub fn custom(&self, name: &str) -> Metric {
         self.custom.get(name).copied().unwrap_or_default()
     }
@@ -180,15 +180,25 @@ pub struct Observation {
 }
 
 impl Observation {
-    /// The largest fleet, so that counts and products of counts fit into their types.
+    /// The maximum number of nodes in an observation, chosen so that counts and their products cannot overflow.
     pub const MAX_NODES: u32 = 100_000_000;
 
-    /// An observation of `nodes`, given in any order. O(n log n).
+    /// Creates an observation from node samples in any order. Takes O(n log n) time.
+    ///
+    /// # Errors
+    ///
+    /// Fails if a node appears twice, a sample's `count` is 0 or runs past the largest node ID, or there are more than
+    /// [`Observation::MAX_NODES`] nodes.
     pub fn new(nodes: Vec<NodeSample>) -> Result<Self, ObservationError> {
         Self::with_metrics(nodes, BTreeMap::new())
     }
 
-    /// An observation of `nodes`, given in any order, and of the fleet as a whole. O(n log n).
+    /// Creates an observation from node samples in any order and fleet-wide metrics. Takes O(n log n) time.
+    ///
+    /// # Errors
+    ///
+    /// Fails if a node appears twice, a sample's `count` is 0 or runs past the largest node ID, or there are more than
+    /// [`Observation::MAX_NODES`] nodes.
     pub fn with_metrics(
         mut nodes: Vec<NodeSample>,
         metrics: BTreeMap<MetricName, Metric>,
@@ -202,23 +212,31 @@ impl Observation {
         })
     }
 
-    /// The same fleet, of which `nodes` were ordered: `spec.replicas` of Kubernetes, the desired
-    /// capacity of a group of machines.
+    /// Sets the requested number of nodes, such as Kubernetes' `spec.replicas` or an instance group's desired capacity.
+    ///
+    /// # Errors
+    ///
+    /// Fails if `nodes` exceeds [`Observation::MAX_NODES`].
     pub fn with_ordered(mut self, nodes: u32) -> Result<Self, ObservationError> {
         self.set_ordered(Some(nodes))?;
         Ok(self)
     }
 
-    /// The same fleet, and whether requests can come to it. A revision of Knative that no route leads
-    /// to cannot be reached: its autoscaler then removes nodes without delay. Other strategies do not
-    /// ask.
+    /// Sets whether requests can reach the fleet.
+    ///
+    /// Only the Knative strategy uses this: it scales in an unreachable fleet (a revision without a
+    /// route) without delay.
     #[must_use]
     pub const fn with_reachable(mut self, reachable: bool) -> Self {
         self.is_unreachable = !reachable;
         self
     }
 
-    /// Says in place how many nodes were ordered, or that it is not known.
+    /// Sets the requested number of nodes in place. Pass `None` if the number is unknown.
+    ///
+    /// # Errors
+    ///
+    /// Fails if `nodes` exceeds [`Observation::MAX_NODES`].
     pub fn set_ordered(&mut self, nodes: Option<u32>) -> Result<(), ObservationError> {
         match nodes {
             Some(nodes) if nodes > Self::MAX_NODES => {
@@ -231,35 +249,38 @@ impl Observation {
         }
     }
 
-    /// How many nodes were ordered, if that was said.
+    /// Returns the requested number of nodes, or `None` if it was not set.
     pub const fn ordered(&self) -> Option<u32> {
         self.ordered
     }
 
-    /// Whether requests can arrive: they can unless it was said that they cannot.
+    /// Returns whether requests can reach the fleet. The default is `true`.
     pub const fn is_reachable(&self) -> bool {
         !self.is_unreachable
     }
 
-    /// The nodes in ascending order.
+    /// Returns the node samples in ascending order of node ID.
     pub fn nodes(&self) -> &[NodeSample] {
         &self.nodes
     }
 
-    /// What is known of the fleet as a whole, by name.
+    /// Returns the fleet-wide metrics by name.
     pub const fn metrics(&self) -> &BTreeMap<MetricName, Metric> {
         &self.metrics
     }
 
-    /// What is known of the quantity `name` of the fleet as a whole.
+    /// Returns the fleet-wide metric `name`, or [`Metric::Absent`] if there is none.
     pub fn metric(&self, name: &str) -> Metric {
         self.metrics.get(name).copied().unwrap_or_default()
     }
 
-    /// Changes the samples and the values of the metrics in place, and checks them again: for a
-    /// host that sees the same fleet often. O(n) if the nodes stay in order.
+    /// Edits the samples and fleet-wide metrics in place, then validates the samples again.
     ///
-    /// After an error the observation has no nodes, since it cannot be told which of them are wrong.
+    /// Use this if you observe the same fleet often. Takes O(n) time if the nodes stay in order.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the edited samples are invalid, as for [`Observation::new`]. The observation then has no nodes.
     pub fn update(
         &mut self,
         change: impl FnOnce(&mut Vec<NodeSample>, &mut BTreeMap<MetricName, Metric>),
@@ -275,7 +296,7 @@ impl Observation {
         checked
     }
 
-    /// Takes the samples and the metrics apart. What else was said of the fleet is lost.
+    /// Returns the node samples and fleet-wide metrics, discarding the requested size and the reachability.
     pub fn into_parts(self) -> (Vec<NodeSample>, BTreeMap<MetricName, Metric>) {
         (self.nodes, self.metrics)
     }
@@ -348,19 +369,19 @@ fn check(nodes: &[NodeSample]) -> Result<(), ObservationError> {
     }
 }
 
-/// Why an observation is not one.
+/// Invalid node samples or an invalid node count in an observation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ObservationError {
-    /// Two samples speak of the same node, so one of them is wrong.
+    /// This node appears in two samples.
     #[error("node {0} appears twice in one observation")]
     NodeTwice(NodeId),
-    /// A sample stands for no node at all.
+    /// The sample of this node has a `count` of 0.
     #[error("the sample of node {0} has a count of 0; leave it out, or count at least 1")]
     NoNodes(NodeId),
-    /// A sample stands for nodes whose ids are larger than there are.
+    /// The `count` of this node's sample runs past the largest node ID.
     #[error("the count of the sample of node {0} runs past the largest node ID")]
     BeyondIds(NodeId),
-    /// More nodes than [`Observation::MAX_NODES`].
+    /// The number of nodes exceeds [`Observation::MAX_NODES`].
     #[error(
         "the observation has {0} nodes; the limit is {most}",
         most = Observation::MAX_NODES

@@ -27,12 +27,23 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
-/// A memory that was read from JSON: a [`State`](super::State), or the
-/// [`ControllerState`](super::controller::ControllerState) of a controller.
+/// Autoscaler state loaded from JSON, which preserves unknown fields written by other versions.
+///
+/// `M` is a [`State`](super::State) or a [`ControllerState`](super::controller::ControllerState). Older and newer
+/// versions can share saved state without losing each other's fields.
+///
+/// ```
+/// use quorate::autoscale::{Saved, State};
+///
+/// let saved = Saved::<State>::read(r#"{"weather": "fine"}"#)?;
+/// assert_eq!(saved.unknown().collect::<Vec<_>>(), ["weather"]);
+/// assert!(saved.write().contains("weather"));
+/// # Ok::<(), quorate::autoscale::SavedError>(())
+/// ```
 #[derive(Clone, Debug, Default, PartialEq)]
 #[non_exhaustive]
 pub struct Saved<M> {
-    /// What this version knows of it.
+    /// The deserialized state, without the fields that this version does not recognize.
     pub memory: M,
     /// What it does not know.
     unknown: Vec<Unknown>,
@@ -59,7 +70,7 @@ enum Step {
 }
 
 impl<M: Serialize + DeserializeOwned> Saved<M> {
-    /// A memory with nothing beside it.
+    /// Wraps a state value, with no unknown fields.
     pub const fn new(memory: M) -> Self {
         Self {
             memory,
@@ -67,7 +78,11 @@ impl<M: Serialize + DeserializeOwned> Saved<M> {
         }
     }
 
-    /// Reads a memory that this version or another one has written.
+    /// Parses state from JSON written by this or another version, keeping unknown fields.
+    ///
+    /// # Errors
+    ///
+    /// Fails if `json` is not valid JSON, or if a field that `M` requires is missing or has an invalid value.
     pub fn read(json: &str) -> Result<Self, SavedError> {
         let wrong = |error| SavedError::new(json, &error);
         let memory: M = serde_json::from_str(json).map_err(wrong)?;
@@ -75,7 +90,7 @@ impl<M: Serialize + DeserializeOwned> Saved<M> {
         Ok(Self::beside(memory, tree))
     }
 
-    /// A memory that was read from `tree` by other means, with what `tree` has beside it.
+    /// Wraps state that you already deserialized from `tree`, keeping the unknown fields of `tree`.
     pub fn beside(memory: M, tree: Value) -> Self {
         let mut saved = Self::new(memory);
         let known = saved.tree();
@@ -83,13 +98,13 @@ impl<M: Serialize + DeserializeOwned> Saved<M> {
         saved
     }
 
-    /// The paths of the fields that this version does not know.
+    /// Returns the paths of the JSON fields that this version does not recognize.
     pub fn unknown(&self) -> impl Iterator<Item = &str> {
         self.unknown.iter().map(|field| field.path.as_str())
     }
 
-    /// The memory as JSON, with the fields that this version does not know. One that belongs to
-    /// something that is no longer remembered is gone with it.
+    /// Serializes the state to JSON, including the preserved unknown fields. An unknown field is dropped if the object
+    /// that contained it is no longer in the state.
     pub fn write(&self) -> String {
         let mut tree = self.tree();
         for field in &self.unknown {
@@ -169,17 +184,17 @@ fn has_all(entry: &Value, known: &Value) -> bool {
     }
 }
 
-/// Why a text is no memory.
+/// An error in the JSON of saved autoscaler state, with its location.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct SavedError {
-    /// The field that is wrong: `strategy.hpa.events.up[3].at_micros`; empty for the whole.
+    /// The path of the invalid field, such as `strategy.hpa.events.up[3].at_micros`. Empty for the whole document.
     pub path: String,
-    /// Its line, from 1.
+    /// The line of the error, starting at 1.
     pub line: usize,
-    /// Its column in bytes, from 1.
+    /// The column of the error in bytes, starting at 1.
     pub column: usize,
-    /// What is wrong with it.
+    /// The error message, without its location.
     pub what: String,
 }
 

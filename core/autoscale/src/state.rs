@@ -42,7 +42,7 @@ pub struct State {
 }
 
 impl State {
-    /// The state before the first decision.
+    /// Creates the empty state that an autoscaler has before its first decision.
     pub fn new() -> Self {
         Self::default()
     }
@@ -56,12 +56,12 @@ impl State {
         self.guards.executed(&policy.guards, change);
     }
 
-    /// The last decision that was carried out.
+    /// Returns the last size change reported to [`State::executed`], or `None` if there was none.
     pub const fn last_action(&self) -> Option<Executed> {
         self.last_action
     }
 
-    /// When a decision was last made.
+    /// Returns the time of the last evaluation, or `None` before the first.
     pub const fn last_evaluation(&self) -> Option<Micros> {
         self.last_evaluation
     }
@@ -90,7 +90,7 @@ impl State {
 }
 
 impl Policy {
-    /// When the next evaluation is due: at once if there was none yet.
+    /// Returns the time at which the next evaluation is due. Before the first evaluation, this is time zero.
     pub fn next_evaluation(&self, state: &State) -> Micros {
         state
             .last_evaluation()

@@ -21,57 +21,57 @@ macro_rules! words {
 
 pub(crate) use words;
 
-/// One step of the chain, ready to be shown.
+/// One step in the human-readable explanation of a decision.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Step {
-    /// Which step.
+    /// The stage of the evaluation that this step describes.
     pub name: StepName,
-    /// What happened in it, in words and with its numbers.
+    /// A description of the step, including its numbers.
     pub detail: String,
-    /// The result, short: mostly a number of nodes.
+    /// The result of the step as a short string, usually a number of nodes.
     pub value: String,
-    /// True for the step whose rule decided.
+    /// Whether this step determined the target size.
     pub binding: bool,
 }
 
-/// The steps of a chain, roughly in order. Every strategy has those of them that it knows.
+/// The stages of an evaluation, roughly in order. Each strategy uses only some of them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 #[non_exhaustive]
 pub enum StepName {
-    /// How many nodes came with usable data.
+    /// The step that counts the nodes with usable metrics.
     Samples,
-    /// How many nodes are in which state.
+    /// The step that counts the nodes in each lifecycle state.
     Classified,
-    /// What becomes of the answer while there are not as many nodes as were ordered.
+    /// The step that adjusts the proposal when the observed node count differs from the requested size.
     Ordered,
-    /// How much work there is.
+    /// The step that measures the current load.
     Demand,
-    /// How much work there will be.
+    /// The step that forecasts future load.
     Forecast,
-    /// How much work there was a day before.
+    /// The step that predicts load from the same time yesterday.
     Season,
-    /// How much room is kept free.
+    /// The step that adds spare capacity.
     Headroom,
-    /// What each metric alone would want.
+    /// The step that computes a proposed size for each metric separately.
     Proposals,
-    /// What the strategy makes of the proposals.
+    /// The step that derives a single size from the proposals.
     Winner,
-    /// In which of its modes the strategy is.
+    /// The step that determines the strategy's mode, such as panic mode.
     Mode,
-    /// What is left of it after windows of past recommendations.
+    /// The step that stabilizes the proposal against a window of recent recommendations.
     Stabilized,
-    /// Whether the strategy may act already.
+    /// The step that checks whether a cooldown blocks scaling.
     Cooldown,
-    /// How far one step may go.
+    /// The step that limits how much the size may change at once.
     RateLimited,
-    /// Whether the fleet may have that size.
+    /// The step that applies the minimum and maximum fleet size.
     Bounded,
-    /// What a guard says.
+    /// The step that applies a guard other than the size bounds.
     Guarded,
-    /// The answer.
+    /// The final step, which gives the target size.
     Proposed,
 }
 

@@ -6,28 +6,28 @@ use std::ops::Deref;
 use serde::de::{Error, Expected, Unexpected};
 use serde_json::Value;
 
-/// What is wrong with a field, and where it is.
+/// A deserialization error with the path of the invalid JSON field.
 ///
-/// One word: whatever reads a field hands it on, and a larger one would be copied in every such place.
+/// The error is boxed, so that it is cheap to return through nested readers. It dereferences to [`Fault`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FieldError(Box<Fault>);
 
-/// What a [`FieldError`] says.
+/// The field path and message of a [`FieldError`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Fault {
-    /// Its path from the value that was read: `groups[1].node`; empty for the value itself.
+    /// The path of the invalid field, such as `groups[1].node`. Empty if the top-level value is invalid.
     pub path: String,
-    /// What is wrong.
+    /// The error message, without the field path.
     pub what: String,
 }
 
 impl FieldError {
-    /// The value itself is wrong.
+    /// Creates an error about the current value, with an empty path.
     pub fn here(what: impl Into<String>) -> Self {
         Self::at("", &what.into())
     }
 
-    /// The value at a path is wrong.
+    /// Creates an error about the value at `path`, with the message `what`.
     pub fn at(path: impl Into<String>, what: &impl fmt::Display) -> Self {
         Self(Box::new(Fault {
             path: path.into(),
@@ -35,12 +35,12 @@ impl FieldError {
         }))
     }
 
-    /// What it says.
+    /// Converts the error into its field path and message.
     pub fn into_fault(self) -> Fault {
         *self.0
     }
 
-    /// The same, seen from a value that has this one at `place`.
+    /// Prepends `place`, the field name or `[index]` in the parent value, to the error's path.
     #[must_use]
     pub fn within(mut self, place: &str) -> Self {
         self.0.path = match self.path.as_str() {

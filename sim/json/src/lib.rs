@@ -1,9 +1,8 @@
-//! Plain data out of JSON, with errors that name the field.
+//! JSON deserialization with errors that name the invalid field.
 //!
-//! A text becomes a tree first. A typed value is read out of the tree then, and what is wrong with
-//! it knows its path. One reader for all of them: each type is compiled once, and only for what JSON
-//! has, while `serde_json` prepares every struct to come as a list too, and every field name to come
-//! as bytes. In the modules that browsers download this was a tenth of the code.
+//! Parse the text into a JSON tree first, then deserialize a typed value from the tree. All types share one
+//! deserializer, which supports only what JSON has. In contrast, `serde_json` also generates code to read every struct
+//! from an array and every field name from bytes, which would be a tenth of the browser modules' code.
 //!
 //! ```
 //! let tree = quorate_json::tree(r#"{"strategy": {"kind": "threshold", "cpu_up": "high"}}"#)?;
@@ -12,8 +11,8 @@
 //! # Ok::<(), quorate_json::FieldError>(())
 //! ```
 //!
-//! [`policy`] reads autoscaling policies, [`tagged`] enums whose variant a field names, and [`read`] every
-//! other type that serde knows.
+//! [`policy`] reads autoscaling policies, [`tagged`] reads internally tagged enums, and [`read`] reads any other type
+//! that implements `Deserialize`.
 
 mod field_error;
 mod policy;
@@ -27,25 +26,36 @@ pub use field_error::{Fault, FieldError};
 pub use policy::policy;
 pub use reader::Reader;
 
-/// The tree of a text.
+/// Parses `text` into a JSON tree.
+///
+/// # Errors
+///
+/// Fails if `text` is not valid JSON.
 pub fn tree(text: &str) -> Result<Value, FieldError> {
     serde_json::from_str(text).map_err(|error| FieldError::at("", &error))
 }
 
-/// What is wrong with a text, without the position that `serde_json` appends: callers know a better one, or
-/// have a place of its own for it.
+/// Returns the message of a `serde_json` error without its trailing line and column.
 pub fn without_position(error: &serde_json::Error) -> String {
     let text = error.to_string();
     let end = text.rfind(" at line ").unwrap_or(text.len());
     text[..end].into()
 }
 
-/// Reads a value out of a tree.
+/// Deserializes a typed value from a JSON tree.
+///
+/// # Errors
+///
+/// Fails if `tree` is not a valid `T`. The error has the path of the invalid field.
 pub fn read<T: DeserializeOwned>(tree: &Value) -> Result<T, FieldError> {
     T::deserialize(Reader::of(tree))
 }
 
-/// The fields of an object.
+/// Returns the fields of a JSON object.
+///
+/// # Errors
+///
+/// Fails if `tree` is not an object.
 pub fn object(tree: Value) -> Result<Map<String, Value>, FieldError> {
     match tree {
         Value::Object(fields) => Ok(fields),

@@ -13,7 +13,12 @@ use super::{FieldError, object, read};
 /// The fields of a policy.
 const FIELDS: [&str; 3] = ["strategy", "guards", "evaluation_interval_micros"];
 
-/// Reads a policy. Errors name the setting, and what is allowed there.
+/// Deserializes an autoscaling policy from a JSON tree.
+///
+/// # Errors
+///
+/// Fails if a field is missing, unknown or invalid, or if the settings conflict. The error names
+/// the setting and its allowed values.
 pub fn policy(tree: Value) -> Result<Policy, FieldError> {
     let mut fields = object(tree)?;
     if let Some(name) = fields.keys().find(|name| !FIELDS.contains(&name.as_str())) {

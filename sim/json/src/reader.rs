@@ -26,12 +26,12 @@ macro_rules! whole_numbers {
     )*};
 }
 
-/// Reads one value of a tree.
+/// A serde deserializer over a borrowed JSON value, whose errors carry the path of the invalid field.
 #[derive(Clone, Copy, Debug)]
 pub struct Reader<'a>(&'a Value);
 
 impl<'a> Reader<'a> {
-    /// The reader of a whole tree.
+    /// Creates a deserializer for `tree`.
     pub fn of(tree: &'a Value) -> Self {
         Self(tree)
     }

@@ -1,8 +1,7 @@
-//! Enums that are JSON objects with a field that names the variant, and errors that know the field.
+//! Internally tagged enums (JSON objects in which one field names the variant), with field paths in errors.
 //!
-//! Serde's own internally tagged enums read the whole object into a buffer before they know the
-//! variant, and an error then no longer knows in which field it arose. Here the tag is taken out
-//! of the tree first, and what is left is read with its path.
+//! Serde buffers an internally tagged enum before it knows the variant, so its errors lose the field path. This module
+//! removes the tag from the tree first, and then deserializes the remaining fields with their paths.
 
 use serde::ser::{Error as _, SerializeMap as _};
 use serde::{Deserializer, Serializer};
@@ -10,21 +9,36 @@ use serde_json::{Map, Value};
 
 use super::{Fault, FieldError, Reader};
 
-/// An enum with a tag. Its variants are read and written as serde's externally tagged ones.
+/// An enum stored as a JSON object in which a tag field names the variant.
+///
+/// Implement the two methods with serde's externally tagged representation.
 pub trait Tagged: Sized {
-    /// The field that names the variant.
+    /// The name of the JSON field that holds the variant's name.
     const TAG: &'static str;
-    /// The variants that have nothing but the tag.
+    /// The names of the variants that have no fields besides the tag.
     const WITHOUT_FIELDS: &'static [&'static str] = &[];
 
-    /// Reads `{"variant": {…}}`, or the variant alone.
+    /// Deserializes the externally tagged form: `{"variant": {…}}`, or only the name of a variant without fields.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the variant is unknown or its fields are invalid.
     fn deserialize_variant<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error>;
 
-    /// Writes the same.
+    /// Serializes the externally tagged form: `{"variant": {…}}`, or only the name of a variant without fields.
+    ///
+    /// # Errors
+    ///
+    /// Fails if `serializer` fails.
     fn serialize_variant<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error>;
 }
 
-/// Reads a tagged enum.
+/// Deserializes an enum from a JSON object whose tag field names the variant.
+///
+/// # Errors
+///
+/// Fails if `value` is not an object, if the tag is missing or names no variant, or if the other
+/// fields are invalid for the variant.
 pub fn read<T: Tagged>(value: Value) -> Result<T, FieldError> {
     let mut fields = super::object(value)?;
     let name = match fields.remove(T::TAG) {
@@ -63,7 +77,11 @@ fn write<T: Tagged>(of: &T) -> Result<(String, Map<String, Value>), serde_json::
     }
 }
 
-/// Writes a tagged enum as an object: first what it stands beside, then the tag, then its fields.
+/// Serializes an enum as one object: the optional extra entry `beside`, then the tag, then the variant's fields.
+///
+/// # Errors
+///
+/// Fails if the variant cannot be represented as JSON, or if `serializer` fails.
 pub fn serialize<T: Tagged, S: Serializer>(
     beside: Option<(&str, u64)>,
     of: &T,

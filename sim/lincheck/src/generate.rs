@@ -1,8 +1,8 @@
-//! Histories from a seed: what clients of a real register would have seen, and what they could not.
+//! Seeded random histories for tests and benchmarks.
 //!
-//! A register is simulated, not guessed: every operation gets its moment between call and answer, so
-//! the history is linearizable by construction. Then an answer can be changed, which mostly, but not
-//! always, makes it one that is not.
+//! The generator simulates a register: every operation takes effect between its invocation and its response, so the
+//! history is linearizable by construction. You can then change one response, which usually, but not always, makes the
+//! history non-linearizable.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -13,29 +13,30 @@ use super::history::{History, Outcome, Recorder};
 use super::register::{Answer, Call, Register, Value};
 use super::specification::Specification;
 
-/// What to generate.
+/// The size and operation mix of a generated history.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Options {
-    /// How many operations.
+    /// The number of operations to generate.
     pub operations: usize,
-    /// Over how many keys.
+    /// The number of distinct keys.
     pub keys: usize,
-    /// By how many clients, each with one operation at a time.
+    /// The number of concurrent clients, each with one operation in flight at a time.
     pub clients: u64,
-    /// How many different numbers are written.
+    /// The number of distinct integers that clients write.
     pub values: u64,
-    /// How many operations are never answered, in thousandths.
+    /// The probability that a client gives up on an operation, in thousandths. It applies once before and once after
+    /// the operation takes effect.
     pub unknown_permille: u32,
-    /// Whether texts are appended, in place of numbers that are compared and set.
+    /// Whether clients append strings, or write and compare-and-set integers.
     pub appends: Appends,
 }
 
-/// Whether texts are appended.
+/// Whether clients append strings, or write and compare-and-set integers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Appends {
-    /// Reads, writes, and comparisons of numbers.
+    /// Generate reads, writes and compare-and-set operations on integers.
     Never,
-    /// Reads and appends, as in key-value logs.
+    /// Generate reads and string appends, as in key-value histories.
     Always,
 }
 
@@ -47,7 +48,11 @@ struct Open {
     answer: Option<Answer>,
 }
 
-/// A linearizable history, the same for the same options and seed.
+/// Generates a linearizable history. The same options and seed give the same history.
+///
+/// # Panics
+///
+/// Panics if `options.keys` is 0 and `options.operations` is not.
 pub fn linearizable(options: &Options, seed: u64) -> History<Call, Answer> {
     let mut random = Random::new(seed);
     let keys: Vec<Arc<str>> = (0..options.keys)
@@ -95,8 +100,10 @@ pub fn linearizable(options: &Options, seed: u64) -> History<Call, Answer> {
     recorder.finish()
 }
 
-/// The history with one answer changed: a read that finds another value, or a comparison that went
-/// the other way. `None` if there is nothing to change.
+/// Returns a copy of `history` with one random response changed, which usually breaks linearizability.
+///
+/// Either a read returns a random integer below `values`, or a compare-and-set has the opposite result. Returns `None`
+/// if the history has no completed read or compare-and-set.
 pub fn mutated(
     history: &History<Call, Answer>,
     values: u64,

@@ -7,7 +7,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// Everything that clients did, in order of their calls.
+/// The operations that concurrent clients performed, in order of invocation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct History<C, A> {
     operations: Vec<Operation<C, A>>,
@@ -16,33 +16,33 @@ pub struct History<C, A> {
 /// One operation of one client.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Operation<C, A> {
-    /// Who asked.
+    /// The ID of the client that invoked the operation.
     pub client: u64,
-    /// What it is about. Operations on different keys do not depend on each other.
+    /// The key that the operation accesses. Operations on different keys are independent.
     pub key: Arc<str>,
-    /// What was asked.
+    /// The request that the client made.
     pub call: C,
-    /// The position of the call.
+    /// The position of the invocation in the history.
     pub called_at: u64,
-    /// What is known of the end.
+    /// The operation's response, or the fact that its outcome is unknown.
     pub outcome: Outcome<A>,
 }
 
-/// What is known of an operation's end.
+/// The outcome of an operation: completed with a response, or unknown.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Outcome<A> {
-    /// It took effect before this position, with this answer.
+    /// The operation took effect and the client received a response.
     Answered {
-        /// The position of the answer, after the call's.
+        /// The position of the response in the history, which is after the invocation.
         at: u64,
-        /// The answer.
+        /// The response that the client received.
         answer: A,
     },
-    /// Unknown: it takes effect at some moment after its call, or never.
+    /// The client received no response. The operation may take effect at any time after its invocation, or never.
     Unknown,
 }
 
-/// What the positions of a history count.
+/// Whether the positions in a history are line numbers or event numbers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Numbering {
@@ -53,7 +53,7 @@ pub enum Numbering {
 }
 
 impl Numbering {
-    /// The word for one position: `line` or `event`.
+    /// Returns the name of a position in messages: `line` or `event`.
     pub const fn unit(self) -> &'static str {
         match self {
             Self::Lines => "line",
@@ -62,32 +62,34 @@ impl Numbering {
     }
 }
 
-/// Why an event cannot be part of a history.
+/// An event that conflicts with the earlier events of a history.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum HistoryError {
-    /// A client asks again before it has heard of its last operation.
+    /// A client invoked an operation while its previous operation was still pending.
     #[error("client {client} invokes again before its operation at line {open_since} completes")]
     CalledTwice {
-        /// The client.
+        /// The ID of the client that invoked two operations at once.
         client: u64,
-        /// The position of the open call.
+        /// The position of the client's pending invocation.
         open_since: u64,
     },
-    /// An answer without a call: the history has a hole.
+    /// An operation completed for a client that has no pending invocation.
     #[error("client {client} has no open operation; an invocation is missing")]
     AnswerWithoutCall {
-        /// The client.
+        /// The ID of the client without a pending invocation.
         client: u64,
     },
-    /// An event at or before the position of the one before it.
+    /// An event's position is not greater than that of the previous event.
     #[error("the event must come after position {last}")]
     OutOfOrder {
-        /// The position of the event before.
+        /// The position of the previous event.
         last: u64,
     },
 }
 
-/// Takes events in order and makes operations of them.
+/// A builder that pairs invocation and response events into a [`History`].
+///
+/// Record events with strictly increasing positions. The [crate documentation](crate) has an example.
 #[derive(Clone, Debug)]
 pub struct Recorder<C, A> {
     /// `None` where an operation turned out not to have happened.
@@ -98,14 +100,14 @@ pub struct Recorder<C, A> {
 }
 
 impl<C, A> History<C, A> {
-    /// The operations, in order of their calls.
+    /// Returns the operations in order of invocation.
     pub fn operations(&self) -> &[Operation<C, A>] {
         &self.operations
     }
 }
 
 impl<C, A> Operation<C, A> {
-    /// The answer and its position, if there was one.
+    /// Returns the position and value of the response, or `None` if the outcome is unknown.
     pub fn answer(&self) -> Option<(u64, &A)> {
         match &self.outcome {
             Outcome::Answered { at, answer } => Some((*at, answer)),
@@ -125,7 +127,11 @@ impl<C, A> Default for Recorder<C, A> {
 }
 
 impl<C, A> Recorder<C, A> {
-    /// A client asks something.
+    /// Records that `client` invoked `call` on `key` at position `at`.
+    ///
+    /// # Errors
+    ///
+    /// Fails if `at` is not after the previous event, or if the client already has a pending operation.
     pub fn call(
         &mut self,
         at: u64,
@@ -150,13 +156,17 @@ impl<C, A> Recorder<C, A> {
         Ok(())
     }
 
-    /// The operation that a client waits for.
+    /// Returns the pending operation of `client`, or `None` if it has none.
     pub fn open_operation(&self, client: u64) -> Option<&Operation<C, A>> {
         let place = *self.open.get(&client)?;
         self.operations[place].as_ref()
     }
 
-    /// A client gets its answer.
+    /// Records the response to the pending operation of `client` at position `at`.
+    ///
+    /// # Errors
+    ///
+    /// Fails if `at` is not after the previous event, or if the client has no pending operation.
     pub fn answer(&mut self, at: u64, client: u64, answer: A) -> Result<(), HistoryError> {
         let place = self.close(at, client)?;
         if let Some(operation) = &mut self.operations[place] {
@@ -165,19 +175,27 @@ impl<C, A> Recorder<C, A> {
         Ok(())
     }
 
-    /// A client gives up on its operation, which may have happened or may yet happen.
+    /// Records that `client` stopped waiting for its operation, which may have taken effect or may still do so.
+    ///
+    /// # Errors
+    ///
+    /// Fails if `at` is not after the previous event, or if the client has no pending operation.
     pub fn give_up(&mut self, at: u64, client: u64) -> Result<(), HistoryError> {
         self.close(at, client).map(|_| ())
     }
 
-    /// A client learns that its operation did not happen and never will.
+    /// Records that the pending operation of `client` definitely had no effect, and drops it from the history.
+    ///
+    /// # Errors
+    ///
+    /// Fails if `at` is not after the previous event, or if the client has no pending operation.
     pub fn refuse(&mut self, at: u64, client: u64) -> Result<(), HistoryError> {
         let place = self.close(at, client)?;
         self.operations[place] = None;
         Ok(())
     }
 
-    /// The history. What is still open has an unknown outcome.
+    /// Returns the recorded history. Operations that are still pending get an unknown outcome.
     pub fn finish(self) -> History<C, A> {
         History {
             operations: self.operations.into_iter().flatten().collect(),

@@ -1,9 +1,8 @@
-//! Was there one order? An independent judge of what clients saw.
+//! A linearizability checker for histories of concurrent operations.
 //!
-//! A history is linearizable (Herlihy and Wing 1990) if every operation can be given one moment
-//! between its call and its answer such that all answers are those of a single machine that serves
-//! one client after the other. The naive way is to try every order: of ten clients that is 3.6
-//! million for a single round. Three observations make it feasible:
+//! A history is linearizable (Herlihy and Wing 1990) if every operation can take effect at one instant between its
+//! invocation and its response, such that all responses match those of a sequential machine. Trying every order is
+//! infeasible: ten concurrent operations have 3.6 million orders. Three observations reduce the search:
 //!
 //! - keys are independent, so each is judged alone (Horn and Kroening 2015, P-compositionality);
 //! - only operations that overlap can be swapped, and what was done in another order and led to the
@@ -12,8 +11,8 @@
 //!   tried first, and those with more are worth trying only in states that fewer do not reach. A write
 //!   that is overwritten before anything needs it is not used at all.
 //!
-//! The judge knows nothing of the kernel, of logs or of leaders. It is given a [`History`], a
-//! [`Specification`] of what one machine would have answered, and a budget.
+//! The checker is independent of Quorate's kernel, logs and leaders. You give it a [`History`], a sequential
+//! [`Specification`] and a search budget.
 //!
 //! ```
 //! use quorate_lincheck::{Answer, Call, DEFAULT_STEPS, Recorder, Register, Value, Verdict, check};
@@ -32,11 +31,11 @@
 //!
 //! # Layout
 //!
-//! - [`History`], [`Recorder`]: who asked what when, and what was answered.
-//! - [`Specification`]: one machine; [`Register`] and [`Versioned`] are two.
-//! - [`check`]: the verdict, with a [`Witness`] that a person can follow.
-//! - [`mod@format`]: histories as files: JSON lines, and Jepsen's EDN, JSON and logs.
-//! - [`generate`]: histories from a seed, for tests and measurements.
+//! - [`History`], [`Recorder`]: the invocations and responses of clients.
+//! - [`Specification`]: a sequential model, such as [`Register`] or [`Versioned`].
+//! - [`check`]: the verdict, with a readable [`Witness`] for a violation.
+//! - [`mod@format`]: history files in JSON Lines, and Jepsen's EDN, JSON and logs.
+//! - [`generate`]: seeded random histories for tests and benchmarks.
 
 pub mod format;
 pub mod generate;

@@ -9,48 +9,48 @@ use std::sync::Arc;
 
 use super::specification::Specification;
 
-/// What a register may hold.
+/// A value stored in a register.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Value {
-    /// A number.
+    /// An integer value.
     Integer(i128),
-    /// A text.
+    /// A string value.
     Text(Arc<str>),
 }
 
-/// What is asked of a register.
+/// An operation on a register.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Call {
-    /// What is there?
+    /// Read the register's value.
     Read,
-    /// Put this there, whatever was there; `None` empties it.
+    /// Overwrite the register's value. `None` clears the register.
     Write(Option<Value>),
-    /// Put `new` there if `expected` is there.
+    /// Set the register to `new` if it holds `expected`.
     CompareAndSet {
-        /// What must be there.
+        /// The value that the register must hold, or `None` if it must be empty.
         expected: Option<Value>,
-        /// What is there afterwards.
+        /// The value to store if the comparison succeeds. `None` clears the register.
         new: Option<Value>,
     },
-    /// Put this text behind the text that is there.
+    /// Append this string to the register's string value.
     Append(Arc<str>),
 }
 
-/// What a register answers.
+/// The response to an operation on a register.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Answer {
-    /// It was done: a write, an append, a comparison that was right.
+    /// A write, append or compare-and-set succeeded.
     Done,
-    /// A read: this is there.
+    /// A read returned this value, or `None` for an empty register.
     Found(Option<Value>),
-    /// Something else was there, and nothing was done.
+    /// A compare-and-set failed because the register held another value.
     Different,
 }
 
-/// A register that starts with this value.
+/// The sequential specification of a register that supports read, write, compare-and-set and append.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Register {
-    /// What is there before anything was written.
+    /// The register's value before the first write, or `None` if it starts empty.
     pub initial: Option<Value>,
 }
 

@@ -1,23 +1,23 @@
 //! One machine that serves one client after the other: what a history is compared with.
 
-/// What a single machine would do with one key.
+/// A sequential model of one key, against which a concurrent history is checked.
 ///
-/// It is a function, not a machine: the search applies operations, takes them back and applies
-/// others, from any state it has seen. It must be deterministic.
+/// The methods must be pure and deterministic, because the search backtracks and applies operations
+/// to any state that it has seen.
 pub trait Specification {
-    /// What is asked. Equal calls do the same.
+    /// The type of a client's request. Equal calls must have the same effect.
     type Call: PartialEq;
-    /// What is answered.
+    /// The type of the response to a call.
     type Answer;
-    /// What the machine holds under one key. Equal states must answer everything equally.
+    /// The model's state for one key. Equal states must respond identically to every call.
     type State: Clone + Ord;
 
-    /// What it holds before anything was asked.
+    /// Returns the state of a key before any operation.
     fn initial(&self) -> Self::State;
 
-    /// The state after the call, or `None` if a machine in `state` would have answered otherwise.
+    /// Returns the state after `call`, or `None` if the model could not have responded with `answer` in `state`.
     ///
-    /// Without an answer, the state after the call if it takes effect; `None` if it cannot.
+    /// If `answer` is `None`, returns the state after the call takes effect, or `None` if it cannot take effect.
     fn apply(
         &self,
         state: &Self::State,
@@ -25,37 +25,41 @@ pub trait Specification {
         answer: Option<&Self::Answer>,
     ) -> Option<Self::State>;
 
-    /// Whether a call with this answer leaves every state that it fits as it is. (A write of what is there
-    /// does not count: elsewhere it would change something.)
+    /// Returns `true` if a call with this response never changes the state.
+    ///
+    /// A write of the current value does not qualify, because it would change other states.
     fn only_reads(&self, call: &Self::Call, answer: &Self::Answer) -> bool;
 
-    /// Whether a call fits every state and leaves the same whatever was there, as a write does. It may say
-    /// no where the truth is yes, which costs time. By default none does.
+    /// Returns `true` if the call succeeds in every state and its result is independent of that state, like a write.
+    ///
+    /// Returning `false`, the default, is always correct but can slow the search.
     fn overwrites(&self, _: &Self::Call) -> bool {
         false
     }
 
-    /// Whether a call can only add to what is there, as an append does. By default none does.
+    /// Returns `true` if the call can only extend the current value, like an append. The default is `false`.
     fn only_grows(&self, _: &Self::Call) -> bool {
         false
     }
 
-    /// Whether calls that only grow can lead from a state to one in which this answer fits. It may say
-    /// yes where the truth is no, which costs time.
+    /// Returns `true` if append-like calls can lead from the state to one in which the call gives this response.
+    ///
+    /// Returning `true`, the default, is always correct but can slow the search.
     fn leads_to(&self, _: &Self::State, _: &Self::Call, _: &Self::Answer) -> bool {
         true
     }
 
-    /// Whether every call that only grows fits this state and all states that it can grow into. If so, the search
-    /// need not order appends that are overwritten before any read. It may return `false` where the truth is `true`,
-    /// which costs time.
+    /// Returns `true` if every append-like call succeeds in this state and in all states that appends lead to.
+    ///
+    /// If so, the search need not order appends that are overwritten before any read. Returning `false`, the default,
+    /// is always correct but can slow the search.
     fn can_always_grow(&self, _: &Self::State) -> bool {
         false
     }
 
-    /// What a client did, in words that follow its name: `read 4`.
+    /// Describes an operation as a phrase that follows the client's name in a report, such as `read 4`.
     fn describe(&self, call: &Self::Call, answer: Option<&Self::Answer>) -> String;
 
-    /// What is under the key, in words that follow `could only be`: `4`.
+    /// Describes a state as a phrase that follows `could only be` in a report, such as `4`.
     fn describe_state(&self, state: &Self::State) -> String;
 }

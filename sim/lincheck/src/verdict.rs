@@ -6,7 +6,7 @@ use super::search::{Found, Search};
 use super::specification::Specification;
 use super::witness::Witness;
 
-/// A budget that decides all but the most adversarial histories, in a hundred megabytes or so.
+/// The default search budget per key, which decides all but the most adversarial histories in about 100 MB.
 pub const DEFAULT_STEPS: u64 = 2_000_000;
 
 /// How much of a budget goes into each search for a witness beyond what the verdict took: a fraction of a
@@ -17,39 +17,39 @@ const WITNESS_STEPS: u64 = 200_000;
 const FIRST_STEPS: u64 = 20_000;
 const GROWTH: u64 = 8;
 
-/// Whether there was one order.
+/// The result of a linearizability check.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Verdict {
-    /// Every operation has a moment at which it took effect.
+    /// The history is linearizable: a valid sequential order exists for every key.
     Linearizable,
-    /// The operations on one key have no order.
+    /// The operations on one key have no valid sequential order, as the witness shows.
     NotLinearizable(Box<Witness>),
-    /// The budget ran out before anything was found out about this key.
+    /// No violation was found, but the search budget ran out before a key was decided.
     Undecided {
-        /// The key.
+        /// The first key for which the search budget ran out.
         key: String,
     },
 }
 
-/// A verdict, and what it took.
+/// The verdict of a linearizability check, with statistics about the history and the search.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Report {
-    /// The verdict.
+    /// Whether the history is linearizable, not linearizable or undecided.
     pub verdict: Verdict,
-    /// How many operations there are.
+    /// The number of operations in the history.
     pub operations: usize,
-    /// How many of them were never answered.
+    /// The number of operations with an unknown outcome.
     pub unknown: usize,
-    /// How many keys they are about.
+    /// The number of distinct keys in the history.
     pub keys: usize,
-    /// How many configurations the search went through, for the verdict and for the witness.
+    /// The number of search steps (configurations) spent on the verdict and the witness.
     pub steps: u64,
 }
 
-/// Judges a history. Each key has a budget of `steps` configurations.
+/// Checks whether `history` is linearizable, with a search budget of `steps` configurations per key.
 ///
-/// The time is linear in the operations where few of them overlap, and exponential in how many changes
-/// of one key overlap and are never seen apart: the problem is NP-complete (Gibbons and Korach 1997).
+/// The time is linear in the number of operations if few of them overlap. It is exponential in the number of
+/// overlapping updates to one key that no read tells apart: the problem is NP-complete (Gibbons and Korach 1997).
 ///
 /// The keys are searched in rounds with growing budgets, and the first round that finds a violation is the last. So a
 /// hard key does not delay the verdict on another. The witness is the earliest violation of that round.

@@ -7,54 +7,56 @@
 use super::register::{Shown, Value};
 use super::specification::Specification;
 
-/// What is asked of a versioned register.
+/// An operation on a versioned register.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum VersionedCall {
-    /// What is there, and since which version?
+    /// Read the register's value and version.
     Get,
-    /// Put this there; `None` empties it.
+    /// Overwrite the register's value. `None` clears the register.
     Put(Option<Value>),
-    /// Put this there if the version is still that one; zero: if nothing was ever there.
+    /// Set the register to `new` if its version is still `version`.
     CompareAndSet {
-        /// The version that must be there.
+        /// The version that the register must have. Zero means that it was never written.
         version: u64,
-        /// What is there afterwards.
+        /// The value to store if the version matches. `None` clears the register.
         new: Option<Value>,
     },
 }
 
-/// What a versioned register answers.
+/// The response to an operation on a versioned register.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum VersionedAnswer {
-    /// It was done, and this is the version since.
+    /// A write or compare-and-set succeeded.
     Done {
-        /// The version since; `None` if the client was not told.
+        /// The register's new version, or `None` if the response did not include it.
         version: Option<u64>,
     },
-    /// This is there.
+    /// A read returned a value and its version.
     Found {
-        /// What is there.
+        /// The value that was read, or `None` for an empty register.
         value: Option<Value>,
-        /// Its version.
+        /// The version of the value that was read.
         version: u64,
     },
-    /// Another version was there, and nothing was done.
+    /// A compare-and-set failed because the register had another version.
     Different {
-        /// The version that was there; `None` if the client was not told.
+        /// The register's actual version, or `None` if the response did not include it.
         version: Option<u64>,
     },
 }
 
-/// What is known of the version.
+/// The checker's knowledge of a register's version: an exact value or a lower bound.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Version {
-    /// It is this one.
+    /// The version is exactly this number.
     Exactly(u64),
-    /// It is above this one: no client was told.
+    /// The version is greater than this number, but no client has seen its exact value.
     Above(u64),
 }
 
-/// A register with versions that starts with nothing, at version zero.
+/// The sequential specification of a register whose version increases with every write, as in etcd.
+///
+/// The register starts empty, at version zero.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Versioned;
 

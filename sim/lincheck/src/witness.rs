@@ -13,47 +13,50 @@ use super::partition::Partition;
 use super::search::Search;
 use super::specification::Specification;
 
-/// The operations on a key that have no order.
+/// A counterexample that shows why the operations on one key are not linearizable.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Witness {
-    /// The key.
+    /// The key whose operations are not linearizable.
     pub key: String,
-    /// The position of the first answer that no order explains.
+    /// The position of the first response that no sequential order can explain.
     pub position: u64,
-    /// The operation with that answer.
+    /// The operation whose response no sequential order can explain.
     pub impossible: Participant,
-    /// All that the key could be at that moment, whatever the order, in words.
+    /// Descriptions of every state that the key could have had at the impossible response.
     pub possible: Vec<String>,
-    /// Whether every order was tried. If not, the budget was enough to see that there is none, but not
-    /// for where, or not for all that the key could be: then all this is about the orders that were tried.
+    /// Whether the search for this witness tried every order.
+    ///
+    /// If not, the violation is still certain, but its position and the possible states reflect only the orders that
+    /// were tried within the budget.
     pub is_complete: bool,
-    /// How many operations the longest order has.
+    /// The number of operations in the longest valid order that was found.
     pub ordered: usize,
-    /// The end of that order: at most [`Witness::SHOWN`] operations.
+    /// The last operations of the longest valid order, at most [`Witness::SHOWN`].
     pub last_ordered: Vec<Ordered>,
-    /// What is not in that order and was called before the impossible answer, that one included.
+    /// The operations invoked before the impossible response that are not in the valid order,
+    /// including the impossible operation itself.
     pub window: Vec<Participant>,
 }
 
-/// An operation in words.
+/// A description of one operation in a [`Witness`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Participant {
-    /// Who asked.
+    /// The ID of the client that invoked the operation.
     pub client: u64,
-    /// The position of the call.
+    /// The position of the invocation in the history.
     pub called_at: u64,
-    /// The position of the answer; `None` if it never came.
+    /// The position of the response in the history, or `None` if there was no response.
     pub answered_at: Option<u64>,
-    /// What was asked and answered, in words that follow the client's name.
+    /// A description of the call and its response, such as `read 4`.
     pub words: String,
 }
 
-/// An operation in its place.
+/// An operation in a valid sequential order, with the state that it produces.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Ordered {
-    /// The operation.
+    /// The description of the operation.
     pub participant: Participant,
-    /// What the key is afterwards, in words.
+    /// A description of the key's state after the operation.
     pub state: String,
 }
 
@@ -63,7 +66,7 @@ const LONGEST: usize = 60;
 const POSSIBLE: usize = 5;
 
 impl Witness {
-    /// How many operations of the longest order, and how many of unknown outcome, are told.
+    /// The maximum number of ordered operations, and of operations with unknown outcome, that a witness displays.
     pub const SHOWN: usize = 8;
 
     pub(super) fn new<S: Specification>(
@@ -122,7 +125,7 @@ impl Witness {
         }
     }
 
-    /// Formats the witness like [`Display`](fmt::Display), but calls positions what `numbering` says they are.
+    /// Formats the witness like [`Display`](fmt::Display), but labels positions as lines or events per `numbering`.
     pub fn display(&self, numbering: Numbering) -> impl fmt::Display {
         Numbered(self, numbering)
     }

@@ -1,9 +1,8 @@
-//! A controller, its provider and its executor, run by hand.
+//! A synchronous loop that connects a controller to a metric provider and an executor.
 //!
-//! No threads and no clock: the owner of the driver calls [`Driver::turn`] with the time, at the
-//! latest when [`Driver::next_deadline`] has come. Calls to the executor are answered before the turn
-//! is over, so this is for executors that do not keep one waiting: an in-memory fleet, or a cloud
-//! that takes an order and returns.
+//! The driver has no threads and no clock. Call [`Driver::turn`] with the current time, no later than
+//! [`Driver::next_deadline`]. The executor is called within the turn, so use executors that return quickly: an
+//! in-memory fleet, or a cloud API that accepts an order and returns.
 
 use alloc::collections::VecDeque;
 use alloc::string::ToString;
@@ -12,7 +11,10 @@ use alloc::vec::Vec;
 use super::{Controller, ControllerError, Effect, Event, Input, MetricProvider, ScalingExecutor};
 use crate::Micros;
 
-/// Runs a [`Controller`] against a [`MetricProvider`] and a [`ScalingExecutor`].
+/// A synchronous loop that runs a [`Controller`] against a [`MetricProvider`] and a [`ScalingExecutor`].
+///
+/// The driver has no threads and no clock: call [`Driver::turn`] no later than [`Driver::next_deadline`]. The [module
+/// documentation](super) has an example.
 #[derive(Clone, Debug)]
 pub struct Driver<P, E> {
     controller: Controller,
@@ -21,7 +23,7 @@ pub struct Driver<P, E> {
 }
 
 impl<P: MetricProvider, E: ScalingExecutor> Driver<P, E> {
-    /// A driver of `controller`.
+    /// Creates a driver that feeds `controller` from `provider` and sends its orders to `executor`.
     pub const fn new(controller: Controller, provider: P, executor: E) -> Self {
         Self {
             controller,
@@ -30,32 +32,46 @@ impl<P: MetricProvider, E: ScalingExecutor> Driver<P, E> {
         }
     }
 
-    /// The controller.
+    /// Returns the controller that this driver runs.
     pub const fn controller(&self) -> &Controller {
         &self.controller
     }
 
-    /// When the next turn is due at the latest; `None` while the controller does not lead.
+    /// Returns the latest time at which to call [`Driver::turn`], or `None` while the controller is not the leader.
     pub fn next_deadline(&self) -> Option<Micros> {
         self.controller.next_deadline()
     }
 
-    /// Leads in `term` from `now` on. Returns what happened.
+    /// Makes the controller the leader of `term`, and returns the resulting events.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`ControllerError::TermIsOver`] if `term` has ended or the controller has led a later term.
     pub fn lead(&mut self, now: Micros, term: u64) -> Result<Vec<Event>, ControllerError> {
         let mut events = Vec::new();
         self.step(now, Input::Lead { term }, &mut events)?;
         Ok(events)
     }
 
-    /// The leader of `term`, and any before it, leads no more.
+    /// Ends the controller's leadership of `term` and all earlier terms, and returns the resulting events.
+    ///
+    /// # Errors
+    ///
+    /// Never fails: the controller rejects only [`Input::Lead`].
     pub fn depose(&mut self, now: Micros, term: u64) -> Result<Vec<Event>, ControllerError> {
         let mut events = Vec::new();
         self.step(now, Input::Deposed { term }, &mut events)?;
         Ok(events)
     }
 
-    /// Does what is due at `now`: hears who has drained, observes if an evaluation is due, lets time
-    /// pass. Returns what happened.
+    /// Runs one iteration of the control loop at time `now`, and returns the resulting events.
+    ///
+    /// The driver polls draining nodes, observes the fleet if an evaluation is due, and handles timeouts.
+    ///
+    /// # Errors
+    ///
+    /// Never fails: the controller rejects only [`Input::Lead`]. A provider error skips the evaluation, and an executor
+    /// error is reported as an [`Event`].
     pub fn turn(&mut self, now: Micros) -> Result<Vec<Event>, ControllerError> {
         let mut events = Vec::new();
         if let Some(order) = self.controller.open_order() {

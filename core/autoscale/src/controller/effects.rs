@@ -1,4 +1,4 @@
-//! What a step comes to: orders to carry out, and events to tell.
+//! The output of a controller step: effects to perform and events to report.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -8,20 +8,22 @@ use super::order_id::OrderId;
 use crate::Decision;
 use crate::{Micros, NodeId};
 
-/// What follows from one input. The host saves first if it must, then carries out the orders.
+/// The output of one controller step: effects to perform and events to report.
+///
+/// If `must_save` is set, save the controller's state before you perform the effects.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Effects {
-    /// To be carried out, in this order.
+    /// The effects that the host must perform, in this order.
     pub orders: Vec<Effect>,
-    /// To be told.
+    /// The events that occurred in this step, for logs and monitoring.
     pub events: Vec<Event>,
-    /// True if [`Controller::save`](super::Controller::save) must be durable before the orders are
-    /// carried out. Without that an order could be given twice around a crash.
+    /// Whether you must durably store [`Controller::save`](super::Controller::save) before you perform the effects.
+    /// Otherwise a crash could cause an order to be issued twice.
     pub must_save: bool,
 }
 
 impl Effects {
-    /// True if nothing follows.
+    /// Returns `true` if there is nothing to perform, report or save.
     pub fn is_empty(&self) -> bool {
         self.orders.is_empty() && self.events.is_empty() && !self.must_save
     }
@@ -33,139 +35,140 @@ impl Effects {
     }
 }
 
-/// Something that a host does for a controller. Doing it twice must be doing it once: it may be asked
-/// for again, under the same order.
+/// An action that the controller asks its host to perform on the fleet.
+///
+/// Effects must be idempotent: the controller may repeat an effect with the same order ID.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum Effect {
-    /// These nodes take no new work and finish what they have. Each is reported with
+    /// Drain these nodes: they take no new work and finish their current work. Report each drained node with
     /// [`Input::Drained`](super::Input::Drained).
     Drain {
-        /// For which order.
+        /// The ID of the scale-in order that needs the drain.
         order: OrderId,
-        /// Which nodes.
+        /// The nodes to drain.
         nodes: Vec<NodeId>,
     },
-    /// These nodes serve again, whether they have finished or not.
+    /// Return these nodes to service, whether or not they have finished draining.
     CancelDrain {
-        /// For which order.
+        /// The ID of the scale-in order that is cancelled.
         order: OrderId,
-        /// Which nodes.
+        /// The nodes to return to service.
         nodes: Vec<NodeId>,
     },
-    /// The fleet gets this size. Reported with [`Input::Executed`](super::Input::Executed) or
+    /// Resize the fleet. Report the result with [`Input::Executed`](super::Input::Executed) or
     /// [`Input::Failed`](super::Input::Failed).
     ScaleTo {
-        /// Which order. An executor that has seen a later term refuses it.
+        /// The ID of the scaling order. An executor that has seen a later term must reject the order.
         order: OrderId,
-        /// The size when it was decided.
+        /// The number of nodes when the order was issued.
         from: u32,
-        /// The size that is wanted.
+        /// The requested number of nodes.
         to: u32,
-        /// The nodes that go, drained if they had to be; empty for a scale-out.
+        /// The nodes to remove, already drained if draining is enabled. Empty for a scale-out.
         remove: Vec<NodeId>,
     },
 }
 
-/// Something that has happened. The names are those of the system that this project grew out of.
+/// A notification from the controller: an evaluation, or the start, completion or failure of a scaling order.
 #[derive(Clone, Debug, PartialEq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(tag = "event", rename_all = "snake_case"))]
 pub enum Event {
-    /// A decision was made, whatever it is.
+    /// The policy was evaluated, whether or not the decision changes the fleet size.
     Evaluated {
-        /// The decision.
+        /// The result of the evaluation.
         decision: Decision,
     },
-    /// More nodes were ordered.
+    /// The controller issued an order to add nodes.
     ScaleOutStarted {
-        /// The order.
+        /// The ID of the new scaling order.
         order: OrderId,
-        /// Why.
+        /// The decision that caused the order.
         decision: Decision,
     },
-    /// More nodes were added.
+    /// An order to add nodes succeeded.
     ScaleOutCompleted {
-        /// The order. Its start has told why.
+        /// The ID of the completed order. Its start event holds the decision.
         order: OrderId,
-        /// The size when it was decided.
+        /// The number of nodes when the order was issued.
         from: u32,
-        /// The size that was wanted, and is there.
+        /// The number of nodes that the order requested and reached.
         to: u32,
     },
-    /// More nodes were not added.
+    /// An order to add nodes failed.
     ScaleOutFailed {
-        /// The order. Its start has told why it was given.
+        /// The ID of the failed order. Its start event holds the decision.
         order: OrderId,
-        /// The size when it was decided.
+        /// The number of nodes when the order was issued.
         from: u32,
-        /// The size that was wanted.
+        /// The requested number of nodes.
         to: u32,
-        /// Why it failed.
+        /// The reason why the order failed.
         failure: Failure,
-        /// When nodes may be ordered again.
+        /// The earliest time of the next scale-out order.
         #[cfg_attr(feature = "serde", serde(rename = "retry_at_micros"))]
         retry_at: Micros,
     },
-    /// Nodes were told to drain, or to go.
+    /// The controller issued an order to remove nodes, draining them first if draining is enabled.
     ScaleInStarted {
-        /// The order.
+        /// The ID of the new scaling order.
         order: OrderId,
-        /// Why.
+        /// The decision that caused the order.
         decision: Decision,
     },
-    /// Nodes are gone.
+    /// An order to remove nodes succeeded.
     ScaleInCompleted {
-        /// The order. Its start has told why.
+        /// The ID of the completed order. Its start event holds the decision.
         order: OrderId,
-        /// The size when it was decided.
+        /// The number of nodes when the order was issued.
         from: u32,
-        /// The size that was wanted, and is there.
+        /// The number of nodes that the order requested and reached.
         to: u32,
     },
-    /// Nodes are not gone.
+    /// An order to remove nodes failed or was cancelled.
     ScaleInFailed {
-        /// The order. Its start has told why it was given.
+        /// The ID of the failed order. Its start event holds the decision.
         order: OrderId,
-        /// The size when it was decided.
+        /// The number of nodes when the order was issued.
         from: u32,
-        /// The size that was wanted.
+        /// The requested number of nodes.
         to: u32,
-        /// Why it failed.
+        /// The reason why the order failed.
         failure: Failure,
-        /// When nodes may be told to go again.
+        /// The earliest time of the next scale-in order.
         #[cfg_attr(feature = "serde", serde(rename = "retry_at_micros"))]
         retry_at: Micros,
     },
 }
 
-/// Why an order failed.
+/// The reason why a scaling order failed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(tag = "failure", rename_all = "snake_case"))]
 pub enum Failure {
-    /// The executor said so.
+    /// The executor reported an error.
     Executor {
-        /// In its words, at most [`Failure::MAX_TEXT`] bytes of them.
+        /// The executor's error message, truncated to [`Failure::MAX_TEXT`] bytes.
         error: String,
     },
-    /// Nodes did not finish their work in time.
+    /// Some nodes did not finish draining before the drain timeout.
     DrainTimedOut {
-        /// The first of them, at most eight.
+        /// Up to eight of the nodes that were still draining.
         waiting: Vec<NodeId>,
     },
-    /// More nodes were wanted while some still drained.
+    /// The scale-in was cancelled during its drain because the policy asked for more nodes.
     Overtaken,
-    /// Another controller has led since. Whether the order was carried out is not known.
+    /// A new leadership term began before the order's result was reported, so its outcome is unknown.
     Fenced {
-        /// The term that began.
+        /// The new leadership term.
         by: u64,
     },
 }
 
 impl Failure {
-    /// The longest text of an executor's error, in bytes.
+    /// The maximum length of an executor's error message, in bytes.
     pub const MAX_TEXT: usize = 256;
 
     /// With the words of an executor, cut where a character ends.

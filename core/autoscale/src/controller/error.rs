@@ -1,14 +1,14 @@
 //! Inputs that a controller refuses.
 
-/// Why an input was refused. It has changed nothing.
+/// An input that the controller rejected, leaving its state unchanged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ControllerError {
-    /// Another controller has led since, or this very term has ended.
+    /// The controller cannot lead in this term, because the term has ended or a later term has begun.
     #[error("cannot lead in term {term}, which has ended; use term {first_possible} or later")]
     TermIsOver {
-        /// The term in which it was to lead.
+        /// The rejected leadership term.
         term: u64,
-        /// The lowest term in which it can.
+        /// The lowest term in which the controller can still lead.
         first_possible: u64,
     },
 }

@@ -1,7 +1,7 @@
-//! The two roles that a native host plays for a controller.
+//! The two traits that connect a controller to real infrastructure.
 //!
-//! They are called by a [`Driver`](super::Driver), never by a [`Controller`](super::Controller): who
-//! wants to wait for a cloud in a task of its own carries out effects itself and needs neither.
+//! A [`Driver`](super::Driver) calls them; a [`Controller`](super::Controller) never does. If you perform effects
+//! yourself, for example in an async task, you need neither.
 
 use core::fmt;
 
@@ -9,28 +9,35 @@ use super::OrderId;
 use crate::Observation;
 use crate::{Micros, NodeId};
 
-/// Knows the nodes and their readings.
+/// A source of observations: the fleet's nodes and their metrics.
 pub trait MetricProvider {
-    /// Why the fleet cannot be seen.
+    /// The error returned when the fleet cannot be observed.
     type Error: fmt::Display;
 
-    /// The fleet as it is at `now`. Readings that are too old are marked as stale by the provider,
-    /// which knows when they were made.
+    /// Returns a snapshot of the fleet at time `now`. The provider must mark metrics that are too old as stale.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the fleet cannot be observed. The controller then skips this evaluation.
     fn observe(&mut self, now: Micros) -> Result<Observation, Self::Error>;
 }
 
-/// Adds and removes nodes.
+/// An interface to the infrastructure that adds, drains and removes nodes.
 ///
-/// Everything may be asked for twice under the same [`OrderId`], and is done once. An order of an
-/// older term than one that was seen before is refused: its author has been deposed.
+/// Calls must be idempotent: any of them may be repeated with the same [`OrderId`]. Reject an order whose term is older
+/// than a term you have seen, because it comes from a deposed leader.
 pub trait ScalingExecutor {
-    /// Why an order cannot be carried out.
+    /// The error returned when a scaling order cannot be executed.
     type Error: fmt::Display;
 
-    /// How many nodes there are or are on their way.
+    /// Returns the number of nodes in the fleet, including those that are still starting.
     fn current(&self) -> u32;
 
-    /// Brings the fleet to `to` nodes. `remove` names those that go.
+    /// Resizes the fleet to `to` nodes. For a scale-in, `remove` lists the nodes to remove.
+    ///
+    /// # Errors
+    ///
+    /// Fails if `order` belongs to an outdated term or the fleet cannot be resized.
     fn scale_to(
         &mut self,
         now: Micros,
@@ -39,12 +46,16 @@ pub trait ScalingExecutor {
         remove: &[NodeId],
     ) -> Result<(), Self::Error>;
 
-    /// Lets `nodes` finish their work and take no more.
+    /// Starts draining `nodes`: they finish their current work and take no new work.
+    ///
+    /// # Errors
+    ///
+    /// Fails if `order` belongs to an outdated term or the drain cannot be started.
     fn drain(&mut self, now: Micros, order: OrderId, nodes: &[NodeId]) -> Result<(), Self::Error>;
 
-    /// Lets `nodes` serve again, but for those that another order has asked to drain since.
+    /// Returns `nodes` to service, except those that another order has since asked to drain.
     fn cancel_drain(&mut self, now: Micros, order: OrderId, nodes: &[NodeId]);
 
-    /// Whether `node` has finished its work.
+    /// Returns `true` if `node` has finished draining.
     fn is_drained(&self, now: Micros, node: NodeId) -> bool;
 }

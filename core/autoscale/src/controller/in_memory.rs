@@ -1,4 +1,4 @@
-//! A fleet that is nothing but a table: provider and executor at once.
+//! A simulated fleet that is both a metric provider and an executor.
 //!
 //! For tests, examples and dry runs. Nodes take a while to start and a while to drain, the load is
 //! shared evenly by those that are ready, and it can be told to fail.
@@ -12,7 +12,21 @@ use super::{MetricProvider, OrderId, ScalingExecutor};
 use crate::{Metric, NodeSample, NodeState, Observation};
 use crate::{Micros, NodeId};
 
-/// A table of nodes. Clones are handles of the same fleet.
+/// A simulated fleet for tests and dry runs, which is both a [`MetricProvider`] and a [`ScalingExecutor`].
+///
+/// Ready nodes share the load evenly. Clones are handles to the same fleet.
+///
+/// ```
+/// use quorate::Micros;
+/// use quorate::autoscale::controller::{InMemoryFleet, MetricProvider};
+/// use quorate::autoscale::{Fleet, Level};
+///
+/// let mut fleet = InMemoryFleet::new(4, Micros::from_secs(60), Micros::from_secs(30));
+/// fleet.set_load(2_000); // the work of two nodes
+/// let observation = fleet.observe(Micros::ZERO)?;
+/// assert_eq!(Fleet::of(&observation).cpu, Level::Complete(500));
+/// # Ok::<(), Box<dyn core::error::Error>>(())
+/// ```
 #[derive(Clone, Debug)]
 pub struct InMemoryFleet(Rc<RefCell<Table>>);
 
@@ -43,8 +57,8 @@ struct Node {
 }
 
 impl InMemoryFleet {
-    /// `size` ready nodes without load. New ones take `start_up` to be ready, and `drain` to finish
-    /// their work.
+    /// Creates a fleet of `size` ready nodes without load. A new node takes `start_up` to become
+    /// ready, and draining a node takes `drain`.
     pub fn new(size: u32, start_up: Micros, drain: Micros) -> Self {
         let ready = Node {
             ready_at: Micros::ZERO,
@@ -64,22 +78,22 @@ impl InMemoryFleet {
         })))
     }
 
-    /// From now on the fleet has so much load, in thousandths of a node.
+    /// Sets the total load of the fleet, in thousandths of one node's capacity.
     pub fn set_load(&self, load: i64) {
         self.0.borrow_mut().load = load;
     }
 
-    /// The next `times` observations fail.
+    /// Makes the next `times` observations fail.
     pub fn hide(&self, times: u32) {
         self.0.borrow_mut().unseen = times;
     }
 
-    /// The next `times` orders fail.
+    /// Makes the next `times` requests to scale or drain fail.
     pub fn fail(&self, times: u32) {
         self.0.borrow_mut().failures = times;
     }
 
-    /// The orders that were carried out, each once.
+    /// Returns the IDs of the executed scaling orders, oldest first and without duplicates.
     pub fn carried_out(&self) -> Vec<OrderId> {
         self.0.borrow().carried_out.clone()
     }
@@ -212,23 +226,23 @@ impl Table {
     }
 }
 
-/// The fleet cannot be seen.
+/// A simulated failure to observe an [`InMemoryFleet`], injected with [`InMemoryFleet::hide`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("simulated failure to observe the fleet")]
 pub struct ProviderError;
 
-/// Why an in-memory fleet did not carry out an order.
+/// The reason why an [`InMemoryFleet`] did not execute an order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ExecutorError {
-    /// It was told to fail.
+    /// A simulated failure, injected with [`InMemoryFleet::fail`].
     #[error("the fleet was told to fail")]
     Told,
-    /// It has carried out a later order.
+    /// The order is outdated: the fleet has already executed a later order.
     #[error("{order} is outdated: {latest} was already received")]
     Fenced {
-        /// The order.
+        /// The ID of the rejected order.
         order: OrderId,
-        /// The later one.
+        /// The ID of the latest order that the fleet executed.
         latest: OrderId,
     },
 }

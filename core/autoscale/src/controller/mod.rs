@@ -70,43 +70,43 @@ use super::{
 };
 use crate::{Micros, NodeId};
 
-/// What may happen to a controller.
+/// An input to [`Controller::step`]: a leadership change, an observation, a clock tick or a report on an order.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Input {
-    /// This controller leads from now on, in this term. A host without elections leads in term 1.
+    /// This controller becomes the leader of `term`. Use term 1 if you have no leader election.
     Lead {
-        /// Larger than any in which another controller has led.
+        /// The leadership term, which must be higher than any term in which another controller has led.
         term: u64,
     },
-    /// The leader of this term, and any before it, leads no more.
+    /// Leadership of `term` and all earlier terms has ended.
     Deposed {
-        /// The last term that is over.
+        /// The last leadership term that has ended.
         term: u64,
     },
-    /// The fleet was seen. It is evaluated if an evaluation is due; otherwise it only tells whether
-    /// nodes are gone and orders have taken effect.
+    /// A new snapshot of the fleet. The controller evaluates its policy if an evaluation is due. Otherwise it only
+    /// checks whether nodes are gone and orders have taken effect.
     Observed(Observation),
-    /// The fleet could not be seen. Nothing is decided until the next evaluation is due.
+    /// The fleet could not be observed. The controller makes no decision for one evaluation interval.
     Unobserved,
-    /// Time has passed.
+    /// A clock tick, which lets the controller handle timeouts.
     Tick,
-    /// A node has finished its work and can be removed.
+    /// A node has finished draining and can be removed.
     Drained {
-        /// The order that asked for it.
+        /// The ID of the order that requested the drain.
         order: OrderId,
-        /// The node.
+        /// The node that has finished draining.
         node: NodeId,
     },
-    /// An order was carried out.
+    /// A scaling order was executed successfully.
     Executed {
-        /// Which.
+        /// The ID of the executed order.
         order: OrderId,
     },
-    /// An order was not carried out, and will not be.
+    /// A scaling order failed and will not take effect later.
     Failed {
-        /// Which.
+        /// The ID of the failed order.
         order: OrderId,
-        /// Why; cut after [`Failure::MAX_TEXT`] bytes.
+        /// The error message. The controller keeps its first [`Failure::MAX_TEXT`] bytes.
         error: String,
     },
 }
@@ -126,7 +126,12 @@ pub struct Controller {
 }
 
 impl Controller {
-    /// A controller that leads nothing yet and has decided nothing.
+    /// Creates a controller with empty state. It stays idle until it receives [`Input::Lead`].
+    ///
+    /// # Errors
+    ///
+    /// Fails if a setting is out of range: a zero timeout or backoff, a backoff above its cap,
+    /// jitter above 1,000 or an invalid history size.
     pub fn new(
         policy: Policy,
         settings: ControllerSettings,
@@ -134,7 +139,11 @@ impl Controller {
         Self::restore(policy, settings, ControllerState::default())
     }
 
-    /// A controller that goes on from `state`. It leads nothing until it is told to.
+    /// Creates a controller that resumes from a saved `state`. It stays idle until it receives [`Input::Lead`].
+    ///
+    /// # Errors
+    ///
+    /// Fails if `settings` are invalid, as for [`Controller::new`], or if `state` is inconsistent.
     pub fn restore(
         policy: Policy,
         settings: ControllerSettings,
@@ -152,14 +161,19 @@ impl Controller {
         })
     }
 
-    /// What must survive a restart.
+    /// Returns the state that you must persist for the controller to survive a restart.
     pub const fn save(&self) -> &ControllerState {
         &self.state
     }
 
-    /// Takes one input. What follows from it is in the effects, which are valid until the next step.
+    /// Processes one input at time `now` and returns the resulting effects, which are valid until the next step.
     ///
-    /// A clock that goes back stands still. A refused input changes nothing.
+    /// If the clock goes backwards, the controller keeps using the latest time it has seen.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`ControllerError::TermIsOver`] for an [`Input::Lead`] whose term has ended or is older than a term that
+    /// this controller has led. A rejected input changes nothing.
     pub fn step(&mut self, now: Micros, input: Input) -> Result<&Effects, ControllerError> {
         self.check(&input)?;
         let now = now.max(self.state.clock);
@@ -181,9 +195,10 @@ impl Controller {
         Ok(&self.effects)
     }
 
-    /// When it wants to be called again even if nothing happens: with an observation if
-    /// [`Controller::observation_due`] says so by then, otherwise with a tick. `None` while it does
-    /// not lead.
+    /// Returns the time of the next evaluation or timeout, or `None` while this controller is not the leader.
+    ///
+    /// At that time, call [`Controller::step`] with an observation if [`Controller::observation_due`] returns `true`,
+    /// and with a tick otherwise.
     pub fn next_deadline(&self) -> Option<Micros> {
         self.leads?;
         let order = self.state.open.as_ref().map(OpenOrder::deadline);
@@ -191,37 +206,37 @@ impl Controller {
         Some(order.map_or(evaluation, |order| order.min(evaluation)))
     }
 
-    /// Whether the next observation will be evaluated.
+    /// Returns `true` if this controller is the leader and an evaluation is due at `now`.
     pub fn observation_due(&self, now: Micros) -> bool {
         self.leads.is_some() && now.max(self.state.clock) >= self.next_evaluation()
     }
 
-    /// The term in which it leads, if it does.
+    /// Returns the term in which this controller is the leader, or `None` if it is not the leader.
     pub const fn leads(&self) -> Option<u64> {
         self.leads
     }
 
-    /// The policy.
+    /// Returns the autoscaling policy that this controller evaluates.
     pub const fn policy(&self) -> &Policy {
         &self.policy
     }
 
-    /// What the policy remembers.
+    /// Returns the autoscaler state that the policy keeps between decisions.
     pub const fn state(&self) -> &State {
         &self.state.autoscaler
     }
 
-    /// The latest decisions.
+    /// Returns the history of recent decisions.
     pub const fn history(&self) -> &History {
         &self.history
     }
 
-    /// The order that is open, if there is one.
+    /// Returns the ID of the scaling order in progress, or `None` if there is none.
     pub fn open_order(&self) -> Option<OrderId> {
         self.state.open.as_ref().map(|order| order.id)
     }
 
-    /// The nodes that the open order waits for until they have drained.
+    /// Returns the nodes that must still finish draining before the current scale-in can proceed.
     pub fn draining(&self) -> &[NodeId] {
         match self.state.open.as_ref().map(|order| &order.phase) {
             Some(Phase::Draining { waiting, .. }) => waiting,

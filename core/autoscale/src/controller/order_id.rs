@@ -1,15 +1,15 @@
-//! The name of an order.
+//! The ID of a scaling order.
 
 use core::fmt;
 
-/// The name of an order: unique as long as a term has one leader.
+/// The ID of a scaling order, which is unique as long as each term has one leader.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct OrderId {
-    /// The term in which its author led. An executor refuses an order of an older term than it has
-    /// seen.
+    /// The term of the leader that issued the order. An executor rejects an order whose term is
+    /// older than a term it has seen.
     pub term: u64,
-    /// Counts the orders; never used twice.
+    /// The sequence number of the order, which a controller never reuses.
     pub number: u64,
 }
 

@@ -1,40 +1,40 @@
-//! How patient a controller is.
+//! The settings of a controller.
 
 use crate::Micros;
 use crate::history::{History, HistoryError};
 
-/// The times of a controller.
+/// The timeouts, retry backoff and history size of a controller.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default, deny_unknown_fields))]
 pub struct ControllerSettings {
-    /// So many decisions are kept.
+    /// The number of recent decisions to keep.
     pub history: usize,
-    /// How long nodes may drain before the scale-in is called off. `None` removes them at once.
+    /// The time that nodes may take to drain before the scale-in is cancelled. `None` removes nodes without draining.
     #[cfg_attr(feature = "serde", serde(rename = "drain_timeout_micros"))]
     pub drain_timeout: Option<Micros>,
-    /// After this an executor that has not reported is asked again, then after twice this, and so
-    /// on up to `backoff_cap`.
+    /// The time to wait for the executor's report before repeating an order. The wait doubles with
+    /// each repetition, up to `backoff_cap`.
     #[cfg_attr(feature = "serde", serde(rename = "report_timeout_micros"))]
     pub report_timeout: Micros,
-    /// How long an order that was carried out may take to be seen. Nothing is ordered until then.
+    /// The maximum time to wait for an executed order to show in an observation. No new order is issued meanwhile.
     #[cfg_attr(feature = "serde", serde(rename = "settle_timeout_micros"))]
     pub settle_timeout: Micros,
-    /// The wait after a first failure. Doubles with every further one.
+    /// The retry delay after the first failed order. It doubles with each further failure.
     #[cfg_attr(feature = "serde", serde(rename = "backoff_micros"))]
     pub backoff: Micros,
-    /// The longest wait.
+    /// The maximum retry delay.
     #[cfg_attr(feature = "serde", serde(rename = "backoff_cap_micros"))]
     pub backoff_cap: Micros,
-    /// The part of a wait, per mille, that is drawn by lot.
+    /// The largest fraction by which a retry delay is randomly shortened, in thousandths.
     pub jitter_permille: u32,
-    /// For the lots.
+    /// The random seed for the retry jitter.
     pub seed: u64,
 }
 
 impl Default for ControllerSettings {
-    /// 1,024 decisions, ten minutes to drain, a report within 30 s, a minute to settle, failures
-    /// back off from 10 s to 10 min with half of it by lot.
+    /// Returns the defaults: 1,024 decisions, 10 min to drain, 30 s to report, 1 min to settle, and a backoff from 10 s
+    /// to 10 min with 50% jitter.
     fn default() -> Self {
         Self {
             history: 1_024,
@@ -83,33 +83,33 @@ impl ControllerSettings {
     }
 }
 
-/// Why a controller cannot be made.
+/// Invalid controller settings or invalid saved controller state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ControllerSettingsError {
-    /// The history has no size.
+    /// The history size is out of range.
     #[error(transparent)]
     History(#[from] HistoryError),
-    /// A time that must pass is zero.
+    /// A timeout or the backoff is zero.
     #[error("{name} must not be 0")]
     NoTime {
-        /// Which.
+        /// The name of the setting that is zero.
         name: &'static str,
     },
-    /// The first wait is longer than the longest.
+    /// The initial retry delay exceeds the maximum retry delay.
     #[error("backoff_micros ({}) must not exceed backoff_cap_micros ({})", .backoff.0, .cap.0)]
     Cap {
-        /// The first.
+        /// The configured initial retry delay.
         backoff: Micros,
-        /// The longest.
+        /// The configured maximum retry delay.
         cap: Micros,
     },
-    /// More than all of a wait would be drawn by lot.
+    /// `jitter_permille` is above 1,000.
     #[error("jitter_permille must be at most 1000, not {permille}")]
     Jitter {
-        /// How much, per mille.
+        /// The rejected jitter, in thousandths.
         permille: u32,
     },
-    /// The saved state is not one that a controller has: what is wrong with it.
+    /// The saved controller state is inconsistent. The string describes the problem.
     #[error("the saved controller state is invalid: {0}")]
     State(&'static str),
 }

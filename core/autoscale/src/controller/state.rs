@@ -1,4 +1,4 @@
-//! What a controller must not forget.
+//! The persistent state of a controller.
 //!
 //! A cooldown in one process's memory is lost with it, and so is an order that was on its way: the
 //! successor scales again at once. This is plain data, for a file or a replicated log.
@@ -9,7 +9,9 @@ use super::order::{OpenOrder, Phase};
 use crate::Micros;
 use crate::{Action, State};
 
-/// The memory of a [`Controller`](super::Controller).
+/// The persistent state of a [`Controller`](super::Controller): its term, open order, backoff and autoscaler state.
+///
+/// Store it in a file or a replicated log, so that cooldowns and orders survive a restart.
 #[derive(Clone, Debug, Default, PartialEq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]

@@ -5,16 +5,16 @@ use crate::Micros;
 use crate::rules::Rules;
 use crate::{Action, Executed, Fleet, Observation, Rule};
 
-/// What the guards look at.
+/// The input to the guards: the observed fleet, the strategy's proposed size and the time.
 #[derive(Clone, Copy, Debug)]
 pub struct GuardInput<'a> {
-    /// The fleet as it was seen.
+    /// The snapshot of the fleet that is being evaluated.
     pub observation: &'a Observation,
-    /// The same, counted.
+    /// The node counts and resource usage, aggregated from `observation`.
     pub fleet: &'a Fleet,
-    /// Its size: the nodes that there are and those on their way.
+    /// The current number of nodes, including those that are still starting.
     pub current: u32,
-    /// The size that the strategy wants.
+    /// The number of nodes that the strategy proposes.
     pub proposed: u32,
     /// The time of the evaluation.
     pub now: Micros,

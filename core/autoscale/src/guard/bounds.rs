@@ -1,4 +1,4 @@
-//! The smallest and the largest fleet.
+//! The minimum and maximum fleet size.
 //!
 //! Bounds come after every rule and are never bypassed. A rule that checks them itself, before
 //! it adds its step, forgets the fleet that is already outside (its bounds were edited, nodes
@@ -7,7 +7,7 @@
 
 use core::fmt;
 
-/// The range in which the size of the fleet may lie, both ends included.
+/// The minimum and maximum number of nodes in the fleet, both inclusive.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -21,7 +21,11 @@ pub struct Bounds {
 }
 
 impl Bounds {
-    /// From `min_nodes` to `max_nodes`.
+    /// Creates bounds from `min_nodes` to `max_nodes`, both inclusive.
+    ///
+    /// # Errors
+    ///
+    /// Fails if `max_nodes` is 0 or less than `min_nodes`.
     pub const fn new(min_nodes: u32, max_nodes: u32) -> Result<Self, BoundsError> {
         if max_nodes == 0 {
             return Err(BoundsError::NoNodes);
@@ -38,17 +42,17 @@ impl Bounds {
         })
     }
 
-    /// The smallest fleet.
+    /// Returns the minimum number of nodes.
     pub const fn min_nodes(self) -> u32 {
         self.min_nodes
     }
 
-    /// The largest fleet.
+    /// Returns the maximum number of nodes.
     pub const fn max_nodes(self) -> u32 {
         self.max_nodes
     }
 
-    /// The size inside the bounds that is nearest to `nodes`.
+    /// Returns the fleet size within the bounds that is nearest to `nodes`.
     #[inline]
     pub fn clamp(self, nodes: u32) -> u32 {
         nodes.clamp(self.min_nodes, self.max_nodes)
@@ -71,18 +75,18 @@ impl fmt::Display for Bounds {
     }
 }
 
-/// Why a range of fleet sizes is not one.
+/// Invalid fleet size bounds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum BoundsError {
-    /// The largest fleet has no node.
+    /// `max_nodes` is 0.
     #[error("max_nodes must be at least 1")]
     NoNodes,
-    /// The smallest fleet is larger than the largest.
+    /// `min_nodes` is larger than `max_nodes`.
     #[error("min_nodes {min_nodes} is larger than max_nodes {max_nodes}")]
     Crossed {
-        /// The smallest fleet that was asked for.
+        /// The requested minimum number of nodes.
         min_nodes: u32,
-        /// The largest fleet that was asked for.
+        /// The requested maximum number of nodes.
         max_nodes: u32,
     },
 }
@@ -93,9 +97,9 @@ pub enum BoundsError {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default, deny_unknown_fields)]
 struct UncheckedBounds {
-    /// The smallest fleet.
+    /// The minimum number of nodes.
     min_nodes: u32,
-    /// The largest fleet.
+    /// The maximum number of nodes.
     #[cfg_attr(feature = "schema", schemars(range(min = 1)))]
     max_nodes: u32,
 }

@@ -44,14 +44,14 @@ impl Calendar {
     }
 }
 
-/// The time to which a ceiling applies. In UTC.
+/// The billing period to which a cost ceiling applies, in UTC.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum CostPeriod {
-    /// From one full hour to the next.
+    /// A clock hour, from one full hour to the next.
     Hour,
-    /// From midnight to midnight.
+    /// A calendar day, from midnight to midnight UTC.
     Day,
 }
 

@@ -24,17 +24,16 @@ const MAX_WINDOWS: usize = 8;
 /// So many changes are remembered one by one.
 const MAX_CHANGES: usize = 256;
 
-/// At most so much of something per window.
+/// A limit on the nodes added or removed within one window, as a count, a share of the fleet or both.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "serde", serde(default, deny_unknown_fields))]
 pub struct ChangeLimit {
-    /// Not more nodes than this; `None` means any number.
+    /// The maximum number of nodes per window. Unlimited if absent.
     pub nodes: Option<u32>,
-    /// Not more than this share, per mille, of the fleet before the first change in the window,
-    /// rounded down, but at least one node: a budget under which nothing could ever be done is a
-    /// freeze. `None` means any share.
+    /// The maximum share of the fleet per window, per mille of its size before the window's first change. Rounded down,
+    /// but at least one node. Unlimited if absent.
     pub permille: Option<u32>,
 }
 
@@ -56,21 +55,21 @@ impl ChangeLimit {
     }
 }
 
-/// The limits within one window.
+/// Limits on the nodes added and removed within one sliding time window.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schema", schemars(inline))]
 #[cfg_attr(feature = "serde", serde(deny_unknown_fields))]
 pub struct ChangeWindow {
-    /// Its length. A change is in it while it is younger than this.
+    /// The length of the window. A change counts while it is younger than this.
     #[cfg_attr(feature = "serde", serde(rename = "window_micros"))]
     #[cfg_attr(feature = "schema", schemars(range(min = 1)))]
     pub window: Micros,
-    /// What may be added.
+    /// The limit on nodes added within the window.
     #[cfg_attr(feature = "serde", serde(default))]
     pub added: ChangeLimit,
-    /// What may be removed.
+    /// The limit on nodes removed within the window.
     #[cfg_attr(feature = "serde", serde(default))]
     pub removed: ChangeLimit,
 }
@@ -84,7 +83,7 @@ impl ChangeWindow {
     }
 }
 
-/// Limits within one or several windows. All of them hold.
+/// A guard that limits how many nodes are added and removed within sliding time windows. Every window applies.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -99,7 +98,11 @@ pub struct ChangeBudget {
 }
 
 impl ChangeBudget {
-    /// A budget of these windows.
+    /// Creates a change budget that enforces all of `windows`.
+    ///
+    /// # Errors
+    ///
+    /// Fails if there are no windows or more than 8, or if a window has zero length or no limit.
     pub fn new(windows: Vec<ChangeWindow>) -> Result<Self, ChangeBudgetError> {
         if windows.is_empty() || windows.len() > MAX_WINDOWS {
             return Err(ChangeBudgetError::Windows {
@@ -117,7 +120,7 @@ impl ChangeBudget {
         Ok(Self { windows })
     }
 
-    /// The windows.
+    /// Returns the budget's sliding windows with their limits.
     pub fn windows(&self) -> &[ChangeWindow] {
         &self.windows
     }
@@ -324,25 +327,25 @@ impl ChangeLog {
     }
 }
 
-/// Why windows make no budget.
+/// An invalid change budget.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ChangeBudgetError {
-    /// None, or too many.
+    /// The budget has no windows, or more than 8.
     #[error("change_budget has {given} windows; it needs 1 to {MAX_WINDOWS}")]
     Windows {
-        /// How many.
+        /// The number of windows that were given.
         given: usize,
     },
-    /// A window of no length limits nothing.
+    /// A window has zero length.
     #[error("change_budget[{index}].window_micros must not be 0")]
     EmptyWindow {
-        /// Its place.
+        /// The index of the invalid window.
         index: usize,
     },
-    /// A window has no limit at all.
+    /// A window limits neither additions nor removals.
     #[error("change_budget[{index}] must limit additions, removals or both")]
     NoLimit {
-        /// Its place.
+        /// The index of the invalid window.
         index: usize,
     },
 }

@@ -21,27 +21,26 @@ use crate::checked::checked;
 use crate::rules::Rules;
 use crate::{Executed, Fleet, Rule};
 
-/// What a node costs and what may be spent, unchecked. Money is in thousandths of any unit.
+/// The node price and spending limits of a cost ceiling. Amounts are in thousandths of any currency unit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "serde", serde(default, deny_unknown_fields))]
 pub struct CostSettings {
-    /// What one node costs in an hour.
+    /// The price of one node for one hour.
     #[cfg_attr(feature = "schema", schemars(range(min = 1)))]
     pub price_per_node_hour: u64,
-    /// What may be spent in an hour, if that is limited.
+    /// The spending limit per UTC hour. Unlimited if absent.
     pub per_hour: Option<u64>,
-    /// What may be spent in a day, if that is limited.
+    /// The spending limit per UTC day. Unlimited if absent.
     pub per_day: Option<u64>,
-    /// How long it takes until a node that is not wanted any more costs nothing: the evaluation
-    /// interval, the drain and the removal.
+    /// The time until an unneeded node stops costing money: the evaluation interval, the drain and the removal.
     #[cfg_attr(feature = "serde", serde(rename = "removal_takes_micros"))]
     pub removal_takes: Micros,
 }
 
 impl Default for CostSettings {
-    /// One unit of money per node and hour, no ceiling yet, five minutes for a removal.
+    /// Returns the defaults: one currency unit per node-hour, no spending limit, and five minutes for a removal.
     fn default() -> Self {
         Self {
             price_per_node_hour: 1_000,
@@ -52,7 +51,7 @@ impl Default for CostSettings {
     }
 }
 
-/// A ceiling on what is spent.
+/// A guard that limits the fleet's cost per hour, per day or both.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -67,7 +66,11 @@ pub struct CostCeiling {
 }
 
 impl CostCeiling {
-    /// A ceiling with these settings.
+    /// Creates a cost ceiling from `settings`.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the node price is 0, or if neither `per_hour` nor `per_day` is set.
     pub const fn new(settings: CostSettings) -> Result<Self, CostError> {
         if settings.price_per_node_hour == 0 {
             return Err(CostError::NoPrice);
@@ -302,26 +305,26 @@ impl Account {
     }
 }
 
-/// Why a cost ceiling makes no sense.
+/// Invalid cost ceiling settings.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum CostError {
-    /// Nodes that cost nothing never reach a ceiling.
+    /// The price per node-hour is 0.
     #[error("cost.price_per_node_hour must not be 0")]
     NoPrice,
-    /// Neither an hour nor a day is limited.
+    /// Neither `per_hour` nor `per_day` is set.
     #[error("cost needs per_hour, per_day or both")]
     NoCeiling,
-    /// The smallest fleet costs more than the ceiling, so one of the two would have to give.
+    /// A fleet of `min_nodes` nodes already costs more than the ceiling.
     #[error(
         "min_nodes ({min_nodes}) alone costs more than cost.{} ({ceiling})",
         .period.ceiling_name()
     )]
     MinNodes {
-        /// The smallest fleet.
+        /// The configured minimum number of nodes.
         min_nodes: u32,
-        /// In which time.
+        /// The billing period whose ceiling is exceeded.
         period: CostPeriod,
-        /// What may be spent in it, in thousandths of money.
+        /// The spending limit for that period, in thousandths of a currency unit.
         ceiling: u64,
     },
 }

@@ -25,33 +25,33 @@ use crate::{Metric, MetricName, NodeSample, NodeState, Observation, Resource, Ru
 /// More pairs than this are refused: each evaluation adds all of them up.
 const MAX_DISAGREEMENTS: usize = 16;
 
-/// What makes metrics doubtful, unchecked.
+/// The settings of the guard that detects stale, frozen or conflicting metrics.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "serde", serde(default, deny_unknown_fields))]
 pub struct DistrustSettings {
-    /// What is held while there is a doubt.
+    /// The changes that are blocked while metrics are unreliable.
     pub hold: DistrustHold,
-    /// Stale if a smaller share of the ready nodes, per mille, has fresh values. A node has if one of
-    /// its values is fresh and none is stale. `None` turns the doubt off.
+    /// The share of ready nodes, per mille, that must have fresh metrics: at least one fresh value and no stale one.
+    /// `null` disables this check.
     #[cfg_attr(feature = "schema", schemars(range(max = 1_000)))]
     pub min_fresh_permille: Option<u32>,
-    /// Frozen if nothing has changed for so long. `None` turns the doubt off.
+    /// The time after which unchanged metrics under load count as frozen. `null` disables this check.
     #[cfg_attr(feature = "serde", serde(rename = "frozen_after_micros"))]
     #[cfg_attr(feature = "schema", schemars(range(min = 1)))]
     pub frozen_after: Option<Micros>,
-    /// The fleet is under load if a request waits or a ready node's CPU is at least this, in
-    /// thousandths of a node. An idle fleet may well read the same for hours.
+    /// The CPU usage of a ready node, per mille, from which the fleet counts as under load. A queued request also
+    /// counts as load. An idle fleet's metrics never count as frozen.
     pub loaded_from: i64,
-    /// Quantities of which there are two sources.
+    /// Pairs of metrics that measure the same quantity and must agree.
     #[cfg_attr(feature = "schema", schemars(length(max = MAX_DISAGREEMENTS)))]
     pub disagreements: Vec<Disagreement>,
 }
 
 impl Default for DistrustSettings {
-    /// Holds removals if less than half of the ready nodes have fresh values, or if nothing has
-    /// changed for ten minutes at 5 % CPU or more.
+    /// Returns the defaults, which block removals if fewer than half of the ready nodes have fresh values, or if no
+    /// metric has changed for ten minutes at 5% CPU or more.
     fn default() -> Self {
         Self {
             hold: DistrustHold::Removals,
@@ -63,46 +63,46 @@ impl Default for DistrustSettings {
     }
 }
 
-/// What is held while metrics are doubtful.
+/// The changes that are blocked while metrics are unreliable.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schema", schemars(inline))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum DistrustHold {
-    /// No node is removed: a mistake then costs money only.
+    /// Block scale-in only, so that a mistake costs only money.
     #[default]
     Removals,
-    /// The size stays.
+    /// Block both scale-in and scale-out.
     Both,
 }
 
-/// One quantity, measured twice.
+/// A consistency check that compares the sum of a per-node metric with a fleet-wide metric.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schema", schemars(inline))]
 #[cfg_attr(feature = "serde", serde(deny_unknown_fields))]
 pub struct Disagreement {
-    /// Added up over the ready nodes with fresh values.
+    /// The per-node metric to sum over the ready nodes with fresh values.
     pub sum_of: SummedMetric,
-    /// Compared with this metric of the fleet as a whole, if that is fresh.
+    /// The fleet-wide metric to compare the sum with. The check is skipped unless it is fresh.
     pub against: MetricName,
-    /// They disagree if they differ by more than this share, per mille, of the larger one.
+    /// The largest tolerated difference, per mille of the larger value.
     #[cfg_attr(feature = "schema", schemars(range(max = 1_000)))]
     pub permille: u32,
 }
 
-/// A metric of the nodes.
+/// A per-node metric that is summed over the ready nodes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schema", schemars(inline))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum SummedMetric {
-    /// One that every node has.
+    /// A built-in resource: CPU, memory or queue length.
     Resource(Resource),
-    /// One of the host's own.
+    /// A custom per-node metric, identified by name.
     Custom(MetricName),
 }
 
@@ -115,7 +115,7 @@ impl SummedMetric {
     }
 }
 
-/// When metrics are not believed.
+/// A guard that blocks scaling while metrics are stale, frozen or conflicting.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -130,7 +130,12 @@ pub struct Distrust {
 }
 
 impl Distrust {
-    /// Distrust with these settings.
+    /// Creates a guard against unreliable metrics from `settings`.
+    ///
+    /// # Errors
+    ///
+    /// Fails if every check is disabled, a share is above 1,000, `frozen_after` is zero, or there
+    /// are more than 16 disagreements.
     pub fn new(settings: DistrustSettings) -> Result<Self, DistrustError> {
         let pairs = &settings.disagreements;
         if settings.min_fresh_permille.is_none()
@@ -330,25 +335,25 @@ fn fingerprint(observation: &Observation) -> u64 {
     hash
 }
 
-/// Why distrust makes no sense.
+/// Invalid settings for the guard against unreliable metrics.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum DistrustError {
-    /// Nothing could ever be doubted.
+    /// The checks for stale, frozen and conflicting metrics are all disabled.
     #[error("distrust needs min_fresh_permille, frozen_after_micros or a disagreement")]
     NoDoubt,
-    /// A share is larger than the whole.
+    /// A share is above 1,000 per mille.
     #[error("shares in distrust must be at most 1000 per mille, not {permille}")]
     Share {
-        /// The share, per mille.
+        /// The rejected share, per mille.
         permille: u32,
     },
-    /// Readings that have not changed for no time are all readings.
+    /// `frozen_after` is zero.
     #[error("distrust.frozen_after_micros must not be 0")]
     NoTime,
-    /// Too many pairs.
+    /// More than 16 pairs of metrics are listed in `disagreements`.
     #[error("distrust has {given} disagreements; the limit is {MAX_DISAGREEMENTS}")]
     Disagreements {
-        /// How many.
+        /// The number of metric pairs that were given.
         given: usize,
     },
 }

@@ -1,4 +1,4 @@
-//! What can be wrong with metrics.
+//! The reason why metrics are considered unreliable.
 
 use core::fmt;
 
@@ -6,33 +6,33 @@ use super::reason::GuardReason;
 use crate::Micros;
 use crate::words::Percent;
 
-/// What is wrong with the metrics.
+/// The reason why metrics are considered unreliable.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum Doubt {
-    /// Too few nodes have fresh values.
+    /// Too few ready nodes have fresh metrics.
     Stale {
-        /// So many have.
+        /// The number of ready nodes with fresh metrics.
         fresh: u32,
-        /// Of so many.
+        /// The total number of ready nodes.
         ready: u32,
-        /// The share that is needed, per mille.
+        /// The required share of ready nodes with fresh metrics, per mille.
         permille: u32,
     },
-    /// Nothing changes.
+    /// No metric has changed for too long, although the fleet is under load.
     Frozen {
-        /// For so long.
+        /// The time since any metric last changed.
         #[cfg_attr(feature = "serde", serde(rename = "unchanged_for_micros"))]
         unchanged_for: Micros,
     },
-    /// Two sources differ.
+    /// The sum of a per-node metric conflicts with the matching fleet-wide metric.
     Disagreeing {
-        /// Which pair of the settings.
+        /// The index of the failed check in the `disagreements` setting.
         pair: u32,
-        /// Over the nodes.
+        /// The sum of the per-node metric over the ready nodes, in thousandths.
         sum: i64,
-        /// Of the fleet as a whole.
+        /// The value of the fleet-wide metric, in thousandths.
         reported: i64,
     },
 }

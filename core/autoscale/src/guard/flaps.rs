@@ -20,27 +20,27 @@ use crate::{Action, Executed, Rule};
 /// More flaps than this are no budget.
 const MAX_FLAPS: u32 = 64;
 
-/// How many reversals are allowed, unchecked.
+/// The settings of a flap budget, which limits quick reversals between scale-out and scale-in.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "serde", serde(default, deny_unknown_fields))]
 pub struct FlapSettings {
-    /// So many flaps per window: 1 to 64.
+    /// The maximum number of flaps (quick reversals) per window, from 1 to 64.
     #[cfg_attr(feature = "schema", schemars(range(min = 1, max = MAX_FLAPS)))]
     pub max_flaps: u32,
-    /// The length of the window that slides.
+    /// The length of the sliding window in which flaps are counted.
     #[cfg_attr(feature = "serde", serde(rename = "window_micros"))]
     #[cfg_attr(feature = "schema", schemars(range(min = 1)))]
     pub window: Micros,
-    /// An action against the direction of the last is a flap if that one is younger than this.
+    /// The time after a scaling action within which the opposite action counts as a flap.
     #[cfg_attr(feature = "serde", serde(rename = "flap_within_micros"))]
     #[cfg_attr(feature = "schema", schemars(range(min = 1)))]
     pub flap_within: Micros,
 }
 
 impl Default for FlapSettings {
-    /// Two flaps per hour; an action within 15 minutes of the opposite one is one.
+    /// Returns the defaults: two flaps per hour, where a flap is a reversal within 15 minutes.
     fn default() -> Self {
         Self {
             max_flaps: 2,
@@ -50,7 +50,7 @@ impl Default for FlapSettings {
     }
 }
 
-/// How many reversals are allowed.
+/// A guard that limits flaps: quick reversals between scale-out and scale-in. It blocks only scale-in.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -65,7 +65,11 @@ pub struct FlapBudget {
 }
 
 impl FlapBudget {
-    /// A budget with these settings.
+    /// Creates a flap budget from `settings`.
+    ///
+    /// # Errors
+    ///
+    /// Fails if `max_flaps` is not from 1 to 64, or if `window` or `flap_within` is zero.
     pub const fn new(settings: FlapSettings) -> Result<Self, FlapError> {
         if settings.max_flaps == 0 || settings.max_flaps > MAX_FLAPS {
             return Err(FlapError::Flaps {
@@ -185,16 +189,16 @@ impl FlapLog {
     }
 }
 
-/// Why a flap budget makes no sense.
+/// Invalid flap budget settings.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum FlapError {
-    /// None at all would forbid every removal; too many are no budget.
+    /// `max_flaps` is not from 1 to 64.
     #[error("flaps.max_flaps must be from 1 to {MAX_FLAPS}, not {given}")]
     Flaps {
-        /// What was asked for.
+        /// The rejected value of `max_flaps`.
         given: u32,
     },
-    /// A window without length has no flaps.
+    /// `window` or `flap_within` is zero.
     #[error("flaps.window_micros and flaps.flap_within_micros must not be 0")]
     NoTime,
 }

@@ -17,7 +17,7 @@ const WEEK: u64 = 7 * DAY;
 /// 1970 began on a Thursday: three days after a Monday.
 const MONDAY_TO_EPOCH: u64 = 3 * DAY;
 
-/// When a freeze window is open. All times are UTC, in microseconds.
+/// The times at which a freeze window is active. All times are UTC, in microseconds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -26,33 +26,33 @@ const MONDAY_TO_EPOCH: u64 = 3 * DAY;
     serde(rename_all = "snake_case", deny_unknown_fields)
 )]
 pub enum FreezeSchedule {
-    /// From a moment up to, but not including, another; since 1970.
+    /// A single period, with times counted from 1970.
     Once {
-        /// The first moment.
+        /// The start of the freeze, inclusive.
         #[cfg_attr(feature = "serde", serde(rename = "from_micros"))]
         from: Micros,
-        /// The first moment after it.
+        /// The end of the freeze, exclusive.
         #[cfg_attr(feature = "serde", serde(rename = "to_micros"))]
         to: Micros,
     },
-    /// Every day; since midnight. If `to` is before `from`, over midnight.
+    /// A daily period, with times counted from midnight. It spans midnight if `to` is before `from`.
     Daily {
-        /// The first moment.
+        /// The start of the freeze, inclusive.
         #[cfg_attr(feature = "serde", serde(rename = "from_micros"))]
         #[cfg_attr(feature = "schema", schemars(range(max = DAY - 1)))]
         from: Micros,
-        /// The first moment after it.
+        /// The end of the freeze, exclusive.
         #[cfg_attr(feature = "serde", serde(rename = "to_micros"))]
         #[cfg_attr(feature = "schema", schemars(range(max = DAY)))]
         to: Micros,
     },
-    /// Every week; since Monday, midnight. If `to` is before `from`, over Sunday night.
+    /// A weekly period, with times counted from Monday 00:00. It spans Sunday night if `to` is before `from`.
     Weekly {
-        /// The first moment.
+        /// The start of the freeze, inclusive.
         #[cfg_attr(feature = "serde", serde(rename = "from_micros"))]
         #[cfg_attr(feature = "schema", schemars(range(max = WEEK - 1)))]
         from: Micros,
-        /// The first moment after it.
+        /// The end of the freeze, exclusive.
         #[cfg_attr(feature = "serde", serde(rename = "to_micros"))]
         #[cfg_attr(feature = "schema", schemars(range(max = WEEK)))]
         to: Micros,
@@ -88,7 +88,7 @@ impl FreezeSchedule {
     }
 }
 
-/// A time in which the fleet does not change, or only in one direction.
+/// A scheduled period during which scale-out, scale-in or both are forbidden.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -101,7 +101,11 @@ pub struct FreezeWindow {
 }
 
 impl FreezeWindow {
-    /// A window that is open by `schedule` and then forbids `direction`.
+    /// Creates a freeze window that forbids scaling in `direction` at the times in `schedule`.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the period is empty, or if a daily or weekly period does not fit in its day or week.
     pub fn new(schedule: FreezeSchedule, direction: FreezeDirection) -> Result<Self, FreezeError> {
         let (from, to, length) = match schedule {
             FreezeSchedule::Once { from, to } if from >= to => {
@@ -128,12 +132,12 @@ impl FreezeWindow {
         })
     }
 
-    /// When it is open.
+    /// Returns the times at which the freeze is active.
     pub const fn schedule(&self) -> FreezeSchedule {
         self.schedule
     }
 
-    /// What it forbids then.
+    /// Returns the scaling direction that the freeze forbids.
     pub const fn direction(&self) -> FreezeDirection {
         self.direction
     }
@@ -206,9 +210,9 @@ fn end_of_freeze(
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 struct UncheckedWindow {
-    /// When it is open.
+    /// The times at which the freeze is active.
     schedule: FreezeSchedule,
-    /// What it forbids then.
+    /// The scaling direction that the freeze forbids.
     #[serde(default)]
     direction: FreezeDirection,
 }
@@ -221,18 +225,18 @@ impl TryFrom<UncheckedWindow> for FreezeWindow {
     }
 }
 
-/// Why a freeze window is none.
+/// An invalid freeze window schedule.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum FreezeError {
-    /// It would never be open, or it cannot be told whether never or always.
+    /// The window is empty: its start equals its end, or a one-off window ends before it starts.
     #[error("a freeze window from {} to {} is empty", .from.0, .to.0)]
     Empty {
-        /// Its first moment.
+        /// The start of the rejected window.
         from: Micros,
-        /// Its end.
+        /// The end of the rejected window.
         to: Micros,
     },
-    /// It lies outside the day or the week in which it comes again.
+    /// A daily or weekly window starts or ends outside its day or week.
     #[error(
         "a freeze window from {} to {} does not fit in its period of {} microseconds",
         .from.0,
@@ -240,9 +244,9 @@ pub enum FreezeError {
         .length.0
     )]
     Beyond {
-        /// Its first moment.
+        /// The start of the rejected window.
         from: Micros,
-        /// Its end.
+        /// The end of the rejected window.
         to: Micros,
         /// The length of the day or the week.
         length: Micros,

@@ -1,21 +1,21 @@
-//! What a freeze window forbids.
+//! The scaling direction that a freeze window forbids.
 
 use crate::Action;
 use crate::words::words;
 
-/// What a freeze window forbids.
+/// The scaling direction that a freeze window forbids.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schema", schemars(inline))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum FreezeDirection {
-    /// Any change of the size.
+    /// Forbid both adding and removing nodes.
     #[default]
     All,
-    /// Fewer nodes.
+    /// Forbid removing nodes.
     Removals,
-    /// More nodes.
+    /// Forbid adding nodes.
     Additions,
 }
 

@@ -1,37 +1,45 @@
 //! Guards: limits on size, cost and rate of change that apply to every strategy.
 //!
-//! The naive way is a limit inside each strategy, checked where its author thought of it. Then the
-//! limit has as many meanings as there are strategies, and a short cut of one of them walks around
-//! it. Here a strategy only proposes, and every proposal passes through [`Guards::apply`].
+//! A strategy only proposes a size. Every proposal passes through [`Guards::apply`], so a limit means the same for
+//! every strategy, and no strategy can bypass it.
+//!
+//! ```
+//! use quorate::autoscale::guard::{Bounds, GuardSettings, Guards, ReadyShare};
+//!
+//! // Keep 2 to 20 nodes, and scale in only while 90% of them are ready.
+//! let guards = Guards::new(GuardSettings {
+//!     bounds: Bounds::new(2, 20)?,
+//!     ready_share: Some(ReadyShare::new(900)?),
+//!     ..GuardSettings::default()
+//! })?;
+//! assert_eq!(guards.bounds().clamp(50), 20);
+//! # Ok::<(), Box<dyn core::error::Error>>(())
+//! ```
 //!
 //! # Order and precedence
 //!
-//! 1. **Doubts** judge the strategy: [`Distrust`] its data, [`FlapBudget`] its nerves. They pull
-//!    its proposal back to the current size. They come first since they have nothing to say about
-//!    what follows: bounds and ceilings are an operator's words and do not rest on metrics.
-//! 2. **Demands** say where the fleet may be: [`Bounds`], then [`CostCeiling`], which never asks for
-//!    fewer than `min_nodes`, so that the two cannot contradict each other. Only they move the
-//!    target away from the current size.
-//! 3. **Holds** say what may be done now: [`ReadyShare`], [`FreezeWindow`], and last
-//!    [`ChangeBudget`], since it paces what is left. They pull the target back to the current size.
+//! 1. **Checks on the strategy** come first: [`Distrust`] checks its metrics, and [`FlapBudget`] its reversals. They
+//!    move the proposal back to the current size. They do not affect bounds and ceilings, which the operator sets
+//!    and which do not depend on metrics.
+//! 2. **Size limits** come next: [`Bounds`], then [`CostCeiling`], which never asks for fewer than `min_nodes`, so
+//!    the two cannot conflict. Only these guards move the target away from the current size.
+//! 3. **Limits on change** come last: [`ReadyShare`], [`FreezeWindow`], and then [`ChangeBudget`], which paces the
+//!    remaining change. They move the target back toward the current size.
 //!
-//! It follows that the target lies within the bounds whenever the fleet does, and that it is
-//! otherwise never farther from them than the fleet is: bounds that were edited are reached at the
-//! pace of the change budget, and not during a freeze. For the same reason a demand of the cost
-//! ceiling waits for the holds; what that can cost is what the holds were set to be worth.
+//! If the fleet is within the bounds, so is the target. Otherwise the target is never farther from the bounds than the
+//! fleet is. After you edit the bounds, the fleet moves to them at the pace of the change budget, and not during a
+//! freeze. Limits on change also delay a scale-in that the cost ceiling requires, so the fleet can overspend meanwhile.
 //!
 //! # Time
 //!
-//! [`GuardState`] keeps the latest time it was shown and never goes back: a clock that jumps
-//! backwards stands still for the guards, so it frees nothing early. Calendars (freeze windows,
-//! hours and days of the ceiling) are UTC: the settings say what time it was when the host's clock
-//! was zero.
+//! [`GuardState`] keeps the latest time it has seen. If the clock goes backwards, time stands still for the guards, so
+//! no limit ends early. Freeze windows and cost periods use UTC: set [`GuardSettings::utc_at_zero`] to the UTC time at
+//! which your clock was zero.
 //!
 //! # Choosing types
 //!
-//! An operator's program makes [`Guards`] from the settings of each guard, and its errors say which settings make
-//! no sense. The verdicts and their numbers are for tools that explain a decision, and [`GuardState`] is for a
-//! host that saves its memory.
+//! Build [`Guards`] from [`GuardSettings`]; the error types report invalid settings. [`GuardRecord`] and its verdicts
+//! are for tools that explain a decision. [`GuardState`] is the state that the guards keep between evaluations.
 
 mod answer;
 mod bounds;
@@ -98,11 +106,13 @@ impl Guards {
         self.apply(state, input).target()
     }
 
-    /// Judges a proposal. The state learns the time, the size of the fleet and its readings, not
-    /// the answer: only [`GuardState::executed`] charges a budget.
+    /// Applies every guard to a proposed fleet size and returns their verdicts.
     ///
-    /// O(n) for n samples if metrics are distrusted or a ready share is kept, otherwise constant
-    /// but for the bounded logs. Allocates only if there is more than the bounds.
+    /// This records the time, the fleet size and the metrics in `state`. Only
+    /// [`GuardState::executed`] charges a budget.
+    ///
+    /// Takes O(n) time for n samples with a [`Distrust`] or [`ReadyShare`] guard, and otherwise constant time apart
+    /// from the bounded logs. Allocates only if a guard other than the bounds is set.
     pub fn apply(&self, state: &mut GuardState, input: &GuardInput<'_>) -> GuardRecord {
         let settings = self.settings();
         let rules = self.rules();

@@ -14,7 +14,7 @@ use crate::{NodeState, Observation, Rule};
 /// So many nodes that are not ready are named.
 const MAX_NAMED: usize = 8;
 
-/// The share of the fleet that must be ready.
+/// A guard that allows a scale-in only if a minimum share of the fleet is ready before and after it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -26,7 +26,11 @@ pub struct ReadyShare {
 }
 
 impl ReadyShare {
-    /// At least `permille` of the fleet is ready before and after a removal.
+    /// Creates a guard that requires `permille` thousandths of the fleet to be ready before and after a scale-in.
+    ///
+    /// # Errors
+    ///
+    /// Fails if `permille` is not from 1 to 1,000.
     pub const fn new(permille: u32) -> Result<Self, ReadyShareError> {
         if permille == 0 || permille > 1_000 {
             return Err(ReadyShareError { permille });
@@ -34,7 +38,7 @@ impl ReadyShare {
         Ok(Self { permille })
     }
 
-    /// The share, per mille.
+    /// Returns the share of the fleet that must be ready, per mille.
     pub const fn permille(self) -> u32 {
         self.permille
     }
@@ -103,7 +107,7 @@ fn not_ready(observation: &Observation) -> Vec<NodeId> {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 struct UncheckedShare {
-    /// The share, per mille.
+    /// The share of the fleet that must be ready, per mille.
     #[cfg_attr(feature = "schema", schemars(range(min = 1, max = 1_000)))]
     permille: u32,
 }
@@ -116,10 +120,10 @@ impl TryFrom<UncheckedShare> for ReadyShare {
     }
 }
 
-/// The share is not one.
+/// A minimum ready share that is not from 1 to 1,000 per mille.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("ready_share.permille must be from 1 to 1000, not {}", .permille)]
 pub struct ReadyShareError {
-    /// What was asked for.
+    /// The rejected share, per mille.
     pub permille: u32,
 }

@@ -1,38 +1,38 @@
-//! What a guard objects to.
+//! The reason why a guard objects to a proposed fleet size.
 
 use crate::words::words;
 
-/// What a guard objects to.
+/// The reason why a guard objects to a proposed fleet size.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 #[non_exhaustive]
 pub enum GuardReason {
-    /// To nothing.
+    /// The guard has no objection.
     Passed,
-    /// Too few ready nodes with fresh values.
+    /// Too few ready nodes have fresh metrics.
     StaleMetrics,
-    /// The readings have not changed for too long.
+    /// The metrics have not changed for too long.
     FrozenMetrics,
-    /// Two sources of one quantity differ.
+    /// Two metrics that measure the same quantity conflict.
     DisagreeingMetrics,
-    /// Too many reversals of direction.
+    /// A scale-in could exceed the allowed number of reversals between scale-out and scale-in.
     FlapBudget,
-    /// The fleet may not be smaller.
+    /// The proposed size is below `min_nodes`.
     MinNodes,
-    /// The fleet may not be larger.
+    /// The proposed size is above `max_nodes`.
     MaxNodes,
-    /// It would cost too much in this hour or the next.
+    /// The proposed size would exceed the cost ceiling in this hour or the next.
     CostPerHour,
-    /// It would cost too much on this day or the next.
+    /// The proposed size would exceed the cost ceiling today or tomorrow.
     CostPerDay,
-    /// Too little of the fleet would be ready.
+    /// The scale-in would leave too small a share of the fleet ready.
     ReadyShare,
-    /// A freeze window is open.
+    /// An active freeze window forbids the change.
     FreezeWindow,
-    /// Enough nodes were added.
+    /// The scale-out would exceed the change budget for added nodes.
     AdditionBudget,
-    /// Enough nodes were removed.
+    /// The scale-in would exceed the change budget for removed nodes.
     RemovalBudget,
 }
 

@@ -10,10 +10,9 @@ use crate::words::{Nodes, Percent, Span};
 use crate::{Micros, NodeId};
 use crate::{Step, StepName};
 
-/// One verdict per guard that is set, in the order in which they were asked.
+/// The verdicts of all configured guards on one proposed size, in the order in which the guards were applied.
 ///
-/// In JSON it is one list: `{"verdicts": [...]}`. Here the bounds, which are always set, stand apart,
-/// so that a fleet with no other guard costs no allocation.
+/// In JSON this is one list: `{"verdicts": [...]}`. A record with only the verdict of the bounds needs no allocation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(
@@ -30,7 +29,7 @@ pub struct GuardRecord {
 }
 
 impl GuardRecord {
-    /// All verdicts, in order. There is at least one.
+    /// Returns the verdicts in the order in which the guards were applied. There is at least one.
     pub fn verdicts(&self) -> impl Iterator<Item = &GuardVerdict> {
         self.doubts
             .iter()
@@ -38,18 +37,18 @@ impl GuardRecord {
             .chain(&self.limits)
     }
 
-    /// What the strategy proposed.
+    /// Returns the number of nodes that the strategy proposed.
     pub fn proposed(&self) -> u32 {
         self.doubts.first().unwrap_or(&self.bounded).before
     }
 
-    /// What is left of it.
+    /// Returns the target number of nodes after all guards were applied.
     pub fn target(&self) -> u32 {
         self.limits.last().unwrap_or(&self.bounded).after
     }
 
-    /// The verdict that made the answer another one than the strategy's: the last that changed it.
-    /// `None` if the strategy has its way.
+    /// Returns the verdict of the last guard that changed the target, or `None` if the final target
+    /// equals the strategy's proposal.
     pub fn binding(&self) -> Option<&GuardVerdict> {
         if self.target() == self.proposed() {
             return None;
@@ -57,7 +56,7 @@ impl GuardRecord {
         self.verdicts().filter(|each| each.binds()).last()
     }
 
-    /// The guards in words, one step each.
+    /// Returns one human-readable explanation step for each guard.
     pub fn steps(&self) -> Vec<Step> {
         let binding = self.binding();
         self.verdicts()
@@ -71,25 +70,25 @@ impl GuardRecord {
     }
 }
 
-/// What one guard said.
+/// The result of applying one guard to a proposed fleet size.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct GuardVerdict {
-    /// What it objects to; [`GuardReason::Passed`] if to nothing. It may object without changing
-    /// the number, if another guard was there before.
+    /// The guard's objection, or [`GuardReason::Passed`] if it has none. A guard can object without changing the
+    /// target, for example if an earlier guard already blocked the change.
     pub reason: GuardReason,
-    /// The target that came to it.
+    /// The target number of nodes before this guard was applied.
     pub before: u32,
-    /// The target that left it.
+    /// The target number of nodes after this guard was applied.
     pub after: u32,
-    /// When it objects less if nothing but time passes; `None` if time changes nothing.
+    /// The time at which the guard's limit relaxes by itself, or `None` if waiting does not help.
     pub frees_at: Option<Micros>,
-    /// What it looked at.
+    /// The measurements and limits on which the verdict is based.
     pub numbers: GuardNumbers,
 }
 
 impl GuardVerdict {
-    /// True if it changed the target.
+    /// Returns `true` if this guard changed the target size.
     pub const fn binds(&self) -> bool {
         self.before != self.after
     }
@@ -102,67 +101,67 @@ impl GuardVerdict {
     }
 }
 
-/// What a guard looked at.
+/// The measurements and limits on which a guard based its verdict.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(tag = "guard", rename_all = "snake_case"))]
 pub enum GuardNumbers {
-    /// The bounds.
+    /// The minimum and maximum fleet size that were applied.
     Bounds(Bounds),
-    /// Whether the metrics can be believed: the first doubt, if there is one.
+    /// The result of the checks for unreliable metrics.
     Distrust {
-        /// What is wrong with them.
+        /// The first problem found with the metrics, or `None` if they are plausible.
         doubt: Option<Doubt>,
     },
-    /// The reversals of direction.
+    /// The usage of the flap budget, which limits reversals between scale-out and scale-in.
     Flaps {
-        /// So many within the window.
+        /// The number of flaps (quick reversals) within the window.
         flaps: u32,
-        /// So many are allowed.
+        /// The maximum number of flaps allowed within the window.
         max_flaps: u32,
         /// The estimated period of the oscillation: twice the mean time between reversals, if
         /// there were two of them within the window.
         period: Option<Micros>,
     },
-    /// The tightest ceiling.
+    /// The spending against the most restrictive cost ceiling.
     Cost {
-        /// Of this hour or of this day.
+        /// The billing period of the ceiling: the current hour or day.
         period: CostPeriod,
-        /// Spent in it so far, in thousandths of money, rounded up.
+        /// The amount spent so far in the period, in thousandths of a currency unit, rounded up.
         spent: u64,
-        /// What may be spent in it, in thousandths of money.
+        /// The spending limit for the period, in thousandths of a currency unit.
         ceiling: u64,
-        /// The largest fleet that stays under every ceiling.
+        /// The largest number of nodes that stays under every cost ceiling.
         affordable: u32,
     },
-    /// The nodes that are ready.
+    /// The number of ready nodes, compared with the minimum ready share.
     ReadyShare {
-        /// So many are.
+        /// The number of ready nodes.
         ready: u32,
-        /// Of so many.
+        /// The current number of nodes in the fleet.
         size: u32,
-        /// The share that is kept, per mille.
+        /// The share of the fleet that must be ready, per mille.
         permille: u32,
-        /// So many nodes may be removed now.
+        /// The number of nodes that can be removed now.
         removable: u32,
-        /// The first nodes that are not ready: at most eight.
+        /// Up to eight of the nodes that are not ready.
         not_ready: Vec<NodeId>,
     },
-    /// The freeze window that is open longest.
+    /// The active freeze window that ends last, preferring windows that forbid the proposed change.
     Freeze {
-        /// Its place in the settings; `None` if none is open.
+        /// The index of the freeze window in the settings, or `None` if no window is active.
         window: Option<u32>,
-        /// What it forbids.
+        /// The scaling direction that the window forbids, or `None` if no window is active.
         direction: Option<FreezeDirection>,
     },
-    /// The window of the change budget in which least may still be done.
+    /// The usage of the change budget window that has the least allowance left.
     ChangeBudget {
-        /// Its length; `None` if there is no limit in the direction of the proposal.
+        /// The length of the window, or `None` if there is no limit in the direction of the proposal.
         #[cfg_attr(feature = "serde", serde(rename = "window_micros"))]
         window: Option<Micros>,
-        /// Nodes added, or removed, within it.
+        /// The number of nodes already added or removed within the window, in the direction of the proposal.
         used: u32,
-        /// Nodes that may be, within it.
+        /// The maximum number of nodes that may be added or removed within the window.
         limit: u32,
     },
 }

@@ -1,4 +1,4 @@
-//! The guards of a policy: each part checked on its own, the whole once more at the door.
+//! The guards of a policy, validated individually and then together.
 
 use alloc::vec::Vec;
 
@@ -15,41 +15,41 @@ use crate::rules::Rules;
 /// More freeze windows than this are refused: each evaluation looks at all of them.
 const MAX_FREEZE_WINDOWS: usize = 64;
 
-/// What guards a fleet, each part checked, the whole unchecked.
+/// The settings of all guards: limits on the fleet's size, cost and rate of change.
 ///
-/// In JSON every field may be left out: then there are only the default bounds.
+/// Every field is optional. By default, only the default bounds apply.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "serde", serde(default, deny_unknown_fields))]
 pub struct GuardSettings {
-    /// The smallest and the largest fleet.
+    /// The minimum and maximum number of nodes.
     pub bounds: Bounds,
-    /// How many nodes may be added and removed per window.
+    /// Limits on the nodes added and removed per time window.
     #[cfg_attr(feature = "serde", serde(skip_serializing_if = "Option::is_none"))]
     pub change_budget: Option<ChangeBudget>,
-    /// What the fleet may cost.
+    /// Limits on the fleet's cost per hour and per day.
     #[cfg_attr(feature = "serde", serde(skip_serializing_if = "Option::is_none"))]
     pub cost: Option<CostCeiling>,
-    /// When the size may not be changed.
+    /// Scheduled periods during which scaling is forbidden.
     #[cfg_attr(feature = "serde", serde(skip_serializing_if = "Vec::is_empty"))]
     #[cfg_attr(feature = "schema", schemars(length(max = MAX_FREEZE_WINDOWS)))]
     pub freeze: Vec<FreezeWindow>,
-    /// How much of the fleet must be ready for a removal.
+    /// The share of the fleet that must be ready for a scale-in.
     #[cfg_attr(feature = "serde", serde(skip_serializing_if = "Option::is_none"))]
     pub ready_share: Option<ReadyShare>,
-    /// When metrics are not believed.
+    /// Checks that block scaling while metrics are stale, frozen or conflicting.
     #[cfg_attr(feature = "serde", serde(skip_serializing_if = "Option::is_none"))]
     pub distrust: Option<Distrust>,
-    /// How often the direction may change.
+    /// A limit on quick reversals between scale-out and scale-in.
     #[cfg_attr(feature = "serde", serde(skip_serializing_if = "Option::is_none"))]
     pub flaps: Option<FlapBudget>,
-    /// UTC, in microseconds since 1970, when the host's clock was zero. Zero if its clock is UTC.
+    /// The UTC time at which the host's clock was zero, in microseconds since 1970. Use 0 if the clock is UTC.
     #[cfg_attr(feature = "serde", serde(rename = "utc_at_zero_micros"))]
     pub utc_at_zero: Micros,
 }
 
-/// The guards of a fleet.
+/// Limits on a fleet's size, cost and rate of change, which apply to every strategy.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -65,7 +65,11 @@ pub struct Guards {
 }
 
 impl Guards {
-    /// Guards with these settings.
+    /// Creates guards from `settings`, checking that they are consistent with each other.
+    ///
+    /// # Errors
+    ///
+    /// Fails if there are more than 64 freeze windows, or if `min_nodes` nodes cost more than the cost ceiling.
     pub fn new(settings: GuardSettings) -> Result<Self, GuardsError> {
         if settings.freeze.len() > MAX_FREEZE_WINDOWS {
             return Err(GuardsError::FreezeWindows {
@@ -81,7 +85,7 @@ impl Guards {
         })
     }
 
-    /// Bounds and nothing else.
+    /// Creates guards that enforce only the minimum and maximum fleet size.
     pub fn within(bounds: Bounds) -> Self {
         Self {
             settings: GuardSettings {
@@ -92,7 +96,11 @@ impl Guards {
         }
     }
 
-    /// The same guards with other bounds.
+    /// Returns a copy of these guards with other size bounds.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the new minimum number of nodes costs more than the cost ceiling.
     pub fn with_bounds(&self, bounds: Bounds) -> Result<Self, GuardsError> {
         let settings = GuardSettings {
             bounds,
@@ -104,8 +112,7 @@ impl Guards {
         })
     }
 
-    /// The same guards without the one that gives `reason`; bounds stay. For questions of the kind
-    /// "what if".
+    /// Returns a copy without the guard that reports `reason`, for what-if analysis. The bounds are never removed.
     #[must_use]
     pub fn without(&self, reason: GuardReason) -> Self {
         let mut settings = self.settings.clone();
@@ -128,12 +135,12 @@ impl Guards {
         }
     }
 
-    /// The smallest and the largest fleet.
+    /// Returns the minimum and maximum fleet size.
     pub const fn bounds(&self) -> Bounds {
         self.settings.bounds
     }
 
-    /// The same guards, which break `rule`.
+    /// Returns these guards with an injected bug that violates `rule`, for mutation testing.
     #[cfg(feature = "mutants")]
     #[must_use]
     pub const fn breaking(mut self, rule: Rule) -> Self {
@@ -149,16 +156,16 @@ impl Guards {
 
 checked!(GuardSettings => Guards, GuardsError);
 
-/// Why guards make no sense together.
+/// An invalid combination of guard settings.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum GuardsError {
-    /// The smallest fleet already costs more than the ceiling.
+    /// A fleet of `min_nodes` nodes already costs more than the cost ceiling.
     #[error(transparent)]
     Cost(#[from] CostError),
-    /// There are more freeze windows than anyone could oversee.
+    /// There are more than 64 freeze windows.
     #[error("there are {given} freeze windows; the limit is {MAX_FREEZE_WINDOWS}")]
     FreezeWindows {
-        /// How many.
+        /// The number of freeze windows that were given.
         given: usize,
     },
 }

@@ -1,4 +1,4 @@
-//! What the guards remember.
+//! The state that the guards keep between evaluations.
 //!
 //! Plain data of bounded size, so that it travels in a replicated log with the rest of the
 //! autoscaler's state. Budgets that live in one process's memory are full again after a crash,
@@ -14,7 +14,7 @@ use crate::Micros;
 use crate::rules::Rules;
 use crate::{Executed, Rule};
 
-/// The memory of [`Guards`].
+/// The state that [`Guards`] keep between evaluations, such as recent size changes and spending.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
@@ -32,13 +32,13 @@ pub struct GuardState {
 }
 
 impl GuardState {
-    /// Nothing seen and nothing done.
+    /// Creates an empty state, with no recorded observations or size changes.
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// Notes that the size of the fleet was changed. Charges the budgets; a change from a size to
-    /// the same one charges nothing.
+    /// Records a completed change of the fleet size and charges it to the budgets. Does nothing if
+    /// the size is unchanged.
     pub fn executed(&mut self, guards: &Guards, change: Executed) {
         if change.from == change.to {
             return;

@@ -72,12 +72,21 @@ pub struct Policy {
 
 impl Policy {
     /// Creates a policy with the strategy's default evaluation interval.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`PolicyError::EmptyFleet`] if `min_nodes` is 0 and the strategy needs a running node to measure load.
     pub fn new(strategy: Strategy, guards: Guards) -> Result<Self, PolicyError> {
         let interval = strategy.usual_interval();
         Self::with_interval(strategy, guards, interval)
     }
 
     /// Creates a policy that is evaluated every `evaluation_interval`.
+    ///
+    /// # Errors
+    ///
+    /// Fails if `evaluation_interval` is zero, or if `min_nodes` is 0 and the strategy needs a
+    /// running node to measure load.
     pub fn with_interval(
         strategy: Strategy,
         guards: Guards,
@@ -96,27 +105,28 @@ impl Policy {
         })
     }
 
-    /// The strategy, which proposes a size.
+    /// Returns the strategy, which proposes a fleet size.
     pub const fn strategy(&self) -> &Strategy {
         &self.strategy
     }
 
-    /// The guards, which limit the proposal.
+    /// Returns the guards, which limit the strategy's proposal.
     pub const fn guards(&self) -> &Guards {
         &self.guards
     }
 
-    /// The smallest and the largest fleet.
+    /// Returns the minimum and maximum fleet size.
     pub const fn bounds(&self) -> Bounds {
         self.guards.bounds()
     }
 
-    /// The time between two evaluations.
+    /// Returns the time between two evaluations.
     pub const fn evaluation_interval(&self) -> Micros {
         self.evaluation_interval
     }
 
-    /// The same policy, which breaks `rule`, as does the controller that runs it.
+    /// Returns this policy with an injected bug that violates `rule`, for mutation testing. The bug also affects a
+    /// controller that runs the policy.
     #[cfg(feature = "mutants")]
     #[must_use]
     pub fn breaking(mut self, rule: Rule) -> Self {
@@ -131,7 +141,7 @@ impl Policy {
 }
 
 impl Default for Policy {
-    /// [`Quorate`] with its default settings, and nothing guarded but the default bounds.
+    /// Returns the default [`Quorate`] strategy, with the default bounds as its only guard.
     fn default() -> Self {
         let strategy = Strategy::Quorate(Quorate::default());
         Self {
@@ -142,14 +152,13 @@ impl Default for Policy {
     }
 }
 
-/// Why a strategy, guards and an interval do not make a policy.
+/// An invalid combination of strategy, guards and evaluation interval.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum PolicyError {
     /// The evaluation interval is zero.
     #[error("evaluation_interval_micros must not be 0")]
     NoInterval,
-    /// The smallest fleet is empty. Without a node there are no metrics, and a strategy that looks
-    /// at nothing else could never leave zero again.
+    /// `min_nodes` is 0, but the strategy needs a running node to measure load, so it could never scale up from zero.
     #[error(
         "guards.bounds.min_nodes must be at least 1: this strategy needs a running node to \
      measure load"
@@ -163,12 +172,12 @@ pub enum PolicyError {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 struct UncheckedPolicy {
-    /// What is wanted.
+    /// The algorithm that proposes a fleet size.
     strategy: Strategy,
-    /// What is allowed.
+    /// Limits on the fleet's size, cost and rate of change.
     #[serde(default)]
     guards: Guards,
-    /// The time between two evaluations; that of the system that the strategy is taken from if it is left out.
+    /// The time between two evaluations. Defaults to the strategy's usual interval.
     #[cfg_attr(feature = "schema", schemars(range(min = 1)))]
     #[serde(default)]
     evaluation_interval_micros: Option<Micros>,

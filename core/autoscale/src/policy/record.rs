@@ -16,41 +16,42 @@ use super::wpa::{WpaRecord, WpaRule};
 use crate::words::words;
 use crate::{Step, StepName};
 
-/// Every number of one evaluation.
+/// The intermediate numbers and proposed size from one evaluation of a strategy.
 #[derive(Clone, Debug, PartialEq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(tag = "kind", rename_all = "snake_case"))]
 #[non_exhaustive]
 pub enum StrategyRecord {
-    /// Of [`Quorate`](super::quorate::Quorate).
+    /// An evaluation of the default forecasting strategy, [`Quorate`](super::quorate::Quorate).
     Quorate(QuorateRecord),
-    /// Of [`Threshold`](super::threshold::Threshold).
+    /// An evaluation of the [`Threshold`](super::threshold::Threshold) strategy.
     Threshold(ThresholdRecord),
-    /// Of [`Hpa`](super::hpa::Hpa).
+    /// An evaluation of the Kubernetes strategy, [`Hpa`](super::hpa::Hpa).
     Hpa(HpaRecord),
-    /// Of [`Kpa`](super::kpa::Kpa).
+    /// An evaluation of the Knative strategy, [`Kpa`](super::kpa::Kpa).
     Kpa(KpaRecord),
-    /// Of [`Nomad`](super::nomad::Nomad).
+    /// An evaluation of the [`Nomad`](super::nomad::Nomad) strategy.
     Nomad(NomadRecord),
-    /// Of [`Wpa`](super::wpa::Wpa).
+    /// An evaluation of the Datadog watermark strategy, [`Wpa`](super::wpa::Wpa).
     Wpa(WpaRecord),
-    /// Of [`StepScaling`](super::step_scaling::StepScaling).
+    /// An evaluation of the Amazon EC2 strategy, [`StepScaling`](super::step_scaling::StepScaling).
     StepScaling(StepScalingRecord),
-    /// Of any of them, with another answer: it is not certain how many nodes were ordered.
+    /// An evaluation whose proposal was adjusted because the observed node count differs from the requested size.
     Size(SizeRecord),
 }
 
-/// Why there are not as many nodes as were ordered.
+/// The way in which the observed node count differs from the requested fleet size.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 #[non_exhaustive]
 pub enum SizeDoubt {
-    /// There are more: an update may start new nodes before the old ones go.
+    /// There are more nodes than requested, as when a rolling update starts new nodes before it removes old ones.
     Surplus,
-    /// There are fewer, and as many drain: an update may take old nodes away before new ones start.
+    /// There are fewer nodes than requested and draining nodes make up the difference, as when a
+    /// rolling update removes old nodes first.
     Replaced,
-    /// There are fewer: they are lost, or not there yet.
+    /// There are fewer nodes than requested, because some were lost or have not appeared yet.
     Missing,
 }
 
@@ -61,20 +62,20 @@ words!(SizeDoubt {
     Missing => "requested nodes that are missing",
 });
 
-/// The answer of a strategy while there are not as many nodes as were ordered.
+/// A strategy's proposal, adjusted because the observed node count differs from the requested size.
 #[derive(Clone, Debug, PartialEq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub struct SizeRecord {
-    /// What the strategy says.
+    /// The strategy's evaluation before the adjustment.
     pub proposed: Box<StrategyRecord>,
-    /// Why it does not have its way.
+    /// The mismatch between observed and requested nodes that caused the adjustment.
     pub doubt: SizeDoubt,
-    /// So many nodes were ordered, as far as that is known.
+    /// The last known requested number of nodes.
     pub ordered: u32,
-    /// So many are there.
+    /// The observed number of ready, starting and unready nodes.
     pub seen: u32,
-    /// The answer.
+    /// The proposed number of nodes after the adjustment.
     pub nodes: u32,
 }
 
@@ -120,12 +121,12 @@ impl SizeRecord {
 }
 
 impl StrategyRecord {
-    /// How many nodes the strategy wants.
+    /// Returns the number of nodes that the strategy proposes.
     pub fn nodes(&self) -> u32 {
         each!(self, record => record.nodes)
     }
 
-    /// The rule that decided within the strategy.
+    /// Returns the strategy rule that determined the proposed size.
     pub fn rule(&self) -> StrategyRule {
         match self {
             Self::Quorate(record) => StrategyRule::Quorate(record.rule),
@@ -139,38 +140,38 @@ impl StrategyRecord {
         }
     }
 
-    /// The stages of the strategy in words, in order.
+    /// Returns the stages of the evaluation as human-readable steps, in order.
     pub fn steps(&self) -> Vec<Step> {
         each!(self, record => record.steps())
     }
 
-    /// What speaks for the answer, in a few words.
+    /// Returns a short description of the measurements behind the proposed size.
     pub fn evidence(&self) -> String {
         each!(self, record => record.evidence())
     }
 }
 
-/// The rule that decided within a strategy.
+/// The rule within a strategy that determined the proposed size.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 #[non_exhaustive]
 pub enum StrategyRule {
-    /// Of [`Quorate`](super::quorate::Quorate).
+    /// A rule of the default forecasting strategy, [`Quorate`](super::quorate::Quorate).
     Quorate(QuorateRule),
-    /// Of [`Threshold`](super::threshold::Threshold).
+    /// A rule of the [`Threshold`](super::threshold::Threshold) strategy.
     Threshold(ThresholdRule),
-    /// Of [`Hpa`](super::hpa::Hpa).
+    /// A rule of the Kubernetes strategy, [`Hpa`](super::hpa::Hpa).
     Hpa(HpaRule),
-    /// Of [`Kpa`](super::kpa::Kpa).
+    /// A rule of the Knative strategy, [`Kpa`](super::kpa::Kpa).
     Kpa(KpaRule),
-    /// Of [`Nomad`](super::nomad::Nomad).
+    /// A rule of the [`Nomad`](super::nomad::Nomad) strategy.
     Nomad(NomadRule),
-    /// Of [`Wpa`](super::wpa::Wpa).
+    /// A rule of the Datadog watermark strategy, [`Wpa`](super::wpa::Wpa).
     Wpa(WpaRule),
-    /// Of [`StepScaling`](super::step_scaling::StepScaling).
+    /// A rule of the Amazon EC2 strategy, [`StepScaling`](super::step_scaling::StepScaling).
     StepScaling(StepScalingRule),
-    /// Of none: it is not certain how many nodes were ordered.
+    /// The proposal was adjusted because the observed node count differs from the requested size.
     Size(SizeDoubt),
 }
 

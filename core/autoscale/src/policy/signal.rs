@@ -15,31 +15,31 @@ const SERVED: &str = "served";
 /// The fleet's metric of the work that waits.
 const BACKLOG: &str = "backlog";
 
-/// A quantity, in thousandths of its unit.
+/// The metric on which a strategy scales. Values are in thousandths.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 #[non_exhaustive]
 pub enum Signal {
-    /// Processor time in use; 1,000 is one node.
+    /// CPU usage; 1,000 is one fully used node.
     #[default]
     Cpu,
-    /// Memory in use; 1,000 is one node.
+    /// Memory usage; 1,000 is one fully used node.
     Memory,
-    /// Requests that wait.
+    /// The number of queued requests.
     Queue,
-    /// Work that is served and work that waits, in nodes: the fleet's metrics `served` and
-    /// `backlog`. Where `served` is not measured, processor time takes its place.
+    /// Served plus queued work, in nodes: the fleet-wide metrics `served` and `backlog`. CPU usage
+    /// replaces `served` if that is not measured.
     Work,
-    /// A quantity that every node reports.
+    /// A custom metric that each node reports.
     Node(MetricName),
-    /// A quantity of the fleet as a whole.
+    /// A custom fleet-wide metric.
     Fleet(MetricName),
 }
 
 impl Signal {
-    /// True if only nodes know it.
+    /// Returns `true` if only nodes report this metric, so that it is unavailable for an empty fleet.
     pub const fn needs_a_node(&self) -> bool {
         !matches!(self, Self::Fleet(_) | Self::Work)
     }
@@ -94,15 +94,15 @@ impl fmt::Display for Signal {
     }
 }
 
-/// What is known of a signal, in thousandths.
+/// The observed value of a strategy's metric, as a per-node average and a fleet total.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Seen {
-    /// Per ready node.
+    /// The average value per ready node, in thousandths.
     pub average: i64,
-    /// Of all ready nodes; those that are silent are taken for their like.
+    /// The total over all ready nodes, in thousandths. Nodes that did not report are assumed to have the average value.
     pub total: i64,
-    /// False if some ready nodes are silent.
+    /// Whether the value covers every ready node.
     pub is_complete: bool,
 }
 

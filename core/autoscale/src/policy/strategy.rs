@@ -20,7 +20,7 @@ use crate::Micros;
 /// Makes the enum and the names in files out of one list.
 macro_rules! strategies {
     ($($(#[$doc:meta])* $name:ident is $kind:literal,)+) => {
-        /// A rule that turns observations into a wanted number of nodes.
+        /// A scaling algorithm that proposes a number of nodes from observations of the fleet.
         #[derive(Clone, Debug, PartialEq)]
         #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
         #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -31,10 +31,10 @@ macro_rules! strategies {
         }
 
         impl Strategy {
-            /// Their names in files, in the order of the variants.
+            /// The names of all strategies as written in configuration files, in the order of the variants.
             pub const KINDS: [&'static str; [$($kind),+].len()] = [$($kind),+];
 
-            /// The strategy of that name with its default settings.
+            /// Returns the strategy named `kind` with its default settings, or `None` if the name is unknown.
             pub fn of_kind(kind: &str) -> Option<Self> {
                 match kind {
                     $($kind => Some(Self::$name($name::default())),)+
@@ -42,7 +42,7 @@ macro_rules! strategies {
                 }
             }
 
-            /// Its name in files: `threshold`.
+            /// Returns the strategy's name as written in configuration files, such as `threshold`.
             pub const fn kind(&self) -> &'static str {
                 match self {
                     $(Self::$name(_) => $kind,)+
@@ -53,9 +53,9 @@ macro_rules! strategies {
 }
 
 strategies! {
-    /// This project's own: a forecast, headroom from its own errors, careful scale-ins.
+    /// The default strategy, which forecasts demand, sizes headroom from its forecast errors and delays scale-in.
     Quorate is "quorate",
-    /// Two thresholds per resource and one cooldown.
+    /// A strategy with an upper and a lower threshold per resource, and one cooldown.
     Threshold is "threshold",
     /// The Horizontal Pod Autoscaler of Kubernetes, version 2.
     Hpa is "hpa",
@@ -70,7 +70,7 @@ strategies! {
 }
 
 impl Strategy {
-    /// How often the system that it is taken from evaluates, or looks at its alarms.
+    /// Returns the strategy's default evaluation interval, which matches the autoscaler that it reproduces, if any.
     pub const fn usual_interval(&self) -> Micros {
         match self {
             Self::Quorate(_) | Self::Threshold(_) | Self::Hpa(_) | Self::Wpa(_) => {
@@ -82,7 +82,7 @@ impl Strategy {
         }
     }
 
-    /// True if it learns of the load from nodes alone, so that an empty fleet stays empty.
+    /// Returns `true` if the strategy measures load only on nodes, so that it cannot scale up from zero.
     pub fn needs_a_node(&self) -> bool {
         match self {
             Self::Quorate(_) | Self::Threshold(_) | Self::Wpa(_) => true,

@@ -101,7 +101,7 @@ pub(super) fn read(text: &str) -> Result<Recorded, ReadError> {
     Ok(Recorded::Registers(Register::default(), history))
 }
 
-/// A history of registers as JSON lines.
+/// Serializes a register history as JSON Lines, one event per line.
 pub fn to_jsonl(history: &History<Call, Answer>) -> String {
     write(
         history,
@@ -123,7 +123,7 @@ pub fn to_jsonl(history: &History<Call, Answer>) -> String {
     )
 }
 
-/// A history of versioned registers as JSON lines.
+/// Serializes a history of versioned registers as JSON Lines, one event per line.
 pub fn versioned_to_jsonl(history: &History<VersionedCall, VersionedAnswer>) -> String {
     write(
         history,

@@ -1,8 +1,8 @@
-//! Histories as files.
+//! Reading and writing history files.
 //!
-//! Quorate's own JSON lines, Jepsen's histories (EDN, JSON or a log), and histories of key-value stores. The
-//! position of an event is its line, unless events share a line: see [`Numbering`]. An event that cannot be read is
-//! an error, because skipping it could change the verdict.
+//! The formats are Quorate's JSON Lines, Jepsen histories (EDN, JSON or a log), and histories of key-value stores. The
+//! position of an event is its line, unless events share a line: see [`Numbering`]. An event that cannot be read is an
+//! error, because skipping it could change the verdict.
 
 mod jepsen;
 mod jsonl;
@@ -16,70 +16,81 @@ use super::versioned::{Versioned, VersionedAnswer, VersionedCall};
 
 pub use jsonl::{to_jsonl, versioned_to_jsonl};
 
-/// How a history is written down.
+/// The file format of a history.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Format {
-    /// JSON, one event a line.
+    /// Quorate's JSON Lines format, with one event per line.
     JsonLines,
     /// A Jepsen history of registers: `history.edn`, `history.txt`, `jepsen.log`, or the same events in JSON.
     Jepsen,
-    /// What a test of a key-value store logs: get, put and append.
+    /// A Jepsen-style history of a key-value store, with `get`, `put` and `append` operations.
     KeyValue,
 }
 
-/// A history that was read, with the machine it is to be compared with.
+/// A parsed history, together with the register model to check it against.
+///
+/// ```
+/// use quorate_lincheck::format::{Format, Recorded};
+/// use quorate_lincheck::{DEFAULT_STEPS, Verdict};
+///
+/// let file = br#"{"client":1,"type":"invoke","op":"write","key":"x","value":3}
+/// {"client":1,"type":"ok"}"#;
+/// let recorded = Recorded::read(file, Format::guess(file)?)?;
+/// assert_eq!(recorded.check(DEFAULT_STEPS).verdict, Verdict::Linearizable);
+/// # Ok::<(), quorate_lincheck::format::ReadError>(())
+/// ```
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Recorded {
-    /// Registers, all of them with this at the start.
+    /// A history of plain registers, which all start with the initial value of the given [`Register`].
     Registers(Register, History<Call, Answer>),
-    /// Registers with versions.
+    /// A history of registers in which every write has a version number.
     Versioned(History<VersionedCall, VersionedAnswer>),
 }
 
-/// Why a file is no history.
+/// An error in parsing a history file.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ReadError {
-    /// A line that cannot be read.
+    /// A line is malformed or describes an invalid event.
     #[error("line {line}: {what}")]
     Line {
-        /// Its number, from 1.
+        /// The line number, starting at 1.
         line: u64,
-        /// What is wrong with it.
+        /// A description of the problem with the line.
         what: String,
     },
-    /// A line that cannot come there.
+    /// An event conflicts with earlier events, such as a response without an invocation.
     #[error("line {line}: {error}")]
     History {
-        /// Its number, from 1.
+        /// The line number, starting at 1.
         line: u64,
-        /// Why not.
+        /// The conflict with the earlier events.
         error: HistoryError,
     },
-    /// Not UTF-8 from this line on.
+    /// The file is not valid UTF-8.
     #[error("line {line}: invalid UTF-8")]
     NotText {
-        /// Its number, from 1.
+        /// The number of the first line with invalid UTF-8, starting at 1.
         line: u64,
     },
-    /// Nothing in it looks like an event.
+    /// The file contains no events.
     #[error("the history has no events")]
     Empty,
-    /// Its first line is in none of the formats.
+    /// The file's format could not be detected.
     #[error(
         "line {line}: this is not a history in JSON or EDN, or a Jepsen log; \
          check the file, or name its format (--format on the command line)"
     )]
     UnknownFormat {
-        /// The number of the line, from 1.
+        /// The number of the first non-empty line, starting at 1.
         line: u64,
     },
 }
 
 impl Format {
-    /// All of them.
+    /// All supported history formats.
     pub const ALL: [Self; 3] = [Self::JsonLines, Self::Jepsen, Self::KeyValue];
 
-    /// Its name on the command line.
+    /// Returns the format's name on the command line: `jsonl`, `jepsen` or `kv`.
     pub const fn name(self) -> &'static str {
         match self {
             Self::JsonLines => "jsonl",
@@ -88,7 +99,11 @@ impl Format {
         }
     }
 
-    /// Guesses the format from the content.
+    /// Detects the format of a history file from its content.
+    ///
+    /// # Errors
+    ///
+    /// Fails if `bytes` is empty, is not valid UTF-8, or matches no known format.
     pub fn guess(bytes: &[u8]) -> Result<Self, ReadError> {
         let text = text(bytes)?;
         let (line, first) = lines(text).next().ok_or(ReadError::Empty)?;
@@ -102,12 +117,20 @@ impl Format {
 }
 
 impl Recorded {
-    /// Reads a history.
+    /// Parses a history file in the given format.
+    ///
+    /// # Errors
+    ///
+    /// Fails if `bytes` is not valid UTF-8 or is empty, or if an event is malformed or conflicts with earlier events.
     pub fn read(bytes: &[u8], format: Format) -> Result<Self, ReadError> {
         Self::read_numbered(bytes, format).map(|(recorded, _)| recorded)
     }
 
-    /// Reads a history, and returns what its positions count.
+    /// Parses a history file, and also returns whether its positions are line numbers or event numbers.
+    ///
+    /// # Errors
+    ///
+    /// Fails if `bytes` is not valid UTF-8 or is empty, or if an event is malformed or conflicts with earlier events.
     pub fn read_numbered(bytes: &[u8], format: Format) -> Result<(Self, Numbering), ReadError> {
         let text = text(bytes)?;
         match format {
@@ -117,7 +140,7 @@ impl Recorded {
         }
     }
 
-    /// Judges it, with a budget of configurations for each key.
+    /// Checks whether the history is linearizable, with a search budget of `steps` configurations per key.
     pub fn check(&self, steps: u64) -> Report {
         match self {
             Self::Registers(register, history) => check(register, history, steps),

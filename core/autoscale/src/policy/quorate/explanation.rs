@@ -10,7 +10,8 @@ use crate::words::{Nodes, Span, words};
 use crate::{Step, StepName};
 
 impl QuorateRecord {
-    /// Demand, forecast, season if there is one, headroom, mode, need and hold, in words.
+    /// Returns the evaluation as human-readable steps: demand, forecast, season (if enabled),
+    /// headroom, mode, needed size and scale-in delay.
     pub fn steps(&self) -> Vec<Step> {
         let mut steps = Vec::with_capacity(7);
         let mut push = |name, (detail, value): (String, String)| {
@@ -35,7 +36,7 @@ impl QuorateRecord {
         steps
     }
 
-    /// What speaks for the answer, in a few words.
+    /// Returns a short description of the measurements behind the proposed size.
     pub fn evidence(&self) -> String {
         if self.sight == Sight::Nothing {
             return String::from("no ready node reports its load");

@@ -38,21 +38,21 @@ struct Outstanding {
     demand: i64,
 }
 
-/// What one evaluation forecasts, in micro-nodes.
+/// A forecast of demand one node start-up time ahead. Demand is in millionths of one node's capacity.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Forecast {
-    /// The smoothed demand now.
+    /// The smoothed current demand, in millionths of a node.
     pub level: i64,
-    /// Its change per minute.
+    /// The change in smoothed demand per minute, in millionths of a node.
     pub trend: i64,
-    /// How far ahead is looked: the start-up time, in whole intervals.
+    /// The time that the forecast looks ahead: the node start-up time, rounded up to whole evaluation intervals.
     pub horizon: Micros,
-    /// The demand then.
+    /// The predicted demand at the forecast horizon, in millionths of a node.
     pub demand: i64,
-    /// What had been forecast for now, if anything had.
+    /// The demand that an earlier forecast predicted for now, in millionths of a node, or `None` if none was due.
     pub expected: Option<i64>,
-    /// The mean absolute error of such forecasts, this one included.
+    /// The smoothed mean absolute error of past forecasts, including `expected`, in millionths of a node.
     pub usual_error: i64,
 }
 

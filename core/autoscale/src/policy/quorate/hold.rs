@@ -30,13 +30,13 @@ pub(super) struct Needs {
     needs: VecDeque<Need>,
 }
 
-/// The size that was needed at a time.
+/// The number of nodes that the load required at a given time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Need {
-    /// When.
+    /// The time at which the nodes were required.
     pub at: Micros,
-    /// How many nodes.
+    /// The number of nodes required.
     pub nodes: u32,
 }
 

@@ -1,32 +1,48 @@
 //! The default strategy: forecasts demand one start-up time ahead and adapts its headroom and
 //! scale-in delay to the load.
 //!
-//! Utilization is what most autoscalers look at, and it lies when it matters: a full node is at
-//! 100 % whether it is asked for one node's work or for five. And a fixed margin is too small
-//! for noisy traffic and a waste for smooth traffic. So:
+//! Utilization alone hides overload: a saturated node reports 100% whether it receives one node's work or five. A fixed
+//! margin is too small for noisy traffic and wasteful for smooth traffic. This strategy takes these steps instead:
 //!
-//! 1. **demand** is what arrived: the work that was served plus what the queue grew by;
-//! 2. the **old forecast** for this time is scored;
-//! 3. level and trend are smoothed, and
-//! 4. the **forecast** is for the time at which a node ordered now is ready;
-//! 5. the **headroom** is the larger of a small base and the usual error of the forecast;
-//! 6. never less than what arrives now is provided for, nor, if wanted, less than what the
-//!    [`Season`] expects of this time of the day;
-//! 7. a little more after the service level was broken (**panic**),
-//! 8. and for the **backlog**, to drain it in time;
-//! 9. the **need** is the fleet that holds all this within the service level.
-//! 10. A scale-out is at once. A scale-in must cover all needs of a window, the **hold**,
-//! 11. and leave some room (**hysteresis**), so that it is not undone by noise;
-//! 12. a scale-in that had to be undone soon lengthens the hold (**regret**).
+//! 1. Measure **demand**: the work that was served plus the growth of the queue.
+//! 2. Score the **old forecast** for this time.
+//! 3. Smooth the level and trend of the demand.
+//! 4. **Forecast** the demand at the time when a node requested now will be ready.
+//! 5. Add **headroom**: the larger of a small base and the usual forecast error.
+//! 6. Cover at least the current demand and, if enabled, the [`Season`] forecast for this time of day.
+//! 7. Add extra capacity after the service level was missed (**panic**).
+//! 8. Add capacity to clear the **backlog** in time.
+//! 9. Compute the **need**: the number of nodes that handles all this within the service level.
+//! 10. Scale out at once. A scale-in must cover every need within a recent window, the **hold**.
+//! 11. Keep a margin on scale-in (**hysteresis**), so that noise does not reverse it.
+//! 12. Lengthen the hold after a scale-in that had to be reversed soon (**regret**).
 //!
-//! Each step is in the [`QuorateRecord`] with its numbers. Demands are micro-nodes inside and
-//! milli-nodes (1,000 = the work that one node does in the interval) at the door, all integers;
-//! divisions truncate toward zero, nothing overflows. The state is plain data of bounded size.
+//! [`QuorateRecord`] holds the numbers of each step. Inputs are in milli-nodes (1,000 is the work that one node does in
+//! the interval), and computed demands are in micro-nodes. All arithmetic is on integers: division truncates toward
+//! zero, and nothing overflows. The state is plain data of bounded size.
+//!
+//! ```
+//! use quorate::Micros;
+//! use quorate::autoscale::quorate::{Quorate, QuorateSettings, QuorateState, Tick};
+//!
+//! let strategy = Quorate::new(QuorateSettings::balanced())?;
+//! // Four nodes at 90% utilization.
+//! let tick = Tick {
+//!     served_milli: 3_600,
+//!     queue_milli: Some(0),
+//!     ready: 4,
+//!     current: 4,
+//!     interval: Micros::from_secs(15),
+//! };
+//! let record = strategy.tick(&mut QuorateState::default(), &tick, Micros::from_secs(15));
+//! assert!(record.nodes > 4);
+//! # Ok::<(), Box<dyn core::error::Error>>(())
+//! ```
 //!
 //! # Choosing types
 //!
-//! A host needs the strategy and its settings. The record, with its forecast, need and season, is for tools that
-//! explain a decision.
+//! To run the strategy, you need only [`Quorate`] and [`QuorateSettings`]. [`QuorateRecord`] and the types in it are
+//! for tools that explain a decision.
 
 mod explanation;
 mod forecast;
@@ -52,7 +68,7 @@ use crate::rules::Rules;
 use crate::{Executed, Rule};
 use season::Span;
 
-/// The policy with settings that make sense.
+/// The default strategy, which forecasts demand and adapts its headroom and scale-in delay to the load.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -66,23 +82,27 @@ pub struct Quorate {
     settings: QuorateSettings,
 }
 
-/// What the policy sees of one interval.
+/// The strategy's input for one evaluation interval: the measured load and the node counts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Tick {
-    /// The work that was done, in thousandths of what one node can do in the interval.
+    /// The work served during the interval, in thousandths of what one node can do in the interval.
     pub served_milli: i64,
-    /// The work that waits at the end of it, in the same unit; `None` if it is not known.
+    /// The work queued at the end of the interval, in the unit of `served_milli`, or `None` if unknown.
     pub queue_milli: Option<i64>,
-    /// Nodes that serve.
+    /// The number of nodes that serve requests.
     pub ready: u32,
-    /// Nodes that are ordered: those that serve and those that start.
+    /// The requested number of nodes, including those that are still starting.
     pub current: u32,
-    /// The length of the interval. Zero is taken for one microsecond.
+    /// The length of the evaluation interval. Zero is treated as one microsecond.
     pub interval: Micros,
 }
 
 impl Quorate {
-    /// A policy with these settings.
+    /// Creates the forecasting strategy from `settings`.
+    ///
+    /// # Errors
+    ///
+    /// Fails if a setting is out of range, or if `hold` exceeds `hold_limit`. [`QuorateError`] lists the cases.
     pub fn new(settings: QuorateSettings) -> Result<Self, QuorateError> {
         match settings.fault() {
             Some(fault) => Err(fault),
@@ -90,9 +110,9 @@ impl Quorate {
         }
     }
 
-    /// One evaluation whose answer is carried out at once: all twelve steps.
+    /// Evaluates one interval and records the proposed size as executed at once.
     ///
-    /// O(1) amortised.
+    /// This combines [`Quorate::evaluate`] and [`Quorate::executed`]. Takes amortized O(1) time.
     pub fn tick(&self, state: &mut QuorateState, tick: &Tick, now: Micros) -> QuorateRecord {
         let record = self.evaluate(state, tick, now);
         let change = Executed {
@@ -104,7 +124,7 @@ impl Quorate {
         record
     }
 
-    /// Steps 1 to 11: the answer, before any guard, and before it was carried out.
+    /// Proposes a fleet size for one interval, without applying guards or recording the change as executed.
     pub fn evaluate(&self, state: &mut QuorateState, tick: &Tick, now: Micros) -> QuorateRecord {
         self.evaluate_by(Rules::default(), state, tick, now)
     }
@@ -153,8 +173,9 @@ impl Quorate {
         record
     }
 
-    /// Step 12: a change was carried out. A host that sends answers through guards says here what
-    /// became of them.
+    /// Records a completed change of the fleet size, so that a premature scale-in lengthens the scale-in delay.
+    ///
+    /// If you pass proposals through guards, report here the change that was actually made.
     pub fn executed(&self, state: &mut QuorateState, change: Executed) {
         state.executed(&self.settings, change);
     }

@@ -3,111 +3,112 @@
 use super::{Forecast, Need, Season, Tick};
 use crate::Micros;
 
-/// One evaluation, step by step. Work in micro-nodes (a millionth of what one node can do in the
-/// interval), sizes in nodes.
+/// The intermediate numbers and result of one evaluation of the `Quorate` strategy.
+///
+/// Work is in micro-nodes (millionths of what one node can do in the interval), and sizes are in nodes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct QuorateRecord {
-    /// When it was made.
+    /// The time of the evaluation.
     #[cfg_attr(feature = "serde", serde(rename = "at_micros"))]
     pub at: Micros,
-    /// How much of the fleet was seen.
+    /// Whether all, some or none of the ready nodes reported their load.
     pub sight: Sight,
-    /// What was served in the interval, milli-nodes.
+    /// The work served during the interval, in thousandths of a node.
     pub served_milli: i64,
-    /// What waits at its end, milli-nodes; `None` if it is not known.
+    /// The work queued at the end of the interval, in thousandths of a node, or `None` if unknown.
     pub queue_milli: Option<i64>,
-    /// Nodes that serve.
+    /// The number of nodes that serve requests.
     pub ready: u32,
-    /// Nodes that are ordered.
+    /// The requested number of nodes at the time of the evaluation.
     pub current: u32,
-    /// What arrived.
+    /// The work that arrived during the interval (served work plus queue growth), in millionths of a node.
     pub demand: i64,
-    /// What will arrive when a node that is ordered now is ready.
+    /// The demand forecast for the time when a node requested now will be ready.
     pub forecast: Forecast,
-    /// What yesterday says of that time; `None` if the season is off.
+    /// The forecast from yesterday's load at the same time of day, or `None` if seasonal forecasting is off.
     #[cfg_attr(
         feature = "serde",
         serde(default, skip_serializing_if = "Option::is_none")
     )]
     pub season: Option<Season>,
-    /// The headroom for every load.
+    /// The minimum spare capacity to add to the forecast, in millionths of a node.
     pub base_headroom: i64,
-    /// The headroom for the usual error of the forecast.
+    /// The spare capacity needed to cover the usual forecast error, in millionths of a node.
     pub error_headroom: i64,
-    /// The forecast with the larger headroom, or the demand if that is more, or what the season
-    /// wants.
+    /// The demand to provision for, in millionths of a node. It is the largest of the forecast plus headroom, the
+    /// current demand, and a trusted seasonal forecast plus base headroom.
     pub covered: i64,
-    /// Extra work to provide for, because the service level was broken lately.
+    /// The extra capacity added because the service level was missed recently, in millionths of a node.
     pub panic: i64,
-    /// How long that lasts.
+    /// The remaining time for which extra capacity is added after a missed service level.
     #[cfg_attr(feature = "serde", serde(rename = "panic_left_micros"))]
     pub panic_left: Micros,
-    /// Extra work to do, because work waits.
+    /// The extra capacity added to clear queued work, in millionths of a node.
     pub backlog: i64,
-    /// All the work: covered, panic and backlog.
+    /// The total work to provision for, in millionths of a node: the sum of `covered`, `panic` and `backlog`.
     pub work: i64,
     /// The highest utilization that meets the service level, per mille.
     pub slo_utilization: u32,
-    /// The fleet that does the work within the service level; at least one node.
+    /// The number of nodes needed to do `work` within the service level, at least 1.
     pub need: u32,
-    /// A thousand per regretted scale-in, fading.
+    /// The penalty that lengthens the scale-in delay: 1,000 for each premature scale-in, decaying over time.
     pub penalty: i64,
-    /// How far back the needs reach that a scale-in must cover.
+    /// The current scale-in delay: a scale-in must keep enough nodes for the peak need within this period.
     #[cfg_attr(feature = "serde", serde(rename = "hold_micros"))]
     pub hold: Micros,
-    /// The largest of them, if the hold is not zero.
+    /// The peak number of nodes needed within the scale-in delay, or `None` if the delay is zero.
     pub held: Option<Need>,
-    /// The fleet that does the work and leaves the room of the hysteresis.
+    /// The number of nodes needed for `work` plus the scale-in margin (`hysteresis`).
     pub roomy: u32,
-    /// The answer.
+    /// The number of nodes that the strategy proposes.
     pub nodes: u32,
-    /// The rule that led to it.
+    /// The rule that determined the proposed number of nodes.
     pub rule: QuorateRule,
 }
 
-/// How much of the fleet was seen.
+/// Whether all, some or none of the ready nodes reported their load.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum Sight {
-    /// All of it.
+    /// The load of the whole fleet is known.
     #[default]
     Complete,
-    /// Some ready nodes; the others are taken for their like, and none is removed.
+    /// Only some ready nodes reported their load. The others are assumed to be equally busy, and no node is removed.
     Partial,
-    /// No ready node. Nothing is learned and nothing changes.
+    /// No ready node reported its load, so the forecast and the fleet size stay unchanged.
     Nothing,
 }
 
-/// The rule inside the policy that led to its answer.
+/// The rule of the `Quorate` strategy that determined the proposed size.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 #[non_exhaustive]
 pub enum QuorateRule {
-    /// Nothing was seen, so nothing changes.
+    /// No node reported its load, so the size is unchanged.
     #[default]
     NoData,
-    /// Too little was seen to remove a node.
+    /// A scale-in was blocked because some ready nodes did not report their load.
     MissingData,
-    /// What arrives now, which is more than the forecast and its headroom.
+    /// The current demand determined the size, because it is at least the forecast plus headroom.
     Demand,
-    /// The forecast and the headroom for every load.
+    /// The forecast plus the minimum headroom determined the size.
     BaseHeadroom,
-    /// The forecast and the headroom for its usual error.
+    /// The forecast plus headroom for its usual error determined the size.
     ErrorHeadroom,
-    /// What came at this time yesterday, and the headroom for every load.
+    /// Yesterday's load at this time of day, plus the minimum headroom, determined the size.
     Season,
-    /// The extra work after a breach of the service level.
+    /// The extra capacity added after a missed service level determined the size.
     Panic,
-    /// The extra work of what waits.
+    /// The extra capacity needed to clear queued work determined the size.
     Backlog,
-    /// There is always one node.
+    /// There is no work, but the strategy always keeps one node.
     OneNode,
-    /// A need of the hold.
+    /// A recent peak within the scale-in delay limited the scale-in.
     Hold,
-    /// The room of the hysteresis.
+    /// The scale-in margin (`hysteresis`) limited the scale-in.
     Hysteresis,
 }
 

@@ -1,14 +1,14 @@
-//! The numbers of the policy, and what makes sense of them.
+//! The settings of the strategy and their validation.
 
 use super::SeasonSettings;
 use crate::Micros;
 
-/// The numbers of a [`Quorate`](super::Quorate), unchecked.
+/// The settings of the `Quorate` forecasting strategy.
 ///
-/// In JSON every field may be left out, and times are microseconds. Shares are per mille.
+/// In JSON, every field is optional and times are in microseconds. Shares are per mille.
 ///
-/// The values were chosen on training traces only, see the evaluation in the documentation; of
-/// all of them `cover` alone is meant to be turned by an operator.
+/// The defaults were tuned on training traces only; see the evaluation in the documentation. `cover` is the only
+/// tuning parameter meant for operators.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -17,73 +17,72 @@ pub struct QuorateSettings {
     /// The highest utilization of a node that meets the service level, per mille.
     #[cfg_attr(feature = "schema", schemars(range(min = 1, max = 1000)))]
     pub slo_utilization: u32,
-    /// The time between the order of a node and its first request. The forecast looks this far.
+    /// The time from requesting a node until it serves requests. The forecast looks this far ahead.
     #[cfg_attr(feature = "serde", serde(rename = "start_up_micros"))]
     #[cfg_attr(feature = "schema", schemars(range(max = MAX_TIME.0)))]
     pub start_up: Micros,
-    /// The least headroom, first part: thousandths of a node, whatever the load.
+    /// The fixed part of the minimum headroom (spare capacity), in thousandths of a node.
     #[cfg_attr(feature = "schema", schemars(range(max = MAX_SHARE)))]
     pub base_headroom: u32,
-    /// The least headroom, second part: per mille of the forecast.
+    /// The proportional part of the minimum headroom (spare capacity), per mille of the forecast.
     #[cfg_attr(feature = "schema", schemars(range(max = MAX_SHARE)))]
     pub relative_headroom: u32,
-    /// Headroom per usual forecast error, per mille: 1,000 is one mean absolute error.
+    /// The headroom for forecast errors, per mille of the mean absolute error.
     #[cfg_attr(feature = "schema", schemars(range(max = MAX_SHARE)))]
     pub error_headroom: u32,
-    /// The one knob: scales the three kinds of headroom, per mille. 500 is lean, 2,000 is safe.
+    /// A multiplier for all three headroom settings, per mille. 500 is lean, and 2,000 is safe.
     #[cfg_attr(feature = "schema", schemars(range(max = MAX_SHARE)))]
     pub cover: u32,
-    /// Time constant of the level.
+    /// The time constant for smoothing the demand level.
     #[cfg_attr(feature = "serde", serde(rename = "level_time_micros"))]
     #[cfg_attr(feature = "schema", schemars(range(max = MAX_TIME.0)))]
     pub level_time: Micros,
-    /// Time constant of the trend.
+    /// The time constant for smoothing the demand trend.
     #[cfg_attr(feature = "serde", serde(rename = "trend_time_micros"))]
     #[cfg_attr(feature = "schema", schemars(range(max = MAX_TIME.0)))]
     pub trend_time: Micros,
-    /// Time constant of the usual forecast error.
+    /// The time constant for smoothing the forecast error.
     #[cfg_attr(feature = "serde", serde(rename = "error_time_micros"))]
     #[cfg_attr(feature = "schema", schemars(range(max = MAX_TIME.0)))]
     pub error_time: Micros,
-    /// How much more load a smaller fleet must hold before it is taken, per mille.
+    /// The scale-in margin: the extra load, per mille, that the smaller fleet must be able to handle.
     #[cfg_attr(feature = "schema", schemars(range(max = MAX_SHARE)))]
     pub hysteresis: u32,
-    /// A scale-in must cover every need of this long, when none was regretted lately.
+    /// The base scale-in delay: a scale-in must keep enough nodes for the peak need within this period.
     #[cfg_attr(feature = "serde", serde(rename = "hold_micros"))]
     #[cfg_attr(feature = "schema", schemars(range(max = MAX_TIME.0)))]
     pub hold: Micros,
-    /// `hold` never grows beyond this.
+    /// The maximum to which premature scale-ins can extend the scale-in delay.
     #[cfg_attr(feature = "serde", serde(rename = "hold_limit_micros"))]
     #[cfg_attr(feature = "schema", schemars(range(max = MAX_TIME.0)))]
     pub hold_limit: Micros,
-    /// How much of `hold` is added for every regretted scale-in, per mille.
+    /// The amount by which each premature scale-in extends the scale-in delay, per mille of the base delay.
     #[cfg_attr(feature = "schema", schemars(range(max = MAX_SHARE)))]
     pub damping: u32,
-    /// Time constant with which a regret is forgotten.
+    /// The time constant with which the extension of the scale-in delay decays.
     #[cfg_attr(feature = "serde", serde(rename = "damping_time_micros"))]
     #[cfg_attr(feature = "schema", schemars(range(max = MAX_TIME.0)))]
     pub damping_time: Micros,
-    /// A scale-out this soon after a scale-in shows that the scale-in was wrong.
+    /// The time after a scale-in within which a scale-out marks that scale-in as premature.
     #[cfg_attr(feature = "serde", serde(rename = "regret_window_micros"))]
     #[cfg_attr(feature = "schema", schemars(range(max = MAX_TIME.0)))]
     pub regret_window: Micros,
-    /// Extra load to provide for after the service level was broken, per mille of the forecast.
+    /// The extra capacity to add after the service level was missed, per mille of the forecast.
     #[cfg_attr(feature = "schema", schemars(range(max = MAX_SHARE)))]
     pub panic_headroom: u32,
-    /// How long after the last breach.
+    /// The time for which extra capacity is kept after the service level was last missed.
     #[cfg_attr(feature = "serde", serde(rename = "panic_time_micros"))]
     #[cfg_attr(feature = "schema", schemars(range(max = MAX_TIME.0)))]
     pub panic_time: Micros,
-    /// The time in which waiting work should be done.
+    /// The time within which queued work should be cleared.
     #[cfg_attr(feature = "serde", serde(rename = "drain_time_micros"))]
     #[cfg_attr(feature = "schema", schemars(range(max = MAX_TIME.0)))]
     pub drain_time: Micros,
-    /// How many requests a node serves per second at full use. With it queue lengths become work;
-    /// without it, and without the metric `backlog`, what waits is unknown.
+    /// The requests per second that one fully used node serves, used to convert queue lengths to work. Without this or
+    /// the `backlog` metric, queued work is unknown.
     #[cfg_attr(feature = "schema", schemars(range(min = 1)))]
     pub node_throughput: Option<u32>,
-    /// Whether the load of yesterday at the same time counts, and how far it is believed; off
-    /// if absent.
+    /// The settings for forecasting from yesterday's load at the same time. Off if absent.
     pub season: Option<SeasonSettings>,
 }
 
@@ -93,7 +92,7 @@ const MAX_TIME: Micros = Micros::from_secs(366 * 86_400);
 pub(super) const MAX_SHARE: u32 = 1_000_000_000;
 
 impl QuorateSettings {
-    /// Few under-provisioned minutes: the default.
+    /// Returns the default settings, which aim to keep under-provisioning rare.
     pub const fn balanced() -> Self {
         Self {
             slo_utilization: 800,
@@ -119,8 +118,8 @@ impl QuorateSettings {
         }
     }
 
-    /// Half of the least headroom: fewer node-hours, more under-provisioned minutes on smooth
-    /// traffic.
+    /// Returns settings with half the minimum headroom. They use fewer node-hours, but
+    /// under-provision more often on smooth traffic.
     pub const fn thrifty() -> Self {
         Self {
             base_headroom: 50,
@@ -191,37 +190,37 @@ impl Default for QuorateSettings {
     }
 }
 
-/// Why settings of a [`Quorate`](super::Quorate) make no sense.
+/// Invalid settings for the [`Quorate`](super::Quorate) strategy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum QuorateError {
-    /// A node cannot be used to no part, or to more than the whole of it.
+    /// `slo_utilization` is not from 1 to 1,000 per mille.
     #[error("slo_utilization must be from 1 to 1000 per mille, not {0}")]
     SloUtilization(u32),
-    /// A node that serves nothing would make endless work of the shortest queue.
+    /// `node_throughput` is 0.
     #[error("node_throughput must not be 0")]
     NoThroughput,
-    /// The hold may grow, but it begins beyond its limit.
+    /// The base scale-in delay `hold` exceeds `hold_limit`.
     #[error("hold_micros ({}) must not exceed hold_limit_micros ({})", .hold.0, .limit.0)]
     HoldBeyondLimit {
-        /// Where it begins.
+        /// The configured base scale-in delay.
         hold: Micros,
-        /// Its limit.
+        /// The configured maximum scale-in delay.
         limit: Micros,
     },
-    /// A time is longer than a year.
+    /// A duration setting is longer than a year.
     #[error("{setting} ({}) must not be longer than {} (a year)", .time.0, MAX_TIME.0)]
     TooLong {
         /// The name of the setting.
         setting: &'static str,
-        /// Its value.
+        /// The rejected duration.
         time: Micros,
     },
-    /// A share is more than a million times the whole.
+    /// A per-mille setting is above 1,000,000,000.
     #[error("{setting} ({share}) must not be above {MAX_SHARE}")]
     TooLarge {
         /// The name of the setting.
         setting: &'static str,
-        /// Its value.
+        /// The rejected value, per mille.
         share: u32,
     },
 }

@@ -9,8 +9,9 @@ use crate::Executed;
 use crate::Micros;
 use crate::fixed::{micro, scaled};
 
-/// The memory of a [`Quorate`](super::Quorate): plain data, at most some 300 small entries
-/// however long it runs, and as many again with a season.
+/// The state that the [`Quorate`](super::Quorate) strategy keeps between evaluations, such as its forecast.
+///
+/// It is plain data with at most about 300 small entries, or twice as many with seasonal forecasting.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
@@ -39,7 +40,7 @@ enum LastAction {
 }
 
 impl Default for QuorateState {
-    /// Nothing seen yet, and nothing waits.
+    /// Returns the initial state, with no load history and an empty queue.
     fn default() -> Self {
         Self {
             forecaster: Forecaster::default(),

@@ -12,10 +12,10 @@ use crate::fixed::{scaled, signed};
 use crate::policy::Input;
 use crate::{Executed, Fleet, Level, Observation, Rule};
 
-/// The metric of the fleet with the work that was served in the interval, in milli-nodes: 1,000 is
+/// The name of the fleet-wide metric for the work served during the interval. A value of 1,000 is
 /// what one node can do in the interval.
 pub const SERVED: &str = "served";
-/// The metric of the fleet with the work that waits, in milli-nodes.
+/// The name of the fleet-wide metric for queued work, in thousandths of what one node can do in the interval.
 pub const BACKLOG: &str = "backlog";
 
 impl Quorate {

@@ -32,52 +32,52 @@ pub(super) use day::Day;
 use crate::Micros;
 use crate::fixed::per_mille;
 
-/// How much of the daily season is believed. In JSON every field may be left out.
+/// The settings of the seasonal forecast, which predicts load from the same time yesterday. Every field is optional.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schema", schemars(inline))]
 #[cfg_attr(feature = "serde", serde(default, deny_unknown_fields))]
 pub struct SeasonSettings {
-    /// Yesterday is followed while it was wrong by less than this in the last four hours, per
-    /// mille of what came.
+    /// The forecast error over the last four hours, per mille of actual demand, below which the
+    /// seasonal forecast is used.
     #[cfg_attr(feature = "schema", schemars(range(max = super::settings::MAX_SHARE)))]
     pub error_limit: u32,
 }
 
 impl Default for SeasonSettings {
-    /// One tenth.
+    /// Returns an error limit of 10%.
     fn default() -> Self {
         Self { error_limit: 100 }
     }
 }
 
-/// What yesterday says of the time at which a node that is ordered now is ready.
+/// A demand forecast based on yesterday's load at the same time of day, and whether it is accurate enough to use.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum Season {
-    /// Nothing: the same time yesterday was not seen, or nothing of the last hour was.
+    /// There is no seasonal forecast, because data for this time yesterday or for the last hour is missing.
     Unknown,
-    /// Something, but it was not right, or not asked, for four hours. It changes nothing.
+    /// The seasonal forecast is ignored, because it was inaccurate over the last four hours or has too little history.
     Distrusted(Seasonal),
-    /// Something that is followed.
+    /// The seasonal forecast is used, because it was accurate over the last four hours.
     Trusted(Seasonal),
 }
 
-/// A forecast that was made of yesterday. Work in micro-nodes.
+/// A demand forecast computed from yesterday's load at the same time of day.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(deny_unknown_fields))]
 pub struct Seasonal {
-    /// The largest demand at this time yesterday.
+    /// The peak demand at this time yesterday, in millionths of a node.
     pub yesterday: i64,
-    /// The last hour over the same hour yesterday, per mille, from 500 to 2,000.
+    /// The ratio of the last hour's demand to the same hour yesterday, per mille, clamped to 500 to 2,000.
     pub ratio: u32,
-    /// The product of both: the demand that is expected.
+    /// The predicted demand, in millionths of a node: `yesterday` scaled by `ratio`.
     pub demand: i64,
-    /// How wrong the last four hours were, per mille of what came; `None` if not all of their
-    /// buckets were seen and expected.
+    /// The forecast error over the last four hours, per mille of actual demand. `None` if that period had no demand or
+    /// has gaps in its measurements or forecasts.
     pub error: Option<u32>,
 }
 
