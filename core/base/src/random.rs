@@ -5,25 +5,33 @@ use rand_xoshiro::Xoshiro256PlusPlus;
 
 use crate::Micros;
 
-/// A seeded generator with the few draws that the kernel and its simulator need.
+/// A seeded, deterministic pseudorandom number generator.
 ///
-/// Xoshiro256++ behind fixed-width draws: the same seed gives the same numbers on x86-64 and on
-/// wasm32, whatever the width of `usize`. It is not meant for secrets.
+/// It uses Xoshiro256++ with fixed-width draws, so the same seed gives the same numbers on x86-64 and on wasm32,
+/// whatever the width of `usize`. Do not use it for secrets.
+///
+/// ```
+/// use quorate::Random;
+///
+/// let (mut first, mut second) = (Random::new(7), Random::new(7));
+/// assert_eq!(first.next_u64(), second.next_u64());
+/// assert!(first.below(6) < 6);
+/// ```
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Random(Xoshiro256PlusPlus);
 
 impl Random {
-    /// The generator for `seed`.
+    /// Creates a generator from `seed`.
     pub fn new(seed: u64) -> Self {
         Self(Xoshiro256PlusPlus::seed_from_u64(seed))
     }
 
-    /// The next 64 random bits.
+    /// Returns the next 64 random bits.
     pub fn next_u64(&mut self) -> u64 {
         self.0.next_u64()
     }
 
-    /// A number in `0..bound`, or zero if `bound` is zero.
+    /// Returns a random number in `0..bound`, or zero if `bound` is zero.
     ///
     /// Multiply-shift without rejection (Lemire 2019): the bias is below `bound / 2^64`, far
     /// under anything a simulation can see, and every draw costs exactly one step of the
@@ -32,17 +40,17 @@ impl Random {
         upper_half(self.next_u64(), bound)
     }
 
-    /// An index into a collection of `len` items, or zero if it is empty.
+    /// Returns a random index into a collection of `len` items, or zero if `len` is zero.
     pub fn index(&mut self, len: usize) -> usize {
         usize::try_from(self.below(len as u64)).expect("below `len`, which is a usize")
     }
 
-    /// A span in `low..=high`; `low` if the bounds are crossed.
+    /// Returns a random duration in `low..=high`, or `low` if `high` is less than `low`.
     pub fn span(&mut self, low: Micros, high: Micros) -> Micros {
         Micros(low.0 + self.below(high.0.saturating_sub(low.0).saturating_add(1)))
     }
 
-    /// True in `permille` of 1,000 draws.
+    /// Returns `true` with a probability of `permille` in 1,000.
     pub fn chance(&mut self, permille: u32) -> bool {
         self.below(1_000) < u64::from(permille)
     }

@@ -32,12 +32,12 @@ impl Micros {
     /// The largest value. As a deadline, it means never.
     pub const MAX: Self = Self(u64::MAX);
 
-    /// Converts from milliseconds.
+    /// Creates a time or duration from milliseconds.
     pub const fn from_millis(millis: u64) -> Self {
         Self(millis.saturating_mul(1_000))
     }
 
-    /// Converts from seconds.
+    /// Creates a time or duration from seconds.
     pub const fn from_secs(secs: u64) -> Self {
         Self(secs.saturating_mul(1_000_000))
     }
@@ -48,7 +48,7 @@ impl Micros {
         Self(self.0.saturating_sub(earlier.0))
     }
 
-    /// So many spans like this one after the other.
+    /// Multiplies this duration by `count`, saturating on overflow.
     #[must_use]
     #[doc(hidden)]
     pub const fn times(self, count: u64) -> Self {
@@ -59,12 +59,12 @@ impl Micros {
         Self(self.0.saturating_mul(count))
     }
 
-    /// Whole milliseconds, rounded down.
+    /// Returns the number of whole milliseconds, rounded down.
     pub const fn as_millis(self) -> u64 {
         self.0 / 1_000
     }
 
-    /// Whole seconds, rounded down.
+    /// Returns the number of whole seconds, rounded down.
     pub const fn as_secs(self) -> u64 {
         self.0 / 1_000_000
     }

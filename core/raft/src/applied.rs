@@ -29,8 +29,8 @@ use super::membership::{Membership, MembershipChange, Standing};
 use super::rules::Rule;
 
 impl Raft {
-    /// The membership by which this node counts: as a leader the copies of entries, otherwise the votes that
-    /// it is given. It can be ahead of [`Raft::membership`]: see there.
+    /// Returns the membership that this node uses for quorums: to commit entries as a leader, and otherwise to count
+    /// votes. It can be newer than [`Raft::membership`].
     pub fn counted_membership(&self) -> &Membership {
         if let Some(index) = self.counted_changes() {
             return self.memberships.as_of(index);

@@ -15,33 +15,33 @@ use crate::NodeId;
 /// A hash of what a state machine produced at a log index.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Digest {
-    /// The log index.
+    /// The log index at which the hash was computed.
     pub index: u64,
-    /// The hash.
+    /// The hash of the state machine's result or state.
     pub hash: u64,
 }
 
 impl Digest {
-    /// Hashes `bytes` with XXH3-64.
+    /// Creates the digest for log index `index` by hashing `bytes` with XXH3-64.
     pub fn of(index: u64, bytes: &[u8]) -> Self {
         let hash = xxhash_rust::xxh3::xxh3_64_with_seed(bytes, 0);
         Self { index, hash }
     }
 }
 
-/// A difference between this node and a peer.
+/// A mismatch between the state machine hashes of this node and a peer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Divergence {
     /// The index at which the hashes differ.
     pub index: u64,
-    /// The peer.
+    /// The peer whose hash differs from this node's.
     pub peer: NodeId,
     /// Whether a quorum of the voters agrees with the peer.
     pub is_outvoted: bool,
 }
 
-/// The recent digests of all members, as one node has seen them.
+/// A detector of diverging state machines, which compares this node's recent digests with those of its peers.
 ///
 /// ```
 /// use quorate::NodeId;
@@ -116,7 +116,7 @@ impl Audit {
         found
     }
 
-    /// This node's digests after `index`, to be sent to its peers.
+    /// Returns this node's digests after log index `index`, for you to send to its peers.
     pub fn digests_after(&self, index: u64) -> impl Iterator<Item = Digest> {
         self.digests(self.own).into_iter().flat_map(move |digests| {
             let first = digests.partition_point(|digest| digest.index <= index);

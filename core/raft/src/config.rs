@@ -53,7 +53,7 @@ pub struct Config {
     /// Whether a leader steps down after an election timeout without contact with a quorum, and
     /// nodes refuse to vote while they hear from a leader (dissertation, 6.2).
     pub check_quorum: bool,
-    /// How reads are confirmed.
+    /// The method by which a leader confirms linearizable reads.
     pub reads: ReadPolicy,
     /// Whether a follower forwards proposals to the leader.
     pub forwarding: Forwarding,
@@ -69,59 +69,62 @@ pub struct Config {
     pub broken_rule: Option<Rule>,
 }
 
-/// How a leader makes sure that it still leads before it answers a read.
+/// The method by which a leader confirms its leadership before it serves a read.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum ReadPolicy {
-    /// It asks a quorum (dissertation, section 6.4).
+    /// The leader confirms its leadership with a quorum before it serves reads (dissertation, section 6.4).
     #[default]
     Quorum,
-    /// It trusts the promise its followers give with every answer to a heartbeat: not to vote for
-    /// an election timeout (section 6.4.1). The promise counts from when the heartbeat was
-    /// *sent*, and is shortened by the drift of both clocks. Needs check-quorum.
+    /// The leader serves reads without a round trip while it holds a time-based lease (dissertation, section 6.4.1).
+    /// This requires [`Config::check_quorum`].
     ///
-    /// A follower that restarts does not know what it promised. So with this policy it does not
-    /// vote for an election timeout after a restart.
+    /// A follower that replies to a heartbeat promises not to vote for one election timeout. The lease starts when the
+    /// heartbeat is *sent*, and is shortened to allow for the drift of both clocks.
+    ///
+    /// A restarted follower has forgotten its promise, so it does not vote for one election timeout after a restart.
     Lease {
-        /// How fast the clock of any node may run fast or slow, in millionths: below 500,000.
-        /// With a clock that drifts more, reads can be stale.
+        /// The maximum clock drift of any node, in parts per million. It must be below 500,000. If a clock drifts more
+        /// than this setting allows, reads can be stale.
         max_drift_ppm: u32,
     },
 }
 
-/// What a node that does not lead does with proposals.
+/// Whether a follower forwards proposals to the leader or rejects them.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Forwarding {
-    /// It sends them to the leader it knows.
+    /// A follower forwards proposals to the current leader.
     #[default]
     ToLeader,
-    /// It refuses them.
+    /// A follower rejects proposals.
     Off,
 }
 
-/// What a leader does once a change of membership made it a learner or removed it.
+/// The behavior of a leader after a membership change removes it or demotes it to a learner.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum RemovalPolicy {
-    /// It takes nothing more, and steps down as soon as a voter has all it has, so that the voters
-    /// elect one of their own.
+    /// The leader rejects new proposals, and steps down as soon as a voter has its whole log. The voters then elect a
+    /// new leader.
     #[default]
     StepDown,
-    /// It goes on, without counting itself, until another node is elected.
+    /// The leader continues until another node is elected, but does not count itself toward a quorum.
     KeepLeading,
 }
 
-/// Whether a leader checks changes of membership when they are proposed.
+/// Whether a leader validates membership changes when they are proposed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Validation {
-    /// One at a time, and only what fits the membership there is.
+    /// The leader accepts one change at a time, and only if it is valid for the current membership.
     #[default]
     Enforced,
-    /// Anything is appended, for tests. What does not fit when it is applied changes nothing.
+    /// The leader appends any change without validation, for tests. An invalid change has no effect when it is applied.
     Off,
 }
 
 impl Config {
-    /// Settings for node `id` among machines a few milliseconds apart: heartbeats every 50 ms,
-    /// elections after 150 to 300 ms of silence, pre-vote and check-quorum on.
+    /// Creates the default settings for node `id`, suited to machines a few milliseconds apart.
+    ///
+    /// Heartbeats are sent every 50 ms, and elections start after 150 to 300 ms of silence. Pre-vote and check-quorum
+    /// are on.
     pub fn new(id: NodeId) -> Self {
         Self {
             id,

@@ -28,7 +28,7 @@ pub enum Input {
     Receive(Message),
     /// Proposes a command. A leader appends it, and a follower forwards it. It may still be lost.
     Propose {
-        /// The command.
+        /// The command, as bytes for your state machine.
         payload: Arc<[u8]>,
     },
     /// Proposes several commands in order. This is faster than proposing them one by one.
@@ -38,7 +38,7 @@ pub enum Input {
     },
     /// Proposes a membership change. A follower forwards it.
     ProposeMembership {
-        /// The change.
+        /// The membership change to propose.
         change: MembershipChange,
     },
     /// Requests a linearizable read. A follower asks the leader to confirm it.
@@ -52,7 +52,7 @@ pub enum Input {
     /// The leader brings the target up to date, asks it to campaign, and holds proposals meanwhile.
     /// If the transfer takes longer than an election timeout, the leader resumes.
     TransferLeadership {
-        /// A full voter.
+        /// The node that should become the leader. It must be a voter and not a witness.
         to: NodeId,
     },
     /// Starts an election now, beginning with the pre-vote if that is enabled. A leader ignores it.
@@ -63,7 +63,7 @@ pub enum Input {
     Quiesce,
     /// Reports that the write `io` and all earlier writes are durable.
     Persisted {
-        /// [`Persist::io`].
+        /// The sequence number of the write, from [`Persist::io`].
         io: u64,
     },
     /// Reports that the state machine has applied every entry up to `index`.
@@ -73,24 +73,24 @@ pub enum Input {
     },
     /// Reports a durable snapshot of the state machine at `index`, which you can send to followers.
     SnapshotTaken {
-        /// An applied index.
+        /// The last log index that the snapshot covers. It must already be applied.
         index: u64,
     },
     /// Drops the entries up to `index` from memory. You may then drop them from storage too.
     Compact {
-        /// An index that the last snapshot covers.
+        /// The last log index to drop. The latest snapshot must cover it.
         index: u64,
     },
     /// Reports that a snapshot transfer has ended.
     SnapshotSent {
-        /// The follower.
+        /// The follower that the snapshot was sent to.
         to: NodeId,
         /// Whether the snapshot arrived.
         outcome: SnapshotOutcome,
     },
     /// Reports that messages to `peer` cannot be delivered.
     Unreachable {
-        /// The follower.
+        /// The follower that cannot be reached.
         peer: NodeId,
     },
 }
@@ -134,13 +134,12 @@ pub struct Effects {
     pub role: Option<RoleChange>,
 }
 
-/// A read that may be served.
+/// A confirmed linearizable read, which you can now serve from the state machine.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Read {
-    /// The name it was given in [`Input::Read`].
+    /// The ID that you passed in [`Input::Read`].
     pub id: u64,
-    /// Everything that was committed when the read was asked for lies at or before this index,
-    /// which is applied.
+    /// The read index: an applied log index that covers every entry committed before the read was requested.
     pub index: u64,
 }
 
@@ -172,39 +171,40 @@ impl Effects {
 /// Otherwise a crash could leave a commit index that points past the end of the log.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Persist {
-    /// The number of the write, counted from one since [`Raft::new`](super::Raft::new).
+    /// The sequence number of the write, starting at 1 after [`Raft::new`](super::Raft::new).
     pub io: u64,
-    /// The new hard state.
+    /// The term, vote and commit index to store.
     pub hard_state: HardState,
-    /// The node starts over from this snapshot: its data is to be installed in the state machine,
-    /// and every stored entry is void. Position and data become durable as one.
+    /// A snapshot that replaces the whole stored log, if any.
+    ///
+    /// Install its data in the state machine. Make its position and its data durable atomically.
     pub snapshot: Option<Arc<Snapshot>>,
-    /// All stored entries from this index on are void.
+    /// The index from which to delete all stored entries, if any.
     pub truncate_from: Option<u64>,
-    /// The index of the first of the entries.
+    /// The log index of the first of `entries`.
     pub first_index: u64,
     /// Entries to store, in order, after the truncation.
     pub entries: Entries,
-    /// The hard state is written first, which is wrong.
+    /// Whether the hard state is written first. This is an injected bug for mutation tests.
     #[cfg(feature = "mutants")]
     pub hard_state_first: bool,
 }
 
-/// A part of a write.
+/// One of the four parts of a [`Persist`] write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum PersistPart {
-    /// [`Persist::snapshot`].
+    /// The snapshot to install, [`Persist::snapshot`].
     Snapshot,
-    /// [`Persist::truncate_from`].
+    /// The deletion of the end of the log, [`Persist::truncate_from`].
     Truncation,
-    /// [`Persist::entries`].
+    /// The entries to append, [`Persist::entries`].
     Entries,
-    /// [`Persist::hard_state`].
+    /// The term, vote and commit index, [`Persist::hard_state`].
     HardState,
 }
 
 impl Persist {
-    /// The parts in the order in which they must become durable.
+    /// Returns the parts of this write in the order in which they must become durable.
     pub const fn parts(&self) -> [PersistPart; 4] {
         use PersistPart::{Entries, HardState, Snapshot, Truncation};
         #[cfg(feature = "mutants")]
@@ -221,10 +221,11 @@ impl Persist {
 pub struct HardState {
     /// The latest term the node has seen.
     pub term: u64,
-    /// Whom it voted for in that term.
+    /// The candidate that the node voted for in `term`, if any.
     pub vote: Option<NodeId>,
-    /// What it knew to be committed when it last wrote. A hint that saves time after a restart:
-    /// it rides along and is never written for its own sake.
+    /// The commit index at the time of the last write.
+    ///
+    /// It is a hint that speeds up a restart. A change of the commit index alone never causes a write.
     pub commit_index: u64,
 }
 
@@ -263,7 +264,7 @@ pub struct Restored {
 }
 
 impl Restored {
-    /// The state of a founding member of a new group with this membership.
+    /// Creates the initial state of a founding member of a new group.
     pub fn fresh(membership: Membership) -> Self {
         Self::at(Snapshot {
             position: Boundary::default(),
@@ -271,7 +272,7 @@ impl Restored {
         })
     }
 
-    /// The state of a node that has only this snapshot and is in the snapshot's term.
+    /// Creates the state of a node that has only `snapshot` and is in the snapshot's term.
     pub fn at(snapshot: Snapshot) -> Self {
         Self {
             hard_state: HardState {
@@ -292,53 +293,53 @@ impl Restored {
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum Role {
-    /// It follows a leader, or waits for one.
+    /// The node follows a leader, or waits for one to be elected.
     #[default]
     Follower,
-    /// It asks whether an election would succeed, in its old term.
+    /// The node is collecting pre-votes to learn whether it could win an election. Its term has not increased yet.
     PreCandidate,
-    /// It stands for election.
+    /// The node is collecting votes in an election.
     Candidate,
-    /// It leads.
+    /// The node is the leader of its term.
     Leader,
 }
 
-/// A change of role.
+/// A change of a node's role during one step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RoleChange {
-    /// What the node was before the step.
+    /// The role before the step.
     pub from: Role,
-    /// What it is now.
+    /// The role after the step.
     pub to: Role,
-    /// Its term now.
+    /// The node's term after the step.
     pub term: u64,
-    /// Why.
+    /// The reason for the role change.
     pub reason: RoleChangeReason,
 }
 
-/// Why a role changed.
+/// The reason why a node's role changed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum RoleChangeReason {
-    /// No leader was heard for the randomised election timeout.
+    /// The node heard from no leader within its randomized election timeout.
     ElectionTimeout,
-    /// The host asked for it.
+    /// You requested an election with [`Input::Campaign`].
     CampaignRequested,
-    /// A quorum would vote for the node.
+    /// A quorum granted the node's pre-vote.
     PreVoteWon,
     /// A quorum voted for the node.
     ElectionWon,
-    /// So many refused that no quorum is left.
+    /// Too many voters refused for the node to reach a quorum.
     ElectionLost,
     /// Another node is in a higher term.
     HigherTermSeen,
-    /// The leader of this term has spoken.
+    /// The node received a message from the leader of the current term.
     LeaderHeard,
-    /// As a leader it heard no quorum for an election timeout.
+    /// The leader did not hear from a quorum for an election timeout.
     QuorumLost,
-    /// The leader wants this node to lead.
+    /// The leader is transferring leadership to this node.
     LeadershipOffered,
-    /// As a leader it was removed or made a learner.
+    /// The leader was removed from the group or demoted to a learner.
     Removed,
 }

@@ -14,16 +14,16 @@ use core::ops::Deref;
 
 use xxhash_rust::xxh3::xxh3_64_with_seed;
 
-/// What an entry is for.
+/// The type of a log entry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum EntryKind {
-    /// Appended by a new leader, so that it can commit what earlier leaders left behind.
+    /// An empty entry that a new leader appends in order to commit the entries of earlier terms.
     NoOp,
     /// A command for the state machine.
     Command,
-    /// A [`MembershipChange`](super::MembershipChange), encoded.
+    /// An encoded [`MembershipChange`](super::MembershipChange).
     Membership,
 }
 
@@ -56,7 +56,7 @@ pub struct Entry {
 }
 
 impl Entry {
-    /// The entry whose predecessors hash to `previous_hash`, which is zero for the first entry.
+    /// Creates an entry that follows a log with the prefix hash `previous_hash`. Pass zero for the first entry.
     pub fn new(previous_hash: u128, term: u64, kind: EntryKind, payload: Arc<[u8]>) -> Self {
         let stamp = stamp(term, kind);
         let prefix_hash = chain(halves(previous_hash), stamp, &payload);
@@ -67,12 +67,12 @@ impl Entry {
         }
     }
 
-    /// The term of the leader that appended it.
+    /// Returns the term of the leader that appended this entry.
     pub fn term(&self) -> u64 {
         self.stamp >> KIND_BITS
     }
 
-    /// What it is for.
+    /// Returns whether this entry is a no-op, a command or a membership change.
     pub fn kind(&self) -> EntryKind {
         match self.stamp & ((1 << KIND_BITS) - 1) {
             0 => EntryKind::NoOp,
@@ -81,23 +81,23 @@ impl Entry {
         }
     }
 
-    /// The command or the change; empty in a no-op.
+    /// Returns the command or the encoded membership change. The payload of a no-op is empty.
     pub fn payload(&self) -> &Arc<[u8]> {
         &self.payload
     }
 
-    /// The length of the payload in bytes.
+    /// Returns the length of the payload in bytes.
     #[inline(always)]
     pub fn payload_bytes(&self) -> u64 {
         self.payload.len() as u64
     }
 
-    /// The hash of the log up to and including this entry.
+    /// Returns the hash of the log up to and including this entry.
     pub fn prefix_hash(&self) -> u128 {
         whole(self.prefix_hash)
     }
 
-    /// Whether the prefix hash is the one that follows from `previous_hash`.
+    /// Returns whether this entry directly follows a log with the prefix hash `previous_hash`.
     pub fn follows(&self, previous_hash: u128) -> bool {
         self.prefix_hash == chain(halves(previous_hash), self.stamp, &self.payload)
     }
@@ -118,11 +118,10 @@ impl fmt::Debug for Entry {
     }
 }
 
-/// Entries that follow each other, each hash from the one before: a piece of a log, wherever it
-/// goes. It cannot be built from anything else, so what was hashed once is never hashed again.
+/// A batch of consecutive log entries with a verified hash chain.
 ///
-/// A copy shares the entries: the same batch goes to every follower and to the disk. A single
-/// entry, the usual case of a group that is not busy, needs no list at all.
+/// Every batch has a valid chain, so its entries are never hashed again. Clones share the entries, so the same batch
+/// can go to every follower and to the disk. A batch of one entry needs no list allocation.
 #[derive(Clone, Default)]
 pub struct Entries {
     /// The prefix hash of what comes before the first.
@@ -143,11 +142,11 @@ enum Batch {
 }
 
 impl Entries {
-    /// The entries after a log that hashes to `previous_hash`. Hashes all of them.
+    /// Creates a batch that follows a log with the prefix hash `previous_hash`, and verifies the hash of every entry.
     ///
     /// # Errors
     ///
-    /// The place, counted from zero, of the first entry that does not follow.
+    /// If the hash chain is broken. The error is the zero-based position of the first entry that breaks it.
     pub fn new(previous_hash: u128, entries: Vec<Entry>) -> Result<Self, usize> {
         let mut hash = previous_hash;
         for (at, entry) in entries.iter().enumerate() {
@@ -159,7 +158,7 @@ impl Entries {
         Ok(Self::trusted(previous_hash, entries))
     }
 
-    /// No entries, after a log that hashes to `previous_hash`.
+    /// Creates an empty batch that follows a log with the prefix hash `previous_hash`.
     pub fn none(previous_hash: u128) -> Self {
         Self {
             previous_hash: halves(previous_hash),
@@ -192,7 +191,7 @@ impl Entries {
         }
     }
 
-    /// The hash of the log before the first entry.
+    /// Returns the hash of the log before the first entry.
     pub fn previous_hash(&self) -> u128 {
         whole(self.previous_hash)
     }
@@ -224,7 +223,7 @@ impl Entries {
         }
     }
 
-    /// How many bytes the payloads have together.
+    /// Returns the total size of the payloads, in bytes.
     #[inline(always)]
     pub fn payload_bytes(&self) -> u64 {
         match &self.batch {

@@ -17,64 +17,63 @@ pub enum ConfigError {
          election timeout ({election_timeout} s)"
     )]
     HeartbeatInterval {
-        /// The interval that was given.
+        /// The configured heartbeat interval.
         heartbeat_interval: Micros,
-        /// The timeout that was given.
+        /// The configured election timeout.
         election_timeout: Micros,
     },
-    /// An append could never carry an entry, or more than [`MAX_BATCH`].
+    /// The setting `max_append_entries` is zero or greater than [`MAX_BATCH`].
     #[error("max_append_entries must be 1 to {MAX_BATCH}, not {max_append_entries}")]
     AppendEntries {
-        /// The limit that was given.
+        /// The configured maximum number of entries per append.
         max_append_entries: usize,
     },
-    /// An append could never be on its way.
+    /// The setting `max_inflight_appends` or `max_inflight_bytes` is zero.
     #[error("max_inflight_appends and max_inflight_bytes must not be 0")]
     NothingInFlight,
-    /// Leases need check-quorum, and clocks that drift by less than a half.
+    /// Lease reads are enabled, but `check_quorum` is off or `max_drift_ppm` is 500,000 or more.
     #[error("leases need check_quorum and max_drift_ppm below 500000 (got {max_drift_ppm})")]
     Lease {
-        /// The bound that was given.
+        /// The configured maximum clock drift, in parts per million.
         max_drift_ppm: u32,
     },
-    /// An entry that changes the membership does not say how.
+    /// A restored log entry holds a membership change that cannot be decoded.
     #[error("entry {index} holds an invalid membership change")]
     BrokenChange {
-        /// Its index.
+        /// The log index of the entry.
         index: u64,
     },
-    /// The log starts after the snapshot, or the state machine stands before it.
+    /// The restored snapshot's position is outside the restored log, or has a different term or hash.
     #[error(
         "the snapshot at index {snapshot_index} does not match the log (after {boundary_index}, \
          up to {last_index})"
     )]
     SnapshotOutOfPlace {
-        /// The position of the snapshot.
+        /// The last log index that the snapshot covers.
         snapshot_index: u64,
-        /// What the log starts after.
+        /// The index just before the first log entry.
         boundary_index: u64,
-        /// Where the log ends.
+        /// The index of the last log entry.
         last_index: u64,
     },
-    /// The restored log is not a log: a gap, a term that is zero or runs backwards, or a prefix
-    /// hash that does not follow from the entries.
+    /// The restored log is corrupt: it has a gap, a zero or decreasing term, or a wrong prefix hash.
     #[error("the restored log is corrupt at index {index}")]
     BrokenLog {
-        /// The first index that does not fit.
+        /// The first log index that is invalid.
         index: u64,
     },
     /// The restored commit index or applied index lies beyond the restored log.
     #[error("restored index {index} is past the last log index {last_index}")]
     IndexBeyondLog {
-        /// The index.
+        /// The restored commit index or applied index, whichever is higher.
         index: u64,
-        /// Where the log ends.
+        /// The index of the last log entry.
         last_index: u64,
     },
-    /// The restored term or boundary is so high that counting on could overflow.
+    /// The restored term or boundary index is so large that incrementing it could overflow.
     #[error("restored term or index {value} is out of range")]
     OutOfRange {
-        /// The term or index.
+        /// The term or index that is too large.
         value: u64,
     },
 }
@@ -85,235 +84,234 @@ pub enum StepError {
     /// The message is addressed to another node.
     #[error("the message is for another node, {to}")]
     WrongRecipient {
-        /// The node it is addressed to.
+        /// The node that the message is addressed to.
         to: NodeId,
     },
-    /// A node answers this leader, or asks it for something, that it does not count among the
-    /// members; or the node is this one.
+    /// The leader received a reply from a node that is not a member, or a node received a message from itself.
     #[error("sender {from} is not a known peer")]
     UnknownSender {
-        /// The sender.
+        /// The node that sent the message.
         from: NodeId,
     },
-    /// The message carries term zero, which no node is ever in, or a term so high that
-    /// counting on from it could overflow.
+    /// The message's term is zero, or so large that incrementing it could overflow.
     #[error("term {term} in a message from {from} is out of range")]
     TermOutOfRange {
-        /// The sender.
+        /// The node that sent the message.
         from: NodeId,
-        /// The term.
+        /// The term of the message.
         term: u64,
     },
-    /// The message answers or addresses this node in a term that it has never reached.
+    /// A reply or forwarded request refers to a term that this node has not reached.
     #[error("{from} refers to term {term}, but this node is only in term {current_term}")]
     FromTheFuture {
-        /// The sender.
+        /// The node that sent the message.
         from: NodeId,
         /// The term of the message.
         term: u64,
         /// The term of this node.
         current_term: u64,
     },
-    /// A position in a log that no log can have: index and term must be zero together, and the
-    /// term cannot lie beyond what the message allows.
+    /// The message contains an invalid log position.
+    ///
+    /// For example, only one of the index and the term is zero, or the term is higher than the message allows.
     #[error("{from} sent an invalid log position: index {index}, term {term}")]
     ImpossiblePosition {
-        /// The sender.
+        /// The node that sent the message.
         from: NodeId,
-        /// The index of the position.
+        /// The index of the invalid log position.
         index: u64,
-        /// The term of the position.
+        /// The term of the invalid log position.
         term: u64,
     },
-    /// A heartbeat is answered that was never sent.
+    /// A follower acknowledged a heartbeat that this leader never sent.
     #[error("{from} acknowledged heartbeat {round}, which was never sent")]
     UnknownRound {
-        /// The sender.
+        /// The node that sent the message.
         from: NodeId,
-        /// The round of the answer.
+        /// The heartbeat round that was acknowledged.
         round: u64,
     },
-    /// The terms inside an append run backwards, or beyond the term of the leader.
+    /// The terms of the entries in an append decrease, or exceed the leader's term.
     #[error("appended entry {index} has out-of-order term {term}")]
     EntryTerm {
-        /// The entry.
+        /// The log index of the invalid entry.
         index: u64,
-        /// Its term.
+        /// The term of the invalid entry.
         term: u64,
     },
-    /// An entry does not hash to its prefix hash from the log before it: it was changed on its
-    /// way, or the two logs differ where they claim to agree.
+    /// An entry's prefix hash does not match this node's log.
+    ///
+    /// The entry was modified in transit, or the two logs differ although their indexes and terms agree.
     #[error("the prefix hash of entry {index} does not match the log")]
     PrefixHashMismatch {
-        /// The entry.
+        /// The log index at which the hashes differ.
         index: u64,
     },
-    /// The append contradicts an entry that is committed here.
+    /// The append conflicts with an entry that this node has committed.
     #[error("append would overwrite committed entry {index} (commit index {commit_index})")]
     OverwritesCommitted {
-        /// The entry.
+        /// The log index of the conflicting entry.
         index: u64,
-        /// What is committed.
+        /// This node's commit index.
         commit_index: u64,
     },
     /// The sender claims to lead a term that has another leader.
     #[error("{claimed} claims to lead term {term}, which {known} leads")]
     SecondLeader {
-        /// The term.
+        /// The term that both nodes claim to lead.
         term: u64,
-        /// The leader this node knows.
+        /// The node already known to lead the term.
         known: NodeId,
-        /// The sender.
+        /// The sender, which also claims to lead the term.
         claimed: NodeId,
     },
-    /// A heartbeat commits what this node never acknowledged.
+    /// The leader announced a commit index past the end of this node's log.
     #[error("heartbeat commits index {commit_index}, but the log ends at {last_index}")]
     CommitBeyondLog {
-        /// What the leader says is committed and matched.
+        /// The commit index that the leader announced.
         commit_index: u64,
-        /// Where the log ends here.
+        /// The index of this node's last log entry.
         last_index: u64,
     },
-    /// A follower answers about an index that the leader does not have.
+    /// A follower's reply refers to an index past the end of the leader's log.
     #[error("{from} replied about index {index}, but the log ends at {last_index}")]
     AnswerBeyondLog {
-        /// The sender.
+        /// The node that sent the message.
         from: NodeId,
-        /// The index of the answer.
+        /// The log index in the reply.
         index: u64,
-        /// Where the log ends here.
+        /// The index of this node's last log entry.
         last_index: u64,
     },
-    /// A proposal, a read or a transfer cannot be taken or forwarded, because no leader is known.
+    /// No leader is known, so a proposal, read or leadership transfer cannot be accepted or forwarded.
     #[error("no leader is known")]
     NoLeader,
-    /// A proposal cannot be taken, because this node does not lead and does not forward.
+    /// The request needs the leader, and this node is a follower that does not forward it.
     #[error("not the leader; the leader is {leader}")]
     NotLeader {
-        /// Who leads.
+        /// The current leader.
         leader: NodeId,
     },
-    /// This leader was removed from the group, or made a learner, and takes nothing more.
+    /// This leader was removed from the group or demoted to a learner, and accepts no more proposals.
     #[error("this leader is no longer a voter of the group")]
     Removed,
     /// A batch of proposals is empty or larger than [`MAX_BATCH`].
     #[error("a batch must have 1 to {MAX_BATCH} proposals, not {proposals}")]
     BatchSize {
-        /// How many proposals it has.
+        /// The number of proposals in the batch.
         proposals: usize,
     },
-    /// As much is uncommitted, or kept back, as may be. Wait for something to be committed.
+    /// The proposal would exceed the limit on uncommitted bytes. Retry after more entries are committed.
     #[error(
         "{uncommitted_bytes} bytes are uncommitted (limit {max_uncommitted_bytes}); retry later"
     )]
     TooMuchUncommitted {
-        /// The payload bytes that are uncommitted or kept back.
+        /// The payload bytes that are uncommitted, or held during a leadership transfer.
         uncommitted_bytes: u64,
-        /// How many may be.
+        /// The configured limit on uncommitted payload bytes.
         max_uncommitted_bytes: u64,
     },
-    /// The membership changes one step at a time: the leader first has to apply the change before this one,
-    /// and the first entry of its term. Propose the change again once
-    /// [`Raft::applied_index`](super::Raft::applied_index) has reached `pending_index`.
+    /// The leader has not yet applied the previous membership change, or the first entry of its term.
+    ///
+    /// Propose the change again once [`Raft::applied_index`](super::Raft::applied_index) has reached `pending_index`.
     #[error(
         "retry the membership change after entry {pending_index} is applied (applied index: \
          {applied_index})"
     )]
     MembershipPending {
-        /// What has to be applied first.
+        /// The log index that the leader must apply first.
         pending_index: u64,
-        /// What is applied.
+        /// The leader's applied index.
         applied_index: u64,
     },
-    /// The change does not fit the membership.
+    /// The proposed change is invalid for the current membership.
     #[error(transparent)]
     Membership(MembershipError),
-    /// An entry or a forwarded proposal claims to change the membership and does not say how.
+    /// An appended entry or forwarded proposal holds a membership change that cannot be decoded.
     #[error("{from} sent an invalid membership change")]
     BrokenChange {
-        /// The sender.
+        /// The node that sent the message.
         from: NodeId,
     },
-    /// A follower forwards something that is neither a command nor a change of membership.
+    /// A follower forwarded a proposal that is neither a command nor a membership change.
     #[error("{from} forwarded an invalid proposal")]
     NotAProposal {
-        /// The sender.
+        /// The node that sent the message.
         from: NodeId,
     },
-    /// Leadership can only be transferred to a full voter.
+    /// The target of a leadership transfer is not a voter, or is a witness.
     #[error("cannot transfer leadership to {to}: not a full voter")]
     NotTransferable {
-        /// The node it was to be transferred to.
+        /// The requested target of the transfer.
         to: NodeId,
     },
-    /// The node is no voter that may lead: a learner, a witness, removed, or busy installing a
-    /// snapshot.
+    /// This node cannot campaign, because it is a learner or a witness, was removed, or is installing a snapshot.
     #[error("this node is not eligible to lead")]
     NotElectable,
-    /// Never returned. It remains so that existing `match` expressions compile.
+    /// A deprecated error that is never returned. It remains so that existing `match` expressions compile.
     #[error("membership change {index} is committed but not applied")]
     #[deprecated(since = "0.1.0", note = "never returned; see `MembershipPending`")]
     ChangeUnapplied {
-        /// Where the change stands.
+        /// The log index of the membership change.
         index: u64,
     },
-    /// With leases, a node that hears a leader has promised not to end its term.
+    /// This node cannot campaign or forget the leader until the leader's lease expires.
     #[error("cannot campaign until the leader's lease ends at {until} s")]
     LeaseHeld {
-        /// Until when, by the clock of this node.
+        /// The time at which the lease expires, by this node's clock.
         until: Micros,
     },
-    /// A leader cannot quiesce while a member lags, or something is pending.
+    /// The leader cannot quiesce, because a member lags or work is pending.
     #[error("cannot quiesce: a member lags or work is pending")]
     NotIdle,
-    /// A follower is told to quiesce by a leader whose log it does not have.
+    /// The leader told this follower to quiesce at an index past the end of the follower's log.
     #[error("told to quiesce at index {commit_index}, but the log ends at {last_index}")]
     QuiescedBeyondLog {
-        /// Where the leader's log ends.
+        /// The index of the leader's last log entry.
         commit_index: u64,
-        /// Where the log ends here.
+        /// The index of this node's last log entry.
         last_index: u64,
     },
-    /// A snapshot is reported that lies before an older one or beyond what is applied.
+    /// The reported snapshot index is before the previous snapshot or after the applied index.
     #[error("snapshot index {index} is outside {oldest}..={applied_index}")]
     SnapshotOutOfRange {
-        /// The index reported.
+        /// The reported snapshot index.
         index: u64,
-        /// The last snapshot, or what the log starts after.
+        /// The lowest allowed index: that of the previous snapshot or of the log's boundary, whichever is higher.
         oldest: u64,
-        /// What is applied.
+        /// This node's applied index, which is the highest allowed index.
         applied_index: u64,
     },
-    /// Entries are to be dropped that no snapshot covers.
+    /// The compaction would drop entries that no snapshot covers.
     #[error("cannot compact to index {index}: the snapshot ends at {snapshot_index}")]
     CompactsBeyondSnapshot {
-        /// The index up to which.
+        /// The requested compaction index.
         index: u64,
-        /// What the last snapshot covers.
+        /// The last log index that the latest snapshot covers.
         snapshot_index: u64,
     },
-    /// A report about a member that this node does not lead.
+    /// A snapshot outcome or delivery failure was reported for a node that is not a follower of this leader.
     #[error("{peer} is not a follower of this node")]
     UnknownPeer {
-        /// The member.
+        /// The node named in the report.
         peer: NodeId,
     },
-    /// The host reports a write that was never asked for.
+    /// A write was reported as durable that the node never requested.
     #[error("write {io} was never requested; the latest is {last_io}")]
     UnknownIo {
-        /// The number reported.
+        /// The reported sequence number of the write.
         io: u64,
-        /// The last number given out.
+        /// The sequence number of the last write that the node requested.
         last_io: u64,
     },
-    /// The host reports as applied what was never handed to it, or less than before.
+    /// The reported applied index is lower than before, or past the entries that were returned for applying.
     #[error("applied index {index} is outside {applied_index}..={handed_index}")]
     AppliedOutOfRange {
-        /// The index reported.
+        /// The reported applied index.
         index: u64,
-        /// The applied index so far.
+        /// The previously reported applied index.
         applied_index: u64,
-        /// The last index handed out to be applied.
+        /// The last index that the node has returned for applying.
         handed_index: u64,
     },
 }

@@ -367,12 +367,12 @@ impl Raft {
         Ok(&mut self.effects)
     }
 
-    /// The effects of the last step, except those that you have taken.
+    /// Returns the effects of the last step, except those that you have taken.
     pub fn effects(&self) -> &Effects {
         &self.effects
     }
 
-    /// Mutable access to the effects of the last step.
+    /// Returns a mutable reference to the effects of the last step.
     pub fn effects_mut(&mut self) -> &mut Effects {
         &mut self.effects
     }
@@ -445,17 +445,17 @@ impl Raft {
         Ok(())
     }
 
-    /// The settings.
+    /// Returns this node's settings.
     pub fn config(&self) -> &Config {
         &self.config
     }
 
-    /// The ID of this node.
+    /// Returns the ID of this node.
     pub fn id(&self) -> NodeId {
         self.config.id
     }
 
-    /// The current role.
+    /// Returns this node's current role.
     pub fn role(&self) -> Role {
         match self.role_state {
             RoleState::Follower => Role::Follower,
@@ -465,22 +465,22 @@ impl Raft {
         }
     }
 
-    /// The latest term seen. It may not be durable yet.
+    /// Returns the latest term seen. It may not be durable yet.
     pub fn term(&self) -> u64 {
         self.term
     }
 
-    /// The candidate that this node voted for in the current term. The vote may not be durable yet.
+    /// Returns the candidate that this node voted for in the current term, if any. The vote may not be durable yet.
     pub fn vote(&self) -> Option<NodeId> {
         self.vote
     }
 
-    /// The current leader, if one is known. It may be this node.
+    /// Returns the current leader, if one is known. It may be this node.
     pub fn leader(&self) -> Option<NodeId> {
         self.leader
     }
 
-    /// The number of votes or pre-votes received, or `None` if this node is not campaigning.
+    /// Returns the number of votes or pre-votes received, or `None` if this node is not campaigning.
     pub fn votes_granted(&self) -> Option<usize> {
         match &self.role_state {
             RoleState::PreCandidate(votes) | RoleState::Candidate(votes) => {
@@ -490,54 +490,54 @@ impl Raft {
         }
     }
 
-    /// The highest index that this node knows to be committed.
+    /// Returns the highest index that this node knows to be committed.
     pub fn commit_index(&self) -> u64 {
         self.commit_index
     }
 
-    /// The highest index reported with [`Input::Applied`].
+    /// Returns the highest index reported with [`Input::Applied`].
     pub fn applied_index(&self) -> u64 {
         self.applied_index
     }
 
-    /// The index of the last log entry.
+    /// Returns the index of the last log entry.
     pub fn last_index(&self) -> u64 {
         self.log.last_index()
     }
 
-    /// The highest index up to which the log is durable.
+    /// Returns the highest index up to which the log is durable.
     pub fn stable_index(&self) -> u64 {
         self.storage.stable_index()
     }
 
-    /// The log, including entries that are not durable yet.
+    /// Returns the log, including entries that are not durable yet.
     pub fn log(&self) -> &Log {
         &self.log
     }
 
-    /// The replication progress of a member, or `None` if this node is not the leader.
+    /// Returns the replication progress of `peer`, or `None` if this node is not the leader or does not know `peer`.
     pub fn progress(&self, peer: NodeId) -> Option<&Progress> {
         self.peer_progress(peer)
     }
 
-    /// When the current wait for a leader began. `None` if this node leads.
+    /// Returns the time at which the election timer was last reset, or `None` if this node is the leader.
     pub fn election_started(&self) -> Option<Micros> {
         (self.role() != Role::Leader).then_some(self.election_timer.started)
     }
 
-    /// When the node will call an election unless it hears a leader. `None` if it leads.
+    /// Returns the time at which the election timer expires, or `None` if this node is the leader.
     pub fn election_deadline(&self) -> Option<Micros> {
         (self.role() != Role::Leader).then(|| self.election_timer.deadline())
     }
 
-    /// Sets the length of the current wait for a leader, for tests and lessons that need a
-    /// certain node to be first. The next election draws its own again.
+    /// Overrides the current election timeout, so that a test or lesson can choose which node campaigns first. The next
+    /// election draws a random timeout again.
     #[doc(hidden)]
     pub fn set_randomized_election_timeout(&mut self, timeout: Micros) {
         self.election_timer.timeout = timeout;
     }
 
-    /// The membership as of the applied index. It is committed, so you can store it in a snapshot.
+    /// Returns the membership as of the applied index. It is committed, so you can store it in a snapshot.
     ///
     /// A change affects elections as soon as it is in the log, so the node may send messages to nodes
     /// that are not listed here. Always deliver a message to [`Message::to`].
@@ -545,7 +545,7 @@ impl Raft {
         self.memberships.applied()
     }
 
-    /// Whether this node is a voter, witness, learner or outsider, as of the applied index.
+    /// Returns whether this node is a voter, witness, learner or outsider, as of the applied index.
     ///
     /// A leader that removes itself keeps leading until a voter has its whole log. Do not stop it
     /// before then.
@@ -553,17 +553,17 @@ impl Raft {
         self.standing
     }
 
-    /// The last snapshot, taken here or installed.
+    /// Returns the metadata of the latest snapshot that this node took or installed.
     pub fn snapshot(&self) -> &Arc<Snapshot> {
         &self.snapshot
     }
 
-    /// Whether the timers are suspended by [`Input::Quiesce`].
+    /// Returns whether the timers are suspended by [`Input::Quiesce`].
     pub fn is_quiesced(&self) -> bool {
         self.is_quiesced
     }
 
-    /// The time at which the node needs its next [`Input::Tick`]. Check it after every step.
+    /// Returns the time at which the node needs its next [`Input::Tick`]. Check it after every step.
     ///
     /// Returns `None` if the node is quiesced, or can neither lead nor campaign.
     pub fn next_deadline(&self) -> Option<Micros> {

@@ -1,10 +1,11 @@
 //! How large the numbers of a group and of its log may become.
 
-/// The most voters a group may have, and the most either half of a joint configuration may:
-/// beyond nine, each further vote costs more than it protects.
+/// The maximum number of voters in a group, or in each voter set of a joint configuration.
+///
+/// Beyond nine, each additional voter costs more than it adds in fault tolerance.
 pub const MAX_VOTERS: usize = 9;
 
-/// The most entries one append or batch of proposals may carry.
+/// The maximum number of entries in one append message or batch of proposals.
 pub const MAX_BATCH: usize = 1 << 20;
 
 /// Terms and indices from outside stay below this, so that counting on from them never overflows

@@ -20,18 +20,22 @@ use super::error::ConfigError;
 /// How many entries a segment has.
 const SEGMENT: u64 = 256;
 
-/// What stands before the first entry: nothing (all zero), or a snapshot's last entry.
+/// A log position, given by index, term and prefix hash, such as that of the last compacted entry.
+///
+/// The position before the first entry of a new log is all zeros.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Boundary {
-    /// The index of the last entry that is no longer in the log.
+    /// The log index of the position. For a log's boundary, it is the index of the last compacted entry.
     pub index: u64,
-    /// Its term.
+    /// The term of the entry at `index`.
     pub term: u64,
-    /// The hash of the log up to it.
+    /// The hash of the log up to and including `index`.
     pub prefix_hash: u128,
 }
 
-/// A boundary and the entries after it: indices without gaps, terms that never decrease.
+/// A node's in-memory Raft log: the entries after the last compacted position, which is called the boundary.
+///
+/// Its indexes have no gaps, and its terms never decrease.
 #[derive(Clone, Debug, Default)]
 pub struct Log {
     boundary: Boundary,
@@ -46,38 +50,38 @@ pub struct Log {
 }
 
 impl Log {
-    /// The boundary before the first entry.
+    /// Returns the position just before the first entry.
     pub fn boundary(&self) -> Boundary {
         self.boundary
     }
 
-    /// The index of the first entry there is or would be.
+    /// Returns the index of the first entry, or of the next entry if the log is empty.
     pub fn first_index(&self) -> u64 {
         self.boundary.index + 1
     }
 
-    /// The index of the last entry, or of the boundary if there are no entries.
+    /// Returns the index of the last entry, or of the boundary if there are no entries.
     pub fn last_index(&self) -> u64 {
         self.last.index
     }
 
-    /// The term of the last entry, or of the boundary.
+    /// Returns the term of the last entry, or of the boundary if there are no entries.
     pub fn last_term(&self) -> u64 {
         self.last.term
     }
 
-    /// The hash of the whole log.
+    /// Returns the hash of the whole log.
     pub fn last_prefix_hash(&self) -> u128 {
         self.last.prefix_hash
     }
 
-    /// The entry at `index`, if it is in the log. O(1).
+    /// Returns the entry at `index`, or `None` if it is compacted or past the end of the log. Takes O(1) time.
     #[inline]
     pub fn entry(&self, index: u64) -> Option<&Entry> {
         self.piece(index).first()
     }
 
-    /// The term at `index`, which may be the boundary. O(1).
+    /// Returns the term at `index`, or `None` if `index` is before the boundary or past the end. Takes O(1) time.
     #[inline]
     pub fn term_at(&self, index: u64) -> Option<u64> {
         match index {
@@ -87,7 +91,8 @@ impl Log {
         }
     }
 
-    /// The hash of the log up to and including `index`, which may be the boundary. O(1).
+    /// Returns the hash of the log up to and including `index`, or `None` if `index` is before the boundary or past the
+    /// end. Takes O(1) time.
     pub fn prefix_hash_at(&self, index: u64) -> Option<u128> {
         match index {
             _ if index == self.last.index => Some(self.last.prefix_hash),
@@ -96,7 +101,7 @@ impl Log {
         }
     }
 
-    /// The place of `index`, with its term and hash.
+    /// Returns the index, term and prefix hash at `index`, or `None` if `index` is before the boundary or past the end.
     pub fn position(&self, index: u64) -> Option<Boundary> {
         Some(Boundary {
             index,
@@ -105,8 +110,7 @@ impl Log {
         })
     }
 
-    /// The entries of `range` (indices, end exclusive) with their indices, as far as they are in
-    /// the log.
+    /// Returns the entries in `range` with their indexes, skipping any that are not in the log.
     #[inline]
     pub fn range(&self, range: Range<u64>) -> impl Iterator<Item = (u64, &Entry)> {
         let start = range.start.max(self.first_index());

@@ -14,138 +14,142 @@ use crate::{Micros, NodeId};
 /// A message from one node to another.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Message {
-    /// The sender.
+    /// The ID of the sending node.
     pub from: NodeId,
-    /// The receiver.
+    /// The ID of the receiving node.
     pub to: NodeId,
     /// The sender's current term, durable on its disk when the message leaves.
     pub term: u64,
-    /// What is said.
+    /// The type and contents of the message.
     pub body: Body,
 }
 
-/// What a message says. Named as in Figure 2 of the paper where it has a name there.
+/// The type and contents of a Raft message. Names follow Figure 2 of the Raft paper where possible.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Body {
-    /// "Would you vote for me in the next term?" Changes no term and no vote (dissertation 9.6).
+    /// Asks whether the receiver would vote for the sender in the next term. It changes no term or vote (dissertation,
+    /// 9.6).
     PreVote {
-        /// Where the sender's log ends.
+        /// The index of the sender's last log entry.
         last_index: u64,
-        /// The term of its last entry.
+        /// The term of the sender's last log entry.
         last_term: u64,
     },
-    /// The answer to a pre-vote. It promises nothing.
+    /// The reply to a pre-vote request. It does not bind the sender's real vote.
     PreVoteReply {
-        /// Yes or no.
+        /// Whether the pre-vote is granted.
         verdict: Verdict,
-        /// The term that was asked for: that of the request plus one.
+        /// The term that the pre-vote is for: the term of the request plus one.
         proposed_term: u64,
     },
-    /// `RequestVote`: "vote for me in this term".
+    /// Requests the receiver's vote in the sender's term (`RequestVote` in the paper).
     Vote {
-        /// Where the sender's log ends.
+        /// The index of the sender's last log entry.
         last_index: u64,
-        /// The term of its last entry.
+        /// The term of the sender's last log entry.
         last_term: u64,
-        /// Why the sender stands.
+        /// The reason why the sender started the election.
         cause: Cause,
     },
-    /// The answer to a vote. A grant is durable before it leaves.
+    /// The reply to a vote request. A granted vote is durable before the reply is sent.
     VoteReply {
-        /// Yes or no.
+        /// Whether the vote is granted.
         verdict: Verdict,
     },
-    /// `AppendEntries`: entries that follow a position which the follower must already have.
+    /// Replicates entries to a follower (`AppendEntries` in the paper). The follower must already have the preceding
+    /// entry.
     Append {
-        /// The index before the first entry.
+        /// The log index just before the first of `entries`.
         previous_index: u64,
-        /// The term at that index in the leader's log.
+        /// The term of the leader's entry at `previous_index`.
         previous_term: u64,
-        /// The entries, possibly none.
+        /// The entries to append. The batch may be empty.
         entries: Entries,
-        /// What the leader has committed; it may lie beyond the entries.
+        /// The leader's commit index. It may be higher than the index of the last entry in this message.
         commit_index: u64,
     },
-    /// The follower's durable log equals the leader's up to an index.
+    /// Acknowledges that the follower's durable log matches the leader's up to `match_index`.
     AppendAccepted {
-        /// That index.
+        /// The highest index up to which the follower's durable log is known to match the leader's.
         match_index: u64,
     },
-    /// The follower does not have the previous position of an append.
+    /// Rejects an append because the follower's log lacks the preceding entry.
     AppendRejected {
-        /// The previous index of that append.
+        /// The `previous_index` of the rejected append.
         rejected_index: u64,
-        /// The last index of the follower, at or before the rejected one, whose term is not
-        /// beyond the previous term of the append: everything after it differs for sure.
+        /// The highest index at which the two logs may still match.
+        ///
+        /// It is the follower's last index, at or before `rejected_index`, whose term is at most the append's
+        /// `previous_term`.
         hint_index: u64,
-        /// The follower's term at the hint.
+        /// The term of the follower's entry at `hint_index`.
         hint_term: u64,
     },
-    /// "More is committed", without waiting for the next append and without asking for an answer:
-    /// the next heartbeat says it again.
+    /// Announces a new commit index without waiting for the next append. It needs no reply, because the next heartbeat
+    /// repeats it.
     Commit {
-        /// What is committed, as far as this follower is known to match.
+        /// The leader's commit index, capped at the follower's match index.
         commit_index: u64,
     },
-    /// "I lead", from a leader to all other members.
+    /// A periodic message by which the leader asserts its leadership to all other members.
     Heartbeat {
-        /// What is committed, as far as this follower is known to match.
+        /// The leader's commit index, capped at the follower's match index.
         commit_index: u64,
-        /// The number of this round of heartbeats, counted from one in every term.
+        /// The number of this heartbeat round, starting at 1 in each term.
         round: u64,
-        /// When it was sent, by the leader's clock. Only the leader uses it.
+        /// The time at which the heartbeat was sent, by the leader's clock. Only the leader uses it.
         sent_at: Micros,
     },
-    /// "I hear you."
+    /// Acknowledges a heartbeat.
     HeartbeatReply {
-        /// As in the heartbeat.
+        /// The round number, copied from the heartbeat.
         round: u64,
-        /// As in the heartbeat.
+        /// The leader's send time, copied from the heartbeat.
         sent_at: Micros,
     },
-    /// `InstallSnapshot`: the follower needs what the leader's log no longer has. Comes with the
-    /// state of the state machine, which is the business of the hosts.
+    /// Offers a snapshot to a follower that needs compacted entries (`InstallSnapshot` in the paper). You transfer the
+    /// state machine's data along with it.
     Snapshot {
-        /// Where the snapshot stands.
+        /// The snapshot's log position and membership.
         snapshot: Arc<Snapshot>,
-        /// Whether there is state to ship.
+        /// Whether the state machine's data accompanies the message.
         content: SnapshotContent,
     },
     /// A proposal that a follower forwards to its leader.
     Propose {
-        /// A command or a change of membership.
+        /// Whether the proposal is a command or a membership change.
         kind: EntryKind,
-        /// Its bytes.
+        /// The command or the encoded membership change.
         payload: Arc<[u8]>,
     },
     /// A read that a follower asks its leader to confirm.
     Read {
-        /// The follower's name for it.
+        /// The ID that the follower gave the read.
         id: u64,
     },
-    /// The answer: the read may be served by a state machine that has applied this much.
+    /// Confirms a read, which the follower may serve once it has applied `index`.
     ReadReply {
-        /// The follower's name for it.
+        /// The ID that the follower gave the read.
         id: u64,
-        /// What must be applied.
+        /// The log index that the follower must apply before it serves the read.
         index: u64,
     },
-    /// A wish to transfer leadership that a follower passes on.
+    /// A request to transfer leadership, which a follower forwards to the leader.
     TransferLeadership {
-        /// Who is to lead.
+        /// The node that should become the leader.
         to: NodeId,
     },
-    /// "Stand for election now", from a leader that transfers its leadership (dissertation 3.10).
+    /// Tells the target of a leadership transfer to start an election immediately (dissertation, 3.10).
     TimeoutNow,
-    /// "Nothing is going on; do not wait to hear from me."
+    /// Tells a follower that the group is idle, so it should suspend its election timer and expect no heartbeats.
     Quiesce {
-        /// Where the log ends, committed and matched.
+        /// The leader's last log index, which is committed and replicated to every member.
         commit_index: u64,
     },
 }
 
 impl Body {
-    /// Whether only the leader of the term can say this.
+    /// Returns whether only a leader sends this type of message.
     pub fn is_from_leader(&self) -> bool {
         matches!(
             self,
@@ -160,14 +164,14 @@ impl Body {
     }
 }
 
-/// The answer to a request for a vote.
+/// The response to a vote or pre-vote request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum Verdict {
-    /// The vote is given.
+    /// The vote is granted.
     Granted,
-    /// The vote is not given.
+    /// The vote is refused.
     Refused,
 }
 
@@ -181,13 +185,13 @@ impl From<bool> for Verdict {
     }
 }
 
-/// Why a candidate stands.
+/// The reason why a candidate started an election.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum Cause {
-    /// It hears no leader. Who does hear one need not answer.
+    /// The candidate has not heard from a leader. Nodes that still hear from a leader may ignore the request.
     Election,
-    /// The leader wants it to. Every node answers, whether it hears the leader or not.
+    /// The leader is transferring leadership to the candidate. Nodes reply even if they still hear from the leader.
     Transfer,
 }

@@ -1,4 +1,4 @@
-//! The mathematics of majorities, without a node in sight.
+//! Quorum arithmetic for elections and commits.
 //!
 //! Two majorities of the same voters share a voter: that is all Raft's safety rests on. Counting
 //! is easily subtly wrong (off by one in even groups, a list that was assumed to be sorted), so
@@ -6,15 +6,19 @@
 
 use super::limits::MAX_VOTERS;
 
-/// The least number of voters that is a majority of `voters`.
+/// Returns the size of the smallest majority among `voters` voters.
 pub const fn majority(voters: usize) -> usize {
     voters / 2 + 1
 }
 
-/// The largest value that a majority of `values` reaches, one value per voter. With match indices
-/// it is what is stored on a majority, with contact times it is since when a majority is silent.
+/// Returns the largest value that a majority of the voters has reached, given one value per voter.
 ///
-/// Sorts `values` in place, which must not be empty: O(n log n) for at most nine.
+/// For match indexes, this is the highest index stored on a majority. For contact times, it is the last time at which a
+/// majority was in contact. Sorts `values` in place, in O(n log n) time.
+///
+/// # Panics
+///
+/// If `values` is empty.
 pub fn reached_by_majority(values: &mut [u64]) -> u64 {
     values.sort_unstable();
     values[values.len() - majority(values.len())]
@@ -41,9 +45,10 @@ impl AsMut<[u64]> for VoterValues {
     }
 }
 
-/// What both halves of a joint configuration reach (paper, section 6): the lesser of the two. An
-/// empty half, as when the configuration is not joint, decides nothing; if both are empty the
-/// result is zero, since no member has reached anything.
+/// Returns the largest value that a majority of both voter sets of a joint configuration has reached (paper, section
+/// 6).
+///
+/// An empty set is ignored, as in a configuration that is not joint. If both sets are empty, the result is zero.
 pub fn reached_by_both(incoming: &mut [u64], outgoing: &mut [u64]) -> u64 {
     match (incoming.is_empty(), outgoing.is_empty()) {
         (true, true) => 0,
@@ -53,19 +58,19 @@ pub fn reached_by_both(incoming: &mut [u64], outgoing: &mut [u64]) -> u64 {
     }
 }
 
-/// Where an election stands.
+/// The status of an election: undecided, won or lost.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Tally {
-    /// The missing answers decide.
+    /// The election is undecided until more voters reply.
     Open,
-    /// A majority granted.
+    /// A majority of the voters granted their vote.
     Won,
-    /// So many refused that no majority can grant any more.
+    /// Too many voters refused for a majority to be possible.
     Lost,
 }
 
-/// Where an election among `voters` stands after so many grants and refusals. Without voters it is lost:
-/// none is no majority.
+/// Returns the status of an election, given the numbers of voters, granted votes and refusals. An election without
+/// voters is lost.
 pub const fn tally(voters: usize, granted: usize, refused: usize) -> Tally {
     let needed = majority(voters);
     if granted >= needed {
@@ -77,10 +82,10 @@ pub const fn tally(voters: usize, granted: usize, refused: usize) -> Tally {
     }
 }
 
-/// Where an election stands that must be won in both halves of a joint configuration.
+/// Combines the election results of the two voter sets of a joint configuration. A candidate must win in both.
 ///
-/// Both must have voters. The [`tally`] of an empty half is [`Tally::Lost`], and so would be every election
-/// of a group that is not joint: [`tally_halves`] takes that into account.
+/// Both sets must have voters, because the [`tally`] of an empty set is [`Tally::Lost`]. If the configuration may not
+/// be joint, use [`tally_halves`].
 pub const fn tally_both(incoming: Tally, outgoing: Tally) -> Tally {
     match (incoming, outgoing) {
         (Tally::Won, Tally::Won) => Tally::Won,
@@ -89,19 +94,20 @@ pub const fn tally_both(incoming: Tally, outgoing: Tally) -> Tally {
     }
 }
 
-/// The answers of one half of a configuration.
+/// The vote counts in one voter set (the old or the new) of a configuration.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Half {
-    /// How many vote in it.
+    /// The number of voters in the set.
     pub voters: usize,
-    /// How many of them have granted their vote.
+    /// The number of voters that granted their vote.
     pub granted: usize,
-    /// How many of them have refused it.
+    /// The number of voters that refused their vote.
     pub refused: usize,
 }
 
-/// Where an election stands in a configuration of two halves. An empty half, as when the configuration is
-/// not joint, decides nothing; if both are empty, the election is lost.
+/// Returns the status of an election, given the vote counts of the new and the old voter set.
+///
+/// An empty set is ignored, as in a configuration that is not joint. If both sets are empty, the election is lost.
 ///
 /// ```
 /// use quorate::raft::quorum::{Half, Tally, tally_halves};

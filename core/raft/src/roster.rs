@@ -4,7 +4,7 @@
 //! restarts with an empty disk remembers neither, so it can help to elect a leader that lacks a
 //! committed entry. A [`Roster`] binds each node ID to one disk, and rejects messages from any other.
 //!
-//! # What the host does
+//! # Host responsibilities
 //!
 //! 1. Draw a random [`DiskId`] when you create a node's storage, and present it on every connection.
 //! 2. Call [`Roster::admit`] when a peer connects. If that fails, accept nothing from the connection.
@@ -14,7 +14,7 @@
 //! 5. Pass messages to [`Roster::receive`], and call [`Roster::observe`] after you report applied
 //!    entries. Stop the node when [`Roster::check_self`] fails.
 //!
-//! # What is detected
+//! # Limits of detection
 //!
 //! A node rejects a replaced disk if it has heard of the original, directly or through any peer. If
 //! it has not, it cannot tell the empty disk from a first start. A new group is therefore protected
@@ -36,7 +36,7 @@ use crate::{Micros, NodeId};
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct DiskId(pub u64);
 
-/// What is known about the storage of a node.
+/// The known state of a node's storage: its disk ID, or that it was lost.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Disk {
     /// The only disk that the node is known to have used.
@@ -45,11 +45,11 @@ pub enum Disk {
     Lost,
 }
 
-/// Why a node must not take part in its group.
+/// The reason why a node must not take part in its group.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum Exclusion {
-    /// The node presents another disk than the known one.
+    /// The node presented a disk ID that differs from the recorded one.
     #[error("node {} has lost its disk, or two nodes use this ID", .0.0)]
     OtherDisk(NodeId),
     /// The node's disk is marked as [`Disk::Lost`].
@@ -60,11 +60,11 @@ pub enum Exclusion {
     Removed(NodeId),
 }
 
-/// Why [`Roster::receive`] rejected a message.
+/// The reason why [`Roster::receive`] rejected a message.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum ReceiveError {
-    /// The sender or the receiver is excluded.
+    /// The sender or the receiver is excluded from the group.
     #[error(transparent)]
     Excluded(#[from] Exclusion),
     /// The roster has changes that are not durable yet.
@@ -113,27 +113,28 @@ impl Roster {
         }
     }
 
-    /// The known disks, including this node's. Store them, and send them to peers.
+    /// Returns the known disk of each node, including this one. Store the list, and send it to peers.
     pub fn disks(&self) -> &[(NodeId, Disk)] {
         &self.disks
     }
 
-    /// The removed nodes. Store them, but do not send them: each node learns them from its log.
+    /// Returns the nodes that were removed from the group. Store them, but do not send them: each node learns them from
+    /// its log.
     pub fn removed(&self) -> &[NodeId] {
         &self.removed
     }
 
-    /// Whether the roster is unchanged since the last call of [`Roster::saved`].
+    /// Returns whether the roster is unchanged since the last call of [`Roster::saved`].
     pub fn is_saved(&self) -> bool {
         self.is_saved
     }
 
-    /// Reports that the current contents are durable.
+    /// Marks the roster's current contents as durably stored.
     pub fn saved(&mut self) {
         self.is_saved = true;
     }
 
-    /// Merges one item of a stored roster, or of the roster of an admitted peer.
+    /// Merges one node's disk record from a stored roster, or from the roster of an admitted peer.
     ///
     /// If two rosters disagree, both disks may have voted, and neither is trusted again.
     pub fn learn(&mut self, node: NodeId, disk: Disk) {
@@ -199,12 +200,12 @@ impl Roster {
     ///
     /// # Errors
     ///
-    /// If it is excluded. Save the roster and stop the node.
+    /// If this node has lost data, or was removed and no longer leads. Save the roster and stop the node.
     pub fn check_self(&self, raft: &Raft) -> Result<(), Exclusion> {
         self.check_running(raft, raft.id())
     }
 
-    /// Passes a message to `raft`. `disk` is the one that its sender presented.
+    /// Checks the sender's disk, and then passes its message to `raft`. `disk` is the ID that the sender presented.
     ///
     /// # Errors
     ///

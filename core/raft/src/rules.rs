@@ -50,7 +50,7 @@ pub enum Rule {
 }
 
 impl Rule {
-    /// Every rule.
+    /// All rules, in declaration order.
     pub const ALL: [Self; 17] = [
         Self::CommitsOwnTermOnly,
         Self::VoteOutlivesRole,

@@ -7,30 +7,30 @@
 use super::log::Boundary;
 use super::membership::Membership;
 
-/// Where a snapshot stands.
+/// The metadata of a snapshot: its log position and membership. You store the state machine's data yourself.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Snapshot {
-    /// The last entry it covers, with its term and the hash of the log up to it. All zero before
-    /// the first snapshot.
+    /// The index, term and prefix hash of the last entry that the snapshot covers. All are zero before the first
+    /// snapshot.
     pub position: Boundary,
-    /// Who belongs to the group after that entry.
+    /// The group's membership as of the last entry that the snapshot covers.
     pub membership: Membership,
 }
 
-/// How the sending of a snapshot ended.
+/// The result of sending a snapshot to a follower.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SnapshotOutcome {
-    /// It has arrived; whether it was installed, the follower's next answer will tell.
+    /// The snapshot was delivered. The follower's next reply shows whether it was installed.
     Arrived,
-    /// It got lost, or the follower refused it.
+    /// The snapshot was lost, or the follower rejected it.
     Failed,
 }
 
-/// Whether a snapshot comes with data.
+/// Whether a snapshot message is accompanied by the state machine's data.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SnapshotContent {
-    /// The host ships the state beside the message.
+    /// You must send the state machine's data along with the message.
     State,
-    /// The receiver is a witness: there is no state to ship.
+    /// No data is sent, because the receiver is a witness and has no state machine.
     PositionOnly,
 }

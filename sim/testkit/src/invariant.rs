@@ -5,13 +5,13 @@ use std::fmt;
 /// The subsystem that an invariant belongs to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum InvariantGroup {
-    /// The replicated log.
+    /// Invariants of the replicated log.
     Consensus,
-    /// The results that clients receive.
+    /// Invariants of the results that clients receive.
     Clients,
-    /// The replicated sets.
+    /// Invariants of the replicated sets.
     Sets,
-    /// The size of the fleet.
+    /// Invariants of autoscaling.
     Scaling,
 }
 
@@ -25,24 +25,24 @@ macro_rules! invariants {
         }
 
         impl Invariant {
-            /// Every invariant.
+            /// All invariants, in declaration order.
             pub const ALL: [Self; 44] = [$($(Self::$invariant,)*)*];
 
-            /// The group that the invariant belongs to.
+            /// Returns the group that the invariant belongs to.
             pub const fn group(self) -> InvariantGroup {
                 match self {
                     $($(Self::$invariant)|* => InvariantGroup::$group,)*
                 }
             }
 
-            /// The stable name, used in JSON output and saved files. Show [`title`](Self::title) to people.
+            /// Returns the stable name, used in JSON output and saved files. Show [`title`](Self::title) to people.
             pub const fn name(self) -> &'static str {
                 match self {
                     $($(Self::$invariant => $name,)*)*
                 }
             }
 
-            /// A short statement of the property.
+            /// Returns a short statement of the property.
             pub const fn statement(self) -> &'static str {
                 match self {
                     $($(Self::$invariant => $statement,)*)*
@@ -152,7 +152,7 @@ invariants! {
 }
 
 impl Invariant {
-    /// The name to show to people, which `Display` prints. For most invariants it equals [`name`](Self::name).
+    /// Returns the human-readable title, which `Display` prints. For most invariants it equals [`name`](Self::name).
     pub const fn title(self) -> &'static str {
         match self {
             Self::UpToDateIsComplete => "Log completeness",
@@ -172,7 +172,7 @@ impl Invariant {
         }
     }
 
-    /// The title of the invariant with this [`name`](Self::name). Any other text is returned unchanged.
+    /// Returns the title of the invariant with this [`name`](Self::name). Any other text is returned unchanged.
     pub fn title_of(name: &str) -> &str {
         let found = Self::ALL.into_iter().find(|it| it.name() == name);
         found.map_or(name, |it| it.title())
@@ -180,7 +180,7 @@ impl Invariant {
 }
 
 impl InvariantGroup {
-    /// The name of the group.
+    /// Returns the name of the group.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Consensus => "Consensus",

@@ -8,32 +8,32 @@ use quorate_base::{Micros, NodeId};
 
 use super::Invariant;
 
-/// Something that must never happen has happened.
+/// A violation of an invariant, with its time and the nodes involved.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Violation {
-    /// What broke.
+    /// The invariant that was violated.
     pub invariant: Invariant,
-    /// At which event of the run, counted from 1.
+    /// The number of the event at which the violation occurred, starting at 1.
     pub event: u64,
-    /// When.
+    /// The simulated time of the violation.
     pub at: Micros,
-    /// The nodes involved; the one that acted comes first.
+    /// The nodes involved, starting with the node that caused the violation.
     pub nodes: Vec<NodeId>,
-    /// What happened, in words, with the values.
+    /// A description of the violation, including the relevant values.
     pub words: String,
 }
 
-/// What a checker found, before it is known when.
+/// The description of a failed check, which the [`Ledger`] turns into a timestamped [`Violation`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Finding {
-    /// The nodes involved; the one that acted comes first.
+    /// The nodes involved, starting with the node that caused the violation.
     pub nodes: Vec<NodeId>,
-    /// What happened, in words, with the values.
+    /// A description of the violation, including the relevant values.
     pub words: String,
 }
 
 impl Finding {
-    /// A finding about one node.
+    /// Creates a finding that involves one node.
     pub fn of(node: NodeId, words: impl Into<String>) -> Self {
         Self {
             nodes: vec![node],
@@ -41,7 +41,7 @@ impl Finding {
         }
     }
 
-    /// A finding about several nodes.
+    /// Creates a finding that involves several nodes.
     pub fn about<const N: usize>(nodes: [NodeId; N], words: impl Into<String>) -> Self {
         Self {
             nodes: nodes.to_vec(),
@@ -50,18 +50,31 @@ impl Finding {
     }
 }
 
-/// How often an invariant was checked, and what broke it first.
+/// The check count and first violation of one invariant.
 #[derive(Clone, Debug, Default)]
 pub struct Tally {
-    /// How often it was checked.
+    /// The number of times that the invariant was checked.
     pub checks: u64,
-    /// When it was checked last.
+    /// The simulated time of the most recent check.
     pub last_checked: Micros,
-    /// The first violation.
+    /// The first violation of the invariant, if any.
     pub violation: Option<Box<Violation>>,
 }
 
-/// What all checkers found.
+/// The results of all invariant checks in a run.
+///
+/// A violation is *pending* until you remove it with [`Ledger::take_fresh`] or [`Ledger::forgive`].
+///
+/// ```
+/// use quorate_testkit::{Finding, Invariant, Ledger, n};
+///
+/// let mut ledger = Ledger::default();
+/// ledger.check(Invariant::LogMatching, None);
+/// assert!(!ledger.is_violated());
+///
+/// ledger.check(Invariant::LogMatching, Some(Finding::of(n(3), "entry 5 differs")));
+/// assert_eq!(ledger.broken(), [Invariant::LogMatching]);
+/// ```
 #[derive(Clone, Debug)]
 pub struct Ledger {
     tallies: [Tally; Invariant::ALL.len()],
@@ -86,23 +99,24 @@ impl Default for Ledger {
 }
 
 impl Ledger {
-    /// The next event happens at this time.
+    /// Starts the next event: increments the event number and sets the time to `now`.
     pub fn advance(&mut self, now: Micros) {
         self.now = now;
         self.event += 1;
     }
 
-    /// What time it is.
+    /// Returns the simulated time of the current event.
     pub fn now(&self) -> Micros {
         self.now
     }
 
-    /// The number of the current event, counted from 1.
+    /// Returns the number of the current event, starting at 1.
     pub fn event(&self) -> u64 {
         self.event
     }
 
-    /// Counts a check; `broken` says how, if it failed. The first witness is kept.
+    /// Records one check of `invariant`, and a violation if `broken` is `Some`. The invariant's tally keeps only the
+    /// first violation.
     #[inline]
     pub fn check(&mut self, invariant: Invariant, broken: Option<Finding>) {
         let tally = &mut self.tallies[invariant as usize];
@@ -130,34 +144,34 @@ impl Ledger {
         self.fresh.push(violation);
     }
 
-    /// Whether anything broke in this run.
+    /// Returns whether any invariant was violated in this run.
     pub fn is_violated(&self) -> bool {
         self.is_violated
     }
 
-    /// Whether anything broke since the last call of [`take_fresh`](Self::take_fresh).
+    /// Returns whether any violation was recorded since the last call of [`take_fresh`](Self::take_fresh).
     pub fn has_fresh(&self) -> bool {
         !self.fresh.is_empty()
     }
 
-    /// What broke since the last call.
+    /// Removes and returns the violations recorded since the last call.
     pub fn take_fresh(&mut self) -> Vec<Violation> {
         std::mem::take(&mut self.fresh)
     }
 
-    /// The first violation of every invariant that broke, in the order of the invariants.
+    /// Returns the first violation of each violated invariant, in the order of [`Invariant::ALL`].
     pub fn violations(&self) -> impl Iterator<Item = &Violation> {
         self.tallies
             .iter()
             .filter_map(|tally| tally.violation.as_deref())
     }
 
-    /// What was found of every invariant, in their order.
+    /// Returns each invariant with its check count and first violation, in the order of [`Invariant::ALL`].
     pub fn tallies(&self) -> impl Iterator<Item = (Invariant, &Tally)> {
         Invariant::ALL.into_iter().zip(&self.tallies)
     }
 
-    /// What broke and was not taken yet, in order, each invariant once.
+    /// Returns the invariants that have pending violations, in order of occurrence and without duplicates.
     pub fn broken(&self) -> Vec<Invariant> {
         let mut broken: Vec<Invariant> = Vec::new();
         for violation in &self.fresh {
@@ -168,20 +182,20 @@ impl Ledger {
         broken
     }
 
-    /// What was found and was not taken yet, each with the name of the invariant; `None` if there is nothing.
+    /// Returns a description of all pending violations, each with its invariant's title, or `None` if there are none.
     pub fn findings(&self) -> Option<String> {
         let found = self.fresh.iter();
         let found: Vec<String> = found.map(|it| format!("{}: {it}", it.invariant)).collect();
         (!found.is_empty()).then(|| found.join("; "))
     }
 
-    /// What was found last and was not taken yet.
+    /// Returns the description of the latest pending violation, or an empty string if there is none.
     pub fn last_words(&self) -> String {
         let last = self.fresh.last();
         last.map(ToString::to_string).unwrap_or_default()
     }
 
-    /// Takes back what was found of an invariant and was not taken yet.
+    /// Discards the pending violations of `invariant`. They still count in its tally and in [`Ledger::is_violated`].
     pub fn forgive(&mut self, invariant: Invariant) {
         self.fresh.retain(|found| found.invariant != invariant);
     }

@@ -1,10 +1,8 @@
-//! Raft under test: nodes that a test moves step by step, and the checker that watches them.
+//! A test harness for Raft: a cluster that a test drives step by step, and a checker of Raft's invariants.
 //!
-//! - [`Cluster`]: nodes of the kernel with disks, a message queue and a clock, in which nothing happens by
-//!   itself.
-//! - [`Consensus`]: the properties of Raft, checked after every step. The simulator watches its runs with it,
-//!   too.
-//! - [`Ledger`]: what checkers found, by [`Invariant`].
+//! - [`Cluster`]: Raft nodes with simulated disks, a message queue and a clock. Nothing happens until the test asks.
+//! - [`Consensus`]: checks Raft's invariants after every step. The simulator uses it too.
+//! - [`Ledger`]: the results of the checks, by [`Invariant`].
 
 mod chunks;
 mod cluster;

@@ -24,7 +24,7 @@ const LONGEST: usize = 64;
 /// Places that are remembered, as a power of two.
 const TABLE_BITS: u32 = 13;
 
-/// The compact form of a frame, or the frame itself if that is no longer.
+/// Compresses a frame, or returns it unchanged if compression would not make it shorter.
 #[doc(hidden)]
 pub fn compact(frame: Vec<u8>) -> Vec<u8> {
     let mut out = Vec::from(&frame[..KEPT]);
@@ -50,7 +50,11 @@ pub fn compact(frame: Vec<u8>) -> Vec<u8> {
     if out.len() < frame.len() { out } else { frame }
 }
 
-/// The frame that bytes stand for: themselves, unless they are compact. Its checksum is still to be verified.
+/// Decompresses a compact frame, and returns any other bytes unchanged. Does not verify the checksum.
+///
+/// # Errors
+///
+/// If the compressed data is truncated, or has an invalid length or back-reference.
 #[doc(hidden)]
 pub fn expand(bytes: &[u8]) -> Result<Cow<'_, [u8]>, DecodeError> {
     if !matches!(bytes, [b'Q', b'R', _, COMPACT, ..]) {

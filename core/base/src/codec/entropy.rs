@@ -15,11 +15,11 @@ const TOTAL: u32 = 1 << 12;
 /// The lowest state, and the unit in which it is refilled.
 const WORD: u32 = 1 << 16;
 
-/// A column that has not been decoded yet.
+/// An entropy-coded column of bytes that has not been decoded yet.
 #[derive(Clone, Copy, Debug, Default)]
 #[doc(hidden)]
 pub struct Coded<'a> {
-    /// The length after decoding, which the size of the body does not bound.
+    /// The decoded length in bytes. The size of the encoded body does not limit it.
     #[doc(hidden)]
     pub len: usize,
     body: &'a [u8],

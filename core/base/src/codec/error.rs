@@ -6,13 +6,13 @@ pub enum DecodeError {
     /// The input ends too early.
     #[error("the input ends too early, at byte {offset}")]
     Truncated {
-        /// Where more was expected.
+        /// The byte offset at which more input was expected.
         offset: usize,
     },
-    /// It does not start like a frame.
+    /// The input does not start with the magic bytes `QR`.
     #[error("the input does not start with the bytes `QR`")]
     NotAFrame,
-    /// A frame, but of another kind.
+    /// The frame holds a different kind of data than expected.
     #[error("expected a frame of kind {expected}, found kind {found}")]
     WrongKind {
         /// The kind byte found.
@@ -20,35 +20,35 @@ pub enum DecodeError {
         /// The kind byte expected.
         expected: u8,
     },
-    /// A version that this code does not know.
+    /// The frame has a format version that this release cannot read.
     #[error("unsupported format version {found}; this program reads up to version {newest}")]
     UnknownVersion {
-        /// The version found.
+        /// The format version of the frame.
         found: u8,
-        /// The newest that it knows.
+        /// The newest format version that this release can read.
         newest: u8,
     },
-    /// The checksum does not fit the bytes.
+    /// The checksum does not match the frame's contents.
     #[error("checksum mismatch: the input is damaged")]
     Checksum,
-    /// An integer that is too large or not minimal.
+    /// An integer is too large, or is not in its shortest encoding.
     #[error("the integer at byte {offset} is too large or not in its shortest form")]
     BadInteger {
-        /// Where it starts.
+        /// The byte offset of the integer.
         offset: usize,
     },
-    /// A value that the format does not allow at this place.
+    /// A value is not allowed at its position in the format.
     #[error("the value at byte {offset} is not {expected}")]
     BadValue {
-        /// Where it starts.
+        /// The byte offset of the value.
         offset: usize,
-        /// What it should have been.
+        /// A description of the expected value.
         expected: &'static str,
     },
-    /// Bytes are left over.
+    /// The input continues after the end of the encoded value.
     #[error("unexpected bytes after the end, from byte {offset}")]
     TrailingBytes {
-        /// Where they start.
+        /// The offset of the first extra byte.
         offset: usize,
     },
 }

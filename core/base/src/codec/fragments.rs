@@ -10,7 +10,9 @@ use alloc::vec::Vec;
 
 use super::{Count, DecodeError, HEADER, Kind, TRAILER, frame, put_bytes, put_varint, unframe};
 
-/// A message cut into fragments, each a frame of its own.
+/// An iterator that splits a message into fragments, each in its own frame.
+///
+/// [`Assembler`] joins them again, and has an example.
 #[derive(Clone, Debug)]
 pub struct Fragments<'a> {
     number: u64,
@@ -20,18 +22,32 @@ pub struct Fragments<'a> {
     next: usize,
 }
 
-/// What an [`Assembler`] takes from one sender.
+/// The size limits for messages that an [`Assembler`] accepts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Limits {
-    /// Bytes of a message.
+    /// The maximum size of a message, in bytes.
     pub message_bytes: usize,
-    /// Fragments of a message.
+    /// The maximum number of fragments per message.
     pub fragments: usize,
 }
 
-/// Puts the fragments of one sender together again, in whatever order they come.
+/// A buffer that reassembles one sender's messages from fragments, which may arrive in any order.
 ///
-/// Holds no more bytes than have arrived, and never more than one message's.
+/// It stores only bytes that have arrived, and at most one message. A newer message replaces an incomplete one.
+///
+/// ```
+/// use quorate::codec::{Assembler, Fragments, Limits};
+///
+/// let message = vec![7_u8; 1_000];
+/// let mut assembler = Assembler::new(Limits::default());
+/// let mut received = None;
+/// for fragment in Fragments::new(1, &message, 256)? {
+///     assert!(fragment.len() <= 256);
+///     received = assembler.accept(&fragment)?;
+/// }
+/// assert_eq!(received, Some(message));
+/// # Ok::<(), Box<dyn std::error::Error>>(())
+/// ```
 #[derive(Clone, Debug)]
 pub struct Assembler {
     limits: Limits,
@@ -40,38 +56,38 @@ pub struct Assembler {
     under_way: Option<Message>,
 }
 
-/// Why a message was not cut, or a fragment not taken.
+/// An error from splitting a message or accepting a fragment.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum FragmentError {
-    /// Fragments of so few bytes would be mostly heads.
+    /// The requested fragment size is below the minimum of 64 bytes.
     #[error(
         "fragments of {fragment_bytes} bytes are too small; the minimum is {SMALLEST_FRAGMENT}"
     )]
     TooSmall {
-        /// The bytes asked for.
+        /// The requested fragment size, in bytes.
         fragment_bytes: usize,
     },
-    /// Not a fragment.
+    /// The bytes are not a valid fragment.
     #[error(transparent)]
     Decode(DecodeError),
-    /// The message is larger than this receiver takes.
+    /// The message exceeds the receiver's [`Limits`].
     #[error("a message of {bytes} bytes in {fragments} fragments is too large")]
     TooLarge {
-        /// How many bytes it is said to have.
+        /// The declared size of the message, in bytes.
         bytes: u64,
-        /// In how many fragments.
+        /// The declared number of fragments.
         fragments: u64,
     },
-    /// The message is complete already, or was driven out by a newer one.
+    /// The fragment's message is already complete, or was dropped for a newer message.
     #[error("message {number} is already complete, or was dropped for a newer one")]
     Stale {
-        /// The number of the fragment's message.
+        /// The sequence number of the fragment's message.
         number: u64,
     },
-    /// Fragments of one number do not belong together. All of them were dropped.
+    /// Fragments with the same message number contradict each other. All of them were dropped.
     #[error("the fragments of message {number} are inconsistent")]
     Mismatch {
-        /// The number.
+        /// The sequence number of the message.
         number: u64,
     },
 }
@@ -97,9 +113,13 @@ struct Outline {
 const SMALLEST_FRAGMENT: usize = 64;
 
 impl<'a> Fragments<'a> {
-    /// Cuts a message into fragments of at most `fragment_bytes`, which must be 64 or more.
+    /// Splits a message into fragments of at most `fragment_bytes` bytes each.
     ///
-    /// Numbers tell the messages to one receiver apart and must ascend.
+    /// `number` identifies the message, and must increase with each message to the same receiver.
+    ///
+    /// # Errors
+    ///
+    /// If `fragment_bytes` is less than 64.
     pub fn new(
         number: u64,
         message: &'a [u8],
@@ -157,7 +177,7 @@ impl Default for Limits {
 }
 
 impl Assembler {
-    /// Nothing has arrived.
+    /// Creates an empty assembler with the given limits.
     pub const fn new(limits: Limits) -> Self {
         Self {
             limits,
@@ -166,9 +186,14 @@ impl Assembler {
         }
     }
 
-    /// Takes a fragment. Returns the message when this was the last that it lacked.
+    /// Adds a fragment, and returns the message if it is now complete, or `None` if fragments are still missing.
     ///
-    /// A fragment that is here already changes nothing.
+    /// A duplicate fragment of the incomplete message has no effect.
+    ///
+    /// # Errors
+    ///
+    /// If the fragment is malformed or contradicts earlier fragments, or its message exceeds the limits, is already
+    /// complete, or is older than another message.
     pub fn accept(&mut self, fragment: &[u8]) -> Result<Option<Vec<u8>>, FragmentError> {
         let (outline, index, bytes) = read_fragment(fragment).map_err(FragmentError::Decode)?;
         let number = outline.number;
@@ -204,13 +229,13 @@ impl Assembler {
         Ok(Some(message.pieces.into_values().flatten().collect()))
     }
 
-    /// Bytes of the message that is under way.
+    /// Returns the number of bytes buffered for the incomplete message.
     pub fn held_bytes(&self) -> usize {
         let pieces = self.under_way.iter().flat_map(|it| it.pieces.values());
         pieces.map(Vec::len).sum()
     }
 
-    /// Forgets everything, the numbers too: the sender starts anew.
+    /// Drops the incomplete message and forgets all message numbers, so that the sender can restart its numbering.
     pub fn reset(&mut self) {
         *self = Self::new(self.limits);
     }

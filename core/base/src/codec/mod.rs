@@ -63,15 +63,15 @@ pub use sink::{Count, Sink, put_bytes, put_varint};
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(u8)]
 pub enum Kind {
-    /// A replica's state: what is live, and the context.
+    /// A replica's CRDT state: its live entries and its causal context.
     State = 1,
-    /// A replica's whole image: its id, its state, its journal and floor.
+    /// A complete saved replica: its ID, state, tombstone journal and pruning horizon.
     Image = 2,
-    /// A delta.
+    /// An incremental CRDT update.
     Delta = 3,
-    /// A full state for a peer.
+    /// A replica's full state, sent to a peer instead of a delta.
     FullState = 4,
-    /// A command of a host's own state machine.
+    /// A command for your own state machine.
     Command = 5,
     /// A membership table.
     Table = 6,
@@ -79,21 +79,21 @@ pub enum Kind {
     MembershipEntry = 7,
     /// A prune certificate.
     Certificate = 8,
-    /// A message of a session: a delta that builds on the message before it.
+    /// A message in a sync session: a delta that is encoded relative to the previous message.
     Session = 9,
-    /// A piece of a message that is too long for its link.
+    /// One fragment of a message that is too large for its transport.
     Fragment = 10,
-    /// What replicas tell each other.
+    /// A message of the sync protocol between replicas.
     Sync = 11,
     /// An operation on an object of a keyspace.
     Operation = 12,
     /// A message between the members of a Raft group.
     Raft = 13,
-    /// What a member of a Raft group writes to its disk.
+    /// A record in the on-disk journal of a Raft node.
     RaftRecord = 14,
     /// The client sessions of a state machine.
     RaftSessions = 15,
-    /// The state of a host's own state machine, for snapshots.
+    /// A snapshot of your own state machine.
     HostState = 16,
 }
 
@@ -130,25 +130,26 @@ pub const TRAILER: usize = 4;
 /// Room for one small change, so that its frame does not grow byte by byte.
 const SMALL_FRAME: usize = 128;
 
-/// The XXH3 of some bytes, through the code that frames need anyway.
+/// Returns the 64-bit XXH3 hash of `bytes`, reusing the code that computes frame checksums.
 #[doc(hidden)]
 pub fn hash(bytes: &[u8]) -> u64 {
     xxh3_64_with_seed(bytes, 0)
 }
 
-/// A difference, either way round, as a number that is small if it is.
+/// Zigzag-encodes a wrapping difference, so that small positive and negative values become small integers.
 #[doc(hidden)]
 pub fn zigzag(difference: u64) -> u64 {
     (difference << 1) ^ (difference >> 63).wrapping_neg()
 }
 
-/// The difference again.
+/// Decodes a zigzag-encoded integer into the original wrapping difference.
 #[doc(hidden)]
 pub fn unzigzag(value: u64) -> u64 {
     (value >> 1) ^ (value & 1).wrapping_neg()
 }
 
-/// Marks a frame as one that holds text, which releases without text then refuse as an unknown version.
+/// Marks a frame as containing text if `has_text` is true. Releases without text support reject such a frame as an
+/// unknown version.
 #[doc(hidden)]
 pub fn mark_text(mut frame: Vec<u8>, has_text: bool) -> Vec<u8> {
     if has_text {
@@ -159,13 +160,13 @@ pub fn mark_text(mut frame: Vec<u8>, has_text: bool) -> Vec<u8> {
     frame
 }
 
-/// Whether a plain or compact frame is marked as holding text.
+/// Returns whether a plain or compact frame is marked as containing text.
 #[doc(hidden)]
 pub fn has_text(frame: &[u8]) -> bool {
     compact::version(frame).is_some_and(|version| version & TEXT != 0)
 }
 
-/// Returns the frame of a packed image.
+/// Wraps the body of a packed replica image in a frame.
 #[doc(hidden)]
 pub fn frame_packed(body: &[u8]) -> Vec<u8> {
     let mut frame = [&PACKED, body].concat();
@@ -173,7 +174,11 @@ pub fn frame_packed(body: &[u8]) -> Vec<u8> {
     frame
 }
 
-/// Checks the frame of a packed image, and returns a reader for its body. `None` for any other bytes.
+/// Checks the frame of a packed replica image and returns a reader for its body, or `None` for any other bytes.
+///
+/// # Errors
+///
+/// If the header is that of a packed image but the checksum does not match.
 #[doc(hidden)]
 pub fn unframe_packed(bytes: &[u8]) -> Result<Option<Reader<'_>>, DecodeError> {
     let (content, trailer) = bytes.split_at(bytes.len().saturating_sub(TRAILER));
@@ -197,8 +202,9 @@ pub fn frame(kind: Kind, write_body: impl FnOnce(&mut Vec<u8>)) -> Vec<u8> {
     frame_after(0, kind, write_body).0
 }
 
-/// Puts a frame around a body that can be read only by a receiver that has what came before it, of
-/// which `seed` is the hash. Also returns the hash of the whole frame, for the next one.
+/// Returns a frame whose checksum is chained to earlier frames, and the hash that seeds the next frame.
+///
+/// `seed` is the hash of the preceding data. Only a receiver that has that data can verify the frame.
 #[doc(hidden)]
 pub fn frame_after(seed: u64, kind: Kind, write_body: impl FnOnce(&mut Vec<u8>)) -> (Vec<u8>, u64) {
     let mut bytes = Vec::with_capacity(SMALL_FRAME);
@@ -229,6 +235,10 @@ fn add_frame(
 /// Checks the kind, version and checksum of a frame, and returns a reader for its body.
 ///
 /// Accepts only the current [version](Kind::version).
+///
+/// # Errors
+///
+/// If the frame is truncated, or has the wrong magic bytes, kind, version or checksum.
 pub fn unframe(kind: Kind, bytes: &[u8]) -> Result<Reader<'_>, DecodeError> {
     let frame = Frame::open(kind, bytes)?;
     if frame.version != kind.version() {
@@ -237,15 +247,18 @@ pub fn unframe(kind: Kind, bytes: &[u8]) -> Result<Reader<'_>, DecodeError> {
     Ok(frame.verify(0)?.0)
 }
 
-/// Checks a frame of this version or an older one, and returns its version and a reader of its
-/// body.
+/// Checks a frame of the current or an older version, and returns its version and a reader for its body.
+///
+/// # Errors
+///
+/// If the frame is truncated, has an unknown version, or has the wrong magic bytes, kind or checksum.
 #[doc(hidden)]
 pub fn unframe_any(kind: Kind, bytes: &[u8]) -> Result<(u8, Reader<'_>), DecodeError> {
     let frame = Frame::open(kind, bytes)?;
     Ok((frame.version, frame.verify(0)?.0))
 }
 
-/// Bytes with the head of a frame. Its checksum still has to be verified.
+/// A frame with a valid header, whose checksum has not been verified yet.
 #[derive(Clone, Debug)]
 #[doc(hidden)]
 pub struct Frame<'a> {
@@ -255,7 +268,11 @@ pub struct Frame<'a> {
 }
 
 impl<'a> Frame<'a> {
-    /// Checks the head.
+    /// Checks the header of a frame, but not its checksum.
+    ///
+    /// # Errors
+    ///
+    /// If `bytes` is too short, or has the wrong magic bytes, the wrong kind or an unknown version.
     pub fn open(kind: Kind, bytes: &'a [u8]) -> Result<Self, DecodeError> {
         if bytes.len() < HEADER + TRAILER {
             return Err(DecodeError::Truncated {
@@ -285,7 +302,7 @@ impl<'a> Frame<'a> {
         }
     }
 
-    /// A reader of the body as it is, damaged or not.
+    /// Returns a reader for the body without verifying the checksum.
     pub fn unverified(&self) -> Reader<'a> {
         Reader {
             bytes: self.content,
@@ -293,8 +310,12 @@ impl<'a> Frame<'a> {
         }
     }
 
-    /// A reader of the body, once the checksum fits what came before: see [`frame_after`]. Also
-    /// returns the hash of the whole frame.
+    /// Verifies the checksum with `seed`, and returns a reader for the body and the hash of the whole frame. See
+    /// [`frame_after`].
+    ///
+    /// # Errors
+    ///
+    /// If the checksum does not match.
     pub fn verify(&self, seed: u64) -> Result<(Reader<'a>, u64), DecodeError> {
         let hash = xxh3_64_with_seed(self.content, seed);
         if trailer(hash) == self.trailer {

@@ -35,6 +35,10 @@ impl<'a> Reader<'a> {
     }
 
     /// Reads one byte.
+    ///
+    /// # Errors
+    ///
+    /// If no bytes remain.
     pub fn byte(&mut self) -> Result<u8, DecodeError> {
         let &byte = self.bytes.get(self.offset).ok_or(DecodeError::Truncated {
             offset: self.bytes.len(),
@@ -44,6 +48,10 @@ impl<'a> Reader<'a> {
     }
 
     /// Reads an unsigned LEB128 integer.
+    ///
+    /// # Errors
+    ///
+    /// If the input ends too early, or the integer exceeds 64 bits or is not in its shortest encoding.
     pub fn varint(&mut self) -> Result<u64, DecodeError> {
         match self.bytes.get(self.offset) {
             Some(&byte) if byte < 0x80 => {
@@ -76,6 +84,10 @@ impl<'a> Reader<'a> {
     }
 
     /// Reads a length-prefixed byte string.
+    ///
+    /// # Errors
+    ///
+    /// If the length is not a valid integer, or exceeds the remaining input.
     pub fn bytes(&mut self) -> Result<&'a [u8], DecodeError> {
         let start = self.offset;
         let len = usize::try_from(self.varint()?)
@@ -83,10 +95,12 @@ impl<'a> Reader<'a> {
         self.take(len)
     }
 
-    /// The number of items of a collection whose items take at least `item_bytes` each.
+    /// Reads the length of a collection whose items take at least `item_bytes` bytes each.
     ///
-    /// A count that the rest of the input cannot hold is refused here, before a decoder reserves
-    /// memory for it.
+    /// # Errors
+    ///
+    /// If the length is not a valid integer, or the remaining input cannot hold that many items. This check lets you
+    /// allocate for the result safely.
     pub fn count(&mut self, item_bytes: usize) -> Result<usize, DecodeError> {
         let start = self.offset;
         let count = usize::try_from(self.varint()?)
@@ -103,6 +117,10 @@ impl<'a> Reader<'a> {
     }
 
     /// Reads `len` bytes.
+    ///
+    /// # Errors
+    ///
+    /// If fewer than `len` bytes remain.
     pub fn take(&mut self, len: usize) -> Result<&'a [u8], DecodeError> {
         let rest = &self.bytes[self.offset..];
         if len > rest.len() {
@@ -124,12 +142,16 @@ impl<'a> Reader<'a> {
         self.bytes.len() - self.offset
     }
 
-    /// An error about the value that starts at `offset`.
+    /// Creates a [`DecodeError::BadValue`] for the value that starts at `offset`.
     pub fn bad_value(offset: usize, expected: &'static str) -> DecodeError {
         DecodeError::BadValue { offset, expected }
     }
 
-    /// Checks that nothing is left.
+    /// Checks that all input has been read.
+    ///
+    /// # Errors
+    ///
+    /// If any bytes remain.
     pub fn finish(self) -> Result<(), DecodeError> {
         if self.offset < self.bytes.len() {
             return Err(DecodeError::TrailingBytes {

@@ -9,34 +9,42 @@ use alloc::vec::Vec;
 use hmac::{Hmac, KeyInit as _, Mac as _};
 use sha2::Sha256;
 
-/// The bytes that sealing adds.
+/// The length in bytes of the authentication code that [`seal`] appends.
 pub const MAC_BYTES: usize = 32;
 
-/// Why a message was not sealed or not opened.
+/// An error from signing or verifying a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum SealError {
-    /// The secret has no bytes.
+    /// The secret is empty.
     #[error("the secret is empty")]
     EmptySecret,
-    /// The message is shorter than a code.
+    /// The message is too short to hold an authentication code.
     #[error("a message of {bytes} bytes is too short to hold an authentication code")]
     Missing {
-        /// Its bytes.
+        /// The length of the message, in bytes.
         bytes: usize,
     },
-    /// The code does not fit the message: another secret, or changed on its way.
+    /// The authentication code does not match: the secrets differ, or the message was modified.
     #[error("the authentication code does not match; check that both sides use the same secret")]
     Wrong,
 }
 
-/// The message with its code behind it.
+/// Appends an HMAC-SHA256 of `message`, keyed with `secret`.
+///
+/// # Errors
+///
+/// If `secret` is empty.
 pub fn seal(secret: &[u8], mut message: Vec<u8>) -> Result<Vec<u8>, SealError> {
     let code = code(secret, &message)?.finalize().into_bytes();
     message.extend_from_slice(&code);
     Ok(message)
 }
 
-/// The message without its code, if that fits.
+/// Verifies the HMAC-SHA256 at the end of `sealed`, and returns the message without it.
+///
+/// # Errors
+///
+/// If `secret` is empty, `sealed` is shorter than [`MAC_BYTES`], or the authentication code does not match.
 pub fn open<'a>(secret: &[u8], sealed: &'a [u8]) -> Result<&'a [u8], SealError> {
     let bytes = sealed.len();
     let at = bytes

@@ -4,7 +4,7 @@ use alloc::vec::Vec;
 
 /// A destination for encoded bytes: a `Vec<u8>`, or a [`Count`] that only measures them.
 pub trait Sink {
-    /// Takes bytes.
+    /// Appends `bytes` to the output.
     fn put(&mut self, bytes: &[u8]);
 }
 
@@ -19,7 +19,7 @@ impl Sink for Vec<u8> {
     }
 }
 
-/// Counts bytes without keeping them.
+/// A sink that counts the bytes written to it without storing them.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Count(pub usize);
 

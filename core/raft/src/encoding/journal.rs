@@ -4,25 +4,27 @@ use super::super::effects::Restored;
 use super::super::log::Boundary;
 use super::record::Record;
 
-/// A record that does not fit what was read before it: the journal has lost something.
+/// An error for a journal record that does not follow from the earlier records, which means that data was lost.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("index {index} does not fit the log (after {boundary_index}, up to {last_index})")]
 pub struct OutOfPlace {
-    /// The index that the record is about.
+    /// The log index that the record refers to.
     pub index: u64,
-    /// What the log starts after.
+    /// The index just before the first log entry.
     pub boundary_index: u64,
-    /// Where the log ends.
+    /// The index of the last log entry.
     pub last_index: u64,
 }
 
 impl Restored {
-    /// Adds what a record says. A host that has the whole journal leaves that to [`Restored::replay`], which
-    /// also tells the torn end of the last write from damage.
+    /// Applies one journal record to this state.
+    ///
+    /// To read a whole journal, use [`Restored::replay`], which also distinguishes an interrupted last write from
+    /// damage.
     ///
     /// # Errors
     ///
-    /// If the record does not fit. Nothing has changed then.
+    /// If the record's index or hash does not match the log so far. The state is then unchanged.
     pub fn apply(&mut self, record: Record) -> Result<(), OutOfPlace> {
         match record {
             Record::Snapshot(snapshot) => {

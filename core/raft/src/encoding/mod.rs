@@ -34,22 +34,21 @@ use crate::codec::{
 use crate::{Micros, NodeId};
 
 impl Message {
-    /// The message as a frame.
+    /// Encodes this message as a checksummed frame.
     pub fn encode(&self) -> Vec<u8> {
         frame(Kind::Raft, |out| self.write(out))
     }
 
-    /// Adds the message as a frame to bytes that may hold others already. Does not allocate if
-    /// the buffer has room for it.
+    /// Appends this message to `out` as a checksummed frame. Does not allocate if the buffer has enough capacity.
     pub fn encode_into(&self, out: &mut Vec<u8>) {
         frame_into(out, Kind::Raft, |out| self.write(out));
     }
 
-    /// The message in a frame.
+    /// Decodes a message that [`Message::encode`] produced.
     ///
     /// # Errors
     ///
-    /// If the bytes are not an encoded message, down to the last.
+    /// If `bytes` is not exactly one valid encoded message.
     pub fn decode(bytes: &[u8]) -> Result<Self, DecodeError> {
         let mut reader = unframe(Kind::Raft, bytes)?;
         let message = Self {

@@ -20,28 +20,28 @@ use crate::codec::{
     Count, DecodeError, Frame, Kind, Reader, Sink, TRAILER, frame_into, put_varint, unframe,
 };
 
-/// A change of what is on the disk of a member.
+/// One record in a node's on-disk journal.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Record {
-    /// A snapshot, taken or installed. A log that has its position stays; any other starts over
-    /// from it. The data of the state machine is not in it.
+    /// The metadata of a snapshot that the node took or installed, without the state machine's data.
+    ///
+    /// A log that contains the snapshot's position is kept. Any other log is replaced by the snapshot.
     Snapshot(Snapshot),
-    /// All entries from this index on are void.
+    /// Deletes all log entries from an index onward.
     Truncation {
-        /// That index.
+        /// The index of the first entry to delete.
         from: u64,
     },
-    /// Entries that follow the last one.
+    /// Appends entries to the end of the log.
     Entries {
-        /// The index of the first.
+        /// The log index of the first of `entries`.
         first_index: u64,
-        /// The entries.
+        /// The entries to append.
         entries: Entries,
     },
-    /// The hard state.
+    /// The node's term, vote and commit index.
     HardState(HardState),
-    /// The log starts after this, and what it had before is dropped. A journal that is written
-    /// anew begins with it.
+    /// Drops the log entries up to and including this position. A rewritten journal starts with this record.
     Compaction(Boundary),
 }
 
@@ -53,14 +53,14 @@ const HARD_STATE: u8 = 3;
 pub(super) const COMPACTION: u8 = 4;
 
 impl Record {
-    /// The record as bytes.
+    /// Encodes this record as a checksummed frame.
     pub fn encode(&self) -> Vec<u8> {
         let mut bytes = Vec::new();
         self.encode_into(&mut bytes);
         bytes
     }
 
-    /// Adds the record to a journal. Does not allocate if the buffer has room for it.
+    /// Appends this record to `journal`. Does not allocate if the buffer has enough capacity.
     pub fn encode_into(&self, journal: &mut Vec<u8>) {
         let mut length = Count::default();
         self.write(&mut length);
@@ -70,11 +70,11 @@ impl Record {
         });
     }
 
-    /// The record of which these are the bytes.
+    /// Decodes a single record that [`Record::encode`] produced.
     ///
     /// # Errors
     ///
-    /// If they are not, down to the last.
+    /// If `bytes` is not exactly one valid encoded record.
     pub fn decode(bytes: &[u8]) -> Result<Self, DecodeError> {
         let (record, length) = Self::decode_first(bytes)?;
         if length < bytes.len() {
@@ -193,7 +193,7 @@ fn read_hard_state(reader: &mut Reader<'_>) -> Result<HardState, DecodeError> {
 }
 
 impl Persist {
-    /// The write as records, in the order in which they must become durable.
+    /// Returns the journal records for this write, in the order in which they must become durable.
     pub fn records(&self) -> impl Iterator<Item = Record> {
         self.parts().into_iter().filter_map(|part| match part {
             PersistPart::Snapshot => {

@@ -15,39 +15,39 @@ use super::journal::OutOfPlace;
 use super::record::{COMPACTION, ENTRIES, Record, SNAPSHOT, TRUNCATION};
 use crate::codec::{Count, DecodeError, Reader, TRAILER, put_varint};
 
-/// A record that keeps a journal from being replayed.
+/// An error from [`Restored::replay`]: the position of an unusable journal record, and its problem.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("the record at byte {byte} of the journal {problem}")]
 #[non_exhaustive]
 pub struct JournalError {
-    /// The byte of the journal at which the record begins.
+    /// The byte offset of the record in the journal.
     pub byte: usize,
-    /// What is wrong with it.
+    /// The reason why the record cannot be replayed.
     pub problem: JournalProblem,
 }
 
-/// What is wrong with a record of a journal.
+/// The reason why a journal record cannot be replayed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum JournalProblem {
-    /// A newer version of this crate has written it.
+    /// The record was written by a newer version of this crate.
     #[error(
         "has format version {found}, but this release reads up to version {newest}: use the \
          release that wrote it"
     )]
     NewerVersion {
-        /// The version of the record.
+        /// The format version of the record.
         found: u8,
-        /// The newest version that is read here.
+        /// The newest format version that this release can read.
         newest: u8,
     },
-    /// It cannot be read, and it is not the torn end of the last write.
+    /// The record cannot be decoded, and is not part of an interrupted last write.
     #[error(
         "is damaged ({0}): repair the file, or remove this node from its group and add it again \
          with empty storage"
     )]
     Damaged(DecodeError),
-    /// It does not fit what comes before it.
+    /// The record does not follow from the earlier records.
     #[error("is out of sequence: {0}")]
     OutOfPlace(OutOfPlace),
 }

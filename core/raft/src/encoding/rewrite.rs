@@ -7,7 +7,7 @@ use super::super::effects::HardState;
 use super::record::Record;
 
 impl Raft {
-    /// Encodes a journal without the entries up to `index`, as far as the last snapshot covers them.
+    /// Encodes a compacted journal that omits the entries up to `index`, or up to the last snapshot if that is earlier.
     ///
     /// It includes every write requested so far. Replace the stored journal with it atomically.
     pub fn journal_after(&self, index: u64) -> Vec<u8> {
@@ -32,7 +32,7 @@ impl Raft {
         journal
     }
 
-    /// The record that marks all writes requested so far as complete. It repeats the hard state.
+    /// Returns a journal record that marks all writes requested so far as complete. It repeats the hard state.
     ///
     /// [`Restored::replay`](crate::Restored::replay) cannot tell damage in the last write from
     /// an interrupted write, and discards it. To have such damage reported, take the seal together

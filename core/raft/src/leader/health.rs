@@ -7,7 +7,8 @@ use crate::quorum::Tally;
 use crate::{Micros, NodeId};
 
 impl Raft {
-    /// Whether this node leads, and has heard from `member` within an election timeout before its last step.
+    /// Returns whether this node is the leader and has heard from `member` within one election timeout, as of its last
+    /// step.
     ///
     /// A member counts as heard when it is added, and while the group is quiesced.
     pub fn is_responsive(&self, member: NodeId) -> bool {
@@ -17,8 +18,8 @@ impl Raft {
         })
     }
 
-    /// Whether the group would have a quorum after `change`, counting only this leader and the
-    /// members that have answered a heartbeat sent after `since`.
+    /// Returns whether the group would have a quorum after `change`, counting only this leader and the members that
+    /// have answered a heartbeat sent after `since`.
     ///
     /// A change that leaves no quorum cannot be undone, because undoing it needs one. Pass the time
     /// at which the change was requested, and propose it once this returns `true`. A member that

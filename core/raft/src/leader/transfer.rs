@@ -22,7 +22,8 @@ pub(super) struct Transfer {
 }
 
 impl Raft {
-    /// Whom leadership is being transferred to, if this node leads and does so.
+    /// Returns the target of the leadership transfer in progress, or `None` if there is none or this node is not the
+    /// leader.
     pub fn transferring_to(&self) -> Option<NodeId> {
         let transfer = self.leadership()?.transfer?;
         Some(transfer.to)

@@ -31,7 +31,7 @@ pub enum MemberChange {
 }
 
 impl MemberChange {
-    /// The node in question.
+    /// Returns the node that this change affects.
     pub fn node(self) -> NodeId {
         match self {
             Self::AddVoter(node)
@@ -42,18 +42,18 @@ impl MemberChange {
     }
 }
 
-/// Whether a change uses a joint configuration, and how that ends.
+/// Whether a membership change uses a joint configuration, and how the group leaves that configuration.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum Transition {
-    /// One step for a single change, a joint configuration that the leader leaves by itself for
-    /// several.
+    /// Applies a single change directly, and several changes through a joint configuration that the leader leaves
+    /// automatically.
     #[default]
     Auto,
-    /// A joint configuration that the leader leaves by itself.
+    /// Always uses a joint configuration, which the leader leaves automatically.
     Implicit,
-    /// A joint configuration that lasts until [`MembershipChange::leave`] is proposed.
+    /// Always uses a joint configuration, which lasts until you propose [`MembershipChange::leave`].
     Explicit,
 }
 
@@ -68,7 +68,7 @@ pub struct MembershipChange {
 }
 
 impl MembershipChange {
-    /// A change of one node, in one step.
+    /// Creates a change that affects one node and needs no joint configuration.
     pub fn one(change: MemberChange) -> Self {
         Self {
             transition: Transition::Auto,
@@ -76,12 +76,12 @@ impl MembershipChange {
         }
     }
 
-    /// Leaves the joint configuration.
+    /// Creates the change that leaves a joint configuration.
     pub fn leave() -> Self {
         Self::default()
     }
 
-    /// Whether this leaves a joint configuration.
+    /// Returns whether this change leaves a joint configuration.
     pub fn is_leave(&self) -> bool {
         self.changes.is_empty() && self.transition == Transition::Auto
     }
@@ -93,13 +93,12 @@ impl MembershipChange {
 }
 
 impl Membership {
-    /// The membership after `change`.
+    /// Returns the membership that results from applying `change`.
     ///
     /// # Errors
     ///
-    /// If the change does not fit: it enters a joint configuration within one or in a group without
-    /// voters, leaves one that is not there, moves more than one voter in one step, leaves no voter that
-    /// can lead, or makes a witness anything else.
+    /// If the change enters a joint configuration from a joint or empty one, leaves one that does not exist, converts a
+    /// node to or from a witness, or results in no voter that can lead or more than [`MAX_VOTERS`] voters.
     pub fn changed(&self, change: &MembershipChange) -> Result<Self, MembershipError> {
         if self.incoming.is_empty() && change.is_joint() {
             return Err(MembershipError::NoFullVoter);
@@ -198,22 +197,22 @@ impl Membership {
     }
 }
 
-/// Why a membership or a change of it is refused.
+/// The reason why a membership or membership change is invalid.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum MembershipError {
     /// A node is listed twice.
     #[error("node {node} is listed twice")]
     ListedTwice {
-        /// The node.
+        /// The node that is listed twice.
         node: NodeId,
     },
-    /// No voter that can lead would be left.
+    /// The group would have no voter that can become the leader.
     #[error("the group needs a voter that can lead")]
     NoFullVoter,
-    /// More than [`MAX_VOTERS`] would vote.
+    /// The group would have more than [`MAX_VOTERS`] voters.
     #[error("a group can have at most {MAX_VOTERS} voters, not {voters}")]
     TooManyVoters {
-        /// How many.
+        /// The number of voters that the group would have.
         voters: usize,
     },
     /// The group is in a joint configuration, which has to be left first.
@@ -222,10 +221,10 @@ pub enum MembershipError {
     /// There is no joint configuration to leave.
     #[error("the group is not in a joint configuration")]
     NotJoint,
-    /// A witness can only be added as one, and removed.
+    /// The change would convert a member to or from a witness. Remove the node and add it again instead.
     #[error("node {node} cannot change to or from a witness: remove it, then add it again")]
     WitnessIsFixed {
-        /// The node.
+        /// The member that would be converted.
         node: NodeId,
     },
 }

@@ -8,7 +8,7 @@ use crate::NodeId;
 use crate::codec::{DecodeError, Reader, Sink, put_varint};
 
 impl MembershipChange {
-    /// The payload of an entry that carries this change.
+    /// Encodes this change as the payload of a log entry.
     pub fn encode(&self) -> Arc<[u8]> {
         let mut bytes = Vec::with_capacity(2 + 3 * self.changes.len());
         put_varint(&mut bytes, self.transition as u64);
@@ -26,11 +26,11 @@ impl MembershipChange {
         bytes.into()
     }
 
-    /// The change in the payload of an entry.
+    /// Decodes a membership change from the payload of a log entry.
     ///
     /// # Errors
     ///
-    /// If the bytes are not an encoded change, down to the last.
+    /// If `bytes` is not exactly one encoded membership change.
     pub fn decode(bytes: &[u8]) -> Result<Self, DecodeError> {
         let mut reader = Reader::new(bytes);
         let offset = reader.offset();

@@ -55,36 +55,36 @@ pub struct Membership {
     auto_leave: bool,
 }
 
-/// The kind of member that a node is.
+/// A node's membership status: voter, witness, learner or outsider.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum Standing {
-    /// Votes and can become the leader.
+    /// A member that votes and can become the leader.
     Voter,
-    /// Votes and stores the log, but has no state machine and never campaigns.
+    /// A member that votes and stores the log, but has no state machine and never campaigns.
     Witness,
-    /// Receives the log but does not vote.
+    /// A member that receives the log but does not vote.
     Learner,
-    /// Is not a member.
+    /// A node that is not a member of the group.
     Outsider,
 }
 
 impl Membership {
-    /// A group of these voters.
+    /// Creates a membership that consists only of the given voters.
     ///
     /// # Errors
     ///
-    /// If there are none, or more than [`MAX_VOTERS`], or one is listed twice.
+    /// If `voters` is empty, has more than [`MAX_VOTERS`] nodes, or lists a node twice.
     pub fn of_voters(voters: impl IntoIterator<Item = NodeId>) -> Result<Self, MembershipError> {
         Self::new(voters, [], [])
     }
 
-    /// A group of these voters (full ones and witnesses) and learners.
+    /// Creates a membership from its voters, witnesses and learners.
     ///
     /// # Errors
     ///
-    /// If there is no full voter, or more than [`MAX_VOTERS`] voters, or a node is listed twice.
+    /// If `voters` is empty, voters and witnesses together exceed [`MAX_VOTERS`], or a node is listed twice.
     pub fn new(
         voters: impl IntoIterator<Item = NodeId>,
         witnesses: impl IntoIterator<Item = NodeId>,
@@ -104,42 +104,43 @@ impl Membership {
         membership.checked()
     }
 
-    /// The voters; in a joint configuration, those of the new half.
+    /// Returns the voters, including witnesses. In a joint configuration, returns only the new voter set.
     pub fn incoming(&self) -> &[NodeId] {
         &self.incoming
     }
 
-    /// In a joint configuration, the voters of the old half; otherwise empty.
+    /// Returns the old voter set of a joint configuration, or an empty slice if the configuration is not joint.
     pub fn outgoing(&self) -> &[NodeId] {
         &self.outgoing
     }
 
-    /// The members that get the log and do not vote.
+    /// Returns the members that receive the log but do not vote.
     pub fn learners(&self) -> &[NodeId] {
         &self.learners
     }
 
-    /// The voters that become learners when the joint configuration is left.
+    /// Returns the voters that become learners when the group leaves the joint configuration.
     pub fn learners_next(&self) -> &[NodeId] {
         &self.learners_next
     }
 
-    /// The voters that are witnesses.
+    /// Returns the witnesses: voters that have no state machine and never lead.
     pub fn witnesses(&self) -> &[NodeId] {
         &self.witnesses
     }
 
-    /// Whether the leader leaves the joint configuration by itself.
+    /// Returns whether the leader leaves the joint configuration automatically.
     pub fn auto_leave(&self) -> bool {
         self.auto_leave
     }
 
-    /// Whether this is a joint configuration.
+    /// Returns whether this is a joint configuration, in which decisions need a majority of both the old and the new
+    /// voters.
     pub fn is_joint(&self) -> bool {
         !self.outgoing.is_empty()
     }
 
-    /// The kind of member that `node` is.
+    /// Returns whether `node` is a voter, witness, learner or outsider.
     pub fn standing(&self, node: NodeId) -> Standing {
         if has(&self.incoming, node) || has(&self.outgoing, node) {
             if has(&self.witnesses, node) {
@@ -154,12 +155,12 @@ impl Membership {
         }
     }
 
-    /// Whether `node` votes in either half.
+    /// Returns whether `node` is a voter or witness, in either the old or the new voter set.
     pub fn is_voter(&self, node: NodeId) -> bool {
         matches!(self.standing(node), Standing::Voter | Standing::Witness)
     }
 
-    /// All members, in order, each once.
+    /// Returns all voters, witnesses and learners, sorted and without duplicates.
     pub fn members(&self) -> Vec<NodeId> {
         let mut members = [&self.incoming[..], &self.outgoing, &self.learners].concat();
         members.sort_unstable();
@@ -167,7 +168,7 @@ impl Membership {
         members
     }
 
-    /// All voters, in order, each once.
+    /// Returns the voters and witnesses of both the old and the new voter set, sorted and without duplicates.
     pub fn voters(&self) -> Vec<NodeId> {
         let mut voters = [&self.incoming[..], &self.outgoing].concat();
         voters.sort_unstable();

@@ -5,7 +5,7 @@
 
 use alloc::collections::VecDeque;
 
-/// Appends that were sent and not yet accepted, oldest first.
+/// The append messages that were sent to a follower and are not acknowledged yet.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Inflight {
     /// The last index and the payload bytes of every append.
@@ -14,12 +14,12 @@ pub struct Inflight {
 }
 
 impl Inflight {
-    /// How many appends.
+    /// Returns the number of unacknowledged append messages.
     pub fn appends(&self) -> usize {
         self.appends.len()
     }
 
-    /// How many bytes their payloads have together.
+    /// Returns the total payload size of the unacknowledged append messages, in bytes.
     pub fn bytes(&self) -> u64 {
         self.bytes
     }

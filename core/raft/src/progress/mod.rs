@@ -14,16 +14,17 @@ pub use inflight::Inflight;
 use super::snapshot::SnapshotOutcome;
 use crate::Micros;
 
-/// How appends are sent to a follower.
+/// The mode in which a leader replicates entries to a follower.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum ProgressState {
-    /// Where its log agrees is unknown: one append, then wait for the answer.
+    /// The leader is searching for the point where the logs match. It sends one append at a time and waits for the
+    /// reply.
     Probe,
-    /// Its log agrees: appends are pipelined.
+    /// The follower's log matches the leader's, so appends are pipelined.
     Replicate,
-    /// It was sent a snapshot: no appends until that has arrived or failed.
+    /// The follower is being sent a snapshot. Appends are paused until the transfer succeeds or fails.
     Snapshot,
 }
 
@@ -34,33 +35,35 @@ pub(super) struct InflightLimit {
     pub(super) bytes: u64,
 }
 
-/// One member as its leader sees it, the leader itself included. Always `match_index <
-/// next_index`.
+/// The leader's record of replication to one member, which may be the leader itself.
+///
+/// `match_index` is always less than `next_index`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Progress {
-    /// How appends are sent.
+    /// The replication mode for this member.
     pub state: ProgressState,
-    /// The member's durable log equals the leader's up to here.
+    /// The highest index up to which the member's durable log is known to match the leader's.
     pub match_index: u64,
-    /// The first entry of the next append.
+    /// The index of the next entry to send to the member.
     pub next_index: u64,
-    /// What is on its way. Empty unless replicating.
+    /// The unacknowledged appends. It is empty unless the state is [`ProgressState::Replicate`].
     pub inflight: Inflight,
-    /// The index of the snapshot that is on its way; zero if none is.
+    /// The index of the snapshot being sent to the member, or zero if there is none.
     pub pending_snapshot: u64,
-    /// When the member last answered in this term; at first, when the leader was elected or the
-    /// member added.
+    /// The time of the member's last reply in this term. Initially, it is the time at which the leader was elected or
+    /// the member was added.
     pub last_heard: Micros,
-    /// Whether it has answered since then, or was added since: it may be reachable. This stays true
-    /// when the member fails; [`Raft::is_responsive`](super::Raft::is_responsive) does not.
+    /// Whether the member has replied or was added since the leader was elected.
+    ///
+    /// This stays true if the member fails. To detect that, use [`Raft::is_responsive`](super::Raft::is_responsive).
     pub is_active: bool,
-    /// The highest commit index it was told in this state.
+    /// The highest commit index sent to the member in the current replication mode.
     pub commit_sent: u64,
-    /// While probing: an append is out and unanswered.
+    /// Whether a probing append has been sent and is waiting for a reply.
     pub probe_sent: bool,
-    /// The last round of heartbeats it has answered.
+    /// The last heartbeat round that the member acknowledged.
     pub acked_round: u64,
-    /// When, by the leader's clock, that round was sent.
+    /// The time at which the last acknowledged heartbeat was sent, by the leader's clock.
     pub acked_sent_at: Micros,
 }
 

@@ -5,17 +5,17 @@ use alloc::vec::Vec;
 
 use crate::codec::{DecodeError, Reader, put_bytes, put_varint};
 
-/// A command of a client, as the payload of an entry.
+/// A client's request to open, use or close a session, stored as the payload of a log entry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Command<'a> {
-    /// Opens a session, which is named after the index of the entry. A client that sends this twice
-    /// has two sessions, of which it uses one.
+    /// Opens a session, whose ID is the index of the log entry. If this command is sent twice, it opens two sessions,
+    /// and the client uses one of them.
     Open,
     /// A command for the state machine.
     Call(Call<'a>),
-    /// The client needs the session no more.
+    /// Closes a session and drops its stored replies.
     Close {
-        /// Its name.
+        /// The ID of the session to close.
         session: u64,
     },
 }
@@ -23,19 +23,19 @@ pub enum Command<'a> {
 /// A numbered command for the state machine.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Call<'a> {
-    /// The name of the session.
+    /// The ID of the client's session.
     pub session: u64,
-    /// The number of the command in the session, counted from one. A client may send several
-    /// without waiting for replies; they are executed in order.
+    /// The sequence number of the command within its session, starting at 1. A client may send several commands without
+    /// waiting for replies. They are executed in order.
     pub sequence: u64,
-    /// The client has the replies to all commands up to this one. Zero if it has none.
+    /// The sequence number up to which the client has received all replies, or zero if it has received none.
     pub acknowledged: u64,
-    /// The command itself.
+    /// The command, as bytes for your state machine.
     pub payload: &'a [u8],
 }
 
 impl<'a> Command<'a> {
-    /// The payload of an entry that carries this command.
+    /// Encodes this command as the payload of a log entry.
     pub fn encode(&self) -> Arc<[u8]> {
         let mut bytes = Vec::new();
         match self {
@@ -55,11 +55,11 @@ impl<'a> Command<'a> {
         bytes.into()
     }
 
-    /// The command in the payload of an entry.
+    /// Decodes a command from the payload of a log entry.
     ///
     /// # Errors
     ///
-    /// If the bytes are not an encoded command, down to the last.
+    /// If `bytes` is not exactly one encoded command.
     pub fn decode(bytes: &'a [u8]) -> Result<Self, DecodeError> {
         let mut reader = Reader::new(bytes);
         let command = match reader.byte()? {

@@ -11,7 +11,7 @@ use crate::codec::{DecodeError, Kind, Reader, frame, put_bytes, put_varint, unfr
 const SESSION_BYTES: usize = 4;
 
 impl Sessions {
-    /// The sessions as a frame. Equal sessions have equal bytes.
+    /// Encodes the session table for a snapshot. Equal tables produce equal bytes.
     pub fn encode(&self) -> Vec<u8> {
         frame(Kind::RaftSessions, |out| {
             let Limits {
@@ -36,11 +36,11 @@ impl Sessions {
         })
     }
 
-    /// The sessions in a frame.
+    /// Decodes a session table that [`Sessions::encode`] produced.
     ///
     /// # Errors
     ///
-    /// If the bytes are not encoded sessions, down to the last, or such as no log leads to.
+    /// If `bytes` is not exactly one encoded session table, or describes a state that no log can produce.
     pub fn decode(bytes: &[u8]) -> Result<Self, DecodeError> {
         let mut reader = unframe(Kind::RaftSessions, bytes)?;
         let limits = read_limits(&mut reader)?;

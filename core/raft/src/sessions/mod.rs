@@ -104,22 +104,22 @@ pub enum Outcome {
     },
     /// The command was executed for the first time.
     Executed {
-        /// What it returned.
+        /// The state machine's reply to the command.
         reply: Arc<[u8]>,
     },
     /// The command is a duplicate and was not executed again.
     Repeated {
-        /// What it returned then.
+        /// The stored reply from the first execution.
         reply: Arc<[u8]>,
     },
     /// The command is a delayed duplicate. The client has already acknowledged its reply.
     Acknowledged,
-    /// The session is closed.
+    /// The session was closed.
     Closed,
 }
 
 impl Outcome {
-    /// The reply to the client's command.
+    /// Returns the reply to an executed or repeated command, or `None` for any other outcome.
     pub fn reply(&self) -> Option<&[u8]> {
         match self {
             Self::Executed { reply } | Self::Repeated { reply } => Some(reply),
@@ -135,38 +135,38 @@ pub enum SessionError {
     /// the client must open a new session and check the state.
     #[error("session {session} is expired or unknown")]
     Expired {
-        /// The name it gave.
+        /// The session ID in the command.
         session: u64,
     },
-    /// A command before this one is missing. The client sends that first, then this one again.
+    /// An earlier command of the session is missing. The client must send that command first, then retry this one.
     #[error("command out of order: send command {expected} first")]
     OutOfOrder {
-        /// The number of the next command.
+        /// The sequence number that the session expects next.
         expected: u64,
     },
-    /// The client says that it has replies which were never given.
+    /// The client acknowledged a reply to a command that has not been executed.
     #[error("cannot acknowledge reply {acknowledged}: the latest is {last_sequence}")]
     NeverReplied {
-        /// The last number it says it has the reply to.
+        /// The sequence number that the client acknowledged.
         acknowledged: u64,
-        /// The last number that was executed.
+        /// The sequence number of the last executed command.
         last_sequence: u64,
     },
-    /// The session keeps as many replies as it may. The client sends the command again with an
-    /// acknowledgement of those it has.
+    /// The session has reached its limit of stored replies. The client must acknowledge the replies that it has
+    /// received, and retry.
     #[error("the session holds {replies} replies ({reply_bytes} bytes); acknowledge them first")]
     TooManyReplies {
-        /// How many are kept.
+        /// The number of stored replies.
         replies: u64,
-        /// How many bytes they have.
+        /// The total size of the stored replies, in bytes.
         reply_bytes: u64,
     },
-    /// The host applies an entry a second time, or out of order.
+    /// A log entry was applied twice or out of order.
     #[error("cannot apply entry {index} after entry {last_index}")]
     IndexOutOfOrder {
-        /// The index of the entry.
+        /// The log index of the rejected entry.
         index: u64,
-        /// The last index applied.
+        /// The last log index that was applied.
         last_index: u64,
     },
 }
@@ -188,7 +188,7 @@ impl Sessions {
         }
     }
 
-    /// Sessions that execute a repeated command again, if that is the rule to break.
+    /// Creates a session table for mutation tests, which executes duplicates again if `rule` is `SessionsApplyOnce`.
     #[cfg(feature = "mutants")]
     pub fn breaking(limits: Limits, rule: crate::Rule) -> Self {
         Self {
@@ -226,22 +226,22 @@ impl Sessions {
         }
     }
 
-    /// How many sessions are open.
+    /// Returns the number of open sessions.
     pub fn len(&self) -> usize {
         self.by_name.len()
     }
 
-    /// Whether no session is open.
+    /// Returns whether no session is open.
     pub fn is_empty(&self) -> bool {
         self.by_name.is_empty()
     }
 
-    /// The limits.
+    /// Returns the limits on sessions and stored replies.
     pub fn limits(&self) -> Limits {
         self.limits
     }
 
-    /// How many replies a session keeps, and their bytes. `None` if there is no such session.
+    /// Returns the number and total bytes of a session's stored replies, or `None` if the session does not exist.
     pub fn kept(&self, session: u64) -> Option<(usize, u64)> {
         let session = self.by_name.get(&session)?;
         Some((session.replies.len(), session.reply_bytes))

@@ -5,14 +5,14 @@ use std::collections::VecDeque;
 use quorate_base::NodeId;
 use quorate_raft::{Body, Message};
 
-/// The messages between two nodes, of one kind; what is `None` may be anything.
+/// A filter that matches messages by sender, receiver and type. A field that is `None` matches anything.
 #[derive(Clone, Debug, Default)]
 pub struct Selector {
-    /// The sender.
+    /// The sender to match, or `None` for any.
     pub from: Option<NodeId>,
-    /// The receiver.
+    /// The receiver to match, or `None` for any.
     pub to: Option<NodeId>,
-    /// The kind, as [`kind_of`] names it.
+    /// The message type to match, as named by [`kind_of`], or `None` for any.
     pub kind: Option<String>,
 }
 
@@ -25,7 +25,7 @@ pub(super) struct Filter {
 }
 
 impl Selector {
-    /// Whether the message is one of them.
+    /// Returns whether `message` matches this selector.
     pub fn matches(&self, message: &Message) -> bool {
         self.from.is_none_or(|from| from == message.from)
             && self.to.is_none_or(|to| to == message.to)
@@ -50,7 +50,7 @@ impl Filter {
     }
 }
 
-/// What a message is called.
+/// Returns the name of a message's type, such as `"append"` or `"heartbeat"`.
 pub fn kind_of(body: &Body) -> &'static str {
     match body {
         Body::PreVote { .. } => "pre-vote",

@@ -29,29 +29,44 @@ use self::filter::Filter;
 pub use self::filter::{Selector, kind_of};
 pub use self::node::Node;
 
-/// The election timeout of [`config`].
+/// The election timeout that [`config`] sets for test nodes.
 pub const ELECTION: Micros = Micros::from_millis(150);
-/// The heartbeat interval of [`config`].
+/// The heartbeat interval that [`config`] sets for test nodes.
 pub const HEARTBEAT: Micros = Micros::from_millis(50);
 
-/// Nodes, and what is between them.
+/// A Raft cluster with a simulated network, disks and clock, which a test drives step by step.
+///
+/// The checker runs after every step, and a violation panics unless `is_lenient` is set. Most methods panic if you name
+/// a node that does not exist, or one that is down when they need it to run.
+///
+/// ```
+/// use quorate::Micros;
+/// use quorate_testkit::{Cluster, n};
+///
+/// let mut cluster = Cluster::new(3);
+/// cluster.elect(n(1));
+/// cluster.propose(n(1), "hello")?;
+/// cluster.run(Micros::from_secs(1));
+/// assert_eq!(cluster.committed(n(3)), ["hello"]);
+/// # Ok::<(), Box<dyn std::error::Error>>(())
+/// ```
 #[derive(Clone, Debug)]
 pub struct Cluster {
-    /// The time.
+    /// The current simulated time.
     pub now: Micros,
-    /// The nodes.
+    /// All nodes by ID, including those that are down.
     pub nodes: BTreeMap<NodeId, Node>,
-    /// The messages on their way, in the order in which they were sent.
+    /// The messages in flight, in the order in which they were sent.
     pub wire: VecDeque<Message>,
-    /// Directed links that lose what would arrive.
+    /// The links that drop all messages, as pairs of sender and receiver.
     pub cut: BTreeSet<(NodeId, NodeId)>,
-    /// Writes and committed entries of all nodes wait for the test, except while the cluster settles.
+    /// Whether all nodes wait for the test to sync writes and apply entries, except during [`Cluster::settle`].
     pub is_manual: bool,
-    /// A violation does not end the test: it is in the ledger, and nothing happens any more.
+    /// Whether an invariant violation stops the cluster instead of panicking. The violation is recorded in `ledger`.
     pub is_lenient: bool,
-    /// The checker.
+    /// The checker of Raft's invariants.
     pub consensus: Consensus,
-    /// What the checker found.
+    /// The results of the invariant checks.
     pub ledger: Ledger,
     filter: Filter,
     /// The membership at the start.
@@ -60,17 +75,21 @@ pub struct Cluster {
     applied: BTreeMap<u64, Entry>,
 }
 
-/// The node of that number.
+/// Returns the node ID with the given number, as a shorthand for `NodeId(number)`.
 pub fn n(number: u64) -> NodeId {
     NodeId(number)
 }
 
-/// A group of the voters 1 to `voters`.
+/// Returns a membership whose voters are the nodes 1 to `voters`.
+///
+/// # Panics
+///
+/// If `voters` is zero or greater than 9.
 pub fn group(voters: u64) -> Membership {
     Membership::of_voters((1..=voters).map(NodeId)).unwrap()
 }
 
-/// The settings of a node, unless a test wants others.
+/// Returns the default settings of a test node.
 pub fn config(id: NodeId) -> Config {
     Config {
         election_timeout: ELECTION,
@@ -82,7 +101,7 @@ pub fn config(id: NodeId) -> Config {
 }
 
 impl Cluster {
-    /// A group that starts with this membership. It has no nodes yet.
+    /// Creates a cluster with the given initial membership, but starts no nodes.
     pub fn of(group: Membership) -> Self {
         Self {
             now: Micros::from_secs(1),
@@ -99,12 +118,21 @@ impl Cluster {
         }
     }
 
-    /// A group of so many voters.
+    /// Creates a cluster of `voters` running voters, numbered from 1.
+    ///
+    /// # Panics
+    ///
+    /// If `voters` is zero or greater than 9.
     pub fn new(voters: u64) -> Self {
         Self::with(voters, 0, |_| {})
     }
 
-    /// A group of so many voters, nodes that wait to be added, and other settings.
+    /// Creates a cluster of `voters` voters and `outsiders` nodes that are not members yet. `adjust` modifies the
+    /// settings of each node.
+    ///
+    /// # Panics
+    ///
+    /// If `voters` is zero or greater than 9.
     pub fn with(voters: u64, outsiders: u64, adjust: impl Fn(&mut Config)) -> Self {
         let mut cluster = Self::of(group(voters));
         for id in (1..=voters + outsiders).map(NodeId) {
@@ -115,7 +143,12 @@ impl Cluster {
         cluster
     }
 
-    /// A group of one voter for each of these disks, which need not name the voters.
+    /// Creates a cluster with one voter for each stored state in `disks`. The membership in each snapshot is replaced
+    /// by these voters.
+    ///
+    /// # Panics
+    ///
+    /// If there are no disks, or more than 9.
     pub fn with_disks(disks: Vec<Restored>) -> Self {
         let mut cluster = Self::of(group(disks.len() as u64));
         for (id, mut disk) in (1..).map(NodeId).zip(disks) {
@@ -125,7 +158,7 @@ impl Cluster {
         cluster
     }
 
-    /// Starts a node with an empty disk. It knows the group if it is a member at the start.
+    /// Starts a node with an empty log. The node knows the initial membership only if it belongs to it.
     pub fn add(&mut self, config: Config) {
         let is_member = self.group.members().contains(&config.id);
         let group = self.group.clone();
@@ -133,41 +166,53 @@ impl Cluster {
         self.add_with_disk(config, disk.unwrap_or_default());
     }
 
-    /// Starts a node with this disk, before any node has taken a step.
+    /// Starts a node from the stored state `disk`. Call this before any node has taken a step.
     pub fn add_with_disk(&mut self, config: Config, disk: Restored) {
         let id = config.id;
         self.nodes.insert(id, Node::new(config, disk));
         self.restart(id);
     }
 
-    /// The names of the nodes.
+    /// Returns the IDs of all nodes, in ascending order.
     pub fn ids(&self) -> Vec<NodeId> {
         self.nodes.keys().copied().collect()
     }
 
-    /// A node, to be changed.
+    /// Returns a mutable reference to the node `id`.
+    ///
+    /// # Panics
+    ///
+    /// If the node does not exist.
     pub fn node(&mut self, id: NodeId) -> &mut Node {
         self.nodes.get_mut(&id).unwrap()
     }
 
-    /// A node that is up.
+    /// Returns the Raft state of the running node `id`.
+    ///
+    /// # Panics
+    ///
+    /// If the node does not exist or is down.
     pub fn raft(&self, id: NodeId) -> &Raft {
         self.nodes[&id].raft.as_ref().unwrap()
     }
 
-    /// Whether a node of this name runs.
+    /// Returns whether the node `id` exists and is running.
     pub fn is_up(&self, id: NodeId) -> bool {
         self.nodes.get(&id).is_some_and(|node| node.raft.is_some())
     }
 
-    /// The nodes that lead, of whatever term.
+    /// Returns the running nodes that consider themselves the leader, in any term.
     pub fn leaders(&self) -> Vec<NodeId> {
         let rafts = self.nodes.values().filter_map(|node| node.raft.as_ref());
         let leaders = rafts.filter(|raft| raft.role() == Role::Leader);
         leaders.map(Raft::id).collect()
     }
 
-    /// The commands that a node has committed and still has in its log.
+    /// Returns the committed commands that are still in a node's log, as strings.
+    ///
+    /// # Panics
+    ///
+    /// If the node is not running, or a command is not UTF-8.
     pub fn committed(&self, id: NodeId) -> Vec<String> {
         let raft = self.raft(id);
         let entries = raft.log().range(0..raft.commit_index() + 1);
@@ -176,13 +221,13 @@ impl Cluster {
         commands.map(|(_, entry)| text(entry)).collect()
     }
 
-    /// The entries that the state machine of a node has applied, or has from a snapshot.
+    /// Returns the entries that a node has applied or received through a snapshot, with their indexes.
     pub fn applied(&self, id: NodeId) -> impl Iterator<Item = (u64, &Entry)> {
         let applied = self.applied.range(..=self.raft(id).applied_index());
         applied.map(|(index, entry)| (*index, entry))
     }
 
-    /// Starts a node from its disk, after a crash if it runs.
+    /// Restarts a node from its disk, crashing it first if it is running.
     pub fn restart(&mut self, id: NodeId) {
         if self.is_up(id) {
             self.crash(id, 0);
@@ -207,8 +252,9 @@ impl Cluster {
         self.judge(id);
     }
 
-    /// Stops a node after the first `torn` units of its oldest write became durable: its snapshot, its truncation,
-    /// each of its entries, its hard state.
+    /// Crashes a node, keeping only the first `torn` units of its oldest pending write.
+    ///
+    /// The units are the snapshot, the truncation, each entry and the hard state. Pass zero to lose all pending writes.
     pub fn crash(&mut self, id: NodeId, torn: usize) {
         let node = self.nodes.get_mut(&id).unwrap();
         if let Some(write) = node.writes.pop_front().filter(|_| torn > 0) {
@@ -222,14 +268,21 @@ impl Cluster {
         self.judge(id);
     }
 
-    /// Takes the disk of a node away. It promises anew.
+    /// Crashes a node and erases its disk. The checker forgets the node's earlier votes and acknowledgements.
     pub fn lose_disk(&mut self, id: NodeId) {
         self.crash(id, 0);
         self.node(id).disk = Restored::default();
         self.consensus.replaced(id);
     }
 
-    /// One step of a node. What it asks of its host is done, unless its disk or its state machine is slow.
+    /// Passes one input to a node, checks the invariants, and carries out the effects.
+    ///
+    /// Writes and committed entries stay pending if the cluster is manual, or the node's disk or state machine is slow.
+    /// Does nothing while the ledger has a pending violation.
+    ///
+    /// # Errors
+    ///
+    /// If the node rejects the input.
     pub fn input(&mut self, id: NodeId, input: Input) -> Result<Effects, StepError> {
         if self.ledger.has_fresh() {
             return Ok(Effects::default());
@@ -287,8 +340,7 @@ impl Cluster {
         }
     }
 
-    /// The state machine of a node applies the next entries that were handed to it, at most so many. False if there
-    /// are none.
+    /// Applies up to `most` pending committed entries to a node's state machine. Returns `false` if there are none.
     pub fn apply(&mut self, id: NodeId, most: u64) -> bool {
         let node = &self.nodes[&id];
         let Some(raft) = &node.raft else { return false };
@@ -307,12 +359,13 @@ impl Cluster {
         true
     }
 
-    /// Makes all writes of a node durable, one after the other.
+    /// Makes all pending writes of a node durable, one at a time.
     pub fn sync(&mut self, id: NodeId) {
         while self.sync_some(id, 1) {}
     }
 
-    /// Makes the oldest writes of a node durable, and reports them as one. False if there are none.
+    /// Makes a node's oldest `count` pending writes durable, and reports them in one input. Returns `false` if there
+    /// are none.
     pub fn sync_some(&mut self, id: NodeId, count: usize) -> bool {
         let node = self.nodes.get_mut(&id).unwrap();
         let mut last = None;
@@ -335,7 +388,11 @@ impl Cluster {
         true
     }
 
-    /// The state of a node's state machine as of an applied index becomes a durable snapshot.
+    /// Takes a snapshot of a node's state machine at `index`, and stores it on the node's disk.
+    ///
+    /// # Errors
+    ///
+    /// If `index` is before the node's last snapshot or after its applied index.
     pub fn take_snapshot(&mut self, id: NodeId, index: u64) -> Result<Effects, StepError> {
         let effects = self.input(id, Input::SnapshotTaken { index })?;
         let snapshot = Snapshot::clone(self.raft(id).snapshot());
@@ -343,7 +400,11 @@ impl Cluster {
         Ok(effects)
     }
 
-    /// A node and its disk drop the entries up to an index that its snapshot covers.
+    /// Drops the entries up to `index` from a node's log and disk.
+    ///
+    /// # Errors
+    ///
+    /// If the node's last snapshot does not cover `index`.
     pub fn compact(&mut self, id: NodeId, index: u64) -> Result<Effects, StepError> {
         let before = self.raft(id).log().boundary();
         let effects = self.input(id, Input::Compact { index })?;
@@ -356,13 +417,21 @@ impl Cluster {
         Ok(effects)
     }
 
-    /// A client proposes a command.
+    /// Proposes `command` on the node `id`.
+    ///
+    /// # Errors
+    ///
+    /// If the node rejects the proposal, for example because it knows no leader.
     pub fn propose(&mut self, id: NodeId, command: &str) -> Result<Effects, StepError> {
         let payload = Arc::from(command.as_bytes());
         self.input(id, Input::Propose { payload })
     }
 
-    /// An operator proposes a change of the membership.
+    /// Proposes a membership change on the node `id`.
+    ///
+    /// # Errors
+    ///
+    /// If the node rejects the change, for example because it is invalid or another change is pending.
     pub fn change(&mut self, id: NodeId, change: MembershipChange) -> Result<Effects, StepError> {
         self.input(id, Input::ProposeMembership { change })
     }

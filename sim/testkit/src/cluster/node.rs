@@ -6,28 +6,28 @@ use quorate_raft::{
     Config, Entries, Persist, PersistPart, Raft, Read, Record, Restored, RoleChange,
 };
 
-/// A node and its host.
+/// One node of a test cluster, with its simulated disk, state machine and clock.
 #[derive(Clone, Debug)]
 pub struct Node {
-    /// Its settings from its next start on.
+    /// The settings that the node uses the next time it starts.
     pub config: Config,
-    /// `None` while it is down.
+    /// The running Raft node, or `None` while the node is down.
     pub raft: Option<Raft>,
-    /// What is durable.
+    /// The node's durable state, which survives a crash.
     pub disk: Restored,
     /// Writes that are not durable yet.
     pub writes: VecDeque<Persist>,
-    /// Writes wait until the test lets them go on.
+    /// Whether writes stay pending until the test syncs them.
     pub has_slow_disk: bool,
-    /// Committed entries wait until the test applies them.
+    /// Whether committed entries stay pending until the test applies them.
     pub has_slow_state_machine: bool,
-    /// How much its clock runs fast, in millionths.
+    /// The drift of the node's clock, in parts per million. A positive value makes the clock run fast.
     pub clock_error: i64,
-    /// The reads that it has confirmed.
+    /// The reads that the node has confirmed.
     pub reads: Vec<Read>,
-    /// The reads that it has given up.
+    /// The IDs of the reads that the node has dropped.
     pub abandoned_reads: Vec<u64>,
-    /// Its last change of role.
+    /// The node's most recent role change, if any.
     pub role_change: Option<RoleChange>,
     /// The last index that was handed out to be applied.
     pub(super) handed_index: u64,

@@ -12,7 +12,12 @@ use super::{Cluster, Selector};
 const MOST_ROUNDS: usize = 100_000;
 
 impl Cluster {
-    /// A message arrives, unless its link is cut or the receiver is down.
+    /// Delivers a message, or drops it if its link is cut or the receiver is down.
+    ///
+    /// # Panics
+    ///
+    /// If the receiver rejects the message, unless the sender is unknown or the message is a forwarded proposal or
+    /// transfer request.
     pub fn deliver(&mut self, message: Message) {
         if self.cut.contains(&(message.from, message.to)) || !self.is_up(message.to) {
             return;
@@ -29,7 +34,7 @@ impl Cluster {
         }
     }
 
-    /// A message arrives that no node has sent.
+    /// Builds and delivers a message that no node has sent.
     pub fn forge(&mut self, from: NodeId, to: NodeId, term: u64, body: Body) {
         self.deliver(Message {
             from,
@@ -39,7 +44,11 @@ impl Cluster {
         });
     }
 
-    /// Delivers all messages, and those that they lead to, in order.
+    /// Delivers all messages in order, including any that they cause, until none is in flight.
+    ///
+    /// # Panics
+    ///
+    /// If the nodes never stop sending.
     pub fn settle(&mut self) {
         if mem::take(&mut self.is_manual) {
             for id in self.ids() {
@@ -58,7 +67,7 @@ impl Cluster {
         panic!("the nodes never stop sending");
     }
 
-    /// Lets time pass: each node ticks when it wants to, and messages take no time.
+    /// Runs the cluster for `span` of simulated time. Timers fire at their deadlines, and messages arrive instantly.
     pub fn run(&mut self, span: Micros) {
         let end = self.now + span;
         for _ in 0..MOST_ROUNDS {
@@ -77,27 +86,35 @@ impl Cluster {
         panic!("a deadline does not advance");
     }
 
-    /// Lets a node call an election after the others have lost patience with their leader.
+    /// Advances the clock by one election timeout, starts an election on the node `id`, and delivers all messages.
+    ///
+    /// # Panics
+    ///
+    /// If the node cannot campaign.
     pub fn campaign(&mut self, id: NodeId) {
         self.now = self.now + self.nodes[&id].config.election_timeout;
         self.input(id, Input::Campaign).unwrap();
         self.settle();
     }
 
-    /// Makes a node the leader.
+    /// Runs an election that makes the node `id` the leader.
+    ///
+    /// # Panics
+    ///
+    /// If the node does not win.
     pub fn elect(&mut self, id: NodeId) {
         self.campaign(id);
         assert_eq!(self.raft(id).role(), Role::Leader, "{id} was not elected");
     }
 
-    /// Takes the messages on the wire that are `wanted`.
+    /// Removes and returns the messages in flight for which `wanted` returns `true`.
     pub fn take(&mut self, wanted: impl Fn(&Message) -> bool) -> Vec<Message> {
         let (taken, left) = self.wire.drain(..).partition(wanted);
         self.wire = left;
         Vec::from_iter::<VecDeque<Message>>(taken)
     }
 
-    /// Cuts the links between two nodes, both ways.
+    /// Cuts the link between two nodes in both directions.
     pub fn cut_pair(&mut self, one: NodeId, other: NodeId) {
         self.cut.extend([(one, other), (other, one)]);
     }
@@ -109,26 +126,26 @@ impl Cluster {
         }
     }
 
-    /// Loses these messages, now and from now on.
+    /// Drops all messages that match `selector`, both in flight and future ones, until [`Cluster::heal`].
     pub fn lose(&mut self, selector: Selector) {
         self.wire.retain(|message| !selector.matches(message));
         self.filter.losses.push(selector);
     }
 
-    /// Holds these messages back, now and from now on.
+    /// Delays all messages that match `selector`, both in flight and future ones, until [`Cluster::release`].
     pub fn hold(&mut self, selector: Selector) {
         let held = self.take(|message| selector.matches(message));
         self.filter.held.extend(held);
         self.filter.holds.push(selector);
     }
 
-    /// Sends on what was held back.
+    /// Puts the messages delayed by [`Cluster::hold`] back in flight, and stops delaying new ones.
     pub fn release(&mut self) {
         self.wire.append(&mut self.filter.held);
         self.filter.holds.clear();
     }
 
-    /// Loses nothing any more.
+    /// Restores all cut links and stops dropping messages.
     pub fn heal(&mut self) {
         self.cut.clear();
         self.filter.losses.clear();

@@ -196,7 +196,8 @@ impl Consensus {
         ledger.check(Invariant::LeaderCompleteness, broken);
     }
 
-    /// A node's state machine applied the entry at an index, and has this digest since.
+    /// Checks that a node applied the committed entry at `index` in order, and that its state hash `digest` matches
+    /// that of the other nodes.
     pub fn applied(&mut self, ledger: &mut Ledger, id: NodeId, index: u64, digest: u64) {
         let host = self.host(id);
         let (next, commit_index) = (host.executed_index + 1, host.commit_index);
@@ -224,7 +225,8 @@ impl Consensus {
         self.host_mut(id).executed_index = index;
     }
 
-    /// A node's state machine was replaced by the state of a snapshot of an index.
+    /// Records that a node installed a snapshot at `index`, and checks that its state hash `digest` matches that of the
+    /// other nodes.
     pub fn state_installed(&mut self, ledger: &mut Ledger, id: NodeId, index: u64, digest: u64) {
         self.check_digest(ledger, id, index, digest);
         self.host_mut(id).executed_index = index;

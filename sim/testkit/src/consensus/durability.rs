@@ -13,7 +13,7 @@ use super::{Consensus, Finding, Ledger, Link, Tail};
 use crate::Invariant;
 
 impl Consensus {
-    /// A node's writes up to `io` are on its disk. To be called before the node is told.
+    /// Records that a node's writes up to `io` are durable. Call this before you report them to the node.
     pub fn synced(&mut self, ledger: &mut Ledger, id: NodeId, io: u64) {
         let host = self.host_mut(id);
         let mut done = Vec::new();
@@ -25,8 +25,9 @@ impl Consensus {
         }
     }
 
-    /// A crash tore a node's oldest write: these parts of it are on the disk, and so many of its
-    /// entries. To be called before [`Consensus::crashed`].
+    /// Records that a crash interrupted a node's oldest pending write. Call this before [`Consensus::crashed`].
+    ///
+    /// Only the given `parts` and the first `entries` entries reached the disk.
     pub fn torn(&mut self, ledger: &mut Ledger, id: NodeId, parts: &[PersistPart], entries: usize) {
         let Some(mut write) = self.host_mut(id).writes.pop_front() else {
             return;
@@ -85,7 +86,7 @@ impl Consensus {
         log.fold(host.commit_index, &self.committed);
     }
 
-    /// A crash lost writes that the disk had reported as synced, and left only `disk`. Call it before
+    /// Records that a crash lost writes that the disk had reported as synced, and left only `disk`. Call this before
     /// [`Consensus::crashed`].
     ///
     /// Waiting for the restart would miss the loss: a leader has acknowledged its entries to no other node.
@@ -115,7 +116,7 @@ impl Consensus {
         ledger.check(Invariant::DurablePromises, broken);
     }
 
-    /// A process died: what was not synced is gone.
+    /// Records that a node crashed and lost its unsynced writes.
     pub fn crashed(&mut self, ledger: &mut Ledger, id: NodeId) {
         if self.known(id).is_none() {
             return;
@@ -138,8 +139,10 @@ impl Consensus {
         self.check_quorum_durability(ledger, id);
     }
 
-    /// A node's disk is empty from now on. What it promised is forgotten with it: the assumption is
-    /// broken, and a scenario that breaks it says so.
+    /// Records that a node's disk was erased, and checks that every quorum still holds the committed entries.
+    ///
+    /// The node loses its votes and acknowledged entries. That violates an assumption of Raft, which the scenario must
+    /// declare.
     pub fn disk_lost(&mut self, ledger: &mut Ledger, id: NodeId) {
         if self.known(id).is_none() {
             return;
@@ -151,15 +154,16 @@ impl Consensus {
         self.check_quorum_durability(ledger, id);
     }
 
-    /// A node's disk has no entries up to an index any more: they are not needed again.
+    /// Records that a node has dropped the entries up to `index` from its disk.
     pub fn compacted(&mut self, id: NodeId, index: u64) {
         let host = self.host_mut(id);
         host.compacted = host.compacted.max(index);
         self.collect_garbage();
     }
 
-    /// A process starts with what it found on its disk, before its first step. O(its log), as is
-    /// the start itself.
+    /// Records that a node has started, and checks that its term, vote and acknowledged entries survived.
+    ///
+    /// Call this before the node's first step. Like the start itself, it takes time linear in the length of the log.
     pub fn started(&mut self, ledger: &mut Ledger, raft: &Raft) {
         let id = raft.id();
         let is_new = self.known(id).is_none();
@@ -213,12 +217,12 @@ impl Consensus {
         }
     }
 
-    /// A node starts a new life with an empty disk: it has promised nothing.
+    /// Forgets a node's history, so that it can start with an empty disk as a new node.
     pub fn replaced(&mut self, id: NodeId) {
         self.hosts[super::place(id)] = None;
     }
 
-    /// A node cannot start with what a crash has left on its disk.
+    /// Records a violation because a node could not start from the state that a crash left on its disk.
     pub fn start_refused(&mut self, ledger: &mut Ledger, id: NodeId, why: &str) {
         let words = format!("{id} cannot start after a crash: {why}");
         ledger.check(Invariant::StateOrdering, Some(Finding::of(id, words)));

@@ -10,12 +10,13 @@ use crate::Invariant;
 /// So many leaders are kept, at least: no node wins in a term that all running nodes have left behind.
 const LEADERS: usize = 256;
 
-/// Something that may call for elections.
+/// A fault or other event that can justify new elections.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Disturbance {
-    /// It is over: a node was restarted, the links are whole again, a node campaigned.
+    /// A disturbance that is already over, such as a restart, a healed link or a requested election.
     Passing,
-    /// It lasts until a passing one is told: a node is down, a link is cut or loses messages.
+    /// An ongoing fault, such as a node that is down or a link that loses messages. It lasts until you report
+    /// [`Disturbance::Passing`].
     Lasting,
 }
 
@@ -151,7 +152,7 @@ impl Consensus {
         self.leaders = self.leaders.split_off(&keep_from.min(left_behind));
     }
 
-    /// Something happens to the cluster that may call for elections.
+    /// Records a fault or other event that can justify new elections.
     pub fn disturbed(&mut self, now: Micros, disturbance: Disturbance) {
         self.churn.quiet_since = match disturbance {
             Disturbance::Passing => Some(now),
@@ -159,21 +160,23 @@ impl Consensus {
         };
     }
 
-    /// An operator asks for an election: a node is to stand, or a leader to hand over. Others may follow
-    /// from it for a while, and a node that was to lead by an earlier wish need not do so.
+    /// Records that an operator requested an election or a leadership transfer.
+    ///
+    /// Further elections are tolerated for a while, and an earlier transfer no longer has to complete.
     pub fn election_asked(&mut self, now: Micros) {
         self.called(now);
         self.transfer = None;
         self.churn.asked_until = now + self.churn.patience.unwrap_or(Micros::ZERO);
     }
 
-    /// From now on messages or disks are slower or less reliable than the settings say, or no longer are.
-    /// Nodes that are down and links that are cut are no reason for endless elections; this is one.
+    /// Sets whether messages or disks are currently slower or less reliable than configured.
+    ///
+    /// That excuses endless elections. Nodes that are down and links that are cut do not.
     pub fn unsteady(&mut self, is_unsteady: bool) {
         self.churn.is_unsteady = is_unsteady;
     }
 
-    /// Whether an operator has asked for an election lately.
+    /// Returns whether an operator requested an election recently enough to justify elections at `now`.
     pub fn is_election_asked(&self, now: Micros) -> bool {
         now <= self.churn.asked_until && self.churn.asked_until > Micros::ZERO
     }
@@ -197,7 +200,7 @@ impl Consensus {
         ledger.check(Invariant::BoundedChurn, broken);
     }
 
-    /// The node that leads the highest term, among those that run.
+    /// Returns the running leader with the highest term, or `None` if no running node leads.
     pub fn leader(&self) -> Option<NodeId> {
         let leaders = self
             .nodes()

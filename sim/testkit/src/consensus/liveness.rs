@@ -8,18 +8,24 @@ use super::{Consensus, Finding, Host, Ledger};
 use crate::Invariant;
 
 impl Consensus {
-    /// All faults are healed and there was time enough: one member leads, the membership is not
-    /// joint, and every member runs and has the same log, all of it committed and applied. O(n).
+    /// Checks that the cluster has fully recovered. Call this when all faults are healed and enough time has passed.
+    ///
+    /// Exactly one member must lead, and the membership must not be joint. Every member must be running and have the
+    /// same log, fully committed and applied. Takes O(n) time.
     pub fn check_settled(&self, ledger: &mut Ledger) {
         ledger.check(Invariant::Liveness, self.unrest());
     }
 
-    /// Whether that is so at the moment. O(n).
+    /// Returns whether the cluster has one leader, no joint configuration, and all members running and caught up. Takes
+    /// O(n) time.
     pub fn is_settled(&self) -> bool {
         self.unrest().is_none()
     }
 
-    /// Up to where a node has committed what the group has, and not lost it since. O(1) unless it has.
+    /// Returns the highest index that the node `id` has committed and up to which its log matches the group's committed
+    /// log.
+    ///
+    /// Takes O(1) time unless the node has lost committed entries.
     pub fn kept_by(&self, id: NodeId) -> u64 {
         let host = self.host(id);
         let mut upto = host.commit_index.min(self.committed.last_index());
@@ -60,8 +66,10 @@ impl Consensus {
         members.into_iter().find_map(|id| self.lag(leader, id))
     }
 
-    /// A leader is asked to hand over to a node. It must, if the cluster has been as it is for long,
-    /// so that no node can be far behind, and stays so.
+    /// Records that a leadership transfer to the node `to` was requested.
+    ///
+    /// The transfer must succeed if the cluster has been stable long enough for all nodes to catch up, and stays
+    /// stable.
     pub fn asked_to_lead(&mut self, now: Micros, to: NodeId) {
         let settled = self.churn.patience().is_some_and(|patience| {
             now.since(self.led.unchanged_since()) > patience && self.group().is_voter(to)
@@ -83,7 +91,8 @@ impl Consensus {
         }
     }
 
-    /// A node was asked to lead, nothing was in the way, and there was time enough.
+    /// Checks that the node `to` has become the leader. Call this after an undisturbed leadership transfer has had time
+    /// to complete.
     pub fn check_transferred(&self, ledger: &mut Ledger, to: NodeId) {
         let leader = self.leader();
         let broken = (leader != Some(to)).then(|| {

@@ -44,7 +44,25 @@ pub use self::reads::Confirmation;
 /// is, it gets a snapshot. Until then its old entries are compared with no others.
 const FAR_BEHIND: u64 = 1 << 16;
 
-/// What has been seen of elections, logs, commits and disks.
+/// A checker of Raft's invariants, which observes the steps, writes and crashes of all nodes.
+///
+/// Report each node with [`Consensus::started`] before you report its steps or writes. Otherwise the checker panics.
+///
+/// ```
+/// use quorate::Micros;
+/// use quorate::raft::{Input, Raft, Restored};
+/// use quorate_testkit::{Consensus, Ledger, config, group, n};
+///
+/// let mut ledger = Ledger::default();
+/// let mut checker = Consensus::new(group(3), None);
+/// let mut raft = Raft::new(config(n(1)), Restored::fresh(group(3)), Micros::ZERO)?;
+/// checker.started(&mut ledger, &raft);
+///
+/// let effects = raft.step(Micros::ZERO, Input::Tick)?.clone();
+/// checker.stepped(&mut ledger, &raft, &effects);
+/// assert!(!ledger.is_violated());
+/// # Ok::<(), Box<dyn std::error::Error>>(())
+/// ```
 #[derive(Clone, Debug)]
 pub struct Consensus {
     /// The nodes that take part, at the place of their id.
@@ -76,8 +94,10 @@ pub struct Consensus {
 }
 
 impl Consensus {
-    /// A group that has not begun. Without any fault no term is to last shorter than `patience`
-    /// after the last disturbance; `None` if the network is never quiet.
+    /// Creates a checker for a new group with the initial membership `group`.
+    ///
+    /// `patience` is the time that elections may continue after the last fault. Pass `None` if the network is never
+    /// free of faults.
     pub fn new(group: Membership, patience: Option<Micros>) -> Self {
         let group = Arc::new(group);
         Self {
@@ -97,9 +117,9 @@ impl Consensus {
         }
     }
 
-    /// A node has taken a step. To be called before any of its effects is carried out.
+    /// Checks the invariants after a node's step. Call this before you carry out any of the effects.
     ///
-    /// O(entries and messages of the step), and O(members) for a leader that commits.
+    /// The cost is O(entries and messages of the step), plus O(members) for a leader that commits.
     pub fn stepped(&mut self, ledger: &mut Ledger, raft: &Raft, effects: &Effects) {
         let id = raft.id();
         let host = self.host_mut(id);
@@ -209,17 +229,19 @@ impl Consensus {
         hosts.filter_map(|(id, host)| Some((id, host.as_deref()?)))
     }
 
-    /// The highest index that is committed anywhere.
+    /// Returns the highest index that any node has committed.
     pub fn committed_index(&self) -> u64 {
         self.committed.last_index()
     }
 
-    /// Up to here it is no longer known what was committed: all nodes have compacted it away, or are far behind.
+    /// Returns the index up to which the checker has discarded its record of committed entries.
+    ///
+    /// Every node has compacted those entries, or is far behind.
     pub fn forgotten_index(&self) -> u64 {
         self.committed.forgotten()
     }
 
-    /// Whether the entry of this term contradicts what is committed at its index.
+    /// Returns whether the entry committed at `index` is known to have a term other than `term`.
     pub fn contradicts(&self, index: u64, term: u64) -> bool {
         let committed = self.committed.get(index);
         committed.is_some_and(|entry| entry.link.term != term)

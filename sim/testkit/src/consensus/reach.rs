@@ -21,17 +21,16 @@ use super::quorum::{is_quorum, list};
 use super::{Consensus, Finding, Ledger};
 use crate::Invariant;
 
-/// The nodes that are well, and the links between them.
+/// The current health and connectivity of a cluster's nodes.
 #[derive(Clone, Debug, PartialEq, Eq, Default)]
 pub struct Reach {
-    /// The nodes that take steps, in order.
+    /// The nodes that are running and taking steps, in ascending order.
     pub running: Vec<NodeId>,
-    /// Those of them whose disks and clocks are as they should be.
+    /// The running nodes whose disks and clocks are healthy.
     pub well: Vec<NodeId>,
-    /// Links on which messages are lost or late, one way or both, by their smaller and their greater
-    /// end, in order.
+    /// The links that lose or delay messages in either direction, as a sorted list of (lower ID, higher ID) pairs.
     pub broken: Vec<(NodeId, NodeId)>,
-    /// How often processes were started.
+    /// A count of process starts across all nodes, which changes whenever a node restarts.
     pub starts: u64,
 }
 
@@ -78,8 +77,10 @@ impl Reach {
 }
 
 impl Consensus {
-    /// Once in a while, with the reach as it is now. O(voters²), and exponential in the few voters
-    /// once there was no leader for long.
+    /// Checks that a healthy, connected quorum elects a leader in time, and that elections end. Call this periodically
+    /// with the current `reach`.
+    ///
+    /// The cost is O(voters²), and exponential in the number of voters once a leader has been missing for long.
     pub fn check_led(&mut self, ledger: &mut Ledger, reach: Reach) {
         let now = ledger.now();
         if reach != self.led.reach {
@@ -102,9 +103,13 @@ impl Consensus {
         ledger.check(Invariant::Liveness, broken);
     }
 
-    /// To be called after [`check_led`](Self::check_led), in a network whose round trips and disks are well below
-    /// the election timeout. `is_disturbed` says whether something has happened to one of these nodes, or to a link
-    /// between them, since the last call. O(voters²), and exponential in the few voters where a leader is missing.
+    /// Checks that an undisturbed quorum elects a leader within `patience`, even while other nodes have faults.
+    ///
+    /// Call this after [`check_led`](Self::check_led), and only if round trips and disk writes take much less than the
+    /// election timeout. `is_disturbed` returns whether a fault has affected the given nodes, or a link between them,
+    /// since the last call.
+    ///
+    /// The cost is O(voters²), and exponential in the number of voters while there is no leader.
     pub fn check_waiting(
         &mut self,
         ledger: &mut Ledger,
@@ -133,7 +138,7 @@ impl Consensus {
         ledger.check(Invariant::Liveness, broken);
     }
 
-    /// A node is told to stand for election, whichever leads.
+    /// Records that a node was told to start an election, which restarts the time allowed for electing a leader.
     pub fn called(&mut self, now: Micros) {
         self.led.called = now;
     }

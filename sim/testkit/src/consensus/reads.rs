@@ -5,21 +5,22 @@ use quorate_base::{Micros, NodeId};
 use super::{Consensus, Finding, Ledger};
 use crate::Invariant;
 
-/// By what a node may answer a read.
+/// The method by which a leader confirmed its leadership for a read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Confirmation {
-    /// A quorum said that it still leads.
+    /// A quorum confirmed that the node is still the leader.
     Quorum,
-    /// It trusts its lease, at this moment of the world's time.
+    /// The leader relied on its lease.
     Lease {
-        /// When it answers.
+        /// The time at which the read was served, by the simulation's global clock.
         at: Micros,
     },
 }
 
 impl Consensus {
-    /// A client asks a node to confirm a read. If it asks twice, the first time counts: the answer may
-    /// be to that.
+    /// Records that a client asked the node `id` to confirm a read.
+    ///
+    /// If the same read is requested twice, the first request counts, because the reply may belong to it.
     pub fn read_asked(&mut self, id: NodeId, read: u64) {
         let committed = self.committed.last_index();
         self.reads.entry((id, read)).or_insert(committed);
@@ -54,10 +55,10 @@ impl Consensus {
         ledger.check(Invariant::Linearizability, broken);
     }
 
-    /// A leader answers a read of its term.
+    /// Checks that a leader served a lease read only while no other node had committed in a later term.
     ///
-    /// By its lease it may do so only while no node has committed in a later term. Clocks that drift
-    /// beyond their bound break that, and a scenario that lets them drift says so.
+    /// Clocks that drift beyond their bound can violate this, and a scenario with such clocks must declare that. Reads
+    /// that a quorum confirmed are not checked here.
     pub fn read_served(
         &self,
         ledger: &mut Ledger,
