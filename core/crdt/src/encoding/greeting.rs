@@ -15,7 +15,7 @@ const GREETING: u8 = 16;
 const ANSWER: u8 = 17;
 
 impl Greeting {
-    /// The greeting as bytes.
+    /// Encodes the sync request as bytes.
     pub fn encode(&self) -> Vec<u8> {
         codec::frame(Kind::Sync, |out| {
             out.put(&[GREETING]);
@@ -27,7 +27,11 @@ impl Greeting {
         })
     }
 
-    /// Reads what [`encode`](Self::encode) wrote.
+    /// Decodes a sync request that [`encode`](Self::encode) wrote.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the bytes are corrupt, in an unsupported format, or not a sync request.
     pub fn decode(bytes: &[u8]) -> Result<Self, EncodingError> {
         let mut reader = codec::unframe(Kind::Sync, bytes)?;
         expect(&mut reader, GREETING, "a sync request")?;
@@ -46,7 +50,7 @@ impl Greeting {
 }
 
 impl Answer {
-    /// The answer as bytes.
+    /// Encodes the sync response as bytes.
     pub fn encode(&self) -> Vec<u8> {
         let news = match &self.news {
             News::Delta(delta) => delta.encode(),
@@ -55,7 +59,11 @@ impl Answer {
         put_answer(self.content, &news, self.follows.iter().copied())
     }
 
-    /// Reads what [`encode`](Self::encode) wrote.
+    /// Decodes a sync response that [`encode`](Self::encode) wrote.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the bytes are corrupt, in an unsupported format, or not a valid sync response.
     pub fn decode(bytes: &[u8]) -> Result<Self, EncodingError> {
         let mut reader = codec::unframe(Kind::Sync, bytes)?;
         expect(&mut reader, ANSWER, "a sync response")?;
@@ -77,14 +85,18 @@ impl Answer {
         })
     }
 
-    /// Whether the bytes are those of an answer, damaged or not.
+    /// Returns whether the bytes have the header of a sync response, without validating the rest.
     pub fn is_answer(bytes: &[u8]) -> bool {
         matches!(bytes, [_, _, kind, _, ANSWER, ..] if *kind == Kind::Sync as u8)
     }
 }
 
 impl News {
-    /// Reads the bytes of a delta or of a full state.
+    /// Decodes an update, which is either a delta or a full state.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the bytes are corrupt, in an unsupported format, or neither a valid delta nor a valid full state.
     pub fn decode(bytes: &[u8]) -> Result<Self, EncodingError> {
         // The third byte of a frame says what is in it.
         if bytes.get(2) == Some(&(Kind::FullState as u8)) {

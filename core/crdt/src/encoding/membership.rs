@@ -15,12 +15,16 @@ use crate::stability::is_range;
 use crate::{Entry, Epoch, Expiry, Member, PruneCertificate, ReplicaId, Table, VersionVector};
 
 impl Entry {
-    /// The entry as bytes.
+    /// Encodes the membership log entry as bytes.
     pub fn encode(&self) -> Vec<u8> {
         codec::frame(Kind::MembershipEntry, |out| put_entry(out, self))
     }
 
-    /// Reads what [`encode`](Self::encode) wrote.
+    /// Decodes a membership log entry that [`encode`](Self::encode) wrote.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the bytes are corrupt, in an unsupported format, or not a membership log entry.
     pub fn decode(bytes: &[u8]) -> Result<Self, DecodeError> {
         let mut reader = codec::unframe(Kind::MembershipEntry, bytes)?;
         let entry = read_entry(&mut reader)?;
@@ -30,12 +34,17 @@ impl Entry {
 }
 
 impl Table {
-    /// The table as bytes. Equal tables have equal bytes.
+    /// Encodes the membership table as bytes. Equal tables have equal encodings.
     pub fn encode(&self) -> Vec<u8> {
         codec::frame(Kind::Table, |out| put_table(out, self))
     }
 
-    /// Reads what [`encode`](Self::encode) wrote. Refuses a table that no log can lead to.
+    /// Decodes a membership table that [`encode`](Self::encode) wrote.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the bytes are corrupt, in an unsupported format, or describe a table that no membership log can
+    /// produce.
     pub fn decode(bytes: &[u8]) -> Result<Self, DecodeError> {
         let mut reader = codec::unframe(Kind::Table, bytes)?;
         let table = read_table(&mut reader)?;
@@ -45,12 +54,16 @@ impl Table {
 }
 
 impl PruneCertificate {
-    /// The certificate as bytes.
+    /// Encodes the certificate as bytes.
     pub fn encode(&self) -> Vec<u8> {
         codec::frame(Kind::Certificate, |out| put_certificate(out, self))
     }
 
-    /// Reads what [`encode`](Self::encode) wrote. The result is well-formed, not yet verified.
+    /// Decodes a certificate that [`encode`](Self::encode) wrote, without [verifying](Self::verify) it.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the bytes are corrupt, in an unsupported format, or not a well-formed certificate.
     pub fn decode(bytes: &[u8]) -> Result<Self, DecodeError> {
         let mut reader = codec::unframe(Kind::Certificate, bytes)?;
         let certificate = read_certificate(&mut reader)?;

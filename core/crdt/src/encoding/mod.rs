@@ -54,13 +54,13 @@ use super::{
 };
 use crate::codec::{self, DecodeError, Kind, Reader, Sink as _, put_varint};
 
-/// Why bytes are no store, delta or full state.
+/// An error from decoding a store, an update or a sync message.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum EncodingError {
-    /// They are not well-formed.
+    /// The bytes are malformed.
     #[error(transparent)]
     Decode(#[from] DecodeError),
-    /// They are, but what they say cannot be true.
+    /// The bytes are well-formed, but their content is inconsistent or cannot be accepted.
     #[error(transparent)]
     Content(#[from] ApplyError),
 }
@@ -73,8 +73,9 @@ type ReadText = for<'a> fn(
 ) -> Result<Texts, ApplyError>;
 
 impl Store {
-    /// The state alone: the epoch, the context, and what is live. Equal states have equal bytes,
-    /// whichever replica holds them and whatever it has pruned; different ones have different bytes.
+    /// Encodes only the replicated state: the epoch, the version vector and the live events.
+    ///
+    /// Two stores have equal encodings exactly if their states are equal, regardless of their IDs and of pruning.
     pub fn encode_state(&self) -> Vec<u8> {
         let mut copies = Vec::new();
         let live = LiveDots::of_store(self, &mut copies);
@@ -86,8 +87,10 @@ impl Store {
         codec::mark_text(frame, !self.texts.is_empty())
     }
 
-    /// Everything, for a disk: the replica's id and whether it is used up, the membership table, the
-    /// state, the floor and the journal.
+    /// Encodes the whole store for saving to disk.
+    ///
+    /// This includes the replica's ID and whether it is still usable, the membership table, the state, the pruning
+    /// horizon and the tombstones.
     pub fn encode(&self) -> Vec<u8> {
         self.encode_image(&LiveDots::of_store(self, &mut Vec::new()))
     }
@@ -119,17 +122,24 @@ impl Store {
         codec::mark_text(frame, !self.texts.is_empty())
     }
 
-    /// The same in fewer bytes, where paths or payloads repeat themselves, and never in more. All that reads the one
-    /// reads the other; versions without this method refuse it as an unknown format.
+    /// Encodes the store like [`encode`](Self::encode), but compresses repeated paths and payloads.
+    ///
+    /// The result is never larger, and every function that reads `encode`'s output reads it too. Versions without this
+    /// method reject it as an unknown format.
     pub fn encode_compact(&self) -> Vec<u8> {
         codec::compact(self.encode())
     }
 
-    /// Reads what [`encode`](Self::encode) wrote, and goes on under an id that was never used:
-    /// [`ReplicaId::fresh`] makes one. What was shown to others and not saved can so do no harm.
+    /// Restores a saved store under a new, unused replica ID.
     ///
-    /// An id that the state has events of is refused with [`ApplyError::OwnEventsAhead`]: draw another
-    /// one. Under a membership table the new id waits to be admitted.
+    /// Pass the output of [`encode`](Self::encode), and an ID from [`ReplicaId::fresh`]. The new ID makes this safe
+    /// even if events were sent to peers but not saved. If the store has a membership table, the new ID waits to be
+    /// admitted.
+    ///
+    /// # Errors
+    ///
+    /// Fails if [`decode`](Self::decode) fails. Returns [`ApplyError::OwnEventsAhead`] if the saved state has events
+    /// from `replica` or lists it as a member: generate another ID.
     pub fn load(bytes: &[u8], replica: ReplicaId) -> Result<Self, EncodingError> {
         Self::decode(bytes)?.continued_as(replica)
     }
@@ -147,9 +157,16 @@ impl Store {
         Ok(self)
     }
 
-    /// Reads what [`encode`](Self::encode) wrote, of this version or an older one, and goes on under the
-    /// same id. That is for the only program that goes on from this state, and only if it holds all that
-    /// was ever shown to others; [`load`](Self::load) needs neither.
+    /// Restores a saved store under its original replica ID.
+    ///
+    /// Reads the output of [`encode`](Self::encode) from this version or an older one. Use it only if no other process
+    /// continues from this state, and the state includes every event that was ever sent to peers. Otherwise, use
+    /// [`load`](Self::load).
+    ///
+    /// # Errors
+    ///
+    /// Fails if the bytes are corrupt, in an unsupported format or not a valid store, or if they contain text, which
+    /// requires a `Doc`.
     pub fn decode(bytes: &[u8]) -> Result<Self, EncodingError> {
         Self::decode_with(
             bytes,
@@ -219,20 +236,24 @@ impl Store {
 }
 
 impl Delta {
-    /// The delta as bytes that stand alone. Within a [`Session`] it takes fewer.
+    /// Encodes the delta as a self-contained message. A [`Session`] encodes a stream of deltas in fewer bytes.
     pub fn encode(&self) -> Vec<u8> {
         let frame = codec::frame(Kind::Delta, |out| self.put(out));
         codec::mark_text(frame, self.live.iter().any(LiveEvent::is_text))
     }
 
-    /// Exact bytes of the encoded delta, without its frame.
+    /// Returns the exact size of the encoded delta in bytes, excluding the frame's header and checksum.
     pub fn encoded_len(&self) -> usize {
         let mut bytes = Vec::new();
         self.put(&mut bytes);
         bytes.len()
     }
 
-    /// Reads what [`encode`](Self::encode) wrote, of this version or an older one.
+    /// Decodes a delta that [`encode`](Self::encode) wrote, in this version or an older one.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the bytes are corrupt, in an unsupported format, or not a valid delta.
     pub fn decode(bytes: &[u8]) -> Result<Self, EncodingError> {
         let (version, mut reader) = codec::unframe_any(Kind::Delta, bytes)?;
         if version > 1
@@ -280,20 +301,24 @@ impl Delta {
 }
 
 impl FullState {
-    /// The full state as bytes.
+    /// Encodes the full state as bytes.
     pub fn encode(&self) -> Vec<u8> {
         let frame = codec::frame(Kind::FullState, |out| self.put(out));
         codec::mark_text(frame, self.live.iter().any(LiveEvent::is_text))
     }
 
-    /// Exact bytes of the encoded full state, without its frame.
+    /// Returns the exact size of the encoded full state in bytes, excluding the frame's header and checksum.
     pub fn encoded_len(&self) -> usize {
         let mut bytes = Vec::new();
         self.put(&mut bytes);
         bytes.len()
     }
 
-    /// Reads what [`encode`](Self::encode) wrote, of this version or an older one.
+    /// Decodes a full state that [`encode`](Self::encode) wrote, in this version or an older one.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the bytes are corrupt, in an unsupported format, or not a valid full state.
     pub fn decode(bytes: &[u8]) -> Result<Self, EncodingError> {
         let (version, mut reader) = codec::unframe_any(Kind::FullState, bytes)?;
         let sender = read_replica(&mut reader)?;

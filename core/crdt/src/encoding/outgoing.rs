@@ -14,18 +14,20 @@ use crate::codec::{self, Kind, put_varint};
 use crate::greeting::{Greeting, joints};
 use crate::{Record, Store, VersionVector};
 
-/// A delta, a full state, or one of them in an answer, as bytes.
+/// An encoded update: a delta or a full state, alone or inside a sync response.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct NewsBytes {
-    /// Whether it is everything, because the journal no longer has the difference.
+    /// Whether the update is a full state rather than a delta.
     pub is_full: bool,
-    /// The bytes.
+    /// The encoded update or sync response.
     pub bytes: Vec<u8>,
 }
 
 impl Store {
-    /// The bytes of an [`answer`](Self::answer).
+    /// Answers a sync request like [`answer`](Self::answer), but returns the encoded response.
+    ///
+    /// Returns `None` if the requester lacks nothing.
     pub fn answer_bytes(&self, greeting: &Greeting) -> Option<NewsBytes> {
         if !self.has_news_for(greeting) {
             return None;
@@ -44,8 +46,10 @@ impl Store {
         })
     }
 
-    /// What a replica that has seen `since` lacks: the bytes of [`delta_since`](Self::delta_since) or, where that
-    /// or `since` is `None`, of [`full_state`](Self::full_state).
+    /// Encodes the update for a replica whose version vector is `since`.
+    ///
+    /// The update is the result of [`delta_since`](Self::delta_since). If that or `since` is `None`, it is the
+    /// [`full_state`](Self::full_state).
     pub fn news_since(&self, since: Option<&VersionVector>) -> NewsBytes {
         if !self.texts.is_empty() {
             let delta = since.and_then(|since| self.delta_since(since));

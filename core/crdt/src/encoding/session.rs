@@ -29,11 +29,27 @@ use crate::{
     ApplyError, Delta, Dot, Epoch, Live, LiveEvent, Record, ReplicaId, Store, VersionVector,
 };
 
-/// One direction of a conversation. The sender keeps one to encode, the receiver one to decode.
+/// A stateful codec that compresses a one-way stream of deltas between two replicas.
 ///
-/// Takes the memory of two version vectors. A message is refused by every receiver but the one that
-/// decoded all messages since the last start. Durability is another matter: the host sends nothing
-/// that is not durable, within a session and without.
+/// The sender keeps one session to encode, and the receiver keeps another to decode. Each message builds on the
+/// previous message, so only a receiver that has decoded every message since the last reset accepts it. A session takes
+/// the memory of two version vectors. With or without a session, send only events that are durable.
+///
+/// ```
+/// use quorate::crdt::{Path, ReplicaId, Session, Store, Write};
+/// use quorate::{Micros, NodeId};
+///
+/// let mut phone = Store::new(ReplicaId::first(NodeId(1)));
+/// let mut laptop = Store::new(ReplicaId::first(NodeId(2)));
+/// let (mut sender, mut receiver) = (Session::new(0), Session::new(0));
+/// for item in ["milk", "bread"] {
+///     phone.record(Micros(1), &Path::of([item]), Write::Put(Box::default()))?;
+///     let bytes = sender.encode_since(&phone, laptop.context()).expect("nothing was pruned");
+///     laptop.apply(&receiver.decode(&bytes)?)?;
+/// }
+/// assert_eq!(laptop.live_len(), 2);
+/// # Ok::<(), Box<dyn std::error::Error>>(())
+/// ```
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Session {
     /// Which start this is. Of two starts the one with the higher number counts.
@@ -44,35 +60,34 @@ pub struct Session {
     base: Base,
 }
 
-/// Why a message of a session was refused. The session is unchanged; the sender has to
-/// [start anew](Session::reset).
+/// An error from decoding a session message. The session is unchanged, and the sender must [reset](Session::reset).
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum SessionError {
-    /// Messages in between were lost or are late.
+    /// Earlier messages of the session were lost or have not arrived yet.
     #[error("expected message {expected}, got {found}; reset the session")]
     Gap {
-        /// The message that comes next.
+        /// The sequence number of the next expected message.
         expected: u64,
-        /// The message that came.
+        /// The sequence number of the received message.
         found: u64,
     },
-    /// The message came before, or belongs to what went before the last start.
+    /// The message is a duplicate, or was sent before the session's last reset.
     #[error("message {found} is a duplicate or late; expected {expected}")]
     Repeated {
-        /// The message that comes next.
+        /// The sequence number of the next expected message.
         expected: u64,
-        /// The message that came.
+        /// The sequence number of the received message.
         found: u64,
     },
-    /// A start that is no newer than the one in force.
+    /// The message starts a session whose generation is not newer than the current generation.
     #[error("session start {found} is not newer than the current start {current}")]
     Stale {
-        /// The start in force.
+        /// The generation of the current session.
         current: u64,
-        /// The start that came.
+        /// The generation in the received message.
         found: u64,
     },
-    /// It is damaged, of another session, or says what cannot be true.
+    /// The message is corrupt, belongs to another session, or has inconsistent content.
     #[error(transparent)]
     Encoding(EncodingError),
 }
@@ -98,11 +113,11 @@ const NEW_NAMES: u8 = 2;
 const RECORDS: u8 = 4;
 
 impl Session {
-    /// A session that begins with its first message.
+    /// Creates a session whose first message is self-contained.
     ///
-    /// The receiver refuses a start that is not newer than the last. A sender that forgets its
-    /// session, in a crash, goes on with a `generation` above all before, such as the time; or both
-    /// sides begin again, as they do on a new connection. Otherwise zero will do.
+    /// The receiver rejects a restart whose `generation` is not higher than the last. If the sender loses its session
+    /// in a crash, pass a higher `generation` than ever before, such as the current time. Alternatively, create new
+    /// sessions on both sides, as on a new connection. Otherwise, pass zero.
     pub fn new(generation: u64) -> Self {
         Self {
             generation,
@@ -111,24 +126,27 @@ impl Session {
         }
     }
 
-    /// Starts anew: the next message stands alone. For the sender, when the receiver refused
-    /// something or may have missed it.
+    /// Restarts the session, so that the next message is self-contained.
+    ///
+    /// Call it on the sender when the receiver has rejected a message or may have missed one.
     pub fn reset(&mut self) {
         if self.next > 0 {
             *self = Self::new(self.generation.saturating_add(1));
         }
     }
 
-    /// The delta as the next message to the receiver. It has to be sent, or the session reset.
+    /// Encodes a delta as the session's next message.
     ///
-    /// Starts anew by itself where the sender or the epoch changes.
+    /// You must send the message or reset the session. The session resets itself when the delta's sender or epoch
+    /// changes.
     pub fn encode(&mut self, delta: &Delta) -> Vec<u8> {
         self.encode_interval(&Interval::of(delta))
     }
 
-    /// What a replica that has seen `since` lacks, as the next message to it: the bytes that
-    /// [`encode`](Self::encode) makes of the store's [`delta_since`](Store::delta_since), written from where it
-    /// lies, in half the time. `None` if the journal no longer has that.
+    /// Encodes the events that `store` has beyond `since` as the session's next message.
+    ///
+    /// The bytes are the same as from [`encode`](Self::encode) on [`delta_since`](Store::delta_since), but skipping the
+    /// copy halves the time. Returns `None` if the tombstones that the delta needs were pruned.
     pub fn encode_since(&mut self, store: &Store, since: &VersionVector) -> Option<Vec<u8>> {
         if !store.texts.is_empty() {
             return Some(self.encode(&store.delta_since(since)?));
@@ -177,15 +195,22 @@ impl Session {
         }
     }
 
-    /// Reads the next message of the sender. A newer start is taken at any time.
+    /// Decodes the session's next message into a delta. A restart with a newer generation is accepted at any time.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the message is out of order, a duplicate, corrupt, or from another session.
     pub fn decode(&mut self, bytes: &[u8]) -> Result<Delta, SessionError> {
         let mut delta = Delta::default();
         self.decode_into(bytes, &mut delta)?;
         Ok(delta)
     }
 
-    /// The same in place of an earlier delta, whose lists are used again if the message brings a single add. After an
-    /// error the delta is as it was.
+    /// Decodes the session's next message into an existing delta, reusing its buffers if the message is a single add.
+    ///
+    /// # Errors
+    ///
+    /// Fails in the same cases as [`decode`](Self::decode), and leaves `delta` unchanged.
     pub fn decode_into(&mut self, bytes: &[u8], delta: &mut Delta) -> Result<(), SessionError> {
         let frame = Frame::open(Kind::Session, bytes)?;
         let expected = self.next;

@@ -18,7 +18,7 @@ const READMIT: u8 = 4;
 const ADMISSION: u8 = 5;
 
 impl SyncMessage {
-    /// The message as bytes.
+    /// Encodes the sync message as bytes.
     pub fn encode(&self) -> Vec<u8> {
         codec::frame(Kind::Sync, |out| match self {
             Self::Ack { epoch, durable } => {
@@ -53,7 +53,11 @@ impl SyncMessage {
         })
     }
 
-    /// Reads what [`encode`](Self::encode) wrote.
+    /// Decodes a sync message that [`encode`](Self::encode) wrote.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the bytes are corrupt, in an unsupported format, or not a valid sync message.
     pub fn decode(bytes: &[u8]) -> Result<Self, EncodingError> {
         let mut reader = codec::unframe(Kind::Sync, bytes)?;
         let offset = reader.offset();

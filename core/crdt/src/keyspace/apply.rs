@@ -15,12 +15,15 @@ use crate::Micros;
 use crate::types::{counter, ew_flag, lww_register, mv_register, pn_counter};
 use crate::{Event, HybridClock, MapMut, Path, SetMut, Store, Write};
 
-/// Does an operation to the object under a key, at `now`.
+/// Applies an operation to the object under `key`, and returns the resulting event.
 ///
-/// `None` if nothing would change, which is no event: a removal of what is not there, an increment
-/// by zero. On an error, store and clock are as they were. `clock` is the keyspace's own, one for all
-/// keys: [`clock_of`](super::clock_of) makes it, and [`observe`](super::observe) keeps it above what
-/// others wrote.
+/// Returns `None` if nothing changes, as when you remove an absent element or increment by zero. Use one `clock` for
+/// all keys: create it with [`clock_of`](super::clock_of), and pass merged events to [`observe`](super::observe).
+///
+/// # Errors
+///
+/// Fails if the key is reserved, its type does not support the operation, a limit is exceeded, or the replica's ID is
+/// no longer usable. The store and the clock are then unchanged.
 pub fn apply(
     registry: &Registry,
     store: &mut Store,

@@ -32,15 +32,17 @@ const UNTAG: u8 = 9;
 const DELETE: u8 = 10;
 
 impl Operation {
-    /// The operation as bytes. Equal operations have equal bytes.
+    /// Encodes the operation as bytes. Equal operations have equal encodings.
     pub fn encode(&self) -> Vec<u8> {
         codec::frame(codec::Kind::Operation, |out| put_operation(out, self))
     }
 
-    /// Reads what [`encode`](Self::encode) wrote.
+    /// Decodes an operation that [`encode`](Self::encode) wrote.
     ///
-    /// Refuses fields that lie deeper than a keyspace takes: [`apply`](super::apply) would refuse them
-    /// wherever they were done.
+    /// # Errors
+    ///
+    /// Fails if the bytes are corrupt, in an unsupported format or not an operation, or if fields are nested more
+    /// deeply than [`apply`](super::apply) allows.
     pub fn decode(bytes: &[u8]) -> Result<Self, DecodeError> {
         let mut reader = codec::unframe(codec::Kind::Operation, bytes)?;
         let operation = read_operation(&mut reader)?;

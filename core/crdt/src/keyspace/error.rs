@@ -8,77 +8,77 @@ use super::paths::DEPTH_MAX;
 use super::tags::TagName;
 use crate::{ClockExhausted, CounterError, StoreError, WriteError};
 
-/// Why an operation was refused. Store and clock are unchanged.
+/// An error from applying an operation to a keyspace. The store and the clock are unchanged.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum KeyspaceError {
-    /// What the key, or the field, holds has no such operation.
+    /// The type of the key or map field does not support the operation.
     #[error(
         "`{key}`: a {kind} does not support `{operation}`",
         key = .key.escape_ascii()
     )]
     WrongKind {
-        /// The key.
+        /// The key that the rejected operation targets.
         key: Vec<u8>,
-        /// What it holds; within a map, what the field holds.
+        /// The type of the key or, within a map, of the field.
         kind: KeyKind,
-        /// What was asked for.
+        /// The name of the unsupported operation.
         operation: OperationName,
     },
-    /// A [`KeyKind::Counter`] cannot be cleared or deleted, nor an object that has one.
+    /// The operation would clear or delete a [`KeyKind::Counter`], which cannot be removed.
     #[error(
         "`{}` holds a counter, which cannot be cleared or deleted; use a resettable counter",
         .key.escape_ascii()
     )]
     NotRemovable {
-        /// The key.
+        /// The key that the rejected operation targets.
         key: Vec<u8>,
     },
-    /// Keys that start with a zero byte are the keyspace's own.
+    /// The key starts with a zero byte. Such keys are reserved for internal use.
     #[error(
         "`{}` starts with a zero byte: such keys are reserved",
         .key.escape_ascii()
     )]
     Reserved {
-        /// The key.
+        /// The key that the rejected operation targets.
         key: Vec<u8>,
     },
-    /// A sum in this replica's row of a counter would not fit into 64 bits.
+    /// This replica's total of increments or decrements for a counter would overflow 64 bits.
     #[error(
         "`{key}`: {row} + {by} overflows 64 bits",
         key = .key.escape_ascii()
     )]
     Overflow {
-        /// The key.
+        /// The key that the rejected operation targets.
         key: Vec<u8>,
-        /// The sum as it is.
+        /// This replica's current total of increments or decrements.
         row: u64,
-        /// What should have been added.
+        /// The amount that could not be added.
         by: u64,
     },
-    /// The tag has the last version there is. Take it away and it starts again.
+    /// The tag has reached its maximum version number. Remove the tag to reset its version.
     #[error(
         "`{key}`: the tag {name} has reached its maximum version; remove it and set it again",
         key = .key.escape_ascii()
     )]
     VersionExhausted {
-        /// The key.
+        /// The key that the rejected operation targets.
         key: Vec<u8>,
-        /// The tag.
+        /// The name of the tag that could not be written.
         name: TagName,
     },
-    /// A field within too many maps.
+    /// The operation targets a field in maps that are nested more than 32 levels deep.
     #[error(
         "`{key}`: maps are nested more than {DEPTH_MAX} levels deep",
         key = .key.escape_ascii()
     )]
     TooDeep {
-        /// The key.
+        /// The key that the rejected operation targets.
         key: Vec<u8>,
     },
-    /// There is no stamp left for a write.
+    /// The hybrid clock has reached its maximum timestamp.
     #[error(transparent)]
     Clock(ClockExhausted),
-    /// The store refused it.
+    /// The store could not create the event.
     #[error(transparent)]
     Store(#[from] StoreError),
 }

@@ -4,9 +4,10 @@ use core::fmt;
 
 use crate::Kind;
 
-/// What a key holds. The number is its segment in the path; those of a map's kinds are the same.
+/// The CRDT type of the value under a key.
 ///
-/// Whatever it holds, it can have tags beside it.
+/// A key of any type can also have tags. The discriminant is the type's segment in event paths, and matches the
+/// corresponding [`Kind`] of a map field.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(
     feature = "serde",
@@ -15,28 +16,29 @@ use crate::Kind;
 )]
 #[repr(u8)]
 pub enum KeyKind {
-    /// A counter with an event live per increment, which can be cleared and deleted.
+    /// A counter that can be cleared and deleted, and stores one event per increment.
     ResettableCounter = Kind::Counter as u8,
-    /// A flag that an enabling wins.
+    /// An enable-wins boolean flag.
     Flag = Kind::Flag as u8,
-    /// A map of fields.
+    /// A map whose fields are nested CRDTs.
     Map = Kind::Map as u8,
-    /// A counter with a row per replica, however often it counts. It cannot be cleared or deleted: a
-    /// row that was taken away would come back with all it ever counted.
+    /// A counter that stores one entry per replica, and cannot be cleared or deleted.
+    ///
+    /// A removed entry would return with its whole total at that replica's next increment.
     Counter = b'P',
-    /// A register that the last writer wins.
+    /// A last-writer-wins register.
     #[default]
     Register = Kind::Register as u8,
     /// An add-wins set.
     Set = Kind::Set as u8,
-    /// Tags and nothing else.
+    /// An object that has only tags and no value.
     Tags = b'T',
-    /// A register that keeps what was written concurrently.
+    /// A multi-value register, which keeps all concurrently written values.
     MultiRegister = Kind::MultiRegister as u8,
 }
 
 impl KeyKind {
-    /// All of them, in the order of their bytes.
+    /// All key types, sorted by discriminant.
     pub const ALL: [Self; 8] = [
         Self::ResettableCounter,
         Self::Flag,

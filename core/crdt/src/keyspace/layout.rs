@@ -71,8 +71,9 @@ impl Layout for Keyspace<'_> {
     }
 }
 
-/// Whether a live event at this path carries the stamp of a [`HybridClock`]: a write to a register
-/// or a tag. A door that judges skew gives it to [`newest_stamp`](crate::newest_stamp).
+/// Returns whether events at this path carry a [`HybridClock`] timestamp, as writes to registers and tags do.
+///
+/// Pass this function to [`newest_stamp`](crate::newest_stamp) to check a message for clock skew.
 pub fn is_stamped(path: PathRef<'_>) -> bool {
     let mut segments = path.segments();
     segments.next();
@@ -83,7 +84,7 @@ pub fn is_stamped(path: PathRef<'_>) -> bool {
     }
 }
 
-/// The clock of a keyspace that was read from a disk: it is above every stamp in it. O(n).
+/// Creates a hybrid clock that is ahead of every timestamp in `store`, for use after loading it. O(n).
 pub fn clock_of(store: &Store) -> HybridClock {
     let mut clock = HybridClock::new();
     let stamped = store.iter().filter(|live| is_stamped(live.path));
@@ -93,7 +94,7 @@ pub fn clock_of(store: &Store) -> HybridClock {
     clock
 }
 
-/// Takes note of the stamps in a message that was joined. O(live events in it).
+/// Advances the clock past the timestamps in the events of a merged message. O(events).
 pub fn observe(clock: &mut HybridClock, live: &[LiveEvent]) {
     lww_register::observe_events(clock, live, is_stamped);
 }

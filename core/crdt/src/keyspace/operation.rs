@@ -12,66 +12,68 @@ use core::fmt;
 use super::tags::{TagName, TagValue};
 use crate::Kind;
 
-/// A change of an object. Elements, keys and values are bytes, as in the store; for typed ones see
-/// [`Element`](crate::Element).
+/// An edit to an object in a keyspace.
+///
+/// Elements, keys and values are bytes. To convert typed values, see [`Element`](crate::Element).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Operation {
     /// Adds an element to a set.
     Add {
-        /// The element.
+        /// The element to add.
         element: Vec<u8>,
     },
     /// Removes an element from a set, or a key with all its fields from a map.
     Remove {
-        /// The element or the key.
+        /// The set element or map key to remove.
         element: Vec<u8>,
     },
-    /// Takes away what was seen of the value: elements, amounts, writes, fields. Tags stay.
+    /// Removes all elements, increments, writes or fields that this replica has seen. The object's tags stay.
     Clear,
     /// Adds an amount to a counter.
     Increment {
-        /// How much; less than zero counts down.
+        /// The amount to add. A negative amount decrements the counter.
         by: i64,
     },
-    /// Writes to a register, in place of all writes seen.
+    /// Writes a value to a register, replacing all writes that this replica has seen.
     Write {
-        /// What.
+        /// The value to write.
         value: Vec<u8>,
     },
-    /// Puts a flag up.
+    /// Sets a flag to true.
     Enable,
-    /// Takes a flag down.
+    /// Sets a flag to false.
     Disable,
     /// Changes a field of a map.
     Field {
         /// The field's key.
         key: Vec<u8>,
-        /// The field's kind, which is a part of its name.
+        /// The field's CRDT type, which identifies the field together with its key.
         kind: Kind,
-        /// What is done to it. Within [`Kind::Map`] it can be another field.
+        /// The operation to apply to the field. For a [`Kind::Map`], it can be another `Field`.
         operation: Box<Operation>,
     },
-    /// Says something of the object, in place of all that was seen under this name.
+    /// Sets a tag on the object, replacing all values of that tag that this replica has seen.
     Tag {
-        /// What the tag is about.
+        /// The name of the tag to set.
         name: TagName,
-        /// What it says.
+        /// The tag's new value.
         value: TagValue,
-        /// Who or what says so, for people: a user, a scan, a rule.
+        /// A human-readable label for the tag's origin, such as a user, a scan or a rule.
         source: String,
     },
-    /// Takes a tag away.
+    /// Removes a tag from the object.
     Untag {
-        /// Which.
+        /// The name of the tag to remove.
         name: TagName,
     },
-    /// Takes away all that was seen of the object: its value and its tags. Of a field: its value.
+    /// Deletes the object's value and tags, as far as this replica has seen them. On a map field, deletes its value.
     Delete,
 }
 
 impl Operation {
-    /// The operation on a field that is reached through maps: `keys` from the outermost in, the last
-    /// one the field's own.
+    /// Wraps an operation so that it applies to a field inside nested maps.
+    ///
+    /// `keys` runs from the outermost map inwards. The last key is the field's own, and `kind` is the field's type.
     ///
     /// ```
     /// use quorate::crdt::Kind;
@@ -103,7 +105,7 @@ impl Operation {
 /// The operations by name: the same variants without what they carry, and the word for messages.
 macro_rules! names {
     ($($operation:ident $word:literal,)*) => {
-        /// The name of an [`Operation`] without what it carries.
+        /// The variant of an [`Operation`], without its arguments.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
         pub enum OperationName {
             $(
@@ -113,7 +115,7 @@ macro_rules! names {
         }
 
         impl Operation {
-            /// What it is called, for messages.
+            /// Returns the operation's name, for use in error messages.
             pub fn name(&self) -> OperationName {
                 match self {
                     $(Self::$operation { .. } => OperationName::$operation,)*

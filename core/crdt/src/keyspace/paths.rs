@@ -23,7 +23,7 @@ pub(super) fn object_path(key: &[u8]) -> Path {
     Path::of([key])
 }
 
-/// Where the value of a kind under a key lies in the store, for those who look at events.
+/// Returns the path under which the store keeps the events of a key's value of type `kind`.
 pub fn value_path(key: &[u8], kind: KeyKind) -> Path {
     Path::of([key, &[kind as u8]])
 }

@@ -12,11 +12,11 @@ use super::value::{Value, value_of};
 use crate::types::{counter, ew_flag, lww_register, mv_register, pn_counter};
 use crate::{Element, MapRef, SetRef, Store};
 
-/// The objects in a store, to be read.
+/// A read-only view of the keys, values and tags in a store.
 ///
-/// Methods with a type read what the key holds of that type, whatever the registry says: what
-/// another replica wrote under another registry can be seen. An object that was never written reads as
-/// what its type starts with. [`get`](Self::get) goes by the registry.
+/// [`get`](Self::get) reads the type that the registry assigns to a key. The typed methods ignore the registry, so they
+/// can also read values that a replica with a different registry wrote. A key that was never written has its type's
+/// initial value.
 ///
 /// ```
 /// use quorate::crdt::keyspace::{KeyKind, Keyspace, Operation, Registry, Value, apply};
@@ -34,7 +34,7 @@ use crate::{Element, MapRef, SetRef, Store};
 /// assert_eq!(keyspace.get("cart/ada"), Value::Set(vec![b"milk".to_vec()]));
 /// assert!(keyspace.keys().eq([b"cart/ada"]));
 ///
-/// // What a cart has no use for is refused, and nothing has changed.
+/// // An operation of the wrong type is rejected, and changes nothing.
 /// let count = Operation::Increment { by: 1 };
 /// let refused = apply(&registry, &mut store, &mut clock, Micros(2), b"cart/ada", &count);
 /// assert_eq!(refused.unwrap_err().to_string(), "`cart/ada`: a set does not support `increment`");
@@ -47,76 +47,78 @@ pub struct Keyspace<'a> {
 }
 
 impl<'a> Keyspace<'a> {
-    /// The objects in `store`, whose kinds `registry` tells.
+    /// Creates a view of `store` that takes each key's type from `registry`.
     pub fn new(store: &'a Store, registry: &'a Registry) -> Self {
         Self { store, registry }
     }
 
-    /// What the key holds, by the registry.
+    /// Returns the CRDT type that the registry assigns to `key`.
     pub fn kind_of(self, key: impl AsRef<[u8]>) -> KeyKind {
         self.registry.kind_of(key)
     }
 
-    /// Whether anything is there under the key: a value or a tag. O(log n).
+    /// Returns whether `key` has a value or a tag. O(log n).
     pub fn contains(self, key: impl AsRef<[u8]>) -> bool {
         let key = key.as_ref();
         !is_reserved(key) && self.store.is_live_under(&object_path(key))
     }
 
-    /// The keys under which anything is, in order. O(log n) each, however much an object holds.
+    /// Returns all keys that have a value or a tag, in order. O(log n) per key, regardless of the object's size.
     pub fn keys(self) -> impl Iterator<Item = Vec<u8>> + 'a {
         self.keys_under([])
     }
 
-    /// Those of the keys that start with these bytes. O(log n) each.
+    /// Returns the keys that start with `prefix`, in order. O(log n) per key.
     pub fn keys_under(self, prefix: impl AsRef<[u8]>) -> impl Iterator<Item = Vec<u8>> + 'a {
         keys_under(self.store, prefix.as_ref())
     }
 
-    /// What the key holds, as a whole, by the registry.
+    /// Returns a copy of the whole value under `key`, as the type that the registry assigns to it.
     pub fn get(self, key: impl AsRef<[u8]>) -> Value {
         let key = key.as_ref();
         value_of(self.store, key, self.registry.kind_of(key))
     }
 
-    /// The set under the key.
+    /// Returns a read-only view of the set under `key`.
     pub fn set<E: Element>(self, key: impl AsRef<[u8]>) -> SetRef<'a, E> {
         SetRef::new(self.store, value_path(key.as_ref(), KeyKind::Set))
     }
 
-    /// The counter under the key. O(replicas that counted).
+    /// Returns the value of the counter under `key`. O(replicas that changed it).
     pub fn counter(self, key: impl AsRef<[u8]>) -> i128 {
         pn_counter::value(self.store, &value_path(key.as_ref(), KeyKind::Counter))
     }
 
-    /// The resettable counter under the key. O(increments since it was cleared).
+    /// Returns the value of the resettable counter under `key`. O(increments since it was cleared).
     pub fn resettable_counter(self, key: impl AsRef<[u8]>) -> i128 {
         let path = value_path(key.as_ref(), KeyKind::ResettableCounter);
         counter::value(self.store, &path)
     }
 
-    /// What the last writer wrote under the key; `None` also if that is no `V`.
+    /// Returns the value of the last-writer-wins register under `key`, or `None` if it is unset or not a valid `V`.
     pub fn register<V: Element>(self, key: impl AsRef<[u8]>) -> Option<V> {
         lww_register::value(self.store, &value_path(key.as_ref(), KeyKind::Register))
     }
 
-    /// What was written concurrently under the key, in the order of bytes. What is no `V` is skipped.
+    /// Returns the concurrent values of the multi-value register under `key`, sorted by their bytes.
+    ///
+    /// Values that are not a valid `V` are skipped.
     pub fn multi_register<V: Element>(self, key: impl AsRef<[u8]>) -> Vec<V> {
         let path = value_path(key.as_ref(), KeyKind::MultiRegister);
         mv_register::values(self.store, &path)
     }
 
-    /// Whether the flag under the key is up.
+    /// Returns whether the flag under `key` is enabled.
     pub fn flag(self, key: impl AsRef<[u8]>) -> bool {
         ew_flag::is_enabled(self.store, &value_path(key.as_ref(), KeyKind::Flag))
     }
 
-    /// The map under the key.
+    /// Returns a read-only view of the map under `key`.
     pub fn map<K: Element>(self, key: impl AsRef<[u8]>) -> MapRef<'a, K> {
         MapRef::new(self.store, value_path(key.as_ref(), KeyKind::Map))
     }
 
-    /// What a tag of the object says, by the mode of its name; `None` if it has no such tag.
+    /// Returns an object's tag, with concurrent writes resolved by its merge mode, or `None` if there is no such tag.
     ///
     /// ```
     /// use quorate::crdt::keyspace::{
@@ -139,14 +141,14 @@ impl<'a> Keyspace<'a> {
     /// say(&mut right, Micros(7), ["green", "blue"])?;
     /// left.apply_full(&right.full_state())?;
     ///
-    /// // Both facts are there. By default the last one shows; lists can be united.
+    /// // Both writes are kept. By default the latest wins; `Union` combines the lists.
     /// let shown = |store: &Store| Keyspace::new(store, &registry).tag("image", &colour).unwrap();
     /// assert_eq!(shown(&left).value(), Some(&TagValue::list(["green", "blue"])));
     /// let scope = TagScope::Name(colour.clone());
     /// set_merge_mode(&mut left, &mut HybridClock::new(), Micros(9), &scope, MergeMode::Union)?;
     /// assert_eq!(shown(&left).value(), Some(&TagValue::list(["blue", "green", "red"])));
     ///
-    /// // The mode travels with the facts.
+    /// // The merge mode is replicated with the tags.
     /// right.apply_full(&left.full_state())?;
     /// assert_eq!(shown(&right), shown(&left));
     /// # Ok::<(), Box<dyn std::error::Error>>(())
@@ -155,23 +157,24 @@ impl<'a> Keyspace<'a> {
         tag_of(self.store, key.as_ref(), name)
     }
 
-    /// The facts behind a tag: more than one if they were said concurrently. By dot.
+    /// Returns the unresolved writes to a tag, sorted by dot. There are several if they were concurrent.
     pub fn facts(self, key: impl AsRef<[u8]>, name: &TagName) -> Vec<Fact> {
         facts_of(self.store, key.as_ref(), name)
     }
 
-    /// All tags of the object, by name.
+    /// Returns all tags of the object under `key`, sorted by name.
     pub fn tags(self, key: impl AsRef<[u8]>) -> impl Iterator<Item = (TagName, Tag)> + 'a {
         tags_of(self.store, key.as_ref())
     }
 
-    /// How tags are merged.
+    /// Returns a view of the merge modes that resolve concurrent writes to tags.
     pub fn schema(self) -> Schema<'a> {
         Schema::new(self.store)
     }
 
-    /// The keys of the objects that a query finds, in order. Looks at every object; for many queries,
-    /// keep a [`TagIndex`](super::TagIndex).
+    /// Returns the keys of the objects that match a query, in order.
+    ///
+    /// This scans every object. If you run many queries, keep a [`TagIndex`](super::TagIndex).
     pub fn find<'q>(self, query: &'q Query) -> impl Iterator<Item = Vec<u8>> + use<'a, 'q> {
         let store = self.store;
         self.keys().filter(move |key| matches(store, key, query))

@@ -12,10 +12,10 @@ use alloc::vec::Vec;
 use super::kind::KeyKind;
 use super::paths::is_reserved;
 
-/// What each key holds: what was said of exactly this key, or of the longest prefix, or a
-/// [`KeyKind::Register`].
+/// A mapping from keys and key prefixes to CRDT types.
 ///
-/// A registry is a value, not a replicated one: give every replica the same.
+/// An exact key takes precedence, then the longest matching prefix. Any other key is a [`KeyKind::Register`]. The
+/// registry is not replicated, so give every replica the same registry.
 ///
 /// ```
 /// use quorate::crdt::keyspace::{KeyKind, Registry};
@@ -36,47 +36,54 @@ pub struct Registry {
     prefixes: BTreeMap<Vec<u8>, KeyKind>,
 }
 
-/// Why a registration was refused.
+/// An error from registering the type of a key or prefix.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum RegistryError {
-    /// The key, or the prefix, was registered with another kind before.
+    /// The key or prefix is already registered with a different type.
     #[error(
         "`{}` is registered as a {registered} and cannot be a {requested}",
         .name.escape_ascii()
     )]
     Conflict {
-        /// The key or prefix.
+        /// The key or prefix that could not be registered.
         name: Vec<u8>,
-        /// What it is.
+        /// The type that is already registered.
         registered: KeyKind,
-        /// What it was to be.
+        /// The type that could not be registered.
         requested: KeyKind,
     },
-    /// Keys that start with a zero byte are the keyspace's own.
+    /// The key or prefix starts with a zero byte. Such keys are reserved for internal use.
     #[error(
         "`{}` starts with a zero byte: such keys are reserved",
         .name.escape_ascii()
     )]
     Reserved {
-        /// The key or prefix.
+        /// The key or prefix that could not be registered.
         name: Vec<u8>,
     },
 }
 
 impl Registry {
-    /// Every key holds a register.
+    /// Creates an empty registry, in which every key holds a last-writer-wins register.
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// Says what exactly this key holds. The same again is fine, another kind is refused.
+    /// Registers the CRDT type of one exact key. Registering the same type again has no effect.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the key starts with a zero byte, or is already registered with a different type.
     pub fn key(mut self, key: impl AsRef<[u8]>, kind: KeyKind) -> Result<Self, RegistryError> {
         insert(&mut self.keys, key.as_ref(), kind)?;
         Ok(self)
     }
 
-    /// Says what keys hold that start with these bytes. The same again is fine, another kind is
-    /// refused.
+    /// Registers the CRDT type of all keys that start with `prefix`. Registering the same type again has no effect.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the prefix starts with a zero byte, or is already registered with a different type.
     pub fn prefix(
         mut self,
         prefix: impl AsRef<[u8]>,
@@ -86,7 +93,7 @@ impl Registry {
         Ok(self)
     }
 
-    /// What a key holds. O(log n) for every registered prefix that another one hides.
+    /// Returns the CRDT type of `key`. O(log n) for each registered prefix that the lookup has to skip.
     pub fn kind_of(&self, key: impl AsRef<[u8]>) -> KeyKind {
         let key = key.as_ref();
         let exact = self.keys.get(key).copied();

@@ -13,22 +13,22 @@ use super::tags::{Tag, TagName};
 use crate::types::{counter, ew_flag, lww_register, mv_register, pn_counter};
 use crate::{Kind, MapRef, Path, SetRef, Store};
 
-/// What a key holds. Elements, keys and values are bytes, in their order.
+/// An owned copy of the value under a key. Elements, map keys and values are bytes, in sorted order.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Value {
     /// The elements of a set.
     Set(Vec<Vec<u8>>),
-    /// The sum of a counter, of either kind.
+    /// The value of a counter or a resettable counter.
     Counter(i128),
-    /// What the last writer wrote.
+    /// The value of a last-writer-wins register, or `None` if it is unset.
     Register(Option<Vec<u8>>),
-    /// What was written concurrently.
+    /// The concurrently written values of a multi-value register.
     MultiRegister(Vec<Vec<u8>>),
-    /// Whether a flag is up.
+    /// The state of a flag: `true` if it is enabled.
     Flag(bool),
     /// The fields of a map.
     Map(BTreeMap<(Vec<u8>, Kind), Value>),
-    /// What is said of an object that has nothing but tags.
+    /// The tags of an object that has only tags, by name.
     Tags(BTreeMap<TagName, Tag>),
 }
 

@@ -11,47 +11,51 @@ use core::fmt;
 use super::{Epoch, Expiry, Member, Table};
 use crate::{ReplicaId, VersionVector};
 
-/// One change of the membership, as the log carries it.
+/// An entry of the membership log: one change to the set of replicas in a cluster.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Entry {
-    /// The replica no longer takes part. Entering the table that this makes is what freezes it:
-    /// after that nothing comes in from it, or from a replica that has not entered.
+    /// Excludes a replica from the cluster, as the first step of retiring it.
+    ///
+    /// After a member applies this entry, it accepts nothing from that replica, or from any replica that has not
+    /// applied the entry.
     Fence {
-        /// Who.
+        /// The replica to exclude.
         replica: ReplicaId,
     },
-    /// What is seen of a fenced replica is agreed.
+    /// Fixes the final event count of a fenced replica, so that version vectors can omit that replica.
     ///
-    /// A conditional commit: only by [`Acks::closable`](crate::Acks::closable) is it known
-    /// that every active replica holds exactly these events, and only as long as the epoch lasts.
+    /// This is a conditional commit. Only [`Acks::closable`](crate::Acks::closable) establishes that every active
+    /// replica has exactly these events, and its result is valid only within one epoch.
     Close {
-        /// Who.
+        /// The fenced replica to close.
         replica: ReplicaId,
-        /// How many of its events every active replica durably holds.
+        /// The number of the fenced replica's events that every active replica has stored durably.
         at: u64,
-        /// The epoch from within which they said so.
+        /// The epoch in which the active replicas reported that event count.
         epoch: Epoch,
     },
-    /// A replica comes back, or comes for the first time.
+    /// Admits a new or returning replica to the cluster.
     Readmit {
-        /// Who. If it was closed it is reopened at what was agreed.
+        /// The replica to admit. A closed replica is reopened at its agreed event count.
         replica: ReplicaId,
-        /// What it has seen, expanded by its own table; empty if it is new. Whatever this names
-        /// beyond the agreement is reopened, or fenced if it was never admitted.
+        /// The joining replica's version vector, including closed replicas, or an empty vector if it is new.
+        ///
+        /// Any other replica for which it has more than the agreed events, or that was never admitted, becomes fenced.
         seen: VersionVector,
     },
-    /// The number of a closed replica is given up, and with it the means to tell what of its events
-    /// was agreed.
+    /// Drops a closed replica's event count from the membership table, so that its ID can never return.
+    ///
+    /// Afterwards, members cannot tell which of its events were agreed.
     Expire {
-        /// Who.
+        /// The closed replica to expire.
         replica: ReplicaId,
-        /// Why that may be.
+        /// The reason for expiring the replica.
         expiry: Expiry,
     },
 }
 
 impl Entry {
-    /// Whom it is about.
+    /// Returns the replica whose membership this entry changes.
     pub fn replica(&self) -> ReplicaId {
         match self {
             Self::Fence { replica }
@@ -62,101 +66,102 @@ impl Entry {
     }
 }
 
-/// Why an entry makes no table. The table stays as it was.
+/// The reason why a membership table rejected a log entry. The table is unchanged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum EntryRefused {
-    /// There is no list to change.
+    /// The table has no member list to change.
     #[error("there is no membership table to change")]
     Unmanaged,
-    /// Indices of the log only grow.
+    /// The entry's log index is not greater than the table's epoch.
     #[error("entry {index} is not newer than epoch {epoch}")]
     EpochNotAbove {
-        /// The index of the entry.
+        /// The entry's index in the membership log.
         index: Epoch,
-        /// The epoch of the table.
+        /// The current epoch of the membership table.
         epoch: Epoch,
     },
     /// The replica was never admitted.
     #[error("{replica} was never admitted")]
     UnknownReplica {
-        /// The replica.
+        /// The replica named in the rejected entry.
         replica: ReplicaId,
     },
-    /// Only an active replica can be fenced.
+    /// The replica to fence is not active.
     #[error("{replica} is {member}; only an active replica can be fenced")]
     NotActive {
-        /// The replica.
+        /// The replica named in the rejected entry.
         replica: ReplicaId,
-        /// What it is.
+        /// The replica's current membership status.
         member: Member,
     },
-    /// No other replica would be left that can hand over the state, so none could ever return or join.
+    /// Fencing the replica would leave no active member that can supply the state to joining replicas.
     #[error("cannot fence {replica}: it is the last active replica known to hold the state")]
     LastActive {
-        /// The replica.
+        /// The replica named in the rejected entry.
         replica: ReplicaId,
     },
-    /// Only a fenced replica can be closed.
+    /// The replica to close is not fenced.
     #[error("{replica} is {member}; only a fenced replica can be closed")]
     NotFenced {
-        /// The replica.
+        /// The replica named in the rejected entry.
         replica: ReplicaId,
-        /// What it is.
+        /// The replica's current membership status.
         member: Member,
     },
-    /// The reports behind the close are void: the table has changed since.
+    /// The acknowledgements behind a close entry are from a different epoch, so they are no longer valid.
     #[error(
         "the reports for closing {replica} are from epoch {taken_in}, not {epoch}; collect them \
          again"
     )]
     StaleClose {
-        /// The replica.
+        /// The replica named in the rejected entry.
         replica: ReplicaId,
-        /// The epoch of the reports.
+        /// The epoch in which the acknowledgements were collected.
         taken_in: Epoch,
-        /// The epoch of the table.
+        /// The current epoch of the membership table.
         epoch: Epoch,
     },
-    /// Only a closed replica can expire.
+    /// The replica to expire is not closed.
     #[error("{replica} is {member}; only a closed replica can expire")]
     NotClosed {
-        /// The replica.
+        /// The replica named in the rejected entry.
         replica: ReplicaId,
-        /// What it is.
+        /// The replica's current membership status.
         member: Member,
     },
-    /// The replica takes part already, and its vector names nothing beyond the agreement.
+    /// The replica to admit is already active, and its version vector requires no replica to be reopened.
     #[error("{replica} is already active")]
     AlreadyActive {
-        /// The replica.
+        /// The replica named in the rejected entry.
         replica: ReplicaId,
     },
-    /// The replica expired, so it is not known where to reopen it. It needs a new incarnation.
+    /// The replica to admit has expired, and must use a new replica ID.
     #[error("{replica} has expired; use a new replica ID")]
     Expired {
-        /// The replica.
+        /// The replica named in the rejected entry.
         replica: ReplicaId,
     },
-    /// The vector names events of a replica that an operator discarded. The one who returns has
-    /// to drop them first, by starting anew, and to report the loss.
+    /// The replica to admit has events from a replica that an operator discarded.
     ///
-    /// So it is also if these events were agreed, because that cannot be told: the number that would
-    /// say so is what the expiry gave up. Refused without need, a replica loses what it alone had;
-    /// admitted without right, it differs from the others for ever, as a removal among those events
-    /// has killed here what they go on to show. Who wants to be exact leaves the replica closed: that
-    /// costs an integer in the table, and a replica that holds no more than was agreed may return.
+    /// The returning replica must drop them by starting again with an empty state, and report the loss.
+    ///
+    /// This applies even if those events were agreed, because the expiry dropped the count that would show it. A
+    /// needless refusal loses the events that only the returning replica had. A wrong admission makes it diverge
+    /// permanently, because a removal among those events may have removed data that the other members keep. To avoid
+    /// both, leave the replica closed instead of expiring it. That costs one integer in the table, and lets a replica
+    /// return if it has no more than the agreed events.
     #[error(
         "{replica} holds {seen} events from the discarded replica {discarded}; drop them first"
     )]
     HoldsDiscarded {
-        /// Who wants to return.
+        /// The replica that requests admission.
         replica: ReplicaId,
-        /// Whose events it still holds.
+        /// The discarded replica whose events the requester still has.
         discarded: ReplicaId,
-        /// How many.
+        /// The number of the discarded replica's events that the requester has.
         seen: u64,
     },
-    /// No active replica could hand over the state.
+    /// The cluster has no active replica that can supply the state to a joining replica.
     #[error("no active replica can supply the state")]
     NobodyActive,
 }
@@ -165,12 +170,17 @@ pub enum EntryRefused {
 type Changes = Vec<(ReplicaId, Member)>;
 
 impl Table {
-    /// The table that the entry at `index` of the log makes of this one.
+    /// Returns the membership table that results from applying the log entry at `index`.
     ///
-    /// A pure function of the log: replicas that have read it as far have the same table. The indices
-    /// of membership entries need not be contiguous. O(listed + entries of the vector).
+    /// The result depends only on the log, so replicas that have read up to the same index have the same table. The
+    /// indices of membership entries need not be contiguous. O(listed replicas + entries of the version vector).
     ///
-    /// It takes what a log already holds. [`check`](Self::check) says whether an entry should get there.
+    /// Use this method for entries that are already in the log. Call [`check`](Self::check) before you append an entry.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the table is unmanaged, `index` is not above its epoch, or the entry is invalid for the members'
+    /// current status. See [`EntryRefused`].
     pub fn apply(&self, index: Epoch, entry: &Entry) -> Result<Self, EntryRefused> {
         let changes = self.changes(index, entry)?;
         let mut members = self.members.clone().unwrap_or_default();
@@ -181,19 +191,17 @@ impl Table {
         })
     }
 
-    /// Whether an entry may be appended to the log while this is the newest table. A host asks before it
-    /// appends an entry of its own or one that a replica proposed.
+    /// Checks whether an entry may be appended to the membership log while this is the newest table.
     ///
-    /// Refuses what [`apply`](Self::apply) would refuse, so that the log does not grow by it, and one
-    /// thing more. A replica that was admitted is active at once, but it can hand over nothing until it has
-    /// joined the state of a member. If the last members that can are fenced before that, all replicas wait
-    /// for each other, for good. So a fence needs another active replica that is known to have `entered`
-    /// this table; [`Acks::entered`](crate::Acks::entered) of any member lists those. A fence that is
-    /// refused as [`LastActive`](EntryRefused::LastActive) may be tried again when other replicas have
-    /// reported, which takes a round or two.
+    /// Call it before you append any entry, your own or one that a replica proposed. If an earlier entry is appended
+    /// but not yet committed, check against the table that results from that entry.
     ///
-    /// An entry that was appended and is not committed yet makes a table, too: the next one is checked
-    /// against that.
+    /// An admitted replica is active at once, but cannot supply the state until it has merged a member's state. If the
+    /// last members with the state are fenced before then, all replicas wait for each other forever. A fence therefore
+    /// requires another active replica that is known to have `entered` this table.
+    /// [`Acks::entered`](crate::Acks::entered) on any member lists those replicas. After a
+    /// [`LastActive`](EntryRefused::LastActive) error, retry when other replicas have reported, which takes a round or
+    /// two.
     ///
     /// ```
     /// use quorate::NodeId;
@@ -211,6 +219,11 @@ impl Table {
     /// assert_eq!(last, Err(EntryRefused::LastActive { replica: a }));
     /// # Ok::<(), EntryRefused>(())
     /// ```
+    ///
+    /// # Errors
+    ///
+    /// Fails if [`apply`](Self::apply) would reject the entry, or the entry fences a replica and `entered` has no other
+    /// active replica.
     pub fn check(
         &self,
         entry: &Entry,

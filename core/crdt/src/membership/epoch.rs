@@ -2,7 +2,7 @@
 
 use core::fmt;
 
-/// The number of a membership table: the index of the log entry that made it.
+/// The version of a membership table: the index of the log entry that created it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Epoch(pub u64);

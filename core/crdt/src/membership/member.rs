@@ -4,41 +4,41 @@ use core::fmt;
 
 use super::Epoch;
 
-/// The standing of one replica in a table. A replica that is not listed was never admitted.
+/// The status of a replica in a membership table. A replica that is not listed was never admitted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Member {
-    /// It takes part: its messages are joined, and its reports count.
+    /// The replica is a full member: its messages are merged and its acknowledgements count.
     Active,
-    /// It no longer takes part, but the others still exchange what they hold of it. Its entry
-    /// stays in vectors.
+    /// The replica is excluded, but members still exchange its earlier events. It stays in version vectors.
     Fenced {
-        /// The table that fenced or reopened it.
+        /// The epoch in which the replica was fenced or reopened.
         since: Epoch,
     },
-    /// Every active replica has seen exactly its first `at` events. Its entry is left out of vectors.
+    /// The replica is retired, and every active replica has exactly its first `at` events. Version vectors omit it.
     Closed {
-        /// How many of its events count as seen.
+        /// The agreed number of the closed replica's events.
         at: u64,
     },
-    /// Whatever it made counts as seen, and how much that was is forgotten. It never returns
-    /// under this id.
+    /// The replica is permanently retired: all its events count as seen, and its ID can never return.
+    ///
+    /// The table no longer stores its event count.
     Expired {
-        /// What was known when the number was given up.
+        /// The reason why the replica was expired.
         expiry: Expiry,
     },
 }
 
-/// Why the number of a closed replica could be given up.
+/// The reason why a closed replica was permanently retired.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Expiry {
-    /// Nothing was lost: it stopped, handed over everything, and destroyed its state.
+    /// The replica stopped, transferred all its events and destroyed its state, so no data was lost.
     Drained,
-    /// An operator decided to do without what it may still hold. To be reported as data loss.
+    /// An operator abandoned any events that only this replica had. Report this as data loss.
     Discarded,
 }
 
 impl Member {
-    /// Whether the replica has an entry in vectors.
+    /// Returns whether the replica is active or fenced, and so appears in version vectors.
     pub const fn is_open(self) -> bool {
         matches!(self, Self::Active | Self::Fenced { .. })
     }

@@ -9,13 +9,24 @@ use alloc::collections::BTreeMap;
 use super::{Epoch, Member};
 use crate::{Dot, ReplicaId, VersionVector};
 
-/// Every replica that was ever admitted, with its standing.
+/// A membership table: every replica ever admitted to a cluster, with its status.
 ///
-/// Messages are joined only between replicas of the same epoch, from a sender that the table
-/// admits. Tables change by [`apply`](Self::apply) alone, so replicas that have read the log as
-/// far as the same entry have equal tables.
+/// Replicas merge messages only from the same epoch, and only from senders that the table admits. A table changes only
+/// through [`apply`](Self::apply), so replicas that have read the membership log up to the same entry have equal
+/// tables.
 ///
-/// Queries of one replica take O(log replicas).
+/// Looking up one replica takes O(log replicas).
+///
+/// ```
+/// use quorate::NodeId;
+/// use quorate::crdt::{Entry, Epoch, ReplicaId, Table};
+///
+/// let [a, b] = [1, 2].map(|node| ReplicaId::first(NodeId(node)));
+/// let table = Table::initial([a, b]).apply(Epoch(1), &Entry::Fence { replica: b })?;
+/// assert!(table.admits(a) && !table.admits(b));
+/// assert_eq!(table.epoch(), Epoch(1));
+/// # Ok::<(), quorate::crdt::EntryRefused>(())
+/// ```
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Table {
     /// Zero without a list.
@@ -25,9 +36,10 @@ pub struct Table {
 }
 
 impl Table {
-    /// No membership at all: every replica may send, and none ever retires. The default.
+    /// Creates a table without a member list, which accepts every sender and never retires a replica.
     ///
-    /// Without a list it is not known which replicas have to acknowledge what, so there is no frontier.
+    /// This is the default. Without a list, the replicas that must acknowledge an event are unknown, so there is no
+    /// frontier of acknowledged events.
     pub const fn unmanaged() -> Self {
         Self {
             epoch: Epoch(0),
@@ -35,7 +47,9 @@ impl Table {
         }
     }
 
-    /// The list that a cluster starts with, epoch zero. An empty list stays empty.
+    /// Creates a cluster's first membership table, at epoch zero, with the given active replicas.
+    ///
+    /// An empty table can never admit a replica.
     pub fn initial(active: impl IntoIterator<Item = ReplicaId>) -> Self {
         let members = active
             .into_iter()
@@ -47,45 +61,45 @@ impl Table {
         }
     }
 
-    /// Its epoch.
+    /// Returns the table's epoch: the index of the log entry that created it.
     pub fn epoch(&self) -> Epoch {
         self.epoch
     }
 
-    /// Whether there is a list. Without one the table never changes.
+    /// Returns whether the table has a member list. A table without a list never changes.
     pub fn is_managed(&self) -> bool {
         self.members.is_some()
     }
 
-    /// Whether messages of the replica may be joined: it is active, or there is no list.
+    /// Returns whether messages from `replica` are accepted: it is active, or the table has no member list.
     pub fn admits(&self, replica: ReplicaId) -> bool {
         !self.is_managed() || self.is_active(replica)
     }
 
-    /// Whether the replica is listed as active: its reports count.
+    /// Returns whether `replica` is listed as an active member, whose acknowledgements count.
     pub fn is_active(&self, replica: ReplicaId) -> bool {
         self.member(replica) == Some(Member::Active)
     }
 
-    /// What is said of the replica; `None` if it is not listed.
+    /// Returns the membership status of `replica`, or `None` if it is not listed.
     pub fn member(&self, replica: ReplicaId) -> Option<Member> {
         self.members.as_ref()?.get(&replica).copied()
     }
 
-    /// Every replica listed, in order.
+    /// Returns all listed replicas with their status, sorted by ID.
     pub fn members(&self) -> impl Iterator<Item = (ReplicaId, Member)> + '_ {
         let listed = self.members.iter().flatten();
         listed.map(|(&replica, &member)| (replica, member))
     }
 
-    /// The active replicas, in order. O(listed), as the next three.
+    /// Returns the active replicas, sorted by ID. O(listed replicas).
     pub fn active(&self) -> impl Iterator<Item = ReplicaId> + '_ {
         self.members()
             .filter(|&(_, member)| member == Member::Active)
             .map(|(replica, _)| replica)
     }
 
-    /// The fenced replicas, in order, with the table that fenced or reopened each.
+    /// Returns the fenced replicas, sorted by ID, each with the epoch that fenced or reopened it. O(listed replicas).
     pub fn fenced(&self) -> impl Iterator<Item = (ReplicaId, Epoch)> + '_ {
         self.members().filter_map(|(replica, member)| match member {
             Member::Fenced { since } => Some((replica, since)),
@@ -93,7 +107,7 @@ impl Table {
         })
     }
 
-    /// The closed replicas, in order, with how many events of each are agreed.
+    /// Returns the closed replicas, sorted by ID, each with its agreed event count. O(listed replicas).
     pub fn closed(&self) -> impl Iterator<Item = (ReplicaId, u64)> + '_ {
         self.members().filter_map(|(replica, member)| match member {
             Member::Closed { at } => Some((replica, at)),
@@ -101,7 +115,7 @@ impl Table {
         })
     }
 
-    /// The expired replicas, in order, with what each expiry meant.
+    /// Returns the expired replicas, sorted by ID, each with the reason for its expiry. O(listed replicas).
     pub fn expired(&self) -> impl Iterator<Item = (ReplicaId, super::Expiry)> + '_ {
         self.members().filter_map(|(replica, member)| match member {
             Member::Expired { expiry } => Some((replica, expiry)),
@@ -109,7 +123,7 @@ impl Table {
         })
     }
 
-    /// How many events of the replica are agreed seen; `None` unless it is closed.
+    /// Returns the agreed event count of a closed replica, or `None` if the replica is not closed.
     pub fn closed_at(&self, replica: ReplicaId) -> Option<u64> {
         match self.member(replica)? {
             Member::Closed { at } => Some(at),
@@ -117,20 +131,21 @@ impl Table {
         }
     }
 
-    /// Whether the replica has an entry in vectors: it is active or fenced, or there is no list.
+    /// Returns whether `replica` appears in version vectors: it is active or fenced, or the table has no member list.
     pub fn is_open(&self, replica: ReplicaId) -> bool {
         !self.is_managed() || self.member(replica).is_some_and(Member::is_open)
     }
 
-    /// Whether a replica of this epoch with this vector has seen the event.
+    /// Returns whether a version vector of this epoch includes the event `dot`.
     ///
-    /// Of a replica that was never admitted, nothing has been seen, whatever the vector says.
+    /// Events of a replica that was never admitted count as unseen, regardless of the vector.
     pub fn seen(&self, dot: Dot, vector: &VersionVector) -> bool {
         dot.counter <= self.seen_upto(dot.replica, vector)
     }
 
-    /// How many of a replica's events a vector of this epoch has seen; of an expired one, all there
-    /// can be.
+    /// Returns how many of `replica`'s events a version vector of this epoch includes.
+    ///
+    /// Returns the agreed count for a closed replica, and `u64::MAX` for an expired replica.
     pub fn seen_upto(&self, replica: ReplicaId, vector: &VersionVector) -> u64 {
         match self.member(replica) {
             Some(Member::Closed { at }) => at,
@@ -140,8 +155,9 @@ impl Table {
         }
     }
 
-    /// The vector with the closed replicas written out, so that it means the same under any
-    /// table. What an expired replica made can no longer be written. O(listed + entries).
+    /// Returns `vector` with the agreed event counts of closed replicas added, so that it is valid in any epoch.
+    ///
+    /// Expired replicas have no count to add. O(listed replicas + vector entries).
     #[must_use]
     pub fn expand(&self, vector: &VersionVector) -> VersionVector {
         let mut expanded = vector.clone();
@@ -151,10 +167,9 @@ impl Table {
         expanded
     }
 
-    /// The vector without what the table says for all: closed and expired replicas.
+    /// Returns `vector` without the entries of closed and expired replicas.
     ///
-    /// Loses nothing exactly if the vector agrees with the table: [`unagreed`](Self::unagreed)
-    /// is empty.
+    /// No information is lost if the vector agrees with the table, that is, if [`unagreed`](Self::unagreed) is empty.
     #[must_use]
     pub fn elide(&self, vector: &VersionVector) -> VersionVector {
         let agreed = |replica| self.member(replica).is_some_and(|member| !member.is_open());
@@ -164,22 +179,21 @@ impl Table {
             .collect()
     }
 
-    /// A context or a floor of this epoch as one of the next table in the log.
+    /// Converts a version vector or pruning horizon from this epoch to the `next` membership table.
     ///
-    /// One rule serves both. A replica that `next` closes leaves the vector. One that it reopens
-    /// comes back at what was agreed: that much has been seen, and that much of its journal was
-    /// dropped when it was closed. A floor that came back at zero would claim a journal that
-    /// no replica has.
+    /// A replica that `next` closes leaves the vector. A replica that it reopens returns at its agreed event count:
+    /// those events have been seen, and their tombstones were dropped when it was closed. A horizon that returned at
+    /// zero would claim tombstones that no replica has.
     #[must_use]
     pub fn carry(&self, vector: &VersionVector, next: &Self) -> VersionVector {
         next.elide(&self.expand(vector))
     }
 
-    /// What an expanded vector has seen beyond the agreement: of closed replicas more than was
-    /// agreed, and of replicas that were never admitted anything at all.
+    /// Returns the entries of an expanded version vector that include events the cluster has not agreed on.
     ///
-    /// A replica that is being readmitted may join a full state only if this is empty for what
-    /// it would have seen afterwards; otherwise it has to ask again. O(entries · log listed).
+    /// These are closed replicas with more than their agreed event count, and replicas that were never admitted. A
+    /// returning replica may merge a full state only if the merged vector has no such entries. Otherwise it must
+    /// request readmission again. O(vector entries · log listed replicas).
     pub fn unagreed<'a>(
         &'a self,
         expanded: &'a VersionVector,

@@ -9,33 +9,34 @@ use crate::{ApplyError, EntryRefused, ReplicaId, SyncMessage};
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Alarm {
-    /// A message came under the id of the replica that received it. Another process goes on from the same
-    /// saved state, or the network returns messages to their sender.
+    /// The replica received a message sent under its own ID.
     ///
-    /// If more events are `claimed` than were `made` here, it is certain: another process uses the id, or
-    /// this one was rolled back. The id is then used up, as
-    /// [`Store::is_superseded`](crate::Store::is_superseded) says, and
-    /// [`Store::reincarnate`](crate::Store::reincarnate) goes on under another.
+    /// Either another process started from the same saved state, or the network returns messages to their sender.
+    ///
+    /// If `claimed` exceeds `made`, another process certainly uses the ID, or this replica was rolled back.
+    /// [`Store::is_superseded`](crate::Store::is_superseded) then returns `true`. Call
+    /// [`Store::reincarnate`](crate::Store::reincarnate) to switch to a new ID.
     OwnId {
-        /// The id.
+        /// This replica's ID.
         replica: ReplicaId,
-        /// How many of its events the message counts.
+        /// The number of this replica's events according to the message.
         claimed: u64,
-        /// How many were made here.
+        /// The number of events that this replica has created.
         made: u64,
     },
-    /// A member says that this replica cannot take part as it is, and will never be able to. What it
-    /// holds is still there, to be exported.
+    /// A member permanently refused to admit this replica in its current state. You can still export its data.
     Refused {
-        /// The member.
+        /// The member that refused the admission.
         by: ReplicaId,
-        /// Why.
+        /// The reason for the refusal.
         reason: EntryRefused,
     },
-    /// This replica has asked to be taken in for so many rounds, and no member has done it. Its contacts
-    /// have left, or the membership log stands still. Said after 64 rounds, and each time they double.
+    /// No member has admitted this replica, despite many requests.
+    ///
+    /// Its contacts have left, or the membership log is stalled. Raised after 64 sync rounds, and each time that number
+    /// doubles.
     Unanswered {
-        /// The rounds.
+        /// The number of sync rounds in which the replica has requested admission.
         rounds: u64,
     },
 }

@@ -8,52 +8,58 @@ use crate::Rule;
 use crate::keyspace::Registry;
 use crate::{PruneOptions, ReplicaId, Store};
 
-/// How a replica behaves.
+/// The sync, pruning and size settings of a [`Replica`](crate::Replica).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ReplicaConfig {
-    /// Which key holds which type. The same at every replica, or each shows something else.
+    /// The CRDT type of each key. Use the same registry on every replica, or they will read different values.
     pub registry: Registry,
-    /// How often it tells others what it has. Each round is drawn from half to one and a half of
-    /// it, so that replicas do not move in step.
+    /// The average time between sync rounds.
+    ///
+    /// Each interval is random, between 0.5 and 1.5 times this value, so that replicas do not sync in lockstep.
     pub sync_interval: Micros,
-    /// How many peers it tells per round, and how many it sends a fresh local event.
+    /// The number of peers to contact in each sync round, and to send each new local event to.
     pub fanout: usize,
-    /// About how many events one delta carries at most. More of them come in parts, one per round trip.
+    /// The approximate maximum number of events in a delta. Larger deltas are sent in batches, one per round trip.
     ///
-    /// Between two parts a reader may see an effect before its cause: a post, and not yet the removal of a
-    /// member that the author of the post had seen. What always holds is that the events of one replica
-    /// come in their order, and that whatever was removed or overwritten does not show beside the event
-    /// that did it. Parts cannot be small and causal at once: a removed element has to come together with
-    /// its removal, that with all that its author had seen, and this is mostly everything.
+    /// Between two batches, a reader may see an effect before its cause: for example, a post, but not yet the removal
+    /// of a member that the post's author had seen. Two guarantees always hold. Each replica's events arrive in order,
+    /// and a removed or overwritten value is never visible together with the event that superseded it. Batches cannot
+    /// be both small and causal: a removed element must arrive with its removal, and the removal with everything its
+    /// author had seen, which is usually the whole delta.
     ///
-    /// With `usize::MAX` at every replica no delta is cut, and then a replica shows at every moment only
-    /// what has all its causes. A message that is too long for a link travels as
-    /// [`Fragments`](crate::codec::Fragments).
+    /// With `usize::MAX` on every replica, no delta is split and reads are causally consistent. Send a message that is
+    /// too long for a link as [`Fragments`](crate::codec::Fragments).
     pub batch_events: usize,
-    /// How many events wait for others that they build on. They are dropped, oldest first, when there
-    /// are more: nothing is lost by it, as nothing of them was acknowledged.
+    /// The maximum number of received events to buffer while their dependencies are missing.
+    ///
+    /// Above the limit, the oldest are dropped. No data is lost, because they have not been acknowledged.
     pub pending_events: usize,
-    /// How many bytes of metadata it may hold after any step: beyond, records are forgotten and then writes
-    /// refused. What others wrote is always taken in.
-    /// See [`SizeReport::metadata`](crate::SizeReport::metadata).
+    /// The maximum size of the replica's metadata after any step, in bytes, or `None` for no limit.
+    ///
+    /// Above the budget, the replica first prunes tombstones and then rejects local writes. It always accepts writes
+    /// from other replicas. See [`SizeReport::metadata`](crate::SizeReport::metadata).
     pub metadata_budget: Option<usize>,
-    /// How far ahead of the own clock a register's stamp may be before its message is refused.
+    /// The maximum time by which a received register timestamp may be ahead of the local clock.
+    ///
+    /// A message with a later timestamp is rejected.
     pub max_clock_skew: Micros,
-    /// What it prunes, and when.
+    /// The options for pruning tombstones.
     pub prune: PruneOptions,
-    /// The replicas that a newcomer asks to be admitted, and that a returning replica asks beside the
-    /// members of its last table, which may have left. A member knows the others by its table.
+    /// The replicas to ask for admission when joining or rejoining a cluster.
+    ///
+    /// A returning replica also asks the members of its last membership table, which may have left. An active member
+    /// finds its peers in its table.
     pub contacts: Vec<ReplicaId>,
-    /// Seeds its choice of peers.
+    /// The random seed for choosing peers and sync intervals.
     pub seed: u64,
-    /// The one rule this replica breaks, if any. A host lets its image of the state break it, too.
+    /// The correctness rule to disable for mutation testing, if any. Disable it in your durable copy of the store too.
     #[cfg(feature = "mutants")]
     pub broken_rule: Option<Rule>,
 }
 
 impl Default for ReplicaConfig {
-    /// Every key a register, a round every 200 ms to two peers, 4,096 events a batch, as many waiting,
-    /// no budget, an hour of skew.
+    /// Returns the defaults: every key is a register, a round every 200 ms to two peers, 4,096 events per batch, 4,096
+    /// pending events, no metadata budget, and one hour of clock skew.
     fn default() -> Self {
         Self {
             registry: Registry::new(),

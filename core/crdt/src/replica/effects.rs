@@ -11,67 +11,68 @@ use crate::{
     PruneReport, ReadmitError, ReplicaId, Stamp, StoreError, Table, VersionVector,
 };
 
-/// A change to make durable, as it has to be done again after a restart.
+/// A state change that you must make durable, and replay after a restart.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Change {
-    /// A local event.
+    /// An event created by this replica.
     Event(Event),
-    /// A delta that was joined.
+    /// A delta that was merged.
     Delta(Delta),
-    /// A full state that was joined.
+    /// A full state that was merged.
     Full(FullState),
-    /// The floor was raised.
+    /// The new pruning horizon, after tombstones were pruned.
     Floor(VersionVector),
-    /// An entry of the membership log.
+    /// A membership log entry that was applied.
     Entered {
-        /// Its index in the log.
+        /// The entry's index in the membership log.
         index: Epoch,
-        /// The entry.
+        /// The membership change that was applied.
         entry: Entry,
     },
-    /// The id is used up: a message counted events of it that were not made here.
+    /// The replica's ID became unusable, because a message had events under that ID that were not made here.
     Superseded,
-    /// The state in which this replica was readmitted.
+    /// The replica was readmitted to its cluster.
     Readmitted {
-        /// The table that has it.
+        /// The membership table that admits the replica.
         table: Arc<Table>,
-        /// The state of a member.
+        /// The full state received from a member.
         full: FullState,
     },
 }
 
-/// A numbered request to make changes durable, in order and all or nothing.
+/// A numbered request to make changes durable, in order and atomically.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Persist {
-    /// Its number; they count up by one.
+    /// The request's sequence number, which increases by one with each request.
     pub io: u64,
-    /// The changes.
+    /// The changes to write, in order.
     pub changes: Vec<Change>,
 }
 
 /// The actions to carry out after a step. The buffers are reused, so take what you need before the next step.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Effects {
-    /// Messages that are free to go now.
+    /// The messages to send now.
     pub send: Vec<Envelope>,
-    /// What has to be made durable, and reported by [`Input::Persisted`](super::Input::Persisted).
+    /// The changes to make durable. Report completion with [`Input::Persisted`](super::Input::Persisted).
     pub persist: Option<Persist>,
-    /// Entries to propose to the membership log. Proposing one twice, or late, does no harm.
+    /// The entries to propose to the membership log. Proposing an entry twice, or late, does no harm.
     pub propose: Vec<Entry>,
-    /// The event that a mutation made; `None` if it changed nothing.
+    /// The event that a mutation created, or `None` if nothing changed.
     pub event: Option<Event>,
-    /// What merges did, in their order: one message may bring what others were waiting for.
+    /// The reports of this step's merges, in order. One message can unblock several buffered deltas.
     pub merged: Vec<MergeReport>,
-    /// What a pruning did.
+    /// The result of pruning, if this step pruned tombstones.
     pub pruned: Option<PruneReport>,
-    /// Evidence for the pruning, under a membership table.
+    /// The verifiable record of this step's pruning, if the replica has a membership table.
     pub certificate: Option<PruneCertificate>,
-    /// A peer is in this epoch, which the membership log has not brought here yet.
+    /// A peer's newer epoch, which this replica has not yet reached in the membership log.
     pub behind: Option<Epoch>,
-    /// A peer with the same version vector shows something else. That is a broken invariant, here,
-    /// there or on another disk, and no synchronisation mends it.
+    /// A peer that has the same version vector but different content.
+    ///
+    /// An invariant is broken on this replica, on the peer or on another disk. Syncing cannot fix it.
     pub diverged_from: Option<ReplicaId>,
-    /// When to send the next [`Input::Tick`](super::Input::Tick).
+    /// The time at which to pass the next [`Input::Tick`](super::Input::Tick).
     pub next_deadline: Micros,
 }
 
@@ -90,68 +91,70 @@ impl Effects {
     }
 }
 
-/// Why an input was refused. The state is unchanged.
+/// The reason why a replica rejected an input or a replayed change. Its data is unchanged.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ReplicaError {
     /// The sender is not active in the membership table.
     #[error("{from} is not an active member in this epoch")]
     Stranger {
-        /// The sender.
+        /// The replica that sent the message.
         from: ReplicaId,
     },
-    /// The message was made by another replica than the one that sent it.
+    /// The sender named inside the message is not the replica that sent it.
     #[error("the message from {from} names {made_by} as its sender")]
     ForeignSender {
-        /// Who sent it.
+        /// The replica that sent the message.
         from: ReplicaId,
-        /// Who made it.
+        /// The sender named inside the message.
         made_by: ReplicaId,
     },
-    /// A message could not be joined. (A gap or another epoch is no error here.)
+    /// A received message could not be merged.
+    ///
+    /// A step does not return this error for missing dependencies or a different epoch.
     #[error(transparent)]
     Apply(#[from] ApplyError),
-    /// A register in the message was written by a clock that is too far ahead. Nothing of the message
-    /// was joined, and it is not acknowledged.
+    /// A register timestamp in the message is too far ahead of the local clock.
+    ///
+    /// The message is neither merged nor acknowledged.
     #[error(
         "a register's timestamp, {} µs, is beyond the limit of {} µs; check the clocks",
         .stamp.time.0, .limit.0
     )]
     ClockSkew {
-        /// The stamp.
+        /// The timestamp that is too far ahead.
         stamp: Stamp,
-        /// The highest that is accepted now.
+        /// The latest time that the replica currently accepts.
         limit: Micros,
     },
-    /// A mutation was refused.
+    /// The keyspace rejected a local mutation.
     #[error(transparent)]
     Keyspace(KeyspaceError),
-    /// A change does not fit the image it is redone on.
+    /// A replayed event does not fit the store's state.
     #[error(transparent)]
     Store(StoreError),
-    /// The metadata budget is used up, with everything forgotten that may be: remove something, or
-    /// raise the budget.
+    /// The metadata budget is exhausted even after pruning. Remove data or raise the budget.
     #[error(
         "{metadata} bytes of metadata cannot be pruned and the budget is {budget}; remove data \
          or raise the budget"
     )]
     OverBudget {
-        /// The metadata held that cannot be forgotten, in bytes.
+        /// The size of the metadata that cannot be pruned, in bytes.
         metadata: usize,
-        /// The budget, in bytes.
+        /// The configured metadata budget, in bytes.
         budget: usize,
     },
-    /// An entry of the membership log was not entered.
+    /// A membership log entry could not be applied.
     #[error(transparent)]
     Enter(EnterError),
     /// This replica cannot be readmitted.
     #[error(transparent)]
     Readmit(ReadmitError),
-    /// A persist was reported that was never asked for.
+    /// A write was reported as durable, but the replica never requested it.
     #[error("write {io} was reported as persisted, but the last one requested is {last}")]
     UnknownPersist {
-        /// The number reported.
+        /// The reported sequence number.
         io: u64,
-        /// The last number asked for.
+        /// The sequence number of the latest write request.
         last: u64,
     },
 }

@@ -4,56 +4,58 @@ use alloc::sync::Arc;
 
 use crate::{Delta, Epoch, FullState, ReplicaId, Table, VersionVector};
 
-/// What replicas tell each other.
+/// A message of the sync protocol between the replicas of a cluster.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum SyncMessage {
-    /// What the sender holds durably. It is an acknowledgement and a question at once.
+    /// An acknowledgement of the sender's durable events, which also requests any events that it lacks.
     Ack {
-        /// The table that the vector is read under.
+        /// The epoch of the membership table that the version vector refers to.
         epoch: Epoch,
         /// The sender's durable version vector.
         durable: VersionVector,
     },
-    /// Hashes of a sender all of whose state is durable. A replica that has the same has nothing to say; who
-    /// has not answers with an [`Ack`](Self::Ack).
+    /// Hashes of the sender's state, sent when all of that state is durable.
+    ///
+    /// A receiver with the same version vector does not reply. Any other replies with an [`Ack`](Self::Ack).
     Digest(Digest),
-    /// What the receiver lacks.
+    /// The events that the receiver lacks.
     Delta(Delta),
-    /// Everything, for a receiver below the sender's floor.
+    /// The sender's full state, for a receiver that is behind the sender's pruning horizon.
     Full(FullState),
-    /// The sender was retired, or is new, and asks to take part.
+    /// A request from a new or retired replica to join the cluster.
     Readmit {
-        /// The last table it knows that has no place for it.
+        /// The latest epoch that the sender knows to exclude it.
         since: Epoch,
-        /// What it holds, with what was agreed of closed replicas written out.
+        /// The sender's version vector, including the agreed event counts of closed replicas.
         seen: VersionVector,
     },
-    /// The state in which a readmitted replica takes part again.
+    /// The response that admits a replica, with the state that it needs to join the cluster.
     Admission {
-        /// The table that has it.
+        /// The membership table that admits the receiver.
         table: Arc<Table>,
         /// The sender's full state.
         full: FullState,
     },
 }
 
-/// A whole state in 24 bytes.
+/// A 24-byte summary of a store's state, for checking whether two replicas are in sync.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Digest {
-    /// The table.
+    /// The epoch of the store's membership table.
     pub epoch: Epoch,
     /// A hash of the version vector.
     pub context: u64,
-    /// A hash of what is live. Two replicas of one epoch with equal vectors and different live dots
-    /// have a broken invariant: synchronising cannot help them.
+    /// A hash of the live events.
+    ///
+    /// Different hashes for the same epoch and version vector indicate a broken invariant, which syncing cannot fix.
     pub live: u64,
 }
 
 /// A message and its receiver.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Envelope {
-    /// The receiver.
+    /// The replica to send the message to.
     pub to: ReplicaId,
-    /// The message.
+    /// The message to send.
     pub message: SyncMessage,
 }

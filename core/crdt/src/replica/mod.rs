@@ -68,23 +68,23 @@ use proposals::Proposals;
 /// A local edit to a [`Replica`]'s keyspace.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Mutation {
-    /// Changes the value of a key, whose type the registry says.
+    /// Applies an operation to a key, whose type the registry determines.
     Apply {
-        /// The key.
+        /// The key of the object to change.
         key: Vec<u8>,
-        /// What is done to it.
+        /// The operation to apply to the object.
         operation: Operation,
     },
-    /// Sets what becomes of tags where replicas disagree, everywhere.
+    /// Sets how all replicas resolve concurrent writes to tags.
     SetMergeMode {
-        /// Which tags.
+        /// The tag names that the merge mode applies to.
         scope: TagScope,
-        /// The mode.
+        /// The merge mode to set.
         mode: MergeMode,
     },
-    /// Takes a mode back.
+    /// Removes a tag merge mode, so that the default applies.
     ClearMergeMode {
-        /// Which tags.
+        /// The tag names that the merge mode applies to.
         scope: TagScope,
     },
 }
@@ -92,31 +92,32 @@ pub enum Mutation {
 /// An input to [`Replica::step`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Input {
-    /// The deadline of the last effects has come.
+    /// A timer tick. Pass it when [`Effects::next_deadline`] is reached.
     Tick,
-    /// A user changes something.
+    /// A local edit to the keyspace.
     Mutate(Mutation),
-    /// A message of a peer.
+    /// A message received from a peer.
     Receive {
-        /// Who sent it.
+        /// The replica that sent the message.
         from: ReplicaId,
-        /// What it says.
+        /// The received message.
         message: SyncMessage,
     },
-    /// Every change up to this number is durable.
+    /// A report that all write requests up to and including `io` are durable.
     Persisted {
-        /// The number of the persist.
+        /// The sequence number of the completed [`Persist`] request.
         io: u64,
     },
-    /// The next committed entry of the membership log. After a restart the host goes on with the entry
-    /// behind [`Store::epoch`], because what came later was not entered durably.
+    /// The next committed entry of the membership log.
+    ///
+    /// After a restart, resume with the entry after [`Store::epoch`], because later entries were not applied durably.
     Enter {
-        /// Its index in the log.
+        /// The entry's index in the membership log.
         index: Epoch,
-        /// The entry.
+        /// The committed membership change.
         entry: Entry,
     },
-    /// Prune the journal now.
+    /// A request to prune tombstones now.
     Prune,
 }
 
@@ -233,6 +234,11 @@ impl Replica {
     }
 
     /// Handles one input and returns the effects to carry out. The next step clears them.
+    ///
+    /// # Errors
+    ///
+    /// Fails if a mutation is invalid or over the metadata budget, a message or membership entry is rejected, or a
+    /// write that was never requested is reported as durable.
     pub fn step(&mut self, now: Micros, input: Input) -> Result<&mut Effects, ReplicaError> {
         self.effects.clear();
         self.pruned_from = None;
@@ -270,12 +276,12 @@ impl Replica {
         Keyspace::new(&self.store, &self.config.registry)
     }
 
-    /// The membership table in force.
+    /// Returns the current membership table.
     pub fn table(&self) -> &Table {
         self.store.table()
     }
 
-    /// What every active replica is known to hold.
+    /// Returns the durable version vectors that replicas have acknowledged in this epoch.
     pub fn acks(&self) -> &Acks {
         &self.acks
     }
@@ -290,8 +296,13 @@ impl Replica {
         &self.durable.context
     }
 
-    /// Redoes a change on a durable image, as a host does that replays its log. [`ChangeLog`] is such a log,
-    /// ready to be used.
+    /// Replays a persisted change on a store, to restore its state after a restart.
+    ///
+    /// [`ChangeLog::read`] does this for a whole log.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the change does not fit the store's state, for example because an earlier change is missing.
     pub fn redo(image: &mut Store, change: &Change) -> Result<(), ReplicaError> {
         match change {
             Change::Event(event) => image.redo_own(event).map_err(ReplicaError::Store)?,

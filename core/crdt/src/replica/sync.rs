@@ -228,7 +228,7 @@ impl Replica {
 }
 
 impl Digest {
-    /// The digest of a store. O(replicas).
+    /// Computes the digest of a store. O(replicas).
     pub fn of(store: &Store) -> Self {
         // A name and a counter rarely take more.
         let mut bytes = Vec::with_capacity(8 * store.context().len());

@@ -12,23 +12,27 @@ use super::{Timestamp, TombstoneOrSet};
 use crate::Micros;
 use crate::{Dot, OrSet, Path, ReplicaId, Replicated, StoreError};
 
-/// A set in the seed's form, and what did not fit into it.
+/// The result of exporting a set to the legacy format.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SeedExport {
-    /// The set.
+    /// The exported classic OR-Set.
     pub set: TombstoneOrSet,
-    /// Killed dots whose record does not name their element, because it was a removal of everything:
-    /// they are not among the tombstones.
+    /// The number of removed adds that have no tombstone in the export, because `clear` does not name elements.
     pub unnamed: usize,
 }
 
 impl OrSet<String> {
-    /// Takes over what is present in a set of the seed: one add of `replica` per element.
+    /// Imports the elements of a classic OR-Set, as one add by `replica` per element.
     ///
-    /// What is lost: the tags, so several adds of an element become one; the tombstones and their
-    /// times, as an absent element needs none here. Two imports are two adds: import at one replica
-    /// and let it send the elements to the others. Importing older data later brings back what was
-    /// removed since, as any add would.
+    /// Tags are not imported, so several adds of an element become one. Tombstones and their times are dropped, because
+    /// an absent element needs none here.
+    ///
+    /// Each import creates new adds, so import on one replica and sync the others from it. Importing older data later
+    /// brings back elements that were removed since, as any add would.
+    ///
+    /// # Errors
+    ///
+    /// Fails only if `replica` runs out of event counters.
     pub fn from_seed(
         now: Micros,
         replica: ReplicaId,
@@ -41,15 +45,14 @@ impl OrSet<String> {
         Ok(set)
     }
 
-    /// Writes the set in the seed's form: a tag per live dot, and a tombstone per killed dot whose
-    /// record is still in the journal. `zero` is the instant at which the host's clock read
-    /// [`Micros::ZERO`].
+    /// Exports the set as a classic OR-Set, with one tag per live add and one tombstone per removed add.
     ///
-    /// A dot always becomes the same tag, so exports of several replicas, or of one at different
-    /// times, merge in the seed as they should while the journal has not been pruned. What is lost:
-    /// the version vector; removals whose record was pruned, so a seed that still has such a tag
-    /// keeps the element; removals by [`clear`](Self::clear), which name no element. Where either
-    /// has happened, let the export replace the seed's set, not merge with it.
+    /// `zero` is the wall-clock time at which your clock read [`Micros::ZERO`].
+    ///
+    /// A dot always becomes the same tag, so exports from different replicas or times merge correctly, provided that no
+    /// tombstone was pruned. The export omits the version vector, pruned tombstones, and removals by
+    /// [`clear`](Self::clear), which name no element. A classic set that still has such a tag would keep the element.
+    /// After pruning or clearing, replace the classic set with the export instead of merging them.
     pub fn to_seed(&self, zero: Timestamp) -> SeedExport {
         let mut export = SeedExport {
             set: TombstoneOrSet::new(),

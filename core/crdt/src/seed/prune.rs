@@ -15,17 +15,16 @@ use super::tombstone_or_set::{TagSets, timestamp_key};
 use super::{Timestamp, TombstoneOrSet, TombstonePruneOptions, TombstonePruneReport};
 use crate::Compaction;
 
-/// Which removals the active nodes are known to have.
+/// A record of the tombstones that each active node is known to have, for a classic OR-Set.
 ///
-/// A node that is not listed is not waited for: a caller that forgets to list one that still holds a
-/// tag gets the tag back, without a word.
+/// Unlisted nodes are ignored. If you omit a node that still has a removed tag, that tag can return without warning.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct RemovalAcks {
     rows: BTreeMap<String, TagSets>,
 }
 
 impl RemovalAcks {
-    /// The active nodes, none of which has shown anything yet.
+    /// Creates a record for the given active nodes, with no tombstones acknowledged yet.
     pub fn of_nodes<N: Into<String>>(nodes: impl IntoIterator<Item = N>) -> Self {
         Self {
             rows: nodes
@@ -35,8 +34,8 @@ impl RemovalAcks {
         }
     }
 
-    /// Takes a state that a node has shown. Returns whether the node is an active one; the state of
-    /// any other counts for nothing.
+    /// Records that `node` has all tombstones in `state`. Returns `false`, and records nothing, if the node is not
+    /// listed.
     pub fn show(&mut self, node: &str, state: &TombstoneOrSet) -> bool {
         let Some(row) = self.rows.get_mut(node) else {
             return false;
@@ -48,7 +47,7 @@ impl RemovalAcks {
         true
     }
 
-    /// Whether every active node has shown that it has the removal.
+    /// Returns whether every active node is known to have the tombstone for this element and tag.
     pub fn cover(&self, element: &str, tag: &str) -> bool {
         self.rows.values().all(|row| has(row, element, tag))
     }
@@ -63,14 +62,14 @@ enum Verdict<'a> {
 }
 
 impl TombstoneOrSet {
-    /// Forgets removed tags by their age, as the seed does.
+    /// Prunes tombstones by age, as the legacy system does.
     ///
-    /// An element all of whose tags are removed, each for at least `age`, is forgotten. An element
-    /// with exactly one living tag and removed ones, each removed for at least `age`, keeps that
-    /// tag alone, if `compaction` says so. O(tags · log tags); enumerates first, mutates afterwards.
+    /// An element is dropped if all its tags were removed at least `age` ago. If `compaction` allows it, an element
+    /// with exactly one live tag keeps only that tag, once all its other tags were removed at least `age` ago.
+    /// O(tags · log tags).
     ///
-    /// **Not safe**: a replica that still holds a forgotten tag brings it back when it merges.
-    /// [`TombstonePruneReport::uncovered`] counts the tags for which `acks` do not exclude that.
+    /// **Not safe**: merging a replica that still has a pruned tag brings that tag back.
+    /// [`TombstonePruneReport::uncovered`] counts the tags for which `acks` does not rule that out.
     pub fn prune(
         &mut self,
         now: Timestamp,

@@ -4,20 +4,20 @@ use super::Timestamp;
 use crate::Micros;
 use crate::{Compaction, PruneOptions, PruneTrigger};
 
-/// What the seed's rule looks at.
+/// Options for pruning the tombstones of a classic OR-Set.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct TombstonePruneOptions {
-    /// The age from which removed tags go.
+    /// The minimum age of the tombstones to prune.
     pub age: Micros,
-    /// What happens to an element that is present.
+    /// Whether to prune the tombstones of elements that are still present.
     pub compaction: Compaction,
 }
 
 impl TombstonePruneOptions {
-    /// The options as the seed reads them: the age that the trigger names, and compaction.
+    /// Converts general pruning options, taking `compaction` and the age limit that `trigger` selects.
     ///
-    /// `max_tombstones` and `frontier` have no part in it. The seed has a maximum among its
-    /// pruner's options and never reads it; a frontier of event counters says nothing about tags.
+    /// `max_tombstones` is ignored, as in the legacy pruner. `frontier` is ignored because event counters say nothing
+    /// about tags.
     pub fn of(options: &PruneOptions, trigger: PruneTrigger) -> Self {
         Self {
             age: match trigger {
@@ -29,20 +29,21 @@ impl TombstonePruneOptions {
     }
 }
 
-/// What a pruning did.
+/// The result of pruning a classic OR-Set.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct TombstonePruneReport {
-    /// Tags that are gone, those in both sets counted twice.
+    /// The number of tags pruned. A tag in both the add set and the remove set counts twice.
     pub tags_removed: usize,
-    /// Elements that shrank to one tag.
+    /// The number of elements that were reduced to their one live tag.
     pub elements_compacted: usize,
-    /// Exact bytes of the JSON form before.
+    /// The size of the set's JSON before pruning, in bytes.
     pub bytes_before: usize,
-    /// Exact bytes of the JSON form after.
+    /// The size of the set's JSON after pruning, in bytes.
     pub bytes_after: usize,
-    /// When it happened.
+    /// The time of the pruning.
     pub pruned_at: Timestamp,
-    /// Removed tags that were forgotten although not every known active node has been shown to have
-    /// the removal: each may come back to life. All of them if no active nodes were given.
+    /// The number of pruned tombstones that some active node may lack, each of which could let an element return.
+    ///
+    /// If you passed no acknowledgements, this counts every pruned tombstone.
     pub uncovered: usize,
 }

@@ -7,14 +7,14 @@
 use super::TombstoneOrSet;
 use super::tombstone_or_set::TagSets;
 
-/// Exact bytes of the parts of the JSON form.
+/// The exact size of a classic OR-Set's JSON encoding in bytes, by component.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct TombstoneSize {
-    /// The object `addSet`.
+    /// The size of the `addSet` object, in bytes.
     pub add_set: usize,
-    /// The object `removeSet`.
+    /// The size of the `removeSet` object, in bytes.
     pub remove_set: usize,
-    /// The object `removeTimestamps`, or `null`.
+    /// The size of the `removeTimestamps` object, or of `null` if it is empty, in bytes.
     pub remove_timestamps: usize,
 }
 
@@ -24,14 +24,14 @@ const SHELL: usize = r#"{"addSet":,"removeSet":,"removeTimestamps":}"#.len();
 const INSTANT: usize = r#""2026-03-05T12:34:56.1200000+00:00""#.len();
 
 impl TombstoneSize {
-    /// All of it.
+    /// Returns the size of the whole JSON document, in bytes.
     pub fn total(self) -> usize {
         SHELL + self.add_set + self.remove_set + self.remove_timestamps
     }
 }
 
 impl TombstoneOrSet {
-    /// The exact bytes of its JSON form, by part. O(tags).
+    /// Returns the exact size of the set's JSON encoding in bytes, by component. O(tags).
     pub fn size(&self) -> TombstoneSize {
         let times = self.remove_timestamps.keys();
         TombstoneSize {

@@ -8,11 +8,11 @@ use super::{Timestamp, TombstonePruneOptions, TombstonePruneReport};
 use crate::{Compaction, PruneOptions};
 use crate::{Micros, Random};
 
-/// The seed's add-wins set: two sets of tags that only grow, and when each tag was removed.
+/// The classic add-wins OR-Set of strings, which keeps a tag for every add and a tombstone for every removed tag.
 ///
-/// Metadata is O(adds), not O(elements): adding an element again keeps the earlier tag, and
-/// removing it keeps its tags twice. Without pruning, merging is associative, commutative and
-/// idempotent. Pruning breaks that, see [`prune`](Self::prune).
+/// Metadata is O(adds), not O(elements): adding an element again keeps the earlier tag, and removing it stores its tags
+/// twice. Without pruning, merging is associative, commutative and idempotent. Pruning breaks that; see
+/// [`prune`](Self::prune).
 ///
 /// ```
 /// use quorate::crdt::seed::{Timestamp, TombstoneOrSet};
@@ -41,24 +41,24 @@ pub struct TombstoneOrSet {
 /// Tags by element.
 pub(super) type TagSets = BTreeMap<String, BTreeSet<String>>;
 
-/// When a merge prunes by itself.
+/// Options for the automatic pruning that a classic OR-Set does after a merge.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct TombstoneOptions {
-    /// A merge that leaves more removed tags than this prunes.
+    /// The number of tombstones above which a merge triggers pruning.
     pub auto_gc_threshold: usize,
-    /// The age from which it takes them.
+    /// The age at which automatic pruning removes a tombstone.
     pub gc_retention: Micros,
 }
 
 impl Default for TombstoneOptions {
-    /// 10,000 removed tags, a day.
+    /// Returns a threshold of 10,000 tombstones and a retention of one day.
     fn default() -> Self {
         Self::from(&PruneOptions::default())
     }
 }
 
 impl From<&PruneOptions> for TombstoneOptions {
-    /// `max_tombstones` and `retention`.
+    /// Uses `max_tombstones` as the threshold and `retention` as the age limit.
     fn from(options: &PruneOptions) -> Self {
         Self {
             auto_gc_threshold: options.max_tombstones,
@@ -67,18 +67,18 @@ impl From<&PruneOptions> for TombstoneOptions {
     }
 }
 
-/// The tag `node:` and 32 hexadecimal digits.
+/// Formats the tag that identifies an add: `node`, a colon, and `unique` as 32 hexadecimal digits.
 pub fn tag_of(node: &str, unique: u128) -> String {
     format!("{node}:{unique:032x}")
 }
 
 impl TombstoneOrSet {
-    /// An empty set with the default options.
+    /// Creates an empty set with the default options.
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// An empty set.
+    /// Creates an empty set with the given options for automatic pruning.
     pub fn with_options(options: TombstoneOptions) -> Self {
         Self {
             options,
@@ -86,14 +86,14 @@ impl TombstoneOrSet {
         }
     }
 
-    /// When a merge prunes by itself. A merge changes nothing about it.
+    /// Returns the options for automatic pruning. Merging does not change them.
     pub fn options(&self) -> TombstoneOptions {
         self.options
     }
 
-    /// Adds an element under the tag of `node` and a number that no other add has. Returns the tag.
+    /// Adds an element with a tag built from `node` and `unique`, and returns the tag.
     ///
-    /// What was there before stays: an element that is added N times has N tags.
+    /// Use a different `unique` for every add. Earlier tags stay, so an element that is added N times has N tags.
     pub fn add(&mut self, element: &str, node: &str, unique: u128) -> String {
         let tag = tag_of(node, unique);
         let tags = self.add_set.entry(element.to_string()).or_default();
@@ -101,14 +101,15 @@ impl TombstoneOrSet {
         tag
     }
 
-    /// Adds an element under a tag of random digits.
+    /// Adds an element with a randomly generated tag, and returns the tag.
     pub fn add_random(&mut self, element: &str, node: &str, random: &mut Random) -> String {
         let high = u128::from(random.next_u64()) << 64;
         self.add(element, node, high | u128::from(random.next_u64()))
     }
 
-    /// Removes an element: every tag it has here moves into the remove-set, with the time if it had
-    /// none yet. Returns how many tags died; zero if the element was not there.
+    /// Removes an element by creating a tombstone for each of its tags, and returns the number of new tombstones.
+    ///
+    /// Returns zero if the element is absent. A tombstone that has no time yet gets the time `now`.
     pub fn remove(&mut self, element: &str, now: Timestamp) -> usize {
         let Some(tags) = self.add_set.get(element) else {
             return 0;
@@ -124,14 +125,16 @@ impl TombstoneOrSet {
         removed.len() - before
     }
 
-    /// Joins another set: the union of the tags, and of the times the earlier one. If more removed
-    /// tags are left than the options allow, it prunes, and says what.
+    /// Merges another set, then prunes if the number of tombstones exceeds the threshold.
+    ///
+    /// The result has the tags of both sets, and the earlier time for each tombstone. Returns the pruning report, or
+    /// `None` if the threshold was not exceeded.
     pub fn merge(&mut self, other: &Self, now: Timestamp) -> Option<TombstonePruneReport> {
         self.join(other);
         (self.tombstones() > self.options.auto_gc_threshold).then(|| self.collect_garbage(now))
     }
 
-    /// The merge without the pruning.
+    /// Merges another set without pruning.
     pub fn join(&mut self, other: &Self) {
         join_tags(&mut self.add_set, &other.add_set);
         join_tags(&mut self.remove_set, &other.remove_set);
@@ -141,7 +144,7 @@ impl TombstoneOrSet {
         }
     }
 
-    /// Prunes what is older than `gc_retention`, as a merge above the threshold does.
+    /// Prunes tombstones that are at least `gc_retention` old, as a merge above the threshold does.
     pub fn collect_garbage(&mut self, now: Timestamp) -> TombstonePruneReport {
         let options = TombstonePruneOptions {
             age: self.options.gc_retention,
@@ -150,12 +153,12 @@ impl TombstoneOrSet {
         self.prune(now, &options, None)
     }
 
-    /// Whether the element has a tag that was not removed.
+    /// Returns whether the element is present, that is, has a tag without a tombstone.
     pub fn contains(&self, element: &str) -> bool {
         self.live_tags(element).next().is_some()
     }
 
-    /// The elements that are present, in order.
+    /// Returns the elements that are present, in order.
     pub fn iter(&self) -> impl Iterator<Item = &str> + '_ {
         self.add_set
             .keys()
@@ -163,35 +166,34 @@ impl TombstoneOrSet {
             .filter(|element| self.contains(element))
     }
 
-    /// How many elements are present. O(tags).
+    /// Returns the number of elements that are present. O(tags).
     pub fn len(&self) -> usize {
         self.iter().count()
     }
 
-    /// Whether no element is present.
+    /// Returns whether the set has no elements.
     pub fn is_empty(&self) -> bool {
         self.iter().next().is_none()
     }
 
-    /// The tags that keep an element present, in order.
+    /// Returns the element's tags that have no tombstone, in order.
     pub fn live_tags<'a>(&'a self, element: &str) -> impl Iterator<Item = &'a str> + 'a {
         let removed = self.remove_set.get(element);
         tags(&self.add_set, element)
             .filter(move |&tag| !removed.is_some_and(|removed| removed.contains(tag)))
     }
 
-    /// All tags that adds of an element made and that are remembered, in order.
+    /// Returns the tags of all adds of an element, including removed tags that have not been pruned, in order.
     pub fn add_tags<'a>(&'a self, element: &str) -> impl Iterator<Item = &'a str> + 'a {
         tags(&self.add_set, element)
     }
 
-    /// The tags of an element that were removed, in order.
+    /// Returns the element's tags that have a tombstone, in order.
     pub fn remove_tags<'a>(&'a self, element: &str) -> impl Iterator<Item = &'a str> + 'a {
         tags(&self.remove_set, element)
     }
 
-    /// When a tag was removed; [`Timestamp::MIN`] if that was not written down, so that every age is
-    /// reached.
+    /// Returns the time at which a tag was removed, or [`Timestamp::MIN`] if no time was recorded.
     pub fn removed_at(&self, element: &str, tag: &str) -> Timestamp {
         self.remove_timestamps
             .get(&timestamp_key(element, tag))
@@ -199,12 +201,12 @@ impl TombstoneOrSet {
             .unwrap_or(Timestamp::MIN)
     }
 
-    /// How many removed tags it keeps. O(elements).
+    /// Returns the number of tombstones. O(elements).
     pub fn tombstones(&self) -> usize {
         self.remove_set.values().map(BTreeSet::len).sum()
     }
 
-    /// How many of them have no time written down: the next pruning takes them.
+    /// Returns the number of tombstones without a removal time. Pruning treats them as the oldest possible.
     pub fn undated_tombstones(&self) -> usize {
         let dated = |element: &str, tag: &str| {
             self.remove_timestamps

@@ -7,11 +7,24 @@ use alloc::vec::Vec;
 
 use crate::{Epoch, Member, ReplicaId, Table, VersionVector};
 
-/// One row per replica: the last version vector it reported as *durable*, in one epoch.
+/// The latest durable version vector that each replica has acknowledged in one epoch.
 ///
-/// Within an epoch rows are joined, so reports may be lost, repeated or late; an old one never
-/// takes anything back. A new table voids all rows, and its frontier starts at nothing: a report
-/// of another epoch was made under other rules about who may still send.
+/// Acknowledgements within an epoch are merged, so they may be lost, repeated or late. A new membership table discards
+/// them all and resets the frontier, because they were made under different rules about who may send.
+///
+/// ```
+/// use quorate::NodeId;
+/// use quorate::crdt::{Acks, ReplicaId, Table, VersionVector};
+///
+/// let [a, b] = [1, 2].map(|node| ReplicaId::first(NodeId(node)));
+/// let table = Table::initial([a, b]);
+/// let mut acks = Acks::of(&table);
+/// acks.record(a, table.epoch(), &VersionVector::from_iter([(a, 5)]));
+/// acks.record(b, table.epoch(), &VersionVector::from_iter([(a, 3)]));
+///
+/// // Both replicas have stored the first three events of `a`.
+/// assert_eq!(acks.frontier(&table).get(a), 3);
+/// ```
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Acks {
     /// The epoch from within which every row was reported.
@@ -19,19 +32,18 @@ pub struct Acks {
     rows: BTreeMap<ReplicaId, VersionVector>,
 }
 
-/// Why a replica cannot be closed yet.
+/// The reason why a replica's final event count cannot be agreed yet.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NotClosable {
-    /// Only a fenced replica can be closed: the events of any other still grow.
+    /// The replica is not fenced. Only a fenced replica can be closed.
     #[error("{replica} {}", not_fenced(*.member))]
     NotFenced {
-        /// The replica.
+        /// The replica to be closed.
         replica: ReplicaId,
-        /// What it is; `None` if it was never admitted.
+        /// The replica's membership status, or `None` if it was never admitted.
         member: Option<Member>,
     },
-    /// Some active replicas have not reported from within this epoch. One that never will has
-    /// to be fenced too.
+    /// Some active replicas have sent no acknowledgement in this epoch. Fence any replica that never will.
     #[error(
         "{replica} cannot be closed yet: no report from {}",
         list(.missing, ToString::to_string)
@@ -39,10 +51,10 @@ pub enum NotClosable {
     Silent {
         /// The replica to be closed.
         replica: ReplicaId,
-        /// Who has not reported, in order.
+        /// The active replicas that have sent no acknowledgement, sorted by ID.
         missing: Vec<ReplicaId>,
     },
-    /// All reported, but some lack events that others hold. They have to synchronise.
+    /// The active replicas have different numbers of the fenced replica's events, and must sync first.
     #[error(
         "{replica} cannot be closed at {highest} yet: {}",
         list(.behind, |(reporter, lacks)| format!("{reporter} lacks {lacks}"))
@@ -50,15 +62,15 @@ pub enum NotClosable {
     Unequal {
         /// The replica to be closed.
         replica: ReplicaId,
-        /// How many of its events a replica holds.
+        /// The highest number of the fenced replica's events that any active replica has.
         highest: u64,
-        /// Who holds fewer, in order, and how many each lacks.
+        /// The active replicas that have fewer events, sorted by ID, each with the number that it lacks.
         behind: Vec<(ReplicaId, u64)>,
     },
 }
 
 impl Acks {
-    /// No reports yet, of the epoch of `table`.
+    /// Creates an empty set of acknowledgements for the epoch of `table`.
     pub fn of(table: &Table) -> Self {
         Self {
             epoch: table.epoch(),
@@ -66,7 +78,7 @@ impl Acks {
         }
     }
 
-    /// Goes on to another table, which voids all rows. An older table, or the same, does nothing.
+    /// Moves to the epoch of `table` and discards all acknowledgements. Does nothing unless `table` is newer.
     pub fn enter(&mut self, table: &Table) {
         if table.epoch() > self.epoch {
             *self = Self::of(table);
@@ -78,45 +90,47 @@ impl Acks {
         self.epoch = self.epoch.max(table.epoch());
     }
 
-    /// The epoch of the rows.
+    /// Returns the epoch that the acknowledgements belong to.
     pub fn epoch(&self) -> Epoch {
         self.epoch
     }
 
-    /// Enters a report made from within `epoch`. One of another epoch is ignored: knowing too
-    /// little is always safe.
+    /// Records that `replica` has durably stored the events in `durable`.
+    ///
+    /// An acknowledgement from another epoch is ignored, which is always safe.
     pub fn record(&mut self, replica: ReplicaId, epoch: Epoch, durable: &VersionVector) {
         if epoch == self.epoch {
             self.rows.entry(replica).or_default().join(durable);
         }
     }
 
-    /// What the replica is known to hold durably; `None` if it has not reported in this epoch.
+    /// Returns the durable version vector that `replica` has acknowledged, or `None` if it has sent none in this epoch.
     pub fn row(&self, replica: ReplicaId) -> Option<&VersionVector> {
         self.rows.get(&replica)
     }
 
-    /// The active replicas that are known to have entered the table, in order.
+    /// Returns the active replicas that have sent an acknowledgement in the table's epoch, sorted by ID.
     ///
-    /// One that was readmitted and has not joined yet is active, but cannot hand over the state
-    /// to any replica. So a replica should be fenced only while another one is among these; otherwise
-    /// no replica may be left that can bring the others on.
+    /// A readmitted replica is active before it has received the state, but cannot yet supply the state to others.
+    /// Fence a replica only while this list has another replica, or none may be left that can bring the others up to
+    /// date.
     pub fn entered<'a>(&'a self, table: &'a Table) -> impl Iterator<Item = ReplicaId> + 'a {
         table
             .active()
             .filter(|&replica| self.row_under(table, replica).is_some())
     }
 
-    /// What every active replica is known to hold: the meet of their rows.
+    /// Returns the version vector of the events that every active replica has acknowledged.
     ///
-    /// A replica without a row counts as empty, so the frontier falls when a table changes or
-    /// a replica joins; no floor falls with it. O(active²) in the number of replicas, independent
-    /// of the number of elements.
+    /// A replica without an acknowledgement counts as empty, so the frontier falls when the table changes or a replica
+    /// joins. Pruning horizons do not fall with it. O(active replicas²), independent of the number of elements.
     pub fn frontier(&self, table: &Table) -> VersionVector {
         meet(table.active().map(|replica| self.row_under(table, replica)))
     }
 
-    /// The active replica that lacks most of `context`, and how many events that is.
+    /// Returns the active replica that lacks the most events of `context`, and how many it lacks.
+    ///
+    /// Returns `None` if every active replica has acknowledged all of `context`.
     pub fn held_back_by(&self, table: &Table, context: &VersionVector) -> Option<(ReplicaId, u64)> {
         let nothing = VersionVector::new();
         table
@@ -129,12 +143,17 @@ impl Acks {
             .max_by_key(|&(replica, missing)| (missing, core::cmp::Reverse(replica)))
     }
 
-    /// How many events of a fenced replica every active one durably holds, if all hold equally
-    /// many. Then `Entry::Close` may be proposed with this number and this epoch.
+    /// Returns the final event count of a fenced replica, once all active replicas have acknowledged the same count.
     ///
-    /// In one epoch nothing of the fenced replica enters the group but what its members brought
-    /// along, so no member can hold more than the highest of them did, and none forgets. Equal
-    /// reports are therefore that highest, for ever. O(active · log listed).
+    /// You can then propose `Entry::Close` with this count and this epoch.
+    ///
+    /// Within an epoch, members can only exchange the fenced replica's events that they already had, and never lose
+    /// any. Equal acknowledgements are therefore final. O(active replicas · log listed replicas).
+    ///
+    /// # Errors
+    ///
+    /// Fails if `replica` is not fenced, an active replica has sent no acknowledgement in this epoch, or the
+    /// acknowledged counts differ.
     pub fn closable(&self, table: &Table, replica: ReplicaId) -> Result<u64, NotClosable> {
         let member = table.member(replica);
         if !matches!(member, Some(Member::Fenced { .. })) {

@@ -7,29 +7,29 @@ use super::Acks;
 use super::acks::meet;
 use crate::{Epoch, ReplicaId, Table, VersionVector};
 
-/// What a pruning forgot, and the reports by which no replica needs it.
+/// A verifiable record of a pruning, with the acknowledgements that show which tombstones no replica needs.
 ///
-/// It certifies the part of a pruning that the frontier covers. What went by age or by number
-/// beyond that is allowed too, but its price is a full state for a replica that lacks it; it is listed
-/// apart, as uncovered. Every list is sorted by replica and names none twice.
+/// It certifies the part of the pruning within the frontier, which every active replica has acknowledged. Pruning
+/// beyond that, by age or count, is also safe, but a replica that lacks those tombstones needs a full state. That part
+/// is listed separately as `uncovered`. Every list is sorted by replica and has no duplicates.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PruneCertificate {
-    /// The table under which the reports were made.
+    /// The epoch in which the acknowledgements were made.
     pub epoch: Epoch,
-    /// The durable vector of every active replica; empty if it had not reported.
+    /// The durable version vector that each active replica acknowledged, or an empty vector if it sent none.
     pub rows: Vec<(ReplicaId, VersionVector)>,
-    /// The meet of the rows.
+    /// The events that every active replica has acknowledged: the pointwise minimum of `rows`.
     pub frontier: VersionVector,
-    /// The counters over which the floor rose, as far as the frontier covers them.
+    /// The pruned ranges of event counters that lie within the frontier, by author.
     pub pruned: Vec<(ReplicaId, RangeInclusive<u64>)>,
-    /// The rest of them.
+    /// The pruned ranges of event counters that some active replica has not acknowledged, by author.
     pub uncovered: Vec<(ReplicaId, RangeInclusive<u64>)>,
 }
 
-/// What is wrong with a certificate.
+/// The reason why a prune certificate failed verification.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum CertificateError {
-    /// It speaks of another table than it is checked against.
+    /// The certificate and the membership table are from different epochs.
     #[error("the certificate is from epoch {certified}, but the table is from epoch {table}")]
     WrongEpoch {
         /// The epoch of the certificate.
@@ -37,83 +37,83 @@ pub enum CertificateError {
         /// The epoch of the table.
         table: Epoch,
     },
-    /// An active replica has no row.
+    /// The certificate has no acknowledgement for an active replica.
     #[error("{replica} is active but has no row in the certificate")]
     MissingRow {
-        /// The replica.
+        /// The active replica whose acknowledgement is missing.
         replica: ReplicaId,
     },
-    /// A row belongs to no active replica.
+    /// The certificate has an acknowledgement from a replica that is not active.
     #[error("{replica} has a row in the certificate but is not active")]
     ForeignRow {
-        /// Whose it is said to be.
+        /// The inactive replica that the certificate lists.
         replica: ReplicaId,
     },
-    /// A list is not sorted by replica, or names one twice.
+    /// A list in the certificate is not sorted by replica, or has a duplicate.
     #[error("{replica} is out of order or listed twice")]
     OutOfOrder {
-        /// The first that is not above the one before.
+        /// The first replica that is out of order or duplicated.
         replica: ReplicaId,
     },
-    /// A row claims more than its owner durably holds.
+    /// An acknowledgement in the certificate claims more events than its replica has stored durably.
     #[error(
         "the row of {owner} claims {claimed} events of {replica}, but {owner} durably holds \
          {durable}"
     )]
     RowBeyondDurable {
-        /// The owner.
+        /// The replica that the acknowledgement is attributed to.
         owner: ReplicaId,
-        /// How many events of whom it claims too many.
+        /// The author of the events whose count is overstated.
         replica: ReplicaId,
-        /// How many are claimed.
+        /// The number of events that the acknowledgement claims.
         claimed: u64,
-        /// How many the owner holds.
+        /// The number of those events that `owner` has stored durably.
         durable: u64,
     },
-    /// The frontier is not the meet of the rows.
+    /// The certificate's frontier is not the pointwise minimum of its acknowledgements.
     #[error("the frontier is {stated}, but the minimum of the rows is {meet}")]
     WrongFrontier {
-        /// What it says.
+        /// The frontier that the certificate states.
         stated: VersionVector,
-        /// What the rows give.
+        /// The frontier computed from the certificate's acknowledgements.
         meet: VersionVector,
     },
-    /// A range without a counter, or with counter zero.
+    /// A range of event counters is empty or starts at zero.
     #[error("the range of {replica} is empty or starts at zero")]
     BadRange {
-        /// Of whom.
+        /// The author of the events in the invalid range.
         replica: ReplicaId,
     },
-    /// A range said to be covered ends beyond the frontier.
+    /// A range listed as acknowledged by all replicas ends beyond the frontier.
     #[error("the certificate covers {replica} up to {upto}, but the frontier is at {frontier}")]
     BeyondFrontier {
-        /// Of whom.
+        /// The author of the events in the invalid range.
         replica: ReplicaId,
-        /// Where it ends.
+        /// The last event counter of the range.
         upto: u64,
-        /// Where the frontier is.
+        /// The frontier's event counter for `replica`.
         frontier: u64,
     },
-    /// A range said to be uncovered starts within the frontier.
+    /// A range listed as `uncovered` starts within the frontier, which all replicas have acknowledged.
     #[error(
         "the certificate lists {replica} as uncovered from {from}, but the frontier is at \
              {frontier}"
     )]
     WithinFrontier {
-        /// Of whom.
+        /// The author of the events in the invalid range.
         replica: ReplicaId,
-        /// Where it starts.
+        /// The first event counter of the range.
         from: u64,
-        /// Where the frontier is.
+        /// The frontier's event counter for `replica`.
         frontier: u64,
     },
 }
 
 impl PruneCertificate {
-    /// Certifies a pruning that raised the floor from `before` to `after`, by the reports at hand.
+    /// Creates the certificate for a pruning that raised the pruning horizon from `before` to `after`.
     ///
-    /// Certified is every counter over which the floor rose, whether or not a record was there:
-    /// a floor at `n` says that no replica will be told of any record up to `n`.
+    /// It lists every counter in between, whether or not that event had a tombstone: a horizon at `n` means that no
+    /// tombstone up to `n` will be sent to any replica.
     pub fn of(acks: &Acks, table: &Table, before: &VersionVector, after: &VersionVector) -> Self {
         let frontier = acks.frontier(table);
         let row = |replica| acks.row_under(table, replica).cloned().unwrap_or_default();
@@ -135,16 +135,20 @@ impl PruneCertificate {
         }
     }
 
-    /// Whether the frontier covers all that was forgotten: no active replica needs a full state.
+    /// Returns whether all active replicas had acknowledged everything that was pruned, so none needs a full state.
     pub fn covers_everything(&self) -> bool {
         self.uncovered.is_empty()
     }
 
-    /// Checks it against the table of its epoch and against what the owners of the rows durably
-    /// hold, as vectors of that epoch. An owner of whom nothing is known (`None`) vouches for
-    /// nothing but an empty row.
+    /// Checks the certificate against its epoch's membership table and each replica's durable version vector.
     ///
-    /// Durable vectors only grow, so a certificate that was true once stays true in its epoch.
+    /// `durable` returns a replica's vector in that epoch. `None` counts as an empty vector. Durable vectors only grow,
+    /// so a valid certificate stays valid within its epoch.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the epoch or the listed replicas do not match `table`, a row claims events that are not durable, or the
+    /// frontier or the ranges are inconsistent with the rows.
     pub fn verify(
         &self,
         table: &Table,

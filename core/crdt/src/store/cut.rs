@@ -22,11 +22,14 @@ use super::Store;
 use crate::{Delta, Dot, Record, ReplicaId, Rule, VersionVector};
 
 impl Store {
-    /// What a replica that has seen `since` lacks, or a first part of that: about `limit` events, more
-    /// if no smaller cut is sound. Text is never cut. `None` if the journal no longer says.
+    /// Returns a delta of about `limit` events for a replica whose version vector is `since`.
     ///
-    /// The receiver's next acknowledgement asks for the rest. Until that has come, it may have an event
-    /// without all that the event's author had seen. O(size of the whole delta · log of it).
+    /// The delta is larger if a smaller one would separate a removal from the event that it removes. A delta is never
+    /// split if the store has text or the delta deletes text. Returns `None` if the tombstones that it needs were
+    /// pruned.
+    ///
+    /// The receiver's next acknowledgement requests the rest. Until that arrives, the receiver may have an event
+    /// without all of its causal dependencies. O(d log d), where d is the size of the whole delta.
     pub fn batch_since(&self, since: &VersionVector, limit: usize) -> Option<Delta> {
         let whole = self.delta_since(since)?;
         if whole.upto.excess_over(&whole.since) <= limit as u64

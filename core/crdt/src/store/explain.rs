@@ -6,42 +6,42 @@ use super::{Live, Store};
 use crate::Micros;
 use crate::{Dot, Path};
 
-/// What a store can say about a path.
+/// The reason why a path has a value or has none. See [`Store::explain`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Explanation<'a> {
-    /// Something is live at or under it: by these events, made by these replicas at these times.
+    /// The path, or a path under it, has live events.
     Present {
-        /// The live dots, by path and dot.
+        /// The live events, with their authors and times, sorted by path and dot.
         dots: Vec<Live<'a>>,
     },
-    /// Nothing is live under it, and these removals are remembered; the latest first.
+    /// The path has no live events, and the store has tombstones for it.
     Removed {
-        /// The events that removed something there.
+        /// The events that removed data at, above or under the path, newest first.
         by: Vec<Removal>,
     },
-    /// Nothing is live under it and no removal is remembered, but some were forgotten: it was never
-    /// there, or its removal was pruned.
+    /// The path has no live events or tombstones: either it never existed, or its tombstone was pruned.
     Forgotten,
-    /// It was never there, as far as the events seen here go.
+    /// No event that this replica has seen wrote to the path.
     NeverSeen,
 }
 
-/// An event that removed something.
+/// A tombstone: the record of an event that removed other events.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Removal {
-    /// The event, and so who made it.
+    /// The ID of the removing event, which includes its author.
     pub dot: Dot,
-    /// When it was made, at its replica.
+    /// The time of the removal, on its author's clock.
     pub at: Micros,
-    /// The path it removed: the one asked for, one above it or one under it.
+    /// The removed path: the queried path, or a path above or under it.
     pub path: Path,
-    /// What it killed.
+    /// The IDs of the removed events.
     pub killed: Vec<Dot>,
 }
 
 impl Store {
-    /// Why something is live at or under a path, or why nothing is. O(log n + live there) if
-    /// something is, O(journal) otherwise.
+    /// Explains why a path has a value, or why it has none.
+    ///
+    /// O(log n + live events under the path) if it has a value, and O(tombstones) otherwise.
     pub fn explain<'a>(&'a self, path: &'a Path) -> Explanation<'a> {
         let dots: Vec<Live<'a>> = self.live_under(path).collect();
         if !dots.is_empty() {

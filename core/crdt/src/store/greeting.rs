@@ -10,7 +10,7 @@ use crate::greeting::{Answer, AnswerError, Greeting, News};
 use crate::{Delta, Dot, Kills, VersionVector};
 
 impl Store {
-    /// What to greet another replica with. O(replicas).
+    /// Creates a sync request, which describes this replica's version to a peer. O(replicas).
     pub fn greeting(&self) -> Greeting {
         Greeting {
             epoch: self.epoch(),
@@ -19,9 +19,10 @@ impl Store {
         }
     }
 
-    /// What the replica lacks that greets with this; `None` if there is nothing to tell it.
+    /// Answers a sync request with the events that the requester lacks, or returns `None` if it lacks none.
     ///
-    /// One that has seen the same and shows something else is told everything, so that it notices.
+    /// A requester with the same version vector but different content gets the full state, so that it detects the
+    /// conflict.
     pub fn answer(&self, greeting: &Greeting) -> Option<Answer> {
         if !self.has_news_for(greeting) {
             return None;

@@ -21,9 +21,14 @@ use crate::{
 };
 
 impl Store {
-    /// Joins a delta. Applying it again, or after a later one, changes nothing.
+    /// Merges a delta from another replica. Applying it again, or after a later delta, changes nothing.
     ///
     /// O(size of the delta · log n).
+    ///
+    /// # Errors
+    ///
+    /// Fails if the delta is invalid, depends on missing events, comes from another epoch or an inactive sender, or
+    /// reveals that this replica's ID was reused. Also fails if this replica is retired or either side has text.
     pub fn apply(&mut self, delta: &Delta) -> Result<MergeReport, ApplyError> {
         self.refuse_text(&delta.live)?;
         self.apply_events(delta)
@@ -121,9 +126,14 @@ impl Store {
         self.remember(&records);
     }
 
-    /// Joins a full state, and takes over its floor. O(n + m).
+    /// Merges another replica's full state, and raises the pruning horizon to include the sender's. O(n + m).
     ///
-    /// Without the raised floor this replica would later claim a journal that it does not have.
+    /// The horizon must rise because this replica does not receive the tombstones that the sender pruned.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the state is invalid, comes from another epoch or an inactive sender, or reveals that this replica's ID
+    /// was reused. Also fails if this replica is retired or either side has text.
     pub fn apply_full(&mut self, full: &FullState) -> Result<MergeReport, ApplyError> {
         self.refuse_text(&full.live)?;
         self.apply_full_events(full)

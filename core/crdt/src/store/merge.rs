@@ -17,11 +17,18 @@ use crate::version_vector::Bounds;
 use crate::{ApplyError, MergeReport, Path, Record, VersionVector};
 
 impl Store {
-    /// Joins all that another replica knows. The same as applying its delta, or its full state where
-    /// its journal no longer has the delta, and faster.
+    /// Merges all events of another store into this store.
     ///
-    /// O((events that are new here + what they kill) · log n). Below the other's floor, the names of all that is
-    /// live are compared as well.
+    /// The result is the same as applying the other store's delta, or its full state if the tombstones for a delta were
+    /// pruned, but this method is faster.
+    ///
+    /// O((new events + events that they supersede) · log n). If this store is behind the other's pruning horizon, the
+    /// dots of all live events are compared as well.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the epochs differ, `other` is not an active member, this replica is retired, either store has text, or
+    /// `other` has events under this replica's ID that were not made here.
     pub fn merge(&mut self, other: &Self) -> Result<MergeReport, ApplyError> {
         // Two tables of one epoch are for the checks of messages to find out, and so is a broken rule.
         let is_sound = [self.rules, other.rules] == [Rules::default(); 2];

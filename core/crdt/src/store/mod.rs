@@ -52,13 +52,29 @@ use super::{
 };
 use crate::Micros;
 
-/// The state of one replica, as a function of the events it has seen.
+/// The low-level event store that holds one replica's live events, tombstones and version vector.
 ///
-/// `Store` is pure state: it neither talks to peers nor waits for a disk. An event made here must
-/// be durable before any delta or full state that covers it is handed out (persist before
-/// expose); [`Replica`](super::Replica) keeps that order, a caller of `Store` has to.
+/// The state depends only on the set of events seen. A `Store` does no I/O. You must make a local event durable before
+/// you send any delta or full state that includes it. [`Replica`](super::Replica) enforces that order for you.
 ///
-/// Two stores are equal if they are the same replica, show the same and remember the same.
+/// Two stores are equal if they have the same replica ID, membership, version vector, live events, tombstones and
+/// pruning horizon.
+///
+/// ```
+/// use quorate::crdt::{Path, ReplicaId, Store, Write};
+/// use quorate::{Micros, NodeId};
+///
+/// let mut phone = Store::new(ReplicaId::first(NodeId(1)));
+/// let mut laptop = Store::new(ReplicaId::first(NodeId(2)));
+/// let path = Path::of(["motd"]);
+/// phone.record(Micros(1), &path, Write::Put(b"hello".to_vec().into()))?;
+///
+/// let delta = phone.delta_since(laptop.context()).expect("nothing was pruned");
+/// laptop.apply(&delta)?;
+/// assert!(laptop.is_live_under(&path));
+/// assert_eq!(laptop.context(), phone.context());
+/// # Ok::<(), Box<dyn std::error::Error>>(())
+/// ```
 #[derive(Clone, Debug)]
 pub struct Store {
     /// Whose events are made here.
@@ -89,46 +105,47 @@ enum Standing {
     Superseded,
 }
 
-/// Why a local event was refused. The state is unchanged.
+/// An error from creating or replaying a local event, or from changing the replica ID. The store is unchanged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum StoreError {
-    /// A peer holds events of this replica id that were not made here. Take a new incarnation.
+    /// A peer has events under this replica's ID that were not made here. Switch to a new replica ID.
     #[error("{replica} is in use elsewhere or was rolled back; use a new replica ID")]
     Superseded {
-        /// The id that is used up.
+        /// The replica ID that can no longer be used.
         replica: ReplicaId,
     },
-    /// The id was used before and cannot be taken.
+    /// The requested replica ID was used before.
     #[error("{replica} was used before; choose a new replica ID")]
     IdInUse {
-        /// The id.
+        /// The requested replica ID.
         replica: ReplicaId,
     },
-    /// Its counter has no number left for another event. Take a new incarnation.
+    /// The replica's event counter has reached its maximum. Switch to a new replica ID.
     #[error("{replica} has run out of event counters; use a new replica ID")]
     Exhausted {
-        /// The id that is used up.
+        /// The replica ID that has run out of event counters.
         replica: ReplicaId,
     },
-    /// The event to redo kills one that was not seen.
+    /// The replayed event removes an event that this store has not seen.
     #[error("the event removes {dot}, which is unknown")]
     KillsUnseen {
-        /// The killed event.
+        /// The ID of the unknown event.
         dot: Dot,
     },
-    /// The event to redo does not follow the last one of its replica.
+    /// The replayed event is not the next event of its author.
     #[error("{dot} is out of sequence: {seen} events of its replica are known")]
     OutOfSequence {
-        /// The event.
+        /// The ID of the replayed event.
         dot: Dot,
-        /// How many events of its replica were seen.
+        /// The number of events from the same author that the store has seen.
         seen: u64,
     },
 }
 
 impl Store {
-    /// An empty state at which `replica` makes its events, without a table of who takes
-    /// part: every sender is heard, and no replica is ever retired.
+    /// Creates an empty store that writes under the ID `replica`.
+    ///
+    /// The store has no membership table: it accepts every sender and never retires a replica.
     pub fn new(replica: ReplicaId) -> Self {
         Self {
             replica,
@@ -144,9 +161,13 @@ impl Store {
         }
     }
 
-    /// Makes an event at a path.
+    /// Creates and applies a local event that writes to or removes `path`.
     ///
-    /// `None` if nothing would change: there is nothing to remove. O(log n + killed).
+    /// Returns `None` if there is nothing to remove. O(log n + superseded events).
+    ///
+    /// # Errors
+    ///
+    /// Fails if the replica's ID is in use elsewhere or has run out of event counters.
     pub fn record(
         &mut self,
         now: Micros,
@@ -241,7 +262,11 @@ impl Store {
         ))
     }
 
-    /// Takes back an event of this replica from its own log, after a restart.
+    /// Replays one of this replica's events from its log, after a restart.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the event is not the next event of its author, or removes an event that the store has not seen.
     pub fn redo(&mut self, event: &Event) -> Result<(), StoreError> {
         let own = event.dot.replica == self.replica;
         if own && !self.keeps(Rule::CounterOutlivesEvents) && self.context.contains(event.dot) {
@@ -261,9 +286,10 @@ impl Store {
         Ok(())
     }
 
-    /// What a replica that has seen `since` lacks; `None` if the journal no longer says.
+    /// Returns the delta for a replica whose version vector is `since`.
     ///
-    /// O(replicas + size of the delta) range scans; there is no pass over the set.
+    /// Returns `None` if the tombstones that it needs were pruned. Send [`full_state`](Self::full_state) instead. Takes
+    /// O(replicas + size of the delta), without a pass over all events.
     pub fn delta_since(&self, since: &VersionVector) -> Option<Delta> {
         if !self.reaches(since) {
             return None;
@@ -299,7 +325,7 @@ impl Store {
         since.covers(&self.floor) || !self.keeps(Rule::DeltaStaysAboveFloor)
     }
 
-    /// The whole state, for a replica below the floor.
+    /// Returns the full state, for a replica that is too far behind to receive a delta.
     pub fn full_state(&self) -> FullState {
         FullState {
             sender: self.replica,
@@ -318,10 +344,10 @@ impl Store {
         live
     }
 
-    /// Raises the floor and forgets the records it covers. Returns how many.
+    /// Raises the pruning horizon, prunes the tombstones within it, and returns how many were pruned.
     ///
-    /// Changes neither what is live nor what was seen: at worst a peer is sent a full state. The
-    /// floor never leaves the context, whatever the argument.
+    /// Live events and the version vector do not change: at worst, a peer receives a full state instead of a delta. The
+    /// horizon is capped at the store's version vector.
     pub fn raise_floor(&mut self, floor: &VersionVector) -> usize {
         let before = self.journal.len();
         let floor = floor.meet(&self.context);
@@ -334,27 +360,27 @@ impl Store {
         before - self.journal.len()
     }
 
-    /// Whose events are made here.
+    /// Returns the replica ID under which this store creates events.
     pub fn replica(&self) -> ReplicaId {
         self.replica
     }
 
-    /// The membership table its vectors belong to.
+    /// Returns the epoch of the membership table that the store's version vectors refer to.
     pub fn epoch(&self) -> Epoch {
         self.table.epoch()
     }
 
-    /// Every event seen.
+    /// Returns the version vector of all events that the store has seen.
     pub fn context(&self) -> &VersionVector {
         &self.context
     }
 
-    /// Up to where the journal is no longer complete.
+    /// Returns the pruning horizon: the version vector up to which tombstones have been pruned.
     pub fn floor(&self) -> &VersionVector {
         &self.floor
     }
 
-    /// The live dots at exactly this path, by dot.
+    /// Returns the live events at exactly this path, sorted by dot.
     pub fn live_at<'a>(&'a self, path: &'a Path) -> impl Iterator<Item = Live<'a>> + Clone + 'a {
         let path = path.as_ref();
         self.live
@@ -362,18 +388,19 @@ impl Store {
             .take_while(move |live| live.path == path)
     }
 
-    /// Everything live at and under a path, by path and dot.
+    /// Returns the live events at and under a path, sorted by path and dot.
     pub fn live_under<'a>(&'a self, path: &'a Path) -> impl Iterator<Item = Live<'a>> + Clone + 'a {
         self.live.under(path.as_ref())
     }
 
-    /// Every path that something is live at, once and in order, from one on.
+    /// Returns the distinct paths that have live events, in order, starting at `path`.
     pub fn paths_from<'a>(&'a self, path: &Path) -> impl Iterator<Item = PathRef<'a>> + use<'a> {
         self.live.paths_from(path.as_ref())
     }
 
-    /// Everything live from a path on, by path and dot: where a walk that skips goes on. O(log n)
-    /// to begin.
+    /// Returns the live events at `path` and all later paths, sorted by path and dot.
+    ///
+    /// Use it to skip ahead in a traversal. The seek takes O(log n).
     pub fn live_from<'a>(
         &'a self,
         path: &Path,
@@ -381,12 +408,12 @@ impl Store {
         self.live.from(path.as_ref())
     }
 
-    /// Whether anything is live at or under a path.
+    /// Returns whether any event is live at or under a path.
     pub fn is_live_under(&self, path: &Path) -> bool {
         self.live.under(path.as_ref()).next().is_some()
     }
 
-    /// Everything live, by path and dot.
+    /// Returns all live events, sorted by path and dot.
     pub fn iter(&self) -> impl Iterator<Item = Live<'_>> + Clone + '_ {
         self.live.iter()
     }
@@ -411,22 +438,22 @@ impl Store {
         self.live.replicas()
     }
 
-    /// The dot, if it is live.
+    /// Returns the live event with this ID, or `None` if it is unknown or not live.
     pub fn get(&self, dot: Dot) -> Option<Live<'_>> {
         self.live.get(dot)
     }
 
-    /// How many dots are live.
+    /// Returns the number of live events.
     pub fn live_len(&self) -> usize {
         self.live.len()
     }
 
-    /// How many paths something is live at.
+    /// Returns the number of distinct paths that have live events.
     pub fn path_len(&self) -> usize {
         self.live.paths()
     }
 
-    /// The records kept, by dot.
+    /// Returns the tombstones that have not been pruned, sorted by dot.
     pub fn journal(&self) -> impl Iterator<Item = &Record> + Clone + '_ {
         self.journal.iter()
     }
@@ -436,14 +463,14 @@ impl Store {
         self.journal.get(dot).is_some()
     }
 
-    /// How many records are kept.
+    /// Returns the number of tombstones that have not been pruned.
     pub fn journal_len(&self) -> usize {
         self.journal.len()
     }
 
-    /// A hash of what is live, kept up to date in O(1) per change.
+    /// Returns a hash of the live events, which the store updates in O(1) per change.
     ///
-    /// Equal contexts with different hashes mean a broken invariant, not a reason to synchronise.
+    /// Equal version vectors with different hashes indicate a broken invariant, which syncing cannot fix.
     pub fn live_hash(&self) -> u64 {
         self.live.hash().wrapping_add(self.texts.totals().hash)
     }

@@ -12,35 +12,36 @@ use super::Store;
 use crate::Micros;
 use crate::{Dot, ReplicaId, VersionVector};
 
-/// Which records may go.
+/// Options that select the tombstones to prune.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PruneOptions {
-    /// The age from which an explicit call takes a record.
+    /// The age at which explicit pruning removes a tombstone.
     pub stability_threshold: Micros,
-    /// The most records that are kept, whatever their age.
+    /// The maximum number of tombstones to keep, regardless of their age.
     pub max_tombstones: usize,
-    /// The age from which the automatic pruner takes a record.
+    /// The age at which automatic pruning removes a tombstone.
     pub retention: Micros,
-    /// What becomes of an element that is present and has removed tags. It concerns the classic set
-    /// alone: here an element never has more dots than concurrent adds.
+    /// Whether to prune the removed tags of elements that are still present.
+    ///
+    /// This applies only to the classic OR-Set. In a [`Store`], an element has no more dots than concurrent adds.
     pub compaction: Compaction,
-    /// What every active replica is known to hold; records within it go whatever their age.
+    /// The version vector that every active replica is known to have. Tombstones within it are pruned at any age.
     pub frontier: Option<VersionVector>,
 }
 
-/// What becomes of an element of a [classic set](crate::seed::TombstoneOrSet) that is present and
-/// has removed tags of sufficient age.
+/// Whether a [classic OR-Set](crate::seed::TombstoneOrSet) prunes the old tombstones of elements that are still
+/// present.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Compaction {
-    /// If exactly one tag survives, all others are forgotten.
+    /// Prunes an element's removed tags if exactly one of its tags is still live.
     #[default]
     ToSurvivor,
-    /// Nothing.
+    /// Keeps all tags of elements that are present.
     Off,
 }
 
 impl Default for PruneOptions {
-    /// Five minutes, 10,000 records, a day, no frontier.
+    /// Returns a threshold of five minutes, a limit of 10,000 tombstones, a retention of one day and no frontier.
     fn default() -> Self {
         Self {
             stability_threshold: Micros::from_secs(5 * 60),
@@ -52,39 +53,40 @@ impl Default for PruneOptions {
     }
 }
 
-/// Who asked.
+/// Whether pruning is explicit or automatic.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum PruneTrigger {
-    /// A call: `stability_threshold` is the age that counts.
+    /// The application requested pruning, so `stability_threshold` is the age limit.
     Explicit,
-    /// A merge left more than `max_tombstones`: `retention` is the age that counts.
+    /// A merge left more than `max_tombstones` tombstones, so `retention` is the age limit.
     Automatic,
 }
 
-/// What a pruning did.
+/// The result of pruning a store's tombstones.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PruneReport {
-    /// Records that are gone.
+    /// The number of tombstones pruned.
     pub tags_removed: usize,
-    /// Elements that shrank to one tag. Always zero: here an element never has more dots than
-    /// concurrent adds.
+    /// The number of elements reduced to one tag. Always zero, because only the classic OR-Set needs compaction.
     pub elements_compacted: usize,
-    /// Exact bytes of the store before, see [`SizeReport`](super::SizeReport).
+    /// The size of the store before pruning, in bytes. See [`SizeReport`](super::SizeReport).
     pub bytes_before: usize,
-    /// Exact bytes of the store after.
+    /// The size of the store after pruning, in bytes.
     pub bytes_after: usize,
-    /// When it happened.
+    /// The time of the pruning.
     pub pruned_at: Micros,
-    /// The replica that keeps most of the remaining records above the frontier, and how many
-    /// events it lacks. `None` if no frontier was given or nothing is held back.
+    /// The active replica that is furthest behind and so delays pruning, with the number of events that it lacks.
+    ///
+    /// Only a [`Replica`](crate::Replica) with a membership table sets this field. It is `None` if no replica is
+    /// behind.
     pub held_back_by: Option<(ReplicaId, u64)>,
 }
 
 impl Store {
-    /// Forgets records by the options, and raises the floor accordingly.
+    /// Prunes the tombstones that `options` selects, and raises the pruning horizon accordingly.
     ///
-    /// Changes neither what is live nor what was seen. Enumerates first and mutates afterwards:
-    /// O(journal · log journal) when the number of records binds, O(journal) otherwise.
+    /// Live events and the version vector do not change. For t tombstones, takes O(t log t) if `max_tombstones` is
+    /// exceeded, and O(t) otherwise.
     pub fn prune(
         &mut self,
         now: Micros,

@@ -20,56 +20,56 @@ use crate::{
     Path, ReplicaId, Rule, StoreError, Table, VersionVector,
 };
 
-/// What a log entry did to a store.
+/// The effect of a membership log entry on a store.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Entered {
-    /// It takes part in the new table.
+    /// The replica is active in the new membership table.
     Table,
-    /// The new table has no place for it: it was retired, and waits to be readmitted.
+    /// The new membership table excludes the replica, which is now retired and waits for readmission.
     Retired,
-    /// It was retired before. Entries are noted, but only a readmission changes anything.
+    /// The replica was already retired. Only a readmission makes it active again.
     Waiting,
 }
 
-/// Why a log entry was not entered. The state is unchanged.
+/// An error from applying a membership log entry to a store. The store is unchanged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum EnterError {
-    /// The entry makes no table. It is refused everywhere.
+    /// The entry is invalid for the current membership table, so every replica rejects it.
     #[error(transparent)]
     Refused(EntryRefused),
-    /// The entry closes a replica at a number that this store does not hold, although it takes part:
-    /// another program reported in its name.
+    /// The entry closes a replica at an event count that differs from this store's count.
+    ///
+    /// This means that another process reported under this replica's ID.
     #[error(
         "{replica} is closed at {closed_at}, but this replica has {seen} of its events: another \
          program reported under this ID"
     )]
     Short {
-        /// The replica that is closed.
+        /// The replica that the entry closes.
         replica: ReplicaId,
-        /// The agreed number.
+        /// The agreed number of the closed replica's events.
         closed_at: u64,
-        /// How many of its events were seen here.
+        /// The number of the closed replica's events that this store has seen.
         seen: u64,
     },
 }
 
-/// Why a full state did not readmit a store. The state is unchanged.
+/// An error from readmitting a retired replica to its cluster. The store's data is unchanged.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ReadmitError {
-    /// It was not retired.
+    /// The replica is not retired, so it needs no readmission.
     #[error("the replica is active and needs no readmission")]
     NotRetired,
-    /// The table is older than the one that retired this replica, or does not have it.
+    /// The membership table is not newer than the replica's retirement, or does not list the replica as active.
     #[error("the table of epoch {epoch} does not readmit this replica")]
     NotAdmitted {
-        /// The table's epoch.
+        /// The epoch of the rejected membership table.
         epoch: Epoch,
     },
-    /// The full state could not be joined by any replica.
+    /// The member's full state is invalid or cannot be merged.
     #[error(transparent)]
     Apply(ApplyError),
-    /// One of the two holds a different number of a closed replica's events than was agreed. Ask to
-    /// be readmitted again, with what is held now.
+    /// The merged state would not have the agreed number of a closed replica's events. Request readmission again.
     #[error(
         "{replica} was closed at {closed_at}, but this replica has {held} of its events; \
          request readmission again"
@@ -77,19 +77,20 @@ pub enum ReadmitError {
     Unsettled {
         /// The closed replica.
         replica: ReplicaId,
-        /// The agreed number.
+        /// The agreed number of the closed replica's events.
         closed_at: u64,
-        /// How many of its events the two hold together.
+        /// The number of the closed replica's events that the store and the full state have together.
         held: u64,
     },
-    /// The table knows nothing of a replica whose events are held here. Ask again.
+    /// The store has events from a replica that the membership table does not list. Request readmission again.
     #[error("{replica} is not in the table; request readmission again")]
     Unlisted {
-        /// The replica.
+        /// The replica that the membership table does not list.
         replica: ReplicaId,
     },
-    /// Events are held here of a replica whose events were discarded for good. Which of them the
-    /// members have seen cannot be told any more: start anew, as a newcomer.
+    /// The store has events from a replica that was permanently discarded.
+    ///
+    /// The members can no longer tell which of those events they have seen. Rejoin as a new, empty replica.
     #[error(
         "this replica holds events from the discarded replica {replica}; rejoin as a new, empty \
          replica"
@@ -101,10 +102,10 @@ pub enum ReadmitError {
 }
 
 impl Store {
-    /// An empty state in the table that a cluster starts with.
+    /// Creates an empty store for a founding member of a cluster, given the initial membership table.
     ///
-    /// A replica that has no place in it, or a table that has retired a replica, makes a
-    /// [newcomer](Self::newcomer): it cannot claim to hold what was agreed.
+    /// Returns a [newcomer](Self::newcomer) if the table does not admit `replica` or lists any inactive replica,
+    /// because an empty store cannot claim to have the agreed events.
     pub fn member(replica: ReplicaId, table: Arc<Table>) -> Self {
         if !table.admits(replica) || table.members().any(|(_, member)| member != Member::Active) {
             return Self::newcomer(replica);
@@ -115,7 +116,7 @@ impl Store {
         }
     }
 
-    /// An empty state that waits to be admitted to a cluster.
+    /// Creates an empty store that waits to be admitted to a cluster.
     pub fn newcomer(replica: ReplicaId) -> Self {
         Self {
             retired: Some(Epoch(0)),
@@ -123,8 +124,13 @@ impl Store {
         }
     }
 
-    /// Goes on under an id that was never used, after the old one was rolled back or taken by
-    /// another program. Under a membership table it has to be readmitted.
+    /// Switches the store to an unused replica ID, after a rollback or after another process used the old ID.
+    ///
+    /// If the store has a membership table, the new ID must be admitted before it can sync.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the store has events from `replica`, or the membership table lists it.
     pub fn reincarnate(&mut self, replica: ReplicaId) -> Result<(), StoreError> {
         if self.context.get(replica) > 0 || self.table.member(replica).is_some() {
             return Err(StoreError::IdInUse { replica });
@@ -138,12 +144,14 @@ impl Store {
         Ok(())
     }
 
-    /// Goes on under the id of a replica that has ended, after its `last` event, and says whether it can.
+    /// Adopts the ID of a replica that has stopped after its `last` event, and returns whether that succeeded.
     ///
-    /// Every id that ever wrote stays in the vectors. Where sessions come and go, one that ends hands its id on, and
-    /// a document has as many ids as sessions wrote at one time. The host sees to it that the other replica makes no
-    /// more events, and hands an id to one successor. It can be taken over where all of its events were seen, and where
-    /// there is no membership table, which retires replicas itself.
+    /// Every ID that ever wrote stays in the version vectors. If each session that ends passes its ID on, a document
+    /// needs only as many IDs as it had simultaneous writers. You must ensure that the old replica creates no more
+    /// events, and that each ID has only one successor.
+    ///
+    /// Returns `false` unless `last` is the latest event that the store has seen from that replica. Also returns
+    /// `false` if there is a membership table, which retires replicas itself.
     ///
     /// ```
     /// use quorate::crdt::{OrSet, ReplicaId, Replicated};
@@ -170,8 +178,9 @@ impl Store {
         can
     }
 
-    /// Whether the id is used up: another replica showed events of it that were not made here. No event is
-    /// made under it any more; [`reincarnate`](Self::reincarnate) ends that.
+    /// Returns whether a peer has shown events under this replica's ID that were not made here.
+    ///
+    /// If so, the store rejects local events until you call [`reincarnate`](Self::reincarnate).
     pub fn is_superseded(&self) -> bool {
         self.standing == Standing::Superseded
     }
@@ -181,20 +190,25 @@ impl Store {
         self.standing = Standing::Superseded;
     }
 
-    /// The membership table in force; of a retired replica the last one it was part of.
+    /// Returns the current membership table or, for a retired replica, the last table in which it was active.
     pub fn table(&self) -> &Arc<Table> {
         &self.table
     }
 
-    /// The last table known to have no place for this replica; `None` while it takes part.
+    /// Returns the latest epoch known to exclude this replica, or `None` if the replica is active.
     pub fn retired(&self) -> Option<Epoch> {
         self.retired
     }
 
-    /// Enters the table that an entry of the membership log makes.
+    /// Applies a committed entry of the membership log, and moves the store to the resulting membership table.
     ///
-    /// `index` is the entry's index in the log and becomes the epoch. Must be durable before anything
-    /// is sent or reported from within the new epoch.
+    /// `index` is the entry's index in the log, and becomes the epoch. Make the change durable before you send or
+    /// report anything in the new epoch.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the table rejects the entry, or the entry closes a replica at an event count that differs from this
+    /// store's count.
     pub fn enter(&mut self, index: Epoch, entry: &Entry) -> Result<Entered, EnterError> {
         if let Some(since) = self.retired {
             self.retired = Some(since.max(self.retired_by(index, entry)));
@@ -222,8 +236,9 @@ impl Store {
         Ok(Entered::Table)
     }
 
-    /// The entry by which this replica asks to take part again, or for the first time. Valid once
-    /// what it speaks of is durable.
+    /// Returns the membership log entry with which this replica asks to join or rejoin the cluster.
+    ///
+    /// Propose the entry only after the store's current events are durable.
     pub fn readmission(&self) -> Entry {
         Entry::Readmit {
             replica: self.replica,
@@ -242,12 +257,18 @@ impl Store {
             .collect()
     }
 
-    /// Joins a full state of a table that has this replica again, and takes part from then on.
+    /// Rejoins the cluster by merging a member's full state, under a membership table that admits this replica.
     ///
-    /// What the members have seen and do not show dies here; what they have not seen stays, and they
-    /// will ask for it. The entries of the log behind the table have to be entered from here on, also
-    /// those that were noted while waiting: the member that answers may have read less of it.
-    /// O(n + m).
+    /// Events that the members have seen and removed are removed here too. Events that they have not seen stay, and the
+    /// members will request them. O(n + m).
+    ///
+    /// Afterwards, [`enter`](Self::enter) every log entry after the table's epoch, including those that you passed
+    /// while waiting: the member that responded may have read less of the log.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the replica is not retired, `table` does not readmit it, `full` cannot be merged, or the combined
+    /// events disagree with `table`.
     pub fn readmit(
         &mut self,
         table: &Arc<Table>,

@@ -5,20 +5,19 @@
 
 use super::Store;
 
-/// What a store holds, in bytes.
+/// The size of a store in bytes, by component.
 ///
-/// Content is counted byte for byte. A dot, a record and a vector entry count as what they take on a
-/// 64-bit machine, everywhere, so that a budget means the same on every platform. What the
-/// allocator sets aside beyond that is not counted.
+/// Content is counted exactly. Dots, tombstones and version vector entries count as their size on a 64-bit machine, so
+/// that a budget means the same on every platform. Allocator overhead is not counted.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct SizeReport {
-    /// Paths and payloads of what is live: the user's data.
+    /// The bytes of user data: the paths and payloads of live events.
     pub content: usize,
-    /// The live dots, beyond their paths and payloads.
+    /// The bytes of metadata for live events, excluding their paths and payloads.
     pub dots: usize,
-    /// Context and floor.
+    /// The bytes of the version vector and the pruning horizon.
     pub context: usize,
-    /// The journal.
+    /// The bytes of the tombstones.
     pub journal: usize,
 }
 
@@ -29,19 +28,19 @@ const DOT: usize = 32;
 const VECTOR_ENTRY: usize = 24;
 
 impl SizeReport {
-    /// All of it.
+    /// Returns the total size of content and metadata, in bytes.
     pub fn total(self) -> usize {
         self.content + self.metadata()
     }
 
-    /// All of it but the content.
+    /// Returns the size of everything except the content, in bytes.
     pub fn metadata(self) -> usize {
         self.dots + self.context + self.journal
     }
 }
 
 impl Store {
-    /// What it holds. O(1).
+    /// Returns the store's size in bytes, by component. O(1).
     pub fn size(&self) -> SizeReport {
         SizeReport {
             content: self.live.content() + self.texts.totals().content,

@@ -7,10 +7,10 @@ use core::ops::{Bound, Not, RangeBounds};
 
 use crate::keyspace::tags::{TagName, TagValue};
 
-/// Which objects to find.
+/// A condition that selects objects by their tags.
 ///
-/// A tag is asked about by its terms: what it says, and the items of a list. With several values that
-/// show side by side it is enough if one of them fits.
+/// A tag matches if its value matches or, for a list, if any item does. A tag with several concurrent values matches if
+/// any of them does.
 ///
 /// ```
 /// use quorate::crdt::keyspace::{Query, TagName, TagValue};
@@ -25,23 +25,22 @@ use crate::keyspace::tags::{TagName, TagValue};
 /// ```
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Query {
-    /// Objects with a tag of this name, whatever it says.
+    /// Matches objects that have a tag of this name, with any value.
     Exists(TagName),
-    /// Objects with a term that lies in a range.
+    /// Matches objects whose tag has a value or list item in the range.
     Within(TagName, ValueRange),
-    /// Objects that every one of the queries finds. Without any: every object.
+    /// Matches objects that satisfy all of the queries. An empty list matches every object.
     All(Vec<Query>),
-    /// Objects that one of the queries finds. Without any: no object.
+    /// Matches objects that satisfy at least one of the queries. An empty list matches no object.
     Any(Vec<Query>),
-    /// Objects that the query does not find, those without tags too.
+    /// Matches objects that do not satisfy the query, including objects without tags.
     Not(Box<Query>),
 }
 
-/// The values between two bounds that are of the same type as these.
+/// A range of tag values, which contains only values of the same type as its bounds.
 ///
-/// Values of different types have an order too, but a query for prices above ten does not want to
-/// find a text. Bounds of two types, or crossed ones, hold nothing between them. Without bounds it
-/// is every value.
+/// A query for prices above ten therefore matches no text. The range is empty if its bounds are reversed or have
+/// different types. An unbounded range contains every value.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ValueRange {
     low: Bound<TagValue>,
@@ -49,23 +48,23 @@ pub struct ValueRange {
 }
 
 impl Query {
-    /// Objects with a tag of this name.
+    /// Matches objects that have a tag of this name.
     pub fn exists(name: TagName) -> Self {
         Self::Exists(name)
     }
 
-    /// Objects with this value, or with a list that it is in.
+    /// Matches objects whose tag equals `value`, or is a list that contains it.
     pub fn equals(name: TagName, value: impl Into<TagValue>) -> Self {
         let value = value.into();
         Self::range(name, value.clone()..=value)
     }
 
-    /// Objects with a value in this range, or with a list that has such an item.
+    /// Matches objects whose tag has a value or list item in `range`.
     pub fn range(name: TagName, range: impl RangeBounds<TagValue>) -> Self {
         Self::Within(name, ValueRange::new(range))
     }
 
-    /// Objects that both find.
+    /// Matches objects that satisfy both queries.
     #[must_use]
     pub fn and(self, other: Self) -> Self {
         match self {
@@ -77,7 +76,7 @@ impl Query {
         }
     }
 
-    /// Objects that one of them finds.
+    /// Matches objects that satisfy at least one of the two queries.
     #[must_use]
     pub fn or(self, other: Self) -> Self {
         match self {
@@ -99,7 +98,7 @@ impl Not for Query {
 }
 
 impl ValueRange {
-    /// The range with these bounds.
+    /// Creates a range of tag values from the given bounds.
     pub fn new(range: impl RangeBounds<TagValue>) -> Self {
         Self {
             low: range.start_bound().cloned(),
@@ -107,7 +106,7 @@ impl ValueRange {
         }
     }
 
-    /// Whether the value lies in it.
+    /// Returns whether `value` is within the bounds and has the same type as they do.
     pub fn contains(&self, value: &TagValue) -> bool {
         self.is_of_its_type(value) && (self.low.as_ref(), self.high.as_ref()).contains(value)
     }

@@ -18,12 +18,11 @@ use crate::keyspace::place::Place;
 use crate::keyspace::tags::{TagName, TagValue};
 use crate::{Dot, Event, MergeReport, Store};
 
-/// An inverted index of the tags in a store: which objects have which tag, saying what.
+/// An inverted index that finds the objects in a store by their tags.
 ///
-/// Tell it of every change of the store, right after the change: events made here by
-/// [`note_event`](Self::note_event), joins by [`note_merge`](Self::note_merge). Either costs
-/// O(log n) for every tag that changed. If a mode changed it also looks at the tags of that name
-/// that were said concurrently. Pruning changes nothing that it knows.
+/// Update the index immediately after every change to the store: call [`note_event`](Self::note_event) for local
+/// events, and [`note_merge`](Self::note_merge) for merges. Each takes O(log n) per changed tag. A changed merge mode
+/// also reindexes the affected tags that have concurrent values. Pruning does not affect the index.
 ///
 /// ```
 /// use quorate::crdt::keyspace::{
@@ -91,7 +90,7 @@ struct Touched {
 }
 
 impl TagIndex {
-    /// The index of what a store holds. O(n log n).
+    /// Builds an index of all tags in a store. O(n log n).
     pub fn build(store: &Store) -> Self {
         let mut index = Self::default();
         for key in keys_under(store, &[]) {
@@ -106,14 +105,14 @@ impl TagIndex {
         index
     }
 
-    /// Follows an event that was made here. The store has to have it already.
+    /// Updates the index after a local event. `store` must already contain the event.
     pub fn note_event(&mut self, store: &Store, event: &Event) {
         let mut touched = Touched::default();
         touched.add(Place::of(event.path.as_ref()));
         self.look_at(store, &touched);
     }
 
-    /// Follows a join. The store has to be as the join left it.
+    /// Updates the index after a merge. `store` must not have changed since that merge.
     pub fn note_merge(&mut self, store: &Store, report: &MergeReport) {
         let mut touched = Touched::default();
         for path in report.added.iter().chain(&report.removed) {
@@ -133,10 +132,10 @@ impl TagIndex {
         self.look_at(store, &touched);
     }
 
-    /// The keys of the objects that a query finds, in order.
+    /// Returns the keys of the objects that match a query, in order.
     ///
-    /// O(objects that its parts find · log n). Only what is [`Query::Not`] as a whole walks over
-    /// the keys of the store.
+    /// O(objects that match its subqueries · log n). Only a query that is a negation overall, such as [`Query::Not`],
+    /// scans the keys of the store.
     pub fn find(&self, store: &Store, query: &Query) -> Vec<Vec<u8>> {
         match self.select(query) {
             Selection::Only(keys) => keys.iter().map(|key| key.to_vec()).collect(),
@@ -146,7 +145,7 @@ impl TagIndex {
         }
     }
 
-    /// The names that tags have, with how many objects have one.
+    /// Returns every tag name in use, with the number of objects that have that tag.
     pub fn names(&self) -> impl Iterator<Item = (&TagName, usize)> {
         let count = |(name, posting)| {
             let posting: &Posting = posting;

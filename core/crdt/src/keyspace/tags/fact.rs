@@ -15,25 +15,25 @@ use crate::Micros;
 use crate::codec::{Reader, put_bytes, put_varint};
 use crate::{Dot, Live, Stamp};
 
-/// One thing that was said under one name, and that no replica which saw it has replaced or taken away.
+/// One write to a tag that has not been overwritten or removed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Fact {
-    /// What it says.
+    /// The tag value that was written.
     pub value: TagValue,
-    /// Who or what said so.
+    /// The writer's label for the origin of the value, such as a user or a rule.
     pub source: String,
-    /// One more than the highest version that it replaced; one if it replaced nothing.
+    /// The write's version: one more than the highest version that it replaced, or 1 if it replaced nothing.
     ///
-    /// It says how long the longest line of facts is that ends here. Joining does not change it, and a
-    /// fact has a higher one than all that it replaced. After the tag was taken away it starts again.
+    /// This is the length of the longest chain of overwrites that ends here. Merging does not change it. It starts
+    /// again at 1 after the tag is removed.
     pub version: u64,
-    /// When the first of the facts that it replaced, directly or not, was said.
+    /// The time of the earliest write in the chain of overwrites that ends with this write.
     pub created: Micros,
-    /// When it was said, at its replica.
+    /// The time of this write, on its author's clock.
     pub modified: Micros,
-    /// What decides which of two concurrent facts is the later one.
+    /// The hybrid clock timestamp that orders concurrent writes.
     pub stamp: Stamp,
-    /// The event.
+    /// The ID of the event that wrote the tag.
     pub dot: Dot,
 }
 

@@ -4,35 +4,40 @@ use alloc::sync::Arc;
 use core::fmt;
 use core::str::FromStr;
 
-/// What a tag is about: `namespace:name`, such as `review:state`.
+/// The name of a tag, in the form `namespace:name`, such as `review:state`.
 ///
-/// The namespace goes up to the first colon and keeps the tags of different programs apart. Neither
-/// part is empty. Cheap to clone.
+/// The namespace ends at the first colon, and separates the tags of different applications. Neither part may be empty.
+/// A `TagName` is cheap to clone.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct TagName(Arc<str>);
 
-/// Text that is not the name of a tag.
+/// An error from parsing a tag name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum TagNameError {
-    /// There is no colon in it, or nothing before the first one.
+    /// The tag name has no colon, or nothing before its first colon.
     #[error("a tag name must have the form `namespace:name`")]
     NoNamespace,
-    /// Nothing follows the namespace.
+    /// The tag name has nothing after its first colon.
     #[error("the tag name is empty after its namespace")]
     NoName,
-    /// It is too long.
+    /// The tag name is longer than [`TagName::LEN_MAX`] bytes.
     #[error("the tag name has {len} bytes; the limit is {}", TagName::LEN_MAX)]
     TooLong {
-        /// How many bytes it has.
+        /// The length of the rejected name, in bytes.
         len: usize,
     },
 }
 
 impl TagName {
-    /// How many bytes a name may have.
+    /// The maximum length of a tag name, in bytes.
     pub const LEN_MAX: usize = 255;
 
-    /// Checks a name.
+    /// Parses a tag name of the form `namespace:name`.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the colon is missing, either part is empty, or the name is longer than [`LEN_MAX`](Self::LEN_MAX)
+    /// bytes.
     pub fn new(name: &str) -> Result<Self, TagNameError> {
         let (namespace, rest) = name.split_once(':').ok_or(TagNameError::NoNamespace)?;
         if namespace.is_empty() {
@@ -47,17 +52,17 @@ impl TagName {
         Ok(Self(Arc::from(name)))
     }
 
-    /// The whole name.
+    /// Returns the full name, including the namespace.
     pub fn as_str(&self) -> &str {
         &self.0
     }
 
-    /// What stands before the first colon.
+    /// Returns the namespace: the part before the first colon.
     pub fn namespace(&self) -> &str {
         self.parts().0
     }
 
-    /// What follows the first colon.
+    /// Returns the part of the name after the first colon.
     pub fn name(&self) -> &str {
         self.parts().1
     }

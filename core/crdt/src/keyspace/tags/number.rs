@@ -12,9 +12,9 @@ use core::str::FromStr;
 
 use super::ordered::{put_integer, split_integer};
 
-/// An integer of 64 bits divided by a power of ten: `-12.5`.
+/// An exact decimal number, such as `-12.5`: a 64-bit integer divided by a power of ten.
 ///
-/// Every number has one form: there is no `1.50` beside `1.5`. Ordered by value.
+/// Numbers are normalised, so `1.50` and `1.5` are the same. They are ordered by value.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Number {
     /// All digits. Not divisible by ten unless `scale` is zero.
@@ -23,22 +23,22 @@ pub struct Number {
     scale: u8,
 }
 
-/// Why something is no number.
+/// An error from parsing or creating a decimal number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NumberError {
-    /// It is not digits with perhaps a sign before and a point between them.
+    /// The text is not a sequence of digits with an optional minus sign and decimal point.
     #[error("not a decimal number")]
     NotANumber,
-    /// It has more digits than fit into 64 bits, or more than [`Number::SCALE_MAX`] after the point.
+    /// The digits do not fit in 64 bits, or more than [`Number::SCALE_MAX`] follow the decimal point.
     #[error("the number has too many digits")]
     OutOfRange,
 }
 
 impl Number {
-    /// How many digits may stand after the point.
+    /// The maximum number of digits after the decimal point.
     pub const SCALE_MAX: u8 = 18;
 
-    /// `coefficient` divided by ten to the power of `scale`.
+    /// Creates the number `coefficient` divided by ten to the power of `scale`.
     ///
     /// ```
     /// use quorate::crdt::keyspace::Number;
@@ -47,6 +47,10 @@ impl Number {
     /// assert!(Number::new(15, 1)? < Number::from(2));
     /// # Ok::<(), quorate::crdt::keyspace::NumberError>(())
     /// ```
+    ///
+    /// # Errors
+    ///
+    /// Fails if the number has more than [`SCALE_MAX`](Self::SCALE_MAX) decimal places, not counting trailing zeros.
     pub fn new(coefficient: i64, scale: u8) -> Result<Self, NumberError> {
         let number = Self::reduced(i128::from(coefficient), u32::from(scale));
         number.ok_or(NumberError::OutOfRange)

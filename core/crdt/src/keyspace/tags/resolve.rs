@@ -14,8 +14,9 @@ use super::scalar::Scalar;
 use super::value::TagValue;
 use crate::Micros;
 
-/// What becomes of facts that were said under one name without knowing of each other. One that is
-/// alone shows as it is, whatever the mode. The number is what stands in the schema.
+/// The rule that resolves concurrent writes to the same tag.
+///
+/// A single write is read unchanged in every mode. The discriminant is the value stored in the schema.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(
     feature = "serde",
@@ -24,36 +25,36 @@ use crate::Micros;
 )]
 #[repr(u8)]
 pub enum MergeMode {
-    /// The last one shows: the highest by stamp, then replica, then bytes.
+    /// The latest write wins, comparing timestamps, then replica IDs, then the values' bytes.
     #[default]
     LastWriterWins = 0,
-    /// All values show, in their order, each once.
+    /// The tag has all concurrent values, sorted and without duplicates.
     MultiValue = 1,
-    /// Lists are united: all items in their order, each once. If one of the values is not a list, the
-    /// last one shows.
+    /// Concurrent lists are combined into one sorted list without duplicates.
+    ///
+    /// If any value is not a list, the latest write wins.
     Union = 2,
 }
 
-/// What the facts under one name amount to.
+/// A tag's values and metadata, after resolving concurrent writes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Tag {
-    /// What it says, in the order of values. One, unless concurrent facts are to show side by side;
-    /// never none.
+    /// The tag's values, sorted. There is exactly one, unless [`MergeMode::MultiValue`] keeps concurrent values.
     pub values: Vec<TagValue>,
-    /// Who or what said the last of the facts.
+    /// The origin label of the latest write, such as a user or a rule.
     pub source: String,
-    /// The highest version of the facts: a write that has seen them gets a higher one.
+    /// The highest version among the tag's current writes. A write that replaces them gets a higher version.
     pub version: u64,
-    /// When the first fact of their line was said.
+    /// The time at which the tag was first set, before any overwrites.
     pub created: Micros,
-    /// When the latest of the facts was said.
+    /// The time of the latest write to the tag.
     pub modified: Micros,
-    /// How many facts there are: more than one if they were said concurrently.
+    /// The number of current writes to the tag, which exceeds one if they were concurrent.
     pub facts: usize,
 }
 
 impl MergeMode {
-    /// All of them, in the order of their numbers.
+    /// All merge modes, sorted by discriminant.
     pub const ALL: [Self; 3] = [Self::LastWriterWins, Self::MultiValue, Self::Union];
 
     /// The mode that a byte stands for.
@@ -66,7 +67,7 @@ impl MergeMode {
 }
 
 impl Tag {
-    /// What it says if that is one value.
+    /// Returns the tag's only value, or `None` if it has several concurrent values.
     pub fn value(&self) -> Option<&TagValue> {
         match &self.values[..] {
             [value] => Some(value),

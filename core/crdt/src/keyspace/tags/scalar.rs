@@ -8,7 +8,7 @@ use super::number::Number;
 use super::ordered::{put_integer, split_integer};
 use crate::Micros;
 
-/// A value that is not a list. Ordered by type, then by value.
+/// A single tag value, as opposed to a list. Scalars are ordered by type, then by value.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Scalar {
     /// True or false.
@@ -17,9 +17,9 @@ pub enum Scalar {
     Number(Number),
     /// A point in time.
     Time(Micros),
-    /// Text.
+    /// A UTF-8 string.
     Text(String),
-    /// Bytes.
+    /// A byte string.
     Bytes(Vec<u8>),
 }
 

@@ -14,39 +14,39 @@ use super::name::TagName;
 use super::resolve::MergeMode;
 use alloc::string::String;
 
-/// The modes of a keyspace, to be read.
+/// A read-only view of the merge modes that resolve concurrent writes to tags.
 #[derive(Clone, Copy, Debug)]
 pub struct Schema<'a> {
     store: &'a Store,
 }
 
-/// What a mode is set for.
+/// The tag names that a merge mode applies to.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum TagScope {
-    /// Every name that has no mode of its own.
+    /// Every tag name that has no merge mode of its own.
     Default,
-    /// One name.
+    /// One specific tag name.
     Name(TagName),
 }
 
 impl<'a> Schema<'a> {
-    /// The modes in a store.
+    /// Creates a view of the tag merge modes in `store`.
     pub fn new(store: &'a Store) -> Self {
         Self { store }
     }
 
-    /// The mode of the tags of this name: its own, or the default.
+    /// Returns the merge mode for a tag name, or the default mode if the name has none.
     pub fn mode_of(self, name: &TagName) -> MergeMode {
         let own = self.written(Some(name));
         own.unwrap_or_else(|| self.default_mode())
     }
 
-    /// The mode of all names that have none of their own. Without one, the last writer wins.
+    /// Returns the merge mode for tag names that have none of their own. Unless you set it, the last writer wins.
     pub fn default_mode(self) -> MergeMode {
         self.written(None).unwrap_or_default()
     }
 
-    /// The names that have a mode of their own, in order.
+    /// Returns the tag names that have their own merge mode, in order, each with that mode.
     pub fn names(self) -> impl Iterator<Item = (TagName, MergeMode)> + 'a {
         let modes = MapRef::<String>::new(self.store, value_path(SCHEMA, KeyKind::Map));
         let names: alloc::vec::Vec<String> = modes.keys().collect();
@@ -64,8 +64,13 @@ impl<'a> Schema<'a> {
     }
 }
 
-/// Sets a mode, in place of those that were seen. It holds for all facts there are and will be, as
-/// facts are resolved when they are read.
+/// Sets the merge mode for the tags in `scope`, replacing the modes that this replica has seen for that scope.
+///
+/// The mode applies to existing and future writes, because conflicts are resolved when a tag is read.
+///
+/// # Errors
+///
+/// Fails if the clock has reached its maximum timestamp, or the replica's ID is no longer usable.
 pub fn set_merge_mode(
     store: &mut Store,
     clock: &mut HybridClock,
@@ -77,7 +82,11 @@ pub fn set_merge_mode(
     lww_register::write(store, clock, now, &path, &[mode as u8])
 }
 
-/// Takes a mode away, so that the default holds; `None` if there was none.
+/// Removes the merge mode for `scope`, so that the default applies. Returns `None` if no mode was set.
+///
+/// # Errors
+///
+/// Fails if the replica's ID is in use elsewhere or has run out of event counters.
 pub fn clear_merge_mode(
     store: &mut Store,
     now: Micros,

@@ -6,14 +6,14 @@ use core::fmt;
 use super::scalar::Scalar;
 use crate::Path;
 
-/// What a tag says: one value, or a list of them. Single values come before lists.
+/// The value of a tag: a scalar or a list of scalars.
 ///
-/// Lists are not nested: a list of lists is something to build a map for.
+/// Scalars sort before lists. Lists cannot be nested; use a map for nested data.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum TagValue {
-    /// One value.
+    /// A single scalar value.
     One(Scalar),
-    /// Some values, in the order in which they were given.
+    /// A list of scalar values, in the order given.
     List(Vec<Scalar>),
 }
 
@@ -21,19 +21,19 @@ pub enum TagValue {
 const LIST: u8 = 6;
 
 impl TagValue {
-    /// A list.
+    /// Creates a list value from the given items.
     pub fn list<S: Into<Scalar>>(items: impl IntoIterator<Item = S>) -> Self {
         Self::List(items.into_iter().map(Into::into).collect())
     }
 
-    /// Its bytes: the only ones, and in the order of the values.
+    /// Encodes the value as canonical bytes, which sort in the same order as the values.
     pub fn to_bytes(&self) -> Vec<u8> {
         let mut bytes = Vec::new();
         self.put(&mut bytes);
         bytes
     }
 
-    /// The value of the bytes; `None` if they are none.
+    /// Decodes a value that [`to_bytes`](Self::to_bytes) wrote, or returns `None` if the bytes are invalid.
     pub fn from_bytes(bytes: &[u8]) -> Option<Self> {
         match bytes.split_first()? {
             (&LIST, items) => {

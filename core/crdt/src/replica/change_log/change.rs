@@ -20,16 +20,21 @@ const SUPERSEDED: u8 = 6;
 const READMITTED: u8 = 7;
 
 impl Change {
-    /// The change as bytes, for a host that keeps each in a place of its own, such as a row of a database.
-    /// All changes of one [`Persist`](crate::Persist) have to be written together or not at all;
-    /// a [`ChangeLog`](crate::ChangeLog) sees to that.
+    /// Encodes the change as bytes, for storing changes separately, such as in database rows.
+    ///
+    /// Write all changes of one [`Persist`](crate::Persist) atomically. A [`ChangeLog`](crate::ChangeLog) does that for
+    /// you.
     pub fn encode(&self) -> Vec<u8> {
         let mut content = Vec::new();
         put_change(&mut content, self);
         record(&content)
     }
 
-    /// Reads what [`encode`](Self::encode) wrote, of this version or an older one.
+    /// Decodes a change that [`encode`](Self::encode) wrote, in this version or an older one.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the bytes are truncated, corrupt, in a newer format, or not exactly one valid change.
     pub fn decode(bytes: &[u8]) -> Result<Self, EncodingError> {
         let (mut reader, end) = match first(bytes) {
             First::Whole(reader, end) => (reader, end),

@@ -20,11 +20,11 @@ use super::{Change, Persist, Replica, ReplicaError};
 use crate::codec::{DecodeError, Reader, Sink as _, put_bytes, put_varint};
 use crate::{EncodingError, Store};
 
-/// What a change log says.
+/// An append-only file format that stores a replica's state and its later changes.
 ///
-/// A host keeps one file. It writes [`ChangeLog::start`] to begin, and adds [`ChangeLog::record`] for every
-/// [`Persist`], which is durable once the file is synced. When the file has grown to several times what
-/// the state takes, the host begins it anew.
+/// Begin the file with [`ChangeLog::start`], and append a [`ChangeLog::record`] for every [`Persist`]. A record is
+/// durable once you have synced the file. When the file grows to several times the size of the state, replace it with a
+/// new file. After a restart, [`ChangeLog::read`] restores the state.
 ///
 /// ```
 /// use std::fs::{self, File, OpenOptions};
@@ -35,8 +35,7 @@ use crate::{EncodingError, Store};
 /// use quorate::crdt::{Input, ChangeLog, Mutation, Replica, ReplicaConfig, ReplicaId, Store};
 /// use quorate::{Micros, NodeId};
 ///
-/// /// Begins the file, or begins it anew when it has grown long. The new one takes the place of the old
-/// /// one whole or not at all.
+/// /// Creates the file, or atomically replaces it when it has grown too long.
 /// fn begin(path: &Path, store: &Store) -> std::io::Result<File> {
 ///     let new = path.with_extension("new");
 ///     let mut file = File::create(&new)?;
@@ -72,10 +71,10 @@ use crate::{EncodingError, Store};
 ///     // Now `released.send` may go.
 /// }
 ///
-/// // After a restart. An error leaves the file as it is, to be looked at.
+/// // After a restart. An error leaves the file as it is, for inspection.
 /// let bytes = fs::read(path)?;
 /// let log = ChangeLog::read(&bytes)?;
-/// // What a crash cut off was never reported, so nothing rests on it.
+/// // A torn last record was never reported as durable, so it is safe to truncate.
 /// OpenOptions::new().write(true).open(path)?.set_len(log.whole as u64)?;
 /// let replica = Replica::new(config, log.store, Micros(2));
 /// assert!(replica.keyspace().set::<String>("cart").contains("milk"));
@@ -86,36 +85,37 @@ use crate::{EncodingError, Store};
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct ChangeLog {
-    /// The state that it leads to.
+    /// The state restored by replaying the log.
     pub store: Store,
-    /// How many of its bytes are whole records. A crash cut off what follows: the host cuts it away before
-    /// it adds anything.
+    /// The length of the log's complete records, in bytes.
+    ///
+    /// Any later bytes are a torn write. Truncate the file to this length before you append to it.
     pub whole: usize,
 }
 
-/// Why a change log was not read. Nothing of it may be cut away.
+/// An error from reading a change log. Do not truncate the file.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum ChangeLogError {
-    /// Not even the state that it begins with is there: the file is empty, or a crash cut off its first
-    /// write. Nothing can have been reported as durable, so the host may begin anew.
+    /// The log has no initial state: the file is empty, or a crash interrupted its first write.
+    ///
+    /// Nothing can have been reported as durable, so you can start a new log.
     #[error("the change log has no initial state: it is empty, or its first write was torn")]
     Unbegun,
-    /// A record is damaged and others follow, it is of a newer version, or this is no change log.
+    /// A record is corrupt and is not a torn final write, the format is newer, or the file is not a change log.
     #[error("the record at byte {offset} of the change log cannot be read: {why}")]
     Damaged {
-        /// Where the record begins.
+        /// The byte offset of the record in the file.
         offset: usize,
-        /// What is wrong with it. Offsets in it count from the beginning of the record.
+        /// The decoding error. Its offsets count from the start of the record.
         why: EncodingError,
     },
-    /// A whole record does not fit the state before it: one in between is missing, or it belongs to
-    /// another one.
+    /// A valid record conflicts with the state before it: an earlier record is missing, or it is from another log.
     #[error("the record at byte {offset} of the change log conflicts with earlier records: {why}")]
     OutOfPlace {
-        /// Where the record begins.
+        /// The byte offset of the record in the file.
         offset: usize,
-        /// Why it does not fit.
+        /// The error from replaying the record.
         why: ReplicaError,
     },
 }
@@ -125,7 +125,7 @@ const STATE: u8 = 0;
 const CHANGES: u8 = 8;
 
 impl ChangeLog {
-    /// The bytes that a change log begins with: the whole state.
+    /// Encodes the first record of a change log, which holds the store's whole state.
     pub fn start(store: &Store) -> Vec<u8> {
         let mut content = Vec::new();
         content.put(&[STATE]);
@@ -133,8 +133,9 @@ impl ChangeLog {
         record(&content)
     }
 
-    /// The bytes to add for a persist. For several that are synced at once they are one record: after a
-    /// crash all of them are there, or none.
+    /// Encodes one or more write requests as a single record to append to the log.
+    ///
+    /// The record is atomic: after a crash, the log has all of its changes or none.
     pub fn record<'a>(persists: impl IntoIterator<Item = &'a Persist>) -> Vec<u8> {
         let persists = persists.into_iter();
         let changes: Vec<_> = persists.flat_map(|persist| &persist.changes).collect();
@@ -147,10 +148,15 @@ impl ChangeLog {
         record(&content)
     }
 
-    /// Reads a change log, and does its changes again one by one, as [`Replica::redo`] does.
+    /// Restores a store from a change log by replaying each change with [`Replica::redo`].
     ///
-    /// The last record may be incomplete: that is what a crash leaves. It counts as cut off only if no
-    /// whole record follows, and else the change log is [damaged](ChangeLogError::Damaged).
+    /// An incomplete last record, which a crash can leave, is ignored. If a complete record follows it, the log is
+    /// [damaged](ChangeLogError::Damaged).
+    ///
+    /// # Errors
+    ///
+    /// Fails if the log has no initial state, is damaged or in a newer format, or has a record that conflicts with
+    /// earlier records.
     pub fn read(bytes: &[u8]) -> Result<Self, ChangeLogError> {
         let mut store = None;
         let mut whole = 0;

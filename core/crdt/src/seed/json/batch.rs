@@ -14,23 +14,23 @@ use super::{JsonLimits, SeedJsonError, decode_base64, encode_base64, parse_insta
 use crate::codec::seal;
 use crate::seed::Timestamp;
 
-/// One value of the keyspace, whole.
+/// One key and its complete value in a legacy sync message.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SeedSyncItem {
-    /// Its key.
+    /// The key that the value is stored under.
     pub key: String,
-    /// Its own form as bytes: that of a set, a counter or a register.
+    /// The serialised set, counter or register.
     pub value: Vec<u8>,
-    /// The vector clock it was written under.
+    /// The vector clock of the write, by node ID.
     pub clock: BTreeMap<String, i64>,
-    /// When a node of the seed last changed it.
+    /// The time at which a legacy node last changed the value.
     pub last_modified: Timestamp,
 }
 
-/// What one message carries.
+/// A legacy sync message: a list of keys with their values and vector clocks.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SeedSyncBatch {
-    /// The values.
+    /// The keys and values in the message.
     pub items: Vec<SeedSyncItem>,
 }
 
@@ -48,7 +48,12 @@ struct Wire {
 }
 
 impl SeedSyncBatch {
-    /// Reads a batch without an authentication code.
+    /// Parses a batch from legacy JSON that has no authentication code.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the document exceeds `limits` or is not a JSON batch, or an item has invalid base64 or an invalid
+    /// timestamp.
     pub fn from_json(document: &[u8], limits: &JsonLimits) -> Result<Self, SeedJsonError> {
         limits.check(document)?;
         let mut deserializer = serde_json::Deserializer::from_slice(document);
@@ -65,7 +70,7 @@ impl SeedSyncBatch {
         })
     }
 
-    /// Writes a batch without an authentication code.
+    /// Serialises the batch as legacy JSON, without an authentication code.
     pub fn to_json(&self) -> Vec<u8> {
         let wires: Vec<Wire> = self.items.iter().map(Wire::of).collect();
         write(&wires)
@@ -74,15 +79,25 @@ impl SeedSyncBatch {
 
 #[cfg(feature = "hmac")]
 impl SeedSyncBatch {
-    /// Checks the HMAC-SHA256 at the end of a message, in constant time, and reads what precedes it.
-    /// Nothing is parsed before the code is known to fit.
+    /// Verifies the HMAC-SHA256 at the end of a message, then parses the batch before it.
+    ///
+    /// The comparison takes constant time, and nothing is parsed until it succeeds.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the message exceeds `limits`, `secret` is empty, the code is missing or wrong, or
+    /// [`from_json`](Self::from_json) fails.
     pub fn open(message: &[u8], secret: &[u8], limits: &JsonLimits) -> Result<Self, SeedJsonError> {
         limits.check(message)?;
         let document = seal::open(secret, message).map_err(SeedJsonError::Seal)?;
         Self::from_json(document, limits)
     }
 
-    /// Writes a batch with its HMAC-SHA256 at the end.
+    /// Serialises the batch as legacy JSON and appends an HMAC-SHA256.
+    ///
+    /// # Errors
+    ///
+    /// Fails if `secret` is empty.
     pub fn seal(&self, secret: &[u8]) -> Result<Vec<u8>, SeedJsonError> {
         seal::seal(secret, self.to_json()).map_err(SeedJsonError::Seal)
     }

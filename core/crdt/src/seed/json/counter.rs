@@ -9,29 +9,31 @@ use serde::{Deserialize, Serialize};
 
 use super::{JsonLimits, SeedJsonError, decode_base64, encode_base64, read, write};
 
-/// A count per node. The seed checks no amount: a count can be negative.
+/// A grow-only counter in the legacy format, with one count per node.
+///
+/// The legacy system does not validate amounts, so a count can be negative.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SeedGCounter {
-    /// The counts.
+    /// The count of each node, by node ID.
     pub counts: BTreeMap<String, i64>,
 }
 
-/// A counter for what was added and one for what was taken away.
+/// A counter in the legacy format that tracks increments and decrements separately.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SeedPnCounter {
-    /// What was added.
+    /// The increments of each node.
     pub positive: SeedGCounter,
-    /// What was taken away.
+    /// The decrements of each node.
     pub negative: SeedGCounter,
 }
 
 impl SeedGCounter {
-    /// The sum, which 128 bits always hold.
+    /// Returns the sum of all nodes' counts, which cannot overflow.
     pub fn value(&self) -> i128 {
         self.counts.values().copied().map(i128::from).sum()
     }
 
-    /// Joins another counter: the higher count of every node.
+    /// Merges another counter by keeping the higher count for each node.
     pub fn merge(&mut self, other: &Self) {
         for (node, &count) in &other.counts {
             let known = self.counts.entry(node.clone()).or_insert(count);
@@ -39,13 +41,17 @@ impl SeedGCounter {
         }
     }
 
-    /// Reads `{"node": n}`.
+    /// Parses a counter from the legacy JSON form `{"node": n}`.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the document exceeds `limits` or is not JSON of that form.
     pub fn from_json(document: &[u8], limits: &JsonLimits) -> Result<Self, SeedJsonError> {
         let counts = read(document, limits)?;
         Ok(Self { counts })
     }
 
-    /// Writes `{"node":n}`.
+    /// Serialises the counter in the legacy JSON form `{"node":n}`.
     pub fn to_json(&self) -> Vec<u8> {
         write(&self.counts)
     }
@@ -61,18 +67,23 @@ struct Wire {
 }
 
 impl SeedPnCounter {
-    /// What was added less what was taken away, which 128 bits always hold.
+    /// Returns the increments minus the decrements, which cannot overflow.
     pub fn value(&self) -> i128 {
         self.positive.value() - self.negative.value()
     }
 
-    /// Joins another counter: each half by itself.
+    /// Merges another counter, combining the increments and the decrements separately.
     pub fn merge(&mut self, other: &Self) {
         self.positive.merge(&other.positive);
         self.negative.merge(&other.negative);
     }
 
-    /// Reads `{"p": base64, "n": base64}`.
+    /// Parses a counter from the legacy JSON form `{"p": base64, "n": base64}`.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the document exceeds `limits` or is not JSON of that form, or `p` or `n` is not a grow-only counter in
+    /// base64.
     pub fn from_json(document: &[u8], limits: &JsonLimits) -> Result<Self, SeedJsonError> {
         let wire: Wire = read(document, limits)?;
         Ok(Self {
@@ -81,7 +92,7 @@ impl SeedPnCounter {
         })
     }
 
-    /// Writes `{"p":base64,"n":base64}`.
+    /// Serialises the counter in the legacy JSON form `{"p":base64,"n":base64}`.
     pub fn to_json(&self) -> Vec<u8> {
         write(&Wire {
             p: Some(encode_base64(&self.positive.to_json())),

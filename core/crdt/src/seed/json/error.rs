@@ -7,44 +7,44 @@ use core::fmt;
 use crate::codec::seal::SealError;
 use crate::seed::TimestampError;
 
-/// Why a document was refused. Nothing of it was taken over.
+/// An error from reading or authenticating a legacy JSON document. Nothing is imported.
 #[derive(Debug)]
 pub enum SeedJsonError {
-    /// The document is larger than allowed.
+    /// The document exceeds the size limit.
     TooLarge {
-        /// Its bytes.
+        /// The size of the document, in bytes.
         bytes: usize,
-        /// The most that are read.
+        /// The maximum allowed size, in bytes.
         limit: usize,
     },
-    /// It is not the JSON that it should be; the error knows line and column.
+    /// The document is not JSON of the expected form. The inner error has the line and column.
     Json(serde_json::Error),
-    /// A field that should be base64 is not.
+    /// A field is not valid base64.
     Base64 {
-        /// The field.
+        /// The name of the invalid JSON field.
         field: &'static str,
-        /// What is wrong, and at which byte of the text.
+        /// The base64 error, with its position in the field's text.
         error: base64::DecodeError,
     },
-    /// A field that should be an instant is none.
+    /// A field is not a valid timestamp.
     Timestamp {
-        /// The field.
+        /// The name of the invalid JSON field.
         field: &'static str,
-        /// What is wrong, and at which byte of the text.
+        /// The parse error, with its byte offset in the field's text.
         error: TimestampError,
     },
-    /// The document in a field was refused.
+    /// A document nested inside a field is invalid.
     Field {
-        /// The field.
+        /// The name of the invalid JSON field.
         field: &'static str,
-        /// Why; its lines, columns and bytes are those of the inner document.
+        /// The nested document's error. Its lines, columns and offsets refer to that document.
         error: Box<SeedJsonError>,
     },
-    /// An item of a batch was refused.
+    /// An item of a batch is invalid.
     Item {
-        /// Its place in the batch, from zero.
+        /// The zero-based index of the item in the batch.
         index: usize,
-        /// Why.
+        /// The reason why the item is invalid.
         error: Box<SeedJsonError>,
     },
     /// A batch's authentication code is missing or wrong, or there is no secret.

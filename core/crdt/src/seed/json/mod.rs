@@ -5,8 +5,10 @@
 //! | [`SeedGCounter`] | `{"node": n}` |
 //! | [`SeedPnCounter`] | `{"p": base64, "n": base64}`, each the bytes of a grow-only counter's form |
 //! | [`SeedLwwRegister`] | `{"value": base64, "timestamp": instant, "nodeId": text}` |
-//! | [`TombstoneOrSet`](super::TombstoneOrSet) | `{"addSet": {element: [tag]}, "removeSet": {element: [tag]}, "removeTimestamps": {"element:tag": instant} or null}` |
+//! | [`TombstoneOrSet`](super::TombstoneOrSet) | `{"addSet": tags, "removeSet": tags, "removeTimestamps": times}` |
 //! | [`SeedSyncBatch`] | `[{"key", "value": base64, "clock": {"node": n}, "lastModified": instant}]` |
+//!
+//! In a set, `tags` is `{element: [tag]}`, and `times` is `{"element:tag": instant}` or `null`.
 //!
 //! The readers are as lenient as the legacy system. Missing and `null` fields are empty, unknown fields are skipped,
 //! and the last duplicate key of a map wins. A tombstone without a readable time gets the oldest possible time. The
@@ -36,17 +38,17 @@ pub use counter::{SeedGCounter, SeedPnCounter};
 pub use error::SeedJsonError;
 pub use register::SeedLwwRegister;
 
-/// What a document may cost. The memory that reading takes is proportional to its bytes.
+/// Size limits for parsing a legacy JSON document. Parsing uses memory in proportion to the document's size.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct JsonLimits {
-    /// The most bytes of a document.
+    /// The maximum size of a document, in bytes.
     pub bytes: usize,
-    /// The most items of a batch.
+    /// The maximum number of items in a batch.
     pub items: usize,
 }
 
 impl Default for JsonLimits {
-    /// 64 MiB, and 100,000 items, which is all that the seed stores.
+    /// Returns limits of 64 MiB and 100,000 items, the most that the legacy system stores.
     fn default() -> Self {
         Self {
             bytes: 64 << 20,

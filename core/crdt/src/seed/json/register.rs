@@ -8,17 +8,17 @@ use serde::{Deserialize, Serialize};
 use super::{JsonLimits, SeedJsonError, decode_base64, encode_base64, parse_instant, read, write};
 use crate::seed::Timestamp;
 
-/// A value with who wrote it and when, by the wall clock there.
+/// A last-writer-wins register in the legacy format: a value with its writer and wall-clock time.
 ///
-/// It has no merge: the seed's one asks the local clock, and two values of one instant and node
-/// stay different for ever. Take the value over into a register of this crate.
+/// It has no `merge` method, because the legacy merge depends on the local clock and never converges for two values
+/// with the same time and node. Copy the value into one of this crate's registers instead.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SeedLwwRegister {
-    /// The value.
+    /// The register's value, as bytes.
     pub value: Vec<u8>,
-    /// When it was written; [`Timestamp::MIN`] if it never was.
+    /// The time of the write, or [`Timestamp::MIN`] if the register was never written.
     pub timestamp: Timestamp,
-    /// The node that wrote it; empty if none did.
+    /// The ID of the node that wrote the value, or an empty string if the register was never written.
     pub node_id: String,
 }
 
@@ -33,7 +33,11 @@ struct Wire {
 }
 
 impl SeedLwwRegister {
-    /// Reads `{"value": base64, "timestamp": instant, "nodeId": text}`.
+    /// Parses a register from the legacy JSON form `{"value": base64, "timestamp": instant, "nodeId": text}`.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the document exceeds `limits`, is not JSON of that form, or has invalid base64 or an invalid timestamp.
     pub fn from_json(document: &[u8], limits: &JsonLimits) -> Result<Self, SeedJsonError> {
         let wire: Wire = read(document, limits)?;
         Ok(Self {
@@ -43,7 +47,7 @@ impl SeedLwwRegister {
         })
     }
 
-    /// Writes `{"value":base64,"timestamp":instant,"nodeId":text}`.
+    /// Serialises the register in the legacy JSON form `{"value":base64,"timestamp":instant,"nodeId":text}`.
     pub fn to_json(&self) -> Vec<u8> {
         write(&Wire {
             value: Some(encode_base64(&self.value)),

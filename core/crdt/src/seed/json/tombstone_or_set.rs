@@ -32,10 +32,14 @@ struct Outgoing<'a> {
 }
 
 impl TombstoneOrSet {
-    /// Reads the seed's form. The set has the default options, as they are not part of it.
+    /// Parses a set from legacy JSON.
     ///
-    /// A removal whose time is missing or unreadable is as old as can be. An element whose list of
-    /// tags is empty was neither added nor removed and is left out.
+    /// The set gets the default options, because the format has none. A tombstone whose time is missing or unreadable
+    /// gets the oldest possible time. An element with an empty list of tags is skipped.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the document exceeds `limits` or is not JSON of the expected form.
     pub fn from_json(document: &[u8], limits: &JsonLimits) -> Result<Self, SeedJsonError> {
         let incoming: Incoming = read(document, limits)?;
         let mut set = Self::new();
@@ -45,7 +49,7 @@ impl TombstoneOrSet {
         Ok(set)
     }
 
-    /// Writes the seed's form. Its length is what [`size`](Self::size) says.
+    /// Serialises the set as legacy JSON. [`size`](Self::size) gives the length of the result.
     pub fn to_json(&self) -> Vec<u8> {
         let times: BTreeMap<_, _> = self
             .remove_timestamps

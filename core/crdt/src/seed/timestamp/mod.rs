@@ -17,10 +17,9 @@ use reader::{FRACTION_DIGITS, Reader, TICKS_PER_SECOND};
 
 pub use reader::TimestampError;
 
-/// An instant in ticks of 100 ns since the start of year 1 in UTC, and the offset it is shown in.
+/// A wall-clock time in the legacy format: ticks of 100 ns since the start of year 1 in UTC, with a UTC offset.
 ///
-/// Ordered by the instant; the offset decides between two ways to write the same one. The least
-/// is [`MIN`](Self::MIN), "older than anything".
+/// Timestamps are ordered by instant, then by offset. The earliest is [`MIN`](Self::MIN).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Timestamp {
     /// At most [`Self::MAX`]'s; with the offset added it is still within years 1 to 9999.
@@ -29,7 +28,7 @@ pub struct Timestamp {
     offset_minutes: i16,
 }
 
-/// Shows an instant as [`Timestamp`] does, without the zeros that end the fraction.
+/// A wrapper that formats a [`Timestamp`] without trailing zeros in the fractional seconds.
 #[derive(Clone, Copy, Debug)]
 pub struct Trimmed(Timestamp);
 
@@ -40,12 +39,12 @@ const DAYS_TO_1970: u64 = 719_162;
 const DAYS_TO_10000: u64 = 3_652_059;
 
 impl Timestamp {
-    /// The start of year 1: older than every removal.
+    /// The earliest timestamp: the start of year 1 in UTC.
     pub const MIN: Self = Self {
         ticks: 0,
         offset_minutes: 0,
     };
-    /// The last tick of year 9999.
+    /// The latest timestamp: the last tick of year 9999 in UTC.
     pub const MAX: Self = Self {
         ticks: DAYS_TO_10000 * TICKS_PER_DAY - 1,
         offset_minutes: 0,
@@ -56,7 +55,7 @@ impl Timestamp {
         offset_minutes: 0,
     };
 
-    /// The instant this many ticks of 100 ns after [`MIN`](Self::MIN), in UTC; `None` beyond
+    /// Creates a UTC timestamp from ticks of 100 ns since [`MIN`](Self::MIN), or returns `None` beyond
     /// [`MAX`](Self::MAX).
     pub const fn from_ticks(ticks: u64) -> Option<Self> {
         if ticks > Self::MAX.ticks {
@@ -68,17 +67,17 @@ impl Timestamp {
         })
     }
 
-    /// Ticks of 100 ns since [`MIN`](Self::MIN).
+    /// Returns the number of 100 ns ticks since [`MIN`](Self::MIN).
     pub const fn ticks(self) -> u64 {
         self.ticks
     }
 
-    /// How far east of UTC it is shown, in minutes.
+    /// Returns the timestamp's offset east of UTC, in minutes.
     pub const fn offset_minutes(self) -> i16 {
         self.offset_minutes
     }
 
-    /// The instant a span later, in UTC; [`MAX`](Self::MAX) if there is none.
+    /// Returns the UTC timestamp that is `span` later, saturating at [`MAX`](Self::MAX).
     #[must_use]
     pub const fn plus(self, span: Micros) -> Self {
         let ticks = self
@@ -90,14 +89,15 @@ impl Timestamp {
         }
     }
 
-    /// The span since `earlier`, in whole microseconds; zero if it lies in the future.
+    /// Returns the time elapsed since `earlier` in whole microseconds, or zero if `earlier` is later.
     #[must_use]
     pub const fn since(self, earlier: Self) -> Micros {
         Micros(self.ticks.saturating_sub(earlier.ticks) / TICKS_PER_MICRO)
     }
 
-    /// Whether at least `age` has passed since `earlier`, to the tick. What lies in the future has
-    /// not even the age of zero.
+    /// Returns whether this timestamp is at least `age` after `earlier`, to the tick.
+    ///
+    /// Returns `false` if `earlier` is later, even for an `age` of zero.
     pub const fn is_at_least_after(self, earlier: Self, age: Micros) -> bool {
         match self.ticks.checked_sub(earlier.ticks) {
             Some(passed) => passed >= age.0.saturating_mul(TICKS_PER_MICRO),
@@ -105,7 +105,7 @@ impl Timestamp {
         }
     }
 
-    /// The form without the zeros that end the fraction, as the seed writes registers and batches.
+    /// Returns a wrapper that formats the timestamp without trailing zeros, as legacy registers and batches do.
     pub const fn trimmed(self) -> Trimmed {
         Trimmed(self)
     }
@@ -137,7 +137,7 @@ impl Timestamp {
 }
 
 impl Default for Timestamp {
-    /// [`MIN`](Self::MIN), as in the seed.
+    /// Returns [`MIN`](Self::MIN), as in the legacy system.
     fn default() -> Self {
         Self::MIN
     }
@@ -183,10 +183,10 @@ impl fmt::Display for Trimmed {
 impl FromStr for Timestamp {
     type Err = TimestampError;
 
-    /// Reads ISO 8601 with an offset: `2026-03-05T12:34:56.1234567+01:00`, or `Z` for UTC.
+    /// Parses ISO 8601 with an offset, such as `2026-03-05T12:34:56.1234567+01:00`, or with `Z` for UTC.
     ///
-    /// A fraction has up to 16 digits, of which seven count. Text without an offset names no
-    /// instant and is refused, where the seed would read it by the machine's own time zone.
+    /// The fraction may have up to 16 digits, of which the first seven are used. Text without an offset is rejected,
+    /// although the legacy system reads it in the machine's time zone.
     fn from_str(text: &str) -> Result<Self, TimestampError> {
         let mut reader = Reader::new(text);
         let local = reader.date()? * TICKS_PER_DAY + reader.time_of_day()?;

@@ -152,12 +152,12 @@ impl<'a> Reader<'a> {
     }
 }
 
-/// Text that is no instant.
+/// An error from parsing an ISO 8601 timestamp.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("invalid timestamp at byte {offset}: expected {expected}")]
 pub struct TimestampError {
-    /// The byte at which it stopped to be one.
+    /// The byte offset of the error in the text.
     pub offset: usize,
-    /// What should have been there.
+    /// A description of the text that was expected at that offset.
     pub expected: &'static str,
 }
