@@ -3,31 +3,31 @@
 use quorate::NodeId;
 use quorate::raft::ConfigError;
 
-/// Why an action cannot be done now. Nothing has changed.
+/// The reason why an action cannot be applied now. The run is unchanged.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ActionError {
-    /// The scenario does not know what it is about.
+    /// The action is invalid for this scenario, for example because it names an unknown node.
     #[error("{0}")]
     Unknown(String),
-    /// The node does not run.
+    /// The node is not running.
     #[error("{0} is not running")]
     NotRunning(NodeId),
     /// The node has not crashed.
     #[error("{0} has not crashed")]
     NotCrashed(NodeId),
-    /// The node is paused, so it takes no step.
+    /// The node is paused, so it cannot handle the action.
     #[error("{0} is paused")]
     Paused(NodeId),
     /// The node is not paused.
     #[error("{0} is not paused")]
     NotPaused(NodeId),
-    /// The node knows no leader to pass a write on to.
+    /// The node knows no leader to forward a write to.
     #[error("{0} knows no leader")]
     NoLeader(NodeId),
-    /// The element is not in the set there.
+    /// The element is not in the node's set.
     #[error("the set at {0} does not contain the element")]
     NotThere(NodeId),
-    /// The node cannot start from what is on its disk.
+    /// The node cannot start from the state on its disk.
     #[error("{0} cannot start from its disk: {1}")]
     CannotStart(NodeId, ConfigError),
     /// The run is over.

@@ -15,26 +15,26 @@ use crate::snapshot::DecisionView;
 /// How many decisions are kept.
 const KEPT: usize = 64;
 
-/// A decision to resize the fleet, and what has become of it.
+/// A decision to resize the fleet, with its current outcome.
 #[derive(Clone, Debug, PartialEq)]
 #[non_exhaustive]
 pub struct ScalingDecision {
     /// The decision and the leader that made it.
     pub view: Arc<DecisionView>,
-    /// When its order was committed, if it was.
+    /// The time at which the scaling order was committed, if it was.
     pub committed_at: Option<Micros>,
-    /// How far it has come.
+    /// The current stage of the decision.
     pub outcome: DecisionOutcome,
-    /// When it reached that outcome.
+    /// The time at which the decision reached its current stage.
     pub since: Micros,
     order: Option<OrderId>,
 }
 
-/// How far a decision to resize the fleet has come.
+/// The stage that a decision to resize the fleet has reached.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum DecisionOutcome {
-    /// Its order has been proposed to the log, and is not committed yet.
+    /// The scaling order has been proposed to the log, and is not committed yet.
     Proposed,
     /// These nodes are booting.
     Booting(Vec<NodeId>),
@@ -46,12 +46,12 @@ pub enum DecisionOutcome {
     Completed,
     /// No order was committed, for this reason.
     Dropped(String),
-    /// Its order was committed and then given up, for this reason.
+    /// The scaling order was committed and then abandoned, for this reason.
     Abandoned(String),
 }
 
 impl DecisionOutcome {
-    /// The reason why the decision was not carried out, if it was dropped or abandoned.
+    /// Returns the reason why the decision was not carried out, if it was dropped or abandoned.
     pub fn failure(&self) -> Option<&str> {
         match self {
             Self::Dropped(reason) | Self::Abandoned(reason) => Some(reason),

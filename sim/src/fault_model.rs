@@ -18,22 +18,22 @@ use crate::observer::{Invariant, InvariantGroup};
 use crate::scenario::action::{Action, DiskChange};
 use crate::scenario::{ClockSpec, Scenario};
 
-/// Something that the promises rest on.
+/// An assumption of the fault model, on which Quorate's guarantees depend.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Assumption {
-    /// What a disk reports as synced survives a crash.
+    /// Data that a disk reports as synced survives a crash.
     SyncedIsDurable,
-    /// A node that comes back under its old id has what it had on its disks.
+    /// A node that restarts with its old ID still has the contents of its disks.
     IdentityKeepsItsDisk,
-    /// Clocks run as fast as the world, but for the stated bound, and do not jump.
+    /// Clock drift stays within the configured bound, and clocks do not jump.
     DriftIsBounded,
     /// A quorum of the voters never loses its disks.
     QuorumKeepsItsDisks,
 }
 
 impl Assumption {
-    /// What an operator does so that nothing is lost, where there is such a thing.
+    /// Returns advice on how an operator avoids breaking this assumption, or `None` if there is no such advice.
     pub const fn remedy(self) -> Option<&'static str> {
         match self {
             Self::IdentityKeepsItsDisk => Some(
@@ -45,51 +45,51 @@ impl Assumption {
     }
 }
 
-/// What was lost with an assumption.
+/// The kind of state that was lost when an assumption of the fault model was broken.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Loss {
-    /// A voter's promises and log.
+    /// A voter's votes, acknowledgements and log.
     Log,
     /// A replica's state.
     Replica,
-    /// The time that leases are counted in.
+    /// The accuracy of the clock that measures leases.
     Time,
 }
 
-/// An assumption that was broken.
+/// A record of a broken assumption of the fault model.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Breach {
-    /// The assumption.
+    /// The broken assumption.
     pub assumption: Assumption,
-    /// The node it was broken at.
+    /// The node at which the assumption was broken.
     pub node: NodeId,
-    /// What was lost.
+    /// The kind of state that was lost.
     pub loss: Loss,
-    /// When.
+    /// The simulated time at which the assumption was broken.
     pub at: Micros,
-    /// The number of the event in which it broke.
+    /// The number of the event in which the assumption was broken.
     pub event: u64,
 }
 
-/// How a run is to be read.
+/// The result of a run: clean, a bug, or a loss caused by a fault outside the fault model.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Verdict {
     /// No invariant broke.
     Clean,
-    /// An invariant broke though all it rests on held: a bug.
+    /// An invariant was violated although all its assumptions held, which indicates a bug.
     Violated {
-        /// The invariant.
+        /// The violated invariant.
         invariant: Invariant,
-        /// How it broke.
+        /// A description of how the invariant was violated.
         witness: String,
     },
-    /// An invariant broke after an assumption had that it rests on.
+    /// An invariant was violated after an assumption that it depends on had been broken.
     ExpectedLoss {
-        /// The assumption, and where and when it broke.
+        /// The broken assumption, with the node and the time.
         breach: Breach,
-        /// The invariant.
+        /// The violated invariant.
         invariant: Invariant,
-        /// How it broke.
+        /// A description of how the invariant was violated.
         witness: String,
     },
 }
@@ -192,7 +192,7 @@ impl Breach {
 }
 
 impl Action {
-    /// The assumption that the action may break; `None` for whatever lies inside of the model.
+    /// Returns the assumption that the action may break, or `None` if the action is within the fault model.
     pub fn may_break(&self, clocks: &ClockSpec) -> Option<Assumption> {
         match self {
             Self::RestartEmpty { .. } | Self::LoseDisk { .. } => {
@@ -213,8 +213,8 @@ impl Action {
 }
 
 impl Scenario {
-    /// The assumptions that its settings and actions may break: none if every fault lies inside of
-    /// the model.
+    /// Returns the assumptions that the scenario's settings and actions may break. The set is empty if every fault is
+    /// within the fault model.
     pub fn may_break(&self) -> BTreeSet<Assumption> {
         let actions = self.actions.iter().map(|timed| &timed.action);
         let mut broken: BTreeSet<Assumption> = actions

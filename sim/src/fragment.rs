@@ -14,22 +14,22 @@ const PREFIX: &str = "v1.";
 /// The best compression: a link is made once and opened often.
 const LEVEL: u8 = 10;
 
-/// Why a fragment is no scenario.
+/// The reason why a URL fragment cannot be decoded as a scenario.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum FragmentError {
-    /// It does not start with `v1.`.
+    /// The fragment does not start with `v1.`.
     #[error("the link does not start with `v1.`")]
     UnknownVersion,
-    /// It is cut off or was changed.
+    /// The fragment is truncated or corrupted.
     #[error("the link is truncated or damaged")]
     Damaged,
-    /// It decodes to something that is no scenario.
+    /// The fragment decodes to an invalid scenario.
     #[error("the scenario in the link: {0}")]
     Scenario(ScenarioError),
 }
 
 impl Scenario {
-    /// The fragment, without the `#`.
+    /// Encodes the scenario as a URL fragment, without the `#`.
     pub fn to_fragment(&self) -> String {
         let json = self.to_short_json();
         format!(
@@ -38,7 +38,11 @@ impl Scenario {
         )
     }
 
-    /// Reads a fragment, with or without the `#`.
+    /// Decodes a scenario from a URL fragment, with or without the `#`.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the fragment has an unknown version, is damaged, or holds an invalid scenario.
     pub fn from_fragment(fragment: &str) -> Result<Self, FragmentError> {
         let fragment = fragment.strip_prefix('#').unwrap_or(fragment);
         let body = fragment

@@ -1,24 +1,24 @@
-//! A deterministic world for the Quorate kernel.
+//! A deterministic cluster simulator for the Quorate kernel.
 //!
 //! Many nodes of the real kernel run in one thread, over a network, disks and a load that are
 //! simulated: an event queue ordered by time, and one seed. The same [`Scenario`] gives the same
 //! run, event by event and digest by digest, natively and in the browser. After every event an
-//! observer checks what must never break.
+//! observer checks the invariants.
 //!
 //! # Layout
 //!
-//! - [`Scenario`], [`Action`], [`presets`]: what to run, and what to do to it.
+//! - [`Scenario`], [`Action`], [`presets`]: the settings of a run, its faults and operations, and examples.
 //! - [`load`]: how much work arrives; traces from CSV files and from Prometheus.
 //! - [`cloud`]: policies as the manifests of Kubernetes, EC2 and Azure.
-//! - [`json`]: plain data and policies out of JSON, with errors that know the field.
+//! - [`json`]: parses data and policies from JSON, with errors that name the field.
 //! - [`replay`]: a recorded load against autoscalers, and the scores.
 //! - [`World`]: the event loop, the network, the disks and the nodes.
 //! - [`observer`]: the invariants.
-//! - [`fuzz`], [`shrink`]: random scenarios by the thousand, and the smallest that still fails.
+//! - [`fuzz`], [`shrink`]: generate random scenarios, and reduce those that fail.
 //! - [`seeds`]: one scenario with many seeds, and a summary of the results.
-//! - `gallery`, with the feature `mutants`: bugs on purpose, and the invariant that must notice each.
-//! - [`linearizability`]: an independent judge of what clients saw.
-//! - [`Lab`]: one run with its history, that can be sought, edited and looked at.
+//! - `gallery`, with the feature `mutants`: injected bugs, and the invariant that must detect each.
+//! - [`linearizability`]: an independent checker of client histories.
+//! - [`Lab`]: one run with its history, which you can rewind, edit and inspect.
 //! - [`sets`]: the latest edits, merges and prunes of the replicated set.
 //! - [`Snapshot`]: the state of a run at one moment, for display.
 

@@ -13,7 +13,7 @@ use quorate::raft;
 use crate::machine::StateMachine;
 use crate::scenario::Scenario;
 
-/// Which rule is broken; by default none is.
+/// A bug injected into the simulated nodes by breaking one rule. The default injects no bug.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Mutant(Option<Broken>);
 
@@ -54,10 +54,10 @@ const OF_CLUSTERS: [autoscale::Rule; 5] = [
 ];
 
 impl Mutant {
-    /// The program as it is.
+    /// The unmodified program, without an injected bug.
     pub const NONE: Self = Self(None);
 
-    /// Every mutant that this build has; none without the feature `mutants`.
+    /// Returns every mutant of this build. The list is empty without the feature `mutants`.
     pub fn all() -> Vec<Self> {
         if !cfg!(feature = "mutants") {
             return Vec::new();
@@ -70,12 +70,12 @@ impl Mutant {
         all.map(|broken| Self(Some(broken))).collect()
     }
 
-    /// The mutant of this name.
+    /// Returns the mutant with this name, or `None` if this build has no such mutant.
     pub fn find(name: &str) -> Option<Self> {
         Self::all().into_iter().find(|mutant| mutant.name() == name)
     }
 
-    /// Its name: that of the rule, in lower case with underscores; `none` for the program as it is.
+    /// Returns the name of the broken rule in snake case, or `none` for the unmodified program.
     pub fn name(self) -> String {
         let rule = match self.0 {
             None => return "none".into(),

@@ -11,7 +11,7 @@ use crate::machine::Operation;
 use crate::scenario::action::Action;
 use crate::snapshot::FlightKind;
 
-/// Whether notices are kept.
+/// Whether a simulation records every [`Notice`] or only violations.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Recording {
     /// Keep only violations.
@@ -20,97 +20,97 @@ pub enum Recording {
     On,
 }
 
-/// One thing that happened.
+/// A record of something that happened during a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Notice {
-    /// When.
+    /// The simulated time of the event.
     pub at: Micros,
-    /// The number of the event in which it happened.
+    /// The number of the event that produced the notice.
     pub event: u64,
-    /// The node it happened at; `None` for the world.
+    /// The node that the notice concerns, or `None` if it concerns the whole simulation.
     pub node: Option<NodeId>,
-    /// What it was.
+    /// The kind of notice, with its details.
     pub kind: NoticeKind,
 }
 
-/// What happened.
+/// The kind of a [`Notice`], with its details.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum NoticeKind {
-    /// A message left.
+    /// A message was sent.
     Sent {
         /// The receiver.
         to: NodeId,
-        /// When it arrives, or would.
+        /// The time at which the message arrives, or would arrive if it were not lost.
         arrives: Micros,
-        /// What it is.
+        /// The kind of message.
         kind: FlightKind,
-        /// Its term.
+        /// The message's Raft term.
         term: u64,
-        /// It will not arrive.
+        /// Whether the message will be lost.
         lost: bool,
     },
-    /// A message was caught by a cut on its way.
+    /// A message in flight was dropped because its link was cut.
     Caught {
         /// The sender.
         from: NodeId,
-        /// What it was.
+        /// The kind of message.
         kind: FlightKind,
     },
     /// A voter changed its role.
     Role {
-        /// From.
+        /// The previous role.
         from: Role,
-        /// To.
+        /// The new role.
         to: Role,
-        /// In this term.
+        /// The Raft term.
         term: u64,
-        /// Why.
+        /// The reason for the role change.
         reason: RoleChangeReason,
     },
-    /// A voter took over a later term and stayed what it is.
+    /// A voter adopted a later term without changing its role.
     Term {
-        /// The term.
+        /// The new term.
         term: u64,
     },
     /// A voter's commit index rose.
     Committed {
-        /// To this index.
+        /// The new commit index.
         index: u64,
-        /// In this term.
+        /// The Raft term.
         term: u64,
-        /// What that entry does.
+        /// A description of the committed entry's command.
         command: String,
     },
     /// A user changed a set.
     SetChanged {
-        /// In words.
+        /// A description of the change.
         text: String,
     },
-    /// A replica merged something new.
+    /// A replica merged an update that was new to it.
     Merged {
         /// The sender.
         from: NodeId,
-        /// Elements that appeared.
+        /// The number of elements that appeared.
         added: usize,
-        /// Elements that went.
+        /// The number of elements that disappeared.
         removed: usize,
-        /// Events that were new.
+        /// The number of events that were new to the replica.
         events: u64,
     },
-    /// A replica forgot removals.
+    /// A replica pruned tombstones.
     Pruned {
-        /// How many.
+        /// The number of tombstones pruned.
         records: usize,
-        /// The exact bytes that saved.
+        /// The exact number of bytes freed.
         bytes: usize,
     },
     /// A leader's autoscaler decided to act.
     Decided {
-        /// The fleet it saw.
+        /// The fleet size that the autoscaler observed.
         current: u32,
-        /// The fleet it wants.
+        /// The fleet size that the autoscaler requested.
         target: u32,
-        /// Why, in one line.
+        /// The reason for the decision, in one line.
         reason: String,
     },
     /// A client begins an operation.
@@ -120,12 +120,12 @@ pub enum NoticeKind {
         /// The operation.
         operation: Operation,
     },
-    /// A client knows the outcome of an operation, or that it never will.
+    /// A client's operation finished, with a known or an unknown outcome.
     Returned {
-        /// The operation, from beginning to end.
+        /// The finished operation.
         performed: Performed,
     },
-    /// An ordered node boots.
+    /// A node that the autoscaler ordered is booting.
     Ordered,
     /// A node is ready.
     Ready,
@@ -133,26 +133,26 @@ pub enum NoticeKind {
     Draining,
     /// A worker was switched off.
     Stopped,
-    /// The scenario, or a user by hand, did something.
+    /// The scenario or a user applied an action.
     Acted {
-        /// What.
+        /// The applied action.
         action: Action,
     },
-    /// The action could not be done.
+    /// An action could not be applied.
     Impossible {
-        /// What, and why.
+        /// A description of the action and of why it failed.
         text: String,
     },
     /// A node refused an input.
     Refused {
-        /// Why.
+        /// The reason for the refusal.
         text: String,
     },
     /// An invariant broke.
     Violated {
-        /// Its name.
+        /// The name of the violated invariant.
         invariant: &'static str,
-        /// How, in words.
+        /// A description of how the invariant was violated.
         witness: String,
     },
 }

@@ -14,7 +14,7 @@ use crate::decisions::{DecisionOutcome, Decisions, ScalingDecision};
 /// How many abandoned orders are kept.
 const KEPT: usize = 16;
 
-/// What became of the scaling orders of a run.
+/// The outcomes of a run's scaling orders.
 #[derive(Clone, Debug, Default)]
 pub struct Orders {
     open: Vec<OpenOrder>,
@@ -28,11 +28,11 @@ pub struct Orders {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct AbandonedOrder {
-    /// When it was abandoned.
+    /// The time at which the order was abandoned.
     pub at: Micros,
-    /// What was ordered, such as "remove n7 n8".
+    /// A description of the order, such as "remove n7 n8".
     pub order: String,
-    /// Why it was abandoned.
+    /// The reason why the order was abandoned.
     pub reason: String,
 }
 
@@ -58,27 +58,27 @@ pub(crate) enum Stage {
 }
 
 impl Orders {
-    /// How many orders were completed.
+    /// Returns how many orders were completed.
     pub const fn completed(&self) -> u64 {
         self.completed
     }
 
-    /// How many orders were abandoned.
+    /// Returns how many orders were abandoned.
     pub const fn abandoned(&self) -> u64 {
         self.abandoned
     }
 
-    /// How many orders are in progress.
+    /// Returns how many orders are in progress.
     pub const fn in_progress(&self) -> usize {
         self.open.len()
     }
 
-    /// The last 16 abandoned orders, oldest first.
+    /// Returns the last 16 abandoned orders, oldest first.
     pub fn recently_abandoned(&self) -> impl Iterator<Item = &AbandonedOrder> {
         self.recently_abandoned.iter()
     }
 
-    /// The last 64 decisions to resize the fleet, oldest first, including those for which no order was given.
+    /// Returns the last 64 decisions to resize the fleet, oldest first, including those for which no order was given.
     pub fn decisions(&self) -> impl DoubleEndedIterator<Item = &ScalingDecision> {
         self.decisions.iter()
     }

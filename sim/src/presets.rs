@@ -1,4 +1,4 @@
-//! Scenarios to start from.
+//! Built-in example scenarios.
 
 use quorate::{Micros, NodeId};
 use quorate_replay::load::LoadSpec;
@@ -9,17 +9,17 @@ use crate::scenario::{Scenario, threshold_policy};
 /// A scenario with a name for a menu and for the command line.
 #[derive(Clone, Debug)]
 pub struct Preset {
-    /// Its name on the command line.
+    /// The preset's name on the command line.
     pub slug: &'static str,
-    /// Its name in a menu.
+    /// The preset's title in a menu.
     pub title: &'static str,
-    /// What it shows, in one sentence.
+    /// A one-sentence description of what the preset demonstrates.
     pub about: &'static str,
     /// The scenario.
     pub scenario: Scenario,
 }
 
-/// All presets. The first is the one to show first.
+/// Returns all presets, beginning with the one to show first.
 pub fn all() -> Vec<Preset> {
     vec![
         preset(
@@ -58,7 +58,7 @@ pub fn all() -> Vec<Preset> {
     ]
 }
 
-/// The preset of this name.
+/// Returns the preset with this command-line name, or `None` if there is none.
 pub fn find(slug: &str) -> Option<Preset> {
     all().into_iter().find(|preset| preset.slug == slug)
 }

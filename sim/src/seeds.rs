@@ -53,11 +53,11 @@ pub struct Measurement {
 pub struct Finding {
     /// The invariant's [name](crate::observer::Invariant::name).
     pub invariant: &'static str,
-    /// How it broke.
+    /// A description of how the invariant was violated.
     pub witness: String,
     /// For an expected loss, the fault outside the fault model that explains it. `None` for a violation.
     pub cause: Option<String>,
-    /// When it broke.
+    /// The simulated time of the violation.
     pub at: Micros,
 }
 
@@ -65,13 +65,13 @@ pub struct Finding {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Period {
-    /// Its start.
+    /// The start of the period.
     pub from: Micros,
-    /// Its end, or the end of the run.
+    /// The end of the period, or the end of the run.
     pub to: Micros,
-    /// The time of the last event within it. Run the seed up to this time to see the cluster at its worst.
+    /// The time of the period's last event. Run the seed up to this time to see the cluster at its worst.
     pub last_event: Micros,
-    /// Whether the run ended first.
+    /// Whether the run ended before the period did.
     pub is_unfinished: bool,
 }
 
@@ -96,13 +96,17 @@ wire_struct!(Period {
 });
 
 impl Period {
-    /// Its length.
+    /// Returns the length of the period.
     pub fn length(self) -> Micros {
         self.to.since(self.from)
     }
 }
 
 /// Runs the scenario with its seed, to its end or to the first broken invariant.
+///
+/// # Errors
+///
+/// Fails if the scenario is invalid, or if `trace` does not match the scenario's load.
 pub fn measure(
     scenario: Scenario,
     trace: Option<&Arc<Trace>>,
@@ -213,11 +217,11 @@ pub struct Summary {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Failures {
-    /// How many there are.
+    /// The number of seeds in which the invariant was violated.
     pub count: usize,
-    /// The seed in which it broke earliest.
+    /// The seed with the earliest violation.
     pub seed: u64,
-    /// The finding of that seed.
+    /// The violation in the seed with the earliest one.
     pub finding: Finding,
 }
 
@@ -243,27 +247,27 @@ impl Summary {
         all.insert(place, measurement);
     }
 
-    /// The results so far, sorted by seed.
+    /// Returns the results so far, sorted by seed.
     pub fn measurements(&self) -> &[Measurement] {
         &self.measurements
     }
 
-    /// The invariants that broke within the fault model, which indicates a bug.
+    /// Returns the invariants that broke within the fault model, which indicates a bug.
     pub fn violations(&self) -> Vec<Failures> {
         self.failures(false)
     }
 
-    /// The invariants that broke after a fault outside the fault model.
+    /// Returns the invariants that broke after a fault outside the fault model.
     pub fn expected_losses(&self) -> Vec<Failures> {
         self.failures(true)
     }
 
-    /// Each run's total time without a leader. `None` if the summary is empty.
+    /// Returns the median and maximum of the runs' total time without a leader, or `None` if the summary is empty.
     pub fn time_without_leader(&self) -> Option<Statistic> {
         self.statistic(|run| (run.time_without_leader, run.longest_without_leader))
     }
 
-    /// Each run's longest time to converge. `None` if the summary is empty.
+    /// Returns the median and maximum of the runs' longest time to converge, or `None` if the summary is empty.
     pub fn time_to_converge(&self) -> Option<Statistic> {
         self.statistic(|run| (run.longest_divergence.length(), run.longest_divergence))
     }

@@ -6,7 +6,7 @@
 /// Declares each situation once: its variant, its machine-readable name and its description.
 macro_rules! situations {
     ($($variant:ident $name:literal $description:literal,)*) => {
-        /// A rare situation.
+        /// A rare situation that a run can reach, counted to measure fuzzing coverage.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
         #[non_exhaustive]
         pub enum Situation {
@@ -17,14 +17,14 @@ macro_rules! situations {
             /// Every situation. Later releases may add more.
             pub const ALL: &[Self] = &[$(Self::$variant,)*];
 
-            /// Its name in JSON.
+            /// Returns the situation's name in JSON.
             pub const fn name(self) -> &'static str {
                 match self {
                     $(Self::$variant => $name,)*
                 }
             }
 
-            /// Its description, for people.
+            /// Returns a human-readable description of the situation.
             pub const fn description(self) -> &'static str {
                 match self {
                     $(Self::$variant => $description,)*
@@ -59,12 +59,12 @@ situations! {
 pub struct Situations(u64);
 
 impl Situations {
-    /// Whether the run has reached a situation.
+    /// Returns whether the run has reached a situation.
     pub const fn contains(self, situation: Situation) -> bool {
         self.0 & 1 << situation as u32 != 0
     }
 
-    /// The situations reached, in the order of [`Situation::ALL`].
+    /// Returns the situations reached, in the order of [`Situation::ALL`].
     pub fn iter(self) -> impl Iterator<Item = Situation> {
         let all = Situation::ALL.iter().copied();
         all.filter(move |situation| self.contains(*situation))

@@ -14,211 +14,212 @@ use quorate::crdt::{Dot, ReplicaId, VersionVector};
 use quorate::raft::{EntryKind, ProgressState, Role};
 use serde::{Serialize, Serializer};
 
-/// The whole picture at one moment.
+/// The state of a run at one moment, for display.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Snapshot {
-    /// Simulated time.
+    /// The current simulated time.
     pub now: Micros,
-    /// Events processed so far.
+    /// The number of events processed so far.
     pub events: u64,
-    /// The digest of all of them: equal digests mean equal runs.
+    /// The digest of all events so far. Equal digests mean equal runs.
     #[serde(serialize_with = "hexadecimal")]
     pub digest: u64,
-    /// One sentence: what happened last that a person would care about.
+    /// A one-sentence description of the latest notable event.
     pub status: String,
     /// The node that leads the highest term and has not crashed.
     pub leader: Option<NodeId>,
     /// Every node that exists now, by id: the voters first, then the workers.
     pub nodes: Vec<NodeView>,
-    /// Messages under way.
+    /// The messages in flight.
     pub flights: Vec<FlightView>,
     /// Links that are cut or lossy, each pair once with `a < b`.
     pub links: Vec<LinkView>,
-    /// The sides of a partition of the running voters, largest first; fewer than two when whole.
+    /// The groups into which a partition splits the running voters, largest first. There are fewer than two if there is
+    /// no partition.
     pub sides: Vec<Vec<NodeId>>,
-    /// The replicated log around its end.
+    /// The latest entries of the replicated log.
     pub log: LogView,
     /// The replicated sets.
     pub sets: SetsView,
     /// Load, capacity and the last decision.
     pub scaling: ScalingView,
-    /// One row per invariant.
+    /// The status of every invariant.
     pub invariants: Vec<InvariantView>,
 }
 
-/// Whether a process runs.
+/// The state of a node's process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(tag = "kind", rename_all = "snake_case")]
 pub enum ProcessState {
-    /// It runs.
+    /// The process is running.
     Running,
-    /// It was ordered and boots until the given time.
+    /// The node was ordered, and is booting until the given time.
     Starting {
-        /// When it will be ready.
+        /// The time at which the node will be ready.
         until: Micros,
     },
-    /// It runs, takes no new work, and hands over what it has.
+    /// The process is running, accepts no new work, and hands over its current work.
     Draining,
-    /// It stands still: it takes no step, and forgets nothing.
+    /// The process is paused: it handles no input and keeps its state.
     Paused,
-    /// It crashed; its disk keeps what was synced.
+    /// The process has crashed. Its disk keeps the synced data.
     Crashed,
 }
 
-/// One node.
+/// The state of one node, for display.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct NodeView {
-    /// Its name.
+    /// The node's ID.
     pub id: NodeId,
-    /// Whether it runs.
+    /// The state of the node's process.
     pub process: ProcessState,
-    /// Its part in the consensus; `None` for a worker.
+    /// The node's Raft state, or `None` for a worker.
     pub raft: Option<RaftView>,
-    /// CPU in thousandths of one node.
+    /// The CPU usage, in thousandths of one node's capacity.
     pub cpu_permille: u32,
-    /// Memory in thousandths of one node.
+    /// The memory usage, in thousandths of one node's capacity.
     pub memory_permille: u32,
-    /// Requests that wait.
+    /// The number of queued requests.
     pub queue: u64,
-    /// Live elements in its set.
+    /// The number of live elements in the node's set.
     pub live: usize,
-    /// Removals it still remembers.
+    /// The number of tombstones that the node holds.
     pub tombstones: usize,
 }
 
-/// The consensus part of a node.
+/// The Raft state of a node, for display.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct RaftView {
-    /// Follower, pre-candidate, candidate or leader. The last one it had, if it crashed.
+    /// The node's Raft role, or its last role if it has crashed.
     pub role: Role,
-    /// Its current term.
+    /// The node's current term.
     pub term: u64,
     /// Highest index known to be committed.
     pub commit_index: u64,
-    /// Highest index in its log.
+    /// The highest index in the node's log.
     pub last_index: u64,
-    /// Highest index on its disk.
+    /// The highest log index on the node's disk.
     pub stable_index: u64,
     /// Share of the election timer that is left, in thousandths; `None` for a leader.
     pub timer_permille: Option<u32>,
-    /// Votes or pre-votes granted so far, while it campaigns.
+    /// The number of votes or pre-votes granted so far, while the node campaigns.
     pub votes: Option<u32>,
-    /// The last few entries, oldest first.
+    /// The last few log entries, oldest first.
     pub tail: Vec<CellView>,
 }
 
-/// How safe an entry is on one node.
+/// The durability of a log entry on one node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Safety {
-    /// In memory only.
+    /// The entry is only in memory.
     Volatile,
-    /// On disk, not committed.
+    /// The entry is on disk, but not committed.
     Durable,
-    /// Committed, as far as this node knows.
+    /// The node knows that the entry is committed.
     Committed,
 }
 
-/// One entry on one node.
+/// One log entry on one node: a cell of the log grid.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct CellView {
-    /// Its index.
+    /// The entry's log index.
     pub index: u64,
-    /// Its term.
+    /// The entry's term.
     pub term: u64,
-    /// What it carries.
+    /// The kind of entry.
     pub kind: EntryKind,
-    /// How safe it is here.
+    /// The durability of the entry on this node.
     pub safety: Safety,
-    /// It contradicts an entry that is committed elsewhere, and will be overwritten.
+    /// Whether the entry conflicts with one that is committed elsewhere, and will be overwritten.
     pub conflicting: bool,
 }
 
-/// What a message is, as far as its picture goes.
+/// The kind of a message, for display.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(tag = "kind", rename_all = "snake_case")]
 pub enum FlightKind {
-    /// Entries for a follower.
+    /// An append that carries log entries to a follower.
     Append {
-        /// How many.
+        /// The number of entries in the append.
         entries: u32,
     },
-    /// A leader's sign of life.
+    /// A leader's heartbeat.
     Heartbeat,
-    /// The answer to an append or a heartbeat.
+    /// The reply to an append or a heartbeat.
     Reply,
-    /// A vote, asked for or granted.
+    /// A vote request or response.
     Vote,
-    /// A pre-vote, asked for or granted.
+    /// A pre-vote request or response.
     PreVote,
     /// A proposal on its way to the leader.
     Proposal,
     /// A delta of the replicated sets, or a full state.
     SetDelta,
-    /// A version vector that acknowledges what is durable.
+    /// A version vector that acknowledges the durable events of the sets.
     SetAck,
     /// Metrics, or an order to a worker.
     Control,
 }
 
-/// A message under way.
+/// A message in flight.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct FlightView {
-    /// The event that will deliver it; unique in the run.
+    /// The ID of the event that will deliver the message, unique in the run.
     pub id: u64,
     /// The sender.
     pub from: NodeId,
     /// The receiver.
     pub to: NodeId,
-    /// When it left.
+    /// The time at which the message was sent.
     pub sent: Micros,
-    /// When it arrives, or would have.
+    /// The time at which the message arrives, or would arrive if it were not lost.
     pub arrives: Micros,
-    /// What it is.
+    /// The kind of message.
     pub kind: FlightKind,
-    /// Its term; zero if it has none.
+    /// The message's Raft term, or zero if it has none.
     pub term: u64,
-    /// It dies halfway.
+    /// Whether the message is lost in transit.
     pub lost: bool,
-    /// A few words: `append 53`, `+milk −bread`.
+    /// A short label, such as `append 53` or `+milk −bread`.
     pub label: String,
 }
 
-/// What is wrong with a link.
+/// The kind of fault on a network link.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(tag = "kind", content = "permille", rename_all = "snake_case")]
 pub enum LinkState {
-    /// Nothing passes either way.
+    /// The link is cut in both directions.
     Cut,
-    /// Nothing gets from `a` to `b`.
+    /// The link is cut from `a` to `b`.
     CutForth,
-    /// Nothing gets from `b` to `a`.
+    /// The link is cut from `b` to `a`.
     CutBack,
-    /// It has other settings than the rest, one way or both.
+    /// The link's settings differ from the scenario's, in one or both directions.
     Changed,
-    /// Some messages are lost, in thousandths.
+    /// The link loses this share of messages, in thousandths.
     Lossy(u32),
 }
 
 impl LinkState {
-    /// Whether nothing gets through, one way or both.
+    /// Returns whether the link is cut in at least one direction.
     pub const fn is_cut(self) -> bool {
         matches!(self, Self::Cut | Self::CutForth | Self::CutBack)
     }
 }
 
-/// A link that is not whole.
+/// A network link that is cut, lossy or otherwise changed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct LinkView {
     /// The end with the smaller id.
     pub a: NodeId,
     /// The other end.
     pub b: NodeId,
-    /// What is wrong.
+    /// The kind of fault on the link.
     pub state: LinkState,
 }
 
-/// The log grid: rows are voters, columns indices.
+/// The replicated log as a grid, with one row per node and one column per log index.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 pub struct LogView {
     /// First index shown.
@@ -227,117 +228,117 @@ pub struct LogView {
     pub to: u64,
     /// One row per voter or learner.
     pub rows: Vec<LogRow>,
-    /// The leader's view of its peers; empty without a leader.
+    /// The leader's replication progress for each peer; empty without a leader.
     pub progress: Vec<ProgressView>,
-    /// Who votes, as the leader knows it, or else the node that has committed most.
+    /// The voters according to the leader, or else according to the node with the highest commit index.
     pub voters: Vec<NodeId>,
-    /// Who gets the log and does not vote.
+    /// The learners, which receive the log but do not vote.
     pub learners: Vec<NodeId>,
-    /// What is known of the selected index, if any.
+    /// The details of the selected log entry, if any.
     pub selected: Option<EntryView>,
 }
 
-/// One voter's part of the grid.
+/// One node's row of the log grid.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct LogRow {
     /// The voter.
     pub node: NodeId,
-    /// The role it has; `None` while it is down.
+    /// The node's Raft role, or `None` while it is down.
     pub role: Option<Role>,
-    /// Its term.
+    /// The node's current term.
     pub term: u64,
-    /// Its commit index.
+    /// The node's commit index.
     pub commit_index: u64,
-    /// Its match index, as the leader knows it.
+    /// The node's match index, as known to the leader.
     pub match_index: Option<u64>,
-    /// Its cells within the shown range, by index.
+    /// The node's log entries within the shown range, sorted by index.
     pub cells: Vec<CellView>,
 }
 
-/// How far the leader has brought one peer.
+/// The leader's replication progress for one peer.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct ProgressView {
     /// The peer.
     pub peer: NodeId,
-    /// Probing or replicating.
+    /// The replication state, such as probing or replicating.
     pub state: ProgressState,
-    /// Highest index known to be on its disk.
+    /// The highest log index known to be on the peer's disk.
     pub match_index: u64,
     /// Next index to send.
     pub next_index: u64,
-    /// Appends under way.
+    /// The number of appends in flight.
     pub in_flight: usize,
-    /// Time since it last answered in this term, or since the term began if it never did.
+    /// The time since the peer last replied in this term, or since the term began if it never replied.
     pub last_heard: Micros,
-    /// Entries it lacks.
+    /// The number of the leader's entries that the peer is not known to have.
     pub lag: u64,
 }
 
-/// One entry in words.
+/// The details of one log entry, for display.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct EntryView {
-    /// Its index.
+    /// The entry's log index.
     pub index: u64,
-    /// Its term.
+    /// The entry's term.
     pub term: u64,
-    /// What it does: `put k3 = 17`, `no-op`, `start n6`.
+    /// A description of the entry's command, such as `put k3 = 17`, `no-op` or `start n6`.
     pub command: String,
     /// The prefix hash, shortened to twelve hexadecimal digits.
     pub prefix_hash: String,
-    /// The nodes that have it on disk.
+    /// The nodes that have the entry on disk.
     pub durable_on: Vec<NodeId>,
 }
 
 /// The replicated sets of all running replicas.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 pub struct SetsView {
-    /// One per replica that runs or crashed, by node.
+    /// The state of each running or crashed replica, sorted by node.
     pub replicas: Vec<ReplicaView>,
-    /// What every active replica is known to hold durably.
+    /// The version vector of the events that every active replica is known to hold durably.
     #[serde(serialize_with = "counters")]
     pub frontier: VersionVector,
-    /// Who holds the frontier back most, with the number of events missing.
+    /// The replica that holds the stable frontier back most, with the number of events that it lacks.
     #[serde(serialize_with = "name_and_number")]
     pub held_back_by: Option<(ReplicaId, u64)>,
     /// The epoch of the membership table.
     pub epoch: u64,
-    /// The age at which the pruner takes a removal.
+    /// The age at which a tombstone can be pruned.
     pub stability_threshold: Micros,
-    /// The most removals a replica keeps.
+    /// The maximum number of tombstones that a replica keeps.
     pub max_tombstones: usize,
 }
 
 /// One replica's set.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct ReplicaView {
-    /// The node it runs on.
+    /// The node that hosts the replica.
     pub node: NodeId,
-    /// Time since it last merged anything; `None` if it never did.
+    /// The time since the replica's last merge, or `None` if it has never merged.
     pub since_merge: Option<Micros>,
     /// The live elements, in order.
     pub elements: Vec<ElementView>,
-    /// The removals it remembers, newest first.
+    /// The replica's tombstones, newest first.
     pub tombstones: Vec<TombstoneView>,
-    /// Its counter.
+    /// The value of the replicated counter at this replica.
     pub counter: u64,
-    /// What it has seen.
+    /// The version vector of the events that the replica has seen.
     #[serde(serialize_with = "counters")]
     pub context: VersionVector,
-    /// What it has on disk, as it tells the others.
+    /// The version vector of the events on the replica's disk, as reported to its peers.
     #[serde(serialize_with = "counters")]
     pub durable: VersionVector,
-    /// Exact bytes that it holds in memory.
+    /// The replica's exact memory usage.
     pub bytes: BytesView,
 }
 
-/// Exact bytes of one replica.
+/// The exact memory usage of one replica, in bytes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct BytesView {
-    /// Elements and their dots.
+    /// The bytes used by live elements and their dots.
     pub live: usize,
-    /// Version vector and floor.
+    /// The bytes used by the version vector and the pruning horizon.
     pub context: usize,
-    /// Records of removals and of adds that supersede.
+    /// The bytes used by tombstones and by the records of superseding adds.
     pub journal: usize,
 }
 
@@ -346,14 +347,14 @@ pub struct BytesView {
 pub struct ElementView {
     /// The element.
     pub name: String,
-    /// The dots that keep it alive: one, unless it was added concurrently.
+    /// The dots that keep the element live: one, unless it was added concurrently.
     #[serde(serialize_with = "names")]
     pub dots: Vec<Dot>,
-    /// It came with a merge within the last 600 ms.
+    /// Whether a merge brought the element within the last 600 ms.
     pub fresh: bool,
 }
 
-/// A removal that is still remembered.
+/// A tombstone that has not been pruned yet.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct TombstoneView {
     /// The element that was removed.
@@ -361,57 +362,56 @@ pub struct TombstoneView {
     /// The removal's own dot.
     #[serde(serialize_with = "name")]
     pub dot: Dot,
-    /// Its age.
+    /// The tombstone's age.
     pub age: Micros,
-    /// Every active replica is known to have it.
+    /// Whether every active replica is known to have seen the removal.
     pub stable: bool,
 }
 
-/// Load, capacity and decisions.
+/// The load, the fleet's capacity and the autoscaler's decisions, for display.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct ScalingView {
-    /// What the load is, in words: `WorldCup98 at 60 times its speed`.
+    /// A description of the load, such as `WorldCup98 at 60 times its speed`.
     pub source: String,
-    /// The series over the recent past, oldest first.
+    /// The recent samples of load and capacity, oldest first.
     pub points: Vec<LoadPoint>,
     /// Requests per second, in thousandths.
     pub rate_milli: u64,
-    /// Nodes that serve.
+    /// The number of nodes that serve requests.
     pub ready: u32,
-    /// Nodes that boot.
+    /// The number of nodes that are booting.
     pub starting: u32,
-    /// Nodes that drain.
+    /// The number of nodes that are draining.
     pub draining: u32,
-    /// The bounds of the fleet.
+    /// The minimum and the maximum fleet size.
     pub bounds: (u32, u32),
-    /// The thresholds `(up, down)` of CPU in thousandths and of the queue per node, if the strategy
-    /// has any.
+    /// The CPU thresholds `(up, down)` in thousandths, if the strategy has any.
     pub cpu_thresholds: Option<(u32, u32)>,
-    /// See `cpu_thresholds`.
+    /// The thresholds `(up, down)` for the queue per node, if the strategy has any.
     pub queue_thresholds: Option<(u64, u64)>,
-    /// The last decisions, oldest first: when, by whom, in which term, and the whole chain.
+    /// The autoscaler's latest decisions, oldest first.
     pub decisions: Vec<DecisionView>,
 }
 
 /// One decision of a leader's autoscaler.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct DecisionView {
-    /// When it was made.
+    /// The simulated time of the decision.
     pub at: Micros,
-    /// The leader that made it.
+    /// The leader that made the decision.
     pub by: NodeId,
-    /// That leader's term.
+    /// The term of the leader that made the decision.
     pub term: u64,
     /// The log index of the order, if one was proposed.
     pub index: Option<u64>,
-    /// The chain.
+    /// The decision, with every step of its reasoning.
     pub decision: Decision,
 }
 
-/// One sample of the series.
+/// One sample of the load and the fleet's capacity.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct LoadPoint {
-    /// When.
+    /// The simulated time of the sample.
     pub at: Micros,
     /// Requests per second, in thousandths.
     pub rate_milli: u64,
@@ -419,30 +419,30 @@ pub struct LoadPoint {
     pub cpu_permille: u32,
     /// Waiting requests per ready node.
     pub queue_per_node: u64,
-    /// Nodes that serve.
+    /// The number of nodes that serve requests.
     pub ready: u32,
-    /// Nodes that boot.
+    /// The number of nodes that are booting.
     pub starting: u32,
-    /// Nodes that drain.
+    /// The number of nodes that are draining.
     pub draining: u32,
 }
 
 /// The state of one invariant.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct InvariantView {
-    /// Its name: `Election Safety`.
+    /// The invariant's name, such as `Election Safety`.
     pub name: &'static str,
-    /// What it says, in one sentence.
+    /// A one-sentence statement of the invariant.
     pub statement: &'static str,
-    /// What it is about: `Consensus`, `Clients`, `Sets`, `Scaling`.
+    /// The invariant's group: `Consensus`, `Clients`, `Sets` or `Scaling`.
     pub group: &'static str,
-    /// How often it was checked.
+    /// The number of times that the invariant was checked.
     pub checks: u64,
-    /// When it was checked last.
+    /// The time of the latest check.
     pub last_checked: Micros,
-    /// At which event of the run it broke first.
+    /// The number of the event that first violated the invariant, if any.
     pub event: Option<u64>,
-    /// What broke it, in words, if it broke.
+    /// A description of the violation, if there was one.
     pub witness: Option<String>,
 }
 

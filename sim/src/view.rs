@@ -19,7 +19,7 @@ use crate::snapshot::{
 use crate::values::{ORDERS, element_of, set_path};
 use crate::world::World;
 
-/// What the viewer looks at: the rest of the picture need not be built.
+/// The part of the log that a [`Snapshot`] should show in detail.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Focus {
     /// The selected log index.

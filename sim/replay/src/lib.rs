@@ -23,7 +23,7 @@
 //!
 //! - [`load`]: how much work arrives: traces from CSV files and from Prometheus, and synthetic curves.
 //! - [`Model`], [`Scaler`], [`replay()`], [`Score`]: one recording against one scaler.
-//! - [`comparison`], [`sweep`], [`report`]: many policies, many settings, and pictures of them.
+//! - [`comparison`], [`sweep`], [`report`]: policy comparisons, parameter sweeps, and their charts.
 //! - [`cloud`]: policies as the manifests of Kubernetes, EC2 and Azure, and back.
 //!
 //! # The model

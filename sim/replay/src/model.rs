@@ -6,36 +6,36 @@ use serde::{Deserialize, Serialize};
 
 use super::arithmetic::{product, scaled_up};
 
-/// What is assumed about the nodes. The defaults are those of the published evaluation.
+/// The model of the simulated fleet in a replay. The defaults are those of the published evaluation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Model {
-    /// How many nodes the largest count of the recording takes, at full use.
+    /// The number of fully utilized nodes needed for the recording's peak load.
     pub peak_nodes: u32,
     /// The highest utilization of a node that meets the service level, per mille.
     pub slo_utilization: u32,
     /// The time between the order of a node and its first request.
     #[serde(rename = "start_up_micros")]
     pub start_up: Micros,
-    /// The smallest and the largest fleet; at least one node.
+    /// The minimum and the maximum fleet size. The minimum is at least one node.
     pub bounds: Bounds,
     /// When a decision takes effect.
     pub timing: Timing,
-    /// Two actions against each other within this time are a flip.
+    /// The time within which two scaling actions in opposite directions count as a flip.
     #[serde(rename = "flip_window_micros")]
     pub flip_window: Micros,
 }
 
-/// When the decision about a tick is taken.
+/// Whether a scaling decision takes effect at the start or the end of the tick that it observed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum Timing {
-    /// At the beginning of the tick whose load it saw: a node is ready `start_up` later. As if
-    /// the tick were short; this is the usual way, and kind to every scaler alike.
+    /// The decision takes effect at the start of the observed tick, so a node is ready `start_up` after that. This is
+    /// the usual convention: it treats ticks as short, and favors every scaler equally.
     #[default]
     Prompt,
-    /// At the end of the tick whose load it saw.
+    /// The decision takes effect at the end of the observed tick.
     Strict,
 }
 
@@ -82,19 +82,19 @@ impl Model {
     }
 }
 
-/// Why a model cannot be played.
+/// The reason why a fleet model is invalid.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ModelError {
-    /// The peak takes no node, or too many.
+    /// `peak_nodes` is not between 1 and 10,000.
     #[error("peak_nodes must be from 1 to {MAX_NODES}, not {0}")]
     PeakNodes(u32),
-    /// A node cannot be used to no part, or to more than the whole of it.
+    /// `slo_utilization` is not between 1 and 1,000 per mille.
     #[error("slo_utilization must be from 1 to 1000 per mille, not {0}")]
     SloUtilization(u32),
-    /// The fleet may be empty, or too large.
+    /// The bounds allow an empty fleet, or more than 10,000 nodes.
     #[error("the fleet must have 1 to {MAX_NODES} nodes, not {0}")]
     Bounds(Bounds),
-    /// A tick has no length.
+    /// The tick length is zero.
     #[error("the tick length must not be 0")]
     NoInterval,
 }

@@ -25,10 +25,11 @@ pub(super) const FLEET_METRICS: [&str; 4] = [BACKLOG, "concurrency", "requests",
 /// Requests per second. It costs a division on every tick, so only a policy that reads it gets it.
 pub(super) const RPS: &str = "rps";
 
-/// A [`Policy`] whose decisions are carried out at once.
+/// A [`Scaler`] that evaluates a [`Policy`] in every tick and applies its decisions immediately.
 ///
-/// Every ready node reports its processor and its share of the queue; the fleet reports `served`
-/// and `backlog` in milli-nodes, and `requests`, `rps` and `concurrency` in thousandths of a request.
+/// Every ready node reports its CPU usage and its share of the queue. The fleet reports `served` and `backlog` in
+/// milli-nodes, and `requests`, `rps` and `concurrency` in thousandths of a request. The [crate documentation](crate)
+/// has an example.
 #[derive(Clone, Debug)]
 pub struct PolicyScaler {
     policy: Policy,
@@ -38,8 +39,12 @@ pub struct PolicyScaler {
 }
 
 impl PolicyScaler {
-    /// A scaler that has seen nothing yet and is asked every `interval`: the length of a tick,
-    /// whatever the policy would like.
+    /// Creates a scaler that evaluates `policy` every `interval`, the length of a tick. This overrides the policy's own
+    /// interval.
+    ///
+    /// # Errors
+    ///
+    /// Fails if `interval` is zero, or if the strategy needs at least one node and the bounds allow an empty fleet.
     pub fn new(policy: &Policy, interval: Micros) -> Result<Self, PolicyError> {
         let (strategy, guards) = (policy.strategy().clone(), policy.guards().clone());
         let policy = Policy::with_interval(strategy, guards, interval)?;
@@ -59,17 +64,17 @@ impl PolicyScaler {
         })
     }
 
-    /// The policy.
+    /// Returns the policy.
     pub const fn policy(&self) -> &Policy {
         &self.policy
     }
 
-    /// What it remembers.
+    /// Returns the autoscaler's state.
     pub const fn state(&self) -> &State {
         &self.state
     }
 
-    /// What it saw last.
+    /// Returns the metrics that the policy observed in the latest tick.
     pub const fn observation(&self) -> &Observation {
         &self.observation
     }

@@ -7,7 +7,7 @@ use quorate_autoscale::quorate::{Quorate, QuorateState, Tick as QuorateTick};
 
 use super::{Scaler, Tick};
 
-/// A [`Quorate`] policy whose answers are carried out as they are.
+/// A [`Scaler`] that applies the decisions of a [`Quorate`] strategy directly, without guards.
 #[derive(Clone, Debug, Default)]
 pub struct QuorateScaler {
     policy: Quorate,
@@ -15,7 +15,7 @@ pub struct QuorateScaler {
 }
 
 impl QuorateScaler {
-    /// A scaler that has seen nothing yet.
+    /// Creates a scaler for `policy` with empty state.
     pub fn new(policy: Quorate) -> Self {
         Self {
             policy,

@@ -8,9 +8,24 @@ use super::oracle::Oracle;
 use super::tally::{Sizes, Tally};
 use super::{Model, ModelError, Scaler, Score, Tick, Timing};
 
-/// A replay in progress.
+/// A replay of a load against a simulated fleet, which you advance one tick at a time.
 ///
-/// Its size does not depend on how long it runs.
+/// Its memory usage does not depend on how long it runs.
+///
+/// # Examples
+///
+/// ```
+/// use quorate::Micros;
+/// use quorate_replay::{Model, QuorateScaler, Replay};
+///
+/// let mut replay = Replay::new(Model::default(), 600_000, Micros::from_secs(60))?;
+/// let mut scaler = QuorateScaler::default();
+/// for count_milli in [60_000, 600_000, 300_000] {
+///     replay.step(count_milli, &mut scaler);
+/// }
+/// assert_eq!(replay.score().duration, Micros::from_secs(180));
+/// # Ok::<(), quorate_replay::ModelError>(())
+/// ```
 #[derive(Clone, Debug)]
 pub struct Replay {
     /// Checked.
@@ -36,11 +51,14 @@ struct Running {
 }
 
 impl Replay {
-    /// A replay of counts of which `peak_milli` is the largest, in thousandths of a request, one
-    /// every `interval`.
+    /// Creates a replay with ticks of length `interval` and a peak load of `peak_milli` thousandths of a request per
+    /// tick.
     ///
-    /// The peak fixes what a node can do; a part of a recording can be played with the peak of
-    /// the whole.
+    /// The peak determines a node's capacity. To replay part of a recording, you can pass the peak of the whole.
+    ///
+    /// # Errors
+    ///
+    /// Fails if a setting of `model` is out of range, or if `interval` is zero.
     pub fn new(model: Model, peak_milli: u64, interval: Micros) -> Result<Self, ModelError> {
         model.check()?;
         if interval == Micros::ZERO {
@@ -101,7 +119,7 @@ impl Replay {
         self.at = next;
     }
 
-    /// What came of the ticks so far.
+    /// Returns the score of the ticks played so far.
     pub fn score(&self) -> Score {
         let (ideal, billed_ideal) = self.running.as_ref().map_or((0, 0), |running| {
             (running.oracle.node_time, running.oracle.billed_time)
@@ -110,7 +128,12 @@ impl Replay {
     }
 }
 
-/// Plays `counts`, of which `peak_milli` is the largest, against `scaler`.
+/// Replays the per-tick loads `counts` against `scaler`, and returns the score. `peak_milli` is the largest of the
+/// counts.
+///
+/// # Errors
+///
+/// Fails if a setting of `model` is out of range, or if `interval` is zero.
 pub fn replay(
     model: Model,
     peak_milli: u64,

@@ -4,32 +4,30 @@ use quorate_base::Micros;
 
 use super::arithmetic::{product, scaled};
 
-/// Something that decides how many nodes there should be.
+/// An autoscaler that chooses the fleet size in each tick of a replay.
 pub trait Scaler {
-    /// The size of the fleet that it wants after `tick`; brought into the bounds of the model
-    /// afterwards.
+    /// Returns the desired fleet size after `tick`. The replay clamps it to the model's bounds.
     fn decide(&mut self, tick: &Tick) -> u32;
 }
 
-/// One tick, as seen when it is over.
+/// The load and the fleet in one finished tick, as a [`Scaler`] observes them.
 ///
-/// Work is counted in such units that one node can do `node_capacity` of it in a tick, and so
-/// that every number here is exact.
+/// Work is measured in units that keep every number exact. One node can do `node_capacity` units per tick.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Tick {
     /// When the decision is taken. The first tick begins at zero.
     pub at: Micros,
     /// How long a tick lasts.
     pub interval: Micros,
-    /// Nodes that are ordered: ready and starting.
+    /// The number of nodes that are ready or starting.
     pub nodes: u32,
-    /// Nodes that served in this tick.
+    /// The number of nodes that served requests in this tick.
     pub ready: u32,
-    /// The work that arrived.
+    /// The work that arrived in this tick.
     pub load: u64,
-    /// The work that was done.
+    /// The work that was completed in this tick.
     pub served: u64,
-    /// The work that waits.
+    /// The work that is still queued at the end of the tick.
     pub queue: u64,
     /// The work that one node can do in a tick: the peak of the recording, in thousandths of a
     /// request.
@@ -39,22 +37,22 @@ pub struct Tick {
 }
 
 impl Tick {
-    /// The work that was done, in thousandths of what one node can do; rounded down.
+    /// Returns the work that was done, in thousandths of what one node can do; rounded down.
     pub fn served_milli(&self) -> u64 {
         self.milli(self.served)
     }
 
-    /// The work that waits, in thousandths of what one node can do; rounded down.
+    /// Returns the queued work, in thousandths of one node's capacity per tick, rounded down.
     pub fn queue_milli(&self) -> u64 {
         self.milli(self.queue)
     }
 
-    /// The work that all ready nodes could have done.
+    /// Returns the work that all ready nodes could have done.
     pub fn capacity(&self) -> u64 {
         product(self.node_capacity, self.ready)
     }
 
-    /// Nodes that are ordered and not ready.
+    /// Returns the number of nodes that are ordered but not ready yet.
     pub fn starting(&self) -> u32 {
         self.nodes - self.ready
     }

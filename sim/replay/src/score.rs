@@ -13,10 +13,10 @@ use quorate_base::Micros;
 use super::arithmetic::narrow;
 use super::tally::{PARTS, Tally};
 
-/// What came of a replay. All of it integers.
+/// The result of a replay: under-provisioned time, cost, flips and elasticity. All values are integers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Score {
-    /// How long it lasted.
+    /// The duration of the replay.
     pub duration: Micros,
     /// The time in which fewer nodes were ready than demanded.
     pub under_provisioned: Micros,
@@ -24,19 +24,20 @@ pub struct Score {
     pub node_time: u128,
     /// Ready and starting nodes over time, in node-microseconds.
     pub billed_time: u128,
-    /// Changes of the fleet.
+    /// The number of scaling actions.
     pub actions: u64,
-    /// Changes against the direction of the one before, within the flip window.
+    /// The number of scaling actions that reversed the previous one within the flip window.
     pub flips: u64,
     /// How well supply followed demand.
     pub elasticity: Elasticity,
-    /// Demanded nodes over time: no fleet without under-provisioned time costs less.
+    /// Needed nodes over time, in node-microseconds. No fleet that is never under-provisioned costs less.
     pub oracle_node_time: u128,
-    /// The same, paying for starts, or for running on where that is cheaper.
+    /// The oracle's billed node-microseconds, including start-up time, or idle time where that is cheaper than a
+    /// restart.
     pub oracle_billed_time: u128,
 }
 
-/// How well supply followed demand.
+/// Metrics of how closely the fleet size followed the demand.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Elasticity {
     /// Missing nodes per demanded node, averaged over time (θ under).
@@ -45,13 +46,13 @@ pub struct Elasticity {
     pub theta_over: Share,
     /// The share of the time in which nodes were missing (τ under).
     pub tau_under: Share,
-    /// The share of the time in which there were too many (τ over).
+    /// The share of the time in which there were too many nodes (τ over).
     pub tau_over: Share,
     /// The share of the time in which supply and demand did not change in the same direction (υ).
     pub instability: Share,
 }
 
-/// A share, in ten thousandths of the whole; rounded to the nearest.
+/// A fraction in ten-thousandths, rounded to the nearest.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Share(pub u64);
 
@@ -95,23 +96,23 @@ impl Score {
         }
     }
 
-    /// Node-hours, rounded to the nearest, halves to the even one.
+    /// Returns the node-hours of ready nodes, rounded half to even.
     pub fn node_hours(&self) -> u64 {
         hours(self.node_time)
     }
 
-    /// Node-hours of the oracle, rounded alike.
+    /// Returns the oracle's node-hours, rounded half to even.
     pub fn oracle_node_hours(&self) -> u64 {
         hours(self.oracle_node_time)
     }
 
-    /// Under-provisioned minutes, rounded down.
+    /// Returns the under-provisioned time in minutes, rounded down.
     pub fn minutes(&self) -> u64 {
         self.under_provisioned.as_secs() / 60
     }
 
-    /// What the scaler cost beyond the oracle, in ten thousandths of what the oracle costs, both
-    /// billed. Negative if it cost less, at the price of time under-provisioned.
+    /// Returns the billed cost above the oracle's, in ten-thousandths of the oracle's cost. It is negative if the
+    /// scaler saved money by under-provisioning.
     pub fn regret(&self) -> i64 {
         let (own, ideal) = (
             narrow(self.billed_time),
@@ -124,7 +125,7 @@ impl Score {
 }
 
 impl Elasticity {
-    /// The five shares as one number, their 5-norm: zero is perfect (σ).
+    /// Returns the overall deviation from perfect elasticity (σ): the 5-norm of the five metrics. Zero is perfect.
     pub fn deviation(&self) -> Share {
         let shares = [
             self.theta_under,
@@ -138,9 +139,9 @@ impl Elasticity {
         Share(fifth_root(sum))
     }
 
-    /// How much better supply followed demand than in `other`: the geometric mean of the four
-    /// ratios of θ and τ. Above one is better. `None` if one of the own shares is zero, where any
-    /// other would be infinitely worse.
+    /// Returns the elastic speed-up over `other`: the geometric mean of the four ratios of θ and τ. A value above one
+    /// means that `self` is better. Returns `None` if one of those four metrics of `self` is zero, which would make the
+    /// ratio infinite.
     pub fn speed_up_over(&self, other: &Self) -> Option<f64> {
         let pairs = [
             (other.theta_under, self.theta_under),

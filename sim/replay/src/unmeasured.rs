@@ -8,11 +8,11 @@ use quorate_autoscale::{MetricName, Policy, Signal, Strategy};
 
 use super::policy_scaler::{FLEET_METRICS, RPS};
 
-/// What a replay measures, in words.
+/// A human-readable list of the metrics that a replay provides.
 pub const MEASURED: &str = "cpu, memory and queue per node, and requests, rps, concurrency, served and backlog for the \
      fleet";
 
-/// The metrics that `policy` asks for and a [`PolicyScaler`](super::PolicyScaler) does not report.
+/// Returns the metrics that `policy` asks for and a [`PolicyScaler`](super::PolicyScaler) does not report.
 ///
 /// # Examples
 ///
@@ -43,7 +43,7 @@ pub fn unmeasured(policy: &Policy) -> Vec<MetricName> {
     missing
 }
 
-/// Whether `policy` reads the fleet metric called `name`.
+/// Returns whether `policy` reads the fleet metric called `name`.
 pub fn reads_metric(policy: &Policy, name: &str) -> bool {
     signals(policy.strategy())
         .iter()

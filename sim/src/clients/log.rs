@@ -11,21 +11,21 @@ use quorate::{Micros, NodeId};
 
 use crate::machine::{Operation, Reply};
 
-/// One operation of a client, from its invocation to its end.
+/// A finished client operation, with its timing and its outcome.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Performed {
-    /// The client.
+    /// The client that invoked the operation.
     pub client: NodeId,
-    /// Its how-manieth operation, from 1.
+    /// The operation's sequence number at its client, from 1.
     pub number: u64,
-    /// What it wanted.
+    /// The requested operation.
     pub operation: Operation,
-    /// When it began to ask, in simulated time.
+    /// The simulated time of the invocation.
     pub invoked_at: Micros,
-    /// When it knew the outcome, or that it never would.
+    /// The time at which the client learned the outcome, or learned that the outcome is unknown.
     pub returned_at: Micros,
-    /// What came back, and the log index by which it was so. `None`: it is not known whether it
-    /// happened.
+    /// The reply, and the log index at which the operation took effect. `None` if the client cannot know whether the
+    /// operation happened.
     pub outcome: Option<(Reply, u64)>,
 }
 
@@ -47,7 +47,7 @@ impl fmt::Display for Performed {
     }
 }
 
-/// The operations of all clients, in the order of their ends.
+/// The finished operations of all clients, in order of completion.
 #[derive(Clone, Debug, Default)]
 pub struct Operations {
     /// Full pieces of [`PIECE`] operations.
@@ -62,18 +62,18 @@ pub struct Operations {
 const PIECE: usize = 256;
 
 impl Operations {
-    /// All that are kept.
+    /// Iterates over the retained operations.
     pub fn iter(&self) -> impl Iterator<Item = &Performed> {
         let pieces = self.pieces.iter().flat_map(|piece| piece.iter());
         pieces.chain(&self.last)
     }
 
-    /// How many are kept.
+    /// Returns the number of retained operations.
     pub fn len(&self) -> usize {
         self.pieces.len() * PIECE + self.last.len()
     }
 
-    /// Whether there are none.
+    /// Returns whether no operations are retained.
     pub fn is_empty(&self) -> bool {
         self.len() == 0
     }

@@ -15,7 +15,7 @@ use super::swarm::Model;
 use crate::fault_model::Assumption;
 use crate::situation::Situations;
 
-/// What was found so far, and which seeds it took. It is the file from which a campaign goes on.
+/// The state of a fuzzing campaign: the seeds run so far and the failures found. Save it to resume the campaign.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Campaign {
@@ -23,59 +23,59 @@ pub struct Campaign {
     pub version: u32,
     /// The mutant's name.
     pub mutant: String,
-    /// Which faults its scenarios have.
+    /// Whether the scenarios include faults outside the fault model.
     #[serde(default)]
     pub model: Model,
     /// The seeds that were run.
     pub done: Ranges,
-    /// Events of all of them.
+    /// The total number of events in all runs.
     pub events: u64,
-    /// Simulated time of all of them.
+    /// The total simulated time of all runs.
     pub simulated: Micros,
     /// How many runs failed.
     pub failed: u64,
-    /// The distinct failures, by their short name.
+    /// The distinct failures, keyed by the ID of their signature.
     pub failures: BTreeMap<String, Failure>,
-    /// How many runs ended in a loss that was to be expected, which is no failure.
+    /// The number of runs that ended in an expected loss. These do not count as failures.
     #[serde(default)]
     pub lost: u64,
-    /// These, by assumption and invariant.
+    /// The expected losses, counted by assumption and invariant.
     #[serde(default)]
     pub losses: Vec<LossTally>,
 }
 
-/// How often an invariant broke because an assumption had.
+/// The number of runs in which one invariant was violated because one assumption was broken.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct LossTally {
     /// The assumption that broke.
     pub assumption: Assumption,
-    /// The name of the invariant that broke after it.
+    /// The name of the invariant that was violated as a result.
     pub invariant: String,
-    /// The lowest seed.
+    /// The lowest seed that shows this loss.
     pub seed: u64,
-    /// How many runs.
+    /// The number of runs that ended in this loss.
     pub runs: u64,
 }
 
-/// A failure, and the run with the lowest seed that shows it.
+/// A distinct failure of a fuzzing campaign, with the lowest seed that reproduces it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Failure {
-    /// The lowest seed.
+    /// The lowest seed that reproduces the failure.
     pub seed: u64,
-    /// How many runs failed like this.
+    /// The number of runs that failed with the same signature.
     pub runs: u64,
-    /// What broke.
+    /// The violation in the run with the lowest seed.
     pub violation: Violation,
 }
 
-/// What an outcome adds to a campaign.
+/// Whether recording a run changed a campaign's list of failures.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum News {
-    /// Nothing but its counts.
+    /// The run changed at most the campaign's counters.
     Nothing,
-    /// A failure that was not known, or one with a lower seed.
+    /// The run found a new failure, or a lower seed for a known failure.
     Failure,
 }
 
@@ -83,7 +83,7 @@ pub enum News {
 const VERSION: u32 = 1;
 
 impl Campaign {
-    /// A campaign that has not begun.
+    /// Creates an empty campaign for the named mutant and the given fault model.
     pub fn new(mutant: &str, model: Model) -> Self {
         Self {
             version: VERSION,
@@ -93,7 +93,11 @@ impl Campaign {
         }
     }
 
-    /// Reads a campaign to go on with; `Err` says what is wrong.
+    /// Parses a saved campaign, so that you can resume it.
+    ///
+    /// # Errors
+    ///
+    /// Returns a message if the text is not a campaign in JSON, or has an unsupported version.
     pub fn parse(json: &str) -> Result<Self, String> {
         let campaign: Self = serde_json::from_str(json).map_err(|error| error.to_string())?;
         if campaign.version != VERSION {
@@ -102,17 +106,17 @@ impl Campaign {
         Ok(campaign)
     }
 
-    /// The campaign as JSON.
+    /// Serializes the campaign as JSON.
     pub fn to_json(&self) -> String {
         serde_json::to_string_pretty(self).expect("plain data has a JSON form")
     }
 
-    /// Takes in the outcome of a seed. One that was done changes nothing.
+    /// Records the outcome of a seed. Recording a seed again has no effect.
     pub fn record(&mut self, seed: u64, outcome: &Outcome) -> News {
         self.add(&RunRecord::new(seed, outcome, Situations::default()))
     }
 
-    /// Like [`record`](Self::record), for a stored run.
+    /// Records a stored run, like [`record`](Self::record).
     pub fn add(&mut self, run: &RunRecord) -> News {
         let seed = run.seed;
         if self.done.contains(seed) {
@@ -155,9 +159,11 @@ impl Campaign {
         }
     }
 
-    /// The scenario of a known failure was run again, by the program as it is now. If the same invariant
-    /// breaks, nothing changes. Otherwise the failure is mended: it is returned, and no longer counted, nor
-    /// are the runs that failed like it. What breaks in its place is a failure of its own.
+    /// Updates the known failure `id` with the outcome of running its scenario again on the current program.
+    ///
+    /// If the same invariant is still violated, or `id` is unknown, this changes nothing and returns `None`. Otherwise
+    /// the failure is fixed: it is removed and returned, and its runs no longer count as failed. A violation of another
+    /// invariant is recorded as a separate failure.
     pub fn retried(&mut self, id: &str, outcome: &Outcome) -> Option<Failure> {
         let known = self.failures.get(id)?;
         let found = outcome.violation.as_ref();
@@ -197,7 +203,7 @@ impl Campaign {
         }
     }
 
-    /// The failures, by seed.
+    /// Returns the failures with their signatures, sorted by seed.
     pub fn by_seed(&self) -> Vec<(Signature, &Failure)> {
         let mut failures: Vec<_> = self
             .failures

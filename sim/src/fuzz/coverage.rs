@@ -16,13 +16,13 @@ pub struct Coverage {
     reached: BTreeMap<String, Reached>,
 }
 
-/// The runs that reached one situation.
+/// The number of runs that reached one situation, and their lowest seed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Reached {
-    /// How many runs reached it.
+    /// The number of runs that reached the situation.
     pub runs: u64,
-    /// The lowest seed among them.
+    /// The lowest seed that reached the situation.
     pub seed: u64,
 }
 
@@ -41,12 +41,12 @@ impl Coverage {
         }
     }
 
-    /// How many runs were recorded.
+    /// Returns how many runs were recorded.
     pub fn runs(&self) -> u64 {
         self.seeds.len()
     }
 
-    /// The runs that reached a situation, or `None` if no run did.
+    /// Returns the runs that reached a situation, or `None` if no run did.
     pub fn reached(&self, situation: Situation) -> Option<Reached> {
         self.reached.get(situation.name()).copied()
     }

@@ -5,18 +5,18 @@ use quorate::{Micros, NodeId, Random};
 
 use crate::scenario::action::{Action, DiskChange, LinkChange, TimedAction};
 
-/// A kind of trouble, or of use that is troublesome.
+/// A kind of fault or stressful workload that a random scenario can contain.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Fault {
-    /// A node crashes and comes back.
+    /// A node crashes and restarts.
     Crash,
-    /// Several nodes crash at once and come back one after the other.
+    /// Several nodes crash at once and restart one after the other.
     Outage,
     /// A node crashes again and again, faster than it can catch up.
     CrashLoop,
     /// A node is cut from all others for a while.
     Isolation,
-    /// The nodes fall into two groups for a while.
+    /// The network splits the nodes into two groups for a while.
     Partition,
     /// Some links are cut for a while.
     Cut,
@@ -28,13 +28,13 @@ pub enum Fault {
     Loss,
     /// Some links are slow for a while, one way.
     SlowLink,
-    /// A process stands still for a while.
+    /// A process is paused for a while.
     Pause,
     /// A disk is slow for a while.
     SlowDisk,
-    /// A clock runs fast or slow, within what was promised.
+    /// A clock runs fast or slow, within the configured drift bound.
     Drift,
-    /// A node calls an election without need.
+    /// A node starts an unnecessary election.
     Campaign,
     /// Two nodes stand for election at once, while a third crashes and is back within moments.
     Duel,
@@ -44,7 +44,7 @@ pub enum Fault {
     SetChanges,
     /// Replicas prune at any time.
     Pruning,
-    /// A leader hands over to any voter.
+    /// A leader transfers leadership to an arbitrary voter.
     Transfer,
 }
 
@@ -64,7 +64,7 @@ pub(super) struct Draw<'a> {
 }
 
 impl Fault {
-    /// All of them.
+    /// Every kind of fault within the fault model.
     pub const ALL: [Self; 19] = [
         Self::Crash,
         Self::Outage,

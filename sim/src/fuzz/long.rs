@@ -18,7 +18,7 @@ const ONE_IN: u64 = 16;
 /// The time without faults at the end of a run. It is long enough for a stuck node to miss its deadline.
 const RECOVERY: Micros = Micros::from_secs(100);
 
-/// The scenario that `quorate fuzz` runs for a seed: a [`long_swarm`] for one seed in 16, and otherwise that of
+/// Returns the scenario that `quorate fuzz` runs for a seed: from [`long_swarm`] for one seed in 16, and otherwise from
 /// [`swarm_of`].
 pub fn campaign_scenario(model: Model, seed: u64) -> Scenario {
     if seed % ONE_IN == ONE_IN - 1 {
@@ -28,7 +28,7 @@ pub fn campaign_scenario(model: Model, seed: u64) -> Scenario {
     }
 }
 
-/// A scenario of 6 to 15 minutes in which the load rises and falls three to five times.
+/// Generates a scenario of 6 to 15 minutes in which the load rises and falls three to five times.
 pub fn long_swarm(model: Model, seed: u64) -> Scenario {
     let random = &mut Random::new(seed ^ 0x10f6_5ca1_ed00_7a1e);
     let voters = [3, 3, 5][random.index(3)];

@@ -1,20 +1,19 @@
-//! Random scenarios, by the thousand: the search for a run in which something breaks.
+//! Fuzzing: generates and runs random scenarios to find invariant violations.
 //!
-//! A random scenario with a bit of every fault is worse than it looks: faults hide each other (where
-//! every second message is lost no lease is ever held), and after a while every run is alike. So
-//! each seed draws which faults it has at all, and how much of them (*swarm testing*, Groce and others
-//! 2012). What comes out is a plain [`Scenario`](crate::Scenario): a failure can be opened in the
-//! lab, sent as a link and made smaller, like any other run.
+//! Putting a little of every fault into each scenario works poorly. Faults mask each other (if every second message is
+//! lost, no lease is ever held), and the runs all become alike. Each seed therefore selects which kinds of faults
+//! occur, and how often (*swarm testing*, Groce and others 2012). The result is a plain [`Scenario`](crate::Scenario),
+//! so you can open a failure in the lab, share it as a link and shrink it.
 //!
 //! # Layout
 //!
-//! - [`swarm`], [`swarm_of`]: a seed becomes a scenario; [`Fault`] is what can be in it, and outside of
-//!   the fault model [`OutsideFault`].
+//! - [`swarm`], [`swarm_of`]: generate the scenario of a seed, from [`Fault`]s and, outside the fault model,
+//!   [`OutsideFault`]s.
 //! - [`long_swarm`]: a scenario with several scaling cycles. [`campaign_scenario`] mixes both kinds.
-//! - [`run`], [`run_with`]: a scenario becomes an [`Outcome`]. [`explore`] also lists the rare situations that
+//! - [`run`], [`run_with`]: run a scenario and return its [`Outcome`]. [`explore`] also lists the rare situations that
 //!   the run reached, and [`Coverage`] counts them for a campaign.
-//! - [`Peace`]: the end of a run, in which all must come right again.
-//! - [`Campaign`]: many outcomes become a few distinct [`Failure`]s.
+//! - [`Peace`]: the recovery phase at the end of a run.
+//! - [`Campaign`]: groups many outcomes into distinct [`Failure`]s.
 //! - [`RunRecord`]: the stored result of one seed, from which campaigns are merged.
 
 mod campaign;

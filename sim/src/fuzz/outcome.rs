@@ -17,52 +17,52 @@ use crate::scenario::{Scenario, ScenarioError};
 use crate::situation::Situations;
 use crate::world::World;
 
-/// What came of a run. The same scenario has the same outcome, wherever it runs.
+/// The result of running a scenario. The same scenario has the same outcome on every platform.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Outcome {
-    /// Events processed.
+    /// The number of events processed.
     pub events: u64,
-    /// Simulated time that passed.
+    /// The simulated time that the run covered.
     pub simulated: Micros,
     /// The digest of the run.
     pub digest: u64,
-    /// The first thing that broke, unless that was to be expected.
+    /// The first violation, unless it was an expected loss.
     pub violation: Option<Violation>,
-    /// The first thing that broke, if an assumption had broken before that it rests on.
+    /// The first violation, if it followed a broken assumption that the invariant depends on.
     pub loss: Option<ExpectedLoss>,
 }
 
-/// Something that broke because of a fault outside of the model.
+/// An invariant violation caused by a fault outside the fault model.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ExpectedLoss {
-    /// The assumption that was broken, where and when.
+    /// The broken assumption, with the node and the time.
     pub breach: Breach,
-    /// What broke after it.
+    /// The violation that followed the broken assumption.
     pub violation: Violation,
 }
 
-/// Something that must not happen, and did.
+/// A violation of an invariant during a run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Violation {
     /// The invariant's name.
     pub invariant: String,
-    /// How it broke, in words.
+    /// A description of how the invariant was violated.
     pub witness: String,
-    /// When.
+    /// The simulated time of the violation.
     pub at: Micros,
-    /// In which event.
+    /// The number of the event in which the violation occurred.
     pub event: u64,
 }
 
-/// What two failures with the same cause have in common: the invariant, and the witness without its
+/// The key that groups failures with the same cause: the invariant, and the violation's description without its
 /// numbers.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Signature {
     /// The invariant's name.
     pub invariant: String,
-    /// The witness, with `#` for every number.
+    /// The violation's description, with `#` in place of every number.
     pub witness: String,
 }
 
@@ -81,19 +81,29 @@ const JUDGE_STEPS: u64 = 20_000;
 /// One seed of so many is run a second time, to see whether the run repeats itself.
 const REPEATED_ONE_IN: u64 = 64;
 
-/// Runs a scenario to its end or until something breaks.
+/// Runs a scenario to its end or to the first violation.
 ///
-/// A load trace is not part of a scenario, so one that needs a trace is an error.
+/// # Errors
+///
+/// Fails if the scenario is invalid, or if its load needs a trace file.
 pub fn run(scenario: &Scenario) -> Result<Outcome, ScenarioError> {
     run_with(scenario, Mutant::NONE)
 }
 
-/// Runs a scenario on a program with a bug.
+/// Runs a scenario like [`run`], with the injected bug `mutant`.
+///
+/// # Errors
+///
+/// Fails if the scenario is invalid, or if its load needs a trace file.
 pub fn run_with(scenario: &Scenario, mutant: Mutant) -> Result<Outcome, ScenarioError> {
     explore(scenario, mutant).map(|(outcome, _)| outcome)
 }
 
-/// Like [`run_with`], and also returns the rare situations that the run reached.
+/// Runs a scenario like [`run_with`], and also returns the rare situations that the run reached.
+///
+/// # Errors
+///
+/// Fails if the scenario is invalid, or if its load needs a trace file.
 pub fn explore(
     scenario: &Scenario,
     mutant: Mutant,
@@ -219,7 +229,7 @@ fn violation(world: &World, invariant: &str, witness: String) -> Violation {
 }
 
 impl Violation {
-    /// What it has in common with others of the same cause.
+    /// Returns the signature that this violation shares with others of the same cause.
     pub fn signature(&self) -> Signature {
         let mut witness = String::new();
         for letter in self.witness.chars() {
@@ -237,7 +247,7 @@ impl Violation {
 }
 
 impl Signature {
-    /// A short name that is the same on every machine: 16 hexadecimal digits.
+    /// Returns an ID of 16 hexadecimal digits that is the same on every machine.
     pub fn id(&self) -> String {
         let text = format!("{}\n{}", self.invariant, self.witness);
         format!("{:016x}", xxhash_rust::xxh3::xxh3_64(text.as_bytes()))

@@ -10,18 +10,18 @@ use quorate::{Micros, NodeId};
 use super::fault::Draw;
 use crate::scenario::action::{Action, DiskChange};
 
-/// A kind of fault outside of the model.
+/// A kind of fault outside the fault model.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum OutsideFault {
-    /// Disks report syncs that they did not do, and their machines crash.
+    /// Disks report syncs that they skipped, and their machines crash.
     LyingDisks,
-    /// A node crashes and comes back with empty disks.
+    /// A node crashes and restarts with empty disks.
     EmptyRestart,
     /// More than half of the voters lose their disks, one after the other.
     LostQuorum,
-    /// A clock jumps, either way.
+    /// A clock jumps forward or back.
     Jump,
-    /// A clock drifts beyond what was promised, for a while.
+    /// A clock drifts beyond the configured bound for a while.
     WildDrift,
 }
 
@@ -31,7 +31,7 @@ const JUMP_MILLIS: u32 = 3_000;
 const DRIFT_PPM: u32 = 300_000;
 
 impl OutsideFault {
-    /// All of them.
+    /// Every kind of fault outside the fault model.
     pub const ALL: [Self; 5] = [
         Self::LyingDisks,
         Self::EmptyRestart,

@@ -36,7 +36,7 @@ pub(super) fn silence(raft: &RaftSpec) -> Micros {
     Micros(raft.election_timeout.0 * 10).max(Micros::from_secs(8))
 }
 
-/// The end of a run that has one, and what was there in the middle of it.
+/// The fault-free recovery phase at the end of a run, in which the cluster must make progress again.
 #[derive(Clone, Debug)]
 pub struct Peace {
     /// Halfway between the last fault and the end, or when users fall silent.
@@ -68,8 +68,8 @@ struct Seen {
 }
 
 impl Peace {
-    /// The peace at the end of a scenario, if there is one: no node is down, nothing is cut, and
-    /// nothing is done, nor breaks by itself, for the last 25 seconds.
+    /// Returns the scenario's recovery phase, or `None` if it has none. For the last 25 seconds, no node may be down,
+    /// no link may be cut, and no scripted or random fault may occur.
     pub fn of(scenario: &Scenario) -> Option<Self> {
         let last = last_fault(scenario)?;
         if scenario.until < last + SHORTEST || !leaves_all_whole(scenario) {

@@ -5,7 +5,7 @@ use std::ops::RangeInclusive;
 
 use serde::{Deserialize, Serialize};
 
-/// A set of seeds.
+/// A set of seeds, stored as ranges of consecutive seeds.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "Vec<(u64, u64)>", into = "Vec<(u64, u64)>")]
 pub struct Ranges(
@@ -14,28 +14,28 @@ pub struct Ranges(
 );
 
 impl Ranges {
-    /// Whether a seed is in it. Logarithmic in the number of gaps.
+    /// Returns whether the set contains `seed`. Logarithmic in the number of gaps.
     pub fn contains(&self, seed: u64) -> bool {
         let at = self.0.partition_point(|&(_, last)| last < seed);
         self.0.get(at).is_some_and(|&(first, _)| first <= seed)
     }
 
-    /// How many seeds are in it.
+    /// Returns the number of seeds in the set.
     pub fn len(&self) -> u64 {
         self.0.iter().map(|(first, last)| last - first + 1).sum()
     }
 
-    /// Whether none is.
+    /// Returns whether the set is empty.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
-    /// The ranges of consecutive seeds, in ascending order.
+    /// Returns the ranges of consecutive seeds, in ascending order.
     pub fn spans(&self) -> impl Iterator<Item = RangeInclusive<u64>> {
         self.0.iter().map(|&(first, last)| first..=last)
     }
 
-    /// Puts a seed in.
+    /// Adds a seed to the set.
     pub fn insert(&mut self, seed: u64) {
         let at = self.0.partition_point(|&(_, last)| last < seed);
         if self.0.get(at).is_some_and(|&(first, _)| first <= seed) {

@@ -33,7 +33,7 @@ pub struct RunRecord {
 }
 
 impl RunRecord {
-    /// The record of what [`explore`](super::explore) returned for a seed.
+    /// Creates a record from the results that [`explore`](super::explore) returned for a seed.
     pub fn new(seed: u64, outcome: &Outcome, situations: Situations) -> Self {
         let loss = outcome.loss.as_ref();
         Self {

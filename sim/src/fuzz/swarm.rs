@@ -18,27 +18,28 @@ use crate::scenario::{
 /// When faults begin: a leader should have been elected.
 const START: Micros = Micros::from_secs(2);
 
-/// Which faults random scenarios have.
+/// Whether random scenarios stay within the fault model.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Model {
-    /// Those that the promises survive.
+    /// Only faults within the fault model, under which every guarantee must hold.
     #[default]
     Inside,
-    /// Others, too: what breaks then is to be expected.
+    /// Also faults outside the fault model, which can cause expected losses.
     Outside,
 }
 
-/// The scenario of a seed, with faults inside of the model. The same seed gives the same one.
+/// Generates the random scenario of a seed, with faults within the fault model. The same seed always gives the same
+/// scenario.
 ///
-/// Faults stop after 10 to 40 seconds; then the network heals, all nodes are started, and nothing else
-/// is done to them for half a minute, at the end of which users fall silent: see
-/// [`Peace`](super::Peace).
+/// Faults stop after 10 to 40 seconds. Then the network heals, all nodes are started, and half a minute passes without
+/// faults, at the end of which client traffic stops. See [`Peace`](super::Peace).
 pub fn swarm(seed: u64) -> Scenario {
     swarm_of(Model::Inside, seed)
 }
 
-/// The scenario of a seed. Outside of the model it is that of [`swarm`] with some faults more.
+/// Generates the random scenario of a seed for `model`. [`Model::Outside`] adds further faults to the scenario of
+/// [`swarm`].
 pub fn swarm_of(model: Model, seed: u64) -> Scenario {
     // Apart from the generators of the run itself, which start from the same seed.
     let mut random = Random::new(seed ^ 0x5ca1_ab1e_0ddb_a115);

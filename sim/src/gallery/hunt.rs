@@ -14,48 +14,52 @@ use crate::observer::{Invariant, Violation};
 use crate::scenario::ScenarioError;
 use crate::world::World;
 
-/// What came of hunting a mutant: a row of the kill matrix.
+/// The result of searching for a run that detects a mutant: one row of the kill matrix.
 #[derive(Clone, Debug)]
 pub struct Hunt {
-    /// The scenarios that were run.
+    /// The number of scenarios that were run.
     pub seeds: u64,
-    /// The events in them.
+    /// The total number of events in all runs.
     pub events: u64,
-    /// The simulated time in them.
+    /// The total simulated time of all runs.
     pub simulated: Micros,
-    /// Who noticed anything, in the order in which they are shown, with the seed of the first time.
+    /// The invariants that were violated, in display order, each with the first seed that violated it.
     pub noticed: Vec<(Invariant, u64)>,
-    /// How the owner noticed; `None` if the mutant survived.
+    /// The run in which the expected invariant detected the mutant, or `None` if the mutant survived.
     pub kill: Option<Kill>,
 }
 
-/// How a mutant was killed.
+/// The seed and the violation with which the expected invariant detected a mutant.
 #[derive(Clone, Debug)]
 pub struct Kill {
     /// The seed of the scenario.
     pub seed: u64,
-    /// What the owner saw.
+    /// The violation of the expected invariant.
     pub violation: Violation,
 }
 
-/// What was seen of a run.
+/// The violations and totals of one run of a scene.
 #[derive(Clone, Debug)]
 pub struct Observed {
-    /// Events processed.
+    /// The number of events processed.
     pub events: u64,
-    /// Simulated time that passed.
+    /// The simulated time that the run covered.
     pub simulated: Micros,
     /// The first violation of every invariant that broke.
     pub violations: Vec<Violation>,
-    /// The words of a panic, if the kernel found itself in an impossible state.
+    /// The panic message, if the kernel panicked on an impossible state.
     pub panic: Option<String>,
 }
 
 /// A message storm ends a run after so many events for each simulated second.
 const EVENTS_PER_SECOND: u64 = 20_000;
 
-/// Runs a specimen through its scene with one seed after another, at most `limit` of them, until its
-/// owner notices. `control` is told how many are done, and may stop the hunt.
+/// Runs a mutant's scene with up to `limit` seeds, until the expected invariant detects the mutant. `control`
+/// receives the number of finished seeds, and may stop the search.
+///
+/// # Errors
+///
+/// Fails if the scene generates an invalid scenario.
 pub fn hunt(
     specimen: &Specimen,
     limit: u64,
@@ -78,7 +82,11 @@ pub fn hunt(
     Ok(hunt)
 }
 
-/// Runs a scene with a seed to its end, or until a certain invariant breaks, or until the kernel panics.
+/// Runs a scene with one seed until it ends, the invariant `until` is violated, or the kernel panics.
+///
+/// # Errors
+///
+/// Fails if the scene generates an invalid scenario.
 pub fn observe(
     scene: &Scene,
     seed: u64,

@@ -1,18 +1,18 @@
-//! The gallery of bugs: every mutant, what it is put through, and which invariant must notice.
+//! The mutation suite: every injected bug, the scenarios that expose it, and the invariant that must detect it.
 //!
-//! An invariant that has never been violated may be checking nothing, and one mutant that is caught
-//! by *some* checker proves little: it may have been caught by luck, long after the rule was broken.
-//! So every mutant has an owner, the invariant that its rule is there for, and counts as killed only
-//! when its owner notices. The unbroken program goes through the same scenes and violates nothing.
+//! An invariant that has never been violated may be checking nothing. A mutant that is caught by *some* checker proves
+//! little, because it may have been caught by luck, long after the rule was broken. Every mutant therefore has an
+//! owner, the invariant that its rule protects, and counts as killed only when its owner detects it. The unmodified
+//! program runs the same scenes and violates nothing.
 //!
 //! # Layout
 //!
 //! - [`specimens`]: the mutants, each with its owner and its scene.
-//! - [`Precedent`]: a system that had the bug.
-//! - [`Scene`]: kinds of scenarios that bring out a family of bugs.
-//! - [`hunt`]: runs a specimen until its owner has noticed; an [`Observed`] run says what broke.
-//! - [`Hunt`]: what came of it, a row of the kill matrix.
-//! - [`stored_value`]: what a node holds for a key.
+//! - [`Precedent`]: a real system that had the bug.
+//! - [`Scene`]: a family of scenarios that exposes a family of bugs.
+//! - [`hunt`]: runs a mutant until its owner detects it. [`Observed`] lists the violations of one run.
+//! - [`Hunt`]: the result of that search, a row of the kill matrix.
+//! - [`stored_value`]: the value that a node holds for a key.
 
 mod hunt;
 mod precedents;

@@ -4,18 +4,18 @@
 
 use super::Specimen;
 
-/// A system that had a bug.
+/// A real system that had the same bug as a mutant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Precedent {
-    /// Its name.
+    /// The name of the system.
     pub system: &'static str,
-    /// What happened there, in one sentence, with the number of the report in its own tracker.
+    /// A one-sentence account of the bug, with its number in that system's issue tracker.
     pub account: &'static str,
 }
 
 impl Specimen {
-    /// A system that had this bug, if one is known.
+    /// Returns a real system that had this bug, if one is known.
     pub fn precedent(&self) -> Option<Precedent> {
         let name = self.mutant.name();
         let (_, system, account) = *PRECEDENTS.iter().find(|(rule, ..)| *rule == name)?;

@@ -7,23 +7,23 @@ use super::scenes::{
 use crate::mutant::Mutant;
 use crate::observer::Invariant;
 
-/// A mutant on show.
+/// An entry of the mutation suite: an injected bug, the invariant that must detect it, and the scene to run.
 #[derive(Clone, Copy, Debug)]
 pub struct Specimen {
     /// The mutant.
     pub mutant: Mutant,
-    /// What it does wrong, in one sentence.
+    /// A one-sentence description of the injected bug.
     pub bug: &'static str,
-    /// The invariant that must notice.
+    /// The invariant that must detect the bug.
     pub owner: Invariant,
-    /// What it is put through.
+    /// The family of scenarios that exposes the bug.
     pub scene: Scene,
 }
 
 /// A row of the catalogue: the name of a rule, who owns it, where it shows, what is done wrong.
 type Row = (&'static str, Invariant, Scene, &'static str);
 
-/// Every kind of scene. Later releases may add more.
+/// Returns every scene. Later releases may add more.
 pub fn all_scenes() -> &'static [Scene] {
     &[
         SWARM,
@@ -44,7 +44,7 @@ pub fn all_scenes() -> &'static [Scene] {
     ]
 }
 
-/// The first 14 kinds of scene.
+/// Returns the first 14 scenes.
 #[deprecated(
     since = "0.1.1",
     note = "use `all_scenes`, which includes the newer scenes"
@@ -53,7 +53,7 @@ pub fn scenes() -> [Scene; 14] {
     std::array::from_fn(|index| all_scenes()[index])
 }
 
-/// Every mutant of this build; none without the feature `mutants`.
+/// Returns the mutation suite's entry for every mutant of this build. The list is empty without the feature `mutants`.
 pub fn specimens() -> Vec<Specimen> {
     let rows = CONSENSUS.iter().chain(&SETS).chain(&SCALING).chain(&HOSTS);
     let specimen = |&(name, owner, scene, bug): &Row| {

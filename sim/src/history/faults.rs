@@ -7,16 +7,16 @@ use crate::notice::Notice;
 use crate::scenario::action::{Action, LinkChange};
 use crate::{wire_enum, wire_struct};
 
-/// A fault and how long it lasted.
+/// A fault and the period in which it was active.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FaultBand {
-    /// In words.
+    /// A description of the fault.
     pub label: String,
-    /// The nodes it is about.
+    /// The affected nodes.
     pub nodes: Vec<NodeId>,
-    /// From.
+    /// The time at which the fault began.
     pub from: Micros,
-    /// To; `None` if it lasts.
+    /// The time at which the fault ended, or `None` if it is still active.
     pub to: Option<Micros>,
     /// What ends it.
     pub(super) cause: Cause,

@@ -4,22 +4,22 @@ use quorate::{Micros, NodeId};
 
 use crate::{wire_enum, wire_struct};
 
-/// Something worth a mark on the timeline.
+/// A notable event that is marked on the timeline.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Mark {
-    /// When.
+    /// The simulated time of the event.
     pub at: Micros,
-    /// In which event.
+    /// The event's number in the run.
     pub event: u64,
-    /// What.
+    /// The kind of event.
     pub kind: MarkKind,
-    /// At which node.
+    /// The node at which the event happened, if any.
     pub node: Option<NodeId>,
-    /// In words.
+    /// A description of the event.
     pub text: String,
 }
 
-/// The kinds of marks.
+/// The kind of event that a timeline mark stands for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum MarkKind {
     /// A leader was elected.
@@ -30,7 +30,7 @@ pub enum MarkKind {
     Commit,
     /// A replica merged an add or a removal that was new to it.
     Merge,
-    /// A replica forgot removals.
+    /// A replica pruned tombstones.
     Prune,
     /// The fleet grows.
     ScaleOut,
@@ -38,12 +38,12 @@ pub enum MarkKind {
     ScaleIn,
     /// An invariant broke.
     Violation,
-    /// Something was done from outside.
+    /// The scenario or a user applied an action.
     Action,
 }
 
 impl MarkKind {
-    /// Its name, as event rows have it.
+    /// Returns the name of this kind, as used in event rows.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Election => "election",

@@ -28,7 +28,7 @@ pub use marks::{Mark, MarkKind};
 pub use trends::{FailedDecision, Sample};
 pub use update::{Told, Update};
 
-/// The history of one branch of a run.
+/// The recorded timeline of one branch of a run: leaders, faults, roles, messages and events.
 #[derive(Clone, Debug, Default)]
 pub struct History {
     end: Micros,
@@ -62,46 +62,46 @@ struct Stayed {
     rows: u64,
 }
 
-/// A leader and its term.
+/// The period in which one node led one Raft term.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LeaderTerm {
     /// The leader.
     pub node: NodeId,
-    /// Its term.
+    /// The Raft term that the node led.
     pub term: u64,
-    /// From its election.
+    /// The time of the election.
     pub from: Micros,
-    /// To its end; `None` if it still leads.
+    /// The time at which the leadership ended, or `None` if the node still leads.
     pub to: Option<Micros>,
 }
 
-/// Another name of [`LeaderTerm`].
+/// An alias of [`LeaderTerm`].
 #[deprecated(note = "use `LeaderTerm`")]
 pub type Reign = LeaderTerm;
 
-/// What a node's lane shows.
+/// The role of a node, as shown in its lane of the timeline.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LaneRole {
     /// A follower.
     Follower,
-    /// Asks whether it could win.
+    /// A pre-candidate, which asks whether it could win an election.
     PreCandidate,
-    /// Asks for votes.
+    /// A candidate, which requests votes.
     Candidate,
-    /// Leads.
+    /// The leader.
     Leader,
-    /// A worker: no vote.
+    /// A worker, which does not vote.
     Worker,
-    /// Does not run.
+    /// The node is not running.
     Off,
 }
 
 /// A node's role over a span of time.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RoleSpan {
-    /// From.
+    /// The start of the span.
     pub from: Micros,
-    /// To; `None` if it lasts.
+    /// The end of the span, or `None` if the node still has the role.
     pub to: Option<Micros>,
     /// The role.
     pub role: LaneRole,
@@ -116,30 +116,30 @@ pub struct MessageTrace {
     pub from: NodeId,
     /// The receiver.
     pub to: NodeId,
-    /// When it left.
+    /// The time at which the message was sent.
     pub sent: Micros,
-    /// When it arrived, or would have.
+    /// The time at which the message arrived, or would have arrived if it was lost.
     pub arrives: Micros,
-    /// What it is.
+    /// The kind of message.
     pub kind: FlightKind,
-    /// Its term.
+    /// The message's Raft term.
     pub term: u64,
-    /// It did not arrive.
+    /// Whether the message was lost.
     pub lost: bool,
 }
 
-/// An event in words.
+/// One row of the event log, with a description of the event.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct EventRow {
-    /// When.
+    /// The simulated time of the event.
     pub at: Micros,
-    /// Its number.
+    /// The event's number in the run.
     pub event: u64,
-    /// Its kind, in one word.
+    /// The kind of event, in one word.
     pub kind: &'static str,
-    /// At which node.
+    /// The node at which the event happened, if any.
     pub node: Option<NodeId>,
-    /// In words.
+    /// A description of the event.
     pub text: String,
 }
 
@@ -186,7 +186,7 @@ const MESSAGES: usize = 60_000;
 const ROWS: usize = 4_000;
 
 impl History {
-    /// Nothing yet: the voters follow, the workers do not exist.
+    /// Creates an empty history in which the voters are followers and the workers do not exist yet.
     pub fn new(scenario: &Scenario) -> Self {
         let lane = |id: NodeId| {
             let voter = id.0 <= u64::from(scenario.voters);
@@ -211,39 +211,39 @@ impl History {
         }
     }
 
-    /// The furthest time reached on this branch.
+    /// Returns the furthest time reached on this branch.
     pub fn end(&self) -> Micros {
         self.end
     }
 
-    /// Leaders by term, in order of time: the last ten thousand at least.
+    /// Returns the leaders and their terms in chronological order. At least the last 10,000 are kept.
     pub fn leaders(&self) -> &[LeaderTerm] {
         &self.leaders
     }
 
-    /// Another name of [`leaders`](Self::leaders).
+    /// Returns the same as [`leaders`](Self::leaders).
     #[deprecated(note = "use `leaders`")]
     pub fn reigns(&self) -> &[LeaderTerm] {
         self.leaders()
     }
 
-    /// Faults, in order of their beginning: those that last, the last two thousand at least, and one band without
-    /// nodes for all others.
+    /// Returns the faults, sorted by start time. All active faults and at least the last 2,000 are kept. A single band
+    /// without nodes stands for all the others.
     pub fn faults(&self) -> &[FaultBand] {
         &self.faults
     }
 
-    /// Marks, in order of time.
+    /// Returns the timeline's marks in chronological order.
     pub fn marks(&self) -> &[Mark] {
         &self.marks
     }
 
-    /// A node's roles, in order of time, without gaps: the last two thousand at least.
+    /// Returns a node's roles in chronological order, without gaps. At least the last 2,000 are kept.
     pub fn roles(&self, node: NodeId) -> &[RoleSpan] {
         self.roles.get(&node).map_or(&[], Vec::as_slice)
     }
 
-    /// The nodes that have a lane.
+    /// Iterates over the nodes that have a lane in the timeline.
     pub fn lanes(&self) -> impl Iterator<Item = NodeId> + '_ {
         let ran = |spans: &[RoleSpan]| spans.iter().any(|span| span.role != LaneRole::Off);
         self.roles
@@ -252,7 +252,7 @@ impl History {
             .map(|(&node, _)| node)
     }
 
-    /// Messages that were under way between two times, of those that are kept.
+    /// Iterates over the retained messages that were in flight between `from` and `to`.
     pub fn messages_between(
         &self,
         from: Micros,
@@ -267,18 +267,18 @@ impl History {
             .filter(move |message| message.arrives >= from)
     }
 
-    /// From when on all messages are kept, if earlier ones are not.
+    /// Returns the time from which all messages are retained, or `None` if none were discarded.
     pub fn messages_kept_from(&self) -> Option<Micros> {
         let first = self.messages.front();
         (self.messages_gone > 0).then(|| first.map_or(self.end, |message| message.sent))
     }
 
-    /// Events in words, oldest first, of those that are kept.
+    /// Iterates over the retained rows of the event log, oldest first.
     pub fn events(&self) -> impl DoubleEndedIterator<Item = &EventRow> + '_ {
         self.rows.iter()
     }
 
-    /// What a person would want to know at an event: the last thing that was worth telling.
+    /// Returns the latest mark up to `event` that is not a commit, a merge or a prune, if there is one.
     pub fn news_at(&self, event: u64) -> Option<&Mark> {
         let until = self.marks.partition_point(|mark| mark.event <= event);
         let telling = |mark: &&Mark| {
@@ -566,7 +566,8 @@ impl History {
     }
 }
 
-/// A reason of the autoscaler for a reader: `cpu 91 % is at least 80 %` for `cpu 91 % >= 80 %`, and `→` for `->`.
+/// Rewrites an autoscaler's reason for display: `cpu 91 % >= 80 %` becomes `cpu 91 % is at least 80 %`, and `->`
+/// becomes `→`.
 pub fn reason_in_words(reason: &str) -> String {
     reason
         .replace("->", "→")

@@ -26,11 +26,11 @@ pub struct Sample {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct FailedDecision {
-    /// When it was made.
+    /// The time at which the decision was made.
     pub decided_at: Micros,
-    /// When it was dropped or abandoned.
+    /// The time at which the decision was dropped or abandoned.
     pub failed_at: Micros,
-    /// Why it was not carried out.
+    /// The reason why the decision was not carried out.
     pub reason: String,
     event: u64,
 }
@@ -94,19 +94,19 @@ fn append<T>(items: &mut Vec<T>, later: impl IntoIterator<Item = T>) {
 }
 
 impl History {
-    /// The size of the fleet, including nodes that are starting, draining or down: the last ten thousand changes
-    /// at least.
+    /// Returns the fleet size over time, including nodes that are starting, draining or down. At least the last 10,000
+    /// changes are kept.
     pub fn fleet_sizes(&self) -> &[Sample] {
         &self.trends.fleet_sizes
     }
 
-    /// How many different states of the sets the running nodes hold: the last ten thousand changes at least. The
-    /// replicas agree while it is 1.
+    /// Returns the number of distinct set states among the running nodes over time. The replicas agree while it is 1.
+    /// At least the last 10,000 changes are kept.
     pub fn distinct_sets(&self) -> &[Sample] {
         &self.trends.distinct_sets
     }
 
-    /// The decisions to resize the fleet that were not carried out, in the order in which they failed.
+    /// Returns the decisions to resize the fleet that were not carried out, in the order in which they failed.
     pub fn failed_decisions(&self) -> &[FailedDecision] {
         &self.trends.failed_decisions
     }

@@ -12,7 +12,7 @@ use super::trends::Trends;
 use super::{EventRow, FaultBand, History, LeaderTerm, Mark, MessageTrace, RoleSpan};
 use crate::wire_struct;
 
-/// How much of a history its copy has.
+/// A cursor that records how much of a [`History`] has been sent to a copy of it.
 #[derive(Clone, Debug, Default)]
 pub struct Told {
     revision: Option<u64>,
@@ -79,7 +79,7 @@ impl Ends {
     }
 }
 
-/// What a copy of a history lacks.
+/// The changes that bring a copy of a [`History`] up to date.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Update {
     /// The copy is to forget what it has.
@@ -136,7 +136,7 @@ fn place(number: u64, gone: u64) -> usize {
 }
 
 impl History {
-    /// What a copy lacks that has been `told` so much, and has all of it then.
+    /// Returns the changes that a copy at the cursor `told` is missing, and advances the cursor past them.
     pub fn update(&self, told: &mut Told) -> Update {
         let anew = told.revise(self);
         let lost = self.lost_since(told);
@@ -171,7 +171,7 @@ impl History {
         update
     }
 
-    /// Takes what this copy lacked.
+    /// Applies an update from the original history to this copy.
     pub fn take(&mut self, update: Update) {
         if update.anew {
             *self = Self::default();

@@ -12,41 +12,41 @@ use crate::snapshot::{NodeView, ProcessState, Snapshot};
 use crate::view::Focus;
 use crate::world::World;
 
-/// Two runs, side by side.
+/// The differences between two runs.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Comparison {
-    /// The first event that is not the same; `None` while they are one as far as both have come.
+    /// The first event in which the runs differ, or `None` if they are identical as far as both have run.
     pub divergence: Option<Divergence>,
-    /// What differs at the nodes now, each where it stands.
+    /// The differences between the nodes' states, with each run at its own current time.
     pub differences: Vec<Difference>,
 }
 
-/// The first event that is not the same.
+/// The first event in which two runs differ.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Divergence {
-    /// Its number.
+    /// The event's number in both runs.
     pub event: u64,
-    /// What happens in each of them, and when; `None` if it is over there.
+    /// The event in each run, or `None` for a run that has ended.
     pub sides: [Option<Happening>; 2],
 }
 
-/// What happens next in a run.
+/// The time and description of a run's next event.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Happening {
-    /// When.
+    /// The simulated time of the event.
     pub at: Micros,
-    /// What.
+    /// A description of the event.
     pub text: String,
 }
 
-/// One thing about a node that is not the same.
+/// A property of a node that differs between two runs.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Difference {
     /// The node.
     pub node: NodeId,
-    /// What about it.
+    /// The name of the property that differs.
     pub what: &'static str,
-    /// How it is on each side; empty where there is no such node.
+    /// The property's value in each run; empty if the node does not exist in that run.
     pub sides: [String; 2],
 }
 
@@ -109,8 +109,8 @@ impl Trail {
 }
 
 impl Lab {
-    /// Compares this run with another, as far as both have come. O(log events), and the way from the
-    /// nearest copies.
+    /// Compares this run with another, as far as both have run. Takes O(log events), plus a replay from the nearest
+    /// checkpoints.
     pub fn compare(&self, other: &Self) -> Comparison {
         let common = self.trail.common(&other.trail);
         let both = self.world.events().min(other.world.events());

@@ -47,17 +47,17 @@ impl Edits {
 }
 
 impl Lab {
-    /// What [`undo`](Self::undo) would take back.
+    /// Returns the action that [`undo`](Self::undo) would revert, if any.
     pub fn undoable(&self) -> Option<&Action> {
         self.edits.done.last().map(|edit| &edit.action)
     }
 
-    /// What [`redo`](Self::redo) would do again.
+    /// Returns the action that [`redo`](Self::redo) would apply again, if any.
     pub fn redoable(&self) -> Option<&Action> {
         self.edits.undone.last().map(|edit| &edit.action)
     }
 
-    /// Takes the last action by hand back, and begins to go to the moment before it. False if there is none.
+    /// Reverts the last manual action and starts a seek to the moment before it. Returns `false` if there is none.
     pub fn undo(&mut self) -> bool {
         let Some(edit) = self.edits.done.pop() else {
             return false;
@@ -69,8 +69,7 @@ impl Lab {
         true
     }
 
-    /// Does the action again that was undone last, and begins to go to the moment after it. False if there is
-    /// none.
+    /// Applies the last undone action again and starts a seek to the moment after it. Returns `false` if there is none.
     pub fn redo(&mut self) -> bool {
         let Some(edit) = self.edits.undone.pop() else {
             return false;

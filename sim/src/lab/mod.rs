@@ -31,7 +31,25 @@ use crate::view::{self, Focus};
 use crate::watch::SetWatcher;
 use crate::world::World;
 
-/// A run in a laboratory.
+/// An interactive simulation run that you can step, rewind, edit and fork.
+///
+/// # Examples
+///
+/// ```
+/// use quorate::Micros;
+/// use quorate_sim::{Lab, Scenario};
+///
+/// let mut lab = Lab::new(Scenario::quiet("Three nodes", 3), None)?;
+/// lab.advance(Micros::from_secs(1), 1_000_000);
+/// let digest = lab.digest();
+/// lab.advance(Micros::from_secs(2), 1_000_000);
+///
+/// // Rewinding restores the earlier state exactly.
+/// lab.seek(Micros::from_secs(1));
+/// lab.continue_seek(1_000_000);
+/// assert_eq!(lab.digest(), digest);
+/// # Ok::<(), quorate_sim::ScenarioError>(())
+/// ```
 #[derive(Clone, Debug)]
 pub struct Lab {
     world: World,
@@ -43,12 +61,12 @@ pub struct Lab {
     edits: Edits,
 }
 
-/// How far a call came.
+/// The reason why a call that advances a [`Lab`] returned.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Progress {
-    /// As far as asked.
+    /// The run reached the requested point.
     Reached,
-    /// The budget of events is used up: call again.
+    /// The event budget is used up. Call again to continue.
     Paused,
     /// An invariant broke just now.
     Violated,
@@ -56,16 +74,25 @@ pub enum Progress {
     Finished,
 }
 
-/// What the copies of the world may take together by default, in bytes.
+/// The default memory budget for the checkpoints of a [`Lab`], in bytes.
 pub const CHECKPOINT_BYTES: usize = 256 << 20;
 
 impl Lab {
-    /// A run at its beginning. `trace` is the file that the scenario's load asks for, if it does.
+    /// Creates a run at time zero. Pass `trace` if the scenario's load is a recorded trace.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the scenario is invalid, or if `trace` does not match the scenario's load.
     pub fn new(scenario: Scenario, trace: Option<&Arc<Trace>>) -> Result<Self, ScenarioError> {
         Self::within(scenario, trace, CHECKPOINT_BYTES)
     }
 
-    /// The same, with a limit to what is kept for going back, in bytes. Less memory makes longer ways.
+    /// Creates a run like [`new`](Self::new), with a memory budget for checkpoints in bytes. A smaller budget makes
+    /// seeking slower.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the scenario is invalid, or if `trace` does not match the scenario's load.
     pub fn within(
         scenario: Scenario,
         trace: Option<&Arc<Trace>>,
@@ -74,7 +101,11 @@ impl Lab {
         Self::with_mutant(scenario, trace, checkpoint_bytes, Mutant::NONE)
     }
 
-    /// The same, of a cluster whose nodes run a program with a bug.
+    /// Creates a run like [`within`](Self::within), whose nodes have the injected bug `mutant`.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the scenario is invalid, or if `trace` does not match the scenario's load.
     pub fn with_mutant(
         scenario: Scenario,
         trace: Option<&Arc<Trace>>,
@@ -95,8 +126,10 @@ impl Lab {
         })
     }
 
-    /// Forgets what clients have done but for the last operations, also from now on: in a run of a hundred million
-    /// events the list of them takes more memory than everything else. [`World::operations`] has what is left.
+    /// Keeps only the latest `most` client operations, now and for the rest of the run.
+    ///
+    /// In a run of a hundred million events, this list takes more memory than everything else. [`World::operations`]
+    /// returns the retained operations.
     pub fn keep_operations(&mut self, most: usize) {
         self.world.keep_operations(most);
         self.checkpoints.change(|world| world.keep_operations(most));
@@ -117,55 +150,53 @@ impl Lab {
         self.world.pass_time(now);
     }
 
-    /// A second run with the same past, which goes its own way from here. Both are kept; what they
-    /// have in common they share.
+    /// Returns an independent branch of this run with the same past. The two branches share their common data.
     #[must_use]
     pub fn fork(&self) -> Self {
         self.clone()
     }
 
-    /// How many copies of the world are kept for going back, and what they are reckoned to take, in
-    /// bytes.
+    /// Returns the number of checkpoints kept for rewinding, and their estimated size in bytes.
     pub fn checkpoints(&self) -> (usize, usize) {
         (self.checkpoints.len(), self.checkpoints.bytes())
     }
 
-    /// What is run, with everything that was done by hand.
+    /// Returns the scenario, including all manual actions.
     pub fn scenario(&self) -> &Scenario {
         &self.scenario
     }
 
-    /// The world as it is now.
+    /// Returns the current state of the simulated cluster.
     pub fn world(&self) -> &World {
         &self.world
     }
 
-    /// Simulated time.
+    /// Returns the current simulated time.
     pub fn now(&self) -> Micros {
         self.world.now()
     }
 
-    /// Events processed so far.
+    /// Returns the number of events processed so far.
     pub fn events(&self) -> u64 {
         self.world.events()
     }
 
-    /// The digest of all of them.
+    /// Returns the digest of all events processed so far.
     pub fn digest(&self) -> u64 {
         self.world.digest()
     }
 
-    /// When the scenario ends.
+    /// Returns the time at which the scenario ends.
     pub fn end(&self) -> Micros {
         self.scenario.until
     }
 
-    /// What happened so far, also after `now` if the run was sought back.
+    /// Returns the recorded history. After a rewind, it extends beyond the current time.
     pub fn history(&self) -> &History {
         &self.history
     }
 
-    /// Runs up to a time, with a budget of events.
+    /// Runs up to the time `until`, processing at most `max_events` events.
     pub fn advance(&mut self, until: Micros, max_events: u64) -> Progress {
         self.seek = None;
         let was_violated = self.world.is_violated();
@@ -201,7 +232,7 @@ impl Lab {
         }
     }
 
-    /// Begins to go back by one event, from where the run is going if it is on its way.
+    /// Starts a seek back by one event. If a seek is in progress, moves its target back by one event.
     pub fn step_back(&mut self) {
         if let Some(seek) = &mut self.seek {
             seek.then_back += 1;
@@ -210,17 +241,17 @@ impl Lab {
         self.begin_seek(Target::Event(self.world.events().saturating_sub(1)));
     }
 
-    /// Begins to go to an event.
+    /// Starts a seek to an event number. Call [`continue_seek`](Self::continue_seek) to carry it out.
     pub fn seek_event(&mut self, event: u64) {
         self.begin_seek(Target::Event(event));
     }
 
-    /// Begins to go to a time.
+    /// Starts a seek to a time. Call [`continue_seek`](Self::continue_seek) to carry it out.
     pub fn seek(&mut self, to: Micros) {
         self.begin_seek(Target::Time(to.min(self.end())));
     }
 
-    /// How far a seek has come, in thousandths of its events, if one is under way.
+    /// Returns the progress of the current seek in thousandths, or `None` if no seek is in progress.
     pub fn seeking(&self) -> Option<u32> {
         let seek = self.seek?;
         let (done, total) = match seek.target {
@@ -233,7 +264,7 @@ impl Lab {
         Some(u32::try_from(done.min(total) * 1_000 / total.max(1)).unwrap_or(1_000))
     }
 
-    /// Goes on with a seek, with a budget of events.
+    /// Continues the current seek, processing at most `max_events` events.
     pub fn continue_seek(&mut self, max_events: u64) -> Progress {
         let Some(seek) = self.seek else {
             return Progress::Reached;
@@ -260,7 +291,12 @@ impl Lab {
         Progress::Paused
     }
 
-    /// Does an action by hand, now. What was known of the time after now is forgotten.
+    /// Applies a manual action now, and discards the recorded history after the current time.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the action is invalid for the scenario, is impossible in the node's current state, or comes after the
+    /// end of the run.
     pub fn act(&mut self, action: Action) -> Result<(), ActionError> {
         self.world.check_action(&action)?;
         let (now, events) = (self.world.now(), self.world.events());
@@ -283,7 +319,7 @@ impl Lab {
         self.trail.truncate(events);
     }
 
-    /// The picture at this moment.
+    /// Returns a snapshot of the current state, for display.
     pub fn snapshot(&self, focus: &Focus) -> Snapshot {
         let status = self.history.status_at(self.world.events());
         view::snapshot(&self.world, focus, status)

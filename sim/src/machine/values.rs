@@ -10,40 +10,40 @@ use std::sync::Arc;
 
 use quorate::codec::{DecodeError, Reader, put_varint};
 
-/// What a client does to a key.
+/// A client's operation on one key of the key-value store.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Operation {
-    /// Writes it.
+    /// Writes a value to the key.
     Put {
         /// The key.
         key: u32,
         /// The value.
         value: u64,
     },
-    /// Writes it if it has the expected value; a key that was never written has none.
+    /// Writes a value if the key has the expected value. A key that was never written has no value.
     CompareAndSet {
         /// The key.
         key: u32,
-        /// The value it must have; `None` if it must not have been written.
+        /// The value that the key must have, or `None` if the key must never have been written.
         expected: Option<u64>,
-        /// The value it then gets.
+        /// The value to write.
         value: u64,
     },
-    /// Reads it. A read goes past the log, by its leader's leave.
+    /// Reads the key. A read is confirmed by the leader and is not written to the log.
     Get {
         /// The key.
         key: u32,
     },
 }
 
-/// What became of an operation.
+/// The result of a client's operation on a key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Reply {
-    /// It was written.
+    /// The value was written.
     Written,
-    /// It had another value, and was left alone.
+    /// The key did not have the expected value, and is unchanged.
     Mismatch,
-    /// It has this value; `None` if it was never written.
+    /// The value that was read, or `None` if the key was never written.
     Value(Option<u64>),
 }
 
@@ -61,7 +61,7 @@ struct Value {
 }
 
 impl Operation {
-    /// The key it is about.
+    /// Returns the key that the operation reads or writes.
     pub fn key(&self) -> u32 {
         match *self {
             Self::Put { key, .. } | Self::CompareAndSet { key, .. } | Self::Get { key } => key,

@@ -153,7 +153,7 @@ impl Parcel {
 }
 
 impl FlightKind {
-    /// Whether it keeps a leader's followers quiet, and nothing more.
+    /// Returns whether this is background traffic: a heartbeat, a reply, a set acknowledgement or a control message.
     pub fn is_routine(self) -> bool {
         matches!(
             self,

@@ -1,13 +1,12 @@
-//! What must never break, checked after every event.
+//! Invariant checkers that run after every simulated event.
 //!
-//! The observer stands outside of the nodes. It sees what each of them does, keeps the little it
-//! needs to judge the next thing, and believes nothing that a node says about itself: logs are
-//! compared by hashes of its own, disks by an image of its own, and the sets by every event ever
-//! made, not by any replica's journal. Each check costs as much as what changed.
+//! The observer is outside the nodes. It sees each node's actions, keeps only the state that later checks need, and
+//! trusts nothing that a node reports about itself. It compares logs by its own hashes, disks by its own images, and
+//! sets by every event ever created instead of by a replica's journal. The cost of a check is proportional to the
+//! change.
 //!
-//! The world tells it what happens by the methods of its parts; what they must be told, and when,
-//! stands with each of them. A copy of the observer costs little (a checkpoint takes one with every
-//! world), and what no node can refer to any more is forgotten.
+//! The simulation reports events by calling the checkers' methods, and each method says when to call it. An observer is
+//! cheap to clone (every checkpoint holds one), and discards state that no node can refer to any more.
 
 mod clients;
 mod deadlines;
@@ -31,31 +30,31 @@ pub use quorate_testkit::{
 pub use scaling::{OrderName, Scaling};
 pub use sets::Sets;
 
-/// All checkers.
+/// The invariant checkers of one run, and their findings.
 #[derive(Clone, Debug)]
 pub struct Observer {
-    /// What watches the log.
+    /// The checker for Raft and its log.
     pub consensus: Consensus,
-    /// What watches the answers to clients.
+    /// The checkers for responses to clients.
     pub clients: Clients,
-    /// What watches the replicated sets.
+    /// The checker for the replicated sets.
     pub sets: Sets,
-    /// What watches the size of the fleet.
+    /// The checker for the fleet size.
     pub scaling: Scaling,
-    /// What was found.
+    /// The record of checks and violations.
     pub ledger: Ledger,
 }
 
-/// What an observer has to know of a cluster before it begins.
+/// The description of a cluster from which an [`Observer`] is created.
 #[derive(Clone, Debug)]
 pub struct Setting {
-    /// The first group of the log.
+    /// The initial membership of the Raft group.
     pub group: Membership,
-    /// Every node there can be.
+    /// The IDs of all nodes that can exist in the run.
     pub nodes: Vec<NodeId>,
-    /// So long after a disturbance the term may still grow; `None` if the network is never quiet.
+    /// How long after a disturbance the Raft term may still increase, or `None` if the network is never quiet.
     pub patience: Option<Micros>,
-    /// By what the fleet is scaled.
+    /// The autoscaling policy of the fleet.
     pub policy: Policy,
 }
 
@@ -73,7 +72,7 @@ impl Setting {
 }
 
 impl Observer {
-    /// An observer of a cluster that has not begun.
+    /// Creates an observer for a cluster that has not started yet.
     pub fn new(setting: Setting) -> Self {
         Self {
             consensus: Consensus::new(setting.group, setting.patience),
@@ -84,7 +83,7 @@ impl Observer {
         }
     }
 
-    /// The next event happens at this time. To be called before anything is checked about it.
+    /// Sets the time of the next event. Call it before any check of that event.
     pub fn advance(&mut self, now: Micros) {
         self.ledger.advance(now);
     }
@@ -99,9 +98,10 @@ impl Observer {
         clients.executions.applied(ledger, id, index, call);
     }
 
-    /// All faults are healed, and there was time to elect and to catch up: the cluster must agree
-    /// and have everything that was acknowledged. Whether it serves, the caller finds out by asking
-    /// it to, and calling this once more.
+    /// Checks that the cluster agrees and holds every acknowledged write.
+    ///
+    /// Call it after all faults are healed and there was time to elect a leader and catch up. To check that the cluster
+    /// also serves requests, send one and call this again.
     pub fn settled(&mut self) {
         self.consensus.check_settled(&mut self.ledger);
         if let Some(leader) = self.consensus.leader() {
@@ -112,14 +112,15 @@ impl Observer {
         }
     }
 
-    /// Another part of the simulator has judged an invariant, by what only it can see.
+    /// Records the result of an invariant check that another part of the simulator made. `broken` describes the
+    /// violation, if there is one.
     pub fn judged(&mut self, invariant: Invariant, broken: Option<String>) {
         let nodes = Vec::new();
         let broken = broken.map(|words| Finding { nodes, words });
         self.ledger.check(invariant, broken);
     }
 
-    /// The same run, done again, came to this digest.
+    /// Checks determinism by comparing the digests of two runs of the same scenario.
     pub fn repeated(&mut self, first: u64, again: u64) {
         let broken = (first != again).then(|| Finding {
             nodes: Vec::new(),
@@ -128,27 +129,27 @@ impl Observer {
         self.ledger.check(Invariant::Determinism, broken);
     }
 
-    /// Whether anything broke since [`take_fresh`](Self::take_fresh) was last called.
+    /// Returns whether any invariant was violated since [`take_fresh`](Self::take_fresh) was last called.
     pub fn has_fresh(&self) -> bool {
         self.ledger.has_fresh()
     }
 
-    /// What broke since the last call.
+    /// Removes and returns the violations found since the last call.
     pub fn take_fresh(&mut self) -> Vec<Violation> {
         self.ledger.take_fresh()
     }
 
-    /// The first violation of every invariant that broke.
+    /// Returns the first violation of every invariant that broke.
     pub fn violations(&self) -> impl Iterator<Item = &Violation> {
         self.ledger.violations()
     }
 
-    /// Whether anything broke in this run.
+    /// Returns whether any invariant was violated in this run.
     pub fn is_violated(&self) -> bool {
         self.ledger.is_violated()
     }
 
-    /// One row per invariant, those of a group together.
+    /// Returns the status of every invariant, ordered by group.
     pub fn rows(&self) -> Vec<InvariantView> {
         let view =
             |(it, tally): (Invariant, &Tally)| row(it.name(), it.statement(), it.group(), tally);

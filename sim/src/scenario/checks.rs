@@ -14,7 +14,11 @@ use super::{DiskSpec, FaultSpec, NetworkSpec, Scenario, ScenarioError, VERSION, 
 use crate::scenario::action::{Action, DiskChange, LinkChange};
 
 impl Scenario {
-    /// Checks every setting. [`Self::parse`] has done so already.
+    /// Validates every setting. [`Self::parse`] has done so already.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the version is unsupported, or if a setting or an action is invalid.
     pub fn check(&self) -> Result<(), ScenarioError> {
         // A program that was written for an older version may name that: it names every setting, too.
         if !(format::OLDEST..=VERSION).contains(&self.version) {
@@ -31,7 +35,11 @@ impl Scenario {
         self.check_actions()
     }
 
-    /// Whether an action is possible in this scenario at all; if not, why.
+    /// Checks that an action is valid for this scenario, regardless of the state of a run.
+    ///
+    /// # Errors
+    ///
+    /// Returns a message if the action is invalid, for example because it names an unknown node.
     pub fn check_action(&self, action: &Action) -> Result<(), String> {
         self.judge_action(action).map_err(|error| {
             // "must be at most 1000" needs its subject; who does not exist is named anyway.

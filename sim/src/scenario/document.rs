@@ -17,7 +17,11 @@ use super::{MAX_BYTES, Scenario, ScenarioError, versions};
 use crate::scenario::action::TimedAction;
 
 impl Scenario {
-    /// Reads a scenario and checks every setting.
+    /// Parses a scenario from JSON and validates every setting.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the text is too large, is not JSON, has an unsupported version, or has an invalid field.
     pub fn parse(json: &str) -> Result<Self, ScenarioError> {
         if json.len() > MAX_BYTES {
             return Err(ScenarioError::TooLarge { bytes: json.len() });
@@ -32,7 +36,7 @@ impl Scenario {
         Ok(scenario)
     }
 
-    /// The scenario as JSON, for a file: every setting is named.
+    /// Serializes the scenario as JSON, with every setting written out.
     pub fn to_json(&self) -> String {
         serde_json::to_string_pretty(self).expect("plain data has a JSON form")
     }

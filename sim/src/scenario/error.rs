@@ -4,40 +4,40 @@ use quorate_replay::load::LoadError;
 
 use super::format::{MAX_BYTES, OLDEST, VERSION};
 
-/// Why a scenario was refused.
+/// The reason why a scenario is invalid.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ScenarioError {
-    /// It is too long.
+    /// The document exceeds the size limit.
     #[error("the scenario has {bytes} bytes; the limit is {MAX_BYTES}")]
     TooLarge {
-        /// Its length in bytes.
+        /// The document's length in bytes.
         bytes: usize,
     },
-    /// It is not JSON.
+    /// The document is not valid JSON.
     #[error("line {line}, column {column}: {what}")]
     Json {
         /// The line, from 1.
         line: usize,
         /// The column, from 1.
         column: usize,
-        /// What is wrong.
+        /// A description of the syntax error.
         what: String,
     },
-    /// A version that this program does not read.
+    /// The format version is not supported.
     #[error("version: {}", version(*.found))]
     Version {
         /// The version found.
         found: u64,
     },
-    /// A field is missing, unknown or of the wrong type, or a setting makes no sense.
+    /// A field is missing, unknown or of the wrong type, or has an invalid value.
     #[error("{path}{}{what}", if .path.is_empty() { "" } else { ": " })]
     Setting {
-        /// Where: `network.loss_permille`, `actions[3].node`; empty for the whole.
+        /// The path of the field, such as `network.loss_permille` or `actions[3].node`; empty for the whole document.
         path: String,
-        /// What is wrong, and what would be right.
+        /// A description of the problem and of the valid values.
         what: String,
     },
-    /// The load cannot be made.
+    /// The scenario's load cannot be built.
     #[error("load: {0}")]
     Load(LoadError),
 }

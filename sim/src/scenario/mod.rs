@@ -90,6 +90,17 @@ pub struct Scenario {
 
 impl Scenario {
     /// Creates a scenario with a fixed number of voters, default settings, a constant load and no actions.
+    ///
+    /// # Examples
+    ///
+    /// ```
+    /// use quorate_sim::Scenario;
+    ///
+    /// let scenario = Scenario { seed: 7, ..Scenario::quiet("Three nodes", 3) };
+    /// let parsed = Scenario::parse(&scenario.to_json())?;
+    /// assert_eq!((parsed.seed, parsed.voters), (7, 3));
+    /// # Ok::<(), quorate_sim::ScenarioError>(())
+    /// ```
     pub fn quiet(name: &str, voters: u32) -> Self {
         Self {
             version: VERSION,
@@ -113,18 +124,18 @@ impl Scenario {
         }
     }
 
-    /// The smallest and the largest fleet.
+    /// Returns the minimum and the maximum fleet size.
     pub fn fleet_bounds(&self) -> (u32, u32) {
         let bounds = self.autoscale.bounds();
         (bounds.min_nodes(), bounds.max_nodes())
     }
 
-    /// The ids of the voters.
+    /// Iterates over the IDs of the initial voters.
     pub fn voter_ids(&self) -> impl Iterator<Item = NodeId> + use<> {
         (1..=u64::from(self.voters)).map(NodeId)
     }
 
-    /// The ids of all nodes there can be: the voters, then the workers.
+    /// Iterates over the IDs of all nodes that can exist: the voters, then the workers.
     pub fn node_ids(&self) -> impl Iterator<Item = NodeId> + use<> {
         (1..=u64::from(self.fleet_bounds().1)).map(NodeId)
     }

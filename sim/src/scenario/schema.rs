@@ -10,7 +10,7 @@ use serde_json::{Map, Value, json};
 use super::limits::NODES;
 use super::{Scenario, versions};
 
-/// The schema, as it stands in `docs/scenario.schema.json`.
+/// Returns the JSON Schema of scenarios, as published in `docs/scenario.schema.json`.
 pub fn scenario_schema() -> Value {
     let mut schema = SchemaGenerator::default().into_root_schema_for::<Scenario>();
     complete(&mut schema);

@@ -9,9 +9,9 @@ use super::label;
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Merge {
-    /// When it happened.
+    /// The simulated time of the merge.
     pub at: Micros,
-    /// The number of the event in which it happened.
+    /// The number of the event in which the merge happened.
     pub event: u64,
     /// The node that merged.
     pub node: NodeId,
@@ -27,7 +27,7 @@ pub struct Merge {
     pub received: Operand,
     /// The replica after the merge.
     pub result: Operand,
-    /// What happened to the affected elements, most informative first. Never empty.
+    /// The merge's effect on each affected element, most informative first. Never empty.
     pub outcomes: Vec<Outcome>,
     /// How many elements were affected, including those that `outcomes` omits.
     pub affected: usize,
@@ -41,7 +41,7 @@ pub struct Operand {
     pub items: Vec<Item>,
     /// How many elements `items` omits.
     pub omitted: usize,
-    /// The events that it covers.
+    /// The version vector of the events that the operand covers.
     pub version: VersionVector,
 }
 
@@ -51,13 +51,13 @@ pub struct Operand {
 pub struct Item {
     /// The element.
     pub element: String,
-    /// The adds that keep it alive, or the removal.
+    /// The dots of the adds that keep the element live, or the dot of its removal.
     pub dots: Vec<Dot>,
-    /// Whether it is a tombstone.
+    /// Whether the item is a tombstone.
     pub is_tombstone: bool,
 }
 
-/// What a merge did to one element.
+/// The effect of a merge on one element.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Outcome {
@@ -65,7 +65,7 @@ pub struct Outcome {
     pub element: String,
     /// The rule that applied.
     pub rule: Rule,
-    /// The add that the rule is about: the one that is live, or else the one that was removed.
+    /// The dot of the add that the rule concerns: the live add, or else the removed one.
     pub add: Dot,
 }
 
@@ -103,7 +103,7 @@ pub enum Rule {
 }
 
 impl Rule {
-    /// Whether the replicas had made conflicting edits.
+    /// Returns whether the replicas had made conflicting edits.
     pub const fn is_conflict(self) -> bool {
         matches!(self, Self::AddWins { .. })
     }
@@ -122,14 +122,14 @@ impl Rule {
 }
 
 impl Merge {
-    /// An element that one replica removed while another added it, if the merge decided such a conflict.
+    /// Returns an element that one replica removed while another added it, if the merge resolved such a conflict.
     pub fn conflict(&self) -> Option<&str> {
         let first = self.outcomes.first();
         let conflict = first.filter(|outcome| outcome.rule.is_conflict())?;
         Some(&conflict.element)
     }
 
-    /// What was merged: `+milk −bread from n3`, or `the full state of n3 (+milk)`.
+    /// Returns a short description of the merge, such as `+milk −bread from n3` or `the full state of n3 (+milk)`.
     pub fn summary(&self) -> String {
         let is_added = |element: &str| {
             let mut items = self.received.items.iter();

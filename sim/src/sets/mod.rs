@@ -25,7 +25,7 @@ const LARGE_SET: usize = 200;
 /// The least time between two described merges of a large set.
 const SAMPLE_INTERVAL: Micros = Micros::from_millis(200);
 
-/// What happened to the set most recently.
+/// The latest edits, merges and prunes of the replicated set.
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
 pub struct SetActivity {
@@ -47,9 +47,9 @@ pub struct SetActivity {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Edit {
-    /// When it was made.
+    /// The simulated time of the edit.
     pub at: Micros,
-    /// The node where it was made.
+    /// The node at which the edit was made.
     pub node: NodeId,
     /// The element.
     pub element: String,
@@ -61,13 +61,13 @@ pub struct Edit {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Prune {
-    /// When they ran.
+    /// The simulated time of the prunes.
     pub at: Micros,
     /// How many replicas pruned.
     pub replicas: usize,
-    /// How many tombstones they dropped.
+    /// The number of tombstones pruned.
     pub tombstones: usize,
-    /// How many bytes that freed.
+    /// The number of bytes freed.
     pub bytes: usize,
 }
 

@@ -1,16 +1,17 @@
-//! The smallest scenario that still fails.
+//! Reduces a failing scenario to a small one that violates the same invariant.
 //!
-//! A failing seed has forty faults, seven nodes and a minute of noise, of which three faults matter.
-//! Dropping one at a time is slow and gets stuck where two must go together; so ever smaller
-//! blocks are dropped (delta debugging, Zeller and Hildebrandt 2002). Besides, any change moves every
-//! later draw of the run's generators, and a race that depended on them is gone; so a candidate that
-//! no longer fails is given a few other seeds. A candidate counts only if the same invariant breaks.
-//! The same scenario and budget give the same result.
+//! A failing seed may have forty faults, seven nodes and a minute of traffic, of which three faults matter. Removing
+//! one fault at a time is slow, and gets stuck if two must be removed together. The shrinker therefore removes ever
+//! smaller blocks (delta debugging, Zeller and Hildebrandt 2002).
+//!
+//! Any change shifts all later random draws, which can make a race disappear, so a candidate that no longer fails is
+//! retried with a few other seeds. A candidate counts only if it violates the same invariant. The same scenario and
+//! budget give the same result.
 //!
 //! # Layout
 //!
-//! - [`shrink`]: the passes, until none helps or the budget is spent.
-//! - [`story`]: what happened in a run, as a list that a person can follow.
+//! - [`shrink`]: runs the shrinking passes until none helps or the budget is spent.
+//! - [`story`]: lists the key events of a run for a reader.
 
 mod delta;
 mod passes;

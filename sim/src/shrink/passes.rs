@@ -10,23 +10,27 @@ use crate::mutant::Mutant;
 use crate::scenario::action::Action;
 use crate::scenario::{Scenario, threshold_policy};
 
-/// A budget with which a typical failure is small within a minute.
+/// The default budget of runs for [`shrink`], which reduces a typical failure within a minute.
 pub const DEFAULT_RUNS: u64 = 3_000;
 
 /// The smallest failing scenario that was found.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Shrunk {
-    /// The scenario. It was run, and it fails.
+    /// The reduced scenario, which was run and confirmed to fail.
     pub scenario: Scenario,
-    /// What breaks in it.
+    /// The violation in the reduced scenario.
     pub violation: Violation,
-    /// How many runs it took.
+    /// The number of runs that shrinking took.
     pub runs: u64,
 }
 
-/// Makes a failing scenario smaller while the same invariant breaks, within a budget of runs.
+/// Reduces a failing scenario while it still violates the same invariant, within a budget of `runs` runs.
 ///
-/// `control` is told of every run and may stop the search; what was reached by then is the result.
+/// `control` is called after every run and may stop the search. The result is then the smallest scenario so far.
+///
+/// # Errors
+///
+/// Fails if the scenario cannot be run, or if it runs without a violation other than an expected loss.
 pub fn shrink(
     scenario: &Scenario,
     mutant: Mutant,

@@ -13,18 +13,23 @@ use crate::observer::Invariant;
 use crate::scenario::{Scenario, ScenarioError};
 use crate::world::World;
 
-/// One line of a story.
+/// One line of a run's summary, as returned by [`story`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Chapter {
-    /// When.
+    /// The simulated time of the event.
     pub at: Micros,
-    /// What happened, in words.
+    /// A description of the event.
     pub text: String,
 }
 
-/// What happened up to the first violation: faults, elections, and what broke. With `most` lines; if
-/// there is more, what users did goes first, then the elections of the middle. What is asked only when
-/// the run is over takes another run.
+/// Runs a scenario and lists its key events up to the first violation: faults, elections and the violation.
+///
+/// The list is limited to `most` lines. User operations are omitted first, then the elections in the middle. Invariants
+/// that are checked only at the end of a run require a second run.
+///
+/// # Errors
+///
+/// Fails if the scenario is invalid, or if its load needs a trace file.
 pub fn story(
     scenario: &Scenario,
     mutant: Mutant,

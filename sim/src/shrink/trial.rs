@@ -8,16 +8,17 @@ use crate::fuzz::{Violation, run_with};
 use crate::mutant::Mutant;
 use crate::scenario::{Scenario, ScenarioError};
 
-/// Told after every run how many were made; says whether to go on. What was reached so far is kept.
+/// A callback that receives the number of runs and the best scenario after each run, and decides whether shrinking
+/// continues. Stopping keeps the result so far.
 pub type Control<'a> = &'a mut dyn FnMut(u64, &Scenario) -> ControlFlow<()>;
 
-/// Why there is nothing to shrink.
+/// The reason why a scenario cannot be shrunk.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NotFailing {
     /// The scenario cannot be run.
     #[error(transparent)]
     Scenario(ScenarioError),
-    /// It runs, and nothing breaks.
+    /// The scenario runs without a violation.
     #[error("the scenario violates no invariant, so there is nothing to shrink")]
     Clean,
 }

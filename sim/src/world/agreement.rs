@@ -11,7 +11,7 @@ use super::World;
 pub struct Agreement {
     /// How many running nodes take part in Raft. Workers beyond the size of the group have no log.
     pub with_log: usize,
-    /// How many different logs they hold, up to the highest commit index.
+    /// The number of distinct logs among the running nodes, up to the highest commit index.
     pub distinct_logs: usize,
     /// How many different states of the sets the running nodes hold.
     pub distinct_sets: usize,

@@ -4,7 +4,7 @@ use super::World;
 use crate::queue::{Event, NodeEvent};
 
 impl World {
-    /// What the next event is, in words; `None` if there is none.
+    /// Returns a description of the next event, or `None` if there is none.
     pub fn describe_next(&mut self) -> Option<String> {
         let at = self.next_time()?;
         if let Some(next) = self.actions.next().filter(|next| next.at <= at) {

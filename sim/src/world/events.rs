@@ -45,7 +45,7 @@ impl World {
         }
     }
 
-    /// Processes the next event; `false` if there is none before the end of the scenario.
+    /// Processes the next event. Returns `false` if there is none before the end of the scenario.
     pub fn step(&mut self) -> bool {
         while let Some(at) = self.next_time() {
             self.env.now = at;

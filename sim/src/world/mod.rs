@@ -58,12 +58,24 @@ use platform::Platform;
 use progress::Progress;
 use random_faults::{RandomFaults, draw_drift};
 
-/// A simulated cluster in the middle of a run.
+/// A deterministic simulation of a cluster: its nodes, network, disks, clients and event queue.
 ///
-/// Its parts do what they do by themselves, with the environment that they share. What leads from one to
-/// another is joined here.
+/// The components act independently on a shared environment, and the world connects them. A clone of a world is a
+/// checkpoint: it continues exactly as the original does.
 ///
-/// A copy of it is a checkpoint: it continues exactly as the original does.
+/// # Examples
+///
+/// ```
+/// use quorate::Micros;
+/// use quorate_sim::{Recording, Scenario, World};
+///
+/// let scenario = Scenario { until: Micros::from_secs(5), ..Scenario::quiet("Three nodes", 3) };
+/// let mut world = World::new(scenario, None, Recording::Off)?;
+/// while world.step() {}
+/// assert!(world.leader().is_some());
+/// assert!(!world.is_violated());
+/// # Ok::<(), quorate_sim::ScenarioError>(())
+/// ```
 #[derive(Clone, Debug)]
 pub struct World {
     pub(crate) env: Environment,
@@ -80,7 +92,11 @@ pub struct World {
 }
 
 impl World {
-    /// A cluster at time zero: the voters run, the workers do not exist yet.
+    /// Creates a cluster at time zero, in which the voters run and the workers do not exist yet.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the scenario is invalid, or if `trace` does not match the scenario's load.
     pub fn new(
         scenario: Scenario,
         trace: Option<&Arc<Trace>>,
@@ -89,7 +105,11 @@ impl World {
         Self::with_mutant(scenario, trace, recording, Mutant::NONE)
     }
 
-    /// A cluster at time zero whose nodes run a program with a bug.
+    /// Creates a cluster at time zero whose nodes have the injected bug `mutant`.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the scenario is invalid, or if `trace` does not match the scenario's load.
     pub fn with_mutant(
         scenario: Scenario,
         trace: Option<&Arc<Trace>>,
@@ -141,7 +161,7 @@ impl World {
             + self.env.queue.len() * size_of::<(Micros, u64, Event)>()
     }
 
-    /// When the next event happens; `None` if that is after the end of the scenario.
+    /// Returns the time of the next event, or `None` if that is after the end of the scenario.
     pub fn next_time(&self) -> Option<Micros> {
         let next = match (self.env.queue.next_time(), self.actions.next_at()) {
             (Some(event), Some(action)) => Some(event.min(action)),
@@ -150,43 +170,44 @@ impl World {
         next.filter(|&at| at <= self.env.scenario.until)
     }
 
-    /// Simulated time.
+    /// Returns the current simulated time.
     pub fn now(&self) -> Micros {
         self.env.now
     }
 
-    /// Lets simulated time pass up to a moment before the next event.
+    /// Advances simulated time to `to` without processing events. Time stops at the next event, or at the end of the
+    /// scenario.
     pub fn pass_time(&mut self, to: Micros) {
         let latest = self.next_time().unwrap_or(self.env.scenario.until);
         self.env.now = self.env.now.max(to.min(latest));
     }
 
-    /// Events processed so far.
+    /// Returns the number of events processed so far.
     pub fn events(&self) -> u64 {
         self.env.events
     }
 
-    /// The digest of all of them.
+    /// Returns the digest of all events processed so far.
     pub fn digest(&self) -> u64 {
         self.digest.value()
     }
 
-    /// How often the fleet was scaled.
+    /// Returns how many workers were ordered, drained and stopped.
     pub fn scalings(&self) -> Scalings {
         self.platform.scalings
     }
 
-    /// What became of the scaling orders.
+    /// Returns the outcomes of the scaling orders.
     pub fn orders(&self) -> &Orders {
         &self.platform.orders
     }
 
-    /// The rare situations that the run has reached.
+    /// Returns the rare situations that the run has reached.
     pub fn situations(&self) -> Situations {
         self.env.situations
     }
 
-    /// What clients have done so far.
+    /// Returns the client operations that have finished so far.
     pub fn operations(&self) -> &Operations {
         &self.clients.operations
     }
@@ -196,41 +217,46 @@ impl World {
         self.clients.operations.keep(most);
     }
 
-    /// What clients have asked and been told so far, for an independent judge. O(operations).
+    /// Returns the clients' calls and responses so far, for an independent linearizability checker. O(operations).
     pub fn client_history(&self) -> History<quorate_lincheck::Call, quorate_lincheck::Answer> {
         self.clients.history()
     }
 
-    /// What is run.
+    /// Returns the scenario that is being run.
     pub fn scenario(&self) -> &Scenario {
         &self.env.scenario
     }
 
-    /// The node that leads the highest term.
+    /// Returns the leader with the highest term, or `None` if no node leads.
     pub fn leader(&self) -> Option<NodeId> {
         self.nodes.leader()
     }
 
-    /// What the cluster has failed to do up to now, if it does not work: there is no leader, or nothing is
-    /// committed though clients ask. `None` if it works, or has done so lately.
+    /// Returns the current outage: a period without a leader, or without commits despite client requests. Returns
+    /// `None` if the cluster works or worked recently.
     pub fn outage(&self) -> Option<Outage> {
         let Self { env, nodes, .. } = self;
         self.activity.outage(env, nodes, &self.clients)
     }
 
-    /// Nodes that run now.
+    /// Returns the number of nodes that are running or draining.
     pub fn running(&self) -> usize {
         self.nodes.iter().filter(|node| node.is_up()).count()
     }
 
-    /// The highest index that any running voter knows to be committed.
+    /// Returns the highest index that any running voter knows to be committed.
     pub fn commit_index(&self) -> u64 {
         let rafts = self.nodes.iter().filter_map(|node| node.raft.as_ref());
         rafts.map(raft::Raft::commit_index).max().unwrap_or(0)
     }
 
-    /// Puts an action on the list and does it now, exactly as if the scenario had had it from the
-    /// start: at the first moment that lies after everything that has happened.
+    /// Adds an action to the scenario and applies it at the first moment after the latest event. The run is exactly as
+    /// if the scenario had contained the action from the start.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the action is invalid for the scenario, is impossible in the node's current state, or comes after the
+    /// end of the run.
     pub fn act(&mut self, action: Action) -> Result<(), ActionError> {
         self.check_action(&action)?;
         let now = self.env.now;
@@ -248,7 +274,7 @@ impl World {
         self.actions.all = actions.to_vec();
     }
 
-    /// The scenario with everything that was done to it by hand.
+    /// Returns the scenario, including all manual actions.
     pub fn edited_scenario(&self) -> Scenario {
         Scenario {
             actions: self.actions.all.clone(),

@@ -4,70 +4,70 @@ use std::fmt;
 
 use quorate::{Micros, NodeId};
 
-/// A time up to now in which the cluster did nothing that a client could notice.
+/// An ongoing period in which the cluster has made no progress that a client could observe.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Outage {
-    /// Since when there was no leader, or nothing was committed though clients asked.
+    /// The time since which there has been no leader, or no commit despite client requests.
     pub since: Micros,
-    /// How long that is.
+    /// The duration of the outage so far.
     pub lasted: Micros,
-    /// Whether there is a leader nevertheless.
+    /// Whether the cluster has a leader despite the outage.
     pub is_led: bool,
     /// How many clients wait for an answer.
     pub waiting: usize,
-    /// The likely reason.
+    /// The likely cause of the outage.
     pub cause: Option<OutageCause>,
 }
 
-/// Why a cluster does nothing.
+/// The likely reason why a cluster makes no progress.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum OutageCause {
     /// The run was over before a leader could be elected.
     ShortRun {
-        /// After so long without a leader a node stands for election, at the earliest.
+        /// The minimum time without a leader before a node starts an election.
         election_timeout: Micros,
     },
     /// Too few voters ran and reached each other.
     NoMajority {
         /// How many voters there are.
         voters: usize,
-        /// Those that do not run, or stand still.
+        /// The voters that are not running or are paused.
         down: Vec<NodeId>,
         /// For how many seconds of the outage there was a majority.
         together_s: u32,
     },
-    /// An election takes longer than it may.
+    /// An election takes longer than the election timeout allows.
     SlowElections {
         /// The shortest and the longest round trip to a majority.
         round_trip: (Micros, Micros),
         /// The shortest and the longest sync of a disk. An election waits for two.
         sync: (Micros, Micros),
-        /// Within this time or twice that, by chance, it must be over.
+        /// The minimum election timeout. An election must finish within a random time between this and twice this.
         election_timeout: Micros,
     },
     /// Most messages are lost.
     Loss {
-        /// How many of a thousand, on the best links to a majority.
+        /// The share of messages lost on the best links to a majority, in thousandths.
         permille: u32,
     },
     /// Messages queue for longer than an election may take.
     Congestion {
-        /// How long.
+        /// The time that messages wait in the queue.
         waiting: Micros,
-        /// What a link carries.
+        /// The bandwidth of a link.
         bytes_per_second: u64,
     },
     /// Writes queue for longer than an election may take.
     BusyDisks {
-        /// How long.
+        /// The time that writes wait in the queue.
         waiting: Micros,
     },
 }
 
 impl OutageCause {
-    /// Its name, for programs.
+    /// Returns the machine-readable name of the cause.
     pub const fn name(&self) -> &'static str {
         match self {
             Self::ShortRun { .. } => "short_run",

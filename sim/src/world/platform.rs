@@ -22,14 +22,14 @@ use crate::snapshot::{DecisionView, LoadPoint};
 /// How many samples of the load are kept for the chart.
 const POINTS: usize = 240;
 
-/// How often the fleet was scaled.
+/// The numbers of workers that the autoscaler ordered, drained and stopped.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Scalings {
-    /// Workers ordered.
+    /// The number of workers ordered.
     pub out: u64,
-    /// Workers sent to drain.
+    /// The number of workers told to drain.
     pub draining: u64,
-    /// Workers switched off after draining.
+    /// The number of workers switched off after draining.
     pub stopped: u64,
 }
 

@@ -12,12 +12,12 @@ use crate::sets::SetActivity;
 use crate::snapshot::InvariantView;
 
 impl World {
-    /// Takes what happened since the last call.
+    /// Removes and returns the notices recorded since the last call.
     pub fn take_notices(&mut self) -> Vec<Notice> {
         std::mem::take(&mut self.env.notices)
     }
 
-    /// The latest edits, merges and prunes of the set. `None` if the world was created with [`Recording::Off`].
+    /// Returns the latest edits, merges and prunes of the set. `None` if the world was created with [`Recording::Off`].
     pub fn set_activity(&self) -> Option<&SetActivity> {
         self.env.set_activity.as_ref()
     }
@@ -37,52 +37,53 @@ impl World {
         self.env.recording = recording;
     }
 
-    /// How what happened so far is to be read: whether an invariant broke, and whether that was to
-    /// be expected of the faults.
+    /// Returns whether an invariant was violated so far, and whether a fault outside the fault model explains it.
     pub fn verdict(&self) -> Verdict {
         self.env.faults.verdict()
     }
 
-    /// The assumptions of the fault model that were broken so far, in order.
+    /// Returns the assumptions of the fault model that were broken so far, in order.
     pub fn breaches(&self) -> &[Breach] {
         self.env.faults.breaches()
     }
 
-    /// Whether an invariant broke.
+    /// Returns whether an invariant broke.
     pub fn is_violated(&self) -> bool {
         self.env.observer.is_violated()
     }
 
-    /// The state of every invariant: those of [`Invariant::ALL`] in that order, then those with a deadline.
+    /// Returns the state of every invariant: those of [`Invariant::ALL`] in that order, then those with a deadline.
     pub fn invariants(&self) -> Vec<InvariantView> {
         let mut rows = self.env.observer.rows();
         rows.extend(self.progress.deadlines.rows());
         rows
     }
 
-    /// Whether the group is at rest: one leader, and every member has its log, all of it committed and
-    /// applied. Even without any request that is so only now and then, since those who look
-    /// after the cluster write to the log, too. O(members).
+    /// Returns whether the Raft group is idle: it has one leader, and every member has committed and applied the
+    /// leader's whole log.
+    ///
+    /// Even without client requests this holds only intermittently, because cluster maintenance also writes to the log.
+    /// O(members).
     pub fn is_settled(&self) -> bool {
         self.env.observer.consensus.is_settled()
     }
 
-    /// All faults are over, and there was time for everything: asks whether the group is at rest, and
-    /// has all that was acknowledged.
+    /// Checks that the Raft group has settled and holds every acknowledged write. Call it after all faults have ended
+    /// and the cluster has had time to recover.
     pub fn check_settled(&mut self) {
         self.env.observer.settled();
         self.env.report_violations();
     }
 
-    /// The same scenario was run again, to the same event, and came to this digest.
+    /// Checks determinism against `again`, the digest of a second run of the same scenario up to the same event.
     pub fn check_repeated(&mut self, again: u64) {
         let first = self.digest();
         self.env.observer.repeated(first, again);
         self.env.report_violations();
     }
 
-    /// Asks about an invariant that another part has judged; `broken` says how it is broken, if it
-    /// is.
+    /// Records the result of an invariant check that was made elsewhere. `broken` describes the violation, if there is
+    /// one.
     pub fn check_judged(&mut self, invariant: Invariant, broken: Option<String>) {
         self.env.observer.judged(invariant, broken);
         self.env.report_violations();

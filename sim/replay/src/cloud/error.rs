@@ -5,18 +5,18 @@ use std::fmt;
 use super::quantity::QuantityError;
 use super::yaml::{Node, Place, YamlFault};
 
-/// Why a document was refused: line, column, path, and what is wrong.
+/// An error in an autoscaler's configuration file, with its line, column and field path.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CloudError {
-    /// Where in the file.
+    /// The position of the error in the file.
     pub place: Place,
     /// The path of the field, such as `spec.metrics[0].resource.name`; empty for the whole document.
     pub path: String,
-    /// What is wrong.
+    /// The kind of error.
     pub fault: CloudFault,
 }
 
-/// What is wrong with a document or a field of it.
+/// The kind of error in an autoscaler's configuration file.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum CloudFault {
     /// The text is not YAML.
@@ -25,44 +25,44 @@ pub enum CloudFault {
     /// No document of the file is an autoscaler.
     #[error("the file contains no HorizontalPodAutoscaler or KEDA ScaledObject")]
     NoAutoscaler,
-    /// More than one document is an autoscaler, and it was not said which is meant.
+    /// The file has several autoscalers, and none was selected.
     #[error("the file contains {0} autoscalers; only one can be read at a time")]
     SeveralAutoscalers(usize),
-    /// The field must be there.
+    /// A required field is missing.
     #[error("this field is required")]
     Missing,
-    /// Something else was expected.
+    /// The value has the wrong type.
     #[error("expected {expected}, found {found}")]
     WrongKind {
-        /// What was expected.
+        /// The expected type.
         expected: &'static str,
-        /// What is there.
+        /// The type that was found.
         found: &'static str,
     },
-    /// Not a whole number within the range.
+    /// The value is not an integer within the allowed range.
     #[error("`{}` is not a whole number from {least} to {most}", cut(.found))]
     NotWithin {
-        /// What is there.
+        /// The value that was found.
         found: String,
-        /// The least that is allowed.
+        /// The minimum allowed value.
         least: u32,
-        /// The most that is allowed.
+        /// The maximum allowed value.
         most: u32,
     },
-    /// Not one of a few words.
+    /// The value is not one of the allowed keywords.
     #[error("`{}` is not one of {allowed}", cut(.found))]
     NotOneOf {
-        /// What is there.
+        /// The value that was found.
         found: String,
-        /// What is allowed.
+        /// The allowed keywords.
         allowed: &'static str,
     },
-    /// Not a quantity.
+    /// The value is not a Kubernetes quantity.
     #[error("`{}` {error}", cut(.found))]
     Quantity {
-        /// What is there.
+        /// The value that was found.
         found: String,
-        /// Why it is none.
+        /// The reason why the value is not a quantity.
         error: QuantityError,
     },
     /// A quantity below zero.
@@ -71,7 +71,7 @@ pub enum CloudFault {
     /// A quantity of zero or less where a target is needed.
     #[error("`{}` must be above zero", cut(.0))]
     NotPositive(String),
-    /// The manifest is well-formed, and no policy follows from it.
+    /// The manifest is well-formed, but cannot be converted to a policy.
     #[error("{0}")]
     Policy(String),
 }

@@ -1,13 +1,11 @@
-//! Policies in and out of the clouds that carry them out.
+//! Converts policies to and from the configuration formats of cloud autoscalers.
 //!
-//! What was tried on a recorded load is worth something only if it can be put where the fleet is,
-//! and what is there now is the natural first row of a comparison. [`hpa`] reads and writes the
-//! `HorizontalPodAutoscaler` of Kubernetes; [`ec2`] and [`vmss`] write step policies for EC2 Auto
-//! Scaling and rules for Azure's scale sets. [`read`] imports from Kubernetes, KEDA, Knative, Datadog,
-//! Nomad and AWS.
+//! Import your current configuration as the baseline of a comparison, and export the policy that you chose. [`hpa`]
+//! reads and writes the Kubernetes `HorizontalPodAutoscaler`. [`ec2`] and [`vmss`] write step policies for EC2 Auto
+//! Scaling and rules for Azure's scale sets. [`read`] imports from Kubernetes, KEDA, Knative, Datadog, Nomad and AWS.
 //!
-//! No two systems mean the same by the same settings. Everything that has no equivalent on the other
-//! side is a [`Note`] with its path; nothing is dropped in silence.
+//! The same setting means different things in different systems. Every setting without an equivalent produces a
+//! [`Note`] with its path, so nothing is dropped silently.
 
 pub mod ec2;
 pub mod hpa;
@@ -28,11 +26,11 @@ pub use note::Note;
 pub use quantity::{Quantity, QuantityError};
 pub use yaml::{Place, YamlFault};
 
-/// A policy in the form of another system.
+/// A policy exported to another system's configuration format.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Exported {
-    /// The document.
+    /// The exported document.
     pub text: String,
-    /// What of the policy is not in it, or only in a similar way.
+    /// The policy's settings that the document omits or only approximates.
     pub notes: Vec<Note>,
 }

@@ -2,19 +2,17 @@
 
 use std::fmt;
 
-/// Something that has no equivalent, or only a similar one, on the other side.
-///
-/// Dropping it in silence would make an export look like a promise.
+/// A warning that an import or export dropped or approximated a setting.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize)]
 pub struct Note {
-    /// The path of the setting that is meant, in the document or in the policy.
+    /// The path of the affected setting, in the document or in the policy.
     pub path: String,
-    /// What becomes of it.
+    /// A description of how the setting was handled.
     pub message: String,
 }
 
 impl Note {
-    /// A note on the setting at `path`.
+    /// Creates a note about the setting at `path`.
     pub fn new(path: impl Into<String>, message: impl Into<String>) -> Self {
         Self {
             path: path.into(),

@@ -11,7 +11,7 @@ use std::str::FromStr;
 
 use crate::load::{Decimal, take_digits};
 
-/// A quantity in thousandths.
+/// A Kubernetes resource quantity, such as `500m` or `1Gi`, stored in thousandths.
 ///
 /// # Examples
 ///
@@ -30,12 +30,12 @@ pub struct Quantity {
 }
 
 impl Quantity {
-    /// A quantity of `milli` thousandths.
+    /// Creates a quantity of `milli` thousandths.
     pub const fn from_milli(milli: i64) -> Self {
         Self { milli }
     }
 
-    /// A quantity of `units` wholes; saturates.
+    /// Creates a quantity of `units` whole units, saturating on overflow.
     pub const fn from_units(units: i64) -> Self {
         Self {
             milli: units.saturating_mul(1_000),
@@ -43,19 +43,19 @@ impl Quantity {
     }
 }
 
-/// Why a text is not a quantity.
+/// The reason why a string is not a valid Kubernetes quantity.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum QuantityError {
-    /// It does not begin with a decimal number.
+    /// The string does not begin with a decimal number.
     #[error("does not begin with a number such as 2, 0.5 or 500")]
     NotANumber,
-    /// What follows the number is no suffix of Kubernetes.
+    /// The text after the number is not a Kubernetes suffix.
     #[error("has an unknown suffix; use n, u, m, k, M, G, T, P, E, Ki, Mi, Gi, Ti, Pi, Ei or e3")]
     UnknownSuffix,
-    /// It does not fit into the bits that there are for it: 63 for thousandths.
+    /// The value is too large to represent. Its thousandths must fit in 63 bits.
     #[error("is too large")]
     TooLarge,
-    /// More than 20 digits before a binary suffix.
+    /// The number has more than 20 digits before a binary suffix.
     #[error("has more than 20 digits before a binary suffix")]
     TooPrecise,
 }

@@ -1,4 +1,4 @@
-//! Autoscale settings of Azure, for virtual machine scale sets.
+//! Exports a policy as an Azure autoscale setting for a virtual machine scale set.
 //!
 //! Azure adds instances when any rule says so and removes them when all rules that remove agree,
 //! the same way round as most policies. If several rules add, the largest result counts, so a
@@ -91,8 +91,8 @@ const WINDOW: Micros = Micros::from_secs(300);
 /// The longest time over which Azure averages.
 const MAX_WINDOW: Micros = Micros::from_secs(43_200);
 
-/// The autoscale setting that acts most like `policy`, named `name`, for the scale set with the
-/// resource id `target`.
+/// Exports `policy` as the closest Azure autoscale setting, named `name`, for the scale set with the resource ID
+/// `target`.
 pub fn export(policy: &Policy, name: &str, target: &str) -> Exported {
     let mut sketch = Sketch::of(policy);
     let mut notes = std::mem::take(&mut sketch.notes);

@@ -6,12 +6,12 @@ use quorate_base::Micros;
 use super::super::PolicyScaler;
 use super::error::ComparisonError;
 
-/// A policy and what people call it.
+/// A named policy that takes part in a comparison.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Contender {
-    /// Not empty, at most 128 bytes, unique within a comparison.
+    /// The policy's display name. It must be 1 to 128 bytes long, and unique within a comparison.
     pub name: String,
-    /// What it does. It is asked once per tick, whatever interval it would like.
+    /// The policy. It is evaluated once per tick, regardless of its own evaluation interval.
     pub policy: Policy,
 }
 

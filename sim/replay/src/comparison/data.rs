@@ -13,62 +13,62 @@ use super::super::{Model, Score};
 use super::moments::Moments;
 use crate::load::Trace;
 
-/// Several policies over one recorded load.
+/// The results of replaying one recorded load against several policies.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Comparison {
-    /// The recording.
+    /// Metadata of the replayed trace.
     pub trace: TraceFacts,
     /// The length of a tick.
     #[serde(rename = "interval_micros")]
     pub interval: Micros,
-    /// How many ticks were played.
+    /// The number of ticks replayed.
     pub ticks: u64,
-    /// The largest count of a tick, in thousandths of a request.
+    /// The peak load of one tick, in thousandths of a request.
     pub peak_milli: u64,
-    /// What was assumed about the nodes.
+    /// The model of the simulated fleet.
     pub model: Model,
-    /// How many ticks one bucket of a series spans; the last one may span fewer.
+    /// The number of ticks in each bucket of a time series. The last bucket may have fewer.
     pub bucket_ticks: u64,
-    /// What was needed, the same for every policy.
+    /// The demand over time, which is the same for every policy.
     pub demand: DemandSeries,
-    /// The best that could have been done.
+    /// The best possible score, achieved by an oracle that knows the load in advance.
     pub oracle: OracleRow,
-    /// The policies, in the order in which they were given.
+    /// The result of each policy, in the order in which the policies were given.
     pub policies: Vec<PolicyRun>,
 }
 
 impl Comparison {
-    /// How many buckets every series has; at least one.
+    /// Returns the number of buckets in every time series, which is at least one.
     pub fn buckets(&self) -> usize {
         self.demand.max.len()
     }
 
-    /// How long the load was played.
+    /// Returns the duration of the replayed load.
     pub fn duration(&self) -> Micros {
         Micros(self.interval.0.saturating_mul(self.ticks))
     }
 }
 
-/// Which recording it was.
+/// Metadata that identifies a load trace.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TraceFacts {
-    /// What people call the file.
+    /// The trace's display name.
     pub name: String,
     /// The date and time of the first row, as `1998-04-30T21:30:00`.
     pub start: String,
     /// How many rows the file has.
     pub rows: u64,
-    /// The distance of two rows.
+    /// The usual time between two rows.
     #[serde(rename = "step_micros")]
     pub step: Micros,
-    /// Rows that are missing between others.
+    /// The number of rows missing in gaps of the trace.
     pub missing_rows: u64,
     /// The hash of the content.
     pub hash: String,
 }
 
 impl TraceFacts {
-    /// What is known of `trace`.
+    /// Returns the metadata of `trace`.
     pub fn of(trace: &Trace) -> Self {
         Self {
             name: trace.name().to_owned(),
@@ -81,50 +81,50 @@ impl TraceFacts {
     }
 }
 
-/// What was needed, bucket by bucket.
+/// The load and the number of nodes needed over time, with one value per bucket of ticks.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DemandSeries {
-    /// The largest count of a tick, in thousandths of a request.
+    /// The peak load of one tick in each bucket, in thousandths of a request.
     pub load_max_milli: Vec<u64>,
-    /// The fewest nodes that met the service level, at the least.
+    /// The minimum in each bucket of the number of nodes needed to meet the service level.
     pub min: Vec<u32>,
-    /// The same, at the most.
+    /// The maximum in each bucket of the number of nodes needed to meet the service level.
     pub max: Vec<u32>,
 }
 
-/// What one policy made of it, bucket by bucket.
+/// One policy's fleet size and shortages over time, with one value per bucket of ticks.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Series {
-    /// Ready nodes, at the least.
+    /// The minimum number of ready nodes in each bucket.
     pub ready_min: Vec<u32>,
-    /// Ready nodes, at the most.
+    /// The maximum number of ready nodes in each bucket.
     pub ready_max: Vec<u32>,
-    /// Ready and starting nodes, at the most.
+    /// The maximum number of ready and starting nodes in each bucket.
     pub ordered_max: Vec<u32>,
-    /// Ticks in which fewer nodes were ready than needed.
+    /// The number of ticks in each bucket with fewer ready nodes than needed.
     pub short_ticks: Vec<u32>,
-    /// The most nodes that were missing in one tick.
+    /// The largest shortage of nodes in each bucket.
     pub missing_max: Vec<u32>,
-    /// Changes against the direction of the one before, within the flip window of the model.
+    /// The number of scaling actions in each bucket that reversed the previous one within the flip window.
     pub flips: Vec<u32>,
-    /// The most work that waited at the end of a tick, in thousandths of what a node does in one.
+    /// The largest backlog at the end of a tick in each bucket, in thousandths of one node's capacity per tick.
     pub queue_max_milli: Vec<u64>,
 }
 
-/// One policy and what came of it.
+/// One policy's results in a comparison.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct PolicyRun {
-    /// What people call it. Unique within a comparison.
+    /// The policy's display name, unique within a comparison.
     pub name: String,
-    /// Its strategy: `quorate`.
+    /// The name of the policy's strategy, such as `quorate`.
     pub strategy: String,
     /// The policy itself, so that the run can be repeated.
     pub policy: Policy,
-    /// Its score.
+    /// The policy's score.
     pub score: ScoreRow,
-    /// Where it was good and where not.
+    /// The policy's fleet size and shortages over time.
     pub series: Series,
-    /// What it did, as far as it is worth a question.
+    /// The policy's notable scaling actions and shortages.
     pub moments: Moments,
 }
 
@@ -134,38 +134,38 @@ pub struct ScoreRow {
     /// The time in which fewer nodes were ready than needed.
     #[serde(rename = "under_provisioned_micros")]
     pub under_provisioned: Micros,
-    /// The same in minutes, rounded down.
+    /// The under-provisioned time in minutes, rounded down.
     pub minutes: u64,
     /// Ready nodes over time, in node-seconds, rounded down.
     pub node_seconds: u64,
-    /// The same in node-hours, rounded to the nearest, halves to the even one.
+    /// Ready nodes over time, in node-hours, rounded half to even.
     pub node_hours: u64,
     /// Ready and starting nodes over time, in node-seconds, rounded down.
     pub billed_node_seconds: u64,
-    /// Changes of the fleet.
+    /// The number of scaling actions.
     pub actions: u64,
-    /// Changes against the direction of the one before, within the flip window.
+    /// The number of scaling actions that reversed the previous one within the flip window.
     pub flips: u64,
     /// The most nodes that were ready at once.
     pub largest_fleet: u32,
-    /// θ under, in ten thousandths.
+    /// The time average of missing nodes per needed node (θ under), in ten-thousandths.
     pub theta_under: u64,
-    /// θ over, in ten thousandths.
+    /// The time average of surplus nodes per needed node (θ over), in ten-thousandths.
     pub theta_over: u64,
-    /// τ under, in ten thousandths.
+    /// The share of time with too few nodes (τ under), in ten-thousandths.
     pub tau_under: u64,
-    /// τ over, in ten thousandths.
+    /// The share of time with too many nodes (τ over), in ten-thousandths.
     pub tau_over: u64,
-    /// υ, in ten thousandths.
+    /// The share of time in which supply and demand did not move in the same direction (υ), in ten-thousandths.
     pub instability: u64,
-    /// σ, in ten thousandths.
+    /// The overall deviation from perfect elasticity (σ), in ten-thousandths.
     pub deviation: u64,
-    /// What was billed beyond the oracle's bill, in ten thousandths of that; negative if less.
+    /// The billed cost above the oracle's, in ten-thousandths of the oracle's cost; negative if lower.
     pub regret: i64,
 }
 
 impl ScoreRow {
-    /// `score`, where `largest_fleet` nodes were ready at once.
+    /// Creates a row from `score` and the largest number of nodes that were ready at once.
     pub fn new(score: &Score, largest_fleet: u32) -> Self {
         let shares = score.elasticity;
         Self {
@@ -188,22 +188,22 @@ impl ScoreRow {
     }
 }
 
-/// What an oracle pays that knows the future: it is never short, and has no flips to count, since
-/// it does not react.
+/// The score of an oracle that knows the load in advance. The oracle is never under-provisioned, and has no flips
+/// because it does not react.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OracleRow {
     /// Needed nodes over time, in node-seconds, rounded down.
     pub node_seconds: u64,
-    /// The same in node-hours, rounded to the nearest, halves to the even one.
+    /// Needed nodes over time, in node-hours, rounded half to even.
     pub node_hours: u64,
-    /// The same with the starts paid, or running on where that is cheaper; in node-seconds.
+    /// The oracle's billed node-seconds, including start-up time, or idle time where that is cheaper than a restart.
     pub billed_node_seconds: u64,
     /// The most nodes that were needed at once.
     pub largest_fleet: u32,
 }
 
 impl OracleRow {
-    /// The oracle of the replay that `score` is about.
+    /// Creates the oracle's row from a replay's `score` and the largest number of nodes needed at once.
     pub fn new(score: &Score, largest_fleet: u32) -> Self {
         Self {
             node_seconds: seconds(score.oracle_node_time),

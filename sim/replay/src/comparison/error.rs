@@ -13,41 +13,41 @@ pub(super) const MAX_KEPT: usize = 1_024;
 /// The longest name of a policy, in bytes.
 pub(super) const MAX_NAME: usize = 128;
 
-/// Why policies cannot be compared, or a tick not be explained.
+/// The reason why policies cannot be compared, or a decision cannot be explained.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ComparisonError {
-    /// No policy, or more than 16.
+    /// The number of policies is not between 1 and 16.
     #[error("a comparison needs 1 to {MAX_POLICIES} policies, not {0}")]
     Policies(usize),
-    /// A policy has no name, or one of more than 128 bytes.
+    /// A policy's name is empty or longer than 128 bytes.
     #[error("{}", wrong_name(.0))]
     Name(String),
     /// Two policies have this name.
     #[error("two policies are named {0:?}")]
     NameTwice(String),
-    /// A series of no bucket, or of more than 4,096.
+    /// The number of buckets per series is not between 1 and 4,096.
     #[error("points must be from 1 to {MAX_POINTS}, not {0}")]
     Points(usize),
-    /// More moments of a kind are to be kept than 1,024.
+    /// More than 1,024 moments of each kind were requested.
     #[error("kept must be at most {MAX_KEPT}, not {0}")]
     Kept(usize),
-    /// The model cannot be played.
+    /// The fleet model is invalid.
     #[error(transparent)]
     Model(#[from] ModelError),
-    /// A policy cannot be asked once per tick.
+    /// A policy is invalid when it is evaluated once per tick.
     #[error("{name}: {error}")]
     Policy {
-        /// Its name.
+        /// The policy's name.
         name: String,
-        /// Why.
+        /// The reason why the policy is invalid.
         error: PolicyError,
     },
-    /// The recording ends before that tick.
+    /// The recording ends before the requested tick.
     #[error("there is no tick {tick}: the recording has {ticks} ticks, numbered from 0")]
     NoSuchTick {
-        /// The one that was asked for, counted from zero.
+        /// The requested tick, counted from zero.
         tick: u64,
-        /// How many there are.
+        /// The number of ticks in the recording.
         ticks: u64,
     },
 }

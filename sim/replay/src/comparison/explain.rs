@@ -15,7 +15,12 @@ use super::error::ComparisonError;
 use super::moments::Words;
 use super::recording::Recording;
 
-/// The decision of `contender` in one tick, counted from zero. O(tick).
+/// Replays the recording up to `tick`, counted from zero, and returns the decision of `contender` in that tick.
+/// O(tick).
+///
+/// # Errors
+///
+/// Fails if the recording ends before `tick`, or if the model or the policy is invalid.
 pub fn explain(
     recording: &Recording<'_>,
     model: Model,
@@ -29,7 +34,11 @@ pub fn explain(
     })
 }
 
-/// The decisions of `contender` in `ticks`, in one pass. O(last tick).
+/// Returns the decisions of `contender` in all of `ticks`, from a single replay. O(last tick).
+///
+/// # Errors
+///
+/// Fails if the recording ends before one of the ticks, or if the model or the policy is invalid.
 pub fn explain_each(
     recording: &Recording<'_>,
     model: Model,

@@ -8,45 +8,49 @@ use serde::Serialize;
 use super::super::{Model, PolicyScaler, Scaler, Tick, replay};
 use super::{ComparisonError, PolicyRun, Recording, ScoreRow};
 
-/// What a policy came to.
+/// A policy's score in everyday units: minutes, node-hours and percentages.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize)]
 #[non_exhaustive]
 pub struct Figures<'a> {
-    /// What people call it.
+    /// The policy's display name.
     pub name: &'a str,
-    /// Its strategy: `quorate`.
+    /// The name of the policy's strategy, such as `quorate`.
     pub strategy: &'a str,
-    /// The time in which fewer nodes were ready than needed.
+    /// The time in which fewer nodes were ready than needed, in minutes.
     pub under_provisioned_min: f64,
-    /// Ready nodes over time.
+    /// Ready nodes over time, in node-hours.
     pub node_hours: f64,
-    /// Ready and starting nodes over time.
+    /// Ready and starting nodes over time, in node-hours.
     pub billed_node_hours: f64,
-    /// Changes against the direction of the one before, within the flip window.
+    /// The number of scaling actions that reversed the previous one within the flip window.
     pub flips: u64,
-    /// Changes of the fleet.
+    /// The number of scaling actions.
     pub actions: u64,
     /// The most nodes that were ready at once.
     pub largest_fleet: u32,
-    /// θ under.
+    /// The time average of missing nodes per needed node (θ under), in percent.
     pub theta_under_percent: f64,
-    /// θ over.
+    /// The time average of surplus nodes per needed node (θ over), in percent.
     pub theta_over_percent: f64,
-    /// τ under.
+    /// The share of time with too few nodes (τ under), in percent.
     pub tau_under_percent: f64,
-    /// τ over.
+    /// The share of time with too many nodes (τ over), in percent.
     pub tau_over_percent: f64,
-    /// υ.
+    /// The share of time in which supply and demand did not move in the same direction (υ), in percent.
     pub instability_percent: f64,
-    /// σ.
+    /// The overall deviation from perfect elasticity (σ), in percent.
     pub deviation_percent: f64,
-    /// What was billed beyond the oracle's bill; negative if less.
+    /// The billed cost above the oracle's, in percent of the oracle's cost; negative if lower.
     pub regret_percent: f64,
 }
 
 impl<'a> Figures<'a> {
-    /// Plays `recording` against `policy`, and keeps nothing but the score: what [`compare`](super::compare)
-    /// says without its series and moments.
+    /// Replays `recording` against `policy` and returns only the score, without the series and moments of
+    /// [`compare`](super::compare).
+    ///
+    /// # Errors
+    ///
+    /// Fails if the model is invalid, or if the policy cannot be evaluated once per tick.
     pub fn of(
         recording: &Recording<'_>,
         model: Model,
@@ -93,7 +97,7 @@ impl<'a> Figures<'a> {
 }
 
 impl PolicyRun {
-    /// Its score for people.
+    /// Returns the policy's score in everyday units.
     pub fn figures(&self) -> Figures<'_> {
         Figures::new(&self.name, &self.policy, &self.score)
     }

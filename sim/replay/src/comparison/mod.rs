@@ -1,16 +1,13 @@
-//! Several policies side by side over one recorded load, as data that a page can draw.
+//! Compares several policies on one recorded load, and returns data for charts.
 //!
-//! A score says which policy was better and not where. The naive way to show where is to keep
-//! every tick of every policy, which for a year of seconds is gigabytes, or to keep every n-th,
-//! which loses the very peaks that matter. Here every run is folded as it goes into
-//! a fixed number of buckets with the least and the most of each quantity, so a peak of one tick
-//! is still there when three months are 700 pixels wide; and of the moments worth a question (the
-//! first and the last changes, the largest flips, the worst shortages) a bounded number is kept,
-//! with the words of the decision if they are asked for.
+//! A score says which policy was better, but not when. Keeping every tick takes gigabytes for a year of seconds, and
+//! keeping every n-th tick loses the peaks. Each run is therefore aggregated into a fixed number of buckets that hold
+//! the minimum and the maximum of each quantity, so a peak of one tick stays visible when three months are 700 pixels
+//! wide. A bounded number of notable moments is also kept: the first and last scaling actions, the largest flips and
+//! the worst shortages, with explanations on request.
 //!
-//! A [`Comparison`] is plain data with stable field names: JSON for the page and for files. One
-//! decision of a replay, with every number of its chain, is given by [`explain`], which plays the
-//! load again up to that tick: the same inputs give the same decision.
+//! A [`Comparison`] is plain data with stable field names in JSON. [`explain`] returns one decision in full detail by
+//! replaying the load up to that tick; the same inputs give the same decision.
 
 mod contender;
 mod data;

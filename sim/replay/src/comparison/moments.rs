@@ -10,56 +10,57 @@ use std::collections::{BTreeMap, VecDeque};
 use quorate_base::Micros;
 use serde::{Deserialize, Serialize};
 
-/// What a policy did, as far as it is worth a question. Every list is in order of time.
+/// A policy's notable scaling actions and shortages in a replay. Every list is in chronological order.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Moments {
-    /// The first changes of the fleet.
+    /// The first scaling actions.
     pub first: Vec<Moment>,
-    /// The last ones, without those that are among the first already.
+    /// The last scaling actions, excluding those in `first`.
     pub last: Vec<Moment>,
-    /// The flips that moved most nodes; how many there were in all is in the score.
+    /// The flips (quick reversals) that moved the most nodes. The score has the total number of flips.
     pub flips: Vec<Moment>,
-    /// The shortages that lacked most node-time.
+    /// The shortages with the most missing node-time.
     pub breaches: Vec<Breach>,
-    /// How many shortages there were in all.
+    /// The total number of shortages.
     pub breach_count: u64,
 }
 
-/// A change of the fleet.
+/// One scaling action in a replay.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Moment {
-    /// In which tick, counted from zero.
+    /// The tick of the action, counted from zero.
     pub tick: u64,
-    /// When that tick began, played from zero.
+    /// The start of the action's tick, measured from the start of the replay.
     #[serde(rename = "at_micros")]
     pub at: Micros,
-    /// Ready and starting nodes before.
+    /// The number of ready and starting nodes before the action.
     pub from: u32,
-    /// And after.
+    /// The number of ready and starting nodes after the action.
     pub to: u32,
-    /// Ready nodes.
+    /// The number of ready nodes.
     pub ready: u32,
     /// The fewest nodes that would have met the service level.
     pub demanded: u32,
-    /// The decision in words, if it was asked for them.
+    /// The explanation of the decision, if [`Comparison::give_words`](super::Comparison::give_words) was called.
     pub words: Option<Words>,
 }
 
-/// Ticks in a row in which fewer nodes were ready than needed.
+/// A shortage: consecutive ticks in which fewer nodes were ready than needed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Breach {
-    /// Its first tick, counted from zero.
+    /// The first tick of the shortage, counted from zero.
     pub tick: u64,
-    /// When that began, played from zero.
+    /// The start of the shortage, measured from the start of the replay.
     #[serde(rename = "at_micros")]
     pub at: Micros,
-    /// How many ticks it lasted.
+    /// The length of the shortage, in ticks.
     pub ticks: u64,
     /// The most nodes that were missing at once.
     pub missing_max: u32,
-    /// Missing nodes, summed over its ticks.
+    /// The number of missing nodes, summed over the ticks of the shortage.
     pub missing_node_ticks: u64,
-    /// The decision of its first tick in words, if it was asked for them.
+    /// The explanation of the decision in the first tick, if [`Comparison::give_words`](super::Comparison::give_words)
+    /// was called.
     pub words: Option<Words>,
 }
 
@@ -203,11 +204,11 @@ impl<T> Largest<T> {
     }
 }
 
-/// A decision in words.
+/// A human-readable explanation of a scaling decision.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Words {
-    /// The decision with its evidence and the rule that was binding, on one line.
+    /// The decision, its evidence and the rule that determined the size, in one line.
     pub reason: String,
-    /// What would have led to another answer.
+    /// A description of the change in inputs that would have led to a different decision.
     pub would_change: String,
 }

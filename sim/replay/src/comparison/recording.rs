@@ -8,7 +8,7 @@ use quorate_base::Micros;
 
 use crate::load::{Refinement, RefinementError, Ticks, Trace};
 
-/// The counts of a trace, tick by tick, and the largest of them.
+/// A load trace resampled into ticks for replay, with its peak load.
 #[derive(Clone, Debug)]
 pub struct Recording<'a> {
     trace: &'a Trace,
@@ -19,7 +19,12 @@ pub struct Recording<'a> {
 }
 
 impl<'a> Recording<'a> {
-    /// The trace, cut as `refinement` says. O(ticks): it looks for the peak.
+    /// Resamples `trace` into ticks according to `refinement`, and finds the peak load. O(ticks).
+    ///
+    /// # Errors
+    ///
+    /// Fails if the tick length does not fit the step, a shorter tick has no interpolation, or there would be too few
+    /// or too many ticks.
     pub fn new(trace: &'a Trace, refinement: Refinement) -> Result<Self, RefinementError> {
         let counts = trace.ticks(refinement)?;
         let (mut length, mut peak_milli) = (0, 0);
@@ -35,27 +40,27 @@ impl<'a> Recording<'a> {
         })
     }
 
-    /// What was recorded.
+    /// Returns the underlying trace.
     pub const fn trace(&self) -> &'a Trace {
         self.trace
     }
 
-    /// The length of a tick.
+    /// Returns the length of a tick.
     pub const fn interval(&self) -> Micros {
         self.counts.interval()
     }
 
-    /// How many ticks there are; at least two.
+    /// Returns the number of ticks, which is at least two.
     pub const fn length(&self) -> u64 {
         self.length
     }
 
-    /// The largest count, in thousandths of a request per tick.
+    /// Returns the peak load, in thousandths of a request per tick.
     pub const fn peak_milli(&self) -> u64 {
         self.peak_milli
     }
 
-    /// The counts from the first tick on, in thousandths of a request.
+    /// Iterates over the load of each tick, in thousandths of a request.
     pub fn counts(&self) -> Ticks<'a> {
         self.counts.clone()
     }

@@ -18,14 +18,14 @@ use crate::load::Ticks;
 /// How many ticks pass between two reports of progress.
 const SLICE: u64 = 8_192;
 
-/// On which fleet policies are compared, and how much is kept.
+/// The fleet model of a comparison, and the amount of detail to keep.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ComparisonOptions {
-    /// The nodes.
+    /// The model of the simulated fleet.
     pub model: Model,
-    /// The most buckets of a series: from 1 to 4,096.
+    /// The maximum number of buckets in a time series, from 1 to 4,096.
     pub points: usize,
-    /// The most moments of each kind: at most 1,024.
+    /// The maximum number of notable moments of each kind, at most 1,024.
     pub kept: usize,
 }
 
@@ -40,18 +40,40 @@ impl Default for ComparisonOptions {
     }
 }
 
-/// How far it has come.
+/// The progress of a comparison or a sweep.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Progress {
-    /// Ticks that were played.
+    /// The number of ticks replayed so far.
     pub done: u64,
-    /// Ticks that are to be played.
+    /// The total number of ticks to replay.
     pub total: u64,
 }
 
-/// Plays `recording` against every contender. `progress` is called now and then, and at the end.
+/// Replays `recording` against every contender. `progress` is called periodically, and at the end.
 ///
-/// Words are not given to the moments: see [`Comparison::give_words`].
+/// The moments have no explanations until you call [`Comparison::give_words`].
+///
+/// # Errors
+///
+/// Fails if there are no contenders or more than 16, a name is invalid or repeated, or an option, the model or a policy
+/// is invalid.
+///
+/// # Examples
+///
+/// ```
+/// use quorate::autoscale::{Guards, Policy, Strategy};
+/// use quorate_replay::comparison::{ComparisonOptions, Contender, Recording, compare};
+/// use quorate_replay::load::{Refinement, Trace};
+///
+/// let csv = b"period,count\n2026-01-01 00:00:00,60\n2026-01-01 00:01:00,600\n";
+/// let trace = Trace::parse("two minutes", csv)?;
+/// let recording = Recording::new(&trace, Refinement::default())?;
+/// let policy = Policy::new(Strategy::of_kind("hpa").unwrap(), Guards::default())?;
+/// let contenders = [Contender { name: "hpa".into(), policy }];
+/// let comparison = compare(&recording, &contenders, ComparisonOptions::default(), |_| {})?;
+/// assert_eq!((comparison.ticks, comparison.policies.len()), (2, 1));
+/// # Ok::<(), Box<dyn std::error::Error>>(())
+/// ```
 pub fn compare(
     recording: &Recording<'_>,
     contenders: &[Contender],
@@ -68,7 +90,7 @@ pub fn compare(
     }
 }
 
-/// A comparison in progress: for a page that draws between two slices of work.
+/// A comparison that runs in slices, so that a user interface can update in between.
 ///
 /// Its size depends on the options and on the number of policies, not on the length of the
 /// recording.
@@ -96,7 +118,12 @@ struct Run {
 }
 
 impl<'a> Comparing<'a> {
-    /// Nothing played yet.
+    /// Prepares a comparison without replaying any ticks.
+    ///
+    /// # Errors
+    ///
+    /// Fails if there are no contenders or more than 16, a name is invalid or repeated, or an option, the model or a
+    /// policy is invalid.
     pub fn new(
         recording: &Recording<'a>,
         contenders: &[Contender],
@@ -140,7 +167,7 @@ impl<'a> Comparing<'a> {
         })
     }
 
-    /// Plays at most `ticks` more.
+    /// Replays up to `ticks` more ticks, and returns the progress.
     pub fn advance(&mut self, ticks: u64) -> Progress {
         let end = self.progress.done.saturating_add(ticks);
         while self.progress.done < end.min(self.progress.total) {
@@ -164,12 +191,12 @@ impl<'a> Comparing<'a> {
         self.progress
     }
 
-    /// How far it has come.
+    /// Returns the progress so far, in ticks.
     pub const fn progress(&self) -> Progress {
         self.progress
     }
 
-    /// What came of it; what was not played yet is played first.
+    /// Replays the remaining ticks and returns the results.
     pub fn finish(mut self) -> Comparison {
         self.advance(u64::MAX);
         let score = self.runs.first().map(|run| run.replay.score());
@@ -192,10 +219,14 @@ impl<'a> Comparing<'a> {
 }
 
 impl Comparison {
-    /// Gives every moment the words of its decision. The load is played once more against each
-    /// policy; `progress` counts policies.
+    /// Adds an explanation of its decision to every notable moment.
     ///
-    /// `recording` is the one that was compared: another one gives other words.
+    /// This replays the load once more against each policy, and `progress` counts policies. Pass the recording that was
+    /// compared, because another one gives wrong explanations.
+    ///
+    /// # Errors
+    ///
+    /// Fails if `recording` ends before one of the moments, or if the model or a policy is invalid.
     pub fn give_words(
         &mut self,
         recording: &Recording<'_>,

@@ -25,7 +25,7 @@ pub struct Timeline {
     largest_fleet: u32,
 }
 
-/// The fleet in one tick.
+/// The number of ready nodes in one tick, and whether they were too few.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Supply(u16);
 
@@ -35,13 +35,13 @@ impl Supply {
         Self(packed.expect("a model has at most 10,000 nodes"))
     }
 
-    /// The number of ready nodes.
+    /// Returns the number of ready nodes.
     #[inline]
     pub fn ready(self) -> u32 {
         u32::from(self.0 >> 1)
     }
 
-    /// Whether fewer nodes were ready than needed.
+    /// Returns whether fewer nodes were ready than needed.
     #[inline]
     pub const fn is_overloaded(self) -> bool {
         self.0 & 1 == 1
@@ -49,7 +49,11 @@ impl Supply {
 }
 
 impl Timeline {
-    /// A replay before its first tick.
+    /// Creates a replay that has not played any ticks yet.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the model is invalid, or if the policy cannot be evaluated once per tick.
     pub fn new(
         trace: &Trace,
         model: Model,
@@ -65,7 +69,11 @@ impl Timeline {
         })
     }
 
-    /// Plays the next few thousand ticks. Returns `false` if none were left.
+    /// Replays the next few thousand ticks. Returns `false` if none were left.
+    ///
+    /// # Panics
+    ///
+    /// Panics if `trace` has fewer rows than have already been replayed.
     pub fn advance(&mut self, trace: &Trace) -> bool {
         let Some(rows) = trace.rows()[self.supply.len()..]
             .chunks(CHECKPOINT_TICKS)
@@ -88,28 +96,28 @@ impl Timeline {
         true
     }
 
-    /// The fleet in each tick that has been played.
+    /// Returns the number of ready nodes in each tick that has been played.
     pub fn supply(&self) -> &[Supply] {
         &self.supply
     }
 
-    /// The fewest nodes that serve a row's count within the service level.
+    /// Returns the fewest nodes that serve a row's count within the service level.
     pub fn needed(&self, trace: &Trace, count_milli: u64) -> u32 {
         let load = product(count_milli, self.model.peak_nodes);
         self.model.demanded(load, trace.peak_milli().max(1))
     }
 
-    /// The policy's score so far.
+    /// Returns the policy's score so far.
     pub fn score(&self) -> ScoreRow {
         ScoreRow::new(&self.replay.score(), self.largest_fleet)
     }
 
-    /// The oracle's score, once all ticks have been played.
+    /// Returns the oracle's score, once all ticks have been played.
     pub fn oracle(&self, trace: &Trace) -> OracleRow {
         OracleRow::new(&self.replay.score(), self.needed(trace, trace.peak_milli()))
     }
 
-    /// The decision in a tick, or `None` if that tick has not been played.
+    /// Returns the decision in a tick, or `None` if that tick has not been played.
     pub fn decision(&self, trace: &Trace, tick: usize) -> Option<Decision> {
         let (mut replay, mut scaler) = self.checkpoints.get(tick / CHECKPOINT_TICKS)?.clone();
         let rows = trace.rows().get(tick - tick % CHECKPOINT_TICKS..=tick)?;

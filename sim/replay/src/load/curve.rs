@@ -11,21 +11,37 @@ use super::{Diurnal, FlashCrowd, LoadSpec, Trace, TraceSpec};
 /// The largest rate that a synthetic load may have: a billion requests per second.
 pub const MAX_REQUESTS_PER_SECOND: u64 = 1_000_000_000;
 
-/// A load that is ready to be played.
+/// A request rate as a function of time, built from a [`LoadSpec`].
+///
+/// # Examples
+///
+/// ```
+/// use quorate::Micros;
+/// use quorate_replay::load::{LoadCurve, LoadSpec};
+///
+/// let curve = LoadCurve::build(&LoadSpec::Constant { requests_per_second: 50 }, None)?;
+/// assert_eq!(curve.rate_at(Micros::from_secs(10)), 50_000);
+/// # Ok::<(), quorate_replay::load::LoadError>(())
+/// ```
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum LoadCurve {
-    /// Always this many milli-requests per second.
+    /// A constant rate, in thousandths of a request per second.
     Constant(u64),
-    /// Day and night.
+    /// A synthetic load that follows a smooth day-and-night cycle.
     Diurnal(Diurnal),
-    /// A crowd that comes and goes.
+    /// A synthetic load spike: a linear rise, a plateau and a linear fall.
     FlashCrowd(FlashCrowd),
     /// A recorded load.
     Trace(TraceLoad),
 }
 
 impl LoadCurve {
-    /// Builds what `spec` asks for; `trace` is the file at hand, if there is one.
+    /// Builds the curve that `spec` describes. Pass `trace` only if `spec` names a recorded trace.
+    ///
+    /// # Errors
+    ///
+    /// Fails if a setting of `spec` is invalid, or if `trace` is missing, is not needed, or is not the trace that
+    /// `spec` names.
     pub fn build(spec: &LoadSpec, trace: Option<Arc<Trace>>) -> Result<Self, LoadError> {
         match (spec, trace) {
             (LoadSpec::Trace(spec), Some(trace)) => TraceLoad::new(spec, trace).map(Self::Trace),
@@ -37,9 +53,9 @@ impl LoadCurve {
         }
     }
 
-    /// Milli-requests per second at `now`.
+    /// Returns the rate at `now`, in thousandths of a request per second.
     ///
-    /// The same for the same `now`, in whatever order one asks. O(log rows) for a trace.
+    /// The result depends only on `now`, not on earlier calls. O(log rows) for a trace.
     pub fn rate_at(&self, now: Micros) -> u64 {
         match self {
             Self::Constant(rate) => *rate,
@@ -49,8 +65,8 @@ impl LoadCurve {
         }
     }
 
-    /// True once the trace is played to its end. From then on the load stays what its last row
-    /// says. Synthetic loads never end.
+    /// Returns whether the trace has ended by `now`. After its end, the load stays at the last row's rate. Synthetic
+    /// loads never end.
     pub fn ended(&self, now: Micros) -> bool {
         matches!(self, Self::Trace(load) if load.position(now) >= load.trace.duration())
     }
@@ -98,7 +114,7 @@ impl LoadCurve {
     }
 }
 
-/// A trace that is played from somewhere at some speed.
+/// A load trace with a start position and a playback speed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TraceLoad {
     trace: Arc<Trace>,
@@ -128,17 +144,17 @@ impl TraceLoad {
         })
     }
 
-    /// The trace itself.
+    /// Returns the underlying trace.
     pub fn trace(&self) -> &Trace {
         &self.trace
     }
 
-    /// How far into the trace the simulation is at `now`.
+    /// Returns the offset into the trace at the simulated time `now`.
     pub fn position(&self, now: Micros) -> Micros {
         self.from + Micros(now.0.saturating_mul(u64::from(self.speed)))
     }
 
-    /// The date and time of the trace at `now`; its last row's once it has ended.
+    /// Returns the trace's date and time at `now`, or those of its last row once it has ended.
     pub fn date_time(&self, now: Micros) -> DateTime {
         self.trace
             .date_time(self.position(now).min(self.trace.last().offset))
@@ -182,7 +198,7 @@ fn rates(
     Ok((rate(low_field, low)?, rate(high_field, high)?))
 }
 
-/// Why a load cannot be built.
+/// The reason why a load curve cannot be built.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum LoadError {
     /// A rate is beyond [`MAX_REQUESTS_PER_SECOND`].
@@ -191,41 +207,41 @@ pub enum LoadError {
          {MAX_REQUESTS_PER_SECOND}"
     )]
     RateTooHigh {
-        /// Which field of the specification.
+        /// The name of the field in the load specification.
         field: &'static str,
-        /// What it says.
+        /// The rate that the field specifies.
         requests_per_second: u64,
     },
-    /// The lower rate is the higher one.
+    /// The low rate is greater than the high rate.
     #[error("load.{low_field} ({low}) is larger than load.{high_field} ({high})")]
     Crossed {
         /// The field of the lower rate.
         low_field: &'static str,
-        /// What it says.
+        /// The value of the low rate.
         low: u64,
         /// The field of the higher rate.
         high_field: &'static str,
-        /// What it says.
+        /// The value of the high rate.
         high: u64,
     },
-    /// A day has no length.
+    /// The period of a diurnal load is zero.
     #[error("load.period_s must not be 0")]
     NoPeriod,
-    /// A trace that is played at speed zero never moves.
+    /// The playback speed of a trace is zero.
     #[error("load.speed must be at least 1")]
     NoSpeed,
-    /// A trace is wanted, and no file is at hand.
+    /// The load needs a trace, and none was given.
     #[error("the scenario needs the load trace {0}")]
     TraceMissing(Box<TraceSpec>),
-    /// The file at hand is not the one that is wanted.
+    /// The given trace is not the one that the specification names.
     #[error("the scenario needs the load trace {wanted}, but got {given}")]
     OtherTrace {
-        /// The one that is wanted.
+        /// The trace that the specification names.
         wanted: Box<TraceSpec>,
-        /// What the file at hand would be called.
+        /// The specification of the trace that was given.
         given: Box<TraceSpec>,
     },
-    /// A file is at hand, and the load is synthetic.
+    /// A trace was given, but the load is synthetic.
     #[error("the file {name} was given, but the scenario uses synthetic load")]
     TraceUnused {
         /// The name of the file.
@@ -234,17 +250,17 @@ pub enum LoadError {
     /// `from` is not a date.
     #[error("load_from: `{from}` is not a date like 1998-07-07 or 1998-07-07 18:30:00")]
     FromUnreadable {
-        /// What it says.
+        /// The value of `from`.
         from: String,
     },
     /// `from` is not within the trace.
     #[error("load_from: {from} is outside the trace ({first} to {last})")]
     FromOutside {
-        /// Where the load should begin.
+        /// The requested start of the load.
         from: DateTime,
-        /// The first row.
+        /// The time of the trace's first row.
         first: DateTime,
-        /// The last row.
+        /// The time of the trace's last row.
         last: DateTime,
     },
 }

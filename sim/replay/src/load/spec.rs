@@ -20,7 +20,7 @@ use super::{Trace, TraceHash};
 pub enum LoadSpec {
     /// A constant rate.
     Constant {
-        /// The rate.
+        /// The rate, in requests per second.
         requests_per_second: u64,
     },
     /// A smooth cycle from `low` to `high` and back, once per period. It starts at `low`.
@@ -40,30 +40,30 @@ pub enum LoadSpec {
         peak: u64,
         /// When the rise begins.
         at_s: u64,
-        /// How long it rises; zero is a jump.
+        /// The duration of the rise; zero is a jump.
         rise_s: u64,
-        /// How long it stays.
+        /// The duration of the plateau.
         hold_s: u64,
-        /// How long it falls; zero is a jump.
+        /// The duration of the fall; zero is a jump.
         fall_s: u64,
     },
     /// A recorded load.
     Trace(TraceSpec),
 }
 
-/// A recorded load: which file, and how it is played.
+/// A reference to a recorded load file, with its playback settings.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct TraceSpec {
-    /// What the file was called. For people; another name is no reason to refuse a file.
+    /// The file's display name. A file with another name is still accepted.
     pub name: String,
-    /// How many rows it has.
+    /// The number of rows in the file.
     pub rows: u64,
-    /// The hash of its content.
+    /// The hash of the file's content.
     pub hash: TraceHash,
-    /// Where to begin, in the time of the trace: `1998-07-07` or `1998-07-07 18:30:00`. Absent:
-    /// at its first row.
+    /// The trace time at which playback starts, such as `1998-07-07` or `1998-07-07 18:30:00`. The default is the first
+    /// row.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub from: Option<String>,
     /// How many seconds of the trace pass in one second of the simulation. The rates stay what
@@ -97,7 +97,7 @@ impl<'de> Deserialize<'de> for LoadSpec {
 }
 
 impl TraceSpec {
-    /// Asks for `trace`, from its first row, in real time.
+    /// Creates a specification that plays `trace` from its first row, in real time.
     pub fn of(trace: &Trace) -> Self {
         Self {
             name: trace.name().to_owned(),

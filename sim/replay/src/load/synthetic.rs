@@ -6,7 +6,7 @@
 
 use quorate_base::Micros;
 
-/// Day and night.
+/// A synthetic load that follows a smooth day-and-night cycle.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Diurnal {
     /// Milli-requests per second at night.
@@ -18,7 +18,7 @@ pub struct Diurnal {
 }
 
 impl Diurnal {
-    /// Milli-requests per second at `now`: `low + (high - low)·sin²(π·now/period)`.
+    /// Returns the rate at `now`, in thousandths of a request per second: `low + (high - low)·sin²(π·now/period)`.
     pub fn rate_at(&self, now: Micros) -> u64 {
         let sine = half_sine(share(ONE, now.0 % self.period.0, self.period.0));
         self.low + share(self.high - self.low, sine * sine, ONE * ONE)
@@ -35,7 +35,7 @@ fn half_sine(u: u64) -> u64 {
     share(ONE, 16 * product, 5 * ONE * ONE - 4 * product)
 }
 
-/// A crowd that comes and goes.
+/// A synthetic load spike: a linear rise, a plateau and a linear fall.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct FlashCrowd {
     /// Milli-requests per second before and after.
@@ -53,7 +53,7 @@ pub struct FlashCrowd {
 }
 
 impl FlashCrowd {
-    /// Milli-requests per second at `now`.
+    /// Returns the rate at `now`, in thousandths of a request per second.
     pub fn rate_at(&self, now: Micros) -> u64 {
         let height = self.peak - self.base;
         let top = self.at + self.rise;

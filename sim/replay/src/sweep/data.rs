@@ -11,83 +11,81 @@ use super::assemble::assemble;
 use super::error::SweepError;
 use super::search::Search;
 
-/// Every point of a search with its three axes, and the fronts.
+/// The results of a parameter sweep: the score of every combination of settings tried, and the Pareto fronts.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Sweep {
-    /// The recording.
+    /// Metadata of the replayed trace.
     pub trace: TraceFacts,
     /// The length of a tick.
     #[serde(rename = "interval_micros")]
     pub interval: Micros,
     /// How many ticks the recording has.
     pub ticks: u64,
-    /// The policy that was turned.
+    /// The base policy whose settings were varied.
     pub base: Policy,
-    /// Which settings were turned: JSON pointers into the policy.
+    /// The varied settings, as JSON pointers into the policy.
     pub paths: Vec<String>,
-    /// Which points were tried.
+    /// The method for choosing which combinations of settings to try.
     pub search: Search,
-    /// How many points the grid has.
+    /// The number of combinations in the full grid.
     pub grid_points: u64,
-    /// How the recording was split, if it was.
+    /// The split of the recording into training and test parts, if any.
     pub split: Option<SplitFacts>,
-    /// The points: first the policy as it was, then the others in the order of the grid.
+    /// The evaluated combinations: first the base policy, then the others in grid order.
     pub points: Vec<Point>,
-    /// The points that nothing beats in node-time and under-provisioned time, by node-time:
-    /// places in `points`.
+    /// The Pareto front for node-time and under-provisioned time, as indices into `points`, sorted by node-time.
     pub front: Vec<usize>,
-    /// The points that nothing beats in node-time, under-provisioned time and flips, by
-    /// node-time: places in `points`.
+    /// The Pareto front for node-time, under-provisioned time and flips, as indices into `points`, sorted by node-time.
     pub front_with_flips: Vec<usize>,
-    /// How many points were left out because they are no policy.
+    /// The number of combinations skipped because they are not valid policies.
     pub refused_count: u64,
-    /// The first of them.
+    /// The first few combinations that were skipped as invalid.
     pub refused: Vec<RefusedPoint>,
 }
 
-/// How a recording was split.
+/// The sizes of the training and test parts of a recording.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SplitFacts {
-    /// The share that was asked for, per mille.
+    /// The requested training share, per mille.
     pub training_permille: u32,
-    /// Ticks on which points were chosen: the first ones.
+    /// The number of ticks in the training part, which comes first and is used to choose settings.
     pub training_ticks: u64,
-    /// Ticks on which what was chosen was tried: the others.
+    /// The number of ticks in the test part, which is used to evaluate the chosen settings.
     pub test_ticks: u64,
 }
 
-/// A point of a search.
+/// One combination of settings in a sweep, with its score.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Point {
-    /// The values, one per path.
+    /// The value of each varied setting, in the order of the sweep's paths.
     pub values: Vec<Value>,
-    /// What came of them: on the training part, if there is one, otherwise on the whole.
+    /// The score on the training part, or on the whole recording if it was not split.
     pub axes: Axes,
-    /// What came of them on the test part: only for the policy as it was and for the fronts, so that
-    /// nothing can be chosen by it.
+    /// The score on the test part. Only the base policy and the Pareto fronts have one, so that it cannot influence the
+    /// choice.
     pub test: Option<Axes>,
 }
 
-/// The three axes, never one alone.
+/// The three objectives of a sweep: under-provisioned time, node-time and flips.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Axes {
     /// The time in which fewer nodes were ready than needed.
     #[serde(rename = "under_provisioned_micros")]
     pub under_provisioned: Micros,
-    /// The same in minutes, rounded down.
+    /// The under-provisioned time in minutes, rounded down.
     pub minutes: u64,
     /// Ready nodes over time, in node-seconds, rounded down.
     pub node_seconds: u64,
-    /// The same in node-hours, rounded to the nearest, halves to the even one.
+    /// Ready nodes over time, in node-hours, rounded half to even.
     pub node_hours: u64,
-    /// Changes against the direction of the one before, within the flip window.
+    /// The number of scaling actions that reversed the previous one within the flip window.
     pub flips: u64,
-    /// Changes of the fleet.
+    /// The number of scaling actions.
     pub actions: u64,
 }
 
 impl Axes {
-    /// The axes of a score.
+    /// Extracts the objectives from a score.
     pub fn new(score: &Score) -> Self {
         let row = ScoreRow::new(score, 0);
         Self {
@@ -101,26 +99,31 @@ impl Axes {
     }
 }
 
-/// A point that is no policy.
+/// A combination of settings that is not a valid policy.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct RefusedPoint {
-    /// The values, one per path.
+    /// The value of each varied setting, in the order of the sweep's paths.
     pub values: Vec<Value>,
-    /// Why.
+    /// The reason why the policy is invalid.
     pub reason: String,
 }
 
 impl Sweep {
-    /// The policy of a point; `None` if there is no such point.
+    /// Returns the policy of the point at index `point`, or `None` if there is no such point.
+    ///
+    /// # Errors
+    ///
+    /// Returns `Some(Err(_))` if the point's values do not form a valid policy with the sweep's base and paths.
     pub fn policy(&self, point: usize) -> Option<Result<Policy, SweepError>> {
         let point = self.points.get(point)?;
         let base = serde_json::to_value(&self.base).expect("a policy has a JSON form");
         Some(assemble(&base, &self.paths, &point.values))
     }
 
-    /// Every point as a row of CSV (RFC 4180), with a header. The columns are `point` (its place),
-    /// `front` and `front_with_flips` (1 or 0), one per path, the axes, and with a split the axes
-    /// on the test part as `test_…`, empty where it was not played.
+    /// Formats every point as a row of CSV (RFC 4180), with a header.
+    ///
+    /// The columns are `point` (the index), `front` and `front_with_flips` (1 or 0), one per path, and the objectives.
+    /// With a split, the objectives on the test part follow as `test_…`, empty for points that were not tested.
     pub fn to_csv(&self) -> String {
         const AXES: [&str; 6] = [
             "under_provisioned_micros",

@@ -5,18 +5,18 @@ use serde_json::Value;
 use super::super::ModelError;
 use super::setting::MAX_VALUES;
 
-/// Why a policy cannot be searched.
+/// The reason why a parameter sweep cannot be run.
 #[derive(Clone, Debug, PartialEq, thiserror::Error)]
 pub enum SweepError {
-    /// There is nothing to turn.
+    /// No settings to vary were given.
     #[error("a search needs at least one setting to vary")]
     NoSettings,
-    /// The policy has nothing at this path.
+    /// The policy has no setting at this path.
     #[error("the policy has no setting {path}{}", other_paths(.instead))]
     NoSuchPath {
         /// The path.
         path: String,
-        /// What there is instead, at the deepest part of the path that exists.
+        /// The names that exist at the deepest valid part of the path.
         instead: Vec<String>,
     },
     /// Two settings have this path.
@@ -25,25 +25,25 @@ pub enum SweepError {
     /// A setting has no value to try, or too many.
     #[error("{path} has {count} values to try; it needs 1 to {MAX_VALUES}")]
     Values {
-        /// Its path.
+        /// The path of the setting.
         path: String,
-        /// How many it has.
+        /// The number of values that the setting has.
         count: u64,
     },
-    /// The policy refuses these values.
+    /// A combination of values is not a valid policy.
     #[error("{}: {reason}", assignments(.settings))]
     Refused {
-        /// Paths and values.
+        /// The path and the value of each setting in the combination.
         settings: Vec<(String, Value)>,
-        /// Why.
+        /// The reason why the policy is invalid.
         reason: String,
     },
-    /// No point, or too many.
+    /// The sweep has no combinations to try, or too many.
     #[error("{}", wrong_count(*.points, *.limit))]
     Points {
-        /// How many would be tried.
+        /// The number of combinations that would be tried.
         points: u64,
-        /// How many may be.
+        /// The maximum number of combinations.
         limit: u64,
     },
     /// A part of the recording would have fewer than two ticks.
@@ -52,12 +52,12 @@ pub enum SweepError {
      two ticks"
     )]
     Split {
-        /// The share that was asked for, per mille.
+        /// The requested training share, per mille.
         training_permille: u32,
-        /// The ticks of the whole.
+        /// The number of ticks in the whole recording.
         ticks: u64,
     },
-    /// The model cannot be played.
+    /// The fleet model is invalid.
     #[error(transparent)]
     Model(#[from] ModelError),
 }

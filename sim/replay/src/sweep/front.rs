@@ -1,7 +1,7 @@
 //! The Pareto front: what nothing else beats.
 
-/// The places of the points that no other dominates: is as good on every axis and better on one.
-/// Less is better. Equal points do not dominate each other.
+/// Returns the indices of the points that no other point dominates. A point dominates another if it is as good on every
+/// axis and better on one. Lower is better, and equal points do not dominate each other.
 ///
 /// In ascending order of the first axis, then of the second, and so on. O(n log n + n · front).
 pub fn pareto_front<const AXES: usize>(points: &[[u64; AXES]]) -> Vec<usize> {

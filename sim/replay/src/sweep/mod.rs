@@ -1,15 +1,13 @@
-//! A search through the settings of a policy, and what cannot be improved on any more.
+//! Parameter sweeps: tries combinations of a policy's settings and finds the Pareto front.
 //!
-//! The usual way to tune an autoscaler is to turn one knob, look at one number and stop when it
-//! looks good. That hides two things. A setting with fewer bad minutes that costs more or flips more
-//! is a trade, not an improvement: so every point keeps its three axes, and what is handed out is
-//! the Pareto front, from which nothing can be taken without giving something. And a setting that
-//! was chosen on a recording looks better on it than it is: so the recording can be split, the front
-//! is chosen on the first part, and the second part is played only for what was chosen.
+//! Tuning one setting against one number hides two problems. First, a setting that reduces under-provisioned time but
+//! costs more or flips more is a trade-off. Every point therefore keeps all three objectives, and the result is the
+//! Pareto front. Second, settings overfit the recording on which they were chosen. You can therefore split the
+//! recording: the front is chosen on the first part, and only the chosen points are replayed on the second.
 //!
-//! Settings are named by JSON pointers (RFC 6901) into the policy as JSON: `/strategy/cover`,
-//! `/guards/bounds/max_nodes`. The order of the points, and which ones a random search draws, follow
-//! from the settings and the seed alone.
+//! Settings are named by JSON pointers (RFC 6901) into the policy's JSON form, such as `/strategy/cover` or
+//! `/guards/bounds/max_nodes`. The order of the points, and the points that a random search draws, depend only on the
+//! settings and the seed.
 
 mod assemble;
 mod data;

@@ -17,10 +17,34 @@ use super::setting::Setting;
 /// How many refused points are reported one by one.
 const MAX_REPORTED: usize = 16;
 
-/// Plays `recording` against `base` with every chosen combination of `settings`. `progress` counts
-/// ticks and is called after every run; what is to be played grows once the front is known.
+/// Replays `recording` against `base` with every chosen combination of `settings`.
 ///
-/// O(points · ticks) time, O(points) memory.
+/// `progress` counts ticks and is called after every run. Its total grows once the Pareto front is known. Takes
+/// O(points · ticks) time and O(points) memory.
+///
+/// # Errors
+///
+/// Fails if the model, the split or a setting is invalid, or if there are no combinations or too many. Unless `options`
+/// skips them, invalid combinations are an error too.
+///
+/// # Examples
+///
+/// ```
+/// use quorate::autoscale::{Guards, Policy, Strategy};
+/// use quorate_replay::comparison::Recording;
+/// use quorate_replay::load::{Refinement, Trace};
+/// use quorate_replay::sweep::{Setting, SweepOptions, sweep};
+///
+/// let csv = b"period,count\n2026-01-01 00:00:00,60\n2026-01-01 00:01:00,600\n";
+/// let trace = Trace::parse("two minutes", csv)?;
+/// let recording = Recording::new(&trace, Refinement::default())?;
+/// let policy = Policy::new(Strategy::of_kind("quorate").unwrap(), Guards::default())?;
+/// let settings: [Setting; 1] = ["/strategy/cover=250,2000".parse().unwrap()];
+/// let result = sweep(&recording, &policy, &settings, SweepOptions::default(), |_| {})?;
+/// assert_eq!(result.grid_points, 2);
+/// assert!(!result.front.is_empty());
+/// # Ok::<(), Box<dyn std::error::Error>>(())
+/// ```
 pub fn sweep(
     recording: &Recording<'_>,
     base: &Policy,
@@ -35,7 +59,7 @@ pub fn sweep(
     Ok(sweeping.finish())
 }
 
-/// A search in progress: for a page that draws between two runs.
+/// A parameter sweep that runs one replay at a time, so that a user interface can update in between.
 #[derive(Clone, Debug)]
 pub struct Sweeping<'a> {
     recording: Recording<'a>,
@@ -76,7 +100,12 @@ struct Candidate {
 }
 
 impl<'a> Sweeping<'a> {
-    /// Every point made and checked, nothing played yet.
+    /// Builds and validates every combination of settings, without replaying any.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the model, the split or a setting is invalid, or if there are no combinations or too many. Unless
+    /// `options` skips them, invalid combinations are an error too.
     pub fn new(
         recording: &Recording<'a>,
         base: &Policy,
@@ -156,7 +185,7 @@ impl<'a> Sweeping<'a> {
         Ok(())
     }
 
-    /// Plays one run; false if there is none left.
+    /// Runs the next replay. Returns `false` if none is left.
     pub fn advance(&mut self) -> bool {
         if self.trained < self.candidates.len() {
             let axes = self.play(self.trained, 0, self.training_ticks);
@@ -176,7 +205,7 @@ impl<'a> Sweeping<'a> {
         true
     }
 
-    /// How far it has come, in ticks.
+    /// Returns the progress so far, in ticks.
     pub const fn progress(&self) -> Progress {
         let training = self.training_ticks;
         let test = self.recording.length() - training;
@@ -186,7 +215,7 @@ impl<'a> Sweeping<'a> {
         }
     }
 
-    /// What came of it; what was not played yet is played first.
+    /// Runs the remaining replays and returns the results.
     pub fn finish(mut self) -> Sweep {
         while self.advance() {}
         let (front, front_with_flips) = self.fronts();

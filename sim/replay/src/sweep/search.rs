@@ -13,18 +13,18 @@ use super::setting::{MAX_VALUES, Setting};
 /// The most points of a search.
 const MAX_POINTS: u64 = 100_000;
 
-/// How a policy is searched.
+/// Options for a parameter sweep.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct SweepOptions {
-    /// The nodes.
+    /// The model of the simulated fleet.
     pub model: Model,
-    /// Which points are tried.
+    /// The method for choosing which combinations of settings to try.
     pub search: Search,
-    /// More points than this are refused; at most 100,000.
+    /// The maximum number of combinations, at most 100,000. A larger sweep is an error.
     pub limit: u64,
-    /// What becomes of points that are no policy.
+    /// The handling of combinations that are not valid policies.
     pub refusals: Refusals,
-    /// Whether a part of the recording is kept back.
+    /// The split that holds back part of the recording for testing, if any.
     pub split: Option<Split>,
 }
 
@@ -41,35 +41,35 @@ impl Default for SweepOptions {
     }
 }
 
-/// Which points are tried.
+/// The method for choosing which combinations of settings a sweep tries.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "kind", rename_all = "snake_case")]
 pub enum Search {
-    /// All of them. The last setting changes fastest.
+    /// Every combination is tried. The last setting changes fastest.
     Grid,
-    /// Some of them, each as likely as any other and none twice, in the order of the grid.
+    /// A uniform random sample of combinations is tried, without repetition and in grid order.
     Random {
-        /// How many; all of them if there are fewer.
+        /// The number of combinations to try. If the grid has fewer, all are tried.
         points: u64,
-        /// The seed of the choice.
+        /// The random seed for the sample.
         seed: u64,
     },
 }
 
-/// What becomes of points that are no policy, such as a lower bound above the upper one.
+/// The handling of combinations that are not valid policies, such as a lower bound above the upper bound.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Refusals {
-    /// The first one ends the search before anything is played.
+    /// The first invalid combination fails the sweep before any replay.
     #[default]
     Stop,
-    /// They are left out, counted, and the first ones reported.
+    /// Invalid combinations are skipped and counted, and the first few are reported.
     Skip,
 }
 
-/// A recording in two parts: points are chosen on the first one and tried on the second.
+/// A split of a recording into a training part, on which settings are chosen, and a test part.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Split {
-    /// The first part's share of the ticks, per mille: from 1 to 999.
+    /// The training part's share of the ticks, per mille, from 1 to 999.
     pub training_permille: u32,
 }
 

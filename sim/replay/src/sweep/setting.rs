@@ -18,7 +18,7 @@ pub(super) const MAX_VALUES: u64 = 10_000;
 pub struct Setting {
     /// A JSON pointer into the policy: `/strategy/cover`.
     pub path: String,
-    /// What is tried.
+    /// The values to try.
     pub values: Values,
 }
 
@@ -26,21 +26,21 @@ pub struct Setting {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(untagged)]
 pub enum Values {
-    /// These.
+    /// An explicit list of values.
     List(Vec<Value>),
     /// Whole numbers in equal steps.
     Range {
-        /// The first one.
+        /// The first value.
         from: i64,
-        /// None is larger.
+        /// The inclusive upper bound.
         to: i64,
-        /// From one to the next; more than zero.
+        /// The increment between values, above zero.
         step: i64,
     },
 }
 
 impl Values {
-    /// How many there are; zero if a range has no step or is the wrong way round.
+    /// Returns the number of values. It is zero for a range whose step is not positive or whose bounds are reversed.
     pub fn count(&self) -> u64 {
         match *self {
             Self::List(ref values) => values.len() as u64,
@@ -124,7 +124,7 @@ fn value(text: &str) -> Value {
     serde_json::from_str(text).unwrap_or_else(|_| Value::from(text))
 }
 
-/// A text that names no setting and values.
+/// The error for a string that cannot be parsed as a [`Setting`].
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{}: expected {}", .text, .expected)]
 pub struct SettingError {

@@ -23,12 +23,12 @@ pub(super) use groups::{GROWTH, NEWCOMERS};
 pub(super) use replicas::{CLOSINGS, FENCES, RETURNS};
 pub(super) use storage::{OVERTAKEN, SLOW_DISKS};
 
-/// A kind of scenarios: what it is like, and the one of a seed.
+/// A family of scenarios, one per seed, designed to expose certain bugs.
 #[derive(Clone, Copy, Debug)]
 pub struct Scene {
-    /// Its name.
+    /// The name of the scene.
     pub name: &'static str,
-    /// What goes on in it.
+    /// A description of the scene's scenarios.
     pub about: &'static str,
     pub(super) draw: fn(u64) -> Scenario,
     pub(super) meddling: Meddling,
@@ -44,7 +44,7 @@ pub(super) enum Meddling {
 }
 
 impl Scene {
-    /// The scenario of a seed.
+    /// Generates the scene's scenario for a seed.
     pub fn scenario(&self, seed: u64) -> Scenario {
         let mut scenario = (self.draw)(seed);
         scenario.name = format!("{} {seed}", self.name);

@@ -6,28 +6,28 @@ use quorate::NodeId;
 
 use crate::observer::{Finding, Invariant, Ledger};
 
-/// The name of an operation of a client.
+/// The identifier of a client operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct OperationId {
-    /// Which client.
+    /// The client's ID.
     pub client: u64,
-    /// Its how-manieth operation.
+    /// The operation's sequence number at its client.
     pub number: u64,
 }
 
-/// What a client was told.
+/// The response that a client received, with the log index at which it took effect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Answer {
-    /// Its value was written by the entry at an index.
+    /// The client's value was written by the log entry at `index`.
     Written {
         /// The key.
         key: u32,
         /// The value; `None` if the key was deleted.
         value: Option<u64>,
-        /// Where in the log.
+        /// The index of the operation's log entry.
         index: u64,
     },
-    /// A value was read when everything up to an index was applied.
+    /// A value was read after the log had been applied up to `index`.
     Read {
         /// The key.
         key: u32,
@@ -40,9 +40,9 @@ pub enum Answer {
     Mismatched {
         /// The key.
         key: u32,
-        /// What was expected.
+        /// The value that the compare-and-set expected.
         expected: Option<u64>,
-        /// Where in the log.
+        /// The index of the operation's log entry.
         index: u64,
     },
 }
@@ -50,7 +50,7 @@ pub enum Answer {
 /// The value of a key since an index.
 type Version = (u64, Option<u64>);
 
-/// The registers as the log makes them, and what clients have been told of them.
+/// A linearizability checker that compares clients' responses with the register values in the log.
 #[derive(Clone, Debug, Default)]
 pub struct Registers {
     /// The values of every key by the index that wrote them, as far back as a client may ask.
@@ -68,8 +68,8 @@ pub struct Registers {
 }
 
 impl Registers {
-    /// An entry was applied somewhere; a second time changes nothing. `write` is the key that it
-    /// wrote, and the value.
+    /// Records that a node applied the log entry at `index`. `write` is the key and the value that the entry wrote.
+    /// Recording an entry again has no effect.
     pub fn applied(&mut self, index: u64, write: Option<(u32, Option<u64>)>) {
         if index <= self.replayed {
             return;
@@ -86,19 +86,19 @@ impl Registers {
         }
     }
 
-    /// A client calls an operation.
+    /// Records that a client invoked an operation.
     pub fn invoked(&mut self, operation: OperationId) {
         self.open.insert(operation, self.floor);
         *self.floors.entry(self.floor).or_default() += 1;
     }
 
-    /// A client gives an operation up: it may take effect at any time or never, and what it would
-    /// have been told does not matter.
+    /// Records that a client gave up on an operation. The operation may take effect at any time or never, and its
+    /// response is not checked.
     pub fn given_up(&mut self, operation: OperationId) {
         self.close(operation);
     }
 
-    /// A client is answered. `by` is the node that answers.
+    /// Checks the response that node `by` gave to a client.
     pub fn returned(
         &mut self,
         ledger: &mut Ledger,
@@ -134,8 +134,8 @@ impl Registers {
         }
     }
 
-    /// All faults are healed, and the leader has what was committed up to `kept`: what was acknowledged
-    /// must be there.
+    /// Checks that every acknowledged write survived. Call it after all faults are healed, when the leader holds the
+    /// committed log up to `kept`.
     pub fn check_settled(&self, ledger: &mut Ledger, leader: NodeId, kept: u64) {
         let broken = (self.acknowledged > kept).then(|| {
             let words = format!(

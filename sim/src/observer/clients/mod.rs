@@ -12,11 +12,11 @@ mod sessions;
 pub use linearizability::{Answer, OperationId, Registers};
 pub use sessions::Executions;
 
-/// What clients saw, and what their commands did.
+/// The checkers for client responses and for the execution of session commands.
 #[derive(Clone, Debug, Default)]
 pub struct Clients {
-    /// The registers as the log makes them.
+    /// The linearizability checker for the key-value registers.
     pub registers: Registers,
-    /// The commands of sessions.
+    /// The checker for the execution of session commands.
     pub executions: Executions,
 }

@@ -6,7 +6,7 @@ use quorate::NodeId;
 
 use crate::observer::{Finding, Invariant, Ledger};
 
-/// Which commands of which sessions were executed, and where.
+/// A checker that tracks which session commands were executed, and at which log index.
 #[derive(Clone, Debug, Default)]
 pub struct Executions {
     sessions: BTreeMap<u64, Executed>,
@@ -30,10 +30,10 @@ struct Executed {
 }
 
 impl Executions {
-    /// A node's state machine applied the entry at an index. `executed` is the command (session and
-    /// sequence) that it executed by that; `None` if it executed none, as for a repetition.
+    /// Checks a node's application of the log entry at `index`. Call it for every entry on every node.
     ///
-    /// To be told of every entry, by every node.
+    /// `executed` is the session and sequence number of the executed command. It is `None` if the entry executed
+    /// nothing, as for a duplicate.
     pub fn applied(
         &mut self,
         ledger: &mut Ledger,
@@ -70,15 +70,15 @@ impl Executions {
         }
     }
 
-    /// A session was closed, or had to go for another one, by an entry that a node applied: nothing
-    /// of it is executed after that. What was executed in it need not be known any more.
+    /// Records that an applied entry closed or evicted a session, and discards the session's records. No command of the
+    /// session is executed afterwards.
     pub fn ended(&mut self, session: u64) {
         let commands = self.sessions.entry(session).or_default();
         commands.beyond.clear();
         commands.has_ended = true;
     }
 
-    /// No node applies anything up to an index again.
+    /// Discards the records up to the log index `upto`, which no node will apply again.
     pub fn forget(&mut self, upto: u64) {
         self.forgotten = self.forgotten.max(upto);
         self.by_index = self.by_index.split_off(&(upto + 1));

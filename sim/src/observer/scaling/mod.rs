@@ -12,7 +12,7 @@ use quorate::{Micros, NodeId};
 
 use super::{Finding, Invariant, Ledger};
 
-/// A change of the fleet, as an order carries it: by whom it was decided, and what it is.
+/// The identifier of a scaling order: the leader's term and a sequence number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct OrderName {
     /// The term of the leader that decided.
@@ -21,7 +21,7 @@ pub struct OrderName {
     pub number: u64,
 }
 
-/// What the scaling was so far.
+/// A checker for the autoscaler's invariants, such as bounds, cooldowns and change budgets.
 #[derive(Clone, Debug)]
 pub struct Scaling {
     bounds: Bounds,
@@ -40,7 +40,7 @@ pub struct Scaling {
 }
 
 impl Scaling {
-    /// Nothing was scaled yet.
+    /// Creates a checker for `policy`, with no scaling recorded yet.
     pub fn new(policy: &Policy) -> Self {
         let cooldown = match policy.strategy() {
             Strategy::Threshold(threshold) => threshold.settings().cooldown,
@@ -59,7 +59,7 @@ impl Scaling {
         }
     }
 
-    /// A leader decided that a fleet of `current` nodes is to have `target`.
+    /// Checks a leader's decision to resize the fleet from `current` to `target` nodes.
     ///
     /// A fleet that is outside of the bounds may be left there: only a decision that moves away from
     /// them, or ends outside, is wrong.
@@ -76,7 +76,8 @@ impl Scaling {
         ledger.check(Invariant::ScaleBounds, broken);
     }
 
-    /// A leader gave an order. It may give the same one again, but no other while that is open.
+    /// Checks a scaling order that a leader issued. While an order is open, the leader may repeat it but may not issue
+    /// another.
     pub fn ordered(&mut self, ledger: &mut Ledger, id: NodeId, order: OrderName) {
         if order.term < self.newest_term {
             // It is deposed and does not know: its order is void.
@@ -97,14 +98,14 @@ impl Scaling {
         self.open = Some((order, id));
     }
 
-    /// An order ended, carried out or not: the next may be given.
+    /// Records that an order was completed or abandoned, so that the next order may be issued.
     pub fn closed(&mut self, order: OrderName) {
         if self.open.is_some_and(|(open, _)| open == order) {
             self.open = None;
         }
     }
 
-    /// A new term began: what was open belongs to a leader that is deposed.
+    /// Records the start of a new term, in which any open order belongs to a deposed leader.
     pub fn term_began(&mut self, term: u64) {
         if term > self.newest_term {
             self.newest_term = term;
@@ -112,8 +113,8 @@ impl Scaling {
         }
     }
 
-    /// The platform carries an order out: the fleet goes from `from` to `to` nodes. `applied_in` is
-    /// the term of the log entry that carries the order.
+    /// Checks the execution of an order that resizes the fleet from `from` to `to` nodes. `applied_in` is the term of
+    /// the log entry that carries the order.
     pub fn executed(
         &mut self,
         ledger: &mut Ledger,
@@ -150,7 +151,7 @@ impl Scaling {
         self.check_budget(ledger, id, from, to);
     }
 
-    /// The fleet has this many nodes.
+    /// Checks that a fleet of `nodes` nodes does not exceed the policy's maximum.
     pub fn sized(&self, ledger: &mut Ledger, nodes: u32) {
         let broken = (nodes > self.bounds.max_nodes()).then(|| Finding {
             nodes: Vec::new(),

@@ -65,8 +65,8 @@ impl Sets {
         (before.records + added).saturating_sub(forgotten)
     }
 
-    /// A replica has pruned, knowing what all others hold: what is left is bounded by what is live,
-    /// by the replicas, and by the removals that a replica may still lack. O(those removals).
+    /// Checks that a replica's metadata is bounded after a prune. The bound depends on the live elements, the number of
+    /// replicas, and the tombstones that some replica may still lack. O(those tombstones).
     pub fn pruned(
         &self,
         ledger: &mut Ledger,
@@ -148,8 +148,8 @@ impl Sets {
         ledger.check(Invariant::PruneCertificates, broken);
     }
 
-    /// A node is switched off: all others that take part must durably hold its events, so that it
-    /// takes nothing with it.
+    /// Checks that no events are lost when `node` is switched off: every participant in `others` must hold its events
+    /// durably.
     pub fn switched_off(
         &self,
         ledger: &mut Ledger,

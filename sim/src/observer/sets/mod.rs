@@ -24,7 +24,7 @@ use quorate::{Micros, NodeId};
 use self::facts::Facts;
 use super::{Finding, Invariant, Ledger};
 
-/// Every event ever made, as far as it may still matter, and what each replica has seen.
+/// A checker for the replicated sets. It tracks every event that may still matter, and which replicas have seen it.
 #[derive(Clone, Debug)]
 pub struct Sets {
     seen: BTreeMap<NodeId, Seen>,
@@ -69,7 +69,7 @@ const RECENT: usize = 4_096;
 const SWEEP: Micros = Micros::from_secs(30);
 
 impl Sets {
-    /// No events.
+    /// Creates a checker for these nodes, with no events recorded yet.
     pub fn new(nodes: impl Iterator<Item = NodeId>) -> Self {
         Self {
             seen: nodes.map(|node| (node, Seen::default())).collect(),
@@ -84,7 +84,7 @@ impl Sets {
         }
     }
 
-    /// A replica made an event. To be told before the change that it is.
+    /// Records an event that a replica created. Call it before [`changed`](Self::changed) for the same event.
     pub fn made(&mut self, ledger: &mut Ledger, node: NodeId, event: &Event) {
         let replica = event.dot.replica;
         let made = self.made.entry(replica).or_default();
@@ -102,9 +102,10 @@ impl Sets {
         self.facts.add(event);
     }
 
-    /// A replica has changed: by an event of its own, a merge, a pruning, or a membership table. It
-    /// says that something became live or dead at the paths `touched`, and that the dots `killed`
-    /// died; the observer looks at more than that.
+    /// Checks a replica after a local event, a merge, a prune or a new membership table changed it.
+    ///
+    /// `touched` lists the paths at which the replica reports added or removed entries, and `killed` lists the dots
+    /// that it reports as removed. The check is not limited to those.
     ///
     /// O(events that are new here + what is live at their paths + replicas).
     pub fn changed(
@@ -144,12 +145,12 @@ impl Sets {
         self.sweep(ledger.now());
     }
 
-    /// The oldest message that no replica has taken yet was sent at this time; now if there is none.
+    /// Records the send time of the oldest message still in flight. Pass the current time if there is none.
     pub fn under_way_since(&mut self, sent: Micros) {
         self.under_way_since = sent;
     }
 
-    /// A replica's disk has caught up to this image.
+    /// Records that a replica's disk now holds the state `durable`.
     pub fn synced(&mut self, node: NodeId, durable: &Store) {
         let table = durable.table();
         let seen = self.seen.entry(node).or_default();
@@ -157,8 +158,9 @@ impl Sets {
         seen.disk_floor = table.expand(durable.floor());
     }
 
-    /// A message leaves a replica. Its own events in it must be durable, and what it acknowledges,
-    /// too. O(replicas) for an acknowledgement, O(log replicas) otherwise.
+    /// Checks that a replica's own events in an outgoing message, and any events that it acknowledges, are durable.
+    ///
+    /// O(replicas) for an acknowledgement, O(log replicas) otherwise.
     pub fn sent(&mut self, ledger: &mut Ledger, node: NodeId, message: &SyncMessage) {
         let (told, acknowledged) = match message {
             SyncMessage::Delta(delta) => (Some((delta.sender, &delta.upto)), None),
@@ -196,7 +198,7 @@ impl Sets {
         }
     }
 
-    /// A replica is back with what was on its disk. Events that only it had are as if never made.
+    /// Checks a replica that restarted from its disk. Lost events that no other replica had count as never created.
     pub fn restarted(&mut self, ledger: &mut Ledger, node: NodeId, store: &Store) {
         let own = store.replica();
         let kept = store.table().expand(store.context());

@@ -15,7 +15,11 @@ use crate::situation::Situation;
 use crate::values::{self, element_path};
 
 impl World {
-    /// Whether an action can be done now; if not, why.
+    /// Checks whether an action can be applied now, without applying it.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the action is invalid for the scenario, or impossible in the node's current state.
     pub fn check_action(&self, action: &Action) -> Result<(), ActionError> {
         self.env
             .scenario

@@ -1,4 +1,4 @@
-//! Step policies of EC2 Auto Scaling.
+//! Exports a policy as step scaling policies for EC2 Auto Scaling.
 //!
 //! The document has the bodies of three calls: `update-auto-scaling-group`, `put-scaling-policy`
 //! once per policy and `put-metric-alarm` once per alarm. An alarm starts a policy by an ARN that
@@ -25,8 +25,8 @@ use super::{Exported, Note, guards};
 /// The namespace under which metrics are looked for that are not Amazon's own.
 const NAMESPACE: &str = "Quorate";
 
-/// The step policies that act most like `policy`, for the group `group` whose instances take
-/// `warm_up` to serve.
+/// Exports `policy` as the closest step scaling policies for the Auto Scaling group `group`. `warm_up` is the time that
+/// a new instance needs before it serves.
 pub fn export(policy: &Policy, group: &str, warm_up: Micros) -> Exported {
     let mut writer = Writer {
         group,

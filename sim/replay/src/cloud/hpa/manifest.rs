@@ -5,38 +5,50 @@
 
 use crate::cloud::quantity::Quantity;
 
-/// A manifest.
+/// A validated Kubernetes `HorizontalPodAutoscaler` manifest.
+///
+/// # Examples
+///
+/// ```
+/// use quorate_replay::cloud::hpa::Manifest;
+///
+/// let yaml = "{apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, metadata: {name: pay}, \
+///     spec: {scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: pay}, maxReplicas: 10}}";
+/// let (manifest, _notes) = Manifest::parse(yaml)?;
+/// assert_eq!((manifest.min_replicas, manifest.max_replicas), (1, 10));
+/// # Ok::<(), quorate_replay::cloud::CloudError>(())
+/// ```
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Manifest {
-    /// Whose it is and what it scales.
+    /// The autoscaler's name and its scale target.
     pub identity: Identity,
-    /// `minReplicas`; 1 if it was left out.
+    /// The minimum number of pods (`minReplicas`); 1 if omitted.
     pub min_replicas: u32,
-    /// `maxReplicas`, at least `min_replicas`.
+    /// The maximum number of pods (`maxReplicas`), at least `min_replicas`.
     pub max_replicas: u32,
-    /// `metrics`.
+    /// The metrics to scale on (`metrics`).
     pub metrics: Vec<MetricSpec>,
-    /// `behavior`.
+    /// The scale-up and scale-down rules (`behavior`).
     pub behavior: Option<Behavior>,
 }
 
-/// The name of an autoscaler and of what it scales.
+/// The names of an autoscaler and of the workload that it scales.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Identity {
-    /// `metadata.name`.
+    /// The autoscaler's name (`metadata.name`).
     pub name: String,
-    /// `metadata.namespace`.
+    /// The autoscaler's namespace (`metadata.namespace`).
     pub namespace: Option<String>,
-    /// `scaleTargetRef.apiVersion`.
+    /// The API version of the scaled workload (`scaleTargetRef.apiVersion`).
     pub target_api_version: Option<String>,
-    /// `scaleTargetRef.kind`.
+    /// The kind of the scaled workload (`scaleTargetRef.kind`).
     pub target_kind: String,
-    /// `scaleTargetRef.name`.
+    /// The name of the scaled workload (`scaleTargetRef.name`).
     pub target_name: String,
 }
 
 impl Identity {
-    /// An autoscaler that scales the Deployment of its own name.
+    /// Creates the identity of an autoscaler that scales the Deployment of the same name.
     pub fn deployment(name: impl Into<String>) -> Self {
         let name = name.into();
         Self {
@@ -49,45 +61,45 @@ impl Identity {
     }
 }
 
-/// One of `metrics`.
+/// One entry of a manifest's `metrics`: a metric and its target value.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct MetricSpec {
-    /// Where the number comes from.
+    /// The source of the metric.
     pub source: MetricSource,
-    /// What it should be.
+    /// The target value of the metric.
     pub target: MetricTarget,
 }
 
-/// Where a number comes from: `type`.
+/// The source of a metric in a manifest (the metric's `type`).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum MetricSource {
     /// `Resource`: CPU or memory of the pods.
     Resource {
-        /// `name`.
+        /// The name of the resource, such as `cpu` (`name`).
         name: String,
     },
     /// `ContainerResource`: CPU or memory of one container of every pod.
     ContainerResource {
-        /// `name`.
+        /// The name of the resource, such as `cpu` (`name`).
         name: String,
-        /// `container`.
+        /// The name of the container (`container`).
         container: String,
     },
     /// `Pods`: a metric that every pod has.
     Pods {
-        /// `metric`.
+        /// The metric to read (`metric`).
         metric: MetricIdentifier,
     },
     /// `Object`: a metric of one other object.
     Object {
-        /// `describedObject` as kind and name, and its API version.
+        /// The object that the metric describes (`describedObject`).
         object: ObjectReference,
-        /// `metric`.
+        /// The metric to read (`metric`).
         metric: MetricIdentifier,
     },
     /// `External`: a metric from outside the cluster.
     External {
-        /// `metric`.
+        /// The metric to read (`metric`).
         metric: MetricIdentifier,
     },
 }
@@ -103,58 +115,58 @@ impl MetricSource {
     }
 }
 
-/// `describedObject`.
+/// A reference to the Kubernetes object that a metric describes (`describedObject`).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ObjectReference {
-    /// `apiVersion`.
+    /// The object's API version (`apiVersion`).
     pub api_version: Option<String>,
-    /// `kind`.
+    /// The object's kind (`kind`).
     pub kind: String,
-    /// `name`.
+    /// The object's name (`name`).
     pub name: String,
 }
 
-/// `metric`, without its selector, which is noted when it is read.
+/// The identifier of a metric in a manifest (`metric`). Parsing drops its selector and reports that in a note.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct MetricIdentifier {
-    /// `name`.
+    /// The metric's name (`name`).
     pub name: String,
 }
 
-/// `target`.
+/// The value at which the autoscaler tries to keep a metric (`target`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum MetricTarget {
-    /// `averageUtilization`, in percent of what is requested.
+    /// A target utilization, in percent of the requested resource (`averageUtilization`).
     Utilization(u32),
-    /// `averageValue`, per pod.
+    /// A target value per pod (`averageValue`).
     AverageValue(Quantity),
-    /// `value`, of all together.
+    /// A target value for all pods together (`value`).
     Value(Quantity),
 }
 
-/// `behavior`.
+/// The scale-up and scale-down rules of a manifest (`behavior`).
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Behavior {
-    /// `scaleUp`.
+    /// The rules for adding pods (`scaleUp`).
     pub scale_up: Option<ScalingRules>,
-    /// `scaleDown`.
+    /// The rules for removing pods (`scaleDown`).
     pub scale_down: Option<ScalingRules>,
 }
 
-/// `scaleUp` or `scaleDown`. What is `None` was left out.
+/// The rules for one scaling direction (`scaleUp` or `scaleDown`). Omitted fields are `None`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ScalingRules {
-    /// `stabilizationWindowSeconds`.
+    /// The length of the stabilization window, in seconds (`stabilizationWindowSeconds`).
     pub stabilization_window_seconds: Option<u32>,
-    /// `tolerance`, in millionths.
+    /// The deviation from the target that causes no scaling, in millionths (`tolerance`).
     pub tolerance_millionths: Option<u32>,
-    /// `selectPolicy`.
+    /// The rule for choosing among several rate limits (`selectPolicy`).
     pub select_policy: Option<SelectPolicy>,
-    /// `policies`.
+    /// The limits on the rate of scaling (`policies`).
     pub policies: Option<Vec<ScalingPolicy>>,
 }
 
-/// `selectPolicy`.
+/// The rule for choosing among several scaling rate limits (`selectPolicy`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SelectPolicy {
     /// The policy that allows the most change.
@@ -165,22 +177,22 @@ pub enum SelectPolicy {
     Disabled,
 }
 
-/// One of `policies`.
+/// A limit on the change in pods per period: one entry of `policies`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ScalingPolicy {
-    /// `type`.
+    /// The unit of the limit (`type`).
     pub kind: ScalingPolicyKind,
-    /// `value`, above zero.
+    /// The largest change per period, above zero (`value`).
     pub value: u32,
-    /// `periodSeconds`, 1 to 1,800.
+    /// The length of the period, from 1 to 1,800 seconds (`periodSeconds`).
     pub period_seconds: u32,
 }
 
-/// `type` of a policy.
+/// The unit of a scaling rate limit (the policy's `type`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ScalingPolicyKind {
-    /// So many pods.
+    /// The limit is a number of pods.
     Pods,
-    /// So many percent of the pods.
+    /// The limit is a percentage of the pods.
     Percent,
 }

@@ -1,13 +1,11 @@
-//! The `HorizontalPodAutoscaler` of Kubernetes, in and out: every version of `autoscaling` is read,
-//! and so is KEDA's `ScaledObject`; `autoscaling/v2` is written.
+//! Imports and exports the Kubernetes `HorizontalPodAutoscaler`.
 //!
-//! Between YAML and the policy stands a [`Manifest`]: what the document says, checked as Kubernetes
-//! checks it, and nothing that it does not say. [`import`] makes the policy of it that copies
-//! Kubernetes; [`export`] goes back.
+//! Import accepts every version of `autoscaling`, and KEDA's `ScaledObject`. Export writes `autoscaling/v2`. A
+//! [`Manifest`] holds exactly the document's contents, validated as Kubernetes validates them. [`import`] converts it
+//! to a policy that reproduces the behavior of Kubernetes, and [`export`] converts back.
 //!
-//! Where both sides have a word for a thing, the way there and back changes nothing. Where they do
-//! not, a note says so. One difference runs through everything: Kubernetes measures cores and
-//! bytes, a policy measures shares of a node; [`NodeSize`] says how much a node is.
+//! Settings that both systems have survive a round trip unchanged. Every other setting produces a note. Kubernetes
+//! measures cores and bytes, whereas a policy measures shares of a node; [`NodeSize`] converts between them.
 
 mod export;
 mod import;
@@ -33,18 +31,31 @@ use super::sketch::Sketch;
 use super::{CloudError, Exported, Note, Quantity};
 
 impl Manifest {
-    /// Reads the one autoscaler of a YAML or JSON file, which may hold other objects, too. What
-    /// is in the file and not in the manifest is noted.
+    /// Parses the only autoscaler in a YAML or JSON file, which may also hold other objects. The notes list the file's
+    /// contents that the manifest omits.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the text is not valid YAML or JSON, has no autoscaler or several, or has an invalid field.
     pub fn parse(text: &str) -> Result<(Self, Vec<Note>), CloudError> {
         parse(text, None)
     }
 
-    /// Reads the autoscaler `name` of a file, `shop/pay` or `pay`, whatever others are in it.
+    /// Parses the autoscaler called `name`, such as `shop/pay` or `pay`, from a file that may hold several.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the text is not valid YAML or JSON, `name` does not select exactly one autoscaler, or a field is
+    /// invalid.
     pub fn parse_named(text: &str, name: &str) -> Result<(Self, Vec<Note>), CloudError> {
         parse(text, Some(name))
     }
 
-    /// The names of all autoscalers of a file, as [`Manifest::parse_named`] takes them.
+    /// Returns the names of all autoscalers in a file, as [`Manifest::parse_named`] accepts them.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the text cannot be parsed as YAML or JSON.
     pub fn names(text: &str) -> Result<Vec<String>, CloudError> {
         Ok(choose::names(&candidates(text)?.0))
     }
@@ -57,18 +68,22 @@ impl Manifest {
         }
     }
 
-    /// Where its metrics come from, for [`export_back`].
+    /// Returns the source of each metric, for [`export_back`].
     pub fn sources(&self) -> Vec<MetricSource> {
         let metrics = self.metrics.iter();
         metrics.map(|metric| metric.source.clone()).collect()
     }
 
-    /// The manifest as the policy that copies Kubernetes; `notes` are those so far.
+    /// Converts the manifest to a policy that reproduces the behavior of Kubernetes. New notes are appended to `notes`.
+    ///
+    /// # Errors
+    ///
+    /// Fails if a metric, the behavior or the replica bounds cannot be expressed as a valid policy.
     pub fn import(&self, size: NodeSize, notes: Vec<Note>) -> Result<Imported, CloudError> {
         import::policy(self, size, notes)
     }
 
-    /// The manifest as YAML, with `notes` as comments above it.
+    /// Serializes the manifest as YAML, with `notes` as comments above it.
     pub fn to_yaml(&self, notes: &[Note]) -> String {
         write::manifest(self, notes)
     }
@@ -93,12 +108,12 @@ fn candidates(text: &str) -> Result<(Vec<Candidate>, Vec<Note>), CloudError> {
     Ok((candidates, notes))
 }
 
-/// What a node has: what a pod requests, where one pod is one node.
+/// The CPU and memory of one node, equal to a pod's resource requests. One pod counts as one node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct NodeSize {
-    /// Cores.
+    /// The node's CPU, in cores.
     pub cpu: Quantity,
-    /// Bytes.
+    /// The node's memory, in bytes.
     pub memory: Quantity,
 }
 
@@ -136,39 +151,47 @@ impl NodeSize {
     }
 }
 
-/// A manifest as a policy.
+/// The policy settings imported from a Kubernetes manifest.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Imported {
-    /// What is wanted.
+    /// The scaling strategy that the manifest describes.
     pub hpa: Hpa,
-    /// `minReplicas` and `maxReplicas`.
+    /// The fleet size bounds, from `minReplicas` and `maxReplicas`.
     pub bounds: Bounds,
-    /// Whose it is and what it scales, for the way back.
+    /// The autoscaler's name and its scale target, for exporting it again.
     pub identity: Identity,
-    /// What of the file is not in the policy, or only in a similar way.
+    /// The file's settings that the policy omits or only approximates.
     pub notes: Vec<Note>,
 }
 
-/// Reads a manifest as the policy that copies Kubernetes.
+/// Parses a manifest and converts it to a policy that reproduces the behavior of Kubernetes.
+///
+/// # Errors
+///
+/// Fails if [`Manifest::parse`] or [`Manifest::import`] fails.
 pub fn import(text: &str, size: NodeSize) -> Result<Imported, CloudError> {
     let (manifest, notes) = Manifest::parse(text)?;
     manifest.import(size, notes)
 }
 
 impl Imported {
-    /// The policy, with no guards but the bounds.
+    /// Builds the policy, with the bounds as its only guard.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the strategy needs at least one node and the bounds allow an empty fleet.
     pub fn policy(&self) -> Result<Policy, PolicyError> {
         Policy::new(Strategy::Hpa(self.hpa.clone()), Guards::within(self.bounds))
     }
 }
 
-/// Writes `policy` as a manifest for what `identity` names. The notes are in it as comments, too.
+/// Exports `policy` as a manifest for the autoscaler `identity`. The manifest also contains the notes, as comments.
 pub fn export(policy: &Policy, identity: Identity, size: NodeSize) -> Exported {
     written(manifest(policy, identity, size))
 }
 
-/// Writes `policy`, which was read from a manifest, as one again: metrics come from the objects and containers
-/// of `sources`, which has those of the manifest in their order.
+/// Exports an imported `policy` as a manifest again, keeping the objects and containers of its metrics. `sources` lists
+/// the original manifest's metric sources in order.
 pub fn export_back(
     policy: &Policy,
     identity: Identity,

@@ -30,7 +30,7 @@ const UNSUPPORTED: [(&str, &str, &str); 4] = [
     ("ScaledJob", "a KEDA ScaledJob", "hpa"),
 ];
 
-/// Whether the text looks like a policy file or a manifest, as opposed to a load trace.
+/// Returns whether the text looks like a policy file or a manifest, as opposed to a load trace.
 ///
 /// Only the first mebibyte is examined.
 pub fn is_policy(text: &str) -> bool {
@@ -52,7 +52,7 @@ pub fn is_policy(text: &str) -> bool {
     !is_log && fields.any(|name| body.split('"').nth(1) == Some(name))
 }
 
-/// Whether a text that configures an autoscaler is a manifest, as opposed to a Quorate policy file.
+/// Returns whether a text that configures an autoscaler is a manifest, as opposed to a Quorate policy file.
 pub fn is_manifest(text: &str) -> bool {
     json_body(trimmed(text)).is_none_or(|body| {
         MANIFEST_FIELDS

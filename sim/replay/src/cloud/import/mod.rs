@@ -22,7 +22,7 @@ use super::{CloudError, Note, Place};
 /// The note on a setting that a policy cannot express.
 const IGNORED: &str = "ignored: a policy has no equivalent";
 
-/// An autoscaler that was read from a file.
+/// An autoscaler imported from a configuration file.
 #[derive(Clone, Debug, PartialEq)]
 #[non_exhaustive]
 pub struct Found {
@@ -39,6 +39,10 @@ pub struct Found {
 }
 
 /// Reads the autoscaler called `name` from a manifest, or its only autoscaler.
+///
+/// # Errors
+///
+/// Fails if the text cannot be parsed, no single autoscaler can be selected, or the autoscaler's settings are invalid.
 ///
 /// # Examples
 ///
@@ -58,7 +62,11 @@ pub fn read(text: &str, name: Option<&str>, size: NodeSize) -> Result<Found, Clo
     found.map_err(|error| detect::blame_template(text, error))
 }
 
-/// The names of the autoscalers in a manifest, as [`read`] accepts them.
+/// Returns the names of the autoscalers in a manifest, as [`read`] accepts them.
+///
+/// # Errors
+///
+/// Fails if the text cannot be parsed or contains no autoscaler.
 pub fn names(text: &str) -> Result<Vec<String>, CloudError> {
     Ok(choose::names(&File::parse(text)?.candidates))
 }
@@ -66,6 +74,10 @@ pub fn names(text: &str) -> Result<Vec<String>, CloudError> {
 /// Reads a policy file, or every autoscaler in a manifest. Returns `None` if the text is neither.
 ///
 /// If only some autoscalers are invalid, their errors become notes on the first valid one.
+///
+/// # Errors
+///
+/// Returns `Some(Err(_))` if the text looks like a policy file or a manifest, but holds no valid autoscaler.
 pub fn recognize(text: &str, size: NodeSize) -> Option<Result<Vec<Found>, CloudError>> {
     is_policy(text).then(|| {
         if is_manifest(text) {

@@ -19,7 +19,7 @@ pub(super) use writer::Writer;
 
 use std::fmt;
 
-/// A place in a file. Lines and columns count from 1.
+/// A position in a file. Lines and columns count from 1.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Place {
     /// The line.
@@ -198,25 +198,25 @@ impl Value {
     }
 }
 
-/// Why a text is not YAML that is read here.
+/// The reason why a YAML document was rejected.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum YamlFault {
-    /// The parser's own words.
+    /// A syntax error, with the parser's message.
     #[error("{0}")]
     Syntax(String),
-    /// More than a mebibyte.
+    /// The document is larger than one mebibyte.
     #[error("the file is larger than 1 MiB")]
     TooLong,
-    /// Values within each other more than 64 deep.
+    /// Values are nested more than 64 levels deep.
     #[error("values are nested more than 64 levels deep")]
     TooDeep,
-    /// More than 20,000 values, those counted that aliases repeat.
+    /// The document has more than 20,000 values, counting those that aliases repeat.
     #[error("the file has more than 20000 values after expanding aliases")]
     TooMany,
-    /// The name of a field is a list or a mapping.
+    /// A mapping key is a list or a mapping.
     #[error("a field name must be a string")]
     NameNotText,
-    /// The same name twice in one mapping.
+    /// A mapping has the same key twice.
     #[error("the field `{0}` appears twice")]
     Twice(String),
 }

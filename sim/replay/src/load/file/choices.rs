@@ -6,23 +6,23 @@ use quorate_base::Micros;
 
 use crate::load::trace::{BadRows, Combine, Limits, ReadOptions, SeriesChoice, TraceError};
 
-/// How a file is read. Whatever is left out is found in the file, or asked for by a [`Question`].
+/// Options for reading a load file. Omitted options are detected from the file, or requested by a [`Question`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Choices {
-    /// How much the file may hold.
+    /// The limits on the file's size.
     pub limits: Limits,
-    /// What happens at a bad row.
+    /// Whether an invalid row is an error or is skipped.
     pub bad_rows: BadRows,
     /// The column with the load: its name, or its number from 1 on.
     pub column: Option<String>,
-    /// What the numbers are.
+    /// Whether the values are counts, rates, running totals or single requests.
     pub numbers: Option<Meaning>,
     /// Which of several series are read, and whether they are added.
     pub series: SeriesChoice,
-    /// How dates such as `05/06/2025` are written.
+    /// The order of day, month and year in dates such as `05/06/2025`.
     pub dates: Option<DateOrder>,
-    /// What stands before the decimals of `1.234` or `1,234`.
+    /// The decimal separator in numbers such as `1.234` or `1,234`.
     pub decimal: Option<DecimalSign>,
     /// The unit of times that are plain numbers.
     pub times: Option<TimeUnit>,
@@ -69,7 +69,7 @@ impl From<&ReadOptions> for Choices {
 }
 
 impl Choices {
-    /// These, and one more.
+    /// Returns these options with `choice` applied.
     #[must_use]
     pub fn with(mut self, choice: Choice) -> Self {
         match choice {
@@ -85,15 +85,15 @@ impl Choices {
     }
 }
 
-/// What the numbers of a file are.
+/// The meaning of the values in a load file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Meaning {
-    /// What came in during one step.
+    /// Each value is the number of requests in one time step.
     Counts,
-    /// What came in per second.
+    /// Each value is a rate in requests per second.
     Rates,
-    /// What had come in since some time in the past: the load is what is added from row to row.
+    /// Each value is a running total, so the load is the increase from row to row.
     Increases,
     /// Each row is one request, whatever its numbers are.
     Events,
@@ -108,15 +108,15 @@ impl From<crate::load::Numbers> for Meaning {
     }
 }
 
-/// How a date is written that has numbers only, and its year not in four digits at the beginning.
+/// The order of day, month and year in a numeric date that does not begin with a four-digit year.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum DateOrder {
-    /// `31/12/2025`
+    /// Day, month, year, as in `31/12/2025`.
     DayFirst,
-    /// `12/31/2025`
+    /// Month, day, year, as in `12/31/2025`.
     MonthFirst,
-    /// `25/12/31`
+    /// Year, month, day, as in `25/12/31`.
     YearFirst,
 }
 
@@ -124,13 +124,13 @@ impl DateOrder {
     pub(super) const ALL: [Self; 3] = [Self::DayFirst, Self::MonthFirst, Self::YearFirst];
 }
 
-/// What stands before the decimals of a number.
+/// The decimal separator of the numbers in a file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum DecimalSign {
-    /// `1,234.5`
+    /// A decimal point, as in `1,234.5`.
     Point,
-    /// `1.234,5`
+    /// A decimal comma, as in `1.234,5`.
     Comma,
 }
 
@@ -187,26 +187,26 @@ impl TimeUnit {
     }
 }
 
-/// One thing that is said about a file. Its text is the option of the command line.
+/// One option for reading a load file. It displays as the corresponding command-line option.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Choice {
     /// The load is in this column.
     Column(String),
-    /// The series has this label.
+    /// Selects the series that have this label.
     Series {
         /// The name of the label.
         label: String,
-        /// Its value.
+        /// The value of the label.
         value: String,
     },
     /// The series are added.
     Sum,
-    /// Dates are written so.
+    /// Dates have this order of day, month and year.
     Dates(DateOrder),
-    /// Decimals are written so.
+    /// Numbers have this decimal separator.
     Decimal(DecimalSign),
-    /// The numbers are these.
+    /// The values have this meaning.
     Numbers(Meaning),
     /// Times that are plain numbers have this unit.
     Times(TimeUnit),
@@ -244,12 +244,12 @@ fn quoted(word: &str) -> String {
     }
 }
 
-/// A choice, and what the file says by it.
+/// One way to resolve an ambiguity in a load file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Answer {
-    /// What to add to the [`Choices`].
+    /// The option to add to the [`Choices`].
     pub choice: Choice,
-    /// What it means: `5 June 2025`.
+    /// The interpretation that the option leads to, such as `5 June 2025`.
     pub means: String,
 }
 
@@ -262,12 +262,12 @@ impl Answer {
     }
 }
 
-/// The file can be read in more than one way.
+/// An ambiguity in a load file that the user must resolve.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Question {
-    /// What is open, in a sentence.
+    /// A one-sentence description of the ambiguity.
     pub what: String,
-    /// What would settle it; never empty.
+    /// The options that would resolve the ambiguity; never empty.
     pub answers: Vec<Answer>,
 }
 
@@ -281,15 +281,15 @@ impl fmt::Display for Question {
     }
 }
 
-/// Why a file is not read as a load.
+/// The reason why a file cannot be opened as a load trace.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum OpenError {
-    /// It is broken, or none.
+    /// The file is malformed, or is not a load trace.
     Refused(TraceError),
-    /// It can be read in more than one way.
+    /// The file can be interpreted in more than one way.
     Unclear(Question),
-    /// The system does not hand it over.
+    /// Reading the file failed with an I/O error.
     Unreadable(String),
 }
 

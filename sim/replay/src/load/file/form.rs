@@ -8,23 +8,23 @@ use quorate_base::Micros;
 use super::choices::Meaning;
 use crate::load::trace::Clock;
 
-/// What was taken for the times of a file, and what for its load.
+/// The detected layout of a load file: where its times and values are, and what the values mean.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Form {
-    /// Where the times stand: ``column `time` ``.
+    /// A description of where the times are, such as ``column `time` ``.
     pub times: String,
-    /// Where the load stands: ``column `requests` ``.
+    /// A description of where the load is, such as ``column `requests` ``.
     pub load: String,
-    /// What the numbers are.
+    /// The meaning of the file's values.
     pub numbers: Meaning,
-    /// If they are rates: for how many seconds.
+    /// For rates, the number of seconds that each value refers to.
     pub seconds: u64,
-    /// The most common distance between two rows.
+    /// The most common time between two rows.
     pub step: Micros,
     /// How many rows there are.
     pub rows: usize,
-    /// The time of the first.
+    /// The time of the first row.
     pub start: DateTime,
     /// The time zone of the times: `UTC`, or `none` if the file does not say it.
     pub zone: &'static str,

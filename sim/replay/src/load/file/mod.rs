@@ -60,17 +60,17 @@ use writing::Writing;
 
 use super::trace::{Content, LineHash, ReadReport, Trace, TraceError};
 
-/// A trace, how its file was read, and what was met on the way.
+/// A trace read from a file, with the detected layout and any warnings.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Opened {
-    /// What the file holds.
+    /// The trace that was read.
     pub trace: Trace,
-    /// What was left out.
+    /// The report on skipped and repeated rows.
     pub report: ReadReport,
-    /// What was taken for the times and for the load.
+    /// The detected layout of the file.
     pub form: Form,
-    /// What a reader of the results should know, in sentences.
+    /// Warnings for the user about how the file was read, as sentences.
     pub notes: Vec<String>,
 }
 
@@ -144,11 +144,22 @@ impl Found {
 }
 
 impl Trace {
-    /// Reads a file that people call `name`, and tells `progress` how many bytes are done.
+    /// Reads a load trace in any supported format. `name` is its display name, and `progress` receives the number of
+    /// bytes read.
     ///
-    /// Tables, with any separator, decimal sign and way to write times; answers in JSON of Prometheus, Grafana,
-    /// CloudWatch, Datadog, Azure Monitor, Google Cloud Monitoring, `InfluxDB`, Elasticsearch and Graphite; JSON
-    /// objects, one a line; results of k6, Locust and `JMeter`; any log with a timestamp on each line.
+    /// The supported formats are:
+    ///
+    /// - tables with any delimiter, decimal separator and time format,
+    /// - JSON responses of Prometheus, Grafana, CloudWatch, Datadog, Azure Monitor, Google Cloud Monitoring,
+    ///   `InfluxDB`, Elasticsearch and Graphite,
+    /// - JSON objects, one per line,
+    /// - results of k6, Locust and `JMeter`,
+    /// - any log with a timestamp on each line.
+    ///
+    /// # Errors
+    ///
+    /// Fails if `source` cannot be read, is not a valid trace within the limits, or has an ambiguity that `choices`
+    /// does not resolve.
     pub fn open(
         name: &str,
         source: impl Read + Seek,

@@ -27,8 +27,12 @@ impl Encoding {
     }
 }
 
-/// The text of a small file, such as a manifest or a policy: UTF-8 or, as PowerShell writes it, UTF-16;
-/// without its mark.
+/// Decodes a small text file, such as a manifest or a policy, and removes its byte order mark. The file may be UTF-8,
+/// or UTF-16 as PowerShell writes it.
+///
+/// # Errors
+///
+/// Fails if the bytes are not valid text in the detected encoding.
 pub fn decoded(bytes: &[u8]) -> Result<String, Utf8Error> {
     match Encoding::of(bytes) {
         Encoding::Bytes { mark } => str::from_utf8(&bytes[mark..]).map(str::to_owned),

@@ -13,7 +13,7 @@ use super::{Instant, MAX_COUNT_MILLI, Row, Trace, TraceHash, distances, most_com
 const WHOLE: u64 = 1_000;
 
 impl Trace {
-    /// All of it but its name. The bytes have no checksum, and compress well.
+    /// Encodes the trace, without its name, in a binary format. The bytes have no checksum, and compress well.
     pub fn encode(&self) -> Vec<u8> {
         let counts = self.rows.iter().map(|row| row.count_milli);
         let is_whole = counts.clone().all(|count| count.is_multiple_of(WHOLE));
@@ -34,7 +34,12 @@ impl Trace {
         bytes
     }
 
-    /// Reads what [`encode`](Self::encode) wrote. The hash is that of the file, and cannot be checked without it.
+    /// Decodes a trace that [`encode`](Self::encode) wrote. The stored hash belongs to the original file, and cannot be
+    /// verified without it.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the bytes are truncated or malformed, or hold fewer than two rows or an invalid time or count.
     pub fn decode(name: &str, bytes: &[u8]) -> Result<Self, DecodeError> {
         let mut reader = Reader::new(bytes);
         let hash = TraceHash(reader.varint()?);

@@ -4,32 +4,32 @@ use std::fmt;
 
 use jiff::civil::DateTime;
 
-/// Why a file is not a trace. Lines count from 1, as an editor shows them.
+/// The reason why a file is not a valid load trace. Lines count from 1.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum TraceError {
     /// The file is larger than the limit.
     #[error("the file has {bytes} bytes, the limit is {limit}")]
     TooManyBytes {
-        /// How large it is.
+        /// The file's size in bytes.
         bytes: usize,
-        /// How large it may be.
+        /// The maximum size in bytes.
         limit: usize,
     },
     /// There are more rows than the limit.
     #[error("line {line}: more than {limit} rows")]
     TooManyRows {
-        /// The line of the first row too many.
+        /// The line of the first row beyond the limit.
         line: u64,
-        /// How many there may be.
+        /// The maximum number of rows.
         limit: usize,
     },
-    /// Two rows are needed to know the time step.
+    /// The file has fewer than the two rows needed to determine the time step.
     #[error("a trace needs at least two rows, the file has {rows}")]
     TooFewRows {
-        /// How many there are.
+        /// The number of rows in the file.
         rows: usize,
     },
-    /// A time and a number are needed, and there is one column only.
+    /// The file has only one column, but needs a time and a value.
     #[error("line {line}: a trace needs a time and a number, separated by a comma")]
     OneColumn {
         /// The first line.
@@ -38,22 +38,22 @@ pub enum TraceError {
     /// A row has more or fewer fields than the first line.
     #[error("line {line}: expected {expected} fields as on the first line, found {found}")]
     Ragged {
-        /// Which line.
+        /// The line of the error.
         line: u64,
         /// How many fields the first line has.
         expected: usize,
-        /// How many this one has.
+        /// The number of fields in this row.
         found: usize,
     },
-    /// The text is not JSON, or not the answer to a range query.
+    /// The text is not JSON, or not the response to a range query.
     #[error("line {line}: {what}")]
     Json {
-        /// Which line.
+        /// The line of the error.
         line: u64,
-        /// What is wrong.
+        /// A description of the error.
         what: String,
     },
-    /// Prometheus answered that the query failed.
+    /// The Prometheus response reports that the query failed.
     #[error("the Prometheus query failed: {0}")]
     QueryFailed(String),
     /// No series has the labels that were asked for.
@@ -62,36 +62,36 @@ pub enum TraceError {
         /// How many series there are.
         series: usize,
     },
-    /// Several series have them, and they are not to be added.
+    /// Several series match the requested labels, and summing them was not requested.
     #[error(
         "{series} series match; select one by label or sum them: {}{}",
         .first.join(" "),
         if *.series > .first.len() { " …" } else { "" }
     )]
     SeveralSeries {
-        /// How many have them.
+        /// The number of matching series.
         series: usize,
-        /// The first ten.
+        /// The first ten matching series.
         first: Vec<String>,
     },
-    /// A sample of a series is wrong.
+    /// A sample of a series is invalid.
     #[error("line {line}, series {series}: {fault}")]
     Sample {
-        /// Which line.
+        /// The line of the error.
         line: u64,
-        /// Which series.
+        /// The series that contains the sample.
         series: String,
-        /// What is wrong.
+        /// The reason why the sample is invalid.
         fault: FieldFault,
     },
-    /// A field is wrong.
+    /// A field is invalid.
     #[error("line {line}, {column}: {fault}")]
     Field {
-        /// Which line.
+        /// The line of the error.
         line: u64,
-        /// Which column.
+        /// The column of the invalid field.
         column: Column,
-        /// What is wrong.
+        /// The reason why the field is invalid.
         fault: FieldFault,
     },
 }
@@ -118,13 +118,13 @@ impl TraceError {
 /// A column of the file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Column {
-    /// Counted from 1.
+    /// The column's number, counted from 1.
     pub number: usize,
-    /// Its name, if the file has a header.
+    /// The column's name, if the file has a header.
     pub name: Option<String>,
 }
 
-/// What is wrong with a field. Texts are cut after 40 characters.
+/// The reason why a field of a trace file is invalid. Quoted text is truncated to 40 characters.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum FieldFault {
     /// The bytes are not UTF-8.
@@ -133,10 +133,10 @@ pub enum FieldFault {
     /// The text is not a time.
     #[error("`{0}` is not a time (YYYY-MM-DD hh:mm:ss, ISO 8601, or seconds since 1970)")]
     NotATime(String),
-    /// The time is written in another way than that of the first row.
+    /// The time has a different format from that of the first row.
     #[error("`{0}` uses a different time format than the first row")]
     OtherClock(String),
-    /// The time is not later than that of the row before, and it is no exact repeat.
+    /// The time is not later than the previous row's, and the row is not an exact duplicate.
     #[error("{time} is not later than {previous} in the previous row")]
     NotLater {
         /// The time of this row.
@@ -153,7 +153,7 @@ pub enum FieldFault {
     /// The number is negative.
     #[error("`{0}` is negative")]
     Negative(String),
-    /// The number is beyond 10^12.
+    /// The number is greater than 10^12.
     #[error("`{0}` is larger than 10^12")]
     TooLarge(String),
 }

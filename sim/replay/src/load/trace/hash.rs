@@ -46,7 +46,7 @@ impl TryFrom<String> for TraceHash {
     }
 }
 
-/// A hash that is not 16 hexadecimal digits.
+/// The error for a trace hash that is not 16 hexadecimal digits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("the hash of a trace is 16 hexadecimal digits")]
 pub struct TraceHashError;

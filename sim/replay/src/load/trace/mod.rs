@@ -47,29 +47,42 @@ use super::{Choices, OpenError};
 /// WebAssembly module has its code once.
 pub(super) type Sums = BTreeMap<i64, u64>;
 
-/// Where the distance between two rows is not the step.
+/// Statistics on the irregular time steps of a trace.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Gaps {
-    /// Places where the next row comes later than one step.
+    /// The number of gaps, where the next row comes more than one step later.
     pub count: u64,
-    /// Rows that would fit into those places.
+    /// The number of rows that would fit into the gaps.
     pub missing_rows: u64,
-    /// The longest distance between two rows, if there is a gap.
+    /// The longest time between two rows, if there is a gap.
     pub longest: Micros,
-    /// Rows that come sooner than one step after the row before. They count as a full step.
+    /// The number of rows that come less than one step after the previous row. Each counts as a full step.
     pub early_rows: u64,
 }
 
-/// A trace, and what was met while it was read.
+/// A parsed trace, with a report on the rows that were skipped.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Reading {
-    /// What the file holds.
+    /// The trace that was read.
     pub trace: Trace,
-    /// What was left out.
+    /// The report on skipped and repeated rows.
     pub report: ReadReport,
 }
 
-/// A recorded load.
+/// A recorded load: request counts over time.
+///
+/// # Examples
+///
+/// ```
+/// use quorate::Micros;
+/// use quorate_replay::load::Trace;
+///
+/// let csv = b"period,count\n2026-01-01 00:00:00,60\n2026-01-01 00:01:00,600\n";
+/// let trace = Trace::parse("two minutes", csv)?;
+/// assert_eq!(trace.step(), Micros::from_secs(60));
+/// assert_eq!(trace.peak_milli(), 600_000);
+/// # Ok::<(), quorate_replay::load::TraceError>(())
+/// ```
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Trace {
     name: String,
@@ -85,14 +98,23 @@ pub struct Trace {
 }
 
 impl Trace {
-    /// Reads a file: `bytes` is its content, `name` what people call it; see [`Trace::open`] for what it may
-    /// be. Where that asks which of several columns is the load, this takes the one named `count`, `value` or
-    /// `requests`, or the first with numbers.
+    /// Parses a trace from a file's content. `name` is its display name.
+    ///
+    /// [`Trace::open`] lists the formats. If several columns could be the load, this takes the one named `count`,
+    /// `value` or `requests`, or else the first numeric one.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the content is not a valid trace, is ambiguous, or exceeds the default limits.
     pub fn parse(name: &str, bytes: &[u8]) -> Result<Self, TraceError> {
         Self::read(name, bytes, &ReadOptions::default()).map(|reading| reading.trace)
     }
 
-    /// [`Trace::parse`] with limits other than the default ones.
+    /// Parses a trace like [`Trace::parse`], with custom size limits.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the content is not a valid trace, is ambiguous, or exceeds `limits`.
     pub fn parse_within(name: &str, bytes: &[u8], limits: Limits) -> Result<Self, TraceError> {
         let options = ReadOptions {
             limits,
@@ -101,7 +123,11 @@ impl Trace {
         Self::read(name, bytes, &options).map(|reading| reading.trace)
     }
 
-    /// [`Trace::parse`] as `options` say: past bad rows, one series of several, their sum.
+    /// Parses a trace like [`Trace::parse`], with options to skip invalid rows and to select or sum series.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the content is not a valid trace under `options`, is ambiguous, or exceeds the limits.
     pub fn read(name: &str, bytes: &[u8], options: &ReadOptions) -> Result<Reading, TraceError> {
         let opened = Self::open(
             name,
@@ -167,70 +193,68 @@ impl Trace {
         }
     }
 
-    /// What people call the file.
+    /// Returns the trace's display name.
     pub fn name(&self) -> &str {
         &self.name
     }
 
-    /// The rows, in order; at least two.
+    /// Returns the rows in chronological order. There are at least two.
     pub fn rows(&self) -> &[Row] {
         &self.rows
     }
 
-    /// The most common distance between two rows; the shorter one if two are equally common.
+    /// Returns the most common time between two rows, or the shorter one in a tie.
     pub fn step(&self) -> Micros {
         self.step
     }
 
-    /// The date and time of the first row. In UTC where the file says what that is, otherwise in
-    /// whatever the file means.
+    /// Returns the date and time of the first row: in UTC if the file specifies a time zone, and otherwise as written.
     pub fn start(&self) -> DateTime {
         self.start.date_time()
     }
 
-    /// The date and time at `offset`; the last moment of the calendar if it lies beyond.
+    /// Returns the date and time at `offset` after the first row, saturating at the end of the calendar.
     pub fn date_time(&self, offset: Micros) -> DateTime {
         self.start.later(offset).date_time()
     }
 
-    /// How far after the first row `date_time` is. `None` before the first and after the last.
+    /// Returns the time from the first row to `date_time`, or `None` if that is before the first row or after the last.
     pub fn offset(&self, date_time: DateTime) -> Option<Micros> {
         let offset = Instant::of(date_time)?.since(self.start)?;
         (offset <= self.last().offset).then_some(offset)
     }
 
-    /// The last row.
+    /// Returns the last row.
     pub fn last(&self) -> Row {
         *self.rows.last().expect("a trace has at least two rows")
     }
 
-    /// How long the trace lasts: its last row lasts one step.
+    /// Returns the duration of the trace, counting one step for the last row.
     pub fn duration(&self) -> Micros {
         self.last().offset + self.step
     }
 
-    /// The largest count, in thousandths of a request per step.
+    /// Returns the largest count, in thousandths of a request per step.
     pub fn peak_milli(&self) -> u64 {
         self.peak_milli
     }
 
-    /// The sum of all counts, in thousandths of a request.
+    /// Returns the sum of all counts, in thousandths of a request.
     pub fn total_milli(&self) -> u128 {
         self.total_milli
     }
 
-    /// Where rows are missing.
+    /// Returns statistics on missing and early rows.
     pub fn gaps(&self) -> Gaps {
         self.gaps
     }
 
-    /// The hash of the content.
+    /// Returns the hash of the content.
     pub fn hash(&self) -> TraceHash {
         self.hash
     }
 
-    /// Milli-requests per second at `offset`: those of the last row that began by then.
-    /// O(log rows).
+    /// Returns the rate of the last row that began by `offset`, in thousandths of a request per second. O(log rows).
     pub fn rate_at(&self, offset: Micros) -> u64 {
         let begun = self.rows.partition_point(|row| row.offset <= offset);
         // The first row begins at zero, so at least one has begun.

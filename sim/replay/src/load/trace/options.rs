@@ -18,44 +18,44 @@ use std::fmt::Write as _;
 
 use super::error::TraceError;
 
-/// How a file is read.
+/// Options for [`Trace::read`](super::Trace::read).
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ReadOptions {
-    /// How much the file may hold.
+    /// The limits on the file's size.
     pub limits: Limits,
-    /// What happens at a bad row.
+    /// Whether an invalid row is an error or is skipped.
     pub bad_rows: BadRows,
-    /// What the numbers are; `None`: counts in CSV, rates in Prometheus JSON.
+    /// Whether the values are counts or rates. `None` means counts in CSV, and rates in Prometheus JSON.
     pub numbers: Option<Numbers>,
     /// Which of several series are read. CSV has one.
     pub series: SeriesChoice,
 }
 
-/// What happens at a bad row.
+/// The handling of invalid rows in a trace file.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum BadRows {
-    /// The file is refused.
+    /// An invalid row makes the whole file an error.
     #[default]
     Refuse,
-    /// The row is left out and reported.
+    /// An invalid row is skipped and reported.
     Skip,
 }
 
-/// What the numbers of a file are.
+/// Whether the values in a trace file are counts or rates.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Numbers {
-    /// What came in during one step.
+    /// Each value is the number of requests in one time step.
     Counts,
-    /// What came in per second. Times the step, rounded half up, that is a count.
+    /// Each value is a rate in requests per second. It is multiplied by the step and rounded half up to give a count.
     Rates,
 }
 
-/// Which series of a Prometheus answer are read.
+/// The selection of series to read from a Prometheus response.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SeriesChoice {
     /// Names and values of labels that a series must have.
     pub labels: Vec<(String, String)>,
-    /// What is done with those that have them.
+    /// The handling of several matching series.
     pub combine: Combine,
 }
 
@@ -73,31 +73,31 @@ impl SeriesChoice {
     }
 }
 
-/// What is done with several series.
+/// The handling of several series that match a selection.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Combine {
-    /// There must be exactly one.
+    /// Exactly one series must match.
     #[default]
     Single,
-    /// They are added, time by time. As in Prometheus, a series without a sample at a time adds
-    /// nothing to it; such times are counted.
+    /// The matching series are summed at each timestamp. As in Prometheus, a series without a sample at a timestamp
+    /// adds nothing; such timestamps are counted in the report.
     Sum,
 }
 
-/// What was met while a file was read.
+/// A report on the skipped rows, duplicates and missing samples of a trace file.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ReadReport {
-    /// Bad rows that were left out.
+    /// The number of invalid rows that were skipped.
     pub skipped: u64,
-    /// The first of them, at most [`MAX_REPORTED`].
+    /// The errors of the first skipped rows, at most [`MAX_REPORTED`].
     pub first_skipped: Vec<TraceError>,
-    /// Rows that repeat the one before.
+    /// The number of rows that duplicate the previous row.
     pub repeats: u64,
-    /// Samples that are not a number.
+    /// The number of samples whose value is not a number.
     pub absent: u64,
     /// The series that were read, as Prometheus writes them; none for CSV.
     pub series: Vec<String>,
-    /// Times at which not all of these have a sample.
+    /// The number of timestamps at which some of the selected series have no sample.
     pub partial: u64,
 }
 
@@ -119,12 +119,12 @@ impl ReadReport {
     }
 }
 
-/// How much a file may hold. The rows of a trace stay in memory, 16 bytes each.
+/// Limits on the size of a trace file. The rows of a trace stay in memory, 16 bytes each.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Limits {
-    /// The largest file.
+    /// The maximum file size, in bytes.
     pub bytes: usize,
-    /// The most rows.
+    /// The maximum number of rows.
     pub rows: usize,
 }
 

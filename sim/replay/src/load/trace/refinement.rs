@@ -9,68 +9,67 @@
 
 use quorate_base::Micros;
 
-/// How a trace is cut into ticks.
+/// Options for resampling a trace into ticks.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Refinement {
-    /// The length of a tick; `None`: the step of the trace. A longer one must be a whole number of
-    /// steps, which are added up, and a rest at the end is left out; a shorter one must go into a
-    /// step a whole number of times.
+    /// The length of a tick, or `None` for the trace's step. A longer tick must be a multiple of the step; its rows are
+    /// summed, and a remainder at the end is dropped. A shorter tick must divide the step.
     pub tick: Option<Micros>,
     /// How a row's count is spread over shorter ticks.
     pub within: Interpolation,
-    /// What is played where rows are missing.
+    /// The method for filling gaps in the trace.
     pub gaps: GapRule,
 }
 
 /// How a row's count is spread over the ticks of its step. Their sum is always the count.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Interpolation {
-    /// Not at all: shorter ticks are refused.
+    /// No interpolation: ticks shorter than the step are an error.
     #[default]
     None,
-    /// Evenly.
+    /// The count is spread evenly.
     Hold,
-    /// Along a line from the middle of the row before over its own to that of the row after,
-    /// scaled to the row's count.
+    /// The count follows a line through the midpoints of the previous, current and next rows, scaled to the row's
+    /// count.
     Linear,
-    /// Every request falls on a tick of its own choice, as if they came independently. Rows of more
-    /// than 2^20 requests are thrown in as many equal parcels.
+    /// Each request falls on a random tick, as if requests arrived independently. A row of more than 2^20 requests is
+    /// distributed as 2^20 equal batches.
     Poisson {
-        /// The seed of these choices.
+        /// The random seed.
         seed: u64,
     },
 }
 
-/// What is played where rows are missing.
+/// The method for filling gaps where a trace has no rows.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum GapRule {
-    /// Nothing; the ticks before and after it follow each other.
+    /// The gap is skipped, so the ticks before and after it are adjacent.
     #[default]
     Skip,
-    /// The row before, once per missing row.
+    /// The previous row is repeated for each missing row.
     Hold,
-    /// A line from the row before to the row after.
+    /// The gap is interpolated linearly between the rows before and after it.
     Linear,
 }
 
-/// Why a trace cannot be cut so.
+/// The reason why a trace cannot be resampled into the requested ticks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum RefinementError {
-    /// Neither does the tick go into the step nor the step into the tick.
+    /// The tick is neither a multiple nor a divisor of the trace's step.
     #[error("the tick ({tick} s) must be a divisor or a multiple of the trace's step ({step} s)")]
     NoWholeNumber {
-        /// The tick that was asked for.
+        /// The requested tick length.
         tick: Micros,
         /// The step of the trace.
         step: Micros,
     },
-    /// The ticks are shorter than the step, and it was not said how the counts are spread.
+    /// The tick is shorter than the step, and no interpolation was chosen.
     #[error(
         "the tick ({tick} s) is shorter than the trace's step ({step} s); choose an \
          interpolation: hold, linear or poisson"
     )]
     NoInterpolation {
-        /// The tick that was asked for.
+        /// The requested tick length.
         tick: Micros,
         /// The step of the trace.
         step: Micros,
@@ -86,7 +85,7 @@ pub enum RefinementError {
     TooFewTicks(u64),
 }
 
-/// The most ticks in a step.
+/// The maximum number of ticks into which one step of a trace can be divided.
 pub const MAX_PARTS: u64 = 10_000;
-/// The most ticks of a trace: more than four years of seconds.
+/// The maximum number of ticks in a resampled trace: more than four years of seconds.
 pub const MAX_TICKS: u64 = 1 << 27;

@@ -186,6 +186,6 @@ pub(in crate::load) fn cut(text: &str) -> String {
 pub struct Row {
     /// The time since the first row.
     pub offset: Micros,
-    /// What came in during one step, in thousandths of a request.
+    /// The number of requests in one step, in thousandths of a request.
     pub count_milli: u64,
 }

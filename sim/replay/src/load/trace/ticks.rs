@@ -12,9 +12,14 @@ use super::spread::{Slope, spread, throw};
 use super::{Row, Trace};
 
 impl Trace {
-    /// The trace as counts per tick, in thousandths of a request, from its first row to its last.
+    /// Resamples the whole trace into counts per tick, in thousandths of a request.
     ///
-    /// An iterator, so that seconds of years need no memory; clone it to go twice.
+    /// The result is a lazy iterator, so even years of one-second ticks need no memory. Clone it to iterate twice.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the tick length does not fit the step, a shorter tick has no interpolation, or there would be too few
+    /// or too many ticks.
     pub fn ticks(&self, refinement: Refinement) -> Result<Ticks<'_>, RefinementError> {
         let step = self.step();
         let tick = refinement.tick.unwrap_or(step);
@@ -92,7 +97,7 @@ impl Cut {
     }
 }
 
-/// The counts of a trace, tick by tick.
+/// An iterator over a trace's load per tick, in thousandths of a request.
 #[derive(Clone, Debug)]
 pub struct Ticks<'a> {
     interval: Micros,
@@ -111,7 +116,7 @@ pub struct Ticks<'a> {
 }
 
 impl Ticks<'_> {
-    /// The length of a tick.
+    /// Returns the length of a tick.
     pub const fn interval(&self) -> Micros {
         self.interval
     }
