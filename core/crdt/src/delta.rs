@@ -1,4 +1,4 @@
-//! What replicas send each other.
+//! Deltas and full states: the updates that replicas send each other.
 
 use alloc::vec::Vec;
 
@@ -8,18 +8,18 @@ use super::{
 };
 use crate::Micros;
 
-/// A payload event that is live at the sender.
+/// An event in an update whose value is live at the sender: neither removed nor superseded.
 ///
 /// The characters of a document's text are one such event, with the lowest of their dots and an opaque payload.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LiveEvent {
-    /// Its name.
+    /// The event's ID.
     pub dot: Dot,
-    /// When it was made, at its replica.
+    /// The time at which the event was made, by its author's clock.
     pub at: Micros,
-    /// Where it belongs.
+    /// The path at which the value is stored.
     pub path: Path,
-    /// What it carries.
+    /// The encoded value.
     pub payload: Payload,
 }
 
@@ -45,133 +45,132 @@ impl<'a> From<&'a LiveEvent> for Live<'a> {
     }
 }
 
-/// Everything the sender knows beyond `since`, up to `upto`.
+/// An incremental update: the sender's events after version `since`, up to version `upto`.
 ///
-/// The context it carries is the interval `(since, upto]` of every replica, which is only honest
-/// because the sender has no gaps. A receiver that lacks part of `since` must refuse it: a dot
-/// that is in the interval and not listed is dead, and its killer may lie in `since`.
+/// The delta covers the interval `(since, upto]` of every replica, which is valid because the sender has no gaps. A
+/// receiver that lacks part of `since` must reject the delta: an unlisted dot in the interval counts as removed, and
+/// the event that removed it may lie in `since`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Delta {
-    /// Who made it.
+    /// The replica that created the delta.
     pub sender: ReplicaId,
-    /// The membership table it was made under.
+    /// The membership epoch in which the delta was created.
     pub epoch: Epoch,
-    /// What it builds on.
+    /// The version that the receiver must already have.
     pub since: VersionVector,
-    /// What the receiver will have seen afterwards, at least.
+    /// The version that the receiver has, at least, after applying the delta.
     pub upto: VersionVector,
-    /// Events in the interval that are live; sorted by dot.
+    /// The live events between `since` and `upto`, sorted by dot.
     pub live: Vec<LiveEvent>,
-    /// Records of the events in the interval that killed something; sorted by dot.
+    /// The tombstones of the events between `since` and `upto`, sorted by dot.
     pub records: Vec<Record>,
 }
 
-/// The whole state of the sender, for a receiver that is below its floor.
+/// The whole state of a replica, sent to a receiver that is behind the sender's pruning horizon.
 ///
-/// It is joined, never put in place of what the receiver has.
+/// The receiver merges it with its own state. It never replaces that state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FullState {
-    /// Who made it.
+    /// The replica that sent the state.
     pub sender: ReplicaId,
-    /// The membership table it was made under.
+    /// The membership epoch in which the state was sent.
     pub epoch: Epoch,
-    /// What the sender has seen.
+    /// The version vector of the events that the sender has seen.
     pub context: VersionVector,
-    /// Everything live; sorted by dot.
+    /// All live events, sorted by dot.
     pub live: Vec<LiveEvent>,
-    /// Up to where the sender's journal is no longer complete.
+    /// The sender's pruning horizon: tombstones up to this version may have been pruned.
     pub floor: VersionVector,
-    /// The sender's journal; sorted by dot, everything above `floor`.
+    /// The sender's tombstones above `floor`, sorted by dot.
     pub records: Vec<Record>,
 }
 
-/// Why a delta or a full state was not applied. The state is unchanged.
+/// The reason why a delta or a full state was rejected. The state is unchanged.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ApplyError {
-    /// It builds on events that were not seen here. Ask again from `have`.
+    /// The delta depends on events that this replica has not seen. Request a new delta from `have`.
     #[error("the delta depends on {since}, but this replica has only {have}; sync again")]
     Gap {
-        /// What it builds on.
+        /// The version that the delta depends on.
         since: VersionVector,
-        /// What was seen here.
+        /// The version that this replica has.
         have: VersionVector,
     },
-    /// It was made under another membership table.
+    /// The update is from a different membership epoch.
     #[error("the message is from epoch {theirs}, but this replica is in epoch {ours}")]
     WrongEpoch {
-        /// The table it was made under.
+        /// The epoch of the update.
         theirs: Epoch,
-        /// The table in force here.
+        /// The epoch of this replica.
         ours: Epoch,
     },
     /// The sender is not active in the membership table.
     #[error("{sender} is not an active member in this epoch")]
     NotActive {
-        /// The sender.
+        /// The replica that sent the update.
         sender: ReplicaId,
     },
-    /// This replica was retired and waits to be readmitted. Until then it joins nothing.
+    /// This replica was retired from the cluster, and merges nothing until it is readmitted.
     #[error("this replica was retired in epoch {since}; readmit it first")]
     Joining {
-        /// The table that it found itself retired in.
+        /// The epoch in which this replica found that it was retired.
         since: Epoch,
     },
-    /// It claims events of this very replica that it never made: another program uses its id, or
-    /// its state was rolled back. Local events are refused from now on.
+    /// The update has events under this replica's ID that this replica never made.
+    ///
+    /// Another program uses the ID, or the state was rolled back. Local edits are rejected from now on.
     #[error(
         "the message has {claimed} events from {replica}, which made only {made}: its ID was \
          reused or its state was rolled back"
     )]
     OwnEventsAhead {
-        /// The replica.
+        /// This replica's ID.
         replica: ReplicaId,
-        /// How many of its events the message claims.
+        /// The number of this replica's events according to the update.
         claimed: u64,
-        /// How many it made.
+        /// The number of events that this replica made.
         made: u64,
     },
-    /// A listed event lies outside of what the message says it covers.
+    /// The update lists an event outside the version range that it claims to cover.
     #[error("{dot} is outside the message's version vector")]
     OutsideContext {
-        /// The event.
+        /// The ID of the event outside the range.
         dot: Dot,
     },
-    /// Counters start at one.
+    /// An event has the counter 0, although counters start at 1.
     #[error("{replica} has an event with counter 0")]
     ZeroCounter {
-        /// The replica it was claimed of.
+        /// The replica named in the event's dot.
         replica: ReplicaId,
     },
-    /// Events or records are not sorted by dot, or one is there twice.
+    /// Events or tombstones are not sorted by dot, or a dot is listed twice.
     #[error("{dot} is out of order or listed twice")]
     OutOfOrder {
-        /// The first that is not above the one before.
+        /// The first dot that is not greater than its predecessor.
         dot: Dot,
     },
-    /// A record that kills nothing.
+    /// A tombstone removes no events.
     #[error("the tombstone {dot} removes nothing")]
     EmptyRecord {
-        /// The record.
+        /// The ID of the empty tombstone.
         dot: Dot,
     },
-    /// `upto` does not contain `since`.
+    /// A delta's `upto` does not cover its `since`, or a full state's `context` does not cover its `floor`.
     #[error("the delta ends before it begins")]
     CrossedBounds,
-    /// It counts events of a replica that its table has no entry for: one that was closed, or that
-    /// was never admitted.
+    /// The update has events from a replica that was closed, or never admitted to the membership table.
     #[error("{replica} is unknown or closed in the membership table")]
     NotOpen {
-        /// The replica.
+        /// The closed or unknown replica.
         replica: ReplicaId,
     },
-    /// It lists an event as live that a record in it kills.
+    /// The update lists an event as live, and also has a tombstone that removes it.
     #[error("{dot} is listed as both live and removed")]
     KilledLive {
-        /// The event.
+        /// The ID of the event that is both live and removed.
         dot: Dot,
     },
-    /// It came to the wrong door: an event in it is none of the type's that should join it. A bare
-    /// store has no type and never says so.
+    /// The update has an event of a different CRDT type. An untyped `Store` never returns this error.
     #[error(transparent)]
     Foreign(#[from] ForeignEvent),
 }

@@ -1,4 +1,4 @@
-//! Names of replicas and of the events they make.
+//! The IDs of replicas and events.
 
 use core::fmt;
 
@@ -97,7 +97,7 @@ pub struct Dot {
 }
 
 impl Dot {
-    /// The `counter`-th event of `replica`.
+    /// Creates the ID of the `counter`-th event of `replica`.
     pub const fn new(replica: ReplicaId, counter: u64) -> Self {
         Self { replica, counter }
     }

@@ -1,4 +1,4 @@
-//! Events, and what is remembered of those that killed something.
+//! Events and their tombstones.
 
 use alloc::boxed::Box;
 use alloc::sync::Arc;
@@ -10,58 +10,56 @@ use super::encoding::sorted;
 use super::{Dot, Path};
 use crate::Micros;
 
-/// What a live dot carries, opaque to the store: nothing for a set element, a sum for a counter.
+/// The encoded value of an event, opaque to the store: empty for a set element, a sum for a counter.
 pub type Payload = Box<[u8]>;
 
-/// What a mutation does at a path.
+/// A write operation at a path of a store.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Write {
-    /// Leaves the payload live at the path, in place of everything live under it: an element
-    /// that is added, a register that is written.
+    /// Stores the payload at the path and supersedes all live events under it, as a set add or a register write does.
     Put(Payload),
-    /// Leaves the payload live at the path, beside what is there: an amount that a counter grows by.
+    /// Stores the payload at the path and keeps the existing events, as a counter increment does.
     Append(Payload),
-    /// Kills everything live under the path.
+    /// Removes all live events under the path.
     Remove,
 }
 
-/// One mutation, immutable once made.
+/// An immutable record of one edit to a store.
 ///
-/// An add has a payload and kills what was live under its path; a removal has none and kills at
-/// least one dot. A mutation that would do neither is no event and spends no dot.
+/// An add has a payload and supersedes the events that were live under its path. A removal has no payload and removes
+/// at least one dot. An edit that would do neither creates no event and uses no dot.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Event {
-    /// Its name.
+    /// The event's ID.
     pub dot: Dot,
-    /// Where it belongs. A removal covers everything under it.
+    /// The path that the event writes to. A removal covers everything under this path.
     pub path: Path,
-    /// What it leaves live; `None` for a removal.
+    /// The value that the event stores, or `None` for a removal.
     pub payload: Option<Payload>,
-    /// What was live under the path at its replica.
+    /// The IDs of the events that this event removes or supersedes.
     pub kills: Kills,
-    /// The time at its replica.
+    /// The time at which the event was made, by its author's clock.
     pub at: Micros,
 }
 
-/// What the journal keeps of an event that killed something: a removal, or an add that
-/// superseded an earlier one.
+/// A tombstone: the journal entry of an event that removed or superseded other events.
 ///
-/// Without the records of superseding adds a peer that had the earlier add and lacks the later
-/// one would keep it alive for ever.
+/// An add that supersedes an earlier add also leaves a tombstone. Otherwise a peer that has the earlier add and lacks
+/// the later one would keep the earlier add forever.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Record {
-    /// The event's name.
+    /// The ID of the event that left this tombstone.
     pub dot: Dot,
-    /// Its path.
+    /// The path of the event that left this tombstone.
     pub path: Path,
-    /// What it killed; never empty.
+    /// The IDs of the removed or superseded events. Never empty.
     pub kills: Kills,
-    /// The time at its replica.
+    /// The time at which the event was made, by its author's clock.
     pub at: Micros,
 }
 
 impl Event {
-    /// What the journal keeps of it; `None` if it killed nothing.
+    /// Returns the event's tombstone, or `None` if the event removed and superseded nothing.
     pub fn record(&self) -> Option<Record> {
         (!self.kills.is_empty()).then(|| Record {
             dot: self.dot,
@@ -72,10 +70,9 @@ impl Event {
     }
 }
 
-/// The dots that an event killed, sorted.
+/// The sorted IDs of the events that an event removed or superseded.
 ///
-/// Nearly every event kills one dot or none, so one is kept in place: a journal of a million
-/// removals is not a million little allocations.
+/// Nearly every event removes at most one dot, so a single dot is stored inline, without an allocation.
 #[derive(Clone, Default)]
 pub struct Kills(Inner);
 

@@ -1,15 +1,15 @@
-//! What is no event of the type that it was given to.
+//! The error for an event that does not match a CRDT type.
 
 use super::{Dot, Path};
 
-/// An event that is none of the type's, or that lies where only another replica writes.
+/// The error for an event that does not match the CRDT type, or is at a path that only another replica may write.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{dot} at `{path}` is not {expected}")]
 pub struct ForeignEvent {
-    /// The event.
+    /// The ID of the rejected event.
     pub dot: Dot,
-    /// Where it lies.
+    /// The path of the rejected event.
     pub path: Path,
-    /// What was expected there.
+    /// A description of the event that was expected at this path.
     pub expected: &'static str,
 }

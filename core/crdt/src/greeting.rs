@@ -1,20 +1,19 @@
-//! How two replicas notice that one id was used by two programs.
+//! Sync requests and responses, which also detect that two programs used one replica ID.
 //!
-//! A version vector says how many events of a replica were seen, not which. Two programs that go on
-//! from one saved state under one id make two events with one name: the vectors come out equal, and
-//! the contents stay different, without an error. So a [`Greeting`] has a hash of the content beside
-//! the vector, and an [`Answer`] says of which time the events are that its news follow on, as the
-//! entries of a Raft log come with the term of the one before.
+//! A version vector counts the events of a replica, but does not identify them. Two programs that continue from one
+//! saved state under one ID make different events with the same dot. Their vectors become equal while their contents
+//! stay different, without an error. A [`Greeting`] therefore carries a hash of the content, and an [`Answer`] carries
+//! the times of the events that its update follows, as Raft log entries come with the term of their predecessor.
 //!
-//! What is noticed when:
+//! When a difference in the live events is detected:
 //!
-//! - Equal vectors: every difference in what is live, at once.
-//! - The receiver has nothing that the sender lacks: the same, before anything is joined.
-//! - Each has something that the other lacks: the same, unless the receiver has removed or replaced
-//!   something that the sender still shows. Then it is the next exchange that tells.
+//! - The vectors are equal: at once.
+//! - The receiver has nothing that the sender lacks: before anything is merged.
+//! - Each has events that the other lacks: also before anything is merged, unless the receiver has removed or replaced
+//!   something that the sender still holds. Then the next exchange detects it.
 //!
-//! Not noticed are two events of one name that are equal down to the microsecond, and one that the
-//! other side has removed already by the time they meet.
+//! Two cases are not detected: two events with one dot that are equal down to the microsecond, and an event that the
+//! other side has already removed by the time they sync.
 
 use alloc::format;
 use alloc::string::String;
@@ -23,82 +22,84 @@ use alloc::vec::Vec;
 use super::{ApplyError, Delta, Dot, Epoch, FullState, ReplicaId, StoreError, VersionVector};
 use crate::Micros;
 
-/// What a replica says first: what it has seen, and a hash of what that left.
+/// A sync request: a replica's version vector and a hash of its content.
 ///
-/// It takes some five bytes for every session that wrote under an id of [`ReplicaId::fresh`].
+/// Its encoding takes about five bytes for every session that wrote under an ID from [`ReplicaId::fresh`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Greeting {
-    /// The membership table in force there.
+    /// The sender's membership epoch.
     pub epoch: Epoch,
-    /// Every event seen.
+    /// The version vector of the events that the sender has seen.
     pub context: VersionVector,
-    /// A hash of what is live, with the times of the events.
+    /// A hash of the sender's live events, including their times.
     pub content: u64,
 }
 
-/// What the sender of a [`Greeting`] lacks, with what it needs to notice a clash of names.
+/// A sync response: the update that the sender of a [`Greeting`] lacks, with data to detect a reused replica ID.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Answer {
-    /// What it lacks.
+    /// The update that the requesting replica lacks.
     pub news: News,
-    /// A hash of all that is live where the answer was made, as in a greeting.
+    /// A hash of the responding replica's live events, computed as in a sync request.
     pub content: u64,
-    /// When the event was made that the news of a replica follow on, for every replica of which a
-    /// delta has news and something was seen before; by replica. `None` if that is not known any more.
+    /// The time of each author's last event before the delta, used to detect a reused replica ID.
+    ///
+    /// There is one entry, in replica order, for each replica that has events both in the delta and before it. An entry
+    /// is `None` if the time is no longer known.
     pub follows: Vec<Option<Micros>>,
 }
 
 /// An update: either a delta or a full state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum News {
-    /// What is new.
+    /// Only the events after a given version.
     Delta(Delta),
-    /// Everything.
+    /// The sender's whole state.
     Full(FullState),
 }
 
-/// Why an answer was not joined. The state is unchanged.
+/// The reason why a sync response was rejected. The state is unchanged.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum AnswerError {
-    /// Two different events have one name: two programs used one replica id.
-    /// [`Replicated::reconcile`](super::Replicated::reconcile) goes on from there.
+    /// Two different events have the same ID, because two programs used one replica ID. Recover with
+    /// [`Replicated::reconcile`](super::Replicated::reconcile).
     #[error(
         "{}: two programs used the same replica ID; reconcile with the other side's full state",
         clash(*.dot)
     )]
     Clash {
-        /// The name, if it is known which.
+        /// The ID that the two events share, if it is known.
         dot: Option<Dot>,
     },
-    /// The news cannot be joined.
+    /// The update in the response cannot be merged.
     #[error(transparent)]
     Refused(#[from] ApplyError),
 }
 
-/// Why two states were not reconciled. The state is unchanged.
+/// The reason why two states could not be reconciled after a replica ID was reused. The state is unchanged.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum ReconcileError {
-    /// The other state cannot be joined.
+    /// The other side's state cannot be merged.
     #[error(transparent)]
     Refused(#[from] ApplyError),
-    /// The id to go on under was used before.
+    /// The new replica ID has been used before.
     #[error(transparent)]
     Id(#[from] StoreError),
-    /// A counter has two rows of one name, and it is not known any more what both of them started from.
+    /// The two sides have different counter totals for one replica ID, and their last common value is no longer known.
     #[error(
         "cannot reconcile: {replica} counted {} here and {} there, from an unknown common value",
         sum(*.here), sum(*.there)
     )]
     Rows {
-        /// Whose row it is.
+        /// The replica whose counter entry differs.
         replica: ReplicaId,
-        /// What it says here.
+        /// The entry's total in the local state.
         here: i128,
-        /// What it says in the other state.
+        /// The entry's total in the other side's state.
         there: i128,
     },
 }
@@ -112,7 +113,7 @@ impl News {
         }
     }
 
-    /// What was seen where it was made.
+    /// Returns the version vector that a receiver has, at least, after merging this update.
     pub fn context(&self) -> &VersionVector {
         match self {
             Self::Delta(delta) => &delta.upto,
@@ -120,8 +121,9 @@ impl News {
         }
     }
 
-    /// The whole state of the sender; `None` if this is only what came since something. A delta since
-    /// nothing is all there is, as long as nothing was pruned.
+    /// Converts the update to a full state, or returns `None` if it is a delta that depends on earlier events.
+    ///
+    /// A delta from the empty version is a whole state, as long as nothing was pruned.
     pub fn into_full(self) -> Option<FullState> {
         match self {
             Self::Full(full) => Some(full),

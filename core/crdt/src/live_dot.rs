@@ -1,17 +1,17 @@
-//! A live dot as a store shows it, without a copy of what is in it.
+//! A borrowed view of a live event.
 
 use super::{Dot, PathRef};
 use crate::Micros;
 
-/// A live dot, where it belongs, and what it carries.
+/// A borrowed view of a live event in a store: an event whose value has not been removed or superseded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Live<'a> {
-    /// The event that made it.
+    /// The event's ID.
     pub dot: Dot,
-    /// When that was, at its replica.
+    /// The time at which the event was made, by its author's clock.
     pub at: Micros,
-    /// Where it belongs.
+    /// The path at which the value is stored.
     pub path: PathRef<'a>,
-    /// What it carries.
+    /// The encoded value.
     pub payload: &'a [u8],
 }

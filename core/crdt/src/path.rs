@@ -1,4 +1,4 @@
-//! Where in the store an event belongs.
+//! Paths: the locations of events in a store.
 
 use alloc::borrow::Cow;
 use alloc::sync::Arc;
@@ -9,13 +9,22 @@ use core::hash::{Hash, Hasher};
 
 use super::path_order::order_of;
 
-/// A list of byte-string segments: `cart`, then `milk`.
+/// The location of a value in a store, as a list of byte-string segments such as `cart`, `milk`.
 ///
-/// Kept as one byte string in which every segment is escaped and terminated, so that the order
-/// of paths is the order of their segments and *"lies under"* is *"starts with"*. A plain
-/// concatenation would confuse `ab`/`c` with `a`/`bc`, and a length prefix would break the order.
+/// A path is one byte string in which every segment is escaped and terminated. Paths therefore sort by their segments,
+/// and a path is under another exactly if it starts with the other's bytes. Plain concatenation would confuse `ab`/`c`
+/// with `a`/`bc`, and a length prefix would break the order.
 ///
-/// Cheap to clone: a short one lies in place, and the bytes of others are shared.
+/// Cloning is cheap: a short path is stored inline, and a longer one shares its bytes.
+///
+/// ```
+/// use quorate::crdt::Path;
+///
+/// let cart = Path::of(["cart"]);
+/// let milk = cart.child(b"milk");
+/// assert!(milk.is_under(&cart));
+/// assert_eq!(milk.to_string(), "cart/milk");
+/// ```
 #[derive(Clone)]
 pub struct Path(Bytes);
 
@@ -30,11 +39,11 @@ enum Bytes {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct PathRef<'a>(&'a [u8]);
 
-/// Bytes that are not a path.
+/// The error for bytes that are not a valid encoded path.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("the path segment at byte {offset} is unterminated or badly escaped")]
 pub struct PathError {
-    /// Where the last segment that does not end starts.
+    /// The byte offset at which the invalid segment starts.
     pub offset: usize,
 }
 
@@ -48,12 +57,12 @@ const IN_PLACE: usize = 22;
 const SHORT: usize = 64;
 
 impl Path {
-    /// The path without segments: everything lies under it.
+    /// Returns the root path, which has no segments. Every path is under it.
     pub fn root() -> Self {
         Self::new(&[])
     }
 
-    /// The path of the given segments.
+    /// Creates a path from its segments.
     pub fn of<S: AsRef<[u8]>>(segments: impl IntoIterator<Item = S>) -> Self {
         let mut bytes = Vec::new();
         for segment in segments {
@@ -62,7 +71,7 @@ impl Path {
         Self::new(&bytes)
     }
 
-    /// This path and one more segment.
+    /// Returns this path with `segment` appended.
     #[must_use]
     pub fn child(&self, segment: &[u8]) -> Self {
         self.as_ref().child(segment)
@@ -109,13 +118,17 @@ impl Path {
         Self(Bytes::Short { len, bytes: short })
     }
 
-    /// Takes bytes that came from outside.
+    /// Parses a path from its escaped bytes, as [`as_bytes`](Self::as_bytes) returns them.
+    ///
+    /// # Errors
+    ///
+    /// Fails if a segment is unterminated or has an unescaped zero byte.
     pub fn from_bytes(bytes: &[u8]) -> Result<Self, PathError> {
         check_segments(bytes)?;
         Ok(Self::new(bytes))
     }
 
-    /// The escaped bytes.
+    /// Returns the encoded path, in which each segment is escaped and terminated.
     pub fn as_bytes(&self) -> &[u8] {
         match &self.0 {
             Bytes::Short { len, bytes } => &bytes[..usize::from(*len)],
@@ -123,27 +136,27 @@ impl Path {
         }
     }
 
-    /// The same path, borrowed.
+    /// Returns a borrowed view of the path.
     pub fn as_ref(&self) -> PathRef<'_> {
         PathRef(self.as_bytes())
     }
 
-    /// Whether it is `prefix` or lies under it.
+    /// Returns whether this path equals `prefix` or is a descendant of it.
     pub fn is_under(&self, prefix: &Self) -> bool {
         self.as_ref().is_under(prefix.as_ref())
     }
 
-    /// The segments, unescaped. One is copied only if it has a zero byte.
+    /// Iterates over the unescaped segments. A segment is copied only if it has a zero byte.
     pub fn segments(&self) -> impl Iterator<Item = Cow<'_, [u8]>> + '_ {
         self.as_ref().segments()
     }
 
-    /// The last segment, unescaped; `None` at the root.
+    /// Returns the last segment, unescaped, or `None` for the root path.
     pub fn last(&self) -> Option<Vec<u8>> {
         self.as_ref().last()
     }
 
-    /// The same paths in their order, which is that of their segments.
+    /// Iterates over `paths` in sorted order, comparing them segment by segment.
     pub fn in_order(paths: &[Self]) -> impl Iterator<Item = &Self> {
         let bytes: Vec<&[u8]> = paths.iter().map(Self::as_bytes).collect();
         order_of(&bytes).into_iter().map(|place| &paths[place])
@@ -156,17 +169,17 @@ impl<'a> PathRef<'a> {
         Self(bytes)
     }
 
-    /// The escaped bytes.
+    /// Returns the encoded path, in which each segment is escaped and terminated.
     pub fn as_bytes(self) -> &'a [u8] {
         self.0
     }
 
-    /// Whether it is `prefix` or lies under it.
+    /// Returns whether this path equals `prefix` or is a descendant of it.
     pub fn is_under(self, prefix: PathRef<'_>) -> bool {
         self.0.starts_with(prefix.0)
     }
 
-    /// What follows `prefix`; `None` if it does not lie under it.
+    /// Returns the rest of the path after `prefix`, or `None` if the path does not start with `prefix`.
     pub fn relative_to(self, prefix: PathRef<'_>) -> Option<Self> {
         self.0.strip_prefix(prefix.0).map(Self)
     }
@@ -177,7 +190,7 @@ impl<'a> PathRef<'a> {
         Self(&self.0[prefix.0.len()..])
     }
 
-    /// What follows so many segments; `None` if there are fewer.
+    /// Returns the path without its first `segments` segments, or `None` if it has fewer.
     pub fn below(self, segments: usize) -> Option<Self> {
         let mut rest = self.0;
         for _ in 0..segments {
@@ -205,7 +218,7 @@ impl<'a> PathRef<'a> {
         Some((&segment[..segment.len() - END.len()], Self(rest)))
     }
 
-    /// The segments, unescaped. One is copied only if it has a zero byte.
+    /// Iterates over the unescaped segments. A segment is copied only if it has a zero byte.
     pub fn segments(self) -> impl Iterator<Item = Cow<'a, [u8]>> + 'a {
         let mut rest = self.0;
         core::iter::from_fn(move || {
@@ -215,14 +228,14 @@ impl<'a> PathRef<'a> {
         })
     }
 
-    /// The last segment, unescaped; `None` at the root.
+    /// Returns the last segment, unescaped, or `None` for the root path.
     pub fn last(self) -> Option<Vec<u8>> {
         let last = Self(&self.0[self.above(1).0.len()..]);
         last.segments().next().map(Cow::into_owned)
     }
 
-    /// The only segment, unescaped; `None` if there is none, or more than one. Nothing is copied
-    /// unless the segment has a zero byte.
+    /// Returns the path's only segment, unescaped, or `None` unless it has exactly one. The segment is copied only if
+    /// it has a zero byte.
     pub fn only(self) -> Option<Cow<'a, [u8]>> {
         let (inner, &END) = self.0.split_last_chunk()? else {
             return None;
@@ -246,7 +259,7 @@ impl<'a> PathRef<'a> {
         Path::new(&bytes)
     }
 
-    /// A path of its own.
+    /// Copies the borrowed path into an owned [`Path`].
     pub fn to_path(self) -> Path {
         Path::new(self.0)
     }

@@ -1,4 +1,4 @@
-//! What all types over a store have in common.
+//! The operations that all CRDTs over a store share.
 
 use alloc::vec::Vec;
 
@@ -79,7 +79,11 @@ pub trait Replicated: Layout {
         self.store().answer_bytes(greeting)
     }
 
-    /// Merges a sync response. Fails if it shows that two different events have the same ID.
+    /// Merges a sync response.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the response shows that two different events have the same ID, or if its update cannot be merged.
     fn accept(&mut self, answer: &Answer) -> Result<MergeReport, AnswerError> {
         self.store().check_names(answer, |_, _| Some(0))?;
         let report = self.join(&answer.news)?;
@@ -96,6 +100,11 @@ pub trait Replicated: Layout {
     /// other side receives it with the next sync.
     ///
     /// Reconcile on one side only: the one whose writes are rejected or, if neither's are, the client.
+    ///
+    /// # Errors
+    ///
+    /// Fails if `replica` was used before, if `theirs` cannot be merged, if this replica has a managed membership
+    /// table, or if the two sides' totals of a counter have no known common value.
     fn reconcile(
         &mut self,
         _now: Micros,
@@ -118,12 +127,18 @@ pub trait Replicated: Layout {
         self.store().context()
     }
 
-    /// Returns what a replica at version `since` lacks, or `None` if it needs the [full state](Self::full_state).
+    /// Returns the delta that a replica at version `since` lacks, or `None` if that replica needs the
+    /// [full state](Self::full_state).
     fn delta_since(&self, since: &VersionVector) -> Option<Delta> {
         self.store().delta_since(since)
     }
 
-    /// Merges a delta. Fails if it holds events of [another type](ApplyError::Foreign).
+    /// Merges a delta.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the delta depends on missing events, holds events of [another type](ApplyError::Foreign), or is
+    /// otherwise [invalid for this replica](ApplyError).
     fn apply(&mut self, delta: &Delta) -> Result<MergeReport, ApplyError> {
         Self::check_delta(delta)?;
         let report = self.store_mut().apply(delta)?;
@@ -136,7 +151,12 @@ pub trait Replicated: Layout {
         self.store().full_state()
     }
 
-    /// Merges a full state. Fails if it holds events of [another type](ApplyError::Foreign).
+    /// Merges a full state.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the state holds events of [another type](ApplyError::Foreign), or is otherwise
+    /// [invalid for this replica](ApplyError).
     fn apply_full(&mut self, full: &FullState) -> Result<MergeReport, ApplyError> {
         Self::check_full(full)?;
         let report = self.store_mut().apply_full(full)?;
@@ -150,6 +170,11 @@ pub trait Replicated: Layout {
     fn observe(&mut self, _live: &[LiveEvent]) {}
 
     /// Merges a delta or a full state.
+    ///
+    /// # Errors
+    ///
+    /// Fails in the same cases as [`apply`](Self::apply) for a delta, and [`apply_full`](Self::apply_full) for a full
+    /// state.
     fn join(&mut self, news: &News) -> Result<MergeReport, ApplyError> {
         match news {
             News::Delta(delta) => self.apply(delta),
@@ -158,6 +183,11 @@ pub trait Replicated: Layout {
     }
 
     /// Merges another replica in the same process.
+    ///
+    /// # Errors
+    ///
+    /// Fails if `other` has events under this replica's ID that this replica never made, if the membership table
+    /// rejects `other`, or if `other` holds events of another type.
     fn merge(&mut self, other: &Self) -> Result<MergeReport, ApplyError> {
         match other.delta_since(self.context()) {
             Some(delta) => self.apply(&delta),

@@ -1,27 +1,26 @@
-//! What a merge did.
+//! The report of a merge.
 
 use alloc::vec::Vec;
 
 use super::{Dot, Path};
 
-/// What changed, so that a user interface can show it without comparing two states.
+/// A summary of the changes that a merge made, so that a user interface need not compare two states.
 ///
 /// The characters of a text count only in `new_events`. [`Doc::patches`](super::doc::Doc::patches) reports them.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct MergeReport {
-    /// Paths that had nothing live before and have now, each once. In an order that depends on how
-    /// the merge was done, and on nothing else.
+    /// The paths that had no value before the merge and have one now, each listed once. The order depends only on how
+    /// the merge was done.
     pub added: Vec<Path>,
-    /// Paths that had something live before and have nothing now, each once; ordered as above.
+    /// The paths that had a value before the merge and have none now, each listed once and ordered like `added`.
     pub removed: Vec<Path>,
-    /// Dots that are live here and were not known before; sorted.
+    /// The IDs of the newly received events that are live after the merge, sorted.
     pub inserted: Vec<Dot>,
-    /// Dots that were live here and are not any more, because they were removed or superseded;
-    /// ordered as above.
+    /// The IDs of the live events that the merge removed or superseded, ordered like `added`.
     pub killed: Vec<Dot>,
-    /// Events that were not known before.
+    /// The number of events that this replica had not seen before.
     pub new_events: u64,
-    /// Records that fell to a raised floor or to the automatic pruner.
+    /// The number of tombstones that the merge pruned, by advancing the pruning horizon or by automatic pruning.
     pub records_pruned: usize,
 }
 
@@ -34,7 +33,7 @@ impl MergeReport {
         }
     }
 
-    /// Whether nothing was new.
+    /// Returns whether the merge changed nothing.
     pub fn is_empty(&self) -> bool {
         self.new_events == 0
             && self.inserted.is_empty()

@@ -1,4 +1,4 @@
-//! The rules that make the replicated types right, each of which can be broken on purpose.
+//! The correctness rules of the CRDTs, each of which a test can disable.
 //!
 //! Most of them look like one check too many, and random histories find some only by luck. So every
 //! rule that some design once left out has a name here, with the history that needs it, and under
@@ -49,7 +49,7 @@ pub enum Rule {
 }
 
 impl Rule {
-    /// Every rule.
+    /// All correctness rules.
     pub const ALL: [Self; 15] = [
         Self::SupersedingAddIsJournalled,
         Self::DeltaAttaches,

@@ -6,8 +6,9 @@ use super::rules::Rule;
 use super::rules::Rules;
 
 impl Store {
-    /// The same store, which breaks `rule`. A host that redoes changes on an image of its own has to
-    /// let that break it, too.
+    /// Returns the store with `rule` disabled, to inject a bug in a test.
+    ///
+    /// A host that replays changes on its own copy of the store must disable the rule in that copy too.
     #[cfg(feature = "mutants")]
     #[must_use]
     pub fn breaking(mut self, rule: Rule) -> Self {

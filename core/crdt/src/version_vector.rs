@@ -1,4 +1,4 @@
-//! The causal context: which events have been seen.
+//! Version vectors, which record the events that a replica has seen.
 
 use alloc::vec::Vec;
 use core::fmt;
@@ -153,7 +153,7 @@ impl VersionVector {
         }
     }
 
-    /// How many events it contains that `other` lacks; `u64::MAX` if there are more.
+    /// Returns the number of events that this vector contains and `other` lacks, saturating at `u64::MAX`.
     pub fn excess_over(&self, other: &Self) -> u64 {
         let mut others = other.ascending();
         self.iter()
@@ -184,17 +184,17 @@ impl VersionVector {
         (is_next && is_only).then(|| Dot::new(replica, counter))
     }
 
-    /// The replicas with at least one event, in order, with their counters.
+    /// Iterates, in replica order, over the replicas that have at least one event, with their counters.
     pub fn iter(&self) -> impl ExactSizeIterator<Item = (ReplicaId, u64)> + Clone + '_ {
         self.entries.iter().copied()
     }
 
-    /// How many replicas it names.
+    /// Returns the number of replicas that have at least one event.
     pub fn len(&self) -> usize {
         self.entries.len()
     }
 
-    /// Whether it contains nothing.
+    /// Returns whether the vector contains no events.
     pub fn is_empty(&self) -> bool {
         self.entries.is_empty()
     }

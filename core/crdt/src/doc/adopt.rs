@@ -1,7 +1,7 @@
-//! Opening what stood alone: a set or a counter becomes a container of a document.
+//! Converting a standalone set or counter to a container of a document.
 //!
-//! Its events keep their names, and only lie elsewhere. So a state that was opened in several places, or at
-//! several times, is the same one in all of them, and nothing is counted twice.
+//! The events keep their dots and only change their paths. Converting one state in several places, or several times,
+//! therefore gives the same events, and nothing is counted twice.
 
 use alloc::vec::Vec;
 
@@ -14,10 +14,14 @@ use crate::{
 };
 
 impl Doc {
-    /// Reads a set of texts or a counter that [`encode`](crate::Replicated::encode) wrote, as the
-    /// container `name` of a document; `None` if the name begins with a zero byte.
+    /// Loads a saved `OrSet<String>` or `GCounter` as the container `name` of a new document.
     ///
-    /// An empty state is read as a set.
+    /// `bytes` is the output of [`encode`](crate::Replicated::encode). An empty state is read as a set. Returns `None`
+    /// if the name starts with a zero byte.
+    ///
+    /// # Errors
+    ///
+    /// The inner result is an error if the bytes are not such a set or counter, or if `replica` was used before.
     pub fn adopt(bytes: &[u8], replica: ReplicaId, name: &str) -> Option<Result<Self, LoadError>> {
         let set = Place::new(name, Shape::Set)?;
         let counter = Place::new(name, Shape::Counter)?;

@@ -22,33 +22,34 @@ use crate::path_order::order_of;
 use crate::text::{Run, distinct};
 use crate::{Dot, Live, Path, PathRef, Store};
 
-/// Something that a step changed.
+/// A change to one value of a document, with the value before and after the step (transaction).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Change {
-    /// The name of the outermost container, and the keys within. The last one is a key, an item, or an element of
-    /// a set.
+    /// The path to the changed value: the name of the top-level container, then the keys within it. The last part is a
+    /// map key, a list item or a set element.
     pub path: Vec<Step>,
-    /// The value before the step.
+    /// The value before the change, or `None` if there was none or the change edits a text.
     pub old: Option<Json>,
-    /// The value after the step. For an item that was moved, it equals `old`.
+    /// The value after the change, or `None` if it was deleted or the change edits a text. For a moved list item, it
+    /// equals `old`.
     pub new: Option<Json>,
 }
 
 /// One part of the path of a [`Change`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Step {
-    /// A name, a key, or an element.
+    /// A top-level container name, a map key or a set element.
     Name(String),
     /// An item of a list.
     Item {
-        /// Its ID, which stays when it is moved.
+        /// The item's ID, which stays the same when the item moves.
         name: Vec<u8>,
-        /// Its index after the step; `None` if it was deleted.
+        /// The item's index after the change, or `None` if it was deleted.
         index: Option<usize>,
     },
 }
 
-/// A [`Change`] with what is needed to apply it to a plain copy of the document.
+/// A [`Change`] with the list indices and text edits needed to apply it to a plain copy of the document.
 ///
 /// Apply the patches of a step in order. For a list item, take it out at `from`, then put it in at `to`: an
 /// insertion has only `to`, a deletion only `from`, and a move has both. For a text, apply the operations in
@@ -56,7 +57,7 @@ pub enum Step {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Patch {
-    /// What changed.
+    /// The path of the changed value, with its old and new contents.
     pub change: Change,
     /// The index of a deleted or moved item, after the patches before this one.
     pub from: Option<usize>,
@@ -95,14 +96,15 @@ enum Side {
 }
 
 impl Doc {
-    /// What changed since the last call, and what reverts the local edits among it. Needs [`watch`](Self::watch).
+    /// Returns the changes since the last call, and an [`Undo`] that reverts the local edits among them. Requires
+    /// [`watch`](Self::watch).
     pub fn changes(&mut self) -> (Vec<Change>, Undo) {
         let undo = self.undone();
         let patches = self.patches().into_iter();
         (patches.map(|patch| patch.change).collect(), undo)
     }
 
-    /// What changed since the last call, as patches for a plain copy. Needs [`watch`](Self::watch).
+    /// Returns the changes since the last call, as patches for a plain copy. Requires [`watch`](Self::watch).
     pub fn patches(&mut self) -> Vec<Patch> {
         let notes = self.notes.as_mut().map(mem::take).unwrap_or_default();
         let diff = Diff::of(self, &notes);
@@ -114,8 +116,10 @@ impl Doc {
         self.sequence(drafts)
     }
 
-    /// For each text that reads differently since the last call of [`patches`](Self::patches), the operations that
-    /// bring a copy up to date. Unlike patches, they also cover a text that came or went with a container around it.
+    /// Returns the edits to each text that has changed since the last call of [`patches`](Self::patches).
+    ///
+    /// The operations bring a copy of the text up to date. Unlike patches, they also cover a text that appeared or
+    /// disappeared with its enclosing container.
     pub fn text_changes(&self) -> Vec<(Place, Vec<TextOp>)> {
         let diff = Diff::of(self, self.notes.as_deref().unwrap_or_default());
         let (mut spots, mut paths) = (Vec::new(), Vec::new());

@@ -64,13 +64,18 @@ impl Sums {
 
 impl Doc {
     /// Adds to a counter. A negative amount subtracts.
+    ///
+    /// # Errors
+    ///
+    /// Fails if `counter` is not a counter, if this replica's total would overflow an `i64`, or if the container
+    /// [is not writable](Self#write-errors).
     pub fn increment(&mut self, now: Micros, counter: &Place, by: i64) -> Result<(), DocError> {
         counter.expect(super::Shape::Counter)?;
         self.ensure(now, counter)?;
         self.add_to_row(now, &counter.path, by)
     }
 
-    /// The total of all replicas.
+    /// Returns the value of a counter, summed over all replicas, or zero if the counter does not exist.
     pub fn count(&self, counter: &Place) -> i128 {
         if !self.exists(counter) {
             return 0;

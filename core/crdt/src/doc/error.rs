@@ -1,4 +1,4 @@
-//! Why something was not done to a document.
+//! The errors of document edits.
 
 use super::shape::Shape;
 use crate::{ClockExhausted, StoreError, WriteError};
@@ -7,33 +7,33 @@ use crate::{ClockExhausted, StoreError, WriteError};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum DocError {
-    /// The container is another one than this can be done to.
+    /// The container has the wrong type for this operation.
     #[error("the container is a {is}")]
     WrongShape {
-        /// What it is.
+        /// The container's actual type.
         is: Shape,
     },
-    /// Something else is there, which has to be deleted first.
+    /// The key or item already holds a plain value or a container of another type. Delete that first.
     #[error("the key or item already holds a {}; delete it first", .by.map_or("value", Shape::name))]
     Occupied {
-        /// The container that is there; `None` if it is plain data.
+        /// The type of the existing container, or `None` for a plain value.
         by: Option<Shape>,
     },
-    /// The item of a list that the container belongs to was deleted.
+    /// The list item to edit, or the item that holds the container, was deleted.
     #[error("the item was deleted from its list")]
     Deleted,
-    /// The list is shorter.
+    /// The index is beyond the end of the list.
     #[error("index {index} is out of range for a list of length {len}")]
     OutOfRange {
-        /// The index that was asked for.
+        /// The requested index.
         index: usize,
-        /// How many items there are.
+        /// The number of items in the list.
         len: usize,
     },
-    /// The text is shorter. Both numbers have the unit of the method that failed.
+    /// The index is beyond the end of the text. Both numbers are in the unit of the method that failed.
     #[error("index {index} is out of range for a text of length {len}")]
     OutOfText {
-        /// The index that was asked for.
+        /// The requested index.
         index: usize,
         /// The length of the text.
         len: usize,
@@ -41,34 +41,35 @@ pub enum DocError {
     /// The index would split a character that takes two UTF-16 code units.
     #[error("index {index} is inside a surrogate pair; use the index before or after it")]
     InsidePair {
-        /// The index that was asked for.
+        /// The requested index, in UTF-16 code units.
         index: usize,
     },
-    /// So often was something put between the same two items that there is no room left.
+    /// No position is left between two list items, after too many insertions between them.
     #[error("no position is left between these list items; insert elsewhere")]
     Crowded,
-    /// The value is no JSON.
+    /// The value is not valid JSON.
     #[error("the value is not valid JSON")]
     NotJson,
     /// The name of a top-level container starts with a zero character.
     #[error("a container name cannot start with a zero character")]
     BadName,
-    /// More than 30 containers would lie within each other.
+    /// Containers would be nested more than 30 levels deep.
     #[error("containers are nested more than 30 levels deep")]
     TooDeep,
-    /// What a replica has counted would not fit into 64 bits.
+    /// This replica's total in a counter would overflow 64 bits.
     #[error("the counter would overflow 64 bits")]
     Overflow,
-    /// There is no stamp left for a write.
+    /// The clock has reached its maximum timestamp.
     #[error(transparent)]
     Clock(ClockExhausted),
-    /// The store refused it.
+    /// The underlying store rejected the edit, because the replica ID is in use elsewhere or has run out of event
+    /// counters.
     #[error(transparent)]
     Store(#[from] StoreError),
     /// The UTF-8 offset would split a character.
     #[error("offset {offset} is inside a character; use the offset before or after it")]
     InsideCharacter {
-        /// The offset that was asked for.
+        /// The requested offset, in UTF-8 bytes.
         offset: usize,
     },
 }

@@ -6,7 +6,14 @@ use super::typed::{ItemId, to_json};
 use super::{Doc, DocError, Held, Key, Place, Shape};
 use crate::Micros;
 
-/// Edits a document at one point in time. See [`Doc::edit`].
+/// A handle for editing a document with typed values, all at one timestamp. See [`Doc::edit`].
+///
+/// # Errors
+///
+/// Opening a container never fails. A write fails if the top-level name starts with a zero character, if containers are
+/// nested more than 30 levels deep, or if the replica ID [can no longer write](DocError::Store). A write that must
+/// create its container also fails if an enclosing key or item holds something else, or if an enclosing list item was
+/// deleted.
 #[derive(Debug)]
 pub struct Edit<'a> {
     doc: &'a mut Doc,
@@ -21,19 +28,19 @@ struct Handle<'a> {
     place: Result<Place, DocError>,
 }
 
-/// A map, for editing. A nested container is created by the first write to it.
+/// A handle for editing a map. A nested container is created by the first write to it.
 #[derive(Debug)]
 pub struct MapMut<'a>(Handle<'a>);
 
-/// A list, for editing.
+/// A handle for editing a list.
 #[derive(Debug)]
 pub struct ListMut<'a>(Handle<'a>);
 
-/// A set of strings, for editing.
+/// A handle for editing a set of strings.
 #[derive(Debug)]
 pub struct SetMut<'a>(Handle<'a>);
 
-/// A text, for editing. The methods that end in `_utf8` count bytes, and the others count UTF-16 code units.
+/// A handle for editing a text. The methods that end in `_utf8` count bytes, and the others count UTF-16 code units.
 ///
 /// ```
 /// use quorate::crdt::ReplicaId;
@@ -53,17 +60,17 @@ pub struct SetMut<'a>(Handle<'a>);
 #[derive(Debug)]
 pub struct TextMut<'a>(Handle<'a>);
 
-/// A counter, for editing.
+/// A handle for editing a counter.
 #[derive(Debug)]
 pub struct CounterMut<'a>(Handle<'a>);
 
-/// A flag, for editing.
+/// A handle for editing a boolean flag.
 #[derive(Debug)]
 pub struct FlagMut<'a>(Handle<'a>);
 
 impl Doc {
-    /// Edits the document with typed values. `now` is the time since the Unix epoch, and decides between concurrent
-    /// writes. Needs the feature `serde`.
+    /// Returns a handle for editing the document with typed values. `now` is the time since the Unix epoch, and decides
+    /// between concurrent writes. Needs the feature `serde`.
     ///
     /// ```
     /// use quorate::crdt::ReplicaId;
@@ -97,32 +104,32 @@ impl Doc {
 /// The methods that open a container by name, for a type with a method `open`.
 macro_rules! containers {
     ($what:literal) => {
-        #[doc = concat!("The map ", $what)]
+        #[doc = concat!("Returns a handle for editing the map ", $what)]
         pub fn map(&mut self, name: &str) -> MapMut<'_> {
             MapMut(self.open(name, Shape::Map))
         }
 
-        #[doc = concat!("The list ", $what)]
+        #[doc = concat!("Returns a handle for editing the list ", $what)]
         pub fn list(&mut self, name: &str) -> ListMut<'_> {
             ListMut(self.open(name, Shape::List))
         }
 
-        #[doc = concat!("The text ", $what)]
+        #[doc = concat!("Returns a handle for editing the text ", $what)]
         pub fn text(&mut self, name: &str) -> TextMut<'_> {
             TextMut(self.open(name, Shape::Text))
         }
 
-        #[doc = concat!("The set ", $what)]
+        #[doc = concat!("Returns a handle for editing the set ", $what)]
         pub fn set_of(&mut self, name: &str) -> SetMut<'_> {
             SetMut(self.open(name, Shape::Set))
         }
 
-        #[doc = concat!("The counter ", $what)]
+        #[doc = concat!("Returns a handle for editing the counter ", $what)]
         pub fn counter(&mut self, name: &str) -> CounterMut<'_> {
             CounterMut(self.open(name, Shape::Counter))
         }
 
-        #[doc = concat!("The flag ", $what)]
+        #[doc = concat!("Returns a handle for editing the flag ", $what)]
         pub fn flag(&mut self, name: &str) -> FlagMut<'_> {
             FlagMut(self.open(name, Shape::Flag))
         }
@@ -144,23 +151,40 @@ impl Edit<'_> {
 impl MapMut<'_> {
     containers!("under this key.");
 
-    /// Stores a value as JSON. It is replaced as a whole; use [`map`](Self::map) for fields that merge.
+    /// Sets a key to a value, stored as JSON. The value is replaced as a whole; use [`map`](Self::map) for fields that
+    /// merge.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the value cannot be serialized as JSON, or if the map [is not writable](Edit#errors).
     pub fn set(&mut self, key: &str, value: &(impl Serialize + ?Sized)) -> Result<(), DocError> {
         self.0.put(Key::Name(key), Held::Json(&to_json(value)?))
     }
 
-    /// Stores bytes, which JavaScript reads as a `Uint8Array`.
+    /// Sets a key to a byte string, which JavaScript reads as a `Uint8Array`.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the map [is not writable](Edit#errors).
     pub fn set_bytes(&mut self, key: &str, bytes: &[u8]) -> Result<(), DocError> {
         self.0.put(Key::Name(key), Held::Bytes(bytes))
     }
 
-    /// Deletes a key with its contents. Returns whether it was there.
+    /// Deletes a key with its contents. Returns whether the key existed.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the map [is not writable](Edit#errors).
     pub fn remove(&mut self, key: &str) -> Result<bool, DocError> {
         self.0
             .with(|doc, now, map| doc.remove(now, map, Key::Name(key)))
     }
 
     /// Deletes all keys.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the map [is not writable](Edit#errors).
     pub fn clear(&mut self) -> Result<(), DocError> {
         self.0.with(Doc::clear)
     }
@@ -171,7 +195,12 @@ impl MapMut<'_> {
 }
 
 impl ListMut<'_> {
-    /// Inserts a value before the item at an index.
+    /// Inserts a value at an index and returns the new item's ID.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the index is beyond the end, if the value cannot be serialized as JSON, if no position is left there,
+    /// or if the list [is not writable](Edit#errors).
     pub fn insert(
         &mut self,
         index: usize,
@@ -180,32 +209,55 @@ impl ListMut<'_> {
         self.insert_held(Some(index), Held::Json(&to_json(value)?))
     }
 
-    /// Appends a value.
+    /// Appends a value and returns the new item's ID.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the value cannot be serialized as JSON, or if the list [is not writable](Edit#errors).
     pub fn push(&mut self, value: &(impl Serialize + ?Sized)) -> Result<ItemId, DocError> {
         self.insert_held(None, Held::Json(&to_json(value)?))
     }
 
-    /// Inserts an empty map. Fill it through [`map`](Self::map).
+    /// Inserts an empty map at an index and returns the new item's ID. Fill it through [`map`](Self::map).
+    ///
+    /// # Errors
+    ///
+    /// Fails if the index is beyond the end, if no position is left there, or if the list
+    /// [is not writable](Edit#errors).
     pub fn insert_map(&mut self, index: usize) -> Result<ItemId, DocError> {
         self.insert_held(Some(index), Held::Container(Shape::Map))
     }
 
-    /// Appends an empty map.
+    /// Appends an empty map and returns the new item's ID.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the list [is not writable](Edit#errors).
     pub fn push_map(&mut self) -> Result<ItemId, DocError> {
         self.insert_held(None, Held::Container(Shape::Map))
     }
 
-    /// The map that an item holds.
+    /// Returns a handle for editing the map that a list item holds.
     pub fn map(&mut self, id: &ItemId) -> MapMut<'_> {
         MapMut(self.0.within(Key::Item(&id.0), Shape::Map))
     }
 
     /// Replaces the value of an item.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the item was deleted, if the value cannot be serialized as JSON, or if the list
+    /// [is not writable](Edit#errors).
     pub fn set(&mut self, id: &ItemId, value: &(impl Serialize + ?Sized)) -> Result<(), DocError> {
         self.0.put(Key::Item(&id.0), Held::Json(&to_json(value)?))
     }
 
     /// Moves an item so that it has this index afterwards.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the item was deleted, if the index is out of range, if no position is left there, or if the list
+    /// [is not writable](Edit#errors).
     pub fn move_to(&mut self, id: &ItemId, index: usize) -> Result<(), DocError> {
         self.0.with(|doc, now, list| {
             let from = doc.index_of(list, &id.0).ok_or(DocError::Deleted)?;
@@ -213,13 +265,21 @@ impl ListMut<'_> {
         })
     }
 
-    /// Deletes an item with its contents. Returns whether it was there.
+    /// Deletes an item with its contents. Returns whether the item existed.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the list [is not writable](Edit#errors).
     pub fn remove(&mut self, id: &ItemId) -> Result<bool, DocError> {
         self.0
             .with(|doc, now, list| doc.remove(now, list, Key::Item(&id.0)))
     }
 
     /// Deletes all items.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the list [is not writable](Edit#errors).
     pub fn clear(&mut self) -> Result<(), DocError> {
         self.0.with(Doc::clear)
     }
@@ -233,37 +293,62 @@ impl ListMut<'_> {
 }
 
 impl TextMut<'_> {
-    /// Inserts a string at a UTF-8 offset. Fails if the offset is inside a character.
+    /// Inserts a string at a UTF-8 offset.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the offset is beyond the end or inside a character, or if the text [is not writable](Edit#errors).
     pub fn insert_utf8(&mut self, offset: usize, string: &str) -> Result<(), DocError> {
         self.0
             .with(|doc, now, text| doc.insert_text_utf8(now, text, offset, string))
     }
 
-    /// Deletes `length` UTF-8 bytes from an offset on. Fails if that would split a character.
+    /// Deletes `length` UTF-8 bytes, starting at an offset.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the range extends beyond the end or splits a character, or if the text [is not writable](Edit#errors).
     pub fn delete_utf8(&mut self, offset: usize, length: usize) -> Result<(), DocError> {
         self.0
             .with(|doc, now, text| doc.delete_text_utf8(now, text, offset, length))
     }
 
     /// Inserts a string at a UTF-16 index. For bytes, use [`insert_utf8`](Self::insert_utf8).
+    ///
+    /// # Errors
+    ///
+    /// Fails if the index is beyond the end or inside a surrogate pair, or if the text [is not writable](Edit#errors).
     pub fn insert(&mut self, index: usize, string: &str) -> Result<(), DocError> {
         self.0
             .with(|doc, now, text| doc.insert_text(now, text, index, string))
     }
 
     /// Appends a string.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the text [is not writable](Edit#errors).
     pub fn push_str(&mut self, string: &str) -> Result<(), DocError> {
         self.0
             .with(|doc, now, text| doc.insert_text(now, text, doc.len(text), string))
     }
 
-    /// Deletes `length` UTF-16 code units from an index on. For bytes, use [`delete_utf8`](Self::delete_utf8).
+    /// Deletes `length` UTF-16 code units, starting at an index. For bytes, use [`delete_utf8`](Self::delete_utf8).
+    ///
+    /// # Errors
+    ///
+    /// Fails if the range extends beyond the end or splits a surrogate pair, or if the text
+    /// [is not writable](Edit#errors).
     pub fn delete(&mut self, index: usize, length: usize) -> Result<(), DocError> {
         self.0
             .with(|doc, now, text| doc.delete_text(now, text, index, length))
     }
 
     /// Deletes all characters.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the text [is not writable](Edit#errors).
     pub fn clear(&mut self) -> Result<(), DocError> {
         self.0.with(Doc::clear)
     }
@@ -271,16 +356,28 @@ impl TextMut<'_> {
 
 impl SetMut<'_> {
     /// Adds an element.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the set [is not writable](Edit#errors).
     pub fn insert(&mut self, element: &str) -> Result<(), DocError> {
         self.0.with(|doc, now, set| doc.add(now, set, element))
     }
 
-    /// Removes an element. Returns whether it was there.
+    /// Removes an element. Returns whether it was in the set.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the set [is not writable](Edit#errors).
     pub fn remove(&mut self, element: &str) -> Result<bool, DocError> {
         self.0.with(|doc, now, set| doc.discard(now, set, element))
     }
 
     /// Removes all elements.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the set [is not writable](Edit#errors).
     pub fn clear(&mut self) -> Result<(), DocError> {
         self.0.with(Doc::clear)
     }
@@ -288,19 +385,31 @@ impl SetMut<'_> {
 
 impl CounterMut<'_> {
     /// Adds an amount, which may be negative.
+    ///
+    /// # Errors
+    ///
+    /// Fails if this replica's total would overflow an `i64`, or if the counter [is not writable](Edit#errors).
     pub fn add(&mut self, amount: i64) -> Result<(), DocError> {
         self.0
             .with(|doc, now, counter| doc.increment(now, counter, amount))
     }
 
     /// Resets the counter to zero.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the counter [is not writable](Edit#errors).
     pub fn clear(&mut self) -> Result<(), DocError> {
         self.0.with(Doc::clear)
     }
 }
 
 impl FlagMut<'_> {
-    /// Raises or lowers the flag.
+    /// Enables or disables the flag.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the flag [is not writable](Edit#errors).
     pub fn set(&mut self, is_up: bool) -> Result<(), DocError> {
         self.0.with(|doc, now, flag| doc.raise(now, flag, is_up))
     }

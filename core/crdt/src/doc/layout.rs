@@ -1,4 +1,4 @@
-//! Where everything of a document lies in its one store.
+//! The paths at which a document keeps its contents in its store.
 //!
 //! ```text
 //! name, kind, value                the containers of the document; `value` as below
@@ -75,14 +75,14 @@ enum Key {
     Moved,
 }
 
-/// What a register holds.
+/// The value of a map key or a list item: JSON, bytes or a nested container.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Held<'a> {
-    /// Plain data, as JSON.
+    /// A plain value, as JSON text.
     Json(&'a str),
-    /// Bytes.
+    /// A byte string.
     Bytes(&'a [u8]),
-    /// A container.
+    /// A nested container of the given type.
     Container(Shape),
 }
 

@@ -35,7 +35,7 @@ impl Replicated for Doc {
         Ok(self.join(&answer.news)?)
     }
 
-    /// What was counted here under the old ID is counted under the new one.
+    /// Recovers from a reused replica ID. Amounts that this replica counted under the old ID move to the new one.
     fn reconcile(
         &mut self,
         now: Micros,
@@ -82,12 +82,13 @@ impl Replicated for Doc {
 }
 
 impl Doc {
-    /// A number that starts at 1 and grows with every local edit and every merge that brings something new.
+    /// Returns the local revision number, which starts at 1 and grows with every edit and every merge that brings
+    /// something new.
     pub fn revision(&self) -> u64 {
         self.revision
     }
 
-    /// Everything that happened here since this document had the version `earlier`.
+    /// Returns an update with all changes since this document had the version `earlier`.
     ///
     /// Unlike [`delta_since`](Replicated::delta_since), the delta names only the replicas that it depends on: the
     /// authors of its events, of the events that they replace, and of the containers that they lie in. Its size does

@@ -137,6 +137,14 @@ use super::{EncodingError, LoadError, Path, ReplicaId, Store};
 /// # }
 /// # Ok::<(), Box<dyn std::error::Error>>(())
 /// ```
+///
+/// # Write errors
+///
+/// A container is not writable in these cases:
+///
+/// - An enclosing key or item holds a plain value or a container of another type: [`DocError::Occupied`].
+/// - An enclosing list item was deleted: [`DocError::Deleted`].
+/// - The replica ID is in use elsewhere or has run out of event counters: [`DocError::Store`].
 #[derive(Clone, Debug)]
 pub struct Doc {
     store: Store,
@@ -168,7 +176,12 @@ impl Doc {
 
     /// Opens the output of [`encode`](super::Replicated::encode) under a new replica ID.
     ///
-    /// Get the ID from [`ReplicaId::fresh`]. Fails if the state already has events from that ID.
+    /// Get the ID from [`ReplicaId::fresh`].
+    ///
+    /// # Errors
+    ///
+    /// Fails if the bytes are damaged, in a newer format or not a document, or if the state already knows the ID
+    /// `replica`.
     pub fn load(bytes: &[u8], replica: ReplicaId) -> Result<Self, LoadError> {
         let store = packed::decode_store(bytes);
         Self::checked(store.and_then(|store| store.continued_as(replica)))
@@ -178,6 +191,10 @@ impl Doc {
     ///
     /// **Deprecated for a state that may be opened twice:** use [`load`](Self::load) instead.
     /// [`Replicated`](super::Replicated) explains when it is safe to keep the ID.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the bytes are damaged, in a newer format or not a document.
     pub fn decode(bytes: &[u8]) -> Result<Self, LoadError> {
         Self::checked(packed::decode_store(bytes))
     }

@@ -34,9 +34,11 @@ pub(super) struct Packed<'a> {
 }
 
 impl Doc {
-    /// Encodes the document in the fewest bytes: long lists of plain values take less than half of what they take with
-    /// [`encode_compact`](crate::Replicated::encode_compact). [`load`](Self::load) reads the result, and
-    /// releases without this method refuse it.
+    /// Encodes the document in its smallest format.
+    ///
+    /// Long lists of plain values take less than half the space that they take with
+    /// [`encode_compact`](crate::Replicated::encode_compact). [`load`](Self::load) reads the result, and releases
+    /// without this method reject it.
     pub fn encode_packed(&self) -> Vec<u8> {
         let replicas = replicas_of(self.store.context());
         let (mut lists, mut count, mut spent, mut is_in_order, mut dots) =

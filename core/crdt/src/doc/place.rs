@@ -5,10 +5,9 @@ use super::layout::{DEPTH_MAX, ITEM, Part, item_segment, parent, part_of, prefix
 use super::shape::Shape;
 use crate::{Kind, Path, PathRef};
 
-/// Where a container is in its document, whether something is in it or not.
+/// The address and type of a container in a document, whether or not the container exists yet.
 ///
-/// A container with a name of its own is always there, and at first empty. One within another is made by the first
-/// write to it.
+/// A top-level container always exists, and starts empty. A nested container is created by the first write to it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Place {
     /// Its contents lie under this path.
@@ -16,31 +15,31 @@ pub struct Place {
     pub(super) shape: Shape,
 }
 
-/// What something is called in its container.
+/// The key of an entry in a container: a map key or a list item's ID.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Key<'a> {
     /// A key of a map.
     Name(&'a str),
-    /// An item of a list, by the name that [`Doc::item`](super::Doc::item) says. It keeps that when it is moved.
+    /// A list item, by the ID that [`Doc::item`](super::Doc::item) returns. The ID stays the same when the item moves.
     Item(&'a [u8]),
 }
 
 impl Place {
-    /// The container of this name; `None` if the name begins with a zero byte.
+    /// Returns the address of the top-level container `name`, or `None` if the name starts with a zero byte.
     pub fn new(name: &str, shape: Shape) -> Option<Self> {
         let path = Path::of([name.as_bytes()]).child(shape.segment());
         part_of(path.as_ref())?;
         Some(Self { path, shape })
     }
 
-    /// The container under a key of this one; `None` if it would lie too deep.
+    /// Returns the address of the container nested under `key`, or `None` if it would be more than 30 levels deep.
     pub fn within(&self, key: Key<'_>, shape: Shape) -> Option<Self> {
         let path = self.entry(key).child(shape.segment());
         let depth = path.segments().count() / 2;
         (depth < DEPTH_MAX).then_some(Self { path, shape })
     }
 
-    /// Reads what [`as_bytes`](Self::as_bytes) gave.
+    /// Parses the output of [`as_bytes`](Self::as_bytes). Returns `None` unless it is the address of such a container.
     #[doc(hidden)]
     pub fn from_bytes(bytes: &[u8], shape: Shape) -> Option<Self> {
         let path = Path::from_bytes(bytes).ok()?;
@@ -113,13 +112,13 @@ impl Place {
         }
     }
 
-    /// The place as bytes, without its shape.
+    /// Returns the address as bytes, without the container's type.
     #[doc(hidden)]
     pub fn as_bytes(&self) -> &[u8] {
         self.path.as_bytes()
     }
 
-    /// What kind of container it is.
+    /// Returns the container's type.
     pub fn shape(&self) -> Shape {
         self.shape
     }

@@ -12,7 +12,7 @@ use crate::{Path, Store};
 const FEWEST_BYTES: usize = 1_024;
 const BYTES_PER_EVENT: usize = 32;
 
-/// The contents of a saved document, for reading only.
+/// A read-only view of a saved document, which opens faster than a [`Doc`].
 ///
 /// It skips the positions in texts and [packed](Doc::encode_packed) lists, and the tombstones. Only editing and
 /// merging need those, and they take most of the time of [`Doc::load`].
@@ -20,7 +20,9 @@ const BYTES_PER_EVENT: usize = 32;
 pub struct Preview(Doc);
 
 impl Preview {
-    /// Returns `None` if the document has too little to skip, or is damaged. Use [`Doc::load`] then.
+    /// Opens a saved document for reading only.
+    ///
+    /// Returns `None` if the document is damaged, or has too little to skip. Use [`Doc::load`] then.
     ///
     /// The checksum covers all bytes, but what is skipped is not validated further.
     pub fn open(bytes: &[u8]) -> Option<Self> {
@@ -57,19 +59,19 @@ impl Preview {
         Some(Self(doc))
     }
 
-    /// See [`Doc::json`]. Returns `None` if the container does not exist.
+    /// Returns the contents of a container as JSON, like [`Doc::json`], or `None` if the container does not exist.
     pub fn json(&self, place: &Place) -> Option<Json> {
         self.0.exists(place).then(|| self.0.json(place))
     }
 
-    /// See [`Doc::read_text`]. Returns `None` for anything but a text with characters.
+    /// Returns the contents of a text, like [`Doc::read_text`], or `None` unless `text` is a text with characters.
     pub fn text(&self, text: &Place) -> Option<&str> {
         self.0
             .previewed(&text.path)
             .filter(|_| text.shape == Shape::Text && self.0.exists(text))
     }
 
-    /// See [`Doc::to_json`].
+    /// Returns the whole document as JSON, like [`Doc::to_json`].
     pub fn to_json(&self) -> Json {
         self.0.to_json()
     }

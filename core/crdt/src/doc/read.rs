@@ -1,4 +1,4 @@
-//! Looking at a document.
+//! Reading a document.
 
 use alloc::borrow::Cow;
 use alloc::string::String;
@@ -15,12 +15,12 @@ use crate::path::END;
 use crate::types::ew_flag;
 use crate::{Kind, Path, PathRef, Store};
 
-/// Data of a document as JSON.
+/// Document contents as JSON text, with binary values listed separately.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Json {
-    /// The text. Where bytes are it says `null`.
+    /// The JSON text, with `null` in place of each binary value.
     pub text: String,
-    /// The bytes, with the place of their `null` in the text, ascending.
+    /// The binary values, each with the byte offset of its `null` in `text`, in ascending order.
     pub bytes: Vec<(usize, Vec<u8>)>,
 }
 
@@ -32,7 +32,7 @@ pub(super) struct Entry<'a> {
 }
 
 impl Doc {
-    /// Returns the value of a map key or a list item.
+    /// Returns the value of a map key or a list item, or `None` if it does not exist.
     pub fn get(&self, place: &Place, key: Key<'_>) -> Option<Held<'_>> {
         let held = held_at(&self.store, &place.entry(key))?;
         self.exists(place).then_some(held)
@@ -65,31 +65,32 @@ impl Doc {
         }
     }
 
-    /// Whether nothing is in the container.
+    /// Returns whether a container is empty or does not exist. An existing counter or flag is never empty.
     pub fn is_empty(&self, place: &Place) -> bool {
         self.len(place) == 0
     }
 
-    /// Returns the ID of the item at an index. The ID stays the same when the item moves. O(log n).
+    /// Returns the ID of the list item at an index, or `None` if the index is out of range. The ID stays the same when
+    /// the item moves. O(log n).
     pub fn item(&self, list: &Place, index: usize) -> Option<&[u8]> {
         let item = self.lists.get(&list.path)?.get(index)?;
         self.exists(list).then(|| item.name())
     }
 
-    /// The index of an item. O(log n).
+    /// Returns the index of the list item with the ID `name`, or `None` if it is not in the list. O(log n).
     pub fn index_of(&self, list: &Place, name: &[u8]) -> Option<usize> {
         let index = self.lists.get(&list.path)?.find(name)?;
         self.exists(list).then_some(index)
     }
 
-    /// Whether an element is in the set.
+    /// Returns whether a set contains an element.
     pub fn contains(&self, set: &Place, element: &str) -> bool {
         self.store
             .is_live_under(&set.path.child(element.as_bytes()))
             && self.exists(set)
     }
 
-    /// The elements of a set, in the order of their bytes.
+    /// Iterates over the elements of a set in byte order.
     pub fn elements(&self, set: &Place) -> impl Iterator<Item = Cow<'_, str>> {
         let exists = self.exists(set);
         let elements = self.in_set(set).take_while(move |_| exists);
@@ -122,8 +123,8 @@ impl Doc {
         json
     }
 
-    /// The keys of a map or the elements of a set, each behind a zero character: nothing is taken apart as fast.
-    /// Where one has such a character in it, they are a JSON array.
+    /// Returns the keys of a map or the elements of a set, each preceded by a zero character, which is fast to split.
+    /// If a name contains that character, the result is a JSON array instead.
     #[doc(hidden)]
     pub fn names(&self, place: &Place) -> String {
         let mut names = Vec::new();
@@ -149,7 +150,7 @@ impl Doc {
         })
     }
 
-    /// The keys of a map, as a JSON array.
+    /// Returns the keys of a map as a JSON array.
     pub fn keys(&self, map: &Place) -> Json {
         let mut json = Json::default();
         json.text.push('[');
@@ -163,7 +164,7 @@ impl Doc {
         json
     }
 
-    /// The top-level containers that are not empty, by name.
+    /// Iterates over the non-empty top-level containers and their names, in name order.
     pub fn places(&self) -> impl Iterator<Item = (String, Place)> + '_ {
         let mut live = self.store.iter().peekable();
         let texts = self.store.texts.placeholders(&Path::root());
@@ -178,7 +179,7 @@ impl Doc {
         })
     }
 
-    /// The whole document: an object of the top-level containers that are not empty.
+    /// Returns the whole document as a JSON object of its non-empty top-level containers.
     ///
     /// If containers of several shapes have the same name, the first in the order flag, map, counter, list, set, text
     /// gets the name. The others get keys such as `todos:list`.
@@ -284,13 +285,13 @@ impl Doc {
 }
 
 impl Json {
-    /// Adds a text as a JSON string.
+    /// Appends `text` as a JSON string.
     #[doc(hidden)]
     pub fn push_text(&mut self, text: &str) {
         put_string(&mut self.text, text);
     }
 
-    /// Adds other data.
+    /// Appends the JSON text and the binary values of `other`.
     #[doc(hidden)]
     pub fn push(&mut self, other: &Self) {
         let start = self.text.len();

@@ -23,16 +23,27 @@ use crate::{Dot, LiveEvent, Path, Record};
 const MOST_WAITING: usize = 256;
 
 impl Doc {
-    /// Makes the edits that merges have made necessary. You do not need to call it: every merge does.
+    /// Makes the corrective edits that a merge can require. You do not need to call it: every merge does.
     ///
     /// - A container that undo removed comes back if another replica wrote into it at the same time.
     /// - If another replica cleared a counter while this one added to it, only the addition remains.
+    ///
+    /// # Errors
+    ///
+    /// Fails if a correction is needed and the replica ID is in use elsewhere or exhausted, or if a corrected counter
+    /// would overflow.
     pub fn repair(&mut self, now: Micros) -> Result<(), DocError> {
         self.repair_at(Some(now))
     }
 
-    /// Removes what was written into containers while another replica deleted them. It is hidden and only takes
-    /// space. O(n). Returns whether there was anything.
+    /// Removes hidden edits that were made inside containers while another replica deleted those containers.
+    ///
+    /// Such edits only take space. Returns whether there were any. O(n).
+    ///
+    /// # Errors
+    ///
+    /// Fails if there is something to remove and the replica ID is in use elsewhere or exhausted, or if
+    /// [`repair`](Self::repair) fails.
     pub fn sweep(&mut self, now: Micros) -> Result<bool, DocError> {
         self.repair(now)?;
         let (_, entries) = self.leftovers(&[Path::root()]);

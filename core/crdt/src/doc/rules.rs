@@ -1,8 +1,8 @@
-//! Rules of documents that a test can break on purpose, to check that the simulation notices.
+//! Correctness rules of documents that a test can disable, to check that the simulation notices.
 
 use super::Doc;
 
-/// A rule that documents rely on. With the feature `mutants`, a document can be told to break one.
+/// A correctness rule of documents. With the feature `mutants`, a test can disable one to inject a bug.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum DocRule {
@@ -10,9 +10,9 @@ pub enum DocRule {
     OrderFollowsMerges,
     /// A server sends nothing that is not yet stored.
     StoreBeforeSend,
-    /// The write after a failed one replaces everything.
+    /// After a failed storage write, the next write replaces the store's whole contents.
     RewriteAfterFailure,
-    /// Only a torn last write is cut from a log.
+    /// Only a torn last write is cut from a log file. Any other damage is reported as an error.
     DamageIsReported,
     /// The later of two concurrent writes wins, whatever other clocks have shown.
     LaterWriteWins,
@@ -30,7 +30,7 @@ pub enum DocRule {
     ReadersCannotWrite,
     /// An append to a shared log that conflicted or failed does not count as stored.
     OnlyCommitsCount,
-    /// A process reads the rows that others appended before its own.
+    /// A process reads the rows of a shared log that other processes appended before its own row.
     NoRowIsSkipped,
     /// Two processes cannot append one replica's events concurrently.
     AuthorsConflict,
@@ -47,7 +47,7 @@ pub enum DocRule {
 }
 
 impl DocRule {
-    /// Every rule.
+    /// All correctness rules of documents.
     pub const ALL: &[Self] = &[
         Self::OrderFollowsMerges,
         Self::StoreBeforeSend,
@@ -73,7 +73,7 @@ impl DocRule {
 
 #[cfg(feature = "mutants")]
 impl Doc {
-    /// Makes this document break a rule.
+    /// Disables a correctness rule in this document, to inject a bug in a test.
     pub fn break_rule(&mut self, rule: DocRule) {
         self.broken = Some(rule);
     }

@@ -1,22 +1,22 @@
-//! What kinds of containers there are.
+//! The types of containers.
 
 use core::fmt;
 
 use crate::{Kind, text};
 
-/// What a container is.
+/// The type of a container in a document.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[non_exhaustive]
 pub enum Shape {
-    /// Values by key.
+    /// A map from string keys to values.
     Map,
-    /// Values in an order.
+    /// An ordered list of values.
     List,
-    /// Strings, each once.
+    /// A set of strings.
     Set,
-    /// A number that grows and shrinks.
+    /// An integer counter that supports increments and decrements.
     Counter,
-    /// Up or down.
+    /// A boolean flag, in which enabling wins over a concurrent disabling.
     Flag,
     /// Plain text, in which concurrent edits merge.
     Text,

@@ -9,7 +9,7 @@ use crate::Micros;
 use crate::Path;
 use crate::text::{Gap, Parts, Piece, Position, Run, Sequence, Writer};
 
-/// A place in a text that follows edits. It stays valid after its character was deleted and pruned.
+/// A position in a text that moves with edits. It stays valid after its character was deleted and pruned.
 ///
 /// Get one from [`Doc::cursor_utf8`] or [`Doc::cursor`]. Any replica can [resolve](Doc::cursor_index_utf8) it.
 #[derive(Clone, Debug)]
@@ -38,7 +38,7 @@ impl Cursor {
         bytes
     }
 
-    /// Reads the output of [`encode`](Self::encode). Returns `None` for anything else.
+    /// Decodes a cursor from the output of [`encode`](Self::encode). Returns `None` if the bytes are invalid.
     pub fn decode(bytes: &[u8]) -> Option<Self> {
         let (&stick, rest) = bytes.split_first()?;
         let stick = *[Stick::Left, Stick::Right].get(usize::from(stick))?;
@@ -55,6 +55,11 @@ impl Doc {
     /// Inserts a string into a text at a UTF-16 index, as editors on the web count.
     ///
     /// For an offset into a Rust string, use [`insert_text_utf8`](Self::insert_text_utf8), which has an example.
+    ///
+    /// # Errors
+    ///
+    /// Fails if `text` is not a text, if the index is beyond the end or inside a surrogate pair, or if the container
+    /// [is not writable](Self#write-errors).
     pub fn insert_text(
         &mut self,
         now: Micros,
@@ -71,8 +76,13 @@ impl Doc {
         self.type_text(now, &text.path, gap, string.as_bytes())
     }
 
-    /// Deletes `length` UTF-16 code units of a text, from an index on. For bytes, use
+    /// Deletes `length` UTF-16 code units of a text, starting at an index. For bytes, use
     /// [`delete_text_utf8`](Self::delete_text_utf8).
+    ///
+    /// # Errors
+    ///
+    /// Fails if `text` is not a text, if the range extends beyond the end or splits a surrogate pair, or if the replica
+    /// ID is in use elsewhere or exhausted.
     pub fn delete_text(
         &mut self,
         now: Micros,
@@ -102,6 +112,10 @@ impl Doc {
     }
 
     /// Returns a cursor at a UTF-16 index of a text. For bytes, use [`cursor_utf8`](Self::cursor_utf8).
+    ///
+    /// # Errors
+    ///
+    /// Fails if `text` is not a text, or if the index is beyond the end or inside a surrogate pair.
     pub fn cursor(&self, text: &Place, index: usize, stick: Stick) -> Result<Cursor, DocError> {
         let (gap, sequence) = (self.gap(text, index)?, self.characters(text));
         let neighbour = match stick {

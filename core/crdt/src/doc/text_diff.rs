@@ -11,11 +11,11 @@ use crate::text::{Parts, Run, Sequence};
 /// units. For a Rust string, use [`apply`](Self::apply) or [`to_utf8`](Self::to_utf8).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum TextOp {
-    /// Skip this much.
+    /// Keeps this many UTF-16 code units unchanged.
     Retain(usize),
-    /// Insert this string.
+    /// Inserts this string at the current position.
     Insert(String),
-    /// Delete this much.
+    /// Deletes this many UTF-16 code units at the current position.
     Delete(usize),
 }
 

@@ -13,7 +13,7 @@ use super::{Doc, DocError, DocRule, Place};
 use crate::Micros;
 use crate::{Dot, Live, Path};
 
-/// What reverts the local edits of one step. See [`Doc::undo`].
+/// The data needed to revert the local edits of one step (transaction). See [`Doc::undo`].
 #[derive(Clone, Debug, Default)]
 pub struct Undo {
     /// Sorted by path.
@@ -23,7 +23,7 @@ pub struct Undo {
 }
 
 impl Undo {
-    /// Whether there is nothing to revert.
+    /// Returns whether there are no edits to revert.
     pub fn is_empty(&self) -> bool {
         self.notes.is_empty()
     }
@@ -40,7 +40,7 @@ impl Undo {
         })
     }
 
-    /// The part that concerns these containers and what they contain.
+    /// Returns an `Undo` for only the edits in the containers of `scope`, at any depth.
     #[must_use]
     pub fn within(&self, scope: &[Place]) -> Self {
         let concerns = |place: &Place, note: &Note| {
@@ -63,16 +63,21 @@ impl Undo {
 }
 
 impl Doc {
-    /// What reverts the local edits since the last call of [`changes`](Self::changes). Merged updates are not part
-    /// of it.
+    /// Returns an [`Undo`] for the local edits since the last call of [`changes`](Self::changes). Merged updates are
+    /// not part of it.
     pub fn undone(&self) -> Undo {
         self.undone_from(0)
     }
 
-    /// Reverts the edits of a step.
+    /// Reverts the edits that `undo` recorded.
     ///
     /// A value that was overwritten or deleted since stays as it is. A container that the step created is removed
     /// only if it is empty afterwards. What the step added to a counter is subtracted.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the replica ID is in use elsewhere or exhausted, or if this replica's total in a counter would
+    /// overflow.
     pub fn undo(&mut self, now: Micros, undo: &Undo) -> Result<(), DocError> {
         let paths = || undo.notes.chunk_by(|a, b| a.event.path == b.event.path);
         // Paths at which the removed events may come back.

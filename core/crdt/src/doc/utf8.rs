@@ -12,8 +12,6 @@ use crate::Micros;
 impl Doc {
     /// Inserts a string into a text at a UTF-8 offset, such as a result of [`str::find`].
     ///
-    /// Fails if the offset is beyond the end or inside a character.
-    ///
     /// ```
     /// use quorate::crdt::doc::{Doc, Place, Shape, Stick};
     /// use quorate::crdt::{ReplicaId, Replicated};
@@ -33,6 +31,11 @@ impl Doc {
     /// assert_eq!(phone.cursor_index_utf8(&note, &before_milk), "fresh ".len());
     /// # Ok::<(), Box<dyn std::error::Error>>(())
     /// ```
+    ///
+    /// # Errors
+    ///
+    /// Fails if `text` is not a text, if the offset is beyond the end or inside a character, or if the container
+    /// [is not writable](Self#write-errors).
     pub fn insert_text_utf8(
         &mut self,
         now: Micros,
@@ -43,9 +46,12 @@ impl Doc {
         self.insert_text(now, text, self.utf8_to_utf16(text, offset)?, string)
     }
 
-    /// Deletes `length` UTF-8 bytes of a text, from an offset on.
+    /// Deletes `length` UTF-8 bytes of a text, starting at an offset.
     ///
-    /// Fails if either end of the range is beyond the end of the text or inside a character.
+    /// # Errors
+    ///
+    /// Fails if `text` is not a text, if either end of the range is beyond the end of the text or inside a character,
+    /// or if the replica ID is in use elsewhere or exhausted.
     pub fn delete_text_utf8(
         &mut self,
         now: Micros,
@@ -64,6 +70,10 @@ impl Doc {
     }
 
     /// Returns a cursor at a UTF-8 offset of a text. A cursor has no unit, so JavaScript replicas can resolve it.
+    ///
+    /// # Errors
+    ///
+    /// Fails if `text` is not a text, or if the offset is beyond the end or inside a character.
     pub fn cursor_utf8(
         &self,
         text: &Place,
@@ -82,7 +92,10 @@ impl Doc {
 
     /// Converts a UTF-8 offset in a text to a UTF-16 index.
     ///
-    /// Fails with [`DocError::OutOfText`] or [`DocError::InsideCharacter`].
+    /// # Errors
+    ///
+    /// Fails if `text` is not a text, or if the offset is [beyond the end](DocError::OutOfText) or
+    /// [inside a character](DocError::InsideCharacter).
     pub fn utf8_to_utf16(&self, text: &Place, offset: usize) -> Result<usize, DocError> {
         text.expect(Shape::Text)?;
         let characters = self.characters(text);
@@ -95,7 +108,10 @@ impl Doc {
 
     /// Converts a UTF-16 index in a text to a UTF-8 offset.
     ///
-    /// Fails with [`DocError::OutOfText`] or [`DocError::InsidePair`].
+    /// # Errors
+    ///
+    /// Fails if `text` is not a text, or if the index is [beyond the end](DocError::OutOfText) or
+    /// [inside a surrogate pair](DocError::InsidePair).
     pub fn utf16_to_utf8(&self, text: &Place, index: usize) -> Result<usize, DocError> {
         text.expect(Shape::Text)?;
         let characters = self.characters(text);
@@ -108,8 +124,6 @@ impl Doc {
 impl TextOp {
     /// Applies the operations of one change to a copy of the text.
     ///
-    /// Fails and leaves the copy unchanged if they do not fit it.
-    ///
     /// ```
     /// use quorate::crdt::doc::TextOp;
     ///
@@ -121,6 +135,10 @@ impl TextOp {
     /// assert_eq!(copy, "thine!");
     /// # Ok::<(), Box<dyn std::error::Error>>(())
     /// ```
+    ///
+    /// # Errors
+    ///
+    /// Fails if an operation extends beyond the end of `copy` or splits a surrogate pair. The copy is then unchanged.
     pub fn apply(ops: &[Self], copy: &mut String) -> Result<(), DocError> {
         let (mut after, mut rest) = (String::with_capacity(copy.len()), copy.as_str());
         for (range, inserted) in Self::to_utf8(ops, copy)? {
@@ -133,10 +151,14 @@ impl TextOp {
         Ok(())
     }
 
-    /// Converts the operations of one change to UTF-8 ranges and their replacements, given the text before it.
+    /// Converts the operations of one change to UTF-8 ranges and their replacements, given the text before the change.
     ///
     /// Apply them in order, as with [`String::replace_range`]: each range refers to the text after the earlier
-    /// replacements. Fails if the operations do not fit `before`.
+    /// replacements.
+    ///
+    /// # Errors
+    ///
+    /// Fails if an operation extends beyond the end of `before` or splits a surrogate pair.
     pub fn to_utf8<'a>(
         ops: &'a [Self],
         before: &str,

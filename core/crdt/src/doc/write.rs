@@ -22,7 +22,12 @@ const CROWDED: usize = 512;
 const ROOMY: usize = 64;
 
 impl Doc {
-    /// Sets the value of a map key or a list item, replacing what it held.
+    /// Sets the value of a map key or a list item, replacing the previous value.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the key does not match the container's type, if the value is invalid JSON, if the item was deleted, or
+    /// if the container [is not writable](Self#write-errors).
     pub fn put(
         &mut self,
         now: Micros,
@@ -45,6 +50,10 @@ impl Doc {
     }
 
     /// Deletes a map key or a list item with its contents. Returns whether it existed.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the replica ID is in use elsewhere or exhausted.
     pub fn remove(&mut self, now: Micros, place: &Place, key: Key<'_>) -> Result<bool, DocError> {
         if self.get(place, key).is_none() {
             return Ok(false);
@@ -54,6 +63,10 @@ impl Doc {
     }
 
     /// Deletes the contents of a container and keeps the container.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the replica ID is in use elsewhere or exhausted.
     pub fn clear(&mut self, now: Micros, place: &Place) -> Result<(), DocError> {
         if self.exists(place) {
             self.record(now, &place.path, None, &|live| place.holds(live.path))?;
@@ -62,6 +75,11 @@ impl Doc {
     }
 
     /// Inserts a value into a list and returns the new item's ID. O(log n).
+    ///
+    /// # Errors
+    ///
+    /// Fails if `list` is not a list, if the value is invalid JSON, if the index is beyond the end or has no position
+    /// left, or if the container [is not writable](Self#write-errors).
     pub fn insert(
         &mut self,
         now: Micros,
@@ -81,7 +99,12 @@ impl Doc {
         Ok(name)
     }
 
-    /// Moves a list item so that it has the given index afterwards. O(log n).
+    /// Moves the list item at index `from` so that it has index `to` afterwards. O(log n).
+    ///
+    /// # Errors
+    ///
+    /// Fails if `list` is not a list, if an index is out of range, if no position is left at `to`, or if the replica ID
+    /// is in use elsewhere or exhausted.
     pub fn shift(
         &mut self,
         now: Micros,
@@ -108,6 +131,10 @@ impl Doc {
     }
 
     /// Adds an element to a set.
+    ///
+    /// # Errors
+    ///
+    /// Fails if `set` is not a set, or if the container [is not writable](Self#write-errors).
     pub fn add(&mut self, now: Micros, set: &Place, element: &str) -> Result<(), DocError> {
         set.expect(Shape::Set)?;
         self.ensure(now, set)?;
@@ -115,6 +142,10 @@ impl Doc {
     }
 
     /// Removes an element from a set. Returns whether it existed.
+    ///
+    /// # Errors
+    ///
+    /// Fails if `set` is not a set, or if the replica ID is in use elsewhere or exhausted.
     pub fn discard(&mut self, now: Micros, set: &Place, element: &str) -> Result<bool, DocError> {
         set.expect(Shape::Set)?;
         if !self.contains(set, element) {
@@ -125,6 +156,10 @@ impl Doc {
     }
 
     /// Enables or disables a flag.
+    ///
+    /// # Errors
+    ///
+    /// Fails if `flag` is not a flag, or if the container [is not writable](Self#write-errors).
     pub fn raise(&mut self, now: Micros, flag: &Place, up: bool) -> Result<(), DocError> {
         flag.expect(Shape::Flag)?;
         self.ensure(now, flag)?;

@@ -7,19 +7,25 @@ use super::{SyncError, SyncedDoc};
 use crate::{Greeting, Replicated, VersionVector};
 
 impl SyncedDoc {
-    /// Makes all links refuse copies of a deleted document, given its last [`version`](Self::version).
+    /// Makes all connections reject copies of a deleted document, given its last [`version`](Self::version).
     ///
-    /// From then on, [`receive`](Self::receive) fails with [`SyncError::Deleted`] for a version or an update with
-    /// an event of that document, unless you have put that event into this one yourself. Nothing of it is merged. The
-    /// refusal is not stored: call this each time you open the document, once for each deletion. Fails if the version
-    /// is damaged.
+    /// From then on, [`receive`](Self::receive) fails with [`SyncError::Deleted`] for a version or an update with an
+    /// event of that document, unless you have put that event into this one yourself. Nothing of it is merged. The
+    /// setting is not stored: call this each time you open the document, once for each deletion.
+    ///
+    /// # Errors
+    ///
+    /// Fails if `version` cannot be decoded.
     pub fn refuse_copies_of(&mut self, version: &[u8]) -> Result<(), SyncError> {
         self.deleted.join(&Greeting::decode(version)?.context);
         Ok(())
     }
 
-    /// Returns whether this document and the one with this [`version`](Self::version) have an event in common. Fails
-    /// if the version is damaged.
+    /// Returns whether this document shares an event with the document that has the given [`version`](Self::version).
+    ///
+    /// # Errors
+    ///
+    /// Fails if `version` cannot be decoded.
     pub fn overlaps(&self, version: &[u8]) -> Result<bool, SyncError> {
         let theirs = Greeting::decode(version)?.context;
         Ok(!theirs.meet(self.doc.context()).is_empty())

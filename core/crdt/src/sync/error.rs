@@ -1,9 +1,9 @@
-//! Why an update, a message or stored data was refused.
+//! The errors of syncing and loading.
 
 use crate::codec::DecodeError;
 use crate::{AnswerError, ApplyError, EncodingError, ReconcileError};
 
-/// Why an update, a message or stored data was refused.
+/// The reason why an update, a message or stored data was rejected.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum SyncError {
@@ -24,16 +24,16 @@ pub enum SyncError {
         "the document would exceed its limit of {0} bytes; delete some of it, or raise the limit"
     )]
     TooLarge(usize),
-    /// A server refuses messages until a write succeeds again.
+    /// A storage write failed, so the server rejects messages until a write succeeds again.
     #[error("the document cannot be stored at the moment; try again later")]
     StorageFailed,
     /// Repeated sync requests did not make the two sides equal.
     #[error("the two sides still differ after repeated sync requests; reconnect")]
     Stuck,
-    /// A client sent a server more presence than it accepts.
+    /// A client sent a presence message that exceeds the server's limit of 1 MiB.
     #[error("the presence state exceeds 1 MiB; keep large data in the document")]
     PresenceTooLarge,
-    /// A server holds as much presence for a client as it can.
+    /// The presence data on a server would exceed 4 MiB for the connection or 16 MiB for the document.
     #[error(
         "presence exceeds 4 MiB per connection or 16 MiB per document; keep large data in the document"
     )]
@@ -41,21 +41,21 @@ pub enum SyncError {
     /// A client sent a server a message that names more replica IDs than it accepts.
     #[error("the document has too many replica IDs; copy its contents into a new document")]
     TooManyReplicas,
-    /// The other side has a copy from before a deletion. See
+    /// The other side has a copy of a document that was permanently deleted. See
     /// [`refuse_copies_of`](super::SyncedDoc::refuse_copies_of).
     #[error(
         "the document was deleted permanently, and this copy is older; start with an empty document"
     )]
     Deleted,
-    /// A [shared log](super::shared) has a gap.
+    /// A row of a [shared log](super::shared) is missing.
     #[error("a row of the log is missing")]
     MissingRow,
-    /// A log cannot be read.
+    /// A log file is damaged, or a newer version wrote it.
     #[error("the log is damaged at byte {offset}, or a newer version wrote it: {cause}")]
     Log {
-        /// Where the record starts.
+        /// The byte offset at which the unreadable record starts.
         offset: usize,
-        /// What is wrong with the record.
+        /// The reason why the record cannot be read.
         cause: EncodingError,
     },
     /// An update has far more tombstones, replica IDs or repeated keys than its document has contents. Only a link
@@ -67,8 +67,8 @@ pub enum SyncError {
 }
 
 impl SyncError {
-    /// Whether it shows that two programs used one replica ID.
-    /// [`SyncedDoc::reconcile`](super::SyncedDoc::reconcile) recovers from that.
+    /// Returns whether the error means that two programs used one replica ID. Recover with
+    /// [`SyncedDoc::reconcile`](super::SyncedDoc::reconcile).
     pub fn is_reused_id(&self) -> bool {
         matches!(
             self,

@@ -4,84 +4,88 @@ use alloc::vec::Vec;
 
 use crate::doc::{Patch, Place, TextOp};
 
-/// A number of your choice that says who caused a step. It is passed on with events and selects steps for undo.
+/// A tag of your choice that identifies the source of a step (transaction). Events carry it, and undo histories filter
+/// by it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Origin(pub u32);
 
 impl Origin {
-    /// A local edit without a particular origin.
+    /// The origin of local edits that need no particular tag.
     pub const NONE: Self = Self(0);
-    /// The default origin of what arrives on a link.
+    /// The default origin of updates and presence received from another replica.
     pub const REMOTE: Self = Self(u32::MAX);
 }
 
-/// Names a connection of a document. Calls with the ID of a closed link have no effect.
+/// The ID of a link: a connection from a document to another replica. Calls with the ID of a closed link have no
+/// effect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct LinkId(pub u32);
 
-/// Names a store of a document. Calls with the ID of a detached store have no effect.
+/// The ID of a store attached to a document. Calls with the ID of a detached store have no effect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct StoreId(pub u32);
 
-/// Names an undo history of a document. Calls with the ID of a dropped history have no effect.
+/// The ID of an undo history of a document. Calls with the ID of a dropped history have no effect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct HistoryId(pub u32);
 
-/// Something that happened to a document.
+/// A notification from a [`SyncedDoc`](super::SyncedDoc) to your application.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Event {
-    /// A step added something. Another replica can [`apply`](super::SyncedDoc::apply) the bytes.
+    /// An edit or a merge produced an update, which another replica can [`apply`](super::SyncedDoc::apply).
     Update {
-        /// The update.
+        /// The encoded update.
         bytes: Vec<u8>,
-        /// The origin of the step.
+        /// The tag that identifies the source of the update.
         origin: Origin,
     },
-    /// A step changed the contents.
+    /// An edit or a merge changed the document's contents.
     Changes {
         /// The changes, in the order in which they apply to a plain copy.
         patches: Vec<Patch>,
-        /// The origin of the step.
+        /// The tag that identifies the source of the changes.
         origin: Origin,
     },
-    /// A step changed what a text reads as. See [`subscribe_text`](super::SyncedDoc::subscribe_text).
+    /// An edit or a merge changed a text. See [`subscribe_text`](super::SyncedDoc::subscribe_text).
     Text {
-        /// The text.
+        /// The address of the text that changed.
         place: Place,
-        /// The operations that bring a copy up to date.
+        /// The operations that bring a copy of the text up to date.
         ops: Vec<TextOp>,
-        /// The origin of the step.
+        /// The tag that identifies the source of the change.
         origin: Origin,
     },
-    /// Participants came, left, changed their state, or repeated it.
+    /// Participants joined, left, or changed or repeated their presence state.
     Presence {
-        /// What is passed on to the links.
+        /// The encoded presence update, as it is forwarded to other replicas.
         bytes: Vec<u8>,
         /// Whether [`participants`](super::SyncedDoc::participants) is different now.
         has_changed: bool,
-        /// Where it came from.
+        /// The tag that identifies the source of the presence update.
         origin: Origin,
     },
-    /// Whether a history can undo or redo has changed.
+    /// Undo or redo became available or unavailable in this history.
     History(HistoryId),
-    /// The version of the other side of a link arrived and was answered.
+    /// The other side of this link sent its version vector, and this side has queued any updates that it lacks.
     Heard(LinkId),
-    /// The other side of a link has everything up to a revision. See [`confirm`](super::SyncedDoc::confirm).
+    /// The other side of a link confirmed that it has all edits up to a revision. See
+    /// [`confirm`](super::SyncedDoc::confirm).
     Confirmed {
-        /// The link.
+        /// The link on which the confirmation arrived.
         link: LinkId,
-        /// The revision of this document.
+        /// The local revision up to which the other side has all edits.
         revision: u64,
-        /// Whether it is on the other side's disk. Peers and servers of version 0.1.0 do not say so.
+        /// Whether the other side has stored the edits durably. Peers and servers of version 0.1.0 do not report this.
         is_stored: bool,
     },
-    /// Takes the place of [`Confirmed`](Self::Confirmed) if the other side lacks edits, and ignores them because the
-    /// link is [read-only](super::LinkOptions::is_read_only). This side has everything that the other side has.
+    /// The other side ignored this side's edits, because the link is [read-only](super::LinkOptions::is_read_only).
+    ///
+    /// This is reported instead of [`Confirmed`](Self::Confirmed). This side has everything that the other side has.
     Declined {
-        /// The link.
+        /// The read-only link.
         link: LinkId,
-        /// The revision of this document.
+        /// The local revision that the other side was asked to confirm.
         revision: u64,
     },
 }

@@ -6,19 +6,19 @@ use super::{Event, HistoryId, Origin, SyncedDoc};
 use crate::Micros;
 use crate::doc::{DocError, Place, Undo};
 
-/// Which steps a history records, and how.
+/// The options of an undo history: which steps (transactions) it records, and how it groups them.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct HistoryOptions {
-    /// A step that follows the one before within this time is undone together with it. Zero by default.
+    /// The interval within which consecutive steps are grouped and undone together. Zero by default.
     pub group_within: Micros,
-    /// How many times you can undo. 200 by default.
+    /// The maximum number of undo levels. 200 by default.
     pub depth: usize,
-    /// Only edits in these containers are recorded. By default all are.
+    /// The containers whose edits are recorded. The default, `None`, records all.
     pub scope: Option<Vec<Place>>,
-    /// Only steps with these origins are recorded. By default all are.
+    /// The origins whose steps are recorded. The default, `None`, records all.
     pub origins: Option<Vec<Origin>>,
-    /// Steps with these origins are not recorded.
+    /// The origins whose steps are never recorded.
     pub ignored_origins: Vec<Origin>,
 }
 
@@ -48,7 +48,7 @@ const UNDO: usize = 0;
 const REDO: usize = 1;
 
 impl SyncedDoc {
-    /// Starts recording local steps so that they can be undone.
+    /// Creates an undo history that records local edits from now on, and returns its ID.
     pub fn keep_history(&mut self, options: HistoryOptions) -> HistoryId {
         let id = HistoryId(self.next_id());
         self.histories.push(History {
@@ -61,41 +61,52 @@ impl SyncedDoc {
         id
     }
 
-    /// Stops recording, and frees what was recorded.
+    /// Removes an undo history and frees its recorded steps.
     pub fn drop_history(&mut self, id: HistoryId) {
         self.histories.retain(|history| history.id != id);
         self.watch();
     }
 
-    /// Reverts the last group of steps, as a step with this origin. Returns whether there was one. See
-    /// [`Doc::undo`](crate::doc::Doc::undo) for what happens to other replicas' edits.
+    /// Undoes the last group of edits in a history, and returns whether there was one.
+    ///
+    /// The undo is a step with the given origin. See [`Doc::undo`](crate::doc::Doc::undo) for what happens to other
+    /// replicas' edits.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the replica ID is in use elsewhere or exhausted, or if this replica's total in a counter would
+    /// overflow.
     pub fn undo(&mut self, now: Micros, id: HistoryId, origin: Origin) -> Result<bool, DocError> {
         self.revert(now, id, origin, UNDO)
     }
 
     /// Reverts the last undo. Returns whether there was one.
+    ///
+    /// # Errors
+    ///
+    /// Fails in the same cases as [`undo`](Self::undo).
     pub fn redo(&mut self, now: Micros, id: HistoryId, origin: Origin) -> Result<bool, DocError> {
         self.revert(now, id, origin, REDO)
     }
 
-    /// Whether [`undo`](Self::undo) has something to revert.
+    /// Returns whether a history has edits to [`undo`](Self::undo).
     pub fn can_undo(&self, id: HistoryId) -> bool {
         let mut histories = self.histories.iter();
         histories.any(|history| history.id == id && history.can()[UNDO])
     }
 
-    /// Whether [`redo`](Self::redo) has something to revert.
+    /// Returns whether a history has edits to [`redo`](Self::redo).
     pub fn can_redo(&self, id: HistoryId) -> bool {
         let mut histories = self.histories.iter();
         histories.any(|history| history.id == id && history.can()[REDO])
     }
 
-    /// Forgets all steps of a history.
+    /// Empties the undo and redo stacks of a history.
     pub fn clear_history(&mut self, id: HistoryId) {
         self.change_history(id, &mut |history| history.stacks = Default::default());
     }
 
-    /// Makes the next step start a new group.
+    /// Ends the current undo group, so that the next edit is undone separately.
     pub fn end_group(&mut self, id: HistoryId) {
         self.change_history(id, &mut |history| history.last_step = None);
     }

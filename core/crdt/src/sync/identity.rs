@@ -6,8 +6,9 @@ use super::SyncedDoc;
 use crate::{Dot, ReplicaId, Replicated, VersionVector};
 
 impl SyncedDoc {
-    /// Stops writing under the current replica ID and returns its last event, from which one other session may
-    /// continue. Later edits use a new ID. Returns `None` if there is no ID to hand over.
+    /// Releases the current replica ID so that one other session can reuse it, and returns the ID's last event.
+    ///
+    /// Later edits use a new ID. Returns `None` if there is no ID to hand over.
     pub fn hand_over(&mut self) -> Option<Dot> {
         self.unused?;
         let replica = self.doc.store().replica();
@@ -19,8 +20,10 @@ impl SyncedDoc {
         Some(last)
     }
 
-    /// Continues under the ID of a session that has ended. Returns `false` if this session has written already, has
-    /// taken over another ID, or has not seen exactly the events up to `last`.
+    /// Takes over the replica ID of a session that has ended, given that session's `last` event.
+    ///
+    /// Returns `false` if this session has written already, has taken over another ID, or has not seen exactly the
+    /// events up to `last`.
     pub fn take_over(&mut self, last: Dot) -> bool {
         let is_taken =
             self.unused == Some(0) && self.has_unused_id() && self.doc.store_mut().take_over(last);

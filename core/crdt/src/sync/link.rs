@@ -1,4 +1,4 @@
-//! The state of one connection: what the other side understands, and what this side is waiting for.
+//! The options and the protocol state of one connection.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -22,41 +22,43 @@ const FIRM_TICKS: u8 = 3;
 /// The longest wait before a request is repeated, in ticks.
 const LONGEST_WAIT: u8 = 12;
 
-/// Which side of what kind of connection a link is.
+/// The role of this replica on a connection, which also determines what the transport must guarantee.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Role {
-    /// Connects to a [`Server`](Self::Server) over a reliable, ordered transport such as a WebSocket. Long messages
-    /// travel in chunks of 32 KiB. When the transport fails, close the link and open another.
+    /// The side that connects to a [`Server`](Self::Server) over a reliable, ordered transport such as a WebSocket.
+    /// Long messages travel in chunks of 32 KiB. When the transport fails, close the link and open another.
     Client,
-    /// Answers a [`Client`](Self::Client). It sends nothing until all stores of the document have it.
+    /// The side that serves a [`Client`](Self::Client). It sends an update only after all stores of the document have
+    /// it.
     Server,
-    /// One of two equals, on a transport that may lose, repeat and reorder messages.
+    /// One of two equal peers, on a transport that may lose, repeat and reorder messages.
     Peer,
-    /// A [`Peer`](Self::Peer) that keeps its state if a replica ID was used twice, as a server does.
+    /// A [`Peer`](Self::Peer) that, like a server, keeps its state and makes the other side reconcile if a replica ID
+    /// was used twice.
     Leader,
     /// A member of a channel on which everyone receives every message, such as the tabs of a browser.
     Broadcast,
 }
 
-/// How a link behaves.
+/// The options of a connection to another replica.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct LinkOptions {
-    /// Which side this is.
+    /// The role of this replica on the connection.
     pub role: Role,
-    /// The origin of what arrives. [`Origin::REMOTE`] by default.
+    /// The origin with which received updates and presence are tagged. [`Origin::REMOTE`] by default.
     pub origin: Origin,
-    /// Updates that would grow the document beyond this size are refused. The size counts keys, values and 32 bytes
-    /// for each value. There is no limit by default.
+    /// The maximum document size in bytes: received updates that would exceed it are rejected. The size counts keys,
+    /// values and 32 bytes for each value. There is no limit by default.
     pub document_bytes: Option<usize>,
-    /// For a [`Role::Server`]: ignores the client's updates. The client still receives updates and shares its
-    /// presence. It is not disconnected for sending one, because a merge can make any replica write a repair.
+    /// Whether a [`Role::Server`] ignores the client's updates. The client still receives updates and shares its
+    /// presence. It is not disconnected for sending an update, because a merge can make any replica write a repair.
     pub is_read_only: bool,
 }
 
 impl LinkOptions {
-    /// The defaults for a role.
+    /// Returns the default options for a role.
     pub const fn new(role: Role) -> Self {
         Self {
             role,

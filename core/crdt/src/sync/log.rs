@@ -40,17 +40,17 @@ pub(super) struct Contents {
     pub(super) can_append: bool,
 }
 
-/// What [`recover`] found.
+/// The result of [`recover`]: a repaired log, and counts of the readable and the lost data.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Recovery {
     /// A log to use in place of the damaged one.
     pub log: Vec<u8>,
-    /// How many updates were readable.
+    /// The number of updates that were readable.
     pub records: usize,
-    /// How many of these build on one that is lost.
+    /// The number of readable updates that depend on a lost update.
     pub dependent: usize,
-    /// How many bytes belong to no readable record.
+    /// The number of bytes that belong to no readable record.
     pub unreadable_bytes: usize,
 }
 

@@ -29,12 +29,17 @@ const SHORT_PATH: u64 = 64;
 const TEXT: usize = 96;
 
 impl SyncedDoc {
-    /// Returns this replica's version. Pass it to [`update_for`](Self::update_for) on another replica.
+    /// Returns this replica's encoded version vector and content hash. Pass it to [`update_for`](Self::update_for) on
+    /// another replica.
     pub fn version(&self) -> Vec<u8> {
         self.doc.greeting().encode()
     }
 
     /// Returns the update that a replica at this [`version`](Self::version) lacks, or `None` if it lacks nothing.
+    ///
+    /// # Errors
+    ///
+    /// Fails if `version` cannot be decoded.
     pub fn update_for(&self, version: &[u8]) -> Result<Option<Vec<u8>>, SyncError> {
         let answer = self.doc.store().answer_bytes(&Greeting::decode(version)?);
         Ok(answer.map(|answer| answer.bytes))
@@ -49,12 +54,17 @@ impl SyncedDoc {
     ///
     /// Returns `false` if something is missing: the update builds on one that has not arrived and waits for it, or
     /// more than 64 MiB were waiting and some were dropped. Ask the sender with [`version`](Self::version) then.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the update cannot be decoded, is invalid for this document, or shows that
+    /// [a replica ID was reused](SyncError::is_reused_id).
     pub fn apply(&mut self, now: Micros, update: &[u8], origin: Origin) -> Result<bool, SyncError> {
         let is_merged = self.merge_or_park(now, Update::decode(update)?, origin.into())?;
         Ok(is_merged && self.doc.context().covers(&self.pending.dropped))
     }
 
-    /// Whether updates are waiting for others.
+    /// Returns whether any received updates are buffered until the updates that they depend on arrive.
     pub fn has_waiting_updates(&self) -> bool {
         !self.pending.is_empty()
     }
@@ -63,6 +73,11 @@ impl SyncedDoc {
     ///
     /// This replica takes a new ID. Afterwards it has everything that either side showed, including what only one
     /// of them had deleted.
+    ///
+    /// # Errors
+    ///
+    /// Fails if `everything` cannot be decoded, is not a whole document or cannot be merged, or if this document has a
+    /// managed membership table.
     pub fn reconcile(
         &mut self,
         now: Micros,

@@ -83,7 +83,7 @@ use super::doc::Doc;
 use super::{LoadError, News, PruneOptions, PruneTrigger, ReplicaId, Replicated, VersionVector};
 use crate::{Micros, NodeId, Random};
 
-/// How often to call [`SyncedDoc::tick`]. Timeouts count ticks, so a clock that jumps does not affect them.
+/// The interval at which to call [`SyncedDoc::tick`]. Timeouts count ticks, so a clock that jumps does not affect them.
 pub const TICK: Micros = Micros::from_secs(5);
 
 /// How many tombstones are kept by default.
@@ -153,11 +153,15 @@ impl SyncedDoc {
     }
 
     /// Opens the output of [`encode`](Replicated::encode) under a new replica ID. `seed` must be random.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the bytes are damaged, in a newer format or not a document.
     pub fn load(bytes: &[u8], seed: u64) -> Result<Self, LoadError> {
         Doc::decode(bytes).map(|doc| Self::with_fresh_id(doc, seed))
     }
 
-    /// Continues a document under a new replica ID on the same node. `seed` must be random.
+    /// Wraps an existing document and gives it a new replica ID on the same node. `seed` must be random.
     pub fn with_fresh_id(doc: Doc, seed: u64) -> Self {
         let mut synced = Self::with_doc(doc, seed);
         // Under a membership table an ID has to be admitted before it can take part.
@@ -167,7 +171,7 @@ impl SyncedDoc {
         synced
     }
 
-    /// Continues a document under its own replica ID, which no other program may write under.
+    /// Wraps an existing document and keeps its replica ID, which no other program may write under.
     pub fn with_doc(mut doc: Doc, seed: u64) -> Self {
         let mut random = Random::new(seed);
         doc.salt = random.next_u64();
@@ -197,7 +201,7 @@ impl SyncedDoc {
         &self.doc
     }
 
-    /// Runs `edits` as one step, which produces one update, one change event and one undo entry.
+    /// Runs `edits` as one step (transaction), which produces one update, one change event and one undo entry.
     ///
     /// A step is not rolled back: edits made before an error remain.
     pub fn transact<R>(
@@ -211,14 +215,14 @@ impl SyncedDoc {
         result
     }
 
-    /// Opens a step, or continues the open one, and returns the document for editing. Updates that are merged
-    /// before [`commit`](Self::commit) are reported with the step, but undo does not revert them.
+    /// Opens a step (transaction), or continues the open one, and returns the document for editing. Updates that are
+    /// merged before [`commit`](Self::commit) are reported with the step, but undo does not revert them.
     pub fn begin(&mut self) -> &mut Doc {
         self.is_in_step = true;
         &mut self.doc
     }
 
-    /// Ends the open step.
+    /// Ends the step that [`begin`](Self::begin) opened, and publishes its edits to subscribers and links.
     pub fn commit(&mut self, now: Micros, origin: Origin) {
         self.is_in_step = false;
         self.end_step(now, origin.into());
@@ -241,8 +245,8 @@ impl SyncedDoc {
         self.events.pop_front()
     }
 
-    /// Sets how many tombstones are kept: 5,000 by default, and up to half as many again between two prunings. A
-    /// replica that lacks a pruned one is sent the whole document.
+    /// Sets how many tombstones are kept, 5,000 by default. Up to 50% more can accumulate between two prunings. A
+    /// replica that lacks a pruned tombstone is sent the whole document.
     pub fn keep_tombstones(&mut self, count: usize) {
         self.tombstones = count;
     }
@@ -263,7 +267,7 @@ impl SyncedDoc {
         self.doc.store_mut().raise_floor(&floor)
     }
 
-    /// The approximate size in bytes of the contents, the tombstones and the participants.
+    /// Returns the approximate size in bytes of the contents, the tombstones and the presence data.
     pub fn size(&self) -> usize {
         self.doc.store().size().total() + self.presence.size()
     }

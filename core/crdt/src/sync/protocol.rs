@@ -36,8 +36,8 @@ impl SyncedDoc {
         }
     }
 
-    /// Sends a sync request: when the connection opens, and after every interruption. A server waits for its
-    /// client's request instead.
+    /// Queues a sync request on a link. Call it when the connection opens, and after every interruption. A server waits
+    /// for its client's request instead.
     pub fn start(&mut self, link: LinkId) {
         let Some(index) = self.link_index(link) else {
             return;
@@ -81,7 +81,8 @@ impl SyncedDoc {
         self.doc.revision()
     }
 
-    /// The next message to send on a link. Ask only while the transport has room: updates that wait are merged.
+    /// Removes and returns the next message to send on a link, or `None` if none is ready. Call it only while the
+    /// transport has room, because queued updates are combined.
     pub fn next_message(&mut self, link: LinkId) -> Option<Vec<u8>> {
         let index = self.link_index(link)?;
         let link = &mut self.links[index];
@@ -91,14 +92,14 @@ impl SyncedDoc {
         link.outbox.next(&self.doc, limit)
     }
 
-    /// Whether no message is waiting on a link.
+    /// Returns whether a link has no messages waiting to be sent.
     pub fn is_drained(&self, link: LinkId) -> bool {
         self.link_index(link)
             .is_none_or(|index| self.links[index].outbox.is_empty())
     }
 
-    /// How many bytes a link holds: messages that wait to be sent, the chunks of one that is arriving, and at a server
-    /// the client's presence.
+    /// Returns the number of bytes that a link buffers: unsent messages, the chunks of an incoming message and, on a
+    /// server, the client's presence.
     pub fn buffered_bytes(&self, link: LinkId) -> usize {
         let link = self.link_index(link).map(|index| &self.links[index]);
         link.map_or(0, |link| {
@@ -107,7 +108,12 @@ impl SyncedDoc {
         })
     }
 
-    /// Handles a message from the other side of a link. After an error, close the connection.
+    /// Handles a message from the other side of a link.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the message is invalid, exceeds a limit or comes from a deleted document, if syncing makes no progress,
+    /// or if a server's last storage write failed. Close the connection after any error.
     pub fn receive(&mut self, now: Micros, link: LinkId, message: &[u8]) -> Result<(), SyncError> {
         let Some(index) = self.link_index(link) else {
             return Ok(());

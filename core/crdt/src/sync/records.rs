@@ -10,9 +10,13 @@ use crate::Micros;
 use crate::Replicated;
 use crate::codec::hash;
 
-/// Merges records into one. Records that build on a missing one are returned beside it, unchanged.
+/// Merges stored update records into one, which comes first in the result.
 ///
-/// If a record cannot be read, the result is an error: keep them all.
+/// Records that depend on a missing record follow it, unchanged.
+///
+/// # Errors
+///
+/// Fails if a record cannot be decoded or merged. Keep all the records in that case.
 pub fn compact(records: &[&[u8]]) -> Result<Vec<Vec<u8>>, SyncError> {
     let seed = records.iter().fold(0, |seed, record| seed ^ hash(record));
     let load = |records| {

@@ -27,30 +27,31 @@ use crate::{AnswerError, News, Record, ReplicaId, Replicated, VersionVector};
 /// The approximate cost of a row in the database, apart from its update.
 const ROW_OVERHEAD: usize = 128;
 
-/// Identifies a row. The default matches no row.
+/// The position of a row in a shared log. The default matches no row.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Cursor {
-    /// Rows are numbered from 1, without gaps.
+    /// The row's number. Rows are numbered from 1, without gaps.
     pub number: u64,
-    /// A random number below 2⁵³.
+    /// A random number below 2⁵³ that distinguishes rows with the same number after a database failover.
     pub stamp: u64,
 }
 
 /// A row of the log.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Row {
-    /// Its position.
+    /// The row's position in the log.
     pub cursor: Cursor,
-    /// Its update.
+    /// The encoded update that the row holds.
     pub bytes: Vec<u8>,
 }
 
-/// What to ask of the database.
+/// An operation on the shared log that your database must perform atomically.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Request {
-    /// Reply with [`Reply::Tail`] if this row exists, and with [`Reply::Whole`] if not.
+    /// Reads the rows after the cursor. Reply with [`Reply::Tail`] if the cursor's row exists, and with
+    /// [`Reply::Whole`] if not.
     Read(Cursor),
-    /// Reply with [`Reply::Appended`] or [`Reply::Retry`].
+    /// Appends a row. Reply with [`Reply::Appended`] or [`Reply::Retry`].
     Append(Append),
 }
 
@@ -60,14 +61,16 @@ pub enum Request {
 pub struct Append {
     /// The last row that the process has read.
     pub after: Cursor,
-    /// The stamp of the new row.
+    /// The random stamp to store in the new row's [`Cursor`].
     pub stamp: u64,
     /// Hashes, below 2³¹, of the replica IDs whose events the row adds. Store them with it.
     pub authors: Vec<u32>,
-    /// The update.
+    /// The encoded update to store in the new row.
     pub bytes: Vec<u8>,
-    /// If present, it replaces the bytes of the row `after`, and all earlier rows are deleted, in the same
-    /// transaction. Processes that are up to date never have to read it.
+    /// An optional snapshot of the whole document, which compacts the log.
+    ///
+    /// If present, it replaces the bytes of the row `after`, and all earlier rows are deleted, in the same transaction.
+    /// Processes that are up to date never have to read it.
     pub snapshot: Option<Vec<u8>>,
 }
 
@@ -132,7 +135,8 @@ enum State {
 }
 
 impl SharedLog {
-    /// Adds a store to a document. From now on, its server links send only what is committed to the log.
+    /// Attaches a shared log to a document as a store. From now on, its server links send only what is committed to the
+    /// log.
     pub fn attach(doc: &mut SyncedDoc) -> Self {
         Self {
             store: doc.attach_store(StoreLayout::Records),
@@ -150,28 +154,30 @@ impl SharedLog {
         self.slack = bytes;
     }
 
-    /// The ID to pass to [`SyncedDoc::stored_revision`].
+    /// Returns the log's store ID, to pass to [`SyncedDoc::stored_revision`].
     pub fn store(&self) -> StoreId {
         self.store
     }
 
-    /// The row up to which the document has every row.
+    /// Returns the position of the row up to which the document has every row.
     pub fn cursor(&self) -> Cursor {
         self.cursor
     }
 
-    /// Whether no request is in flight, and the document has every row that was committed before the last one.
+    /// Returns whether no request is in flight and the document has every row that was committed before the last
+    /// request.
     pub fn is_current(&self) -> bool {
         matches!(self.state, State::Current)
     }
 
-    /// Asks for new rows. Call it when another process announces one. Announcements can be lost, so also compare the
-    /// last row with the [`cursor`](Self::cursor) periodically.
+    /// Schedules a read of new rows. Call it when another process announces a row. Announcements can be lost, so also
+    /// compare the last row with the [`cursor`](Self::cursor) periodically.
     pub fn refresh(&mut self) {
         self.wants_refresh = true;
     }
 
-    /// The next request, unless one is in flight. Report its outcome with [`finish`](Self::finish).
+    /// Returns the next database request, or `None` if one is in flight or there is nothing to do. Report its outcome
+    /// with [`finish`](Self::finish).
     pub fn next_request(&mut self, doc: &mut SyncedDoc) -> Option<Request> {
         let is_stored = self.release_if_stored(doc);
         let request = match self.state {
@@ -193,6 +199,10 @@ impl SharedLog {
     /// After an error, the document sends no more updates to clients. Disconnect them and discard it. If the error
     /// [is a reused ID](SyncError::is_reused_id), the log is intact, and the clients reconcile when they reconnect.
     /// Otherwise a row is damaged or too new. It must not be skipped, because the next compaction would erase it.
+    ///
+    /// # Errors
+    ///
+    /// Fails if a row is missing, damaged or in a newer format, or shows that a replica ID was reused.
     pub fn finish(
         &mut self,
         doc: &mut SyncedDoc,

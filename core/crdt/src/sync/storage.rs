@@ -16,7 +16,7 @@ use crate::{News, Replicated, VersionVector};
 const GROWTH: usize = 4;
 const SMALL_LOG: usize = 256 << 10;
 
-/// How a store keeps a document.
+/// The storage format of a document: one log file or separate records.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum StoreLayout {
@@ -26,11 +26,11 @@ pub enum StoreLayout {
     Records,
 }
 
-/// Something to write durably.
+/// Bytes that you must write durably to a store.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct StoreWrite {
-    /// What to append to the log, or to add as a record.
+    /// The bytes to append to the log, or to add as a record.
     pub bytes: Vec<u8>,
     /// Whether the bytes hold the whole document. Replace a log atomically, for example by renaming. Replace records
     /// by the [`compact`](super::records::compact) form of these bytes followed by them, in one transaction.
@@ -63,8 +63,8 @@ impl Writer {
 }
 
 impl SyncedDoc {
-    /// Adds a store. Nothing is written to it before [`load_log`](Self::load_log) or
-    /// [`load_records`](Self::load_records) has succeeded.
+    /// Attaches a store for saving the document, and returns its ID. Nothing is written to it before
+    /// [`load_log`](Self::load_log) or [`load_records`](Self::load_records) has succeeded.
     pub fn attach_store(&mut self, layout: StoreLayout) -> StoreId {
         let id = StoreId(self.next_id());
         self.writers.push(Writer {
@@ -87,10 +87,14 @@ impl SyncedDoc {
         self.writers.retain(|writer| writer.id != store);
     }
 
-    /// Merges a log into the document, and returns how many of its bytes are intact. The rest is a torn last write.
-    /// Cut it off and sync the file before you go on.
+    /// Merges a log file into the document, and returns how many of its bytes are intact.
     ///
-    /// After an error leave the file as it is. [`log::recover`] extracts what is readable.
+    /// The rest is a torn last write. Truncate the file to that length and sync it before you continue.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the log is damaged or in a newer format, or if a record cannot be merged. Leave the file as it is:
+    /// [`log::recover`] extracts what is readable.
     pub fn load_log(
         &mut self,
         now: Micros,
@@ -119,7 +123,11 @@ impl SyncedDoc {
         Ok(contents.intact)
     }
 
-    /// Merges records, in any order, into the document. If one cannot be decoded, nothing is merged.
+    /// Merges stored records, in any order, into the document.
+    ///
+    /// # Errors
+    ///
+    /// Fails if a record cannot be decoded or merged. If one cannot be decoded, nothing is merged.
     pub fn load_records(
         &mut self,
         now: Micros,
@@ -139,7 +147,7 @@ impl SyncedDoc {
         })
     }
 
-    /// Whether [`next_write`](Self::next_write) has something.
+    /// Returns whether [`next_write`](Self::next_write) has data for a store.
     pub fn has_write(&self, store: StoreId) -> bool {
         let mut writers = self.writers.iter();
         writers.any(|writer| {
@@ -147,8 +155,8 @@ impl SyncedDoc {
         })
     }
 
-    /// Everything that is new since the last write. Report each write with [`finish_write`](Self::finish_write), in
-    /// the same order.
+    /// Returns the next write for a store, with all changes since the last one, or `None` if there is nothing to write.
+    /// Report each write with [`finish_write`](Self::finish_write), in the same order.
     pub fn next_write(&mut self, store: StoreId) -> Option<StoreWrite> {
         self.has_write(store).then_some(())?;
         let doc = &self.doc;
@@ -206,13 +214,13 @@ impl SyncedDoc {
         }
     }
 
-    /// The [revision](crate::doc::Doc::revision) up to which the document is durable in a store.
+    /// Returns the [revision](crate::doc::Doc::revision) up to which the document is durable in a store.
     pub fn stored_revision(&self, store: StoreId) -> u64 {
         let writer = self.writers.iter().find(|writer| writer.id == store);
         writer.map_or(0, |writer| writer.stored)
     }
 
-    /// Whether every edit is durable in every store.
+    /// Returns whether every edit is durable in every store.
     pub fn is_stored(&self) -> bool {
         let mut writers = self.writers.iter();
         writers.all(|writer| writer.stored >= self.doc.revision())

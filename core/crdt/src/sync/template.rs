@@ -1,4 +1,4 @@
-//! Templates: first contents that can be written again without being doubled.
+//! Templates: initial contents that can be written again without being duplicated.
 //!
 //! A server fills a new document. If it loses the document, as in a restore, it fills it again while clients still
 //! have the first result. So a template is written without randomness or a clock, and its events are then renamed to a
@@ -12,15 +12,15 @@ use crate::doc::Doc;
 use crate::{Delta, Greeting, ReplicaId, Replicated, VersionVector};
 use crate::{Micros, NodeId, Random};
 
-/// What a client has when it asks for a document that a server lacks.
+/// The state of a client's copy of a document that the server does not have.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Arrival {
-    /// Nothing.
+    /// The client's copy is empty.
     Empty,
-    /// Edits that were made without the template, for example before the first connection.
+    /// The client has edits that were made without the template, for example before the first connection.
     Edits,
-    /// A copy that was filled from a template with this key. Do not fill the document again.
+    /// The client's copy was filled from a template with this key. Do not fill the document again.
     Filled,
 }
 
@@ -28,8 +28,8 @@ impl SyncedDoc {
     /// The time for the edits of a [`template`](Self::template). They lose to every concurrent write.
     pub const TEMPLATE_TIME: Micros = Micros(1);
 
-    /// Creates an empty document for writing the first contents of another. `key` identifies that document, and
-    /// `seed` must be random.
+    /// Creates a template: an empty document in which you write the initial contents of a new document. `key`
+    /// identifies that document, and `seed` must be random.
     ///
     /// Make the edits at [`TEMPLATE_TIME`](Self::TEMPLATE_TIME), and then call
     /// [`finish_template`](Self::finish_template). Two templates with the same key and the same edits merge into one.
@@ -88,10 +88,14 @@ impl SyncedDoc {
         self.end_step(Self::TEMPLATE_TIME, Origin::NONE.into());
     }
 
-    /// Tells from a client's first messages what it has of the document with this [`template`](Self::template) key.
+    /// Determines from a client's first messages whether its copy is empty, edited, or filled from the
+    /// [`template`](Self::template) with this key.
     ///
-    /// Returns `None` for presence, which precedes the sync request. Fails if the request is damaged, or names more
-    /// replicas than a server accepts.
+    /// Returns `None` for a presence message, which precedes the sync request.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the request is damaged, or names more replicas than a server accepts.
     pub fn arrival(key: &[u8], message: &[u8]) -> Result<Option<Arrival>, SyncError> {
         let theirs = match message {
             [PRESENCE, ..] => return Ok(None),

@@ -1,4 +1,4 @@
-//! What every type has in common that stands alone, over a store of its own.
+//! The methods that all standalone CRDTs share.
 //!
 //! Such a type has a field `store`, and a function `of` that makes it of a store whose events are all its own.
 
@@ -8,8 +8,12 @@ macro_rules! stands_alone {
         impl $(<$element: $crate::Element>)? $type $(<$element>)? {
             /// Opens the output of [`encode`](crate::Replicated::encode) under a new replica ID.
             ///
-            /// Get the ID from [`ReplicaId::fresh`](crate::ReplicaId::fresh). Fails if the state already has
-            /// events from that ID.
+            /// Get the ID from [`ReplicaId::fresh`](crate::ReplicaId::fresh).
+            ///
+            /// # Errors
+            ///
+            /// Fails if the bytes are damaged, in a newer format or of another type, or if the state already knows the
+            /// ID `replica`.
             pub fn load(
                 bytes: &[u8],
                 replica: $crate::ReplicaId,
@@ -21,6 +25,10 @@ macro_rules! stands_alone {
             ///
             /// **Deprecated for a state that may be opened twice:** use [`load`](Self::load) instead.
             /// [`Replicated`](crate::Replicated) explains when it is safe to keep the ID.
+            ///
+            /// # Errors
+            ///
+            /// Fails if the bytes are damaged, in a newer format or of another type.
             pub fn decode(bytes: &[u8]) -> Result<Self, $crate::LoadError> {
                 $crate::types::layout::read::<Self>(bytes).map(Self::of)
             }

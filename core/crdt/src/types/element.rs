@@ -1,4 +1,4 @@
-//! What can be an element, a key or a value: it has one form as bytes.
+//! The canonical byte encoding of elements, keys and values.
 //!
 //! The store knows bytes only. A general serializer would do, but most have several forms of one
 //! value (hash maps in any order, numbers in any width), and then one element would be two. So a
@@ -8,28 +8,27 @@ use alloc::borrow::Cow;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-/// Something that can be an element, a key or a value: it has one form as bytes.
+/// A type with exactly one byte encoding per value, usable as a set element, a map key or a register value.
 ///
-/// Where a type has an order, the order of its bytes should be the same one: sets and maps are
-/// walked in the order of bytes.
+/// If the type is ordered, its encoding should sort in the same order, because sets and maps iterate in byte order.
 pub trait Element: Sized {
-    /// The bytes that stand for it. Equal elements have equal bytes.
+    /// Encodes the value. Equal values must have equal bytes.
     fn to_bytes(&self) -> Cow<'_, [u8]>;
-    /// The element of these bytes; `None` if there is none.
+    /// Decodes a value, or returns `None` if the bytes are not a valid encoding.
     fn from_bytes(bytes: &[u8]) -> Option<Self>;
 
-    /// Whether there is an element of these bytes. It is asked of everything that comes from
-    /// outside, so a type that need not be made to know says so itself.
+    /// Returns whether the bytes are a valid encoding. It is called for all incoming data, so override it if you can
+    /// check the bytes without building a value.
     fn is_element(bytes: &[u8]) -> bool {
         Self::from_bytes(bytes).is_some()
     }
 }
 
-/// What can stand for an `E` when one is asked for: an `E`, or what an `E` borrows as.
+/// A type that can be passed in place of the element type `E`: `E` itself, or a borrowed form of it.
 ///
-/// It lets `"milk"` be added to a set of `String` without making a `String` of it.
+/// For example, you can add `"milk"` to a set of `String` without allocating a `String`.
 pub trait AsElement<E> {
-    /// The bytes of the `E` that it stands for.
+    /// Returns the encoding of the equivalent `E`.
     fn element_bytes(&self) -> Cow<'_, [u8]>;
 }
 

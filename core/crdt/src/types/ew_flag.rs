@@ -1,4 +1,4 @@
-//! The flag that an enabling wins.
+//! The enable-wins flag.
 //!
 //! Two replicas set a flag, one to true and one to false, without knowing of each other. By time, the
 //! outcome depends on two clocks. Here a disabling takes away the enablings that it has seen, and
@@ -38,11 +38,19 @@ impl EwFlag {
     }
 
     /// Enables the flag. This wins over a concurrent disabling even if the flag was already enabled.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the replica ID is in use elsewhere or has run out of event counters.
     pub fn enable(&mut self, now: Micros) -> Result<Event, StoreError> {
         enable(&mut self.store, now, &Path::root())
     }
 
     /// Disables the flag. Returns `None` if it was already disabled.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the replica ID is in use elsewhere or has run out of event counters.
     pub fn disable(&mut self, now: Micros) -> Result<Option<Event>, StoreError> {
         disable(&mut self.store, now, &Path::root())
     }

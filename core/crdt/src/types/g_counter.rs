@@ -35,18 +35,19 @@ pub struct GCounter {
     known: KnownRow,
 }
 
-/// Why an increment was refused. The counter is unchanged.
+/// The reason why an increment or a decrement failed. The counter is unchanged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum CounterError {
-    /// A sum in the replica's row would not fit into 64 bits.
+    /// This replica's total of increments or of decrements would overflow 64 bits.
     #[error("{row} + {by} overflows 64 bits")]
     Overflow {
-        /// The sum as it is.
+        /// This replica's total before the operation.
         row: u64,
-        /// What should have been added.
+        /// The amount that could not be added.
         by: u64,
     },
-    /// The store refused it.
+    /// The underlying store rejected the edit, because the replica ID is in use elsewhere or has run out of event
+    /// counters.
     #[error(transparent)]
     Store(StoreError),
 }
@@ -58,6 +59,10 @@ impl GCounter {
     }
 
     /// Adds `by` to the counter. Returns `None` if `by` is zero.
+    ///
+    /// # Errors
+    ///
+    /// Fails if this replica's total would overflow a `u64`, or if the replica ID is in use elsewhere or exhausted.
     pub fn increment(&mut self, now: Micros, by: u64) -> Result<Option<Event>, CounterError> {
         increment(&mut self.store, now, &Path::root(), by)
     }

@@ -9,19 +9,19 @@ use core::fmt;
 
 use crate::Micros;
 
-/// When a write happened: a time, and a number for writes that share it.
+/// A hybrid logical timestamp: a wall-clock time and a counter that orders writes with the same time.
 ///
-/// Ordered by time, then number. Stamps of different replicas can be equal.
+/// Timestamps are ordered by time, then by counter. Those of different replicas can be equal.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Stamp {
-    /// The latest time that any clock involved had shown.
+    /// The physical part: the latest wall-clock time that the writer had read or received.
     pub time: Micros,
-    /// How many stamps with this time came before, as far as the writer knew.
+    /// The logical part: the number of earlier timestamps with the same time, as far as the writer knew.
     pub logical: u32,
 }
 
-/// Gives stamps above every stamp it gave or saw.
+/// A hybrid logical clock, which issues timestamps later than all that it has issued or observed.
 ///
 /// ```
 /// use quorate::Micros;
@@ -39,16 +39,16 @@ pub struct HybridClock {
     last: Stamp,
 }
 
-/// A stamp at the end of time was seen: there is none above it.
+/// The error for a clock that has reached the maximum timestamp and cannot issue a later one.
 ///
-/// It takes a peer that is wrong by half a million years. A door that judges skew does not let its
-/// message in.
+/// This takes a peer whose clock is wrong by half a million years. A check for clock skew rejects such a peer's
+/// messages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("cannot write: the clock has reached its maximum timestamp")]
 pub struct ClockExhausted;
 
 impl Stamp {
-    /// The last there is.
+    /// The maximum timestamp.
     pub const MAX: Self = Self {
         time: Micros::MAX,
         logical: u32::MAX,
@@ -65,8 +65,8 @@ impl Stamp {
         bytes
     }
 
-    /// The stamp at the front of the bytes, and what follows it: the payload of a register's event is
-    /// a stamp and a value. `None` if they are too few.
+    /// Splits the payload of a register's event into its timestamp and its value. Returns `None` if the bytes are too
+    /// short.
     pub fn split(bytes: &[u8]) -> Option<(Self, &[u8])> {
         let (time, rest) = bytes.split_first_chunk()?;
         let (logical, rest) = rest.split_first_chunk()?;
@@ -79,7 +79,7 @@ impl Stamp {
 }
 
 impl HybridClock {
-    /// A clock that has seen nothing.
+    /// Creates a clock at time zero.
     pub const fn new() -> Self {
         Self {
             last: Stamp {
@@ -89,17 +89,21 @@ impl HybridClock {
         }
     }
 
-    /// The highest stamp given or seen.
+    /// Returns the latest timestamp that the clock has issued or observed.
     pub fn last(&self) -> Stamp {
         self.last
     }
 
-    /// Takes note of another replica's stamp.
+    /// Records another replica's timestamp, so that the timestamps issued afterwards are later.
     pub fn observe(&mut self, stamp: Stamp) {
         self.last = self.last.max(stamp);
     }
 
-    /// The next stamp: above all before it, and not before `now`.
+    /// Issues a timestamp that is later than all issued or observed so far, and not earlier than `now`.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the clock has reached [`Stamp::MAX`].
     pub fn tick(&mut self, now: Micros) -> Result<Stamp, ClockExhausted> {
         let stamp = if now > self.last.time {
             Stamp {

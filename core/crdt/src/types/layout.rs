@@ -1,8 +1,8 @@
-//! What the events of a type look like.
+//! Validation of events against a CRDT type.
 //!
 //! A store's bytes say nothing of the type that wrote them. Those of a set, taken for a counter,
 //! would be a counter at zero that goes on counting in another replica's state; a delta that came to
-//! the wrong door would put events into a set that no method ever shows. So a type says what its
+//! the wrong type would put events into a set that no method ever shows. So a type says what its
 //! events look like, and what comes from outside is held against that: saved bytes by every `decode`,
 //! messages by [`Replicated`](crate::Replicated), before anything of them is joined.
 
@@ -14,46 +14,52 @@ use crate::{
 /// What is expected at a path that has an owner, for messages.
 const OWN_EVENT: &str = "an event of the entry's owner";
 
-/// A type over a store whose events can be told from those of other types.
+/// The rules for which events are valid for a CRDT type, used to check updates and saved states.
 pub trait Layout {
-    /// What an event of the type is, for messages: `an element of the set`.
+    /// A description of a valid event for error messages, such as `an element of the set`.
     const EVENT: &'static str;
 
-    /// Whether a live event with this payload at this path can be part of a value.
+    /// Returns whether a live event with this path and payload is valid for the type.
     fn fits(path: PathRef<'_>, payload: &[u8]) -> bool;
 
-    /// Whether an event at this path can kill: one that takes the place of others, or a removal of
-    /// everything under it. Anything can, unless the type knows better.
+    /// Returns whether an event at this path may remove or supersede other events. By default any event may.
     fn may_kill(_path: PathRef<'_>) -> bool {
         true
     }
 
-    /// The only replica whose events may lie at this path; `None` where any replica's may.
+    /// Returns the only replica that may write at this path, or `None` if any replica may.
     ///
-    /// An owner reads back what lies there and goes on from it. What another replica wrote there would
-    /// be the owner's own from then on.
+    /// An owner reads its entry back and builds on it, so it would take another replica's write there for its own.
     fn owner(_path: PathRef<'_>) -> Option<ReplicaId> {
         None
     }
 
-    /// Checks a delta before it is applied. O(size of the delta).
+    /// Checks that all events of a delta are valid for the type. O(size of the delta).
+    ///
+    /// # Errors
+    ///
+    /// Fails if an event or a tombstone does not match the type, or is at a path that another replica owns.
     fn check_delta(delta: &Delta) -> Result<(), ForeignEvent> {
         check::<Self>(&delta.live, &delta.records)
     }
 
-    /// Checks a full state before it is applied. O(size of the state).
+    /// Checks that all events of a full state are valid for the type. O(size of the state).
+    ///
+    /// # Errors
+    ///
+    /// Fails if an event or a tombstone does not match the type, or is at a path that another replica owns.
     fn check_full(full: &FullState) -> Result<(), ForeignEvent> {
         check::<Self>(&full.live, &full.records)
     }
 }
 
-/// Why bytes were not read as a value of the type.
+/// The reason why a saved state could not be loaded.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum LoadError {
-    /// They are no state at all.
+    /// The bytes are not a valid saved state, or the state already knows the new replica ID.
     #[error(transparent)]
     Encoding(EncodingError),
-    /// They are the state of something else.
+    /// The bytes are the saved state of a different CRDT type.
     #[error(transparent)]
     Foreign(ForeignEvent),
 }

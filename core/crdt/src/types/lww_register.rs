@@ -1,12 +1,12 @@
-//! The register that the last writer wins.
+//! The last-writer-wins register.
 //!
 //! The usual one compares two wall clocks inside the merge, refuses the other side if it looks too
 //! far ahead, and then the two sides of one merge disagree for ever. Three rules avoid that:
 //!
 //! - **A total order.** Of concurrent writes the one with the highest stamp shows, then that of the
 //!   highest replica, then the highest bytes. No two different writes are equal in it.
-//! - **A merge reads no clock.** Whether a stamp is too far ahead is judged on a whole message at
-//!   the door, before anything of it is joined; [`newest_stamp`] says what to judge.
+//! - **A merge reads no clock.** Whether a stamp is too far ahead is judged on a whole message on
+//!   arrival, before any of it is merged; [`newest_stamp`] says what to judge.
 //! - **The losers stay**, until a write or a removal has seen them. A removal that saw only the winner
 //!   must leave the loser in its place, as it does where the loser arrives later.
 
@@ -56,24 +56,25 @@ pub struct LwwRegister<V> {
     value: PhantomData<V>,
 }
 
-/// The write that a register shows.
+/// The winning write of a last-writer-wins register.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Winner<V> {
-    /// What was written.
+    /// The written value.
     pub value: V,
-    /// When.
+    /// The timestamp of the write.
     pub stamp: Stamp,
-    /// The write.
+    /// The event ID of the write.
     pub dot: Dot,
 }
 
-/// Why a write was refused. The register is unchanged.
+/// The reason why a register write failed. The register is unchanged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum WriteError {
-    /// There is no stamp left for it.
+    /// The clock has reached its maximum timestamp.
     #[error(transparent)]
     Clock(ClockExhausted),
-    /// The store refused it.
+    /// The underlying store rejected the write, because the replica ID is in use elsewhere or has run out of event
+    /// counters.
     #[error(transparent)]
     Store(#[from] StoreError),
 }
@@ -85,6 +86,10 @@ impl<V: Element> LwwRegister<V> {
     }
 
     /// Sets the value.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the clock has reached its maximum timestamp, or if the replica ID is in use elsewhere or exhausted.
     pub fn set(
         &mut self,
         now: Micros,
@@ -95,6 +100,10 @@ impl<V: Element> LwwRegister<V> {
     }
 
     /// Removes the value and any concurrent values that lost to it. Returns `None` if the register was empty.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the replica ID is in use elsewhere or has run out of event counters.
     pub fn clear(&mut self, now: Micros) -> Result<Option<Event>, StoreError> {
         self.store.record(now, &Path::root(), Write::Remove)
     }
@@ -104,12 +113,12 @@ impl<V: Element> LwwRegister<V> {
         self.winner().map(|winner| winner.value)
     }
 
-    /// Returns the winning write with its timestamp and dot.
+    /// Returns the winning write with its timestamp and dot, or `None` if the register is empty.
     pub fn winner(&self) -> Option<Winner<V>> {
         winner(&self.store, &Path::root()).and_then(Winner::typed)
     }
 
-    /// The highest stamp given or seen.
+    /// Returns the latest timestamp that this register has issued or observed.
     pub fn last_stamp(&self) -> Stamp {
         self.clock.last()
     }
@@ -158,15 +167,13 @@ impl Winner<&[u8]> {
     }
 }
 
-/// The highest stamp among the live events of a message whose path is that of a register, and the
-/// write that has it; `None` if there is no register among them.
+/// Returns the latest timestamp among the register writes in `live`, with its dot, or `None` if there are none.
 ///
-/// A door that finds it too far ahead of its own clock refuses the whole message, and neither joins
-/// nor acknowledges any of it. Skipping the one write would lose it for ever, as the vector of the
-/// message says that it was seen; lowering its stamp would make two replicas show two values.
+/// Use it to check for clock skew. If the timestamp is too far ahead of your clock, reject the whole message: neither
+/// merge nor acknowledge any of it. Skipping only that write would lose it forever, because the message's version
+/// vector marks it as seen. Lowering its timestamp would make replicas diverge.
 ///
-/// Paths tell registers from other types, and a caller knows its own: those of a map are told by
-/// [`Kind::of_path`](super::Kind::of_path).
+/// `is_register` selects the paths of registers. For a map, use [`Kind::of_path`](super::Kind::of_path).
 pub fn newest_stamp(
     live: &[LiveEvent],
     is_register: impl Fn(PathRef<'_>) -> bool,

@@ -1,4 +1,4 @@
-//! The types that a program uses.
+//! The standalone CRDTs: a set, counters, registers, a flag and a map.
 //!
 //! A type is a way to read and write events under a path; what it *means* is written once, as
 //! functions over a [`Store`](super::Store) and a [`Path`](super::Path). A type that stands alone is

@@ -1,4 +1,4 @@
-//! The register that keeps what was written concurrently.
+//! The multi-value register.
 //!
 //! Last-writer-wins throws one of two concurrent writes away, and no program is told. Here a write
 //! replaces the writes it has seen; those that did not see each other are all there, to be shown or
@@ -41,14 +41,14 @@ pub struct MvRegister<V> {
     value: PhantomData<V>,
 }
 
-/// One of the values of a register: a write that no other write has seen.
+/// One of the concurrent values of a multi-value register: a write that no other write has superseded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Sibling<V> {
-    /// What was written.
+    /// The written value.
     pub value: V,
-    /// The write.
+    /// The event ID of the write.
     pub dot: Dot,
-    /// The time at its replica.
+    /// The time of the write, by its author's clock.
     pub at: Micros,
 }
 
@@ -59,6 +59,10 @@ impl<V: Element> MvRegister<V> {
     }
 
     /// Replaces all current values with one value.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the replica ID is in use elsewhere or has run out of event counters.
     pub fn set(
         &mut self,
         now: Micros,
@@ -68,6 +72,10 @@ impl<V: Element> MvRegister<V> {
     }
 
     /// Removes all values. Returns `None` if the register was empty.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the replica ID is in use elsewhere or has run out of event counters.
     pub fn clear(&mut self, now: Micros) -> Result<Option<Event>, StoreError> {
         self.store.record(now, &Path::root(), Write::Remove)
     }
@@ -77,7 +85,7 @@ impl<V: Element> MvRegister<V> {
         values(&self.store, &Path::root())
     }
 
-    /// The writes behind the values, in the order of the values' bytes, then of dots.
+    /// Returns the concurrent writes with their dots and times, sorted by encoded value and then by dot.
     pub fn siblings(&self) -> Vec<Sibling<V>> {
         siblings(&self.store, &Path::root())
             .into_iter()

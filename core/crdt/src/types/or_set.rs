@@ -52,7 +52,7 @@ pub struct OrSet<E> {
     element: PhantomData<E>,
 }
 
-/// A set inside a store, to be read.
+/// A read-only view of a set inside a store.
 #[derive(Clone, Debug)]
 pub struct SetRef<'a, E> {
     store: &'a Store,
@@ -60,7 +60,7 @@ pub struct SetRef<'a, E> {
     element: PhantomData<E>,
 }
 
-/// A set inside a store, to be written to at one moment.
+/// A handle for editing a set inside a store, with one timestamp for all edits.
 #[derive(Debug)]
 pub struct SetMut<'a, E> {
     store: &'a mut Store,
@@ -78,7 +78,8 @@ macro_rules! read_elements {
             self.store.live_at(&path).next().is_some()
         }
 
-        /// The dots that keep the element alive: one, unless it was added concurrently.
+        /// Iterates over the IDs of the live events that added an element. A present element has one, unless it was
+        /// added concurrently.
         pub fn dots<Q: AsElement<E> + ?Sized>(
             &self,
             element: &Q,
@@ -102,6 +103,10 @@ impl<E: Element> OrSet<E> {
     }
 
     /// Adds an element. Adding an existing element is a new event, which wins over concurrent removals.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the replica ID is in use elsewhere or has run out of event counters.
     pub fn add(
         &mut self,
         now: Micros,
@@ -115,6 +120,10 @@ impl<E: Element> OrSet<E> {
     }
 
     /// Removes an element. Returns `None` if it was not in the set.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the replica ID is in use elsewhere or has run out of event counters.
     pub fn remove(
         &mut self,
         now: Micros,
@@ -125,6 +134,10 @@ impl<E: Element> OrSet<E> {
     }
 
     /// Removes all elements that this replica has seen. Returns `None` if the set was empty.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the replica ID is in use elsewhere or has run out of event counters.
     pub fn clear(&mut self, now: Micros) -> Result<Option<Event>, StoreError> {
         self.store.record(now, &self.path, Write::Remove)
     }
@@ -163,7 +176,7 @@ impl<E: Element> Replicated for OrSet<E> {
         &mut self.store
     }
 
-    /// Joins the events themselves: a set keeps no clock that would have to be told.
+    /// Merges another replica of the set directly, without building a delta.
     fn merge(&mut self, other: &Self) -> Result<MergeReport, ApplyError> {
         if other.is_open {
             check_beyond::<Self>(&other.store, self.store.context())?;
@@ -197,12 +210,12 @@ impl<'a, E: Element> SetRef<'a, E> {
 
     read_elements!();
 
-    /// How many elements there are. O(elements).
+    /// Returns the number of elements. O(elements).
     pub fn len(&self) -> usize {
         self.iter().count()
     }
 
-    /// Whether there is none. O(1), unless there are events of other programs.
+    /// Returns whether the set is empty. O(1), unless the store has events that are not valid for this set.
     pub fn is_empty(&self) -> bool {
         self.iter().next().is_none()
     }
@@ -219,13 +232,21 @@ impl<'a, E: Element> SetMut<'a, E> {
         }
     }
 
-    /// Adds an element. Adding what is present renews its dot.
+    /// Adds an element. Adding an existing element is a new event, which wins over concurrent removals.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the replica ID is in use elsewhere or has run out of event counters.
     pub fn add(&mut self, element: &(impl AsElement<E> + ?Sized)) -> Result<Event, StoreError> {
         let path = self.path.child(&element.element_bytes());
         add(self.store, self.now, path)
     }
 
-    /// Removes an element; `None` if it was not there, which is no event.
+    /// Removes an element. Returns `None`, and makes no event, if it was not in the set.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the replica ID is in use elsewhere or has run out of event counters.
     pub fn remove(
         &mut self,
         element: &(impl AsElement<E> + ?Sized),
@@ -234,12 +255,16 @@ impl<'a, E: Element> SetMut<'a, E> {
         self.store.record_at(self.now, path, Write::Remove)
     }
 
-    /// Removes every element that is present here; `None` if there was none.
+    /// Removes all elements that this replica has seen. Returns `None` if the set was empty.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the replica ID is in use elsewhere or has run out of event counters.
     pub fn clear(&mut self) -> Result<Option<Event>, StoreError> {
         self.store.record(self.now, &self.path, Write::Remove)
     }
 
-    /// The set as it is now.
+    /// Returns a read-only view of the set's current contents.
     pub fn view(&self) -> SetRef<'_, E> {
         SetRef::new(self.store, self.path.clone())
     }

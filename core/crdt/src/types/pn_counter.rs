@@ -1,4 +1,4 @@
-//! The counter that goes up and down. How its rows work is in [`row`](super::row).
+//! The counter with increments and decrements. [`row`](super::row) explains its per-replica entries.
 //!
 //! One signed sum per row would do, as only its owner writes it. Two sums that only grow keep what
 //! happened: ten up and ten down is not nothing.
@@ -53,11 +53,21 @@ impl PnCounter {
     }
 
     /// Adds `by` to the counter. Returns `None` if `by` is zero.
+    ///
+    /// # Errors
+    ///
+    /// Fails if this replica's total of increments would overflow a `u64`, or if the replica ID is in use elsewhere or
+    /// exhausted.
     pub fn increment(&mut self, now: Micros, by: u64) -> Result<Option<Event>, CounterError> {
         increment(&mut self.store, now, &Path::root(), by)
     }
 
     /// Subtracts `by` from the counter. Returns `None` if `by` is zero.
+    ///
+    /// # Errors
+    ///
+    /// Fails if this replica's total of decrements would overflow a `u64`, or if the replica ID is in use elsewhere or
+    /// exhausted.
     pub fn decrement(&mut self, now: Micros, by: u64) -> Result<Option<Event>, CounterError> {
         decrement(&mut self.store, now, &Path::root(), by)
     }

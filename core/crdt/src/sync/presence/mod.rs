@@ -1,4 +1,4 @@
-//! Presence: who is connected, and what each says about itself. It is passed on and never stored.
+//! Presence: the connected participants and their states, which are forwarded and never stored.
 //!
 //! Each participant counts its announcements, and the highest count wins. At equal counts "left" wins, so that a
 //! server can report a lost connection. A participant that hears of its own departure announces itself again.
@@ -36,12 +36,12 @@ const DOCUMENT_WEIGHT: usize = 16 << 20;
 const SMALL_WEIGHT: usize = 16 << 10;
 
 impl SyncedDoc {
-    /// The ID of this participant, as a JSON string. It is random unless you set it.
+    /// Returns the local participant's presence ID, as a JSON string. It is random unless you set it.
     pub fn participant_id(&self) -> &str {
         &self.presence.all[0].id
     }
 
-    /// Sets the ID of this participant. Do so before [`set_presence`](Self::set_presence).
+    /// Sets the local participant's presence ID. Call it before [`set_presence`](Self::set_presence).
     pub fn set_participant_id(&mut self, id: &str) {
         let own = &mut self.presence.all[0];
         own.id.clear();
@@ -49,7 +49,12 @@ impl SyncedDoc {
         own.key = key_of(&own.id);
     }
 
-    /// Tells everyone who is connected about this participant, as JSON. `None` leaves.
+    /// Sets the local participant's presence state, as JSON, and sends it to all connected replicas. `None` announces
+    /// that the participant has left.
+    ///
+    /// # Errors
+    ///
+    /// Fails if `state` is not valid JSON.
     pub fn set_presence(&mut self, state: Option<&str>) -> Result<(), DocError> {
         if state.is_some_and(|state| !is_json(state)) {
             return Err(DocError::NotJson);
@@ -59,25 +64,32 @@ impl SyncedDoc {
         Ok(())
     }
 
-    /// The ID and the state of everyone who is here, including this participant. Both are JSON.
+    /// Iterates over the ID and presence state of every participant, including the local one. Both are JSON.
     pub fn participants(&self) -> impl Iterator<Item = (&str, &str)> {
         let all = self.presence.all.iter();
         all.filter_map(|participant| Some((&*participant.id, participant.state.as_deref()?)))
     }
 
-    /// Everyone who is here, for [`apply_presence`](Self::apply_presence). Links do this by themselves.
+    /// Encodes the presence of all participants for [`apply_presence`](Self::apply_presence) on another replica.
+    ///
+    /// Returns `None` if there is nothing to send. Links exchange presence automatically.
     pub fn encode_presence(&self) -> Option<Vec<u8>> {
         self.presence.encode(true)
     }
 
-    /// Merges the bytes of an [`Event::Presence`] that you carried yourself.
+    /// Merges the bytes of an [`Event::Presence`] that you delivered without a link.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the bytes are not a valid list of participants.
     pub fn apply_presence(&mut self, bytes: &[u8], origin: Origin) -> Result<(), SyncError> {
         let leads = self.links.iter().any(|link| link.options.role.leads());
         self.merge_presence(parse_list(bytes)?, origin.into(), Authority::Trusted, leads);
         Ok(())
     }
 
-    /// Reports everyone as gone whom [`apply_presence`](Self::apply_presence) brought with this origin.
+    /// Removes the participants that [`apply_presence`](Self::apply_presence) added with this origin, and announces
+    /// that they have left.
     pub fn forget_presence(&mut self, origin: Origin) {
         self.remove_participants(&|participant| participant.source == origin.into(), true);
     }

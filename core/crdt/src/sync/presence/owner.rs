@@ -1,4 +1,4 @@
-//! Who may change a participant.
+//! Ownership of participants, which restricts who may change their presence.
 //!
 //! The first owner whose link announces an ID claims it, until the participant is forgotten. Entries under that ID
 //! from other owners are ignored without an error, because honest tabs pass on what they hear of other users.
@@ -98,8 +98,12 @@ impl SyncedDoc {
         owners
     }
 
-    /// Like [`apply_presence`](Self::apply_presence), for the bytes and the
-    /// [`presence_owners`](Self::presence_owners) of another server. Fails if either is malformed.
+    /// Merges presence from another server, together with its [`presence_owners`](Self::presence_owners). Otherwise it
+    /// works like [`apply_presence`](Self::apply_presence).
+    ///
+    /// # Errors
+    ///
+    /// Fails if `bytes` or `owners` is malformed.
     pub fn apply_owned_presence(
         &mut self,
         bytes: &[u8],

@@ -1,4 +1,4 @@
-//! What kinds of field a map has, and where in the store they lie.
+//! The field types of a map, and their paths in the store.
 //!
 //! If the kind were a property of the key, two replicas that create one key with two kinds would
 //! have to agree on one, and one of them would lose what it wrote. So the kind is part of a field's
@@ -19,8 +19,8 @@ use crate::types::element::AsElement;
 use crate::types::hybrid_clock::Stamp;
 use crate::{Path, PathRef};
 
-/// What a field of a map holds. The number is its segment in the path: the first letter of what
-/// comes to mind, so that a path can be read.
+/// The CRDT type of a field in an `OrMap`. The discriminant is the field's path segment: a mnemonic letter, so that
+/// paths are readable.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(
     feature = "serde",
@@ -31,20 +31,20 @@ use crate::{Path, PathRef};
 pub enum Kind {
     /// A counter that can be reset.
     Counter = b'C',
-    /// A flag that an enabling wins.
+    /// An enable-wins flag.
     Flag = b'F',
-    /// A map.
+    /// A nested map.
     Map = b'M',
-    /// A register that the last writer wins.
+    /// A last-writer-wins register.
     Register = b'R',
     /// An add-wins set.
     Set = b'S',
-    /// A register that keeps what was written concurrently.
+    /// A multi-value register, which keeps all concurrent writes.
     MultiRegister = b'V',
 }
 
 impl Kind {
-    /// All of them, in the order of their bytes.
+    /// All field types, in the order of their discriminants.
     pub const ALL: [Self; 6] = [
         Self::Counter,
         Self::Flag,
@@ -54,8 +54,8 @@ impl Kind {
         Self::MultiRegister,
     ];
 
-    /// Of what kind the innermost field is whose value an event at this path belongs to; `None` if
-    /// no map writes such a path.
+    /// Returns the type of the innermost field that an event at this path belongs to, or `None` if no map writes such a
+    /// path.
     pub fn of_path(path: PathRef<'_>) -> Option<Self> {
         let mut segments = path.segments();
         loop {

@@ -87,17 +87,17 @@ impl<K: Element> OrMap<K> {
         MapMut::new(&mut self.store, &mut self.clock, now, Path::root())
     }
 
-    /// Whether the key is present.
+    /// Returns whether the map contains a key.
     pub fn contains_key(&self, key: &(impl AsElement<K> + ?Sized)) -> bool {
         self.view().contains_key(key)
     }
 
-    /// Whether no key is present. O(1), unless there are events of other programs.
+    /// Returns whether the map has no keys. O(1), unless the store has events that are not valid for this map.
     pub fn is_empty(&self) -> bool {
         self.view().is_empty()
     }
 
-    /// The highest stamp of a register given or seen.
+    /// Returns the latest register timestamp that this map has issued or observed.
     pub fn last_stamp(&self) -> Stamp {
         self.clock.last()
     }
@@ -128,7 +128,8 @@ impl<K: Element> Replicated for OrMap<K> {
         observe_events(&mut self.clock, live, is_register);
     }
 
-    /// An amount that another replica counted is not made anew, or it would count twice.
+    /// Recovers from a reused replica ID. Amounts that other replicas counted are not written again, so none counts
+    /// twice.
     fn reconcile(
         &mut self,
         _now: Micros,

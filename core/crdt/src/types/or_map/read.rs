@@ -9,9 +9,9 @@ use crate::types::or_set::SetRef;
 use crate::types::{counter, ew_flag, lww_register, mv_register};
 use crate::{Path, Store};
 
-/// A map inside a store, to be read.
+/// A read-only view of a map inside a store.
 ///
-/// A field that was never written reads as what its kind starts with: no value, zero, down, empty.
+/// A field that was never written reads as its type's initial value: no value, zero, disabled or empty.
 #[derive(Clone, Debug)]
 pub struct MapRef<'a, K> {
     store: &'a Store,
@@ -29,19 +29,18 @@ impl<'a, K: Element> MapRef<'a, K> {
         }
     }
 
-    /// Whether the key is present: something is live in one of its fields.
+    /// Returns whether the map contains a key, which means that one of the key's fields has a live event.
     pub fn contains_key(&self, key: &(impl AsElement<K> + ?Sized)) -> bool {
         self.store
             .is_live_under(&self.path.child(&key.element_bytes()))
     }
 
-    /// Whether the field is present.
+    /// Returns whether a key has a field of the given type.
     pub fn contains_field(&self, key: &(impl AsElement<K> + ?Sized), kind: Kind) -> bool {
         self.store.is_live_under(&kind.field(&self.path, key))
     }
 
-    /// The keys that are present, in the order of their bytes. What is no `K` is skipped. Walks
-    /// over everything live in the map.
+    /// Iterates over the keys in byte order, skipping any that do not decode as `K`. Scans all live events in the map.
     pub fn keys(&self) -> impl Iterator<Item = K> + '_ {
         let mut previous = None;
         self.names().filter_map(move |(key, _)| {
@@ -54,48 +53,49 @@ impl<'a, K: Element> MapRef<'a, K> {
         })
     }
 
-    /// The fields that are present, by key and kind. Walks over everything live in the map.
+    /// Iterates over the key and type of each field, ordered by key and then by type. Scans all live events in the map.
     pub fn fields(&self) -> impl Iterator<Item = (K, Kind)> + '_ {
         self.names()
             .filter_map(|(key, kind)| Some((K::from_bytes(&key)?, kind)))
     }
 
-    /// How many keys are present. Walks over everything live in the map.
+    /// Returns the number of keys. Scans all live events in the map.
     pub fn len(&self) -> usize {
         self.keys().count()
     }
 
-    /// Whether no key is present.
+    /// Returns whether the map has no keys.
     pub fn is_empty(&self) -> bool {
         self.keys().next().is_none()
     }
 
-    /// The counter under the key.
+    /// Returns the value of the counter under a key.
     pub fn counter(&self, key: &(impl AsElement<K> + ?Sized)) -> i128 {
         counter::value(self.store, &Kind::Counter.field(&self.path, key))
     }
 
-    /// Whether the flag under the key is up.
+    /// Returns whether the flag under a key is enabled.
     pub fn flag(&self, key: &(impl AsElement<K> + ?Sized)) -> bool {
         ew_flag::is_enabled(self.store, &Kind::Flag.field(&self.path, key))
     }
 
-    /// What the last writer wrote under the key; `None` also if that is no `V`.
+    /// Returns the value of the last-writer-wins register under a key, or `None` if it is empty or does not decode as
+    /// `V`.
     pub fn register<V: Element>(&self, key: &(impl AsElement<K> + ?Sized)) -> Option<V> {
         lww_register::value(self.store, &Kind::Register.field(&self.path, key))
     }
 
-    /// What was written concurrently under the key, in the order of bytes. What is no `V` is skipped.
+    /// Returns the values of the multi-value register under a key, in byte order. Skips any that do not decode as `V`.
     pub fn multi_register<V: Element>(&self, key: &(impl AsElement<K> + ?Sized)) -> Vec<V> {
         mv_register::values(self.store, &Kind::MultiRegister.field(&self.path, key))
     }
 
-    /// The set under the key.
+    /// Returns a read-only view of the set under a key.
     pub fn set<E: Element>(&self, key: &(impl AsElement<K> + ?Sized)) -> SetRef<'a, E> {
         SetRef::new(self.store, Kind::Set.field(&self.path, key))
     }
 
-    /// The map under the key.
+    /// Returns a read-only view of the nested map under a key.
     pub fn map<L: Element>(&self, key: &(impl AsElement<K> + ?Sized)) -> MapRef<'a, L> {
         MapRef::new(self.store, Kind::Map.field(&self.path, key))
     }

@@ -12,10 +12,9 @@ use crate::types::or_set::SetMut;
 use crate::types::{counter, ew_flag, mv_register};
 use crate::{Event, Path, Store, StoreError, Write};
 
-/// A map inside a store, to be written to at one moment.
+/// A handle for editing a map inside a store, with one timestamp for all edits.
 ///
-/// Writing to a field makes it, and the maps around it: there is nothing to create. Every method
-/// makes at most one event.
+/// Writing to a field creates it and its enclosing maps. Every method makes at most one event.
 #[derive(Debug)]
 pub struct MapMut<'a, K> {
     store: &'a mut Store,
@@ -43,8 +42,12 @@ impl<'a, K: Element> MapMut<'a, K> {
         }
     }
 
-    /// Removes a key with all its fields, as far as they were seen here; `None` if it was not there,
-    /// which is no event. What was written concurrently stays.
+    /// Removes a key with all its fields. Concurrent writes survive. Returns `None`, and makes no event, if the key did
+    /// not exist.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the replica ID is in use elsewhere or has run out of event counters.
     pub fn remove(
         &mut self,
         key: &(impl AsElement<K> + ?Sized),
@@ -53,7 +56,11 @@ impl<'a, K: Element> MapMut<'a, K> {
         self.store.record(self.now, &path, Write::Remove)
     }
 
-    /// Removes one field of a key; `None` if it was not there. A counter is reset by it.
+    /// Removes one field of a key, which resets a counter. Returns `None` if the field did not exist.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the replica ID is in use elsewhere or has run out of event counters.
     pub fn remove_field(
         &mut self,
         key: &(impl AsElement<K> + ?Sized),
@@ -63,14 +70,22 @@ impl<'a, K: Element> MapMut<'a, K> {
         self.store.record(self.now, &path, Write::Remove)
     }
 
-    /// Removes every key that is present here; `None` if there was none.
+    /// Removes all keys that this replica has seen. Returns `None` if the map was empty.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the replica ID is in use elsewhere or has run out of event counters.
     pub fn clear(&mut self) -> Result<Option<Event>, StoreError> {
         self.store.record(self.now, &self.path, Write::Remove)
     }
 
-    /// Adds an amount, which may be negative, to the counter under the key. Adding zero is no event.
+    /// Adds an amount, which may be negative, to the counter under a key. Returns `None` if `by` is zero.
     ///
-    /// Every call leaves an event live until the counter is removed: who counts often adds up first.
+    /// Every call leaves a live event until the counter is removed, so sum frequent increments before you write them.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the replica ID is in use elsewhere or has run out of event counters.
     pub fn increment(
         &mut self,
         key: &(impl AsElement<K> + ?Sized),
@@ -80,12 +95,20 @@ impl<'a, K: Element> MapMut<'a, K> {
         counter::increment(self.store, self.now, &path, by)
     }
 
-    /// Puts the flag under the key up.
+    /// Enables the flag under a key.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the replica ID is in use elsewhere or has run out of event counters.
     pub fn enable(&mut self, key: &(impl AsElement<K> + ?Sized)) -> Result<Event, StoreError> {
         ew_flag::enable(self.store, self.now, &Kind::Flag.field(&self.path, key))
     }
 
-    /// Takes the flag under the key down; `None` if it was down, which is no event.
+    /// Disables the flag under a key. Returns `None`, and makes no event, if it was already disabled.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the replica ID is in use elsewhere or has run out of event counters.
     pub fn disable(
         &mut self,
         key: &(impl AsElement<K> + ?Sized),
@@ -93,7 +116,11 @@ impl<'a, K: Element> MapMut<'a, K> {
         ew_flag::disable(self.store, self.now, &Kind::Flag.field(&self.path, key))
     }
 
-    /// Writes to the register under the key, in place of all writes that were seen.
+    /// Sets the last-writer-wins register under a key, replacing all writes that this replica has seen.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the clock has reached its maximum timestamp, or if the replica ID is in use elsewhere or exhausted.
     pub fn write<V: Element>(
         &mut self,
         key: &(impl AsElement<K> + ?Sized),
@@ -106,7 +133,11 @@ impl<'a, K: Element> MapMut<'a, K> {
         lww_register::write(store, clock, *now, &path, &value.element_bytes())
     }
 
-    /// Writes to the multi-value register under the key, in place of all values that were seen.
+    /// Sets the multi-value register under a key, replacing all values that this replica has seen.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the replica ID is in use elsewhere or has run out of event counters.
     pub fn write_multi<V: Element>(
         &mut self,
         key: &(impl AsElement<K> + ?Sized),
@@ -116,19 +147,19 @@ impl<'a, K: Element> MapMut<'a, K> {
         mv_register::write(self.store, self.now, &path, &value.element_bytes())
     }
 
-    /// The set under the key.
+    /// Returns a handle for editing the set under a key.
     pub fn set<E: Element>(&mut self, key: &(impl AsElement<K> + ?Sized)) -> SetMut<'_, E> {
         let path = Kind::Set.field(&self.path, key);
         SetMut::new(self.store, self.now, path)
     }
 
-    /// The map under the key.
+    /// Returns a handle for editing the nested map under a key.
     pub fn map<L: Element>(&mut self, key: &(impl AsElement<K> + ?Sized)) -> MapMut<'_, L> {
         let path = Kind::Map.field(&self.path, key);
         MapMut::new(self.store, self.clock, self.now, path)
     }
 
-    /// The map as it is now.
+    /// Returns a read-only view of the map's current contents.
     pub fn view(&self) -> MapRef<'_, K> {
         MapRef::new(self.store, self.path.clone())
     }
