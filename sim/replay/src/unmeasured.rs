@@ -15,11 +15,11 @@ pub(super) const FLEET_METRICS: [&str; 4] = [BACKLOG, "concurrency", "requests",
 /// Requests per second. It costs a division on every tick, so only a policy that reads it gets it.
 pub(super) const RPS: &str = "rps";
 
-/// What a replay measures, in words.
+/// A human-readable list of the metrics that a replay provides.
 pub const MEASURED: &str = "cpu, memory and queue per node, and requests, rps, concurrency, served and backlog for the \
      fleet";
 
-/// The metrics that `policy` asks for and a [`PolicyScaler`](super::PolicyScaler) does not report.
+/// Returns the metrics that `policy` asks for and a [`PolicyScaler`](super::PolicyScaler) does not report.
 ///
 /// # Examples
 ///
@@ -50,7 +50,7 @@ pub fn unmeasured(policy: &Policy) -> Vec<MetricName> {
     missing
 }
 
-/// Whether `policy` reads the fleet metric called `name`.
+/// Returns whether `policy` reads the fleet metric called `name`.
 pub fn reads_metric(policy: &Policy, name: &str) -> bool {
     signals(policy.strategy())
         .iter()
