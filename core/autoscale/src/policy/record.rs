@@ -67,7 +67,7 @@ words!(SizeDoubt {
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub struct SizeRecord {
-    /// The strategy's evaluation before the adjustment.
+    /// The record of what the strategy proposed before the mismatch in node counts was corrected for.
     pub proposed: Box<StrategyRecord>,
     /// The mismatch between observed and requested nodes that caused the adjustment.
     pub doubt: SizeDoubt,

@@ -174,7 +174,7 @@ impl Doc {
         Self::of(Store::new(replica))
     }
 
-    /// Opens the output of [`encode`](super::Replicated::encode) under a new replica ID.
+    /// Loads a state that [`encode`](super::Replicated::encode) saved, and continues under a new replica ID.
     ///
     /// Get the ID from [`ReplicaId::fresh`].
     ///
@@ -187,7 +187,7 @@ impl Doc {
         Self::checked(store.and_then(|store| store.continued_as(replica)))
     }
 
-    /// Opens the output of [`encode`](super::Replicated::encode) under the saved replica ID.
+    /// Loads a state that [`encode`](super::Replicated::encode) saved, with the replica ID stored in it.
     ///
     /// **Deprecated for a state that may be opened twice:** use [`load`](Self::load) instead.
     /// [`Replicated`](super::Replicated) explains when it is safe to keep the ID.

@@ -152,7 +152,9 @@ impl SyncedDoc {
         Self::with_fresh_id(Doc::new(ReplicaId::first(node)), seed)
     }
 
-    /// Opens the output of [`encode`](Replicated::encode) under a new replica ID. `seed` must be random.
+    /// Loads a state that [`encode`](Replicated::encode) saved, and continues under a new replica ID.
+    ///
+    /// `seed` must be random.
     ///
     /// # Errors
     ///

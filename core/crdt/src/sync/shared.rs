@@ -55,7 +55,9 @@ pub enum Request {
     Append(Append),
 }
 
-/// A row to add at the end of the log, provided that the row `after` exists and no later row shares an author.
+/// A request to add an update to the database log that several servers share.
+///
+/// Add it as the last row, but only if the row `after` exists and no later row has one of its `authors`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Append {

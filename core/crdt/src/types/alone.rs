@@ -6,7 +6,7 @@
 macro_rules! stands_alone {
     ($type:ident $(<$element:ident>)?) => {
         impl $(<$element: $crate::Element>)? $type $(<$element>)? {
-            /// Opens the output of [`encode`](crate::Replicated::encode) under a new replica ID.
+            /// Loads a state that [`encode`](crate::Replicated::encode) saved, and continues under a new replica ID.
             ///
             /// Get the ID from [`ReplicaId::fresh`](crate::ReplicaId::fresh).
             ///
@@ -21,7 +21,7 @@ macro_rules! stands_alone {
                 $crate::types::layout::load::<Self>(bytes, replica).map(Self::of)
             }
 
-            /// Opens the output of [`encode`](crate::Replicated::encode) under the saved replica ID.
+            /// Loads a state that [`encode`](crate::Replicated::encode) saved, with the replica ID stored in it.
             ///
             /// **Deprecated for a state that may be opened twice:** use [`load`](Self::load) instead.
             /// [`Replicated`](crate::Replicated) explains when it is safe to keep the ID.
