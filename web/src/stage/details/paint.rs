@@ -245,7 +245,7 @@ fn draw_arrow(pen: &mut Pen<'_>, trip: &Trip) {
 /// The label of a delta that has just been merged.
 #[derive(Clone, Debug, PartialEq)]
 pub(in crate::stage) struct DeltaLabel {
-    area: Rect,
+    pub(super) area: Rect,
     text: String,
 }
 
