@@ -2,10 +2,9 @@
 
 use alloc::vec::Vec;
 
-use xxhash_rust::xxh3::xxh3_64;
-
 use super::{Change, Digest, Envelope, Replica, ReplicaError, SyncMessage};
 use crate::Micros;
+use crate::codec;
 use crate::codec::put_varint;
 use crate::keyspace::{self, Keyspace};
 use crate::{
@@ -239,7 +238,7 @@ impl Digest {
         }
         Self {
             epoch: store.epoch(),
-            context: xxh3_64(&bytes),
+            context: codec::hash(&bytes),
             live: store.live_hash(),
         }
     }

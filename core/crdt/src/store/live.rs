@@ -7,14 +7,13 @@ use alloc::vec;
 use alloc::vec::Vec;
 use core::hint::black_box;
 
-use xxhash_rust::xxh3::xxh3_64_with_seed;
-
 use super::dots::Dots;
 use super::order::{Order, Start};
 use super::page::PAGE;
 use super::run::{Key, Keys, Slot};
 use crate::Live;
 use crate::Micros;
+use crate::codec;
 use crate::live_list::LiveList;
 use crate::stepwise::stepwise;
 use crate::{Dot, Kills, Path, PathRef, ReplicaId};
@@ -467,9 +466,9 @@ fn hash(live: Live<'_>) -> u64 {
     let ReplicaId { node, incarnation } = live.dot.replica;
     let maker = node.0.wrapping_mul(0x9e37_79b9_7f4a_7c15) ^ incarnation.rotate_left(32);
     let name = maker.wrapping_add(live.dot.counter.wrapping_mul(0xd6e8_feb8_6659_fd93));
-    let place = xxh3_64_with_seed(live.path.as_bytes(), name);
+    let place = codec::hash_with_seed(live.path.as_bytes(), name);
     if live.payload.is_empty() {
         return place;
     }
-    xxh3_64_with_seed(live.payload, place)
+    codec::hash_with_seed(live.payload, place)
 }

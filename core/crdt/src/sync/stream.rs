@@ -12,11 +12,9 @@
 
 use alloc::vec::Vec;
 
-use xxhash_rust::xxh3::xxh3_64_with_seed;
-
 use super::message::STREAM;
 use crate::Micros;
-use crate::codec::{DecodeError, Reader, put_bytes, put_varint};
+use crate::codec::{self, DecodeError, Reader, put_bytes, put_varint};
 use crate::encoding::{put_replica, read_replica, unzigzag, zigzag};
 use crate::path_order::common_prefix;
 use crate::{Delta, Dot, LiveEvent, Path, Record, ReplicaId};
@@ -106,7 +104,7 @@ impl Stream {
                 self.put_event(&mut out, delta, Dot::new(replica, earlier + 1), name);
             }
         }
-        let hash = xxh3_64_with_seed(&out, self.hash.unwrap_or(0));
+        let hash = codec::hash_with_seed(&out, self.hash.unwrap_or(0));
         self.hash = Some(hash);
         out.extend_from_slice(&hash.to_le_bytes()[..4]);
         out
@@ -124,7 +122,7 @@ impl Stream {
         } else {
             Some(0)
         };
-        let hash = seed.map(|seed| xxh3_64_with_seed(body, seed));
+        let hash = seed.map(|seed| codec::hash_with_seed(body, seed));
         if hash.is_none_or(|hash| hash.to_le_bytes()[..4] != *check) {
             return Ok(None);
         }

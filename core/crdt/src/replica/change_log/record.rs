@@ -7,9 +7,7 @@
 
 use alloc::vec::Vec;
 
-use xxhash_rust::xxh3::xxh3_64;
-
-use crate::codec::{DecodeError, Reader, Sink as _, put_varint};
+use crate::codec::{self, DecodeError, Reader, Sink as _, put_varint};
 
 /// A frame like all others, `QR`, kind and version. [`Kind`](crate::codec::Kind) was released without room
 /// to grow, so the number of this kind is here.
@@ -107,6 +105,6 @@ fn put_check(bytes: &mut Vec<u8>) {
 }
 
 fn check(bytes: &[u8]) -> [u8; CHECK] {
-    let [a, b, c, d, ..] = xxh3_64(bytes).to_le_bytes();
+    let [a, b, c, d, ..] = codec::hash(bytes).to_le_bytes();
     [a, b, c, d]
 }
