@@ -33,7 +33,8 @@ export function directoryStorage(dir, warn) {
         await directory.close();
         throw error;
       });
-      return storeOf(directory, await DirectoryLog.open(doc, directory, { onError, lendsIds: true, schedule: scheduleLoad }), deletions);
+      const log = await DirectoryLog.open(doc, directory, { onError, lendsIds: true, schedule: scheduleLoad });
+      return storeOf(directory, log, deletions);
     },
     async read(name, doc) {
       const path = await directoryOf(root, name);

@@ -1,7 +1,7 @@
 //! The parts of this program that the first picture does not wait for.
 //!
-//! A release build is cut in three (`xtask/split/`; `web/later.txt` says where). A call into a part that has not arrived
-//! blocks its thread until it has, so the page asks first: [`Part::then`].
+//! A release build is cut in three (`xtask/split/`; `web/later.txt` says where). A call into a part that has not
+//! arrived blocks its thread until it has, so the page asks first: [`Part::then`].
 
 use std::cell::{Cell, RefCell};
 

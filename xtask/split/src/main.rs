@@ -2,7 +2,8 @@
 //! lessons, files and everything else that a run may want later.
 //!
 //! Trunk calls it after a release build, with the folder that it has built into. What is later, `web/later.txt`
-//! says. The program fetches those parts by itself (`web/engine/src/part.rs`). A module that cannot do that stays whole.
+//! says. The program fetches those parts by itself (`web/engine/src/part.rs`). A module that cannot do that stays
+//! whole.
 //!
 //! Binaryen has a program for this, `wasm-split`, which its npm package lacks, and that is where most machines get
 //! `wasm-opt` from.

@@ -89,7 +89,7 @@ function copyName(name, source, target, tally) {
     if (!found) return;
     if (!target) await print(name, doc);
     if (!target || (await mergeDocument(target, name, { doc, prefix: found.prefix, deletions }))) tally.copied++;
-    else tally.skip(`${quoted} was skipped, because it was deleted permanently`);
+    else tally.noteSkipped(`${quoted} was skipped, because it was deleted permanently`);
   });
 }
 
@@ -113,7 +113,7 @@ class Tally {
   }
 
   /** @param {string} text */
-  skip(text) {
+  noteSkipped(text) {
     this.#skipped++;
     this.note(text);
   }

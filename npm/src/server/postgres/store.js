@@ -142,6 +142,7 @@ export class PostgresStore {
   /** @param {Uint8Array | undefined} bytes */
   #postPresence(bytes) {
     if (!bytes) return;
-    this.#bus.post("presence", this.#entry.id, `${Buffer.from(bytes)}`, sessionOf(this.#doc).state.presenceOwners(bytes));
+    const owners = sessionOf(this.#doc).state.presenceOwners(bytes);
+    this.#bus.post("presence", this.#entry.id, `${Buffer.from(bytes)}`, owners);
   }
 }
