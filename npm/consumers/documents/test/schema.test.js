@@ -122,7 +122,7 @@ test("a role without DDL rights exports an old schema, and serves it once the ow
 });
 
 for (const isUpgraded of [false, true]) {
-  test(`a schema that is moved aside ${isUpgraded ? "after" : "before"} its upgrade stays apart from its restored dump`, async (t) => {
+  test(`a schema moved ${isUpgraded ? "after" : "before"} its upgrade stays apart from its dump`, async (t) => {
     const [postgres, aside] = [await releasedSchema(), database.newSchema()];
     if (isUpgraded) await (await serve(t, { postgres })).close();
     const dump = await database.dump(postgres.schema);
