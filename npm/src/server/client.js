@@ -27,6 +27,7 @@ import { Permit } from "./permit.js";
 
 /** @typedef {import("node:http").IncomingHttpHeaders} Headers */
 /** @typedef {import("./options.js").ClientInfo} ClientInfo */
+/** @typedef {import("./creation.js").Request} Request */
 
 const TOKEN_MS = 15_000;
 /** A client that sends this many other messages before its sync request is taken to have no copy. */
@@ -48,7 +49,7 @@ export class Client {
   #isGreeted = false;
   /** The messages that were read before admission. @type {[Buffer, boolean][]} */
   #early = [];
-  /** Set while admission waits for the sync request. @type {((request?: Uint8Array) => void) | undefined} */
+  /** Set while admission waits for the sync request. @type {((request?: Request) => void) | undefined} */
   #onRequest;
   /** The revocations that arrive while the token is checked. @type {import("./access.js").Selector[]} */
   #revocations = [];
@@ -150,7 +151,8 @@ export class Client {
       this.#guard(() => this.#link?.receive(message));
     } else if (this.#hasToken) {
       this.#guard(() => {
-        const request = isBinary && isRequest(message) ? message : undefined;
+        const canUpload = this.#info.access === "write";
+        const request = isBinary && isRequest(message) ? { message, canUpload } : undefined;
         if (this.#early.push([message, isBinary]) < MOST_EARLY && !request) return;
         this.#socket.hold();
         this.#onRequest?.(request ?? NO_COPY);
@@ -186,7 +188,7 @@ export class Client {
   }
 
   /**
-   * @param {Uint8Array} [request]
+   * @param {Request} [request]
    * @returns {Promise<import("./rooms.js").Lease | void>}
    */
   async #enter(request) {
@@ -207,7 +209,7 @@ export class Client {
   /**
    * Resolves with the client's sync request, or with nothing if the client leaves first.
    *
-   * @returns {Promise<Uint8Array | undefined>}
+   * @returns {Promise<Request | undefined>}
    */
   async #readRequest() {
     if (this.#isRefused || this.#isGone) return undefined;

@@ -11,8 +11,14 @@ import { withinDeadline } from "./deadline.js";
 /** What `DocState.arrival` returns. */
 const ARRIVALS = /** @type {const} */ ([undefined, "empty", "edits", "filled"]);
 
-/** The sync request of a caller that has no copy. */
-export const NO_COPY = new Uint8Array();
+/**
+ * @typedef {object} Request
+ * @property {Uint8Array} message The first message of the caller for which `isRequest` holds.
+ * @property {boolean} canUpload Whether the caller may write.
+ */
+
+/** The request of a caller that has no copy. @type {Request} */
+export const NO_COPY = { message: new Uint8Array(), canUpload: false };
 
 /** This caller cannot create the document, but another may. With `needsRequest`, it can try again with its request. */
 export class NotCreated extends QuorateError {
@@ -29,7 +35,7 @@ export class NotCreated extends QuorateError {
  * @param {Uint8Array} message
  */
 export function isRequest(message) {
-  return ARRIVALS[DocState.arrival(NO_COPY, message)] !== undefined;
+  return ARRIVALS[DocState.arrival(new Uint8Array(), message)] !== undefined;
 }
 
 /**
@@ -37,7 +43,7 @@ export function isRequest(message) {
  *
  * @param {string} name
  * @param {import("./storage.js").Status} status
- * @param {Uint8Array | undefined} request The first message of the caller for which `isRequest` holds, if it is known.
+ * @param {Request | undefined} request The request of the caller, if it is known.
  * @param {import("./options.js").ServeOptions["onCreate"]} onCreate
  * @returns {import("./storage.js").StoreHooks["fill"]}
  */
@@ -46,8 +52,9 @@ export function chooseFill(name, { exists, deletions }, request, onCreate) {
   if (!onCreate && deletions.length === 0) return undefined;
   if (!exists) {
     if (!request) throw new NotCreated(true);
-    const arrival = ARRIVALS[DocState.arrival(keyOf(name, deletions), request)];
-    if (arrival === "filled") return undefined;
+    const arrival = ARRIVALS[DocState.arrival(keyOf(name, deletions), request.message)];
+    // A reader's copy never arrives, so the document would stay empty.
+    if (arrival === "filled" && request.canUpload) return undefined;
     if (arrival === "edits" && deletions.length > 0) throw new NotCreated(false);
   }
   return async (_, records) => {

@@ -7,6 +7,7 @@ import { messageOf } from "../sync/failures.js";
 import { NotCreated, chooseFill } from "./creation.js";
 
 /** @typedef {import("./storage.js").Store} Store */
+/** @typedef {import("./creation.js").Request} Request */
 
 /**
  * @typedef {object} RoomHooks
@@ -75,7 +76,7 @@ export class Rooms {
    * Opens a document, or joins it if it is open. It then has every edit that any process has acknowledged.
    *
    * @param {string} name
-   * @param {Uint8Array | undefined} request The user's sync request. Without it, this may reject with `NotCreated`.
+   * @param {Request | undefined} request The user's sync request. Without it, this may reject with `NotCreated`.
    * @param {(error: unknown) => void} [onFailure] Called after each failed write, and when the room ends.
    * @returns {Promise<Lease>}
    */
@@ -158,7 +159,7 @@ export class Rooms {
 
   /**
    * @param {string} name
-   * @param {Uint8Array | undefined} request
+   * @param {Request | undefined} request
    * @param {Promise<void> | undefined} previous The closing of the document's previous room.
    */
   #create(name, request, previous) {

@@ -115,6 +115,13 @@ testEach("onCreate fills a new document whose first client has edits, and those 
   assert.deepEqual([doc.toJSON().body, doc.toJSON().m], ["Agenda. ", { status: "mine" }]);
 });
 
+test("after a restore, a reader's copy is unchanged and does not leave the document empty", async (t) => {
+  const copy = await editedCopy(t, await serve(t, { onCreate }));
+  const [expected, restored] = [copy.toJSON(), await serve(t, { onCreate, authorize: () => "read" })];
+  await enter(t, restored, "/notes", { doc: copy });
+  assert.deepEqual([copy.toJSON(), (await contentsOf(restored, "notes")).body], [expected, "Agenda. "]);
+});
+
 test("a client that sends no sync request does not keep others from creating the document", async (t) => {
   const server = await serve(t, { onCreate });
   const silent = await dial(t, server, "/notes");
