@@ -11,8 +11,6 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 
-import pg from "pg";
-
 /** PostgreSQL refuses to run as root, so root runs it as `nobody`. */
 const USER = process.getuid() === 0 ? { uid: 65534, gid: 65534 } : {};
 
@@ -50,6 +48,8 @@ export class Postgres {
 
   /** A connection that stays open between statements. */
   async connect() {
+    // The manual's tests and the benchmarks import this file where `pg` is not installed.
+    const { default: pg } = await import("pg");
     const client = new pg.Client(this.url);
     await client.connect();
     return client;

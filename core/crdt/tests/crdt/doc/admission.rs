@@ -4,7 +4,7 @@ use quorate::crdt::sync::{Arrival, LinkOptions, Origin, Role, SyncError, SyncedD
 use quorate::crdt::{Delta, VersionVector};
 
 use super::peers::{Steps, Wire, at, shown, sync};
-use super::*;
+use super::{test, *};
 
 const KEY: &[u8] = b"notes";
 

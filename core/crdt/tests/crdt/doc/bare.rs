@@ -2,7 +2,7 @@
 
 use quorate::crdt::sync::{Origin, SyncedDoc};
 
-use super::*;
+use super::{test, *};
 
 type Merge = fn(&mut Doc, &Doc);
 

@@ -3,7 +3,7 @@
 use quorate::crdt::sync::{Event, LinkId, LinkOptions, Origin, Role, SyncError, SyncedDoc};
 
 use super::peers::{Wire, at, events};
-use super::*;
+use super::{test, *};
 
 const ADA: u64 = 1;
 const EVE: u64 = 2;

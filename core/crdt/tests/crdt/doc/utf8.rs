@@ -2,7 +2,7 @@
 
 use quorate::crdt::doc::{DocError, Stick, TextOp};
 
-use super::*;
+use super::{test, *};
 
 const NOW: Micros = Micros(1);
 

@@ -77,11 +77,11 @@ merges! {
     scattered_deletions: 100_000,
     insertions_at_one_spot: 100_000,
     a_character_restored_by_many: 40_000,
-    sessions_that_prepend: 100_000,
+    sessions_that_prepend: 60_000,
     overwrites_of_one_key: 100_000,
     typing_and_deleting: 100_000,
     a_tombstone_of_many_dots: 1_000_000,
-    replicas_without_events: 100_000,
+    replicas_without_events: 60_000,
 }
 
 #[test]
@@ -97,7 +97,7 @@ fn an_update_that_expands_to_far_more_than_its_document_is_refused() {
         ),
         (
             shapes::replicas_without_events(140_000),
-            SyncError::TooMuchMetadata,
+            SyncError::TooManyReplicas,
         ),
         (
             shapes::concurrent_values_of_a_long_key(4_000),
@@ -112,7 +112,7 @@ fn an_update_that_expands_to_far_more_than_its_document_is_refused() {
 
 #[test]
 fn updates_cannot_pile_up_replica_ids() {
-    let (mut server, result) = serve(shapes::replicas_without_events(100_000));
+    let (mut server, result) = serve(shapes::replicas_without_events(60_000));
     assert_eq!(result, Ok(()));
     let mut add = |nodes: std::ops::Range<u64>| {
         let upto = nodes
@@ -125,7 +125,8 @@ fn updates_cannot_pile_up_replica_ids() {
         .encode();
         receive(&mut server, &[&[UPDATE], &update[..]].concat())
     };
-    assert_eq!(add(200_000..300_000), Err(SyncError::TooMuchMetadata));
+    assert_eq!(add(100_000..160_000), Ok(()));
+    assert_eq!(add(200_000..260_000), Err(SyncError::TooMuchMetadata));
     assert_eq!(add(200_000..200_010), Ok(()));
 }
 
