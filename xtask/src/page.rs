@@ -56,7 +56,7 @@ pub(crate) fn serve(workspace: &Workspace, options: &ServeOptions) -> Result<(),
     let profile = Profile::release_if(options.release);
     let estimate = match profile {
         Profile::Development => {
-            "about 4 minutes on two cores the first time, seconds after an edit"
+            "5 to 11 minutes on two cores the first time, seconds after an edit"
         }
         Profile::Release => "about 7 minutes on two cores the first time, minutes after an edit",
     };

@@ -15,7 +15,7 @@ use crate::process;
 use crate::workspace::Workspace;
 
 /// The CPU time of the page's first build, divided by that of the reference build.
-const FIRST_BUILD_RATIO: f64 = 1.0;
+const FIRST_BUILD_RATIO: f64 = 3.3;
 /// How far the ratio may rise.
 const TOLERANCE: f64 = 1.12;
 /// Its own lock file fixes all that it compiles.

@@ -136,7 +136,7 @@ pub fn hash(bytes: &[u8]) -> u64 {
     xxh3_64_with_seed(bytes, 0)
 }
 
-/// Returns the XXH3 hash of bytes under a seed. Calling this keeps a second copy of XXH3 out of a download.
+/// Returns the XXH3 hash of bytes under a seed.
 #[doc(hidden)]
 pub fn hash_with_seed(bytes: &[u8], seed: u64) -> u64 {
     xxh3_64_with_seed(bytes, seed)
