@@ -1,4 +1,4 @@
-//! What a node reports about its replica to the watcher of a run, without knowing the world around it.
+//! The changes to a replica that a node reports to the watcher of a run.
 
 use std::any::Any;
 use std::fmt::Debug;

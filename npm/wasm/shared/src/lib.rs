@@ -1,4 +1,4 @@
-//! What the WebAssembly modules of the npm package share: reading arguments, returning values, and errors.
+//! Shared code of the npm package's WebAssembly modules: arguments, results and errors.
 //!
 //! Each module is a crate beside this one, so that a page downloads only what it uses. Only values with state are
 //! classes. Everything else is plain data, which can be cloned into a worker. Every argument is validated on entry, and

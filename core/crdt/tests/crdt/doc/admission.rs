@@ -1,4 +1,4 @@
-//! What a server refuses, and how it fills a new document: limits, permanent deletion and templates.
+//! Admission at a server: limits, permanent deletion and templates.
 
 use quorate::crdt::sync::{Arrival, LinkOptions, Origin, Role, SyncError, SyncedDoc};
 use quorate::crdt::{Delta, VersionVector};

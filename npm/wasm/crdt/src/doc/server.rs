@@ -1,4 +1,4 @@
-//! What only a server needs: templates, permanent deletion, and the owners of presence.
+//! The server's calls: templates, permanent deletion, and the owners of presence.
 
 use quorate_crdt::sync::{Arrival, LinkId, Origin, SyncedDoc};
 use wasm_bindgen::prelude::wasm_bindgen;
