@@ -281,7 +281,8 @@ fn optimise(file: &Path, module: &Module, tools: &Toolbox) -> Result<(), Error> 
         tools
             .command("wasm-opt")
             .args(module.optimised)
-            .args([INLINED_AT_MOST, LOW_MEMORY, "--strip-producers"])
+            .args([INLINED_AT_MOST, LOW_MEMORY])
+            .args(["--strip-producers", "--strip-target-features"])
             .arg(file)
             .arg("--output")
             .arg(&better),

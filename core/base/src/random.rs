@@ -42,7 +42,8 @@ impl Random {
 
     /// Returns a random index into a collection of `len` items, or zero if `len` is zero.
     pub fn index(&mut self, len: usize) -> usize {
-        usize::try_from(self.below(len as u64)).expect("below `len`, which is a usize")
+        // The result is below `len`, so it fits.
+        usize::try_from(self.below(len as u64)).unwrap_or(0)
     }
 
     /// Returns a random duration in `low..=high`, or `low` if `high` is less than `low`.
@@ -61,7 +62,7 @@ impl Random {
 fn upper_half(number: u64, factor: u64) -> u64 {
     if factor > u64::from(u32::MAX) {
         let wide = u128::from(number) * u128::from(factor);
-        return u64::try_from(wide >> 64).expect("the upper half of 128 bits");
+        return (wide >> 64) as u64;
     }
     let (high, low) = (number >> 32, number & u64::from(u32::MAX));
     (high * factor + ((low * factor) >> 32)) >> 32

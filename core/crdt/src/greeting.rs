@@ -21,6 +21,7 @@ use alloc::vec::Vec;
 
 use super::{ApplyError, Delta, Dot, Epoch, FullState, ReplicaId, StoreError, VersionVector};
 use crate::Micros;
+use crate::numbers::decimal;
 
 /// A sync request: a replica's version vector and a hash of its content.
 ///
@@ -92,7 +93,7 @@ pub enum ReconcileError {
     /// The two sides have different counter totals for one replica ID, and their last common value is no longer known.
     #[error(
         "cannot reconcile: {replica} counted {} here and {} there, from an unknown common value",
-        sum(*.here), sum(*.there)
+        decimal(*.here), decimal(*.there)
     )]
     Rows {
         /// The replica whose counter entry differs.
@@ -162,12 +163,4 @@ fn clash(dot: Option<Dot>) -> String {
         Some(dot) => format!("{dot} identifies two different events"),
         None => "equal versions with different contents".into(),
     }
-}
-
-/// What a row sums up to, which has 64 bits and a sign. To write 128 takes a kilobyte of code that
-/// nothing else in a web page needs.
-fn sum(sum: i128) -> String {
-    let sign = if sum < 0 { "-" } else { "" };
-    let size = u64::try_from(sum.unsigned_abs()).unwrap_or(u64::MAX);
-    format!("{sign}{size}")
 }

@@ -98,6 +98,7 @@ mod greeting;
 mod live_dot;
 mod live_list;
 mod membership;
+mod numbers;
 mod path;
 mod path_order;
 mod replica;

@@ -8,6 +8,7 @@ use core::fmt;
 use core::hash::{Hash, Hasher};
 
 use super::path_order::order_of;
+use crate::numbers::narrow;
 
 /// The location of a value in a store, as a list of byte-string segments such as `cart`, `milk`.
 ///
@@ -114,7 +115,7 @@ impl Path {
             return Self(Bytes::Long(Arc::from(bytes)));
         };
         place.copy_from_slice(bytes);
-        let len = u8::try_from(bytes.len()).expect("it lies in place");
+        let len = narrow::<_, u8>(bytes.len());
         Self(Bytes::Short { len, bytes: short })
     }
 

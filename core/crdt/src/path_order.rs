@@ -3,13 +3,15 @@
 use alloc::vec::Vec;
 use core::cmp::Ordering;
 
+use crate::numbers::{narrow, sort};
+
 /// The places of paths in their order; equal ones stay in the order in which they came.
 ///
 /// To compare two paths is to wait for two far pieces of memory. So eight bytes of each, those
 /// behind what all share, are sorted with the place in one number. Where these are the same, the
 /// next eight decide.
 pub(crate) fn order_of(paths: &[&[u8]]) -> Vec<usize> {
-    let place = |rank: &u128| usize::try_from(rank & LOW).expect("it is a place in `paths`");
+    let place = |rank: &u128| narrow::<_, usize>(rank & LOW);
     let mut ranks: Vec<u128> = (0..paths.len()).map(|place| place as u128).collect();
     // Ranges still to be sorted, and how many bytes all paths in each share at least.
     let mut unsorted = Vec::from([(0..paths.len(), 0)]);
@@ -26,7 +28,7 @@ pub(crate) fn order_of(paths: &[&[u8]]) -> Vec<usize> {
         for rank in &mut *ranks {
             *rank = u128::from(head(&rest(rank)[shared..])) << 64 | *rank & LOW;
         }
-        ranks.sort_unstable();
+        sort(ranks);
         for same in ranks.chunk_by(|a, b| a >> 64 == b >> 64) {
             let end = at + same.len();
             // No path has two zeros in a row: these have ended, and are equal.

@@ -5,6 +5,7 @@ use alloc::vec::Vec;
 use super::ReplicaId;
 use super::version_vector::rank;
 use crate::NodeId;
+use crate::numbers::sort;
 
 /// An element of such a list. Its default is an empty row.
 pub(super) trait Row: Default {
@@ -38,7 +39,7 @@ pub(super) fn add_rows(rows: &mut dyn Rows, replicas: &mut dyn Iterator<Item = R
             }
         }
     }
-    new.sort_unstable();
+    sort(&mut new);
     new.dedup();
     let mut unmoved = rows.count();
     for _ in &new {

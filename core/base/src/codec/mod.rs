@@ -133,7 +133,7 @@ const SMALL_FRAME: usize = 128;
 /// Returns the 64-bit XXH3 hash of `bytes`, reusing the code that computes frame checksums.
 #[doc(hidden)]
 pub fn hash(bytes: &[u8]) -> u64 {
-    xxh3_64_with_seed(bytes, 0)
+    hash_with_seed(bytes, 0)
 }
 
 /// Returns the XXH3 hash of bytes under a seed.
@@ -233,7 +233,7 @@ fn add_frame(
     bytes.extend_from_slice(&MAGIC);
     bytes.extend_from_slice(&[kind as u8, kind.version()]);
     write_body(bytes);
-    let hash = xxh3_64_with_seed(&bytes[start..], seed);
+    let hash = hash_with_seed(&bytes[start..], seed);
     bytes.extend_from_slice(&trailer(hash));
     hash
 }
@@ -323,7 +323,7 @@ impl<'a> Frame<'a> {
     ///
     /// If the checksum does not match.
     pub fn verify(&self, seed: u64) -> Result<(Reader<'a>, u64), DecodeError> {
-        let hash = xxh3_64_with_seed(self.content, seed);
+        let hash = hash_with_seed(self.content, seed);
         if trailer(hash) == self.trailer {
             Ok((self.unverified(), hash))
         } else {

@@ -18,6 +18,7 @@ use super::sequence::Sequence;
 use super::text_diff::{TextDiff, TextOp, replacement};
 use super::{Doc, DocRule, Json, Place, Shape, Undo};
 use crate::encoding::sorted;
+use crate::numbers::decimal;
 use crate::path_order::order_of;
 use crate::text::{Run, distinct};
 use crate::{Dot, Live, Path, PathRef, Store};
@@ -365,7 +366,7 @@ impl<'a> Diff<'a> {
     fn scalar(&self, shape: Shape, spot: &Path, side: Side) -> Option<Json> {
         let live = self.live(spot, side);
         let text = match shape {
-            Shape::Counter => total(spot, &mut live.into_iter()).to_string(),
+            Shape::Counter => decimal(total(spot, &mut live.into_iter())),
             Shape::Set if live.is_empty() => return None,
             _ => String::from(if live.is_empty() { "false" } else { "true" }),
         };

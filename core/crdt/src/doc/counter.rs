@@ -13,6 +13,7 @@ use crate::Micros;
 use crate::by_path::ByPath;
 use crate::codec::hash;
 use crate::encoding::sorted;
+use crate::numbers::{narrow, sort};
 use crate::{Dot, Live, Path, PathRef, ReplicaId};
 
 /// Marks the time of an event as the identity of a restored amount. Real times are far below it.
@@ -248,9 +249,9 @@ pub(super) fn total(counter: &Path, live: &mut dyn Iterator<Item = Live<'_>>) ->
         }
     }
     // Of the amounts with one identity, the first counts.
-    restored.sort_unstable();
+    sort(&mut restored);
     for same in restored.chunk_by(|one, next| one >> 64 == next >> 64) {
-        let first = usize::try_from(same[0] & u128::from(u64::MAX)).expect("it is an index");
+        let first = narrow::<_, usize>(same[0] & u128::from(u64::MAX));
         total += i128::from(amounts[first]);
     }
     total

@@ -23,6 +23,7 @@ use alloc::vec::Vec;
 
 use super::fraction::{self, ZERO};
 use crate::Random;
+use crate::numbers::narrow;
 
 /// No position is longer: a list is spread out long before, unless an old replica crowds it.
 const LONGEST: usize = 4096;
@@ -87,7 +88,7 @@ impl Positions {
             // No zero byte, which a path would have to escape.
             let digit = rest % 255 + 1;
             rest /= 255;
-            u8::try_from(digit).expect("at most 255")
+            narrow::<_, u8>(digit)
         });
         Self {
             tag,
@@ -173,7 +174,7 @@ impl Positions {
         position.extend_from_slice(&fraction);
         position.push(END);
         position.extend_from_slice(&self.tag);
-        let bunch = i64::try_from(self.bunches.len()).expect("there is less memory than that");
+        let bunch = narrow::<_, i64>(self.bunches.len());
         put_number(&mut position, bunch);
         put_number(&mut position, 0);
         self.bunches.push((0, 0));
@@ -270,14 +271,14 @@ fn with_index(position: &[u8], last: Step<'_>, index: i64, fraction: &[u8]) -> V
 
 /// A number whose bytes are in the order of numbers, and rarely zero.
 fn put_number(out: &mut Vec<u8>, number: i64) {
-    let byte = |number: i64| u8::try_from(number).expect("it fits");
+    let byte = |number: i64| narrow::<_, u8>(number);
     if number.unsigned_abs() <= SMALL.unsigned_abs() {
         return out.push(byte(MIDDLE + number));
     }
     let beyond = number.unsigned_abs() - SMALL.unsigned_abs() - 1;
     let len = 8 - (beyond.leading_zeros() as usize / 8).min(7);
     let bytes = &beyond.to_be_bytes()[8 - len..];
-    let length = i64::try_from(len).expect("at most eight");
+    let length = narrow::<_, i64>(len);
     if number > 0 {
         out.push(byte(MIDDLE + SMALL + length));
         out.extend_from_slice(bytes);

@@ -3,7 +3,6 @@
 use alloc::borrow::Cow;
 use alloc::string::String;
 use alloc::vec::Vec;
-use core::fmt::Write as _;
 
 use super::counter::total;
 use super::json::put_string;
@@ -11,6 +10,7 @@ use super::layout::{Held, shape_of_key};
 use super::register::{REGISTER, Written, value_at};
 use super::sequence::{Item, Sequence};
 use super::{Doc, Key, Place, Shape};
+use crate::numbers::decimal;
 use crate::path::END;
 use crate::types::ew_flag;
 use crate::{Kind, Path, PathRef, Store};
@@ -258,13 +258,17 @@ impl Doc {
                 json.text.push(']');
             }
             Shape::Counter => {
-                json.put(&total(&place.path, &mut self.store.live_under(&place.path)));
+                let total = total(&place.path, &mut self.store.live_under(&place.path));
+                json.text.push_str(&decimal(total));
             }
             Shape::Text => {
                 let stored = self.store.texts.visible(&place.path).text();
                 json.push_text(self.previewed(&place.path).unwrap_or(&stored));
             }
-            Shape::Flag => json.put(&ew_flag::is_enabled(&self.store, &place.path)),
+            Shape::Flag if ew_flag::is_enabled(&self.store, &place.path) => {
+                json.text.push_str("true")
+            }
+            Shape::Flag => json.text.push_str("false"),
         }
     }
 
@@ -305,10 +309,6 @@ impl Json {
         if index > 0 {
             self.text.push(',');
         }
-    }
-
-    fn put(&mut self, value: &dyn core::fmt::Display) {
-        write!(self.text, "{value}").expect("a string takes all");
     }
 }
 

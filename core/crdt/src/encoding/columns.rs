@@ -13,6 +13,7 @@ use alloc::vec::Vec;
 
 use crate::codec::{DecodeError, Reader, Sink, put_varint};
 pub(crate) use crate::codec::{unzigzag, zigzag};
+use crate::numbers::narrow;
 
 const BLOCK: usize = 64;
 const FEW: usize = 8;
@@ -331,7 +332,7 @@ fn put_block(out: &mut Vec<u8>, block: &[u64]) {
 /// How many bits the largest takes.
 fn width(block: &[u64]) -> u8 {
     let all = block.iter().fold(0, |all, value| all | value);
-    u8::try_from(u64::BITS - all.leading_zeros()).expect("64 at most")
+    narrow::<_, u8>(u64::BITS - all.leading_zeros())
 }
 
 #[cfg(test)]

@@ -16,6 +16,7 @@ use super::times::{Clock, TimeColumn, Times};
 use crate::Micros;
 use crate::codec::{DecodeError, Reader, Sink, put_varint};
 use crate::live_list::LiveList;
+use crate::numbers::{narrow, sort};
 use crate::path_order::order_of;
 use crate::{Dot, Live, LiveEvent, PathRef, Store, VersionVector};
 
@@ -248,7 +249,7 @@ impl<'a> DotColumns<'a> {
         if counters > 4 * self.len as u64 {
             return self.sorted();
         }
-        let place = |counter: u64| usize::try_from(counter).expect("there are few");
+        let place = |counter: u64| narrow::<_, usize>(counter);
         let mut places = vec![u32::MAX; place(counters)];
         for (at, (index, above)) in (0..).zip(self.iter()) {
             let begin = index.checked_sub(1).map_or(0, |before| ends[before]);
@@ -267,9 +268,8 @@ impl<'a> DotColumns<'a> {
             (index as u128) << 96 | u128::from(above) << 32 | u128::from(at)
         };
         let mut ranks: Vec<u128> = (0..).zip(self.iter()).map(rank).collect();
-        ranks.sort_unstable();
-        let place =
-            |rank| u32::try_from(rank & u128::from(u32::MAX)).expect("it is cut to 32 bits");
+        sort(&mut ranks);
+        let place = |rank| narrow::<_, u32>(rank & u128::from(u32::MAX));
         ranks.into_iter().map(place).collect()
     }
 }

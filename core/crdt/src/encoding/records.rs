@@ -15,6 +15,7 @@ use super::replicas::{NamedReplicas, ReplicaTable};
 use super::times::{Clock, TimeColumn, Times};
 use crate::codec::{DecodeError, Reader, put_varint};
 use crate::live_list::LiveList;
+use crate::numbers::narrow;
 use crate::path_order::order_of;
 use crate::{Dot, Kills, Path, PathRef, Record, VersionVector};
 
@@ -248,7 +249,7 @@ fn read_kills(
     let mut dots = dots.into_iter();
     let kills = counts.map(|beyond_one| {
         let first = dots.next().expect("as many were read as are counted");
-        match usize::try_from(beyond_one).expect("it is part of a sum that fits") {
+        match narrow::<_, usize>(beyond_one) {
             0 => Kills::from(first),
             more => Kills::from(
                 [first]

@@ -9,6 +9,7 @@ use alloc::vec::Vec;
 use super::columns::{put_column, read_column};
 use crate::NodeId;
 use crate::codec::{DecodeError, Reader, Sink, put_varint};
+use crate::numbers::{narrow, sort};
 use crate::rows::add_rows;
 use crate::version_vector::position;
 use crate::{Dot, ReplicaId, VersionVector};
@@ -209,11 +210,10 @@ pub(crate) fn sorted(dots: Vec<Dot>) -> Vec<Dot> {
     let table = ReplicaTable::of(dots.iter().map(|dot| dot.replica));
     let rank = |dot: &Dot| u128::from(table.index(dot.replica)) << 64 | u128::from(dot.counter);
     let mut ranks: Vec<u128> = dots.iter().map(rank).collect();
-    ranks.sort_unstable();
-    let half =
-        |rank: u128| u64::try_from(rank & u128::from(u64::MAX)).expect("it is cut to 64 bits");
+    sort(&mut ranks);
+    let half = |rank: u128| narrow::<_, u64>(rank & u128::from(u64::MAX));
     let sorted = ranks.into_iter().map(|rank| {
-        let index = usize::try_from(half(rank >> 64)).expect("it is an index of the table");
+        let index = narrow::<_, usize>(half(rank >> 64));
         Dot::new(table.replicas[index], half(rank))
     });
     sorted.collect()

@@ -9,6 +9,7 @@ use alloc::vec::Vec;
 use super::replicas::{read_next_replica, read_replica};
 use crate::Micros;
 use crate::codec::{DecodeError, Reader};
+use crate::numbers::{narrow, sort};
 use crate::{
     Delta, Dot, Epoch, FullState, Kills, LiveEvent, Path, Record, ReplicaId, VersionVector,
 };
@@ -122,10 +123,10 @@ impl Replicas {
             (replica as u128) << 96 | u128::from(counter) << 32 | place as u128
         };
         let mut ranks: Vec<u128> = events.iter().enumerate().map(rank).collect();
-        ranks.sort_unstable();
+        sort(&mut ranks);
         let mut events: Vec<Option<LiveEvent>> = events.into_iter().map(Some).collect();
         let sorted = ranks.into_iter().map(|rank| {
-            let place = usize::try_from(rank & u128::from(u32::MAX)).expect(few);
+            let place = narrow::<_, usize>(rank & u128::from(u32::MAX));
             events[place].take().expect("every place comes once")
         });
         sorted.collect()

@@ -12,6 +12,7 @@ use core::{iter, mem};
 use super::page::{PAGE, Page, weight};
 use super::run::{Key, Keys, Slot};
 use crate::Micros;
+use crate::numbers::narrow;
 use crate::rows::{self, add_rows};
 use crate::version_vector::position;
 use crate::{Dot, Live, PathRef, ReplicaId};
@@ -313,7 +314,7 @@ impl Dots {
 
 #[inline]
 fn slot(page: usize, place: usize) -> Slot {
-    Slot::try_from(page * PAGE + place).expect("fewer pages than 2^24")
+    narrow::<_, Slot>(page * PAGE + place)
 }
 
 /// The page of a slot, and its place there.

@@ -10,6 +10,7 @@ use alloc::vec::Vec;
 use core::cell::Cell;
 
 use super::run::{Entry, Key, Keys, Place, Run, Slot};
+use crate::numbers::narrow;
 use crate::stepwise::stepwise;
 
 /// The slots, sorted by path and dot.
@@ -39,9 +40,9 @@ impl Order {
     /// So many slots that lie in their order.
     pub(super) fn of(keys: &impl Keys, len: usize) -> Self {
         let mut order = Self::default();
-        let len = Slot::try_from(len).expect("fewer live dots than 2^32");
+        let len = narrow::<_, Slot>(len);
         // Three quarters, so that the next ones find room.
-        let bulk = Slot::try_from(most(len as usize / LEAF) / 4 * 3).expect("it is small");
+        let bulk = narrow::<_, Slot>(most(len as usize / LEAF) / 4 * 3);
         for first in (0..len).step_by(bulk as usize) {
             let end = len.min(first.saturating_add(bulk));
             order.leaves.push(Run::of(keys, first..end));

@@ -10,6 +10,7 @@ use alloc::vec::Vec;
 
 use super::Store;
 use crate::Micros;
+use crate::numbers::{narrow, sort};
 use crate::{Dot, ReplicaId, VersionVector};
 
 /// Options that select the tombstones to prune.
@@ -147,10 +148,10 @@ impl Store {
             let mut ranks: Vec<u128> = ranks
                 .map(|(&(at, _), place)| u128::from(at.0) << 64 | u128::from(place))
                 .collect();
-            ranks.sort_unstable();
+            sort(&mut ranks);
             let mut oldest = Vec::new();
             for rank in &ranks[..kept.len() - options.max_tombstones] {
-                let place = usize::try_from(rank & u128::from(u64::MAX)).expect("it is in `kept`");
+                let place = narrow::<_, usize>(rank & u128::from(u64::MAX));
                 oldest.push(kept[place].1);
             }
             floor.raise_all(&oldest);

@@ -22,6 +22,7 @@ use crate::NodeId;
 use crate::codec::hash;
 use crate::codec::{DecodeError, Kind};
 use crate::doc::Doc;
+use crate::numbers::narrow;
 use crate::{Delta, EncodingError, News, ReplicaId, Replicated};
 
 const FORMAT: u8 = 2;
@@ -93,8 +94,8 @@ pub fn recover(bytes: &[u8], reapply: bool, seed: u64) -> Recovery {
 pub(super) fn frame(update: &[u8], is_snapshot: bool) -> Vec<u8> {
     let mut out = Vec::with_capacity(update.len() + 2 * (HEADER + 1));
     for content in [update, &[]].into_iter().take(1 + usize::from(is_snapshot)) {
-        let len = u32::try_from(HEADER - LENGTH + content.len() + 1)
-            .expect("a document is smaller than 4 GiB");
+        // A document is smaller than 4 GiB.
+        let len: u32 = narrow(HEADER - LENGTH + content.len() + 1);
         let start = out.len();
         out.extend_from_slice(&len.to_le_bytes());
         out.push(FORMAT);

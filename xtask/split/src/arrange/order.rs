@@ -1,11 +1,11 @@
 //! Puts similar functions side by side, because gzip looks back only 32 KiB.
 
 /// Functions are compared by their substrings of this length.
-const GRAM: usize = 8;
-/// How many of the preceding functions a candidate is compared with.
-const WINDOW: usize = 12;
+const GRAM: usize = 7;
+/// How many of the preceding functions a candidate is compared with. They fill about half of gzip's window.
+const WINDOW: usize = 60;
 /// Added to the size of a candidate, so that one match in a tiny function does not decide.
-const DAMPING: u64 = 20;
+const DAMPING: u64 = 400;
 
 /// The indices of the bodies. Each next one is the one with the largest share of substrings in its predecessors.
 pub(super) fn by_similarity(bodies: &[Vec<u8>]) -> Vec<usize> {
