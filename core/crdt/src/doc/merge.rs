@@ -121,6 +121,7 @@ impl Doc {
         self.visit_containers(&delta.live, &mut depend_on);
         delta.since.raise_all(&needed);
         delta.upto.raise_all(&needed);
+        debug_assert!(delta.upto.covers(&delta.since) && store.context().covers(&delta.upto));
         News::Delta(delta)
     }
 
@@ -155,6 +156,24 @@ impl Doc {
         match news {
             News::Delta(delta) => self.merge_delta(delta),
             News::Full(full) => self.merge_full(full),
+        }
+    }
+
+    /// The same for stored data, which cannot be refused. If one of its dots names another event here, that one stays.
+    pub(crate) fn join_stored(&mut self, news: &News) -> Result<MergeReport, ApplyError> {
+        match news {
+            // As a full state, it would remove a character whose dot it lists as a value, or the reverse.
+            News::Full(full)
+                if !self.context().is_empty() && self.store.clash(&full.live).is_some() =>
+            {
+                self.merge_delta(&Delta {
+                    upto: full.context.clone(),
+                    live: full.live.clone(),
+                    records: full.records.clone(),
+                    ..Delta::default()
+                })
+            }
+            _ => self.join_unrepaired(news),
         }
     }
 
@@ -204,6 +223,7 @@ impl Doc {
         let removed = self.copies(&delta.kills());
         let own = self.own_removed(&delta.records);
         let report = self.merge_text(&|store, listener| store.apply_with_text(delta, listener))?;
+        debug_assert!(self.store.table().is_managed() || self.context().covers(&delta.upto));
         self.merged(&report, &removed, own);
         Ok(report)
     }
@@ -226,7 +246,7 @@ impl Doc {
         Ok(report)
     }
 
-    fn repair_merge(&mut self) {
+    pub(crate) fn repair_merge(&mut self) {
         // The merge stands. A document refuses edits only while its ID is in dispute, and the next edit reports that.
         let _ = self.repair_at(None);
     }

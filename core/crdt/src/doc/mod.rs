@@ -52,6 +52,7 @@
 mod adopt;
 mod ancestors;
 mod changes;
+mod check;
 mod counter;
 mod error;
 mod fraction;
@@ -82,6 +83,8 @@ mod undo;
 mod utf8;
 mod write;
 
+#[doc(hidden)]
+pub use super::text::StoredCharacter;
 pub use changes::{Change, Patch, Step};
 pub use error::DocError;
 #[cfg(feature = "serde")]

@@ -62,6 +62,7 @@ impl Doc {
         let Some(dot) = self.store.record_killing(at, path, payload, kills)? else {
             return Ok(());
         };
+        debug_assert_eq!(dot.replica, self.store.replica());
         self.revision += 1;
         self.settle(path.as_ref());
         for event in removed {

@@ -101,8 +101,14 @@ impl Positions {
 
     /// A new position between two neighbours; `None` stands for an end of the list.
     pub(super) fn between(&mut self, left: Option<&[u8]>, right: Option<&[u8]>) -> Vec<u8> {
-        self.next_in_bunch(left, right)
-            .unwrap_or_else(|| self.new_bunch(left.unwrap_or_default(), right.unwrap_or_default()))
+        let new = self
+            .next_in_bunch(left, right)
+            .unwrap_or_else(|| self.new_bunch(left.unwrap_or_default(), right.unwrap_or_default()));
+        // Only a faulty replica gives two items one position.
+        debug_assert!(
+            left == right || left < Some(&new[..]) && right.is_none_or(|right| new[..] < *right)
+        );
+        new
     }
 
     /// One in the own bunch of a neighbour: behind all, before all, or between two of them.

@@ -147,6 +147,7 @@ impl Doc {
     ///
     /// Clocks cannot be trusted to tell which came last. In doubt the container comes back, which loses nothing.
     fn undone_registers(&self, entries: &[Path]) -> Vec<Path> {
+        debug_assert!(entries.is_sorted_by(|one, next| one < next && !next.is_under(one)));
         let (mut records, mut paths) = (Vec::new(), Vec::new());
         for record in self.store.journal() {
             let path = &record.path;
@@ -206,6 +207,7 @@ impl<'a> Tombstones<'a> {
             dots.push(records[index].dot);
             kills.extend_from_slice(&records[index].kills);
         }
+        debug_assert!(dots.is_sorted());
         Self {
             path: &records[indices[0]].path,
             dots,

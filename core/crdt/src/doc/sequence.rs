@@ -120,6 +120,7 @@ impl Sequence {
 
     /// A list of items that were never moved, from their names in ascending order.
     pub(super) fn of(names: Vec<Box<[u8]>>) -> Self {
+        debug_assert!(names.is_sorted_by(|one, next| one < next));
         let mut list = Self {
             len: names.len(),
             ..Self::default()
@@ -147,6 +148,27 @@ impl Sequence {
     /// The items in their order.
     pub(super) fn iter(&self) -> impl Iterator<Item = &Item> + Clone {
         self.runs.iter().flatten()
+    }
+
+    pub(super) fn check_invariants(&self) {
+        assert!(self.len > 0 && self.len == self.iter().count());
+        assert!(
+            self.iter()
+                .is_sorted_by(|one, next| one.compare(next.key()).is_lt())
+        );
+        let mut before = 0;
+        for (run, items) in self.runs.iter().enumerate() {
+            assert!((1..=RUN).contains(&items.len()), "the size of a run");
+            assert_eq!(self.before(run), before);
+            before += items.len();
+        }
+        assert_eq!(self.before(self.runs.len()), self.len);
+        let mut moved: Vec<&Item> = self.iter().filter(|item| item.name.is_some()).collect();
+        moved.sort_by_key(|item| item.name());
+        assert!(
+            self.moved.from(Spot::default()).eq(moved),
+            "the index of moved items"
+        );
     }
 
     /// The index of a position; `Err` has the one that it would get. O(log n).

@@ -235,6 +235,7 @@ impl Doc {
     }
 
     fn put_run(&mut self, path: &Path, gap: Gap, run: &Run, text: &[u8]) {
+        debug_assert_eq!(Ok(run.span().start()), self.store.next_text_dot(0));
         let listener = &mut text_listener(&mut self.notes, true);
         self.store.insert_text(path, gap, run, text, listener);
         self.revision += 1;

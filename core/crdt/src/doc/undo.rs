@@ -79,6 +79,7 @@ impl Doc {
     /// Fails if the replica ID is in use elsewhere or exhausted, or if this replica's total in a counter would
     /// overflow.
     pub fn undo(&mut self, now: Micros, undo: &Undo) -> Result<(), DocError> {
+        debug_assert!(undo.notes.is_sorted_by_key(|note| &note.event.path));
         let paths = || undo.notes.chunk_by(|a, b| a.event.path == b.event.path);
         // Paths at which the removed events may come back.
         let mut free = Vec::new();
@@ -169,16 +170,22 @@ impl Doc {
     fn retract_row(&mut self, now: Micros, notes: &[Note]) -> Result<(), DocError> {
         let counter = layout::parent(notes[0].event.path.as_ref(), 2).to_path();
         let before = events(notes, false).find(|row| !is_restored(*row));
-        for added in events(notes, true) {
-            if is_restored(added) {
-                self.remove_event(now, &counter, added)?;
-            } else if self.is_counted(&counter, added.dot) {
-                let sum = |row: Live<'_>| amount(row.payload).unwrap_or(0);
-                self.add_to_row(
-                    now,
-                    &counter,
-                    before.map_or(0, sum).wrapping_sub(sum(added)),
-                )?;
+        // A step has several sums if an undo or a repair wrote the row in between.
+        let mut replaced = 0;
+        for note in notes {
+            let added = Live::from(&note.event);
+            let sum = amount(added.payload).unwrap_or(0);
+            match (note.is_added, is_restored(added)) {
+                (false, true) => continue,
+                (false, false) => {
+                    replaced = sum;
+                    continue;
+                }
+                (true, true) => _ = self.remove_event(now, &counter, added)?,
+                (true, false) if self.is_counted(&counter, added.dot) => {
+                    self.add_to_row(now, &counter, replaced.wrapping_sub(sum))?;
+                }
+                (true, false) => {}
             }
             // A row that the step created goes away once it adds up to nothing.
             let row = row_path(&counter, self.store.replica());

@@ -304,6 +304,7 @@ impl Link {
         if kind != DECLINED && !theirs.context.covers(&version) {
             return self.request_missing(doc).map(|()| None);
         }
+        debug_assert!(revision <= doc.revision());
         (self.requests, self.patience) = (0, 1);
         let wanted = self.wanted;
         self.wanted = wanted.filter(|wanted| *wanted > revision);
@@ -327,6 +328,7 @@ impl Link {
 
     /// Repeats an unanswered request, and checks that what was sent has arrived.
     pub(super) fn tick(&mut self, doc: &Doc) {
+        debug_assert!((1..=LONGEST_WAIT).contains(&self.patience) && self.firm_ticks <= FIRM_TICKS);
         self.sent_everything = None;
         if self.firm_ticks == 1 {
             self.request(doc);

@@ -166,7 +166,7 @@ impl SyncedDoc {
         match update {
             Update::Answer(answer) => self.doc.check_answer(answer)?,
             Update::Plain(_) => self.doc.check_clash(update.live())?,
-            Update::Stored(_) => {}
+            Update::Stored(news) => return Ok(self.doc.join_stored(news).map(drop)?),
         }
         // The end of the step repairs, after the update was passed on.
         self.doc.join_unrepaired(update.news())?;

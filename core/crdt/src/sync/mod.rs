@@ -220,7 +220,10 @@ impl SyncedDoc {
     /// Opens a step (transaction), or continues the open one, and returns the document for editing. Updates that are
     /// merged before [`commit`](Self::commit) are reported with the step, but undo does not revert them.
     pub fn begin(&mut self) -> &mut Doc {
-        self.is_in_step = true;
+        if core::mem::replace(&mut self.is_in_step, true) {
+            // An edit would discard the contents of a container that a merge in this step has yet to restore.
+            self.doc.repair_merge();
+        }
         &mut self.doc
     }
 
@@ -272,6 +275,30 @@ impl SyncedDoc {
     /// Returns the approximate size in bytes of the contents, the tombstones and the presence data.
     pub fn size(&self) -> usize {
         self.doc.store().size().total() + self.presence.size()
+    }
+
+    /// Checks the invariants of the document, its links and its stores. Simulations call this after every step.
+    ///
+    /// # Panics
+    ///
+    /// Panics if one is broken, which is a bug in this crate.
+    #[doc(hidden)]
+    pub fn check_invariants(&self) {
+        self.doc.check_invariants();
+        self.pending.check_invariants();
+        self.presence.check_invariants();
+        assert!(self.doc.context().covers(&self.published.0));
+        assert!(self.links.is_sorted_by(|one, next| one.id < next.id));
+        for link in &self.links {
+            link.outbox.check_invariants();
+            assert!(
+                link.wanted
+                    .is_none_or(|wanted| wanted <= self.doc.revision())
+            );
+        }
+        for writer in &self.writers {
+            writer.check_invariants(&self.doc);
+        }
     }
 
     fn watch(&mut self) {

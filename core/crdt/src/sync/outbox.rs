@@ -103,12 +103,14 @@ impl Outbox {
         let mut has_started = self.sent > 0;
         self.queue
             .retain(|entry| core::mem::take(&mut has_started) || entry.kind != UPDATE);
+        debug_assert!(self.is_sent_valid());
         self.lag = None;
         self.stream = Stream::default();
     }
 
     /// The next message, if it reveals no more than the revision `limit`.
     pub(super) fn next(&mut self, doc: &Doc, limit: u64) -> Option<Vec<u8>> {
+        debug_assert!(self.is_sent_valid());
         if self.queue.is_empty() {
             self.catch_up(doc);
         }
@@ -141,6 +143,26 @@ impl Outbox {
         self.sent = 0;
         self.queue.pop_front();
         Some(message)
+    }
+
+    pub(super) fn check_invariants(&self) {
+        assert!(
+            self.is_sent_valid(),
+            "the first message is not the one that was begun"
+        );
+        let presence = self.queue.iter().filter(|entry| entry.kind == PRESENCE);
+        assert_eq!(
+            self.presence_bytes,
+            presence.map(|entry| entry.content.len()).sum::<usize>()
+        );
+        let others = self.queue.iter().filter(|entry| entry.kind != PRESENCE);
+        assert!(others.is_sorted_by_key(|entry| entry.revision));
+    }
+
+    /// Whether what was sent of the first message is a number of whole chunks, and leaves a rest.
+    fn is_sent_valid(&self) -> bool {
+        let length = self.queue.front().map_or(0, |first| first.content.len());
+        self.sent == 0 || self.sent.is_multiple_of(CHUNK_BYTES) && self.sent < length
     }
 
     fn catch_up(&mut self, doc: &Doc) {

@@ -47,6 +47,10 @@ impl Pending {
         if self.bytes + bytes > MOST_BYTES {
             return self.dropped.join(&delta.upto);
         }
+        debug_assert!(
+            counter > seen.get(replica),
+            "it waits for an event that is here"
+        );
         self.bytes += bytes;
         let index = position(&self.by_replica, replica, |entry| entry.0).unwrap_or_else(|index| {
             self.by_replica.insert(index, (replica, BinaryHeap::new()));
@@ -58,6 +62,17 @@ impl Pending {
             bytes,
             update,
         });
+    }
+
+    pub(super) fn check_invariants(&self) {
+        assert!(self.by_replica.is_sorted_by(|one, next| one.0 < next.0));
+        assert!(self.by_replica.iter().all(|(_, heap)| !heap.is_empty()));
+        let waiting = self.by_replica.iter().flat_map(|(_, heap)| heap);
+        assert_eq!(
+            self.bytes,
+            waiting.map(|waiting| waiting.bytes).sum::<usize>()
+        );
+        assert!(self.bytes <= MOST_BYTES);
     }
 
     /// Moves the updates to `ready` that were waiting for one of these events.

@@ -324,6 +324,7 @@ impl SharedLog {
             return Err(AnswerError::Clash { dot: None }.into());
         }
         self.version.join(update.news().context());
+        debug_assert!(doc.doc.context().covers(&self.version));
         self.cursor = row.cursor;
         Ok(())
     }

@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 use super::message::{Update, encode_update};
 use super::{Origin, StoreId, SyncError, SyncedDoc, log};
 use crate::Micros;
-use crate::doc::DocRule;
+use crate::doc::{Doc, DocRule};
 use crate::{News, Replicated, VersionVector};
 
 /// A log is rewritten when it is this many times as large as its snapshot, and at least this large.
@@ -60,6 +60,21 @@ impl Writer {
     pub(super) fn rewrite(&mut self) {
         (self.version, self.written) = (None, 0);
     }
+
+    pub(super) fn check_invariants(&self, doc: &Doc) {
+        assert!(self.written <= doc.revision() && self.stored <= doc.revision());
+        assert!(
+            self.version
+                .iter()
+                .all(|version| doc.context().covers(version))
+        );
+        assert!(
+            self.in_flight
+                .iter()
+                .is_sorted_by_key(|(revision, _)| revision)
+        );
+        assert!(self.is_loaded || self.in_flight.is_empty());
+    }
 }
 
 impl SyncedDoc {
@@ -107,7 +122,7 @@ impl SyncedDoc {
         self.load_store(now, store, origin, &mut |doc| {
             updates.try_for_each(|(offset, update)| {
                 doc.give_way(update.context());
-                let joined = doc.doc.join_unrepaired(&update);
+                let joined = doc.doc.join_stored(&update);
                 joined.map(drop).map_err(|cause| SyncError::Log {
                     offset,
                     cause: cause.into(),
@@ -180,6 +195,7 @@ impl SyncedDoc {
             writer.size += bytes.len();
         }
         (writer.version, writer.written) = (Some(doc.context().clone()), doc.revision());
+        debug_assert!(!is_log || writer.snapshot_size <= writer.size);
         writer.in_flight.push_back((doc.revision(), replaces));
         Some(StoreWrite { bytes, replaces })
     }
@@ -245,7 +261,8 @@ impl SyncedDoc {
         origin: Origin,
         merge: &mut dyn FnMut(&mut Self) -> Result<(), SyncError>,
     ) -> Result<(), SyncError> {
-        let was_empty = self.doc.context().is_empty();
+        // Updates that wait are merged with the store's, but the store does not have them.
+        let was_empty = self.doc.context().is_empty() && self.pending.is_empty();
         let was_in_step = core::mem::replace(&mut self.is_in_step, true);
         let merged = merge(self);
         self.is_in_step = was_in_step;
@@ -260,6 +277,10 @@ impl SyncedDoc {
             });
             if was_empty {
                 (writer.written, writer.stored) = (revision, revision);
+            }
+            // Only a write that replaces everything ends a failure.
+            if writer.has_failed {
+                writer.rewrite();
             }
         }
         self.end_step(now, origin.into());

@@ -71,6 +71,7 @@ impl Stream {
 
     /// Encodes a delta that [`fits`](Self::fits) as a message.
     pub(super) fn encode(&mut self, delta: &Delta) -> Vec<u8> {
+        debug_assert!(Self::fits(delta));
         if self.names.len() > MOST_NAMES {
             *self = Self::default();
         }
@@ -309,6 +310,7 @@ impl Stream {
         }
         self.paths.truncate(RECENT_PATHS - 1);
         self.paths.insert(0, path.clone());
+        debug_assert!(self.paths.len() <= RECENT_PATHS);
     }
 }
 

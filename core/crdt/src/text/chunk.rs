@@ -130,12 +130,14 @@ impl Chunk {
     }
 
     pub(super) fn push(&mut self, run: Run, text: &[u8]) {
+        debug_assert!(run.measures(text));
         self.count(&run);
         self.text.extend_from_slice(text);
         self.runs.push(run);
     }
 
     pub(super) fn insert(&mut self, index: usize, run: Run, text: &[u8]) {
+        debug_assert!(run.measures(text));
         self.count(&run);
         let (start, end) = (self.byte(index), self.text.len());
         self.text.extend_from_slice(text);
@@ -173,6 +175,27 @@ impl Chunk {
     pub(super) fn shrink_to_fit(&mut self) {
         self.runs.shrink_to_fit();
         self.text.shrink_to_fit();
+    }
+
+    pub(super) fn check_invariants(&self) {
+        let mut rebuilt = Self::default();
+        for (run, text) in self.iter() {
+            let string = str::from_utf8(text).expect("a run holds whole characters");
+            assert_eq!(usize::from(run.chars), string.chars().count());
+            assert_eq!(run.len(), string.encode_utf16().count());
+            assert!(run.chars > 0, "a run is empty");
+            rebuilt.push(run.clone(), text);
+        }
+        assert_eq!(
+            (self.units, self.text.len()),
+            (rebuilt.units, rebuilt.text.len())
+        );
+        // The filter keeps the bits of removed runs.
+        let mut bits = self.filter.0.iter().zip(rebuilt.filter.0);
+        assert!(
+            bits.all(|(own, needed)| needed & !own == 0),
+            "the filter hides a run"
+        );
     }
 
     /// Appends a run to the one before it, if it continues that one.

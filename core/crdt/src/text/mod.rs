@@ -4,6 +4,7 @@
 //! hold for it as for any other event. Characters are kept, sent and deleted in runs, and a deleted one leaves nothing
 //! behind except its step in the positions of its descendants.
 
+mod check;
 mod chunk;
 mod events;
 mod format;
@@ -14,6 +15,7 @@ mod sequence;
 mod spans;
 mod writer;
 
+pub use check::StoredCharacter;
 pub(super) use events::{Deletion, Fragments, SEGMENT, is_text_path};
 pub(super) use format::visible_text;
 pub(super) use layers::{Layers, Observer, spans_of};
@@ -159,6 +161,7 @@ impl Texts {
         listener: Listener<'_>,
         change: &mut dyn FnMut(&mut Layers, Observer<'_>),
     ) {
+        debug_assert!(added.is_sorted_by(|one, next| one.replica < next.replica));
         self.exporter = Some(Self::add_events);
         let text = self.by_path.make(path.as_ref());
         let before = text.layers.totals();

@@ -60,6 +60,7 @@ impl Run {
 
     /// The characters from offset `from` up to `to`, given the text of this run.
     pub(super) fn slice<'a>(&self, text: &'a [u8], from: u8, to: u8) -> (Self, &'a [u8]) {
+        debug_assert!(from <= to && to <= self.chars && self.measures(text));
         let byte = |offset: u8| {
             if self.chars == self.bytes {
                 return offset.into();
@@ -68,6 +69,13 @@ impl Run {
         };
         let start = self.at(from).into();
         Self::take(start, self.dot_at(from), &mut &text[byte(from)..byte(to)])
+    }
+
+    /// Whether the three lengths can be those of this text.
+    pub(super) fn measures(&self, text: &[u8]) -> bool {
+        text.len() == usize::from(self.bytes)
+            && self.chars <= self.units
+            && self.units <= self.bytes
     }
 
     pub(crate) fn at(&self, offset: u8) -> At<'_> {
@@ -83,6 +91,7 @@ impl Run {
     }
 
     pub(crate) fn last(&self) -> At<'_> {
+        debug_assert!(self.chars > 0, "a stored run is not empty");
         self.at(self.chars - 1)
     }
 
@@ -133,6 +142,7 @@ impl Run {
             self.chars += next.chars;
             self.units += next.units;
             self.bytes += next.bytes;
+            debug_assert!(self.chars <= self.units && self.units <= self.bytes);
         }
         fits
     }

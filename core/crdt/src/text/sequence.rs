@@ -28,7 +28,7 @@ pub(crate) struct Sequence {
 }
 
 /// Sums that are kept up to date with every edit.
-#[derive(Clone, Copy, Debug, Default)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Totals {
     pub(crate) hash: u64,
     /// Bytes of UTF-8.
@@ -264,6 +264,7 @@ impl Sequence {
     pub(crate) fn skip(&self, mut gap: Gap, chars: u8) -> Gap {
         let runs = &self.chunks[gap.chunk].runs;
         gap.offset += chars;
+        debug_assert!(gap.offset <= runs[gap.run].chars);
         if gap.offset == runs[gap.run].chars {
             (gap.run, gap.offset) = (gap.run + 1, 0);
         }
@@ -303,6 +304,10 @@ impl Sequence {
 
     /// Appends a run that shares all but `new_groups` of its groups with the last one.
     pub(super) fn push(&mut self, run: Run, text: &[u8], new_groups: usize) {
+        debug_assert!(
+            self.last()
+                .is_none_or(|last| last.compare(run.at(0)).is_lt())
+        );
         self.count(&run, text, new_groups + 1);
         if self
             .chunks
@@ -323,6 +328,14 @@ impl Sequence {
 
     /// Inserts a run, all of whose positions belong into the gap.
     pub(crate) fn insert(&mut self, mut gap: Gap, mut run: Run, text: &[u8]) {
+        debug_assert!(
+            self.before(gap)
+                .is_none_or(|left| left.compare(run.at(0)).is_lt())
+        );
+        debug_assert!(
+            self.after(gap)
+                .is_none_or(|right| run.last().compare(right).is_lt())
+        );
         let (own, shared) = self.nearest(run.at(0), gap, gap);
         let new_groups = run.group.depth - shared.depth();
         if let Some(ancestor) = shared.group.filter(|_| !own.is_in_same_copy(shared)) {
@@ -365,6 +378,7 @@ impl Sequence {
     pub(crate) fn remove(&mut self, part: &Part<'_>) {
         let (gap, chars) = (part.gap, part.run.chars);
         let first = self.after(gap).expect("the part is present");
+        debug_assert!(first.compare(part.run.at(0)).is_eq(), "the gap is outdated");
         let (_, shared) = self.nearest(first, gap, self.skip(gap, chars));
         self.totals.metadata -= (first.group.depth - shared.depth()) * NODE_BYTES;
         let (runs, index) = self.open(gap);
@@ -385,6 +399,30 @@ impl Sequence {
                 removed.push(present);
             }
         }
+    }
+
+    pub(super) fn check_invariants(&self) {
+        for chunk in &self.chunks {
+            assert!(
+                (1..=CHUNK).contains(&chunk.runs.len()),
+                "the size of a chunk"
+            );
+            chunk.check_invariants();
+        }
+        let (mut rebuilt, mut previous) = (Self::default(), None::<At<'_>>);
+        for (run, text) in self.iter() {
+            let fork = previous.map(|previous| previous.fork(run.at(0)));
+            assert!(
+                fork.is_none_or(|(left, right)| left.compare(right).is_lt()),
+                "positions ascend"
+            );
+            let shared = fork.map_or(0, |(left, _)| left.depth());
+            rebuilt.count(run, text, 1 + run.group.depth - shared);
+            previous = Some(run.last());
+        }
+        assert_eq!((self.units, self.totals), (rebuilt.units, rebuilt.totals));
+        let before_recent = self.chunks[..self.recent.0].iter().map(|chunk| chunk.units);
+        assert_eq!(self.recent.1, before_recent.sum::<usize>());
     }
 
     /// A copy of the run at a gap, from there on, with at most `chars` characters.

@@ -63,7 +63,7 @@ impl Spans {
                 _ => union.push(span),
             }
         }
-        (Self(union), duplicate)
+        (Self::of_sorted(union), duplicate)
     }
 
     /// The dots that `upto` contains and `since` does not.
@@ -76,7 +76,7 @@ impl Spans {
                 last: upto.get(replica),
             });
         }
-        Self(spans)
+        Self::of_sorted(spans)
     }
 
     /// The spans that share a dot with `span`.
@@ -105,7 +105,7 @@ impl Spans {
             }
             rest.push(span);
         }
-        Self(rest)
+        Self::of_sorted(rest)
     }
 
     /// The dots that a version contains.
@@ -118,7 +118,7 @@ impl Spans {
                 spans.push(Span { last, ..span });
             }
         }
-        Self(spans)
+        Self::of_sorted(spans)
     }
 
     /// For each replica, the span from its first dot to its last.
@@ -127,6 +127,11 @@ impl Spans {
             last: spans[spans.len() - 1].last,
             ..spans[0]
         })
+    }
+
+    fn of_sorted(spans: Vec<Span>) -> Self {
+        debug_assert!(spans.is_sorted_by(|one, next| one.end() < next.start()));
+        Self(spans)
     }
 
     fn by_replica(&self) -> impl Iterator<Item = &[Span]> {

@@ -80,6 +80,7 @@ impl Writer {
         };
         let rank = counter * group.lane.signum();
         let (run, written) = Run::take(Position { group, rank }, dot, &mut fitting);
+        debug_assert!(is_between(left, run.at(0), right) && is_between(left, run.last(), right));
         *text = &text[written.len()..];
         if !follows || precedes {
             self.passage.0 = counter;
@@ -107,6 +108,7 @@ impl Writer {
             self.deletions.remove(0);
         }
         self.deletions.push((path.clone(), first.into()));
+        debug_assert!(self.deletions.len() <= DELETIONS);
     }
 
     fn is_in_passage(&self, at: At<'_>) -> bool {

@@ -62,6 +62,20 @@ impl Presence {
         self.all.iter().map(size).sum()
     }
 
+    pub(in crate::sync) fn check_invariants(&self) {
+        assert_eq!(self.by_key.len(), self.all.len() - 1);
+        assert!(!self.by_key.contains(&0), "the index has only the others");
+        assert!(
+            self.by_key
+                .is_sorted_by(|&one, &next| self.all[one].key < self.all[next].key)
+        );
+        assert!(
+            self.all
+                .iter()
+                .all(|participant| participant.key == key_of(&participant.id))
+        );
+    }
+
     /// Makes the next announcement win over a departure that others remember.
     pub(in crate::sync) fn advance(&mut self) {
         self.all[0].clock += 1;

@@ -89,3 +89,16 @@ fn a_reconciliation_counts_once_what_both_sides_started_from() {
     exchange(&mut left, &mut right);
     assert_eq!([left.count(&votes), right.count(&votes)], [16, 16]);
 }
+
+#[test]
+fn undo_subtracts_each_addition_of_a_step_that_another_undo_interrupted() {
+    let (mut doc, counter) = (SyncedDoc::new(1), place("votes", Shape::Counter));
+    let history = doc.keep_history(HistoryOptions::default());
+    doc.vote(1, 100);
+    doc.begin().increment(at(2), &counter, 20).unwrap();
+    doc.undo(at(2), history, Origin::NONE).unwrap();
+    doc.vote(3, 3);
+    assert_eq!(votes(&doc), 23);
+    doc.undo(at(4), history, Origin::NONE).unwrap();
+    assert_eq!(votes(&doc), 0);
+}

@@ -91,3 +91,23 @@ fn an_event_reports_each_change_of_can_undo_and_can_redo() {
     doc.clear_history(history);
     check(&mut doc, 1, [false, false]);
 }
+
+#[test]
+fn an_edit_in_an_open_step_keeps_what_a_merge_in_that_step_brings_back() {
+    let [mut undoer, mut other] = [1, 2].map(SyncedDoc::new);
+    let history = undoer.keep_history(HistoryOptions::default());
+    undoer.set_in(1, "card", "undone", "1");
+    sync(&mut undoer, &mut other);
+    undoer.undo(at(2), history, Origin::NONE).unwrap();
+    other.set_in(2, "card", "concurrent", "2");
+
+    undoer.begin();
+    undoer
+        .apply(at(3), &other.full_update(), Origin::REMOTE)
+        .unwrap();
+    undoer.set_in(3, "card", "new", "3");
+    assert_eq!(
+        shown(&undoer),
+        json!({"map": {"card": {"concurrent": 2, "new": 3}}})
+    );
+}

@@ -400,3 +400,43 @@ fn compaction_after_a_reconciliation_keeps_the_edits_of_every_tab() {
     sync(&mut reloaded, &mut tab);
     sync(&mut reloaded, &mut twin);
 }
+
+#[test]
+fn a_store_that_is_invalidated_before_it_has_loaded_recovers() {
+    let mut doc = SyncedDoc::new(1);
+    let store = doc.attach_store(StoreLayout::Records);
+    doc.invalidate_store(store);
+    doc.load_records(at(0), store, &[], Origin::NONE).unwrap();
+    doc.set(1, "key", "1");
+    assert!(write(&mut doc, store).replaces && doc.is_stored());
+}
+
+#[test]
+fn an_update_that_waited_for_a_stored_one_is_written_to_the_store() {
+    let all = updates(&mut SyncedDoc::new(1), |doc| {
+        (0..2).for_each(|n| doc.push(n, &n.to_string()))
+    });
+    let mut doc = SyncedDoc::new(2);
+    assert_eq!(doc.apply(at(2), &all[1], Origin::REMOTE), Ok(false));
+    let store = doc.attach_store(StoreLayout::Records);
+    doc.load_records(at(3), store, &[&all[0]], Origin::NONE)
+        .unwrap();
+    assert!(!doc.is_stored());
+    let records = [all[0].clone(), write(&mut doc, store).bytes];
+    assert_eq!(shown(&open_records(&records).0), json!({"list": [0, 1]}));
+}
+
+#[test]
+fn records_that_give_one_dot_to_a_value_and_to_a_character_keep_both() {
+    let [mut setter, mut typist] = [1, 1].map(SyncedDoc::new);
+    setter.set(1, "key", "1");
+    typist.splice(0, 0, "a");
+    let (value, character) = (setter.full_update(), typist.full_update());
+    for records in [[&value[..], &character], [&character, &value]] {
+        let compacted = records::compact(&records).unwrap();
+        assert_eq!(
+            shown(&open_records(&compacted).0),
+            json!({"map": {"key": 1}, "text": "a"})
+        );
+    }
+}

@@ -1,0 +1,53 @@
+//! Compares a document's derived indexes with a rebuild. Simulations call this after every step.
+
+use alloc::vec::Vec;
+
+use super::Doc;
+use crate::text::{Span, Spans, StoredCharacter};
+use crate::{Path, Store};
+
+impl Doc {
+    /// Checks the invariants of the document and its indexes, in about the time that loading it takes.
+    ///
+    /// # Panics
+    ///
+    /// Panics if one is broken, which is a bug in this crate.
+    #[doc(hidden)]
+    pub fn check_invariants(&self) {
+        self.store.texts.check_invariants();
+        check_dot_invariants(&self.store);
+        let (rebuilt, root) = (Self::of(self.store.clone()), Path::root());
+        let mut expected = rebuilt.lists.under(&root);
+        for (path, list) in self.lists.under(&root) {
+            list.check_invariants();
+            let is_equal = |(other, items): &(Path, super::Sequence)| {
+                other == path && items.iter().eq(list.iter())
+            };
+            assert!(
+                expected.next().is_some_and(is_equal),
+                "the order of {path} is outdated"
+            );
+        }
+        assert!(expected.next().is_none(), "a list has no order");
+    }
+
+    /// Returns all characters in the store, including those in hidden texts and those that were restored twice.
+    #[doc(hidden)]
+    pub fn stored_characters(&self) -> Vec<StoredCharacter<'_>> {
+        self.store.texts.stored_characters()
+    }
+}
+
+fn check_dot_invariants(store: &Store) {
+    let mut live: Vec<Span> = store.iter().map(|event| Span::of(event.dot)).collect();
+    for (_, layers) in store.texts.under(&Path::root()) {
+        live.extend(layers.spans());
+    }
+    let (live, duplicate) = Spans::with_duplicate(&live);
+    assert_eq!(duplicate, None, "two live events have one dot");
+    assert!(live.iter().all(|span| store.context().contains(span.end())));
+    assert!(store.context().covers(store.floor()));
+    for record in store.journal() {
+        assert!(store.context().contains(record.dot) && !store.floor().contains(record.dot));
+    }
+}
