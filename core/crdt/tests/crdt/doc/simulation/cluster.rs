@@ -8,24 +8,26 @@ use std::collections::{BTreeSet, VecDeque};
 
 use quorate::crdt::doc::DocRule;
 use quorate::crdt::sync::shared::{Reply, Request, SharedLog};
-use quorate::crdt::sync::{Event, LinkId, LinkOptions, Origin, Role, SyncError, SyncedDoc};
+use quorate::crdt::sync::{Event, LinkId, LinkOptions, Origin, Role, SyncError};
 use quorate::crdt::{Dot, News, ReplicaId, Replicated, VersionVector};
 use quorate::{Micros, Random};
 
+use super::bulk::{Bulk, Theme};
 use super::database::Database;
-use super::mirror;
-use super::oracle::{Oracle, Property, Verdict};
+use super::oracle::{Call, Losses, Oracle, Property, Verdict, View};
+use super::session::Session;
 use super::users::Users;
 
-/// Rare situations that a few hundred seeds must reach.
-pub(super) const SITUATIONS: [&str; 7] = [
+/// Rare situations, each of which 5% of the runs must reach.
+pub(super) const SITUATIONS: &[&str] = &[
     "append after unread rows",
-    "conflicting append",
-    "late append",
     "compaction",
-    "rows lost in a failover",
-    "one ID at two servers",
+    "conflicting append",
     "edit of a reader declined",
+    "late append",
+    "one ID at two servers",
+    "reconciliation",
+    "rows lost in a failover",
 ];
 
 const STEPS: usize = 500;
@@ -37,7 +39,7 @@ const READER: usize = 0;
 const DATABASE: usize = 0;
 
 struct Server {
-    doc: SyncedDoc,
+    session: Session,
     log: SharedLog,
     request: Option<Request>,
     reply: Option<Reply>,
@@ -45,8 +47,7 @@ struct Server {
 }
 
 struct Client {
-    doc: SyncedDoc,
-    session: usize,
+    session: Session,
     /// The replica IDs that it has written under.
     ids: BTreeSet<ReplicaId>,
     socket: Option<Socket>,
@@ -67,39 +68,43 @@ pub(super) struct Cluster {
     database: Database,
     /// An earlier state of the database, in the runs with asynchronous replication.
     standby: Option<Database>,
-    /// How many edits were made before the last failover, which may lose them.
-    at_risk: usize,
+    prunes: bool,
     /// Every event that was ever committed.
     committed: VersionVector,
     /// Requests whose senders have given up on them.
     strays: Vec<Request>,
     servers: Vec<Server>,
     clients: Vec<Client>,
-    sessions: usize,
     users: Users,
+    bulk: Vec<Bulk>,
     pub(super) oracle: Oracle,
-    pub(super) reached: BTreeSet<&'static str>,
 }
 
 impl Cluster {
     pub(super) fn new(seed: u64, mutant: Option<DocRule>) -> Self {
         let mut random = Random::new(seed);
         let mut oracle = Oracle::default();
-        (oracle.reuses_ids, oracle.prunes) = (random.chance(250), random.chance(250));
+        oracle.reuses_ids = random.chance(250);
+        // The other topology has the large cases of text and lists more often.
+        let theme = if seed % 3 == 0 {
+            Theme::of(seed)
+        } else {
+            Theme::Small
+        };
+        let users = Users::new(random.next_u64(), seed % 2 == 1);
         let mut cluster = Self {
             mutant,
             now: Micros::from_secs(1_000_000_000),
             database: Database::new(),
             standby: random.chance(250).then(Database::new),
-            at_risk: 0,
+            prunes: random.chance(300),
             committed: VersionVector::new(),
             strays: Vec::new(),
             servers: Vec::new(),
             clients: Vec::new(),
-            sessions: 0,
-            users: Users::new(random.next_u64(), seed % 2 == 1),
+            users,
+            bulk: theme.bulk(),
             oracle,
-            reached: BTreeSet::new(),
             random,
         };
         cluster.servers = (0..SERVERS).map(|_| cluster.new_server()).collect();
@@ -107,12 +112,15 @@ impl Cluster {
         cluster
     }
 
-    pub(super) fn run(&mut self) -> Verdict {
+    pub(super) fn run(&mut self) -> Verdict<Losses> {
         for _ in 0..STEPS {
             self.now = self.now + Micros::from_millis(1 + self.random.below(50));
             let (server, client) = (self.random.index(SERVERS), self.random.index(CLIENTS));
             match self.random.below(100) {
-                0..14 => self.edit(client),
+                0..12 => self.edit(client)?,
+                12..14 => self.clients[client]
+                    .session
+                    .undo_or_redo(&mut self.oracle, self.now)?,
                 14..20 => self.poll(server),
                 20..56 => drop(self.advance_request(server)?),
                 56..92 => {
@@ -147,7 +155,7 @@ impl Cluster {
                 if let Some(request) = self.strays.pop()
                     && let Reply::Appended(_) = self.perform(&request)
                 {
-                    self.reached.insert("late append");
+                    self.oracle.reached.insert("late append");
                 }
             }
             _ => return self.replicate_or_fail_over(),
@@ -156,28 +164,29 @@ impl Cluster {
     }
 
     fn replicate_or_fail_over(&mut self) -> Verdict {
-        self.check_database()?;
         let Some(standby) = &mut self.standby else {
             return Ok(());
         };
         if self.random.chance(600) {
             standby.clone_from(&self.database);
         } else if standby.head() != self.database.head() {
+            let (lost, kept) = (self.database.contents()?, standby.contents()?);
+            self.oracle
+                .fail_over(lost.doc().context(), kept.doc().context());
             self.database.clone_from(standby);
-            self.at_risk = self.oracle.edits.len();
-            self.reached.insert("rows lost in a failover");
+            self.oracle.reached.insert("rows lost in a failover");
         }
         Ok(())
     }
 
     /// Ends the faults, waits for silence, and checks the outcome.
-    fn recover(&mut self) -> Verdict {
+    fn recover(&mut self) -> Verdict<Losses> {
         self.check_database()?;
         self.servers
             .iter_mut()
             .for_each(|server| server.is_paused = false);
         // A server cannot compare two events with one ID after one was pruned. Its copy differs until it reloads.
-        if self.oracle.reuses_ids && self.oracle.prunes {
+        if self.oracle.has_reuse() && self.prunes {
             self.settle()?;
             (0..SERVERS).for_each(|server| self.restart(server));
         }
@@ -187,9 +196,11 @@ impl Cluster {
             (0..CLIENTS).for_each(|client| self.confirm(client));
         }
         self.settle()?;
-        let stored = self.database.document()?;
-        for (index, client) in self.clients.iter().enumerate() {
-            let doc = client.doc.doc();
+        let stored = self.database.contents()?;
+        let stored = stored.doc();
+        for (index, client) in self.clients.iter_mut().enumerate() {
+            client.session.check(&mut self.oracle, true)?;
+            let doc = client.session.doc.doc();
             let is_equal = if index == READER {
                 doc.context().covers(stored.context())
             } else {
@@ -197,9 +208,9 @@ impl Cluster {
             };
             Property::Liveness.require(is_equal, || {
                 format!(
-                    "{index} has {:?}, the database {:?}",
-                    doc.to_json(),
-                    stored.to_json()
+                    "{index} has {:.900}, the database {:.900}",
+                    doc.to_json().text,
+                    stored.to_json().text
                 )
             })?;
             let is_confirmed = client
@@ -208,11 +219,12 @@ impl Cluster {
                 .is_some_and(|it| it.awaited.is_none());
             Property::Liveness.require(is_confirmed, || "a confirmation never came".into())?;
         }
-        self.check_database()
+        let view = self.check_database()?;
+        self.oracle.check_outcome(&view)
     }
 
     fn settle(&mut self) -> Verdict {
-        for _ in 0..2_000 {
+        for _ in 0..5_000 {
             let mut is_busy = false;
             for server in 0..SERVERS {
                 self.poll(server);
@@ -229,32 +241,30 @@ impl Cluster {
         Property::Liveness.require(false, || "the requests never end".into())
     }
 
-    fn check_database(&mut self) -> Verdict {
-        for edit in &mut self.oracle.edits[..self.at_risk] {
-            edit.saved_in.clear();
-        }
+    fn check_database(&mut self) -> Verdict<View> {
         let mut readers = self.clients[READER].ids.iter();
         Property::Access.require(readers.all(|id| self.committed.get(*id) == 0), || {
             "an edit of the reader was stored".into()
         })?;
-        let stored = mirror::parse(&self.database.document()?.to_json());
-        self.oracle.check_saved(&stored, Some(DATABASE))
+        self.oracle
+            .check_store(self.database.contents()?.doc(), DATABASE)
     }
 
-    fn new_doc(&mut self) -> SyncedDoc {
-        let mut doc = super::new_doc(self.random.next_u64(), self.mutant);
-        if self.oracle.prunes {
-            doc.keep_tombstones(self.random.index(8));
-        }
-        doc
+    fn new_session(&mut self) -> Session {
+        Session::new(
+            &mut self.oracle,
+            self.random.next_u64(),
+            self.mutant,
+            self.prunes,
+        )
     }
 
     fn new_server(&mut self) -> Server {
-        let mut doc = self.new_doc();
-        let mut log = SharedLog::attach(&mut doc);
+        let mut session = self.new_session();
+        let mut log = SharedLog::attach(&mut session.doc);
         log.set_slack([0, 1_000, 100_000][self.random.index(3)]);
         Server {
-            doc,
+            session,
             log,
             request: None,
             reply: None,
@@ -263,10 +273,12 @@ impl Cluster {
     }
 
     fn new_client(&mut self) -> Client {
-        self.sessions += 1;
+        let mut session = self.new_session();
+        if self.random.chance(500) {
+            session.watch(false);
+        }
         Client {
-            doc: self.new_doc(),
-            session: self.sessions,
+            session,
             ids: BTreeSet::new(),
             socket: None,
         }
@@ -296,7 +308,7 @@ impl Cluster {
             return Ok(true);
         }
         let Server {
-            doc,
+            session,
             log,
             request,
             reply,
@@ -305,16 +317,20 @@ impl Cluster {
         else {
             return Ok(false);
         };
+        let doc = &mut session.doc;
         let finished = reply
             .take()
             .map(|reply| log.finish(doc, self.now, reply, Origin::REMOTE));
         *request = log.next_request(doc);
         let is_busy = finished.is_some() || request.is_some();
-        if let Some(Err(error)) = finished {
+        if let Some(Ok(())) = finished {
+            session.observe(&mut self.oracle, Call::Other)?;
+            session.check(&mut self.oracle, false)?;
+        } else if let Some(Err(error)) = finished {
             Property::Durability.require(error.is_reused_id() && self.oracle.reuses_ids, || {
                 format!("server {index} cannot read the log: {error}")
             })?;
-            self.reached.insert("one ID at two servers");
+            self.oracle.reached.insert("one ID at two servers");
             self.restart(index);
         }
         Ok(is_busy)
@@ -327,62 +343,75 @@ impl Cluster {
                 let update = News::decode(&append.bytes).expect("an update");
                 self.committed.join(update.context());
                 let has_unread = number > append.after.number + 1;
-                self.reached
+                self.oracle
+                    .reached
                     .extend(has_unread.then_some("append after unread rows"));
-                self.reached
+                self.oracle
+                    .reached
                     .extend(append.snapshot.as_ref().map(|_| "compaction"));
             }
-            (Request::Append(_), _) => drop(self.reached.insert("conflicting append")),
+            (Request::Append(_), _) => _ = self.oracle.reached.insert("conflicting append"),
             _ => {}
         }
         reply
     }
 
-    fn edit(&mut self, index: usize) {
+    fn edit(&mut self, index: usize) -> Verdict {
         let other = &self.clients[1 + self.random.index(CLIENTS - 1)];
-        let taken = other.doc.doc().store().replica();
-        let Client {
-            doc, session, ids, ..
-        } = &mut self.clients[index];
-        if self.oracle.reuses_ids
-            && index != READER
-            && doc.take_over(Dot::new(taken, doc.doc().context().get(taken)))
-        {
-            self.oracle.reused.insert(taken);
+        let taken = other.session.doc.doc().store().replica();
+        let Client { session, ids, .. } = &mut self.clients[index];
+        if self.oracle.reuses_ids && index != READER {
+            let last = Dot::new(taken, session.doc.doc().context().get(taken));
+            session.doc.take_over(last);
         }
-        let edit = self.users.edit(doc.begin(), self.now, *session);
-        doc.commit(self.now, Origin::NONE);
-        ids.insert(doc.doc().store().replica());
-        self.oracle
-            .edits
-            .extend(edit.into_iter().filter(|_| index != READER));
+        let known = session.doc.doc().context().clone();
+        match self
+            .bulk
+            .pop_if(|_| index != READER && self.random.chance(200))
+        {
+            Some(bulk) => {
+                _ = session.edit_in_bulk(&mut self.oracle, &mut self.users, self.now, bulk)?
+            }
+            None => session.edit(&mut self.oracle, &mut self.users, self.now)?,
+        }
+        session.commit(&mut self.oracle, self.now)?;
+        let written = session
+            .doc
+            .doc()
+            .context()
+            .iter()
+            .filter(|&(id, last)| last > known.get(id));
+        ids.extend(written.map(|(id, _)| id));
         self.confirm(index);
+        Ok(())
     }
 
     fn confirm(&mut self, client: usize) {
         if let Client {
-            doc,
+            session,
             socket: Some(socket),
             ..
         } = &mut self.clients[client]
         {
-            socket.awaited = Some(doc.confirm(socket.client_link));
+            socket.awaited = Some(session.doc.confirm(socket.client_link));
         }
     }
 
     fn connect(&mut self, client: usize, server: usize) {
-        let Client { doc, socket, .. } = &mut self.clients[client];
+        let Client {
+            session, socket, ..
+        } = &mut self.clients[client];
         if socket.is_some() || !self.servers[server].log.is_current() {
             return;
         }
         let mut options = LinkOptions::new(Role::Server);
         options.is_read_only = client == READER;
-        let client_link = doc.connect(LinkOptions::new(Role::Client));
-        doc.start(client_link);
+        let client_link = session.doc.connect(LinkOptions::new(Role::Client));
+        session.doc.start(client_link);
         *socket = Some(Socket {
             server,
             client_link,
-            server_link: self.servers[server].doc.connect(options),
+            server_link: self.servers[server].session.doc.connect(options),
             to_server: VecDeque::new(),
             awaited: None,
         });
@@ -391,8 +420,9 @@ impl Cluster {
     fn hang_up(&mut self, client: usize) {
         let client = &mut self.clients[client];
         if let Some(socket) = client.socket.take() {
-            client.doc.disconnect(socket.client_link);
+            client.session.doc.disconnect(socket.client_link);
             self.servers[socket.server]
+                .session
                 .doc
                 .disconnect(socket.server_link);
         }
@@ -401,67 +431,82 @@ impl Cluster {
     /// Delivers up to one message in each direction. Returns whether there was any.
     fn exchange(&mut self, index: usize) -> Verdict<bool> {
         let Client {
-            doc,
+            session,
             socket: Some(socket),
             ..
         } = &mut self.clients[index]
         else {
             return Ok(false);
         };
-        while let Some(message) = doc.next_message(socket.client_link) {
+        while let Some(message) = session.doc.next_message(socket.client_link) {
             socket.to_server.push_back(message);
         }
         let Server {
-            doc: server,
+            session: server,
             is_paused: false,
             ..
         } = &mut self.servers[socket.server]
         else {
             return Ok(false);
         };
-        let up = socket.to_server.pop_front();
-        let up = up.map(|message| server.receive(self.now, socket.server_link, &message));
-        let down = server.next_message(socket.server_link);
-        let down = down.map(|message| doc.receive(self.now, socket.client_link, &message));
-        let is_busy = up.is_some() || down.is_some();
+        let (oracle, mut outcomes) = (&mut self.oracle, Vec::new());
+        if let Some(message) = socket.to_server.pop_front() {
+            outcomes.push(server.receive(oracle, self.now, socket.server_link, &message)?);
+        }
+        if let Some(message) = server.doc.next_message(socket.server_link) {
+            outcomes.push(session.receive(oracle, self.now, socket.client_link, &message)?);
+        }
         self.observe(index)?;
-        if let Some(error) = [up, down].into_iter().find_map(|outcome| outcome?.err()) {
+        if let Some(Err(error)) = outcomes.iter().find(|outcome| outcome.is_err()) {
             Property::Liveness
-                .require(error == SyncError::Stuck && self.oracle.reuses_ids, || {
+                .require(*error == SyncError::Stuck && self.oracle.reuses_ids, || {
                     format!("the connection of {index} fails: {error}")
                 })?;
             self.hang_up(index);
         }
-        Ok(is_busy)
+        Ok(!outcomes.is_empty())
     }
 
-    /// Records a client's confirmations, and checks that it was sent only committed events.
+    /// Checks a client's confirmations when they arrive, and that it was sent only committed events.
     fn observe(&mut self, index: usize) -> Verdict {
-        let Client {
-            doc,
-            session,
-            ids,
-            socket,
-        } = &mut self.clients[index];
-        while let Some(event) = doc.next_event() {
+        let (
+            Client {
+                session,
+                ids,
+                socket,
+            },
+            mut is_saved,
+        ) = (&mut self.clients[index], false);
+        while let Some(event) = session.next_event()? {
             let (Event::Confirmed { revision, .. } | Event::Declined { revision, .. }) = event
             else {
                 continue;
             };
             if matches!(event, Event::Declined { .. }) {
                 Property::Access.require(index == READER, || "a writer was declined".into())?;
-                self.reached.insert("edit of a reader declined");
+                self.oracle.reached.insert("edit of a reader declined");
+            } else {
+                is_saved |= self
+                    .oracle
+                    .acknowledge(&session.witness, revision, DATABASE);
             }
-            self.oracle.report_saved(*session, revision, DATABASE);
             if let Some(socket) = socket {
                 socket.awaited.take_if(|awaited| *awaited <= revision);
             }
         }
-        ids.insert(doc.doc().store().replica());
-        let mut seen = doc.doc().context().iter();
-        let early = seen.find(|(id, last)| !ids.contains(id) && *last > self.committed.get(*id));
+        session.check(&mut self.oracle, false)?;
+        let doc = session.doc.doc();
+        ids.insert(doc.store().replica());
+        let early = doc
+            .context()
+            .iter()
+            .find(|(id, last)| !ids.contains(id) && *last > self.committed.get(*id));
         Property::Durability.require(early.is_none(), || {
             format!("{index} was sent {early:?} before it was committed")
-        })
+        })?;
+        if is_saved {
+            self.check_database()?;
+        }
+        Ok(())
     }
 }

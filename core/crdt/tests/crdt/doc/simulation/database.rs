@@ -1,12 +1,10 @@
 //! The database that a cluster of servers shares.
 
-use quorate::NodeId;
-use quorate::crdt::doc::Doc;
-use quorate::crdt::sync::SyncedDoc;
+use quorate::Micros;
 use quorate::crdt::sync::shared::{Append, Cursor, Reply, Request, Row};
-use quorate::crdt::{News, ReplicaId, Replicated};
+use quorate::crdt::sync::{Origin, StoreLayout, SyncedDoc};
 
-use super::oracle::{Property, Violation};
+use super::oracle::{Property, Verdict};
 
 /// The rows of one document, each with its authors.
 #[derive(Clone)]
@@ -39,13 +37,15 @@ impl Database {
         }
     }
 
-    /// Merges the rows, without the code under test.
-    pub(super) fn document(&self) -> Result<Doc, Violation> {
-        let mut doc = Doc::new(ReplicaId::first(NodeId(1 << 30)));
+    /// What the rows add up to, before any repair.
+    pub(super) fn contents(&self) -> Verdict<SyncedDoc> {
+        let mut doc = SyncedDoc::new(0);
+        let store = doc.attach_store(StoreLayout::Records);
+        doc.begin();
         for (row, _) in &self.0 {
-            let joined = doc.join(&News::decode(&row.bytes).expect("an update"));
-            Property::Durability.require(joined.is_ok(), || {
-                format!("row {} does not fit: {joined:?}", row.cursor.number)
+            let loaded = doc.load_records(Micros::ZERO, store, &[&row.bytes], Origin::NONE);
+            Property::Durability.require(loaded.is_ok() && !doc.has_waiting_updates(), || {
+                format!("row {} does not fit: {loaded:?}", row.cursor.number)
             })?;
         }
         Ok(doc)

@@ -111,3 +111,13 @@ fn splice(
     }
     Some(taken)
 }
+
+/// How many characters the texts of a document have. Every other string starts with `#`.
+pub(super) fn characters(value: &Value) -> usize {
+    match value {
+        Value::String(text) if !text.starts_with('#') => text.chars().count(),
+        Value::Array(items) => items.iter().map(characters).sum(),
+        Value::Object(map) => map.values().map(characters).sum(),
+        _ => 0,
+    }
+}

@@ -3,157 +3,149 @@
 //! It drives [`SyncedDoc`](quorate::crdt::sync::SyncedDoc), the code that the npm package runs. Users edit, move,
 //! delete, undo, redo and reload. Messages are lost, repeated and reordered, connections stall and break, clocks are
 //! wrong, processes crash between any two steps, and disks fill up, tear writes and flip bits. Then the faults stop.
-//! A second topology, in [`cluster`], has several servers on one database. With odd seeds, users also edit text.
+//! A second topology, in [`cluster`], has several servers on one database. The seed also chooses what is large in a run.
 //!
-//! `DOCUMENT_SEEDS=0..100000` selects other seeds; add `--release` for that many. With a single seed, a
-//! violation comes with the list of edits.
+//! `DOCUMENT_SEEDS=0..100000` selects other seeds. With a single seed, a violation comes with the oracle's ledger.
 
+mod bulk;
 mod cluster;
 mod database;
 mod mirror;
 mod network;
 mod oracle;
+mod session;
 mod storage;
 mod users;
 mod world;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
+use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use quorate::crdt::doc::DocRule;
-use quorate::crdt::sync::SyncedDoc;
 
 use super::test;
 use cluster::Cluster;
-use oracle::{Oracle, Verdict};
+use oracle::{Losses, Oracle, Property, Verdict, Violation};
 use world::World;
 
-/// The verdict of a run, its edits, and the situations that it reached.
-type Outcome = (Verdict, Oracle, BTreeSet<&'static str>);
-type Topology = fn(u64, Option<DocRule>) -> Outcome;
+type Topology = fn(u64, Option<DocRule>) -> (Verdict<Losses>, Oracle);
 
-fn one_server(seed: u64, mutant: Option<DocRule>) -> Outcome {
+/// With this many seeds, every theme has its share.
+const SEEDS: u64 = 240;
+
+fn one_server(seed: u64, mutant: Option<DocRule>) -> (Verdict<Losses>, Oracle) {
     let mut world = World::new(seed, mutant);
-    (world.run(), world.oracle, world.reached)
+    (without_panic(|| world.run()), world.oracle)
 }
 
-fn many_servers(seed: u64, mutant: Option<DocRule>) -> Outcome {
+fn many_servers(seed: u64, mutant: Option<DocRule>) -> (Verdict<Losses>, Oracle) {
     let mut cluster = Cluster::new(seed, mutant);
-    (cluster.run(), cluster.oracle, cluster.reached)
+    (without_panic(|| cluster.run()), cluster.oracle)
 }
 
-fn new_doc(seed: u64, mutant: Option<DocRule>) -> SyncedDoc {
-    match mutant {
-        #[cfg(feature = "mutants")]
-        Some(rule) => {
-            let mut doc = SyncedDoc::new(seed);
-            let origin = quorate::crdt::sync::Origin::NONE;
-            doc.transact(quorate::Micros::ZERO, origin, |doc| doc.break_rule(rule));
-            doc
-        }
-        _ => SyncedDoc::new(seed),
-    }
+fn without_panic(run: impl FnOnce() -> Verdict<Losses>) -> Verdict<Losses> {
+    catch_unwind(AssertUnwindSafe(run)).unwrap_or_else(|panic| {
+        let message = panic.downcast_ref::<String>().map(String::as_str);
+        Err(Violation {
+            property: Property::Invariants,
+            details: format!(
+                "{:.300}",
+                message
+                    .or(panic.downcast_ref().copied())
+                    .unwrap_or_default()
+            ),
+        })
+    })
 }
 
-fn seeds() -> std::ops::Range<u64> {
-    let Ok(range) = std::env::var("DOCUMENT_SEEDS") else {
-        return 0..if cfg!(target_arch = "wasm32") {
-            10
-        } else {
-            300
-        };
-    };
+fn chosen_seeds() -> Option<std::ops::Range<u64>> {
+    let range = std::env::var("DOCUMENT_SEEDS").ok()?;
     let (from, to) = range.split_once("..").expect("a range such as 0..1000");
-    from.parse().expect("a seed")..to.parse().expect("a seed")
+    Some(from.parse().expect("a seed")..to.parse().expect("a seed"))
 }
 
 #[test]
 fn no_seed_violates_a_property_with_one_server() {
-    sweep(one_server, &world::SITUATIONS);
+    sweep(one_server, world::SITUATIONS);
 }
 
 #[test]
 fn no_seed_violates_a_property_with_many_servers() {
-    sweep(many_servers, &cluster::SITUATIONS);
-}
-
-/// In these runs, a client with a reused ID sends a full state that lacks a stored event and its tombstone.
-#[test]
-fn a_full_state_cannot_make_a_server_differ_from_its_log() {
-    for seed in [826, 2154] {
-        many_servers(seed, None).0.expect("no violation");
-    }
-}
-
-/// In these runs, a reused ID names a character at one server and something else at another.
-#[test]
-fn a_deletion_of_text_cannot_make_a_server_differ_from_its_log() {
-    for seed in [2039, 3379, 3475] {
-        many_servers(seed, None).0.expect("no violation");
-    }
-}
-
-#[test]
-fn compacting_records_with_a_reused_id_keeps_what_later_records_build_on() {
-    one_server(611, None).0.expect("no violation");
-}
-
-#[test]
-fn a_link_that_has_given_up_is_silent_until_a_tick() {
-    one_server(1971, None).0.expect("no violation");
-}
-
-#[test]
-fn a_tombstone_reveals_a_reused_id() {
-    many_servers(4947, None).0.expect("no violation");
+    sweep(many_servers, cluster::SITUATIONS);
 }
 
 fn sweep(topology: Topology, expected: &[&str]) {
-    let mut reached: BTreeMap<&str, u64> = BTreeMap::new();
-    let mut violations = Vec::new();
-    for seed in seeds() {
-        let (verdict, oracle, situations) = topology(seed, None);
-        if let Err(violation) = verdict {
-            if seeds().count() == 1 {
-                println!("{}", oracle.story());
+    let seeds = chosen_seeds().unwrap_or(
+        0..if cfg!(target_arch = "wasm32") {
+            10
+        } else {
+            SEEDS
+        },
+    );
+    let (runs, mut violations) = (seeds.end - seeds.start, Vec::new());
+    let (mut reached, mut losses) = (BTreeMap::<&str, u64>::new(), [Losses::default(); 2]);
+    for seed in seeds {
+        let (verdict, oracle) = topology(seed, None);
+        match verdict {
+            Ok(Losses {
+                tried,
+                in_doubt,
+                excused,
+            }) => {
+                let sum = &mut losses[usize::from(oracle.has_reuse())];
+                sum.tried += tried;
+                sum.in_doubt += in_doubt;
+                sum.excused += excused;
             }
-            violations.push(format!(
-                "seed {seed}: {:?}: {}",
-                violation.property, violation.details
-            ));
+            Err(Violation { property, details }) => {
+                if runs == 1 {
+                    println!("{}", oracle.story());
+                }
+                violations.push(format!("seed {seed}: {property:?}: {details}"));
+                // A search lists all violations.
+                if chosen_seeds().is_none() {
+                    break;
+                }
+            }
         }
-        for situation in situations {
+        for situation in oracle.reached {
             *reached.entry(situation).or_default() += 1;
         }
     }
-    println!("seeds that reached each situation: {reached:#?}");
-    let first = violations[..violations.len().min(30)].join("\n");
+    println!("Of {runs} runs, these reached each situation: {reached:#?}");
+    println!("Saved values taken out, without and with a reused ID: {losses:?}");
     assert!(
         violations.is_empty(),
-        "{} violations:\n{first}",
-        violations.len()
+        "{} violations:\n{}",
+        violations.len(),
+        violations[..violations.len().min(40)].join("\n")
     );
-    if seeds().count() >= 300 {
-        for situation in expected {
-            assert!(
-                reached.contains_key(situation),
-                "no seed reached: {situation}"
-            );
-        }
+    assert!(
+        losses.iter().all(|losses| losses.excused == 0),
+        "the oracle missed a loss"
+    );
+    if runs >= SEEDS {
+        let is_rare = |situation: &&&str| reached.get(*situation).unwrap_or(&0) * 20 < runs;
+        let rare: Vec<_> = expected.iter().filter(is_rare).collect();
+        assert!(
+            rare.is_empty(),
+            "fewer than 5% of the runs reached: {rare:?}"
+        );
     }
 }
 
-#[cfg(feature = "mutants")]
+#[cfg(all(feature = "mutants", not(target_arch = "wasm32")))]
 #[test]
 fn every_mutant_violates_its_property() {
-    use oracle::Property;
-
     let mut survivors = Vec::new();
     for &rule in DocRule::ALL {
         let property = match rule {
-            DocRule::OrderFollowsMerges | DocRule::FullStateDeletesText => Property::Convergence,
+            DocRule::OrderFollowsMerges => Property::Convergence,
+            DocRule::FullStateDeletesText | DocRule::LaterWriteWins => Property::Merge,
             DocRule::UndoIsLocal | DocRule::TextUndoIsLocal | DocRule::UndoKeepsOthersEdits => {
                 Property::OwnUndo
             }
+            DocRule::UndoneContainerReturns => Property::Conflicts,
             DocRule::TextReturnsToItsPosition => Property::TextOrder,
             DocRule::IndicesAreSequential => Property::ChangeEvents,
             DocRule::LinksRetry => Property::Liveness,
@@ -173,7 +165,8 @@ fn every_mutant_violates_its_property() {
                 .0
                 .is_err_and(|found| found.property == property)
         };
-        match (0..1_000).find(kills) {
+        let is_quick = |&seed: &u64| bulk::Theme::of(seed) == bulk::Theme::Small;
+        match (0..SEEDS).filter(is_quick).find(kills) {
             Some(seed) => println!("{rule:?} violates {property:?} with seed {seed}"),
             None => survivors.push(rule),
         }

@@ -5,6 +5,12 @@ use std::collections::VecDeque;
 use quorate::Random;
 use quorate::crdt::sync::LinkId;
 
+/// The first bytes of a sync request, of a full state to reconcile with, and of the pieces of a long message.
+pub(super) const HELLO: u8 = 1;
+pub(super) const ALL: u8 = 5;
+pub(super) const CHUNK: u8 = 7;
+pub(super) const LAST_CHUNK: u8 = 8;
+
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Medium {
     /// Reliable and ordered, until it breaks.
@@ -27,6 +33,8 @@ pub(super) struct Member {
     pub(super) inbox: VecDeque<Vec<u8>>,
     /// The revision that the process waits to have confirmed.
     pub(super) awaited: Option<u64>,
+    /// The session that was on the other side when it began to wait.
+    pub(super) witness: Option<usize>,
 }
 
 impl Channel {

@@ -1,13 +1,17 @@
-//! The server's log file and the devices' databases.
+//! Log files, and the databases of devices.
 
 use std::collections::VecDeque;
 
-use quorate::Random;
-use quorate::crdt::sync::{StoreWrite, records};
+use quorate::crdt::sync::{
+    Origin, StoreId, StoreLayout, StoreWrite, SyncError, SyncedDoc, records,
+};
+use quorate::{Micros, Random};
+
+use super::oracle::{Property, Verdict};
 
 /// A log file, or the records of a database.
-#[derive(Default)]
 pub(super) struct Store {
+    pub(super) layout: StoreLayout,
     pub(super) log: Vec<u8>,
     pub(super) records: Vec<Vec<u8>>,
     /// The writes that have begun, in order, each with its process.
@@ -16,7 +20,90 @@ pub(super) struct Store {
 }
 
 impl Store {
-    pub(super) fn write_log(&mut self, write: &StoreWrite) {
+    pub(super) fn new(is_log: bool) -> Self {
+        Self {
+            layout: if is_log {
+                StoreLayout::Log
+            } else {
+                StoreLayout::Records
+            },
+            log: Vec::new(),
+            records: Vec::new(),
+            in_flight: VecDeque::new(),
+            is_full: false,
+        }
+    }
+
+    /// A log takes one write at a time.
+    pub(super) fn takes_write(&self) -> bool {
+        self.in_flight.len() < if self.is_log() { 1 } else { 4 }
+    }
+
+    /// Performs a write, and returns whether it is durable.
+    pub(super) fn write(&mut self, write: &StoreWrite, random: &mut Random) -> bool {
+        match (self.is_full, self.is_log()) {
+            (false, true) => self.write_log(write),
+            (false, false) => self.write_record(write),
+            (true, true) => _ = self.interrupt_log(write, random),
+            (true, false) => {}
+        }
+        !self.is_full
+    }
+
+    /// Ends the writes of a process that has crashed. Returns whether one tore.
+    pub(super) fn abort(&mut self, process: usize, random: &mut Random) -> bool {
+        let write = self.is_log().then(|| self.in_flight.pop_front()).flatten();
+        self.in_flight.retain(|(owner, _)| *owner != process);
+        write.is_some_and(|(_, write)| self.interrupt_log(&write, random))
+    }
+
+    /// Loads the store into a document, and cuts a torn write off.
+    pub(super) fn load(
+        &mut self,
+        doc: &mut SyncedDoc,
+        id: StoreId,
+        now: Micros,
+    ) -> Result<(), SyncError> {
+        let intact = self.read(doc, id, now)?;
+        self.log.truncate(intact);
+        Ok(())
+    }
+
+    /// What a restart would load now, before any repair.
+    pub(super) fn contents(&self) -> Verdict<SyncedDoc> {
+        let mut doc = SyncedDoc::new(0);
+        let id = doc.attach_store(self.layout);
+        doc.begin();
+        let loaded = self.read(&mut doc, id, Micros::ZERO);
+        Property::Durability.require(loaded.is_ok(), || {
+            format!("a store cannot be loaded: {loaded:?}")
+        })?;
+        Ok(doc)
+    }
+
+    /// Now and then, the log with a flipped bit.
+    pub(super) fn damaged_log(&self, random: &mut Random) -> Option<Vec<u8>> {
+        (!self.log.is_empty() && random.chance(400)).then(|| {
+            let mut damaged = self.log.clone();
+            damaged[random.index(self.log.len())] ^= 1 << random.below(8);
+            damaged
+        })
+    }
+
+    fn is_log(&self) -> bool {
+        self.layout == StoreLayout::Log
+    }
+
+    fn read(&self, doc: &mut SyncedDoc, id: StoreId, now: Micros) -> Result<usize, SyncError> {
+        if self.is_log() {
+            doc.load_log(now, id, &self.log, Origin::NONE)
+        } else {
+            doc.load_records(now, id, &self.slices(), Origin::NONE)
+                .map(|()| 0)
+        }
+    }
+
+    fn write_log(&mut self, write: &StoreWrite) {
         if write.replaces {
             self.log.clear();
         }
@@ -24,7 +111,7 @@ impl Store {
     }
 
     /// What a crash or a full disk leaves of a write. Returns whether it tore.
-    pub(super) fn interrupt_log(&mut self, write: &StoreWrite, random: &mut Random) -> bool {
+    fn interrupt_log(&mut self, write: &StoreWrite, random: &mut Random) -> bool {
         if random.chance(200) {
             self.write_log(write);
             return false;
@@ -41,7 +128,7 @@ impl Store {
         true
     }
 
-    pub(super) fn write_record(&mut self, write: &StoreWrite) {
+    fn write_record(&mut self, write: &StoreWrite) {
         if write.replaces {
             self.records.insert(0, write.bytes.clone());
         } else {
@@ -52,7 +139,7 @@ impl Store {
         }
     }
 
-    pub(super) fn slices(&self) -> Vec<&[u8]> {
+    fn slices(&self) -> Vec<&[u8]> {
         self.records.iter().map(Vec::as_slice).collect()
     }
 }

@@ -1,59 +1,26 @@
-//! Random edits of a document.
+//! Random edits of a document. Every value and every character is unique.
 
-use std::collections::BTreeSet;
-
+use quorate::crdt::Path;
 use quorate::crdt::doc::{Doc, DocError, Held, Key, Place, Shape};
-use quorate::crdt::{Dot, Replicated};
 use quorate::{Micros, Random};
 
-use super::oracle::{Action, Edit, FIRST_VALUE, character};
+use super::oracle::{Edit, FIRST_VALUE, Removes, Token};
 
-/// A container, and the address by which the oracle knows it.
-#[derive(Clone)]
-struct Container {
-    place: Place,
-    address: Vec<String>,
-}
+type Done = Result<Edit, DocError>;
 
-/// What an edit did, if the oracle follows it.
-type Done = Result<Option<(Action, Vec<String>)>, DocError>;
+/// The characters of each length in UTF-8. `#` marks values.
+const ALPHABETS: [std::ops::Range<Token>; 4] =
+    [0x24..0x80, 0x80..0x800, 0x800..0xd800, 0x1_0000..0x10_0000];
 
-/// Makes random edits with unique values.
 pub(super) struct Users {
-    random: Random,
-    next_value: u64,
-    next_bit: u64,
+    pub(super) random: Random,
+    /// How many bytes to add to the next value.
+    pub(super) padding: usize,
+    values: Token,
+    alphabets: [std::ops::Range<Token>; 4],
     /// Which of the kinds of edit this run has. Few kinds make many conflicts.
     kinds: Vec<u64>,
     has_text: bool,
-}
-
-impl Container {
-    fn top(name: &str, shape: Shape) -> Self {
-        let place = Place::new(name, shape).expect("a name");
-        let address = vec![match shape {
-            Shape::List => format!("{name}[]"),
-            Shape::Text => format!("{name}''"),
-            _ => name.into(),
-        }];
-        Self { place, address }
-    }
-
-    fn within(&self, key: Key<'_>, shape: Shape) -> Self {
-        let place = self.place.within(key, shape).expect("not deep");
-        Self {
-            place,
-            address: self.at(key),
-        }
-    }
-
-    fn at(&self, key: Key<'_>) -> Vec<String> {
-        let key = match key {
-            Key::Name(name) => name.into(),
-            Key::Item(id) => format!("{id:?}"),
-        };
-        [&self.address[..], &[key]].concat()
-    }
 }
 
 impl Users {
@@ -62,144 +29,231 @@ impl Users {
         let kinds = (0..=random.below(6)).map(|_| random.below(8)).collect();
         Self {
             random,
-            next_value: FIRST_VALUE,
-            next_bit: 0,
+            padding: 0,
+            values: 0,
+            alphabets: ALPHABETS,
             kinds,
             has_text,
         }
     }
 
-    /// Makes an edit within the open step, and returns the parts of it that the oracle follows.
-    pub(super) fn edit(&mut self, doc: &mut Doc, now: Micros, session: usize) -> Vec<Edit> {
-        let (seen, revision) = (doc.context().clone(), doc.revision());
-        // An edit is refused where a value is in the way.
-        let mut parts = if self.has_text && self.random.chance(600) {
-            self.edit_text(doc, now).unwrap_or_default()
+    /// Makes an edit within the open step, and says what it was meant to do.
+    pub(super) fn edit(&mut self, doc: &mut Doc, now: Micros) -> Edit {
+        let done = if self.has_text && self.random.chance(600) {
+            self.edit_text(doc, now)
         } else {
-            Vec::from_iter(self.try_edit(doc, now).unwrap_or_default())
+            self.edit_container(doc, now)
         };
-        parts.retain(|_| doc.revision() > revision);
-        let replica = doc.store().replica();
-        let mut counter = doc.context().get(replica);
-        let edits = parts.into_iter().rev().map(|(action, address)| {
-            let dot = Dot::new(replica, counter);
-            // Each inserted character is an event.
-            counter -= u64::from(action != Action::Delete);
-            Edit {
-                action,
-                address,
-                session,
-                time: now,
-                dot,
-                seen: seen.clone(),
-                revision: doc.revision(),
-                saved_in: BTreeSet::new(),
-            }
-        });
-        edits.collect()
+        done.unwrap_or_else(|error| {
+            assert!(
+                matches!(error, DocError::Occupied { .. } | DocError::Store(_)),
+                "{error}"
+            );
+            edit(now, Path::root(), Removes::Nothing, [])
+        })
     }
 
-    /// To the oracle, a text is a set of unique characters.
-    fn edit_text(
+    /// Inserts new characters of one width in UTF-8, at an index in characters.
+    pub(super) fn type_text(
         &mut self,
         doc: &mut Doc,
         now: Micros,
-    ) -> Result<Vec<(Action, Vec<String>)>, DocError> {
-        let board = Container::top("boards", Shape::Map).within(Key::Name("x"), Shape::Map);
-        let cards = board.within(Key::Name("cards"), Shape::List);
-        let text = match (
-            self.kinds[self.random.index(self.kinds.len())],
-            self.item(doc, &cards),
-        ) {
-            (2..=4, Some(card)) => cards
-                .within(Key::Item(&card), Shape::Map)
-                .within(Key::Name("note"), Shape::Text),
-            (2, None) => board.within(Key::Name("note"), Shape::Text),
-            (7, _) => Container::top("mixed", Shape::Text),
-            _ => Container::top("text", Shape::Text),
+        text: &Place,
+        index: usize,
+        (count, width): (usize, usize),
+    ) -> Done {
+        let mut tokens = Vec::new();
+        for _ in 0..count {
+            tokens.extend(
+                self.alphabets[width - 1..]
+                    .iter_mut()
+                    .find_map(Iterator::next),
+            );
+        }
+        let typed: String = tokens.iter().copied().filter_map(char::from_u32).collect();
+        self.splice(doc, now, text, index..index, &typed)?;
+        Ok(edit(now, path_of(text), Removes::Nothing, tokens))
+    }
+
+    /// Deletes up to `count` characters.
+    pub(super) fn delete_text(
+        &mut self,
+        doc: &mut Doc,
+        now: Micros,
+        text: &Place,
+        index: usize,
+        count: usize,
+    ) -> Done {
+        let deleted: Vec<Token> = doc
+            .read_text(text)
+            .chars()
+            .skip(index)
+            .take(count)
+            .map(Token::from)
+            .collect();
+        self.splice(doc, now, text, index..index + deleted.len(), "")?;
+        Ok(edit(
+            now,
+            path_of(text),
+            Removes::Tokens(deleted.into_iter().collect()),
+            [],
+        ))
+    }
+
+    pub(super) fn insert_item(
+        &mut self,
+        doc: &mut Doc,
+        now: Micros,
+        list: &Place,
+        index: usize,
+        is_card: bool,
+    ) -> Done {
+        let (token, json) = self.value();
+        let value = if is_card {
+            Held::Container(Shape::Map)
+        } else {
+            Held::Json(&json)
         };
-        let old: Vec<char> = doc.read_text(&text.place).chars().collect();
-        let units = |characters: &[char]| {
-            characters
-                .iter()
-                .map(|character| character.len_utf16())
-                .sum()
+        let item = doc.insert(now, list, index, value)?;
+        assert_eq!(doc.item(list, index), Some(&item[..]));
+        Ok(edit(
+            now,
+            path_of(list),
+            Removes::Nothing,
+            (!is_card).then_some(token),
+        ))
+    }
+
+    pub(super) fn put(
+        &mut self,
+        doc: &mut Doc,
+        now: Micros,
+        container: &Place,
+        key: Key<'_>,
+    ) -> Done {
+        let (token, json) = self.value();
+        let value = if self.random.chance(100) {
+            Held::Bytes(json.as_bytes())
+        } else {
+            Held::Json(&json)
         };
-        let (index, count) = (self.random.index(old.len() + 1), 1 + self.random.index(3));
-        let at = |character: char| text.at(Key::Name(&character.to_string()));
+        doc.put(now, container, key, value)?;
+        Ok(edit(now, entry_of(container, key), Removes::Value, [token]))
+    }
+
+    fn edit_text(&mut self, doc: &mut Doc, now: Micros) -> Done {
+        let board = within(&top("boards", Shape::Map), Key::Name("x"), Shape::Map);
+        let cards = within(&board, Key::Name("cards"), Shape::List);
+        let text = match (self.kind(), self.item(doc, &cards)) {
+            (2..=4, Some(card)) => within(
+                &within(&cards, Key::Item(&card), Shape::Map),
+                Key::Name("note"),
+                Shape::Text,
+            ),
+            (2, None) => within(&board, Key::Name("note"), Shape::Text),
+            (7, _) => top("mixed", Shape::Text),
+            _ => top("text", Shape::Text),
+        };
+        let length = doc.read_text(&text).chars().count();
+        let index = if self.random.chance(300) {
+            length
+        } else {
+            self.random.index(length + 1)
+        };
+        let most = if self.random.chance(200) { 12 } else { 3 };
+        let count = 1 + self.random.index(most);
         match self.random.below(30) {
-            0 => clear(doc, now, &text).map(Vec::from_iter),
-            1..=10 => {
-                let deleted = &old[index..old.len().min(index + count)];
-                doc.delete_text(now, &text.place, units(&old[..index]), units(deleted))?;
-                Ok(deleted
-                    .iter()
-                    .map(|&deleted| (Action::Delete, at(deleted)))
-                    .collect())
-            }
+            0 if length < 100 => clear(doc, now, &text),
+            0..=10 => self.delete_text(doc, now, &text, index.saturating_sub(1), count),
             _ => {
-                let tokens: Vec<u64> = (0..count).map(|_| self.value().0).collect();
-                let string: String = tokens.iter().copied().map(character).collect();
-                doc.insert_text(now, &text.place, units(&old[..index]), &string)?;
-                Ok(tokens
-                    .iter()
-                    .map(|&token| (Action::Write(Some(token)), at(character(token))))
-                    .collect())
+                let width = 1 + self.random.index(4);
+                self.type_text(doc, now, &text, index, (count, width))
             }
         }
     }
 
-    fn try_edit(&mut self, doc: &mut Doc, now: Micros) -> Done {
-        let board = ["x", "y"][self.random.index(2)];
-        let boards = Container::top("boards", Shape::Map);
-        let cards = boards
-            .within(Key::Name(board), Shape::Map)
-            .within(Key::Name("cards"), Shape::List);
-        match self.kinds[self.random.index(self.kinds.len())] {
-            0 => self.edit_map(doc, now, &Container::top("map", Shape::Map)),
-            1 => self.edit_list(doc, now, &Container::top("list", Shape::List)),
-            2 if self.random.chance(100) => delete(doc, now, &boards, Key::Name(board)),
+    /// Replaces a range of characters, by UTF-8 or by UTF-16 offsets, and compares the result with a string's.
+    fn splice(
+        &mut self,
+        doc: &mut Doc,
+        now: Micros,
+        text: &Place,
+        range: std::ops::Range<usize>,
+        typed: &str,
+    ) -> Result<(), DocError> {
+        let mut expected = doc.read_text(text);
+        let [start, end] = [range.start, range.end]
+            .map(|index| expected.chars().take(index).map(char::len_utf8).sum());
+        let [from, to] = [start, end].map(|offset| expected[..offset].encode_utf16().count());
+        match (typed.is_empty(), self.random.chance(300)) {
+            (true, true) => doc.delete_text_utf8(now, text, start, end - start)?,
+            (true, false) => doc.delete_text(now, text, from, to - from)?,
+            (false, true) => doc.insert_text_utf8(now, text, start, typed)?,
+            (false, false) => doc.insert_text(now, text, from, typed)?,
+        }
+        expected.replace_range(start..end, typed);
+        assert_eq!(doc.read_text(text), expected);
+        Ok(())
+    }
+
+    fn edit_container(&mut self, doc: &mut Doc, now: Micros) -> Done {
+        let (board, boards) = (
+            Key::Name(["x", "y"][self.random.index(2)]),
+            top("boards", Shape::Map),
+        );
+        let cards = within(
+            &within(&boards, board, Shape::Map),
+            Key::Name("cards"),
+            Shape::List,
+        );
+        match self.kind() {
+            0 => self.edit_map(doc, now, &top("map", Shape::Map)),
+            1 => self.edit_list(doc, now, &top("list", Shape::List)),
+            2 if self.random.chance(100) => delete(doc, now, &boards, board),
+            2 if self.random.chance(50) => self.put(doc, now, &boards, board),
             2 => self.edit_list(doc, now, &cards),
             3 | 4 => match self.item(doc, &cards) {
-                Some(card) => self.edit_card(doc, now, &cards.within(Key::Item(&card), Shape::Map)),
+                Some(card) => {
+                    self.edit_card(doc, now, &within(&cards, Key::Item(&card), Shape::Map))
+                }
                 None => self.edit_list(doc, now, &cards),
             },
-            5 => self.edit_set(doc, now, &Container::top("set", Shape::Set)),
-            6 if self.next_bit < FIRST_VALUE => {
-                let (bit, total) = (self.next_bit, Container::top("total", Shape::Counter));
-                self.next_bit += 1;
-                doc.increment(now, &total.place, 1 << bit)?;
-                Ok(Some((
-                    Action::Write(Some(bit)),
-                    total.at(Key::Name(&bit.to_string())),
-                )))
+            5 => self.edit_set(doc, now, &top("set", Shape::Set)),
+            6 if self.random.chance(400) => {
+                self.edit_counter(doc, now, &top("votes", Shape::Counter))
+            }
+            6 => {
+                let (amount, total) = (
+                    1 + self.random.below(1_000).cast_signed(),
+                    top("total", Shape::Counter),
+                );
+                doc.increment(now, &total, amount)?;
+                Ok(Edit {
+                    amount: amount.into(),
+                    ..edit(now, path_of(&total), Removes::Sums, [])
+                })
             }
             // Containers of several shapes under one name.
-            _ => match self.random.below(4) {
-                0 => self.edit_map(doc, now, &Container::top("mixed", Shape::Map)),
-                1 => self.edit_list(doc, now, &Container::top("mixed", Shape::List)),
-                2 => self.edit_counter(doc, now, &Container::top("mixed", Shape::Counter)),
-                _ => doc
-                    .raise(
-                        now,
-                        &Container::top("flag", Shape::Flag).place,
-                        self.random.chance(500),
-                    )
-                    .map(|()| None),
+            _ => match self.random.below(6) {
+                0 => self.edit_map(doc, now, &top("mixed", Shape::Map)),
+                1 => self.edit_list(doc, now, &top("mixed", Shape::List)),
+                2..5 => self.edit_counter(doc, now, &top("mixed", Shape::Counter)),
+                _ => self.edit_flag(doc, now, &top("flag", Shape::Flag)),
             },
         }
     }
 
-    fn edit_card(&mut self, doc: &mut Doc, now: Micros, card: &Container) -> Done {
-        match self.random.below(4) {
-            0 => self.edit_set(doc, now, &card.within(Key::Name("tags"), Shape::Set)),
-            1 => self.edit_counter(doc, now, &card.within(Key::Name("votes"), Shape::Counter)),
+    fn edit_card(&mut self, doc: &mut Doc, now: Micros, card: &Place) -> Done {
+        match self.random.below(9) {
+            0 | 1 => self.edit_set(doc, now, &within(card, Key::Name("tags"), Shape::Set)),
+            2 | 3 => self.edit_counter(doc, now, &within(card, Key::Name("votes"), Shape::Counter)),
+            4 => self.edit_flag(doc, now, &within(card, Key::Name("done"), Shape::Flag)),
             _ => self.edit_map(doc, now, card),
         }
     }
 
-    fn edit_map(&mut self, doc: &mut Doc, now: Micros, map: &Container) -> Done {
-        let key = Key::Name(["a", "b"][self.random.index(2)]);
+    fn edit_map(&mut self, doc: &mut Doc, now: Micros, map: &Place) -> Done {
+        let key = Key::Name(["a", "b", "b", "ü\0"][self.random.index(4)]);
         match self.random.below(12) {
             0 => clear(doc, now, map),
             1 | 2 => delete(doc, now, map, key),
@@ -207,97 +261,153 @@ impl Users {
         }
     }
 
-    fn edit_list(&mut self, doc: &mut Doc, now: Micros, list: &Container) -> Done {
-        let len = doc.length(&list.place);
+    fn edit_list(&mut self, doc: &mut Doc, now: Micros, list: &Place) -> Done {
+        let len = doc.length(list);
         match (self.random.below(20), self.item(doc, list)) {
-            (0, _) => clear(doc, now, list),
+            (0, _) if len < 100 => clear(doc, now, list),
             (1..=3, Some(item)) => delete(doc, now, list, Key::Item(&item)),
             (4 | 5, Some(item)) => self.put(doc, now, list, Key::Item(&item)),
-            (6..=13, Some(_)) if len > 1 => {
-                doc.shift(
-                    now,
-                    &list.place,
-                    self.random.index(len),
-                    self.random.index(len),
-                )?;
-                Ok(None)
-            }
+            (6..=13, Some(_)) if len > 1 => shift(
+                doc,
+                now,
+                list,
+                self.random.index(len),
+                self.random.index(len),
+            ),
             _ => {
-                let (token, json) = self.value();
-                let is_card = list.address.len() > 1 && self.random.chance(700);
-                let value = if is_card {
-                    Held::Container(Shape::Map)
-                } else {
-                    Held::Json(&json)
-                };
-                let item = doc.insert(now, &list.place, self.random.index(len + 1), value)?;
-                Ok(Some((
-                    Action::Write((!is_card).then_some(token)),
-                    list.at(Key::Item(&item)),
-                )))
+                let is_card = path_of(list).segments().count() > 2 && self.random.chance(700);
+                let index = self.random.index(len + 1);
+                self.insert_item(doc, now, list, index, is_card)
             }
         }
     }
 
-    fn edit_set(&mut self, doc: &mut Doc, now: Micros, set: &Container) -> Done {
-        let first = doc.elements(&set.place).next().map(String::from);
+    fn edit_set(&mut self, doc: &mut Doc, now: Micros, set: &Place) -> Done {
+        let first = doc.elements(set).next().map(String::from);
         if let (0, Some(element)) = (self.random.below(4), first) {
-            doc.discard(now, &set.place, &element)?;
-            return Ok(Some((Action::Delete, set.at(Key::Name(&element)))));
+            doc.discard(now, set, &element)?;
+            return Ok(edit(
+                now,
+                entry_of(set, Key::Name(&element)),
+                Removes::Everything,
+                [],
+            ));
         }
-        let (token, _) = self.value();
-        let element = format!("#{token}");
-        doc.add(now, &set.place, &element)?;
-        Ok(Some((
-            Action::Write(Some(token)),
-            set.at(Key::Name(&element)),
-        )))
+        self.values += 1;
+        doc.add(now, set, &format!("#{}", self.values))?;
+        Ok(edit(
+            now,
+            path_of(set),
+            Removes::Nothing,
+            [FIRST_VALUE + self.values],
+        ))
     }
 
-    fn edit_counter(&mut self, doc: &mut Doc, now: Micros, counter: &Container) -> Done {
+    fn edit_counter(&mut self, doc: &mut Doc, now: Micros, counter: &Place) -> Done {
         if self.random.chance(250) {
-            return doc.clear(now, &counter.place).map(|()| None);
+            return clear(doc, now, counter);
         }
-        doc.increment(now, &counter.place, 1)?;
-        // It may create the containers around it.
-        Ok(
-            (counter.address.len() > 1)
-                .then(|| (Action::Write(None), counter.at(Key::Name("sum")))),
-        )
+        let before = doc.count(counter);
+        doc.increment(now, counter, 1)?;
+        assert_eq!(doc.count(counter), before + 1);
+        Ok(edit(now, path_of(counter), Removes::Sums, []))
     }
 
-    fn put(&mut self, doc: &mut Doc, now: Micros, container: &Container, key: Key<'_>) -> Done {
-        let (token, json) = self.value();
-        doc.put(now, &container.place, key, Held::Json(&json))?;
-        Ok(Some((Action::Write(Some(token)), container.at(key))))
+    fn edit_flag(&mut self, doc: &mut Doc, now: Micros, flag: &Place) -> Done {
+        let is_up = self.random.chance(500);
+        doc.raise(now, flag, is_up)?;
+        assert_eq!(doc.is_up(flag), is_up);
+        Ok(edit(now, path_of(flag), Removes::Everything, []))
     }
 
-    fn item(&mut self, doc: &Doc, list: &Container) -> Option<Vec<u8>> {
-        let index = self.random.index(doc.length(&list.place).max(1));
-        doc.item(&list.place, index).map(<[u8]>::to_vec)
+    fn kind(&mut self) -> u64 {
+        self.kinds[self.random.index(self.kinds.len())]
     }
 
-    /// A new token as JSON. Now and then it is long enough to travel in chunks.
-    fn value(&mut self) -> (u64, String) {
-        self.next_value += 1;
-        let padding = if self.random.below(2_000) == 0 {
-            34_000
+    fn item(&mut self, doc: &Doc, list: &Place) -> Option<Vec<u8>> {
+        let index = self.random.index(doc.length(list).max(1));
+        doc.item(list, index).map(<[u8]>::to_vec)
+    }
+
+    /// A new token, and JSON that has it.
+    fn value(&mut self) -> (Token, String) {
+        self.values += 1;
+        let padding = std::mem::take(&mut self.padding);
+        let string = format!("\"#{}{}\"", self.values, " ".repeat(padding));
+        let json = if self.random.chance(100) {
+            format!("{{\"v\":[{string},null]}}")
         } else {
-            0
+            string
         };
-        (
-            self.next_value,
-            format!("\"#{}{}\"", self.next_value, " ".repeat(padding)),
-        )
+        (FIRST_VALUE + self.values, json)
     }
 }
 
-fn delete(doc: &mut Doc, now: Micros, container: &Container, key: Key<'_>) -> Done {
-    let was_there = doc.remove(now, &container.place, key)?;
-    Ok(was_there.then(|| (Action::Delete, container.at(key))))
+pub(super) fn top(name: &str, shape: Shape) -> Place {
+    Place::new(name, shape).expect("a name")
 }
 
-fn clear(doc: &mut Doc, now: Micros, container: &Container) -> Done {
-    doc.clear(now, &container.place)?;
-    Ok(Some((Action::Clear, container.address.clone())))
+pub(super) fn within(place: &Place, key: Key<'_>, shape: Shape) -> Place {
+    place.within(key, shape).expect("not deep")
+}
+
+pub(super) fn path_of(place: &Place) -> Path {
+    Path::from_bytes(place.as_bytes()).expect("a path")
+}
+
+pub(super) fn edit(
+    time: Micros,
+    target: Path,
+    removes: Removes,
+    tokens: impl IntoIterator<Item = Token>,
+) -> Edit {
+    Edit {
+        target,
+        removes,
+        tokens: tokens.into_iter().collect(),
+        amount: 0,
+        time,
+    }
+}
+
+fn shift(doc: &mut Doc, now: Micros, list: &Place, from: usize, to: usize) -> Done {
+    let order = |doc: &Doc| -> Vec<Vec<u8>> {
+        (0..)
+            .map_while(|index| doc.item(list, index).map(<[u8]>::to_vec))
+            .collect()
+    };
+    let mut expected = order(doc);
+    doc.shift(now, list, from, to)?;
+    let item = expected.remove(from);
+    expected.insert(to, item);
+    assert_eq!(order(doc), expected);
+    Ok(edit(now, path_of(list), Removes::Nothing, []))
+}
+
+fn entry_of(container: &Place, key: Key<'_>) -> Path {
+    match key {
+        Key::Name(name) => path_of(container).child(name.as_bytes()),
+        Key::Item(id) => path_of(container).child(&[&[0xff], id].concat()),
+    }
+}
+
+fn delete(doc: &mut Doc, now: Micros, container: &Place, key: Key<'_>) -> Done {
+    let removes = if doc.remove(now, container, key)? {
+        Removes::Everything
+    } else {
+        Removes::Nothing
+    };
+    assert_eq!(doc.get(container, key), None);
+    Ok(edit(now, entry_of(container, key), removes, []))
+}
+
+fn clear(doc: &mut Doc, now: Micros, container: &Place) -> Done {
+    doc.clear(now, container)?;
+    let removes = match container.shape() {
+        Shape::Map => Removes::Keys(0..=0xfb),
+        Shape::Counter => Removes::Keys(0xfe..=0xfe),
+        Shape::List => Removes::Keys(0xff..=0xff),
+        _ => Removes::Everything,
+    };
+    Ok(edit(now, path_of(container), removes, []))
 }

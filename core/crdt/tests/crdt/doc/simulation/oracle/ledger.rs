@@ -1,0 +1,372 @@
+//! The record of all changes in a run, and the view of a document in its terms.
+
+use std::collections::BTreeMap;
+use std::fmt::Write as _;
+use std::ops::RangeInclusive;
+
+use quorate::Micros;
+use quorate::crdt::doc::Doc;
+use quorate::crdt::{Dot, Path, PathRef, ReplicaId, Replicated, VersionVector};
+
+use super::write::{EntryId, Write};
+use super::{Property, Verdict, Violation};
+
+pub(super) type ChangeId = usize;
+pub(super) type WriteId = usize;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Kind {
+    Edit,
+    /// An undo or a redo.
+    Undo,
+    /// What a replica does by itself after a merge.
+    Repair,
+    Reconciliation,
+}
+
+/// The events that one call made.
+pub(super) struct Change {
+    pub(super) kind: Kind,
+    pub(super) session: usize,
+    pub(super) replica: ReplicaId,
+    pub(super) counters: RangeInclusive<u64>,
+    /// The version of its replica beforehand.
+    pub(super) seen: VersionVector,
+    /// The container or entry that an edit was made at.
+    pub(super) target: Option<Path>,
+    pub(super) added: Vec<WriteId>,
+    pub(super) removed: Vec<WriteId>,
+    /// What it adds to the counter `total`.
+    pub(super) amount: i128,
+    /// Whether another change has one of its dots.
+    pub(super) is_contested: bool,
+    /// Whether a reconciliation has dropped it from a version, and written its values again.
+    pub(super) is_renamed: bool,
+    /// A bit for each store that has acknowledged it, and whether a failover has excused them.
+    pub(super) saved_in: u32,
+    pub(super) is_lost_in_failover: bool,
+}
+
+/// A write and what became of it.
+pub(super) struct Record {
+    pub(super) write: Write,
+    pub(super) change: ChangeId,
+    pub(super) removed_by: Vec<ChangeId>,
+    /// Repairs that may have removed it as well, which cannot be seen if its tombstone came in the same call.
+    pub(super) perhaps_removed_by: Vec<ChangeId>,
+    /// The other changes that have its dot.
+    pub(super) rivals: Vec<ChangeId>,
+    /// Its index in [`Ledger::copies`].
+    pub(super) original: usize,
+    /// Whether a replica removed it, and then reconciled, which dropped the tombstone.
+    pub(super) has_lost_tombstone: bool,
+}
+
+#[derive(Default)]
+pub(super) struct Ledger {
+    pub(super) changes: Vec<Change>,
+    pub(super) records: Vec<Record>,
+    /// The writes that have equal paths and payloads. Undo and reconciliation make such copies.
+    pub(super) copies: Vec<Vec<WriteId>>,
+    pub(super) by_dot: BTreeMap<Dot, Vec<WriteId>>,
+    pub(super) by_entry: BTreeMap<EntryId, Vec<WriteId>>,
+    /// What any replica has pruned.
+    pub(super) pruned: VersionVector,
+    pub(super) reuses_ids: bool,
+    pub(super) has_reuse: bool,
+    originals: BTreeMap<(Path, Vec<u8>), usize>,
+    entries: BTreeMap<Path, EntryId>,
+}
+
+/// What a document has, at one moment.
+#[derive(Clone, Default)]
+pub(in super::super) struct View {
+    pub(super) version: VersionVector,
+    /// The pruning horizon.
+    pub(super) floor: VersionVector,
+    /// By write: whether the document holds it.
+    pub(super) held: Vec<bool>,
+    /// By change: whether the version has its first event, and its last.
+    changes: Vec<(bool, bool)>,
+}
+
+impl View {
+    pub(super) fn holds(&self, write: WriteId) -> bool {
+        self.held.get(write) == Some(&true)
+    }
+
+    pub(super) fn writes(&self) -> impl Iterator<Item = WriteId> {
+        (0..self.held.len()).filter(|&write| self.held[write])
+    }
+
+    pub(super) fn has_change(&self, change: ChangeId) -> bool {
+        self.changes
+            .get(change)
+            .is_some_and(|&(_, has_last)| has_last)
+    }
+
+    /// A call that repairs sends two updates, so a replica can have a part of its change.
+    pub(super) fn has_part_of(&self, change: ChangeId) -> bool {
+        self.changes
+            .get(change)
+            .is_some_and(|&(has_first, _)| has_first)
+    }
+}
+
+impl Change {
+    pub(super) fn first(&self) -> Dot {
+        Dot::new(self.replica, *self.counters.start())
+    }
+
+    pub(super) fn last(&self) -> Dot {
+        Dot::new(self.replica, *self.counters.end())
+    }
+
+    fn has(&self, dot: Dot) -> bool {
+        self.replica == dot.replica && self.counters.contains(&dot.counter)
+    }
+}
+
+impl Ledger {
+    pub(super) fn write(&self, id: WriteId) -> &Write {
+        &self.records[id].write
+    }
+
+    /// Adds a change, if a document has made events since it had the version `seen`.
+    pub(super) fn add_change(
+        &mut self,
+        session: usize,
+        kind: Kind,
+        target: Option<Path>,
+        seen: &VersionVector,
+        doc: &Doc,
+    ) -> Option<ChangeId> {
+        let replica = doc.store().replica();
+        let counters = seen.get(replica) + 1..=doc.context().get(replica);
+        (!counters.is_empty()).then_some(())?;
+        let id = self.push_change(session, kind, replica, counters);
+        (self.changes[id].seen, self.changes[id].target) = (seen.clone(), target);
+        Some(id)
+    }
+
+    pub(super) fn remove(&mut self, write: WriteId, change: ChangeId) {
+        self.records[write].removed_by.push(change);
+        self.changes[change].removed.push(write);
+    }
+
+    /// Identifies everything that a document holds. New writes must be from its `own` change.
+    pub(super) fn read(&mut self, doc: &Doc, own: Option<ChangeId>) -> Verdict<View> {
+        let mut ids = Vec::new();
+        for live in doc.store().iter() {
+            ids.push(self.identify((live.dot, live.at, live.path, live.payload), own)?);
+        }
+        for stored in doc.stored_characters() {
+            let bytes = &mut [0; 4];
+            let payload = stored.character.encode_utf8(bytes).as_bytes();
+            ids.push(self.identify(
+                (stored.dot, Micros::ZERO, stored.text.as_ref(), payload),
+                own,
+            )?);
+        }
+        let (version, mut held) = (doc.context().clone(), vec![false; self.records.len()]);
+        self.pruned.join(doc.store().floor());
+        for id in ids {
+            held[id] = true;
+        }
+        let has = |change: &Change| {
+            (
+                version.contains(change.first()),
+                version.contains(change.last()),
+            )
+        };
+        Ok(View {
+            changes: self.changes.iter().map(has).collect(),
+            floor: doc.store().floor().clone(),
+            version,
+            held,
+        })
+    }
+
+    /// A write, its copies and the other writes with its dot, each with what a view has of it.
+    pub(super) fn describe(&self, view: &View, id: WriteId) -> String {
+        let state = |&other: &WriteId| {
+            let Record {
+                write,
+                change,
+                removed_by,
+                rivals,
+                ..
+            } = &self.records[other];
+            let state = match (view.holds(other), view.version.contains(write.dot)) {
+                (true, _) => "held",
+                (false, true) => "absent",
+                (false, false) => "unseen",
+            };
+            let (arrived, others): (Vec<ChangeId>, Vec<ChangeId>) =
+                removed_by.iter().partition(|&&it| view.has_part_of(it));
+            let (dot, content) = (write.dot, write.content);
+            format!(
+                "\n    {dot} {content:?} of change {change} is {state}; removed by {arrived:?}, not yet by {others:?}; rivals {rivals:?}"
+            )
+        };
+        let same_dot = self.by_dot[&self.write(id).dot]
+            .iter()
+            .filter(|&&other| other != id);
+        let related = self.copies[self.records[id].original]
+            .iter()
+            .rev()
+            .take(6)
+            .chain(same_dot);
+        format!(
+            "{:?}{}",
+            self.write(id),
+            related.map(state).collect::<String>()
+        )
+    }
+
+    pub(super) fn story(&self) -> String {
+        let mut story = String::new();
+        for (id, change) in self.changes.iter().enumerate() {
+            let Change {
+                kind,
+                session,
+                replica,
+                counters,
+                seen,
+                ..
+            } = change;
+            let _ = writeln!(
+                story,
+                "{id}: {kind:?} by session {session} as {replica} {counters:?} after {seen}"
+            );
+            for (sign, writes) in [('-', &change.removed), ('+', &change.added)] {
+                for &write in writes.iter().take(20) {
+                    let _ = writeln!(story, "    {sign} {:?}", self.write(write));
+                }
+            }
+        }
+        story
+    }
+
+    fn identify(
+        &mut self,
+        (dot, time, path, payload): (Dot, Micros, PathRef<'_>, &[u8]),
+        own: Option<ChangeId>,
+    ) -> Verdict<WriteId> {
+        let is_same = |&&id: &&WriteId| {
+            let write = self.write(id);
+            write.time == time && write.path.as_ref() == path && write.payload == payload
+        };
+        if let Some(&id) = self
+            .by_dot
+            .get(&dot)
+            .and_then(|ids| ids.iter().find(is_same))
+        {
+            return Ok(id);
+        }
+        let unknown = || Violation {
+            property: Property::Merge,
+            details: format!("nobody wrote {dot} at {}: {payload:.40?}", path.to_path()),
+        };
+        let write = Write::parse((dot, time, path.to_path(), payload), &mut self.entries)
+            .ok_or_else(unknown)?;
+        let own = own.filter(|&own| self.changes[own].has(dot));
+        let change = own
+            .or_else(|| self.unobserved_author(&write))
+            .ok_or_else(unknown)?;
+        Ok(self.push_write(write, change))
+    }
+
+    /// The change of a write that the oracle could not see at its author.
+    fn unobserved_author(&mut self, write: &Write) -> Option<ChangeId> {
+        let is_copy = write.is_sum()
+            || self
+                .originals
+                .contains_key(&(write.path.clone(), write.payload.clone()));
+        is_copy.then_some(())?;
+        match self.changes.iter().position(|change| change.has(write.dot)) {
+            // One call made it, sent it, and removed it again.
+            Some(id) => {
+                matches!(self.changes[id].kind, Kind::Repair | Kind::Reconciliation).then_some(id)
+            }
+            // Compacting records reconciles in a document of its own.
+            None => self.has_reuse.then(|| {
+                let Dot { replica, counter } = write.dot;
+                self.push_change(0, Kind::Reconciliation, replica, counter..=counter)
+            }),
+        }
+    }
+
+    fn push_change(
+        &mut self,
+        session: usize,
+        kind: Kind,
+        replica: ReplicaId,
+        counters: RangeInclusive<u64>,
+    ) -> ChangeId {
+        let (id, mut is_contested) = (self.changes.len(), false);
+        for other in self
+            .changes
+            .iter_mut()
+            .filter(|other| other.replica == replica)
+        {
+            if other.counters.start() <= counters.end() && counters.start() <= other.counters.end()
+            {
+                (other.is_contested, is_contested, self.has_reuse) = (true, true, true);
+                for &write in &other.added {
+                    if counters.contains(&self.records[write].write.dot.counter) {
+                        self.records[write].rivals.push(id);
+                    }
+                }
+            }
+        }
+        self.changes.push(Change {
+            kind,
+            session,
+            replica,
+            counters,
+            seen: VersionVector::new(),
+            target: None,
+            added: Vec::new(),
+            removed: Vec::new(),
+            amount: 0,
+            is_contested,
+            is_renamed: false,
+            saved_in: 0,
+            is_lost_in_failover: false,
+        });
+        id
+    }
+
+    fn push_write(&mut self, write: Write, change: ChangeId) -> WriteId {
+        let id = self.records.len();
+        let original = *self
+            .originals
+            .entry((write.path.clone(), write.payload.clone()))
+            .or_insert(self.copies.len());
+        self.copies.resize(self.originals.len(), Vec::new());
+        self.copies[original].push(id);
+        self.by_dot.entry(write.dot).or_default().push(id);
+        if let Some(entry) = write.entry {
+            self.by_entry.entry(entry).or_default().push(id);
+        }
+        let mut rivals = Vec::new();
+        if self.changes[change].is_contested {
+            rivals.extend(
+                (0..self.changes.len())
+                    .filter(|&other| other != change && self.changes[other].has(write.dot)),
+            );
+        }
+        self.changes[change].added.push(id);
+        self.records.push(Record {
+            write,
+            change,
+            removed_by: Vec::new(),
+            perhaps_removed_by: Vec::new(),
+            rivals,
+            original,
+            has_lost_tombstone: false,
+        });
+        id
+    }
+}

@@ -1,0 +1,197 @@
+//! What a replica must hold, given its version: the rules of `docs/guides/conflicts.md`.
+
+use quorate::crdt::ReplicaId;
+
+use super::ledger::{Change, ChangeId, Kind, Ledger, View, WriteId};
+use super::write::EntryId;
+use super::{Property, Verdict};
+
+impl Ledger {
+    /// A document holds a write exactly if its version has the write and no change that removed it.
+    pub(super) fn check_held(&self, view: &View) -> Verdict {
+        for (id, record) in self.records.iter().enumerate() {
+            if view.holds(id) {
+                let removes =
+                    |&&change: &&ChangeId| view.has_change(change) && self.is_certain(change);
+                let removal = record.removed_by.iter().find(removes);
+                Property::Merge.require(removal.is_none() || !record.rivals.is_empty(), || {
+                    format!("a removed write is held: {}", self.describe(view, id))
+                })?;
+            } else {
+                Property::Merge.require(!self.is_missing(view, id), || {
+                    format!("a write is missing: {}", self.describe(view, id))
+                })?;
+            }
+        }
+        Ok(())
+    }
+
+    /// No write is hidden in a container that has to come back. A replica whose ID is in dispute cannot repair.
+    pub(super) fn check_repaired(&self, view: &View, session: usize, own: ReplicaId) -> Verdict {
+        if self
+            .changes
+            .iter()
+            .any(|change| self.reuses_ids && change.replica == own && change.session != session)
+        {
+            return Ok(());
+        }
+        let hidden = view.writes().find(|&id| self.must_return(view, id));
+        Property::Conflicts.require(hidden.is_none(), || {
+            format!(
+                "the container of {:?} has not come back",
+                hidden.map(|id| self.write(id))
+            )
+        })
+    }
+
+    /// Whether a write is absent without a reason.
+    pub(super) fn is_missing(&self, view: &View, id: WriteId) -> bool {
+        let record = &self.records[id];
+        let is_explained = || {
+            self.is_removed(view, id)
+                || record
+                    .rivals
+                    .iter()
+                    .any(|&rival| self.has_won(view, id, rival))
+        };
+        !view.holds(id) && view.version.contains(record.write.dot) && !is_explained()
+    }
+
+    pub(super) fn is_removed(&self, view: &View, id: WriteId) -> bool {
+        let record = &self.records[id];
+        let mut removals = record.removed_by.iter().chain(&record.perhaps_removed_by);
+        record.has_lost_tombstone || removals.any(|&change| view.has_part_of(change))
+    }
+
+    /// Whether a document can have taken a rival's event in place of the write with the same dot.
+    pub(super) fn has_won(&self, view: &View, id: WriteId, rival: ChangeId) -> bool {
+        match self.rival_write(id, rival) {
+            Some(other) => view.holds(other) || self.is_removed(view, other),
+            // The rival's event is a tombstone.
+            None => {
+                let removed = &self.changes[rival].removed;
+                removed.is_empty()
+                    || self.may_lack_tombstones(rival)
+                    || !removed.iter().all(|&write| view.holds(write))
+            }
+        }
+    }
+
+    pub(super) fn rival_write(&self, id: WriteId, rival: ChangeId) -> Option<WriteId> {
+        let same_dot = &self.by_dot[&self.write(id).dot];
+        same_dot
+            .iter()
+            .copied()
+            .find(|&other| self.records[other].change == rival)
+    }
+
+    /// The value of an entry: of the writes that a document holds, the one with the latest time.
+    pub(super) fn winner(&self, view: &View, entry: EntryId) -> Option<WriteId> {
+        let held = self.writes_at(entry).filter(|&id| view.holds(id));
+        held.max_by_key(|&id| {
+            (
+                self.write(id).time,
+                self.write(id).dot.replica,
+                &self.write(id).payload,
+            )
+        })
+    }
+
+    /// The outermost entry around a write that does not hold its container, and the value that it holds instead.
+    pub(super) fn obstacle(&self, view: &View, id: WriteId) -> Option<(EntryId, Option<WriteId>)> {
+        self.write(id).enclosing.iter().find_map(|&(entry, shape)| {
+            let winner = self.winner(view, entry);
+            let fits = |winner| {
+                shape.is_none_or(|shape| {
+                    self.write(winner).content == super::write::Content::Container(shape)
+                })
+            };
+            (!winner.is_some_and(fits)).then_some((entry, winner))
+        })
+    }
+
+    pub(super) fn is_visible(&self, view: &View, id: WriteId) -> bool {
+        let wins = |entry| self.winner(view, entry) == Some(id);
+        view.holds(id) && self.write(id).entry.is_none_or(wins) && self.obstacle(view, id).is_none()
+    }
+
+    /// Whether a write lies in a missing container that only undo removed, while the tombstone of that undo is kept.
+    pub(super) fn must_return(&self, view: &View, id: WriteId) -> bool {
+        let Some((entry, None)) = self.obstacle(view, id) else {
+            return false;
+        };
+        // A move does not save an item.
+        if self.write(id).enclosing.last() == Some(&(entry, None)) {
+            return false;
+        }
+        let (seen, mut is_undone) = (&self.changes[self.records[id].change].seen, false);
+        for value in self
+            .writes_at(entry)
+            .filter(|&value| view.version.contains(self.write(value).dot))
+        {
+            let record = &self.records[value];
+            if !record.rivals.is_empty() || record.has_lost_tombstone {
+                return false;
+            }
+            for &change in record
+                .removed_by
+                .iter()
+                .filter(|&&change| view.has_part_of(change))
+            {
+                if seen.contains(self.changes[change].last()) {
+                    continue;
+                }
+                if !record.write.is_container() || !self.is_standing_undo(view, change, value) {
+                    return false;
+                }
+                is_undone = true;
+            }
+        }
+        is_undone
+    }
+
+    pub(super) fn writes_at(&self, entry: EntryId) -> impl Iterator<Item = WriteId> {
+        self.by_entry.get(&entry).into_iter().flatten().copied()
+    }
+
+    /// Whether a change is an undo that removed a container and left its entry empty, and its tombstone still counts.
+    fn is_standing_undo(&self, view: &View, id: ChangeId, container: WriteId) -> bool {
+        let (undo, container) = (&self.changes[id], self.write(container));
+        let deletes_around = |(other, later): (ChangeId, &Change)| {
+            let is_around = later
+                .target
+                .as_ref()
+                .is_some_and(|target| container.path.is_under(target));
+            other > id
+                && later.replica == undo.replica
+                && view.has_part_of(other)
+                && is_around
+                && !later.removed.is_empty()
+        };
+        undo.kind == Kind::Undo
+            && self.is_certain(id)
+            && !view.floor.contains(undo.first())
+            && undo
+                .added
+                .iter()
+                .all(|&added| self.write(added).entry != container.entry)
+            && !self.changes.iter().enumerate().any(deletes_around)
+    }
+
+    /// Under a reused ID, a store cannot tell what pruned tombstones have removed, so deleted data can come back.
+    fn may_lack_tombstones(&self, id: ChangeId) -> bool {
+        self.has_reuse && self.pruned.contains(self.changes[id].first())
+    }
+
+    /// Whether every version with the dots of a change has the change itself, with all its tombstones.
+    fn is_certain(&self, id: ChangeId) -> bool {
+        let change = &self.changes[id];
+        let keeps_its_dot = |&write: &WriteId| {
+            let record = &self.records[write];
+            record.rivals.is_empty() && !self.changes[record.change].is_renamed
+        };
+        !change.is_contested
+            && !self.may_lack_tombstones(id)
+            && change.removed.iter().all(keeps_its_dot)
+    }
+}

@@ -1,0 +1,142 @@
+//! One stored value, read from its event as `docs/reference/formats/documents.md` describes it.
+
+use std::collections::BTreeMap;
+use std::fmt;
+
+use quorate::Micros;
+use quorate::crdt::{Dot, Path};
+
+/// What makes a value, an element or a character unique in a run. A character's token is its code point.
+pub(in super::super) type Token = u32;
+
+/// The token of the value `#0`.
+pub(in super::super) const FIRST_VALUE: Token = 1 << 21;
+
+/// The number of a map key or a list item, by its path.
+pub(super) type EntryId = usize;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Content {
+    /// A plain value, an element of a set, or a character.
+    Token(Token),
+    /// With the letter of its shape.
+    Container(u8),
+    /// Where an item was moved to.
+    Position,
+    Flag,
+    /// What one replica has added to a counter.
+    Sum(i64),
+}
+
+/// An event that holds something, or a character.
+pub(super) struct Write {
+    pub(super) dot: Dot,
+    pub(super) time: Micros,
+    pub(super) path: Path,
+    pub(super) payload: Vec<u8>,
+    pub(super) content: Content,
+    /// The key or item whose value it is.
+    pub(super) entry: Option<EntryId>,
+    /// The entries around it, from the outermost, each with the container that it must hold. `None` is any value.
+    pub(super) enclosing: Vec<(EntryId, Option<u8>)>,
+}
+
+impl Write {
+    /// Returns `None` if no user of the simulation writes such an event.
+    pub(super) fn parse(
+        (dot, time, path, payload): (Dot, Micros, Path, &[u8]),
+        entries: &mut BTreeMap<Path, EntryId>,
+    ) -> Option<Self> {
+        let segments: Vec<Vec<u8>> = path.segments().map(Vec::from).collect();
+        let mut entry_at = |depth: usize| {
+            let next = entries.len();
+            *entries.entry(Path::of(&segments[..depth])).or_insert(next)
+        };
+        let mut enclosing = Vec::new();
+        for depth in (3..segments.len()).step_by(2) {
+            let shape = match (
+                &segments[depth][..],
+                segments.get(depth + 1).and_then(|key| key.first()),
+            ) {
+                (b"R" | b"C", _) => break,
+                (b"M", Some(0xfd)) => None,
+                (b"M", Some(0xfe)) => Some(b'C'),
+                (b"M", Some(0xff)) => Some(b'L'),
+                (kind, _) => Some(*kind.last()?),
+            };
+            enclosing.push((entry_at(depth), shape));
+        }
+        let [.., key, kind] = &segments[..] else {
+            return None;
+        };
+        let mut entry = None;
+        let content = match (&key[..], &kind[..], payload) {
+            (b"S", element, []) => Content::Token(token_in(element)?),
+            (_, [0xfc, b'T'], _) => {
+                Content::Token(str::from_utf8(payload).ok()?.chars().next()?.into())
+            }
+            (_, b"F", []) => Content::Flag,
+            (_, b"C", _) => Content::Sum(i64::from_le_bytes(payload.try_into().ok()?)),
+            ([0xfd], b"R", _) => Content::Position,
+            (_, b"R", [0, 0, value @ ..]) => {
+                entry = Some(entry_at(segments.len() - 1));
+                match value {
+                    [1, shape] => Content::Container(*shape),
+                    _ => Content::Token(token_in(value)?),
+                }
+            }
+            _ => return None,
+        };
+        let payload = payload.into();
+        Some(Self {
+            dot,
+            time,
+            path,
+            payload,
+            content,
+            entry,
+            enclosing,
+        })
+    }
+
+    pub(super) fn token(&self) -> Option<Token> {
+        match self.content {
+            Content::Token(token) => Some(token),
+            _ => None,
+        }
+    }
+
+    pub(super) fn is_sum(&self) -> bool {
+        matches!(self.content, Content::Sum(_))
+    }
+
+    pub(super) fn is_container(&self) -> bool {
+        matches!(self.content, Content::Container(_))
+    }
+}
+
+impl fmt::Debug for Write {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(
+            f,
+            "{} {:?} at {}, time {}",
+            self.dot, self.content, self.path, self.time.0
+        )
+    }
+}
+
+/// The token of a value that has `#` and a number in it.
+pub(super) fn token_in(value: &[u8]) -> Option<Token> {
+    let digits = &value[value.iter().position(|&byte| byte == b'#')? + 1..];
+    let length = digits
+        .iter()
+        .take_while(|byte| byte.is_ascii_digit())
+        .count();
+    Some(
+        FIRST_VALUE
+            + str::from_utf8(&digits[..length])
+                .ok()?
+                .parse::<Token>()
+                .ok()?,
+    )
+}

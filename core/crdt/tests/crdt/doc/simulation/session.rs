@@ -1,0 +1,276 @@
+//! A document under observation: the oracle sees it after every call.
+
+use std::collections::BTreeMap;
+
+use quorate::crdt::Replicated;
+use quorate::crdt::doc::{Doc, DocRule, Place, Preview};
+use quorate::crdt::sync::{Event, HistoryId, HistoryOptions, LinkId, Origin, SyncError, SyncedDoc};
+use quorate::{Micros, Random};
+use serde_json::{Value, json};
+
+use super::super::text::edited;
+use super::bulk::{self, Bulk};
+use super::mirror;
+use super::network::{ALL, CHUNK, LAST_CHUNK};
+use super::oracle::{Call, Oracle, Property, Verdict, Witness};
+use super::users::Users;
+
+pub(super) struct Session {
+    pub(super) doc: SyncedDoc,
+    pub(super) witness: Witness,
+    pub(super) is_in_step: bool,
+    history: Option<HistoryId>,
+    /// What an application and its editors would show that follow the change events, if it has subscribed.
+    copy: Option<Value>,
+    editors: BTreeMap<Place, String>,
+    /// The kind of the message that is arriving in chunks, by link.
+    chunked: BTreeMap<LinkId, u8>,
+    /// Whether the document has changed since its contents were checked.
+    is_unchecked: bool,
+    random: Random,
+}
+
+impl Session {
+    pub(super) fn new(
+        oracle: &mut Oracle,
+        seed: u64,
+        mutant: Option<DocRule>,
+        prunes: bool,
+    ) -> Self {
+        let (mut doc, mut random) = (SyncedDoc::new(seed), Random::new(!seed));
+        #[cfg(feature = "mutants")]
+        if let Some(rule) = mutant {
+            doc.transact(Micros::ZERO, Origin::NONE, |doc| doc.break_rule(rule));
+        }
+        assert!(mutant.is_none() || cfg!(feature = "mutants"));
+        if prunes {
+            doc.keep_tombstones(random.index(8));
+        }
+        Self {
+            doc,
+            witness: oracle.new_witness(),
+            is_in_step: false,
+            history: None,
+            copy: None,
+            editors: BTreeMap::new(),
+            chunked: BTreeMap::new(),
+            is_unchecked: false,
+            random,
+        }
+    }
+
+    /// Subscribes to all events and keeps an undo history, as an application with a user does.
+    pub(super) fn watch(&mut self, has_updates: bool) {
+        self.doc.subscribe(has_updates, true);
+        self.doc.subscribe_text(true);
+        self.copy = Some(json!({}));
+        let mut options = HistoryOptions::default();
+        options.group_within = Micros::from_millis([0, 500][self.random.index(2)]);
+        options.depth = [3, 200, 200][self.random.index(3)];
+        self.history = Some(self.doc.keep_history(options));
+    }
+
+    pub(super) fn observe(&mut self, oracle: &mut Oracle, call: Call<'_>) -> Verdict {
+        self.is_unchecked |= oracle.observe(&mut self.witness, self.doc.doc(), call)?;
+        Ok(())
+    }
+
+    fn begin(&mut self, oracle: &mut Oracle) -> Verdict {
+        self.is_in_step = true;
+        self.doc.begin();
+        self.observe(oracle, Call::Other)
+    }
+
+    /// Makes an edit, and leaves the step open.
+    pub(super) fn edit(&mut self, oracle: &mut Oracle, users: &mut Users, now: Micros) -> Verdict {
+        self.begin(oracle)?;
+        let edit = users.edit(self.doc.begin(), now);
+        self.observe(oracle, Call::Edit(&edit))
+    }
+
+    pub(super) fn commit(&mut self, oracle: &mut Oracle, now: Micros) -> Verdict {
+        self.is_in_step = false;
+        self.doc.commit(now, Origin::NONE);
+        self.observe(oracle, Call::Other)
+    }
+
+    /// Makes a bulk edit. Returns `false` if the replica ID is in dispute, so that it was refused.
+    pub(super) fn edit_in_bulk(
+        &mut self,
+        oracle: &mut Oracle,
+        users: &mut Users,
+        now: Micros,
+        bulk: Bulk,
+    ) -> Verdict<bool> {
+        let steps = match bulk {
+            Bulk::Steps => 140,
+            Bulk::Replicas => 270,
+            _ => 1,
+        };
+        for step in 1..=steps {
+            self.begin(oracle)?;
+            let Ok(edit) = users.edit_in_bulk(self.doc.begin(), now, bulk) else {
+                return self.commit(oracle, now).map(|()| false);
+            };
+            self.observe(oracle, Call::Edit(&edit))?;
+            if step == steps {
+                oracle.reached.extend(bulk::situations(self.doc.doc()));
+            }
+            self.commit(oracle, now)?;
+            if bulk == Bulk::Replicas {
+                self.doc.hand_over();
+            }
+        }
+        check_encoding(self.doc.doc(), 2, oracle)?;
+        oracle.reached.extend(match bulk {
+            Bulk::Keystrokes => Some("full run typed"),
+            Bulk::Fields => Some("more than 256 nested values"),
+            Bulk::Sums => Some("more than 2,048 sums"),
+            Bulk::Steps => Some("more than 128 queued updates"),
+            _ => None,
+        });
+        Ok(true)
+    }
+
+    pub(super) fn undo_or_redo(&mut self, oracle: &mut Oracle, now: Micros) -> Verdict {
+        let Some(history) = self.history else {
+            return Ok(());
+        };
+        let outcome = match self.random.below(20) {
+            0 => return Ok(self.doc.end_group(history)),
+            1..7 => self.doc.redo(now, history, Origin::NONE),
+            _ => self.doc.undo(now, history, Origin::NONE),
+        };
+        // It is refused while the replica ID is in dispute.
+        Property::Liveness.require(outcome.is_ok() || oracle.reuses_ids, || {
+            format!("{outcome:?}")
+        })?;
+        self.observe(oracle, Call::UndoOrRedo)
+    }
+
+    pub(super) fn receive(
+        &mut self,
+        oracle: &mut Oracle,
+        now: Micros,
+        link: LinkId,
+        message: &[u8],
+    ) -> Verdict<Result<(), SyncError>> {
+        let kind = match message[0] {
+            CHUNK => {
+                self.chunked.entry(link).or_insert(message[1]);
+                CHUNK
+            }
+            LAST_CHUNK => self.chunked.remove(&link).unwrap_or(LAST_CHUNK),
+            kind => kind,
+        };
+        let replica = self.doc.doc().store().replica();
+        let outcome = self.doc.receive(now, link, message);
+        let has_reconciled = kind == ALL && self.doc.doc().store().replica() != replica;
+        oracle.reached.extend(match kind {
+            ALL if has_reconciled => Some("reconciliation"),
+            CHUNK => Some("chunk"),
+            12..=15 => Some("stream update"),
+            _ => None,
+        });
+        self.observe(
+            oracle,
+            if has_reconciled {
+                Call::Reconcile
+            } else {
+                Call::Other
+            },
+        )?;
+        Ok(outcome)
+    }
+
+    /// Whether a message is arriving in chunks on a link.
+    pub(super) fn is_receiving(&self, link: LinkId) -> bool {
+        self.chunked.contains_key(&link)
+    }
+
+    /// Returns the next event that the copy and the editors do not consume.
+    pub(super) fn next_event(&mut self) -> Verdict<Option<Event>> {
+        loop {
+            match (self.doc.next_event(), &mut self.copy) {
+                (Some(Event::Changes { patches, .. }), Some(copy)) => {
+                    for patch in &patches {
+                        let fits = mirror::apply(copy, patch).is_some();
+                        Property::ChangeEvents.require(fits, || {
+                            format!("{:.600} in {:.600}", format!("{patch:?}"), copy.to_string())
+                        })?;
+                    }
+                }
+                (Some(Event::Text { place, ops, .. }), _) => {
+                    let text = self.editors.entry(place).or_default();
+                    *text = edited(text, &ops).unwrap_or_else(|| format!("{ops:?} in {text}"));
+                }
+                (event, _) => return Ok(event),
+            }
+        }
+    }
+
+    /// Checks what the document shows, after its events were handled. A large one is checked less often.
+    pub(super) fn check(&mut self, oracle: &mut Oracle, is_final: bool) -> Verdict {
+        let is_due =
+            std::mem::take(&mut self.is_unchecked) && self.random.index(self.doc.size()) < 3_000;
+        if !is_due && !is_final {
+            return Ok(());
+        }
+        let doc = self.doc.doc();
+        let json = doc.to_json();
+        let parsed = mirror::parse(&json);
+        oracle.check_contents(&self.witness.view, &json, &parsed)?;
+        if is_final || self.random.chance(100) {
+            check_encoding(doc, self.random.index(3), oracle)?;
+        }
+        if is_final || self.random.chance(300) {
+            self.doc.check_invariants();
+        }
+        if self.is_in_step {
+            return Ok(());
+        }
+        oracle.check_repaired(&self.witness, doc)?;
+        let Some(copy) = &self.copy else {
+            return Ok(());
+        };
+        let is_current = self
+            .editors
+            .iter()
+            .all(|(place, text)| doc.read_text(place) == *text)
+            && mirror::characters(&parsed)
+                == self
+                    .editors
+                    .values()
+                    .map(|text| text.chars().count())
+                    .sum::<usize>();
+        Property::ChangeEvents.require(is_current, || {
+            format!("{:?} for {:.600}", self.editors, json.text)
+        })?;
+        let [copy, shown] = [copy, &parsed].map(mirror::normalized);
+        Property::ChangeEvents.require(copy == shown, || {
+            format!(
+                "the copy is {:.900}, the document {:.900}",
+                copy.to_string(),
+                json.text
+            )
+        })
+    }
+}
+
+/// Checks that one of the three images loads as the same document, and previews as the same contents.
+fn check_encoding(doc: &Doc, image: usize, oracle: &mut Oracle) -> Verdict {
+    let bytes = [Doc::encode, Doc::encode_compact, Doc::encode_packed][image](doc);
+    let (reloaded, json) = (Doc::decode(&bytes).expect("its own bytes"), doc.to_json());
+    reloaded.check_invariants();
+    let preview = Preview::open(&bytes).inspect(|_| _ = oracle.reached.insert("preview"));
+    let is_same = reloaded == *doc
+        && reloaded.to_json() == json
+        && preview.is_none_or(|preview| preview.to_json() == json);
+    Property::Convergence.require(is_same, || {
+        format!(
+            "{:.600} reloads from image {image} as {:.600}",
+            json.text,
+            reloaded.to_json().text
+        )
+    })
+}
