@@ -10,6 +10,7 @@ mod cargo;
 mod check;
 mod counts;
 mod error;
+mod mutants;
 mod pack;
 mod page;
 mod process;
@@ -64,6 +65,11 @@ enum Command {
     Bench(bench::Options),
     /// Measure the build and test times of CONTRIBUTING.md, each in a fresh clone
     Times(times::Options),
+    /// Inject bugs into the code of documents, and list those that no test catches
+    Mutants(mutants::Options),
+    /// Run the tests of one mutant; `mutants` has Cargo run this
+    #[command(hide = true)]
+    RunMutant(mutants::Runner),
     /// Build the Scaling workbench; trunk runs this
     #[command(hide = true)]
     Workbench(workbench::Options),
@@ -97,6 +103,8 @@ fn run(command: &Command, workspace: &Workspace) -> Result<(), Error> {
         Command::Size => size::run(workspace),
         Command::Bench(options) => bench::run(workspace, options),
         Command::Times(options) => times::run(workspace, options),
+        Command::Mutants(options) => mutants::run(workspace, options),
+        Command::RunMutant(runner) => mutants::run_tests(runner),
         Command::Workbench(options) => workbench::run(workspace, options),
         Command::Tools(options) => tools::print_path(workspace, options),
     }

@@ -133,7 +133,10 @@ pub(crate) fn is_executable(file: &Path) -> bool {
 
 /// The version a program states as the second word of `--version`, if it runs at all.
 pub(crate) fn version_of(program: &Path) -> Option<String> {
+    // An extension of Cargo expects its own name first.
+    let subcommand = program.file_stem()?.to_str()?.strip_prefix("cargo-");
     let output = Command::new(program)
+        .args(subcommand)
         .arg("--version")
         .stdin(Stdio::null())
         .output()

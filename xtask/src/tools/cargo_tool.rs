@@ -80,6 +80,19 @@ pub(crate) fn wasm_pack() -> CargoTool {
     }
 }
 
+/// The mutation tester.
+pub(crate) fn mutants() -> CargoTool {
+    CargoTool {
+        package: "cargo-mutants",
+        version: "27.1.0".to_owned(),
+        programs: &["cargo-mutants"],
+        lock: LockFile::Published,
+        is_on_conda_forge: false,
+        optimized: &[],
+        minutes: "1.5",
+    }
+}
+
 /// The bundler and development server.
 pub(crate) fn trunk() -> CargoTool {
     CargoTool {

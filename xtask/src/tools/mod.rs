@@ -60,12 +60,17 @@ pub(crate) enum Tool {
     Python,
     /// The Postgres server, for the tests of the document server.
     Postgres,
+    /// `cargo-mutants`. Only `cargo xtask mutants` asks for it.
+    Mutants,
 }
 
 impl Tool {
     /// Whether it is built from source where it is missing.
     const fn takes_minutes(self) -> bool {
-        matches!(self, Self::WasmBindgen | Self::WasmPack | Self::Trunk)
+        matches!(
+            self,
+            Self::WasmBindgen | Self::WasmPack | Self::Trunk | Self::Mutants
+        )
     }
 }
 
@@ -179,6 +184,7 @@ impl Toolbox {
             }
             Tool::WasmPack => self.add_directory(cargo_tool::wasm_pack().ensure()),
             Tool::Trunk => self.add_directory(cargo_tool::trunk().ensure()),
+            Tool::Mutants => self.add_directory(cargo_tool::mutants().ensure()),
             Tool::Valgrind => valgrind::check(),
             Tool::Python => python::check(),
             Tool::Postgres => self.add_directory(postgres::find()),
