@@ -41,9 +41,9 @@ pub(crate) struct Options {
     /// The size of the sample. About one mutant in seven does not compile
     #[arg(long, default_value_t = 120)]
     count: usize,
-    /// Draw only from the mutants whose names match this regular expression
-    #[arg(long, value_name = "REGEX")]
-    only: Option<String>,
+    /// Draw only from the mutants whose names contain this text, such as `sync/link.rs`
+    #[arg(long, value_name = "TEXT", default_value = "")]
+    only: String,
     /// How many mutants to test at once
     #[arg(long, default_value_t = 2)]
     jobs: usize,
@@ -58,22 +58,16 @@ pub(crate) struct Runner {
 /// Tests a sample, and prints the mutants that no test caught.
 pub(crate) fn run(workspace: &Workspace, options: &Options) -> Result<(), Error> {
     let tools = Toolbox::complete(workspace, &[Tool::Mutants])?;
-    let mut list = cargo_mutants(workspace, &tools);
-    list.arg("--list")
-        .args(options.only.iter().map(|only| format!("--re={only}")));
-    let all = process::capture(&mut list)?;
-    let sample = sample(&all, options.seed, options.count);
+    let all = process::capture(cargo_mutants(workspace, &tools).arg("--list"))?;
+    let sample = sample(&all, &options.only, options.seed, options.count);
     let output = workspace.target().join(format!("mutants-{}", options.seed));
+    leave_out(all.lines().filter(|name| !sample.contains(name)), &output)?;
     let xtask = env::current_exe().map_err(Error::file(workspace.root()))?;
 
     let test = |arguments: &[&str]| {
         let mut test = cargo_mutants(workspace, &tools);
-        test.args(
-            sample
-                .iter()
-                .map(|name| format!("--re=^{}$", escaped(name))),
-        )
-        .args([
+        test.args([
+            "--iterate",
             "--features=serde,mutants",
             "--gitignore=true",
             "--caught",
@@ -110,7 +104,6 @@ pub(crate) fn run(workspace: &Workspace, options: &Options) -> Result<(), Error>
     if !read("missed").is_empty() {
         // The unit tests and the stored data need builds of their own, so only the survivors get them.
         test(&[
-            "--iterate",
             "--test-package=quorate-crdt,quorate",
             "--cargo-arg=--lib",
             "--cargo-arg=--test=stored",
@@ -168,8 +161,8 @@ fn cargo_mutants(workspace: &Workspace, tools: &Toolbox) -> Command {
 }
 
 /// The same seed draws the same lines from the same list.
-fn sample(list: &str, seed: u64, count: usize) -> Vec<&str> {
-    let mut names: Vec<&str> = list.lines().collect();
+fn sample<'a>(list: &'a str, only: &str, seed: u64, count: usize) -> Vec<&'a str> {
+    let mut names: Vec<&str> = list.lines().filter(|name| name.contains(only)).collect();
     names.sort_by_cached_key(|name| {
         let mut hasher = DefaultHasher::new();
         (seed, name).hash(&mut hasher);
@@ -179,32 +172,30 @@ fn sample(list: &str, seed: u64, count: usize) -> Vec<&str> {
     names
 }
 
-/// A regular expression that matches this text.
-fn escaped(text: &str) -> String {
-    let escape = |character: char| r"\.+*?()|[]{}^$".contains(character).then_some('\\');
-    text.chars()
-        .flat_map(|character| escape(character).into_iter().chain([character]))
-        .collect()
+/// Lists mutants as already caught, which makes `--iterate` skip them. `--re` would let all deleted fields through.
+fn leave_out<'a>(names: impl Iterator<Item = &'a str>, output: &Path) -> Result<(), Error> {
+    let lists = output.join("mutants.out");
+    let _ = fs::remove_dir_all(&lists);
+    fs::create_dir_all(&lists).map_err(Error::file(&lists))?;
+    let file = lists.join("previously_caught.txt");
+    fs::write(
+        &file,
+        names.flat_map(|name| [name, "\n"]).collect::<String>(),
+    )
+    .map_err(Error::file(&file))
 }
 
 #[cfg(test)]
 mod tests {
-    use super::{escaped, sample};
+    use super::sample;
 
     #[test]
     fn a_seed_fixes_the_sample() {
         let list = ('a'..='z')
             .flat_map(|name| [name, '\n'])
             .collect::<String>();
-        assert_eq!(sample(&list, 1, 5), sample(&list, 1, 9)[..5]);
-        assert_ne!(sample(&list, 1, 5), sample(&list, 2, 5));
-    }
-
-    #[test]
-    fn operators_in_a_name_are_escaped() {
-        assert_eq!(
-            escaped("a.rs: replace || with Ok(vec![])"),
-            r"a\.rs: replace \|\| with Ok\(vec!\[\]\)"
-        );
+        assert_eq!(sample(&list, "", 1, 5), sample(&list, "", 1, 9)[..5]);
+        assert_ne!(sample(&list, "", 1, 5), sample(&list, "", 2, 5));
+        assert_eq!(sample(&list, "q", 1, 5), ["q"]);
     }
 }
