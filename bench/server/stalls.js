@@ -50,6 +50,7 @@ const SCENARIOS = {
   "Update that adds 65,536 replicas, then 20 sync requests": {
     send: () => [...upload(crowd), ...times(20, request)],
   },
+  "Update that clears 500,000 values that the server never had": { send: () => upload(deletionOf(500_000)) },
   "Update that adds 7 million replicas": { send: () => upload(hugeCrowd) },
   "Invalid stream update of 64 MiB": { send: () => chunksOf(message(KINDS.stream, Buffer.alloc(64 << 20))) },
   "Presence of 60,000 participants": { send: () => [presence(60_000, 0)] },
@@ -62,6 +63,7 @@ const SCENARIOS = {
   "Text message of 16 MiB": { send: () => ["ä".repeat(8 << 20)] },
   "Request for a replica ID, 2,000 times": { send: () => times(2_000, ["ids", "n5·1"]) },
   "Ping, 10,000 times": { send: () => times(10_000, [null]) },
+  "Ping, 10,000 times, from 100 connections": { senders: 100, mebibytes: 0, send: () => times(10_000, [null]) },
   "Opening 50 documents at once": { senders: 50, isSpread: true, send: () => request },
   "16 MiB: upload": { mebibytes: 0, send: () => upload(large) },
   "16 MiB: opening and sync request": { mebibytes: 16, isSpread: true, send: () => request },
@@ -83,6 +85,19 @@ function updateOf(mebibytes) {
   doc.on("update", (bytes) => (update = bytes));
   doc.transact(() => {
     for (let key = 0; key < (mebibytes << 20) / 54; key++) doc.map("m").set(`${1e5 + key}`, 0);
+  });
+  doc.free();
+  return update;
+}
+
+/** @param {number} values */
+function deletionOf(values) {
+  const doc = new Doc();
+  let update = new Uint8Array();
+  doc.on("update", (bytes) => (update = bytes));
+  doc.transact(() => {
+    for (let key = 0; key < values; key++) doc.map("gone").set(`${key}`, 0);
+    doc.map("gone").clear();
   });
   doc.free();
   return update;

@@ -11,7 +11,7 @@ import { adoptRecord, deletePermanently } from "./deletion-records.js";
 import { removeDocument, settle, statusOf, writeRecords } from "./directory-deletions.js";
 import { NAME_FILE, directoryOf, exists, ifMissing, nameOf } from "./directory-names.js";
 import { withFirstContents } from "./first-contents.js";
-import { scheduleLoad } from "./scheduler.js";
+import { scheduleLoad, scheduleWrite } from "./scheduler.js";
 import { withTemporaryDoc } from "./temporary.js";
 
 /** Holds the path prefix under which clients first opened the document. */
@@ -33,7 +33,8 @@ export function directoryStorage(dir, warn) {
         await directory.close();
         throw error;
       });
-      const log = await DirectoryLog.open(doc, directory, { onError, lendsIds: true, schedule: scheduleLoad });
+      const scheduler = { scheduleLoad, scheduleWrite };
+      const log = await DirectoryLog.open(doc, directory, { onError, lendsIds: true, scheduler });
       return storeOf(directory, log, deletions);
     },
     async read(name, doc) {

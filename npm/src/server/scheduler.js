@@ -7,6 +7,8 @@ import { setImmediate } from "node:timers";
 
 /** After this long, a turn starts no further task, so that the event loop can read and write. */
 const TURN_MS = 10;
+/** A turn that has run over by this much stops reading from all connections. */
+const OVERDUE_MS = 30;
 /** How quickly used time is forgotten. */
 const HALF_LIFE_MS = 1_000;
 /** An account with less is dropped. */
@@ -29,6 +31,11 @@ export function hasTime() {
     setImmediate(nextTurn);
   }
   return now < turnEndsAt;
+}
+
+/** Whether this turn should have ended long ago. */
+export function isOverdue() {
+  return turnEndsAt !== undefined && performance.now() > turnEndsAt + OVERDUE_MS;
 }
 
 /** The tasks of one connection. They run in order, and must not throw. */
@@ -125,6 +132,21 @@ const loads = Object.assign(new TaskQueue(), { accounts: ["loading"] });
 export function scheduleLoad(bytes, load) {
   const attempt = async () => load();
   return bytes < SHORT_LOAD_BYTES ? attempt() : new Promise((resolve) => loads.run(() => resolve(attempt())));
+}
+
+/** It is charged to nobody, so it goes first in a turn: acknowledgements wait for it. */
+const writes = new TaskQueue();
+
+/**
+ * Encodes what a document has to store: at once if this turn has time left, and otherwise in the next.
+ *
+ * @template R
+ * @param {() => R} encode
+ * @returns {Promise<R>}
+ */
+export function scheduleWrite(encode) {
+  const attempt = async () => encode();
+  return hasTime() ? attempt() : new Promise((resolve) => writes.run(() => resolve(attempt())));
 }
 
 function nextTurn() {

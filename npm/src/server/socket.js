@@ -4,7 +4,7 @@
 import { once } from "node:events";
 
 import { CHUNK_BYTES } from "../sync/wire.js";
-import { TaskQueue, hasTime } from "./scheduler.js";
+import { TaskQueue, hasTime, isOverdue } from "./scheduler.js";
 
 /**
  * @typedef {object} SocketEvents
@@ -36,6 +36,9 @@ const CLOSE_MS = 1_000;
 const REASON_BYTES = 123;
 /** The parts of a frame's header (RFC 6455, section 5.2). */
 const [FINAL_BINARY, LENGTH_FOLLOWS] = [0x82, 126];
+
+/** The open sockets of this process that do not wait for their turn to read. @type {Set<Socket>} */
+const reading = new Set();
 
 export class Socket {
   tasks = new TaskQueue();
@@ -69,13 +72,14 @@ export class Socket {
     this.#socket = socket;
     this.#stream = stream;
     this.#messagesPerSecond = messagesPerSecond;
+    reading.add(this);
     stream.on("data", (/** @type {Buffer} */ bytes) => {
       this.#silentBeats = 0;
       if (!this.#isAdmitted && (this.#unadmittedBytes += bytes.length) > UNADMITTED_BYTES) socket.terminate();
       // `ws` has parsed these bytes already. No more are read until their messages have been handled.
-      if (this.#pauses.has("behind") || (this.tasks.isEmpty && hasTime())) return;
-      this.#pause("behind");
-      this.tasks.run(() => this.#resume("behind"));
+      if (!this.tasks.isEmpty || !hasTime()) this.#waitForTurn();
+      // Parsing tiny frames takes milliseconds for each connection that has sent some.
+      if (isOverdue()) for (const other of [...reading]) other.#waitForTurn();
     });
     stream.on("drain", () => {
       if (!this.#isBlocked) return;
@@ -100,6 +104,7 @@ export class Socket {
     });
     socket.on("close", () => {
       clearTimeout(this.#second);
+      reading.delete(this);
       this.tasks.run(() => this.#events?.closed());
     });
   }
@@ -198,6 +203,15 @@ export class Socket {
     this.#hasTurn = true;
     this.#events?.drained();
   };
+
+  #waitForTurn() {
+    if (!reading.delete(this)) return;
+    this.#pause("behind");
+    this.tasks.run(() => {
+      if (this.#socket.readyState !== this.#socket.CLOSED) reading.add(this);
+      this.#resume("behind");
+    });
+  }
 
   /** @param {"held" | "behind" | "too fast"} reason */
   #pause(reason) {

@@ -14,7 +14,14 @@ import { Writer } from "./writer.js";
 
 /** @typedef {import("../disk/directory.js").Directory} Directory */
 /** @typedef {import("../doc/doc.js").Doc<any>} Doc */
-/** @typedef {(bytes: number, load: () => number) => Promise<number>} Schedule Decides when a log is merged. */
+/**
+ * @typedef {object} Scheduler Decides when a log is merged, and when a write is encoded.
+ * @property {<R>(bytes: number, load: () => R) => Promise<R>} scheduleLoad
+ * @property {<R>(encode: () => R) => Promise<R>} scheduleWrite
+ */
+
+/** @type {Scheduler} */
+const AT_ONCE = { scheduleLoad: async (_, load) => load(), scheduleWrite: async (encode) => encode() };
 
 /** Collects the torn writes that were cut off the log. */
 const TORN_FILE = `${JOURNAL}.torn`;
@@ -23,6 +30,7 @@ export class DirectoryLog {
   #doc;
   #directory;
   #onError;
+  #scheduler;
   #writer;
   #backoff = new Backoff(100, 10_000);
   /** @type {"loading" | "open" | "closing"} */
@@ -39,8 +47,10 @@ export class DirectoryLog {
    * @param {Directory} directory
    * @param {Ids} ids
    * @param {(error: unknown) => void} onError
+   * @param {Scheduler} scheduler
    */
-  constructor(doc, directory, ids, onError) {
+  constructor(doc, directory, ids, onError, scheduler) {
+    this.#scheduler = scheduler;
     this.#doc = doc;
     this.#directory = directory;
     this.#onError = onError;
@@ -54,14 +64,14 @@ export class DirectoryLog {
    *
    * @param {Doc} doc
    * @param {Directory} directory
-   * @param {{ onError: (error: unknown) => void, lendsIds: boolean, schedule?: Schedule }} options
+   * @param {{ onError: (error: unknown) => void, lendsIds: boolean, scheduler?: Scheduler }} options
    */
-  static async open(doc, directory, { onError, lendsIds, schedule = async (_, load) => load() }) {
+  static async open(doc, directory, { onError, lendsIds, scheduler = AT_ONCE }) {
     let log;
     try {
       const bytes = (await directory.readJournal()) ?? new Uint8Array();
-      log = new DirectoryLog(doc, directory, await Ids.open(directory), onError);
-      await log.#load(bytes, schedule);
+      log = new DirectoryLog(doc, directory, await Ids.open(directory), onError, scheduler);
+      await log.#load(bytes);
       const last = lendsIds ? undefined : await log.ids.take();
       if (last && !doc.takeOver(last)) await log.ids.give(last);
     } catch (error) {
@@ -94,12 +104,10 @@ export class DirectoryLog {
     await (this.#closed ??= this.#close());
   }
 
-  /**
-   * @param {Uint8Array} bytes
-   * @param {Schedule} schedule
-   */
-  async #load(bytes, schedule) {
-    const intact = await schedule(bytes.length, () => loadJournal(this.#writer, this.#directory.path, bytes));
+  /** @param {Uint8Array} bytes */
+  async #load(bytes) {
+    const load = () => loadJournal(this.#writer, this.#directory.path, bytes);
+    const intact = await this.#scheduler.scheduleLoad(bytes.length, load);
     const torn = bytes.subarray(intact);
     if (torn.some((byte) => byte !== 0)) {
       const earlier = (await this.#directory.read(TORN_FILE)) ?? new Uint8Array();
@@ -127,9 +135,12 @@ export class DirectoryLog {
   async #writeNext() {
     const directory = this.#directory;
     try {
-      const write = this.#writer.next();
+      const write = await this.#scheduler.scheduleWrite(() => {
+        const next = this.#writer.next();
+        if (next) this.#isBehind = false;
+        return next;
+      });
       if (!write) return undefined;
-      this.#isBehind = false;
       await (write.replaces ? directory.replaceJournal(write.bytes) : directory.appendJournal(write.bytes));
     } catch (cause) {
       const what = `cannot write ${join(directory.path, JOURNAL)} (${messageOf(cause)})`;

@@ -17,10 +17,10 @@ const TEXT_EXPANSION: usize = 64;
 
 /// The metadata that any update may have, on top of three times the document's size. See [`has_more_metadata`].
 const METADATA_BYTES: u64 = 16 << 20;
-/// What a tombstone or a replica ID counts for, and a dot. A client cannot shed the dots in its newest tombstones, so
-/// they count for less than they cost.
+/// What a tombstone or a replica ID counts for, and a dot. Half a million dots fit, which take a quarter of a
+/// second to merge.
 const ENTRY: u64 = 128;
-const DOT: u64 = 4;
+const DOT: u64 = 32;
 /// An update that adds more replica IDs than this answers for the known ones too, so that a burst cannot pile them up.
 const FEW_REPLICAS: usize = 64;
 /// A path of this length takes no longer to compare than a dot takes to find.
@@ -271,7 +271,7 @@ fn has_more_metadata(news: &News, store: &Store, allowed: u64) -> bool {
     let mut weight = (replicas + records.len()) as u64 * ENTRY;
     for event in live {
         if event.is_text() || seen.contains(event.dot) {
-            weight += 8 * DOT + event.path.as_bytes().len() as u64;
+            weight += DOT + event.path.as_bytes().len() as u64;
         }
     }
     for record in records {

@@ -4,7 +4,7 @@ import { sessionOf } from "../../doc/session.js";
 import { QuorateError } from "../../error.js";
 import { Backoff } from "../../sync/backoff.js";
 import { causedBy, handled, messageOf } from "../../sync/failures.js";
-import { scheduleLoad } from "../scheduler.js";
+import { scheduleLoad, scheduleWrite } from "../scheduler.js";
 
 /** @typedef {{ isDone: () => boolean, resolve: () => void, reject: (error: unknown) => void }} Waiter */
 
@@ -118,7 +118,7 @@ export class PostgresLog {
 
   async #run() {
     while (!this.#hasEnded()) {
-      const request = this.#nextRequest();
+      const request = await scheduleWrite(() => (this.#hasEnded() ? undefined : this.#nextRequest()));
       if (!request) return;
       const start = performance.now();
       try {

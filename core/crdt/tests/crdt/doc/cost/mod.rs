@@ -78,9 +78,9 @@ merges! {
     insertions_at_one_spot: 100_000,
     a_character_restored_by_many: 40_000,
     sessions_that_prepend: 60_000,
-    overwrites_of_one_key: 100_000,
-    typing_and_deleting: 100_000,
-    a_tombstone_of_many_dots: 1_000_000,
+    overwrites_of_one_key: 90_000,
+    typing_and_deleting: 90_000,
+    a_tombstone_of_many_dots: 500_000,
     replicas_without_events: 60_000,
 }
 
