@@ -233,3 +233,12 @@ test("the laboratory loads the workbench only when traffic or a manifest is drop
   await bench.settled("week.csv");
   await expect(bench.verdict).toContainText("your policy “checkout”");
 });
+
+base("a workbench that is still building says so, and opens when it is ready", async ({ page }) => {
+  const path = fileURLToPath(new URL("../../workbench/building.js", import.meta.url));
+  await page.route("**/quorate-workbench.js", (route) => route.fulfill({ path }));
+  await page.goto("/workbench.html");
+  await expect(page.getByText("The workbench is still building")).toBeVisible();
+  await page.unrouteAll();
+  await new Workbench(page).settled("flash-sale.csv");
+});
