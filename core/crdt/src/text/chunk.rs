@@ -220,3 +220,147 @@ impl Chunk {
             .sum()
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::text::position::tests::position;
+    use crate::text::run::tests::typed;
+    use crate::text::spans::tests::span;
+
+    fn filter(spans: &[Span]) -> Filter {
+        let mut filter = Filter::default();
+        for &span in spans {
+            filter.add(span);
+        }
+        filter
+    }
+
+    fn lengths(chunk: &Chunk) -> Vec<u8> {
+        chunk.runs.iter().map(|run| run.chars).collect()
+    }
+
+    #[test]
+    fn a_filter_tells_256_blocks_of_256_dots_apart() {
+        for (first, last) in [
+            (1, 255),
+            (255, 256),
+            (256, 511),
+            (256, 512),
+            (256, 65_535),
+            (256, 65_536),
+            (1, 1 << 58),
+        ] {
+            let own = filter(&[span(1, first, last)]);
+            for block in 0..256 {
+                let blocks = first / 256..=last / 256;
+                let expected = blocks.contains(&block) || blocks.contains(&(block + 256));
+                for counter in [256 * block, 256 * block + 255] {
+                    let meets = own.meets(&filter(&[span(1, counter, counter)]));
+                    assert_eq!(meets, expected, "{counter} and {first}..={last}");
+                }
+            }
+        }
+    }
+
+    #[test]
+    fn a_filter_tells_256_nodes_and_256_incarnations_apart() {
+        let (mut nodes, mut incarnations) = (Filter::default(), Filter::default());
+        for number in 0..256 {
+            let mut own = span(1, 1, 1);
+            own.replica.incarnation = number;
+            incarnations.add(own);
+            nodes.add(span(number, 1, 1));
+        }
+        assert_eq!([nodes.0, incarnations.0], [[u64::MAX; 4]; 2]);
+    }
+
+    #[test]
+    fn filters_meet_if_any_word_shares_a_bit() {
+        let words = |bits: u64| Filter([0, 1, 2, 3].map(|word| (bits >> word) & 1));
+        for one in 0..16 {
+            for other in 0..16 {
+                assert_eq!(words(one).meets(&words(other)), one & other != 0);
+            }
+        }
+    }
+
+    #[test]
+    fn a_query_summarizes_up_to_16_spans_for_each_chunk_and_finds_the_same() {
+        let Piece { run, text } = typed(&[(1, 1)], &"x".repeat(100));
+        let mut chunk = Chunk::default();
+        chunk.push(run, &text);
+        for (count, chunks, bounds) in [
+            (16, 1, (2, 32)),
+            (17, 1, (0, u64::MAX)),
+            (32, 2, (2, 64)),
+            (33, 2, (0, u64::MAX)),
+        ] {
+            let even: Vec<Span> = (1..=count)
+                .map(|half| span(1, 2 * half, 2 * half))
+                .collect();
+            let (spans, mut found) = (Spans::new(&even), Vec::new());
+            let query = Query::new(&spans, chunks);
+            assert_eq!((query.lowest, query.highest), bounds);
+            chunk.select(&query, &mut found);
+            assert!(found.iter().map(|piece| piece.run.span()).eq(even));
+        }
+    }
+
+    #[test]
+    fn every_dot_of_a_full_run_is_found_in_either_direction() {
+        let dots = 400..=654;
+        for step in [(1, 400), (-1, -654)] {
+            let Piece { run, text } = typed(&[step], &"x".repeat(255));
+            let mut chunk = Chunk::default();
+            chunk.push(run, &text);
+            for counter in 1..1_000 {
+                let (wanted, mut found) = (span(1, counter, counter), Vec::new());
+                chunk.select(&Query::new(&Spans::new(&[wanted]), 1), &mut found);
+                let found = found.iter().map(|piece| piece.run.span());
+                assert!(
+                    found.eq(dots.contains(&counter).then_some(wanted)),
+                    "{counter}"
+                );
+            }
+        }
+    }
+
+    #[test]
+    fn only_a_position_in_the_same_copy_of_a_group_is_found_without_comparing() {
+        let Piece { run, text } = typed(&[(1, 5)], "abc");
+        let mut chunk = Chunk::default();
+        chunk.push(run.clone(), &text);
+        let found = [4, 5, 6, 7, 8, 261].map(|rank| chunk.find_copy(At { rank, ..run.at(0) }));
+        assert_eq!(
+            found,
+            [None, Some((0, 0)), Some((0, 1)), Some((0, 2)), None, None]
+        );
+        assert_eq!(chunk.find_copy(position(&[(1, 5)]).at()), None);
+    }
+
+    #[test]
+    fn runs_are_joined_wherever_they_come_to_continue_each_other() {
+        let mut chunk = Chunk::default();
+        for (index, rank, text, expected) in [
+            (0, 9, "i", &[1][..]),
+            (0, 7, "gh", &[3]),
+            (0, 1, "a", &[1, 3]),
+            (1, 2, "b", &[2, 3]),
+            (1, 5, "ef", &[2, 5]),
+        ] {
+            let Piece { run, text } = typed(&[(1, rank)], text);
+            chunk.insert(index, run, &text);
+            assert_eq!(lengths(&chunk), expected);
+        }
+        for (offset, expected) in [(0, &[2, 5][..]), (5, &[2, 5]), (3, &[2, 3, 2])] {
+            chunk.split(1, offset);
+            assert_eq!(lengths(&chunk), expected);
+        }
+        let Piece { run, text } = typed(&[(1, 7), (2, 1)], "-");
+        chunk.insert(2, run, &text);
+        assert_eq!(chunk.text, b"abefg-hi");
+        assert_eq!(chunk.remove(2).text, b"-");
+        assert_eq!(lengths(&chunk), [2, 5]);
+    }
+}

@@ -200,3 +200,106 @@ impl Deletion {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::text::run::tests::dot;
+    use crate::text::spans::tests::span;
+
+    fn text(name: &str) -> Path {
+        Path::of([name.as_bytes(), &SEGMENT])
+    }
+
+    fn deletion(name: &str, first: u64, last: u64) -> Deletion {
+        Deletion {
+            path: text(name),
+            spans: Spans::new(&[span(1, first, last)]),
+        }
+    }
+
+    #[test]
+    fn a_text_event_has_the_path_of_a_text_a_payload_and_no_time() {
+        for (path, payload, at, expected) in [
+            (text("a"), &b"x"[..], 0, true),
+            (text("a"), b"x", 1, false),
+            (text("a"), b"", 0, false),
+            (text("a").child(b"b"), b"x", 0, false),
+        ] {
+            let event = LiveEvent {
+                dot: dot(1, 1),
+                at: Micros(at),
+                path,
+                payload: payload.into(),
+            };
+            assert_eq!(
+                [event.is_text(), Live::from(&event).is_text()],
+                [expected; 2]
+            );
+        }
+    }
+
+    #[test]
+    fn a_tombstone_absorbs_only_a_part_of_itself_by_its_author_in_its_text() {
+        let later = deletion("a", 3, 6).to_record(dot(1, 11), Micros(1));
+        for (earlier, author, expected) in [
+            (deletion("a", 3, 6), 1, true),
+            (deletion("a", 4, 5), 1, true),
+            (deletion("a", 2, 5), 1, false),
+            (deletion("a", 4, 7), 1, false),
+            (deletion("b", 4, 5), 1, false),
+            (deletion("a", 4, 5), 2, false),
+        ] {
+            assert_eq!(
+                later.absorbs(&earlier.to_record(dot(author, 10), Micros(1))),
+                expected
+            );
+        }
+        let other = Record {
+            path: text("a"),
+            ..later.clone()
+        };
+        assert!(!later.absorbs(&other) && !other.absorbs(&later));
+    }
+
+    #[test]
+    fn a_malformed_length_deletes_one_dot_or_ends_at_the_first_counter() {
+        let mut record = deletion("a", 3, 6).to_record(dot(1, 11), Micros(1));
+        for (lengths, first) in [
+            (&[4][..], 3),
+            (&[], 6),
+            (&[0], 6),
+            (&[0x80], 6),
+            (&[100], 0),
+        ] {
+            record.path = text("a").child(lengths);
+            assert_eq!(*Deletion::of(&record).unwrap().spans, [span(1, first, 6)]);
+        }
+    }
+
+    #[test]
+    fn deletions_are_joined_into_one_for_each_text() {
+        let all = [("b", 1, 2), ("b", 3, 4), ("a", 5, 6), ("b", 7, 8)];
+        let (a, b) = (text("a"), text("b"));
+        for (count, expected) in [
+            (2, &[(&b, &[span(1, 1, 4)][..])][..]),
+            (
+                4,
+                &[
+                    (&a, &[span(1, 5, 6)][..]),
+                    (&b, &[span(1, 1, 4), span(1, 7, 8)][..]),
+                ][..],
+            ),
+        ] {
+            let each = all[..count]
+                .iter()
+                .map(|&(name, first, last)| deletion(name, first, last));
+            let joined = Deletion::by_text(each.collect());
+            let joined: Vec<_> = joined
+                .iter()
+                .map(|one| (&one.path, &one.spans[..]))
+                .collect();
+            assert_eq!(joined, expected);
+        }
+    }
+}

@@ -171,3 +171,66 @@ pub(crate) fn spans_of(pieces: &[Piece]) -> Spans {
 fn run_spans(pieces: &[Piece]) -> Vec<Span> {
     pieces.iter().map(|piece| piece.run.span()).collect()
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::text::position::tests::chain;
+    use crate::text::run::tests::{dot, typed};
+    use crate::text::spans::tests::span;
+
+    #[test]
+    fn deep_runs_adopt_the_stored_groups_before_they_are_compared() {
+        for depth in [SHALLOW - 1, SHALLOW, SHALLOW + 1, SHALLOW + 2] {
+            let (mut layers, mut steps) = (Layers::default(), chain(depth));
+            layers.add(Vec::from([typed(&steps, "a")]), &mut |_, _, _| {});
+            let stored = Arc::clone(layers.visible().last().unwrap().group);
+            let pieces = [100, 200].map(|rank| {
+                steps[depth - 1].1 = rank;
+                typed(&steps, "b")
+            });
+            let mut adopted = Vec::new();
+            layers.add(pieces.into(), &mut |run, _, _| {
+                adopted.push(Arc::ptr_eq(&run.group, &stored));
+            });
+            assert_eq!(adopted, [depth > SHALLOW; 2]);
+            assert!(
+                layers
+                    .visible()
+                    .iter()
+                    .all(|(run, _)| Arc::ptr_eq(&run.group, &stored))
+            );
+            assert_eq!(
+                (layers.visible().text(), layers.0.capacity()),
+                ("abb".into(), 1)
+            );
+        }
+    }
+
+    #[test]
+    fn duplicates_are_stacked_by_dot_and_move_up() {
+        let authors = |layers: &Layers| -> Vec<u64> {
+            layers
+                .spans()
+                .iter()
+                .map(|span| span.replica.node.0)
+                .collect()
+        };
+        let mut layers = Layers::default();
+        for node in [4, 2, 6, 1, 5, 3] {
+            let mut piece = typed(&[(1, 1)], "ab");
+            piece.run = piece.run.renumbered(dot(node, 1));
+            layers.add(Vec::from([piece]), &mut |_, _, _| {});
+        }
+        assert_eq!(authors(&layers), [1, 2, 3, 4, 5, 6]);
+        assert_eq!(layers.totals().size(), 6 * (2 + 2 * 48));
+        for (node, expected) in [
+            (3, &[1, 2, 4, 5, 6][..]),
+            (1, &[2, 4, 5, 6]),
+            (6, &[2, 4, 5]),
+        ] {
+            layers.kill(&Spans::new(&[span(node, 1, 2)]), &mut |_, _, _| {});
+            assert_eq!(authors(&layers), expected);
+        }
+    }
+}

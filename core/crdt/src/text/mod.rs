@@ -356,3 +356,67 @@ pub(super) fn distinct(mut paths: Vec<Path>) -> Vec<Path> {
     }
     paths
 }
+
+#[cfg(test)]
+mod tests {
+    use super::run::tests::{dot, typed};
+    use super::spans::tests::span;
+    use super::*;
+
+    fn text(name: &str) -> Path {
+        Path::of([name.as_bytes(), &SEGMENT])
+    }
+
+    /// Replicas compare these hashes, so they may change only with a new version of the protocol.
+    #[test]
+    fn the_hash_of_a_text_is_fixed_by_the_protocol() {
+        let mut restored = typed(&[(7, 3), (-9, -40)], "aé€😀");
+        let mut first = dot(0x1234_5678, 900);
+        first.replica.incarnation = 0xff;
+        restored.run = restored.run.renumbered(first);
+        let pieces = [restored, typed(&[(7, 3)], "plain")];
+        let hashes = ["a", "b", "c", "d"].map(|name| {
+            let mut texts = Texts::default();
+            texts.add(&text(name), pieces.to_vec(), &mut |_, _, _, _| {});
+            assert_eq!(texts.totals().hash, hash_of(&text(name), &pieces));
+            texts.totals().hash
+        });
+        assert_eq!(
+            hashes,
+            [
+                16_704_525_810_428_841_603,
+                9_099_353_084_587_565_431,
+                6_567_110_355_723_393_225,
+                8_776_887_821_468_480_743
+            ]
+        );
+    }
+
+    #[test]
+    fn only_texts_with_later_dots_of_a_replica_are_searched() {
+        let mut texts = Texts::default();
+        assert!(texts.is_empty() && texts.first().is_none());
+        for (name, node, counter) in [
+            ("c", 1_u8, 1),
+            ("b", 1, 2),
+            ("a", 1, 3),
+            ("a", 2, 1),
+            ("d", 3, 1),
+        ] {
+            let mut piece = typed(&[(i64::from(node), 1)], "x");
+            piece.run = piece.run.renumbered(dot(node.into(), counter));
+            texts.add(&text(name), Vec::from([piece]), &mut |_, _, _, _| {});
+        }
+        let first = texts.first().unwrap();
+        assert_eq!((first.dot, first.path.to_path()), (dot(1, 1), text("c")));
+        for (spans, expected) in [
+            (&[span(1, 4, 9)][..], &[][..]),
+            (&[span(1, 2, 2)], &["a", "b"]),
+            (&[span(1, 3, 3), span(2, 1, 1)], &["a"]),
+            (&[span(1, 1, 1), span(2, 1, 1)], &["a", "b", "c"]),
+        ] {
+            let expected: Vec<Path> = expected.iter().copied().map(text).collect();
+            assert_eq!(texts.candidates(&Spans::new(spans)), expected);
+        }
+    }
+}

@@ -242,7 +242,7 @@ pub(super) fn mix(number: u64) -> u64 {
 }
 
 #[cfg(test)]
-mod tests {
+pub(super) mod tests {
     use super::*;
     use crate::Random;
 
@@ -281,5 +281,74 @@ mod tests {
             });
             assert_eq!(one.compare(other), steps(one).cmp(&steps(other)));
         }
+    }
+
+    /// A position with groups of its own, from the lane and the rank of each step.
+    pub(crate) fn position(steps: &[(i64, i64)]) -> Position {
+        let (mut parent, mut anchor) = (None, 0);
+        for &(lane, rank) in steps {
+            (parent, anchor) = (Some(Group::new(parent, anchor, lane)), rank);
+        }
+        Position {
+            group: parent.unwrap(),
+            rank: anchor,
+        }
+    }
+
+    /// The inverse of [`position`].
+    pub(crate) fn path(at: At<'_>) -> Vec<(i64, i64)> {
+        let steps = steps(at);
+        steps
+            .chunks_exact(2)
+            .map(|step| (step[0], step[1]))
+            .collect()
+    }
+
+    /// A path in which each step has its depth as its rank.
+    pub(crate) fn chain(depth: usize) -> Vec<(i64, i64)> {
+        (1..).take(depth).map(|rank| (1, rank)).collect()
+    }
+
+    #[test]
+    fn an_ascent_of_any_length_ends_at_the_step_of_that_depth() {
+        let steps = chain(3 * NEAR);
+        for from in 1..=steps.len() {
+            let start = position(&steps[..from]);
+            for to in 1..from {
+                let (mut exact, mut jumped) = (start.at().branch(), start.at().branch());
+                exact.ascend_to(to);
+                assert_eq!(
+                    (exact.depth(), (exact.lane, exact.rank)),
+                    (to, steps[to - 1])
+                );
+                jumped.jump_towards(to);
+                assert_eq!(jumped.depth(), to + 1);
+            }
+        }
+    }
+
+    #[test]
+    fn paths_fork_below_their_last_common_step_at_any_depth() {
+        for depth in [2, NEAR - 1, NEAR, NEAR + 1, 4 * NEAR] {
+            for common in 1..depth {
+                let mut steps = chain(depth);
+                let one = position(&steps);
+                steps[common].0 = 2;
+                let other = position(&steps);
+                let (own, theirs) = one.at().fork(other.at());
+                assert_eq!((own.depth(), own.lane, theirs.lane), (common, 1, 2));
+
+                let (mut own, mut theirs) = (one.at().branch(), other.at().branch());
+                own.skip_differences(&mut theirs);
+                assert_eq!([own.depth(), theirs.depth()], [common + 1; 2]);
+            }
+        }
+    }
+
+    #[test]
+    fn a_group_prints_its_hash_and_depth_without_its_ancestors() {
+        let group = position(&chain(3)).group;
+        let expected = alloc::format!("Group({:x}, depth 3)", group.hash);
+        assert_eq!(alloc::format!("{group:?}"), expected);
     }
 }

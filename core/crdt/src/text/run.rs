@@ -195,3 +195,53 @@ pub(super) fn first_char_len(text: &[u8]) -> usize {
 fn is_continuation(byte: u8) -> bool {
     byte & 0xc0 == 0x80
 }
+
+#[cfg(test)]
+pub(super) mod tests {
+    use super::*;
+    use crate::text::position::tests::position;
+    use crate::{NodeId, ReplicaId};
+
+    pub(crate) fn dot(node: u64, counter: u64) -> Dot {
+        Dot::new(ReplicaId::first(NodeId(node)), counter)
+    }
+
+    /// A run that replica 1 has typed, with groups of its own.
+    pub(crate) fn typed(steps: &[(i64, i64)], text: &str) -> Piece {
+        let start = position(steps);
+        let dot = dot(1, start.rank.unsigned_abs());
+        Run::take(start, dot, &mut text.as_bytes()).into()
+    }
+
+    #[test]
+    fn a_restored_run_has_the_next_dots_in_either_direction() {
+        for (step, dots) in [((1, 7), [20, 21, 22]), ((-1, -7), [22, 21, 20])] {
+            let run = typed(&[step], "aé😀").run.renumbered(dot(2, 20));
+            assert_eq!(
+                [0, 1, 2].map(|offset| run.dot_at(offset)),
+                dots.map(|counter| dot(2, counter))
+            );
+            assert_eq!(
+                (run.span().start(), run.span().end()),
+                (dot(2, 20), dot(2, 22))
+            );
+        }
+    }
+
+    #[test]
+    fn a_run_absorbs_only_the_next_position_with_the_next_dot() {
+        for (step, first, continues) in [
+            ((1, 3), dot(1, 3), true),
+            ((1, 4), dot(1, 3), false),
+            ((2, 3), dot(1, 3), false),
+            ((1, 3), dot(1, 4), false),
+            ((1, 3), dot(2, 3), false),
+        ] {
+            let mut run = typed(&[(1, 1)], "a😀").run;
+            let next = typed(&[step], "é😀€").run.renumbered(first);
+            assert_eq!(run.absorb(&next), continues);
+            let expected = if continues { (5, 7, 14) } else { (2, 3, 5) };
+            assert_eq!((run.chars, run.units, run.bytes), expected);
+        }
+    }
+}

@@ -199,3 +199,87 @@ fn sort_by_keys(order: &mut Vec<usize>, keys: &[u64]) {
         core::mem::swap(order, &mut sorted);
     }
 }
+
+#[cfg(test)]
+pub(super) mod tests {
+    use alloc::collections::BTreeSet;
+
+    use super::*;
+    use crate::Random;
+    use crate::text::run::tests::dot;
+
+    pub(crate) fn span(node: u64, first: u64, last: u64) -> Span {
+        Span {
+            last,
+            ..Span::of(dot(node, first))
+        }
+    }
+
+    fn dots(spans: &[Span]) -> Vec<Dot> {
+        let each = |span: Span| {
+            (span.first..=span.last).map(move |counter| Dot::new(span.replica, counter))
+        };
+        spans.iter().copied().flat_map(each).collect()
+    }
+
+    /// The fewest spans that hold these sorted dots.
+    fn ranges<'a>(dots: impl Iterator<Item = &'a Dot>) -> Vec<Span> {
+        let dots: Vec<Dot> = dots.copied().collect();
+        dots.chunk_by(|one, next| *next == Dot::new(one.replica, one.counter + 1))
+            .map(|range| {
+                span(
+                    range[0].replica.node.0,
+                    range[0].counter,
+                    range[range.len() - 1].counter,
+                )
+            })
+            .collect()
+    }
+
+    #[test]
+    fn spans_behave_like_sets_of_dots() {
+        let mut random = Random::new(1);
+        for _ in 0..500 {
+            let lists = [(); 2].map(|()| {
+                let count = random.below(7);
+                let any = |_| {
+                    let first = 1 + random.below(20);
+                    span(random.below(2), first, first + random.below(5))
+                };
+                (0..count).map(any).collect::<Vec<_>>()
+            });
+            let [own, other] = lists.each_ref().map(|list| BTreeSet::from_iter(dots(list)));
+            let (spans, duplicate) = Spans::with_duplicate(&lists[0]);
+            assert_eq!(*spans, ranges(own.iter()));
+            assert_eq!(duplicate.is_some(), own.len() < dots(&lists[0]).len());
+            assert_eq!(
+                *spans.minus(&Spans::new(&lists[1])),
+                ranges(own.difference(&other))
+            );
+            assert!(other.iter().all(|dot| spans.has(*dot) == own.contains(dot)));
+
+            let mut version = VersionVector::new();
+            version.raise(dot(random.below(2), 1).replica, 1 + random.below(24));
+            let known = own.iter().filter(|dot| version.contains(**dot));
+            assert_eq!(*spans.within(&version), ranges(known));
+        }
+    }
+
+    #[test]
+    fn the_order_is_stable_for_few_and_for_many_spans() {
+        let mut random = Random::new(2);
+        for count in [0, 1, 2, 15, 16, 17, 18, 300] {
+            for (replicas, counters) in
+                [(1, 4), (2, 256), (2, 257), (3, 1 << 17), (1_000, u64::MAX)]
+            {
+                let any = |_| Span::of(dot(random.below(replicas), random.below(counters)));
+                let once: Vec<Span> = (0..count).map(any).collect();
+                for spans in [once.repeat(2), once] {
+                    let mut expected: Vec<usize> = (0..spans.len()).collect();
+                    expected.sort_by_key(|&index| spans[index].start());
+                    assert_eq!(order_of(&spans), expected);
+                }
+            }
+        }
+    }
+}

@@ -185,3 +185,204 @@ fn is_between(left: Option<At<'_>>, position: At<'_>, right: Option<At<'_>>) -> 
     left.is_none_or(|left| left.compare(position).is_lt())
         && right.is_none_or(|right| position.compare(right).is_lt())
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::text::position::tests::{chain, path, position};
+    use crate::text::run::tests::{dot, typed};
+
+    type Steps<'a> = &'a [(i64, i64)];
+
+    /// The writer with the number 5.
+    fn writer() -> Writer {
+        Writer {
+            number: 5,
+            ..Writer::new(ReplicaId::default(), 0, 0)
+        }
+    }
+
+    fn neighbour(steps: Steps<'_>) -> Option<Position> {
+        (!steps.is_empty()).then(|| position(steps))
+    }
+
+    /// The position of a new character in a text. An empty neighbour is the start or the end.
+    fn write(
+        writer: &mut Writer,
+        text: &str,
+        left: Steps<'_>,
+        right: Steps<'_>,
+        counter: u64,
+    ) -> Vec<(i64, i64)> {
+        let neighbours = [left, right].map(neighbour);
+        let gap = neighbours
+            .each_ref()
+            .map(|one| one.as_ref().map(Position::at));
+        let (run, _) = writer.write(
+            &Path::of([text]),
+            gap.into(),
+            dot(1, counter),
+            &mut &b"x"[..],
+        );
+        path(run.at(0))
+    }
+
+    fn delete(writer: &mut Writer, text: &str, first: Steps<'_>, right: Steps<'_>) {
+        let right = neighbour(right);
+        writer.note_deletion(
+            &Path::of([text]),
+            &[typed(first, "x")],
+            right.as_ref().map(Position::at),
+        );
+    }
+
+    #[test]
+    fn a_new_writer_is_one_generation_later_until_the_limit() {
+        let last = (LIMIT >> 32) - 1;
+        for (newest, generation) in [
+            (0, 1),
+            (7, 8),
+            (last - 2, last - 1),
+            (last - 1, last),
+            (last, last),
+        ] {
+            let writer = Writer::new(ReplicaId::default(), (newest << 32) + 9, u64::MAX);
+            assert_eq!(writer.number(), (generation << 32) + 0xffff_ffff);
+        }
+    }
+
+    #[test]
+    fn a_character_hangs_under_the_neighbour_that_keeps_passages_whole() {
+        let cases: [[Steps<'_>; 3]; 16] = [
+            [&[], &[], &[(5, 50)]],
+            [&[(1, 1)], &[], &[(1, 1), (5, 50)]],
+            [&[], &[(1, 1)], &[(1, 1), (-5, -50)]],
+            // The descendant of the other.
+            [&[(1, 1)], &[(1, 1), (2, 1)], &[(1, 1), (2, 1), (-5, -50)]],
+            [&[(1, 1), (-2, -1)], &[(1, 1)], &[(1, 1), (-2, -1), (5, 50)]],
+            // The writer's own, or its later one.
+            [&[(1, 1), (5, 2)], &[(1, 2)], &[(1, 1), (5, 50)]],
+            [&[(1, 1)], &[(1, 2), (-5, -2)], &[(1, 2), (-5, -50)]],
+            [&[(5, 1)], &[(5, 2)], &[(5, 2), (-5, -50)]],
+            [&[(5, 1), (5, 9)], &[(5, 2)], &[(5, 1), (5, 50)]],
+            // The shallower, or else the left.
+            [&[(1, 1)], &[(1, 2)], &[(1, 1), (5, 50)]],
+            [&[(1, 1), (2, 1)], &[(1, 2)], &[(1, 2), (-5, -50)]],
+            [
+                &[(1, 1), (2, 1)],
+                &[(1, 1), (3, 1)],
+                &[(1, 1), (2, 1), (5, 50)],
+            ],
+            // The highest own group on the path is joined, if the new rank sorts last in it.
+            [&[(5, 1), (2, 1), (5, 2)], &[], &[(5, 50)]],
+            [&[(5, 49)], &[], &[(5, 50)]],
+            [&[(5, 50)], &[], &[(5, 50), (5, 50)]],
+            [&[(5, 51)], &[], &[(5, 51), (5, 50)]],
+        ];
+        for [left, right, expected] in cases {
+            assert_eq!(
+                write(&mut writer(), "a", left, right, 50),
+                expected,
+                "{left:?} {right:?}"
+            );
+        }
+    }
+
+    #[test]
+    fn a_writer_starts_beside_an_older_one_only_if_that_saves_enough_steps() {
+        // The new group stays inside the subtree that holds only the left neighbour.
+        let deeper = [&[(1, 2)], &chain(2 * SHORTCUT)[..]].concat();
+        for (right, kept) in [(Vec::new(), 0), (deeper, 2)] {
+            for saved in [SHORTCUT - 1, SHORTCUT, SHORTCUT + 1] {
+                let left = chain(kept + 1 + saved);
+                let parent = if saved < SHORTCUT {
+                    &left[..]
+                } else {
+                    &left[..kept]
+                };
+                assert_eq!(
+                    write(&mut writer(), "a", &left, &right, 50),
+                    [parent, &[(5, 50)]].concat()
+                );
+            }
+        }
+        for (lane, is_older) in [(-4, true), (-6, false), (4, false)] {
+            let right = [(lane, lane); SHORTCUT + 1];
+            let parent = if is_older { &[][..] } else { &right };
+            assert_eq!(
+                write(&mut writer(), "a", &[], &right, 50),
+                [parent, &[(-5, -50)]].concat()
+            );
+        }
+    }
+
+    #[test]
+    fn a_replacement_precedes_each_of_the_recent_deletions() {
+        for later in [DELETIONS - 1, DELETIONS] {
+            let mut writer = writer();
+            delete(&mut writer, "a", &[(1, 1)], &[]);
+            for rank in (1..).take(later) {
+                delete(&mut writer, "b", &[(2, rank)], &[]);
+            }
+            let expected: Steps<'_> = if later < DELETIONS {
+                &[(1, 1), (-5, -50)]
+            } else {
+                &[(5, 50)]
+            };
+            assert_eq!(write(&mut writer.clone(), "a", &[], &[], 50), expected);
+            assert_eq!(write(&mut writer, "c", &[], &[], 50), [(5, 50)]);
+        }
+    }
+
+    #[test]
+    fn backspaces_in_one_text_are_remembered_as_one_deletion() {
+        for (text, rank, right, count) in [
+            ("a", 4, 6, 1),
+            ("b", 4, 6, 2),
+            ("a", 3, 4, 2),
+            ("a", 6, 7, 2),
+        ] {
+            let mut writer = writer();
+            delete(&mut writer, "a", &[(1, 5)], &[(1, 6)]);
+            delete(&mut writer, text, &[(1, rank)], &[(1, right)]);
+            assert_eq!(writer.deletions.len(), count);
+        }
+    }
+
+    #[test]
+    fn only_a_deletion_at_the_end_of_the_current_passage_is_not_remembered() {
+        let cases: [(Steps<'_>, Steps<'_>, usize); 6] = [
+            (&[(5, 51)], &[], 0),
+            (&[(5, 50)], &[], 0),
+            (&[(5, 51)], &[(6, 60)], 0),
+            (&[(5, 50)], &[(5, 51)], 1),
+            (&[(5, 49)], &[], 1),
+            (&[(4, 51)], &[], 1),
+        ];
+        for (deleted, right, count) in cases {
+            let mut writer = writer();
+            write(&mut writer, "a", &[], &[], 50);
+            write(&mut writer, "a", &[(5, 50)], &[], 51);
+            delete(&mut writer, "a", deleted, right);
+            assert_eq!(writer.deletions.len(), count, "{deleted:?} {right:?}");
+        }
+    }
+
+    #[test]
+    fn typing_in_front_of_a_passage_forgets_only_a_deletion_in_that_gap() {
+        let cases: [(&str, Steps<'_>, Steps<'_>, usize); 5] = [
+            ("a", &[(1, 1)], &[(5, 50)], 0),
+            ("b", &[(1, 1)], &[(5, 50)], 1),
+            ("a", &[(4, 1)], &[(5, 50)], 1),
+            ("a", &[(1, 1)], &[(5, 49)], 1),
+            ("a", &[(1, 1), (5, 51)], &[(5, 50)], 1),
+        ];
+        for (text, left, right, count) in cases {
+            let mut writer = writer();
+            write(&mut writer, "a", &[], &[], 50);
+            delete(&mut writer, text, &[(3, 1)], &[]);
+            write(&mut writer, "a", left, right, 60);
+            assert_eq!(writer.deletions.len(), count, "{text} {left:?} {right:?}");
+        }
+    }
+}

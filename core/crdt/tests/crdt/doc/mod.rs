@@ -17,7 +17,9 @@ mod peers;
 mod presence;
 mod simulation;
 mod text;
+mod text_format;
 mod text_model;
+mod text_runs;
 #[cfg(feature = "serde")]
 mod typed;
 mod undo;
