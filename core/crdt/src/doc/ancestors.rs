@@ -38,3 +38,31 @@ impl Ancestors {
         None
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::doc::Key;
+
+    #[test]
+    fn an_entry_is_checked_once_for_all_places_in_it() {
+        let within = |place: &Place, key, shape| place.within(Key::Name(key), shape).unwrap();
+        let top = Place::new("top", Shape::Map).unwrap();
+        let (a, b) = (within(&top, "a", Shape::Map), within(&top, "b", Shape::Map));
+        let mut ancestors = Ancestors::default();
+        for (place, expected) in [
+            (within(&a, "x", Shape::Map), 2),
+            (within(&a, "x", Shape::Map), 0),
+            (within(&a, "x", Shape::Set), 1),
+            (within(&a, "y", Shape::Set), 1),
+            (within(&b, "y", Shape::Set), 2),
+        ] {
+            let mut checks = 0;
+            ancestors.first_failing(&place, &mut |_, _| {
+                checks += 1;
+                true
+            });
+            assert_eq!(checks, expected, "{place:?}");
+        }
+    }
+}

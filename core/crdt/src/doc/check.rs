@@ -51,3 +51,28 @@ fn check_dot_invariants(store: &Store) {
         assert!(store.context().contains(record.dot) && !store.floor().contains(record.dot));
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::doc::{Held, Place, Shape};
+    use crate::{Micros, NodeId, ReplicaId};
+
+    fn with_item(name: &str) -> (Doc, Place) {
+        let (mut doc, list) = (
+            Doc::new(ReplicaId::first(NodeId(1))),
+            Place::new(name, Shape::List).unwrap(),
+        );
+        doc.insert(Micros(1), &list, 0, Held::Json("1")).unwrap();
+        doc.check_invariants();
+        (doc, list)
+    }
+
+    #[test]
+    #[should_panic(expected = "is outdated")]
+    fn an_item_that_the_store_lacks_breaks_the_invariants() {
+        let (mut doc, list) = with_item("list");
+        doc.lists.make(list.path.as_ref()).place(b"a", Some(b"a"));
+        doc.check_invariants();
+    }
+}

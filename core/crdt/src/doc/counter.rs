@@ -264,3 +264,28 @@ pub(super) fn is_restored(row: Live<'_>) -> bool {
 pub(super) fn is_row(path: PathRef<'_>) -> bool {
     matches!(part_of(path), Some(Part::Row(_)))
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::NodeId;
+    use crate::Replicated as _;
+    use crate::doc::Shape;
+
+    #[test]
+    fn only_the_replica_that_undid_a_clearing_holds_restored_amounts() {
+        let [mut doc, mut other] = [1, 2].map(|node| Doc::new(ReplicaId::first(NodeId(node))));
+        let (votes, flag) = (
+            Place::new("a", Shape::Counter).unwrap(),
+            Place::new("b", Shape::Flag).unwrap(),
+        );
+        doc.raise(Micros(RESTORED), &flag, true).unwrap();
+        doc.increment(Micros(1), &votes, 1).unwrap();
+        assert!(!doc.holds_restored_amounts());
+        doc.watch(true);
+        doc.clear(Micros(2), &votes).unwrap();
+        doc.undo(Micros(3), &doc.undone()).unwrap();
+        other.merge(&doc).unwrap();
+        assert!(doc.holds_restored_amounts() && !other.holds_restored_amounts());
+    }
+}

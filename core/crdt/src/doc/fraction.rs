@@ -55,3 +55,39 @@ pub(super) fn tagged(mut fraction: Vec<u8>, mut tag: usize) -> Vec<u8> {
 fn digit(fraction: &[u8], index: usize) -> i64 {
     fraction.get(index).map_or(0, |byte| (byte - ZERO).into())
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_fraction_halves_an_even_gap_and_goes_beside_a_much_longer_neighbour() {
+        assert_eq!(between(&[], None), [129]);
+        assert_eq!(between(&[10], Some(&[13])), [11]);
+        assert_eq!(between(&[10], Some(&[12])), [11, 3]);
+        assert_eq!(between(&[10], Some(&[11])), [10, 129]);
+        assert_eq!(between(&[10], Some(&[10, 2, 2, 9])), [10, 2, 2, 8, 255]);
+        assert_eq!(
+            between(&[10, 255, 255, 249], Some(&[11])),
+            [10, 255, 255, 249, 3]
+        );
+        let long = [255, 255, 255, 255, 255, 255, 9];
+        assert_eq!(between(&long, None), [&long[..], &[2, 2, 3]].concat());
+        // Only faulty replicas make neighbours without a gap.
+        assert_eq!(between(&[10], Some(&[10])), [10, 3]);
+        assert_eq!(between(&[10, 11, 12], Some(&[10, 11, 12])), [10, 11, 12, 3]);
+    }
+
+    #[test]
+    fn a_tag_is_appended_in_even_digits() {
+        for (tag, expected) in [
+            (0, &[3][..]),
+            (1, &[3, 4]),
+            (126, &[3, 254]),
+            (127, &[3, 2, 4]),
+            (300, &[3, 94, 6]),
+        ] {
+            assert_eq!(tagged(Vec::from([3]), tag), expected);
+        }
+    }
+}

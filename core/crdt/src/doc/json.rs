@@ -274,4 +274,32 @@ mod tests {
             );
         }
     }
+
+    #[test]
+    fn an_array_is_split_into_the_text_of_its_elements() {
+        assert_eq!(elements("[]"), Some(Vec::new()));
+        assert_eq!(
+            elements(" [ 10 ,\t[2, 3],\r\n\"a, b\" , false ] "),
+            Some(Vec::from(["10", "[2, 3]", "\"a, b\"", "false"]))
+        );
+        for text in [
+            "", "1", "1]", "[1", "[1 2]", "[,1]", "[1,]", "[1]2", "[1e+-1]",
+        ] {
+            assert_eq!(elements(text), None, "{text}");
+        }
+    }
+
+    #[test]
+    fn each_special_character_is_escaped_even_if_it_is_the_only_one() {
+        for (text, expected) in [
+            ("\"", r#""\"""#),
+            ("\\", r#""\\""#),
+            ("\x1f", r#""\u001f""#),
+            (" ", r#"" ""#),
+        ] {
+            let mut written = String::new();
+            put_string(&mut written, text);
+            assert_eq!(written, expected);
+        }
+    }
 }

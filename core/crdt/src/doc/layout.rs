@@ -374,3 +374,20 @@ pub(super) fn shape_of_key(key: &[u8]) -> Option<Shape> {
         first => (first != MOVED.first()).then_some(Shape::Map),
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::LoadError;
+
+    #[test]
+    fn a_saved_text_outside_the_layout_is_refused() {
+        for (kind, is_valid) in [("M", true), ("S", false)] {
+            let mut store = Store::new(ReplicaId::first(NodeId(1)));
+            let path = Path::of(["a", kind, "b"]).child(&text::SEGMENT);
+            store.texts.show(&path, text::Sequence::default());
+            let is_refused = matches!(Doc::checked(Ok(store)), Err(LoadError::Foreign(_)));
+            assert_eq!(is_refused, !is_valid);
+        }
+    }
+}

@@ -331,3 +331,67 @@ impl Doc {
         self.find_orphans(&report.added, removed);
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::NodeId;
+    use crate::doc::{Place, Shape};
+
+    /// A document of a node that has added these elements to a set.
+    fn with_elements(node: u64, elements: &[&str]) -> (Doc, Place) {
+        let (mut doc, set) = (
+            Doc::new(ReplicaId::first(NodeId(node))),
+            Place::new("set", Shape::Set).unwrap(),
+        );
+        for element in elements {
+            doc.add(Micros(1), &set, element).unwrap();
+        }
+        (doc, set)
+    }
+
+    #[test]
+    fn a_new_tombstone_must_not_name_an_event_outside_its_path() {
+        let (mut remover, set) = with_elements(1, &["a"]);
+        remover.discard(Micros(2), &set, "a").unwrap();
+        let news = News::Full(remover.full_state());
+        let clash = AnswerError::Clash {
+            dot: Some(Dot::new(remover.store.replica(), 1)),
+        };
+        for (elements, expected) in [
+            (&["a"][..], Ok(())),
+            (&["b"], Err(clash)),
+            (&["b", "c"], Ok(())),
+        ] {
+            assert_eq!(with_elements(1, elements).0.check_removals(&news), expected);
+        }
+    }
+
+    #[test]
+    fn a_stored_state_with_a_reused_dot_keeps_the_local_event_and_brings_the_rest() {
+        let (other, set) = with_elements(3, &["removed"]);
+        let (mut stored, _) = with_elements(1, &["reused", "new"]);
+        stored.merge(&other).unwrap();
+        stored.discard(Micros(2), &set, "removed").unwrap();
+        let (mut typist, mut doc) = (with_elements(1, &[]).0, with_elements(2, &[]).0);
+        typist
+            .insert_text(Micros(1), &Place::new("text", Shape::Text).unwrap(), 0, "a")
+            .unwrap();
+        doc.merge(&typist).unwrap();
+        doc.merge(&other).unwrap();
+        doc.join_stored(&News::Full(stored.full_state())).unwrap();
+        assert_eq!(doc.to_json().text, r#"{"set":["new"],"text":"a"}"#);
+    }
+
+    #[test]
+    fn a_stored_state_removes_events_whose_tombstones_were_pruned() {
+        let (mut doc, (author, _)) = (with_elements(2, &[]).0, with_elements(1, &["a"]));
+        doc.merge(&author).unwrap();
+        let mut state = author.full_state();
+        state.live.clear();
+        state.context.raise(author.store.replica(), 2);
+        state.floor = state.context.clone();
+        doc.join_stored(&News::Full(state)).unwrap();
+        assert_eq!(doc.to_json().text, "{}");
+    }
+}

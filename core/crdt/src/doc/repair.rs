@@ -238,3 +238,44 @@ pub(super) fn outermost(paths: Vec<Path>) -> Vec<Path> {
     }
     outermost
 }
+
+#[cfg(test)]
+mod tests {
+    use alloc::string::ToString as _;
+
+    use super::*;
+    use crate::doc::Shape;
+    use crate::{NodeId, ReplicaId};
+
+    #[test]
+    fn too_many_waiting_paths_become_one_search_of_the_document() {
+        for (live, most) in [(1, 256), (2_400, 300)] {
+            let (mut doc, set) = (
+                Doc::new(ReplicaId::first(NodeId(1))),
+                Place::new("a", Shape::Set).unwrap(),
+            );
+            let nested = Path::of(["a", "M", "b", "M", "c", "R"]);
+            doc.find_orphans(core::slice::from_ref(&nested), &[]);
+            assert!(
+                doc.orphans.is_empty(),
+                "without a tombstone, no container is missing"
+            );
+            // The second addition of "0" leaves a tombstone.
+            for element in (0..live).chain([0]) {
+                doc.add(Micros(1), &set, &element.to_string()).unwrap();
+            }
+            for (paths, expected) in [
+                (most, alloc::vec![nested.clone(); most]),
+                (most + 1, Vec::from([Path::root()])),
+                (most + 9, Vec::from([Path::root()])),
+            ] {
+                doc.find_orphans(&alloc::vec![nested.clone(); paths], &[]);
+                assert_eq!(
+                    mem::take(&mut doc.orphans),
+                    expected,
+                    "{paths} paths, {live} events"
+                );
+            }
+        }
+    }
+}

@@ -106,3 +106,68 @@ fn supersedes(record: &Record, live: Live<'_>) -> bool {
     record.kills.binary_search(&live.dot).is_ok()
         || (is_earlier && live.path.is_under(record.path.as_ref()))
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::doc::layout::row_path;
+    use crate::doc::{Key, Shape};
+    use crate::{Dot, NodeId, ReplicaId, Replicated as _};
+
+    const AUTHOR: ReplicaId = ReplicaId::first(NodeId(1));
+
+    #[test]
+    fn a_tombstone_supersedes_what_it_names_and_what_came_earlier_at_its_path() {
+        let (key, other) = (
+            Path::of(["a", "M", "b", "R"]),
+            Path::of(["a", "M", "c", "R"]),
+        );
+        let row = row_path(&Path::of(["a", "M"]), AUTHOR);
+        // The tombstone has the counter 5 and the time 50, and names the counter 1.
+        for (tombstone, path, counter, time, expected) in [
+            (&key, &key, 1, 99, true),
+            (&key, &key, 9, 50, true),
+            (&key, &key, 2, 51, false),
+            (&key, &other, 2, 49, false),
+            (&row, &row, 4, 99, true),
+            (&row, &row, 5, 49, false),
+            (&row, &row, 6, 49, false),
+            (&row, &row, 4, 1 << 62, false),
+        ] {
+            let record = Record {
+                dot: Dot::new(AUTHOR, 5),
+                path: tombstone.clone(),
+                kills: [Dot::new(AUTHOR, 1)].into_iter().collect(),
+                at: Micros(50),
+            };
+            let live = Live {
+                dot: Dot::new(AUTHOR, counter),
+                at: Micros(time),
+                path: path.as_ref(),
+                payload: &[],
+            };
+            assert_eq!(
+                supersedes(&record, live),
+                expected,
+                "{path}, {counter}, {time}"
+            );
+        }
+    }
+
+    #[test]
+    fn an_invalid_update_is_not_salvaged() {
+        let (mut author, map) = (Doc::new(AUTHOR), Place::new("a", Shape::Map).unwrap());
+        author
+            .put(Micros(1), &map, Key::Name("b"), Held::Json("1"))
+            .unwrap();
+        let valid = author.delta_since(&VersionVector::default()).unwrap();
+        let (mut late, mut foreign) = (valid.clone(), valid.clone());
+        late.live[0].at = Micros(u64::MAX);
+        foreign.live[0].payload = [0, 0, b'{'].into();
+        for (update, events) in [(valid, 1), (late, 0), (foreign, 0)] {
+            let mut doc = Doc::new(ReplicaId::first(NodeId(2)));
+            doc.salvage(&[update]).unwrap();
+            assert_eq!(doc.store.live_len(), events);
+        }
+    }
+}

@@ -349,4 +349,57 @@ mod tests {
                 .eq(vector.iter().map(|key| &key[..]))
         );
     }
+
+    fn lengths(sequence: &Sequence) -> Vec<usize> {
+        sequence.check_invariants();
+        sequence.runs.iter().map(Vec::len).collect()
+    }
+
+    fn of_numbers(count: u16) -> Sequence {
+        Sequence::of(
+            (0..count)
+                .map(|number| number.to_be_bytes().into())
+                .collect(),
+        )
+    }
+
+    #[test]
+    fn a_full_run_splits_in_half_unless_it_is_the_last() {
+        for (count, expected) in [
+            (255, &[256][..]),
+            (256, &[224, 33]),
+            (600, &[128, 129, 256, 88]),
+        ] {
+            let mut sequence = of_numbers(count);
+            assert_eq!(
+                sequence.runs.iter().map(Vec::capacity).sum::<usize>(),
+                usize::from(count)
+            );
+            sequence.place(&[0], Some(&[0]));
+            assert_eq!(lengths(&sequence), expected);
+        }
+    }
+
+    #[test]
+    fn only_a_move_or_a_deletion_leaves_a_position() {
+        let mut sequence = Sequence::default();
+        let positions = [
+            Some(&b"a"[..]),
+            Some(b"a"),
+            Some(b"b"),
+            Some(b"a"),
+            None,
+            None,
+        ];
+        let has_left = positions.map(|position| sequence.place(b"a", position));
+        assert_eq!(has_left, [false, false, true, true, true, false]);
+    }
+
+    #[test]
+    #[should_panic(expected = "self.len")]
+    fn a_wrong_length_breaks_the_invariants() {
+        let mut sequence = of_numbers(3);
+        sequence.len += 1;
+        sequence.check_invariants();
+    }
 }

@@ -256,3 +256,32 @@ fn events(notes: &[Note], added: bool) -> impl Iterator<Item = Live<'_>> {
     let notes = notes.iter().filter(move |note| note.is_added == added);
     notes.map(|note| Live::from(&note.event))
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::doc::{Held, Key, Shape};
+    use crate::{NodeId, ReplicaId};
+
+    #[test]
+    fn a_step_changes_nothing_only_if_it_leaves_the_values_that_it_found() {
+        let (map, text) = (
+            Place::new("a", Shape::Map).unwrap(),
+            Place::new("b", Shape::Text).unwrap(),
+        );
+        let (mut doc, now) = (Doc::new(ReplicaId::first(NodeId(1))), Micros(1));
+        doc.watch(true);
+        for (value, expected) in [("1", false), ("1", true), ("2", false)] {
+            doc.put(now, &map, Key::Name("a"), Held::Json(value))
+                .unwrap();
+            assert_eq!(doc.changes().1.changes_nothing(), expected);
+        }
+        for (insertions, deleted, expected) in
+            [(1, 0, false), (1, 1, true), (2, 2, true), (2, 1, false)]
+        {
+            (0..insertions).for_each(|_| doc.insert_text(now, &text, 0, "a").unwrap());
+            doc.delete_text(now, &text, 0, deleted).unwrap();
+            assert_eq!(doc.changes().1.changes_nothing(), expected);
+        }
+    }
+}

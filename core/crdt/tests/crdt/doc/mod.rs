@@ -2,6 +2,7 @@
 //!
 //! These tests also run in WebAssembly, where `test` is another attribute.
 
+mod accessors;
 mod admission;
 mod bare;
 #[cfg(not(target_family = "wasm"))]
@@ -13,8 +14,11 @@ mod lists;
 mod logs;
 mod merging;
 mod packed;
+mod packed_format;
 mod peers;
+mod positions;
 mod presence;
+mod repairs;
 mod simulation;
 mod text;
 mod text_model;
@@ -23,6 +27,7 @@ mod typed;
 mod undo;
 mod updates;
 mod utf8;
+mod validation;
 
 use quorate::crdt::doc::{Doc, Held, Key, Place, Shape};
 use quorate::crdt::{News, PruneOptions, ReplicaId, Replicated};
