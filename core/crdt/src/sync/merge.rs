@@ -285,3 +285,132 @@ fn has_more_metadata(news: &News, store: &Store, allowed: u64) -> bool {
     }
     weight > allowed
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::doc::{Held, Key, Place, Shape};
+    use crate::{Dot, LiveEvent, NodeId, Path, Record, ReplicaId};
+
+    fn replica(node: u64) -> ReplicaId {
+        ReplicaId::first(NodeId(node))
+    }
+
+    /// A tombstone whose path has exactly this many bytes.
+    fn tombstone(len: usize, kills: &[Dot]) -> Record {
+        let terminator = Path::of([""]).as_bytes().len();
+        Record {
+            dot: Dot::new(replica(0), 1),
+            path: Path::of([vec![b'x'; len - terminator]]),
+            kills: kills.to_vec().into(),
+            at: Micros(1),
+        }
+    }
+
+    /// Checks an update after adding tombstones that weigh this much.
+    fn check(
+        doc: &SyncedDoc,
+        delta: &Delta,
+        padding: usize,
+        limit: usize,
+    ) -> Result<(), SyncError> {
+        let mut delta = delta.clone();
+        let count = padding / 16_384 - 1;
+        delta
+            .records
+            .extend(vec![tombstone(16_384 - 128, &[]); count]);
+        delta
+            .records
+            .push(tombstone(padding - count * 16_384 - 128, &[]));
+        delta.records.reverse();
+        doc.check_size(&Update::Plain(News::Delta(delta)), limit)
+    }
+
+    #[test]
+    fn an_update_may_have_16_mib_of_metadata_and_three_times_the_size_of_the_document() {
+        const LARGE: usize = 1 << 30;
+        let (mut doc, now) = (SyncedDoc::new(1), Micros(1));
+        let place = |name, shape| Place::new(name, shape).unwrap();
+        doc.transact(now, Origin::NONE, |doc| {
+            for name in ["a", "b"] {
+                doc.put(
+                    now,
+                    &place("map", Shape::Map),
+                    Key::Name(name),
+                    Held::Json("1"),
+                )
+                .unwrap();
+                doc.insert_text(now, &place(name, Shape::Text), 0, "text")
+                    .unwrap();
+            }
+        });
+        let store = doc.doc.store();
+        let (texts, values): (Vec<_>, Vec<_>) = store
+            .full_state()
+            .live
+            .into_iter()
+            .partition(LiveEvent::is_text);
+        let paths = |events: &[LiveEvent]| {
+            events
+                .iter()
+                .map(|event| 32 + event.path.as_bytes().len())
+                .sum::<usize>()
+        };
+        let payloads = |events: &[LiveEvent]| {
+            events
+                .iter()
+                .map(|event| event.payload.len())
+                .sum::<usize>()
+        };
+        let new = [LiveEvent {
+            dot: Dot::new(replica(0), 1),
+            ..values[0].clone()
+        }];
+        let kills = [values[0].dot, values[1].dot, new[0].dot];
+
+        let live = |live: &[LiveEvent]| Delta {
+            live: live.to_vec(),
+            ..Delta::default()
+        };
+        let removing = |len| Delta {
+            records: vec![tombstone(len, &kills)],
+            ..Delta::default()
+        };
+        let naming = |count| {
+            let mut upto = store.context().clone();
+            (0..count).for_each(|node| upto.raise(replica(node), 1));
+            Delta {
+                upto,
+                ..Delta::default()
+            }
+        };
+        // Each with the document limit, the weight of its metadata, and the growth that it is credited with.
+        let cases = [
+            (Delta::default(), LARGE, 0, 0),
+            (naming(64), LARGE, 64 * 128, 0),
+            (naming(65), LARGE, 66 * 128, 0),
+            (live(&values), LARGE, paths(&values), 0),
+            (
+                live(&texts),
+                LARGE,
+                paths(&texts),
+                payloads(&texts) + 96 * texts.len(),
+            ),
+            (live(&new), LARGE, 0, paths(&new) + payloads(&new)),
+            (live(&new), 10, 0, 10),
+            (removing(64), LARGE, 128 + 64 + 3 * 4, 0),
+            (removing(65), LARGE, 128 + 65 + 3 * 4 + 2 * 65, 0),
+        ];
+        let size = store.size().content + store.size().dots;
+        for (case, (delta, limit, weight, growth)) in cases.into_iter().enumerate() {
+            let room = (16 << 20) + 3 * (size + growth) - weight;
+            let is_refused =
+                |padding| check(&doc, &delta, padding, limit) == Err(SyncError::TooMuchMetadata);
+            assert_eq!(
+                [room, room + 1].map(is_refused),
+                [false, true],
+                "case {case}"
+            );
+        }
+    }
+}
