@@ -22,7 +22,7 @@ use super::{Origin, StoreId, StoreLayout, SyncError, SyncedDoc};
 use crate::Micros;
 use crate::doc::DocRule;
 use crate::text::Spans;
-use crate::{AnswerError, News, Record, ReplicaId, Replicated, VersionVector};
+use crate::{AnswerError, Delta, FullState, News, Record, ReplicaId, Replicated, VersionVector};
 
 /// The approximate cost of a row in the database, apart from its update.
 const ROW_OVERHEAD: usize = 128;
@@ -307,7 +307,7 @@ impl SharedLog {
         if !is_next || matches!(&news, News::Delta(delta) if !self.version.covers(&delta.since)) {
             return Err(SyncError::MissingRow);
         }
-        if !self.has_equal_tombstones(doc, &news) {
+        if !self.has_equal_tombstones(doc, &news) || self.removes_other_value(doc, &news) {
             return Err(AnswerError::Clash { dot: None }.into());
         }
         // The events that arrived both from a client and in this row.
@@ -327,6 +327,19 @@ impl SharedLog {
         debug_assert!(doc.doc.context().covers(&self.version));
         self.cursor = row.cursor;
         Ok(())
+    }
+
+    /// Whether a tombstone that is not in the log names a value of the row that lies outside the tombstone's path. Its
+    /// author meant another event with the same dot, and appending it would remove the stored value.
+    fn removes_other_value(&self, doc: &SyncedDoc, row: &News) -> bool {
+        let (News::Delta(Delta { live, .. }) | News::Full(FullState { live, .. })) = row;
+        let mut unlogged = doc.doc.store().records_beyond(&self.version);
+        unlogged.any(|record| {
+            let kills = record.kills.iter();
+            kills
+                .flat_map(|dot| live.binary_search_by_key(dot, |event| event.dot))
+                .any(|index| !live[index].is_text() && !live[index].path.is_under(&record.path))
+        })
     }
 
     /// Compares the tombstones among the events that arrived both in a row and from a client. Merging compares the

@@ -244,3 +244,20 @@ fn a_tombstone_that_differs_between_a_row_and_a_client_is_a_reused_id() {
         }
     }
 }
+
+#[test]
+fn a_tombstone_is_not_appended_if_it_would_remove_another_value_of_a_row() {
+    let edits: [[Edit; 2]; 2] = [
+        [|doc| doc.set(1, "brief", "1"), |doc| doc.delete(2, "brief")],
+        [|doc| doc.splice(0, 0, "a"), |doc| doc.splice(0, 1, "")],
+    ];
+    for [write, delete] in edits {
+        let [mut one, mut twin] = [1, 1].map(SyncedDoc::new);
+        write(&mut one);
+        let mut client = copy(&one, 2);
+        delete(&mut client);
+        let stored = update(&mut twin, |doc| doc.set(5, "stored", "1"));
+        let outcome = Process::open(&SyncedDoc::new(3)).race(&client, &stored);
+        assert_eq!(outcome.map_err(|error| error.is_reused_id()), Err(true));
+    }
+}
