@@ -90,13 +90,19 @@ fn a_tombstone_for_an_event_under_another_key_reveals_a_reused_id() {
 
 #[test]
 fn compaction_with_a_reused_id_keeps_what_later_records_build_on() {
-    for (first, second) in [(1, 3), (2, 2), (3, 1)] {
+    for (first, second, is_pruned) in [(1, 3, true), (1, 3, false), (2, 2, false), (3, 1, false)] {
         let [mut one, mut twin] = [1, 1].map(SyncedDoc::new);
         (0..first).for_each(|n| one.set(n, &format!("one{n}"), "1"));
         let mut stored = vec![one.full_update()];
         stored.extend(updates(&mut twin, |doc| {
             (0..second).for_each(|n| doc.set(10 + n, &format!("twin{n}"), "2"));
         }));
+        if is_pruned {
+            // Without its tombstones, a reconciliation does not keep this side's version.
+            twin.set(15, "twin1", "3");
+            twin.prune_all();
+            stored.push(twin.full_update());
+        }
         let stored: Vec<&[u8]> = stored.iter().map(Vec::as_slice).collect();
         let compacted = records::compact(&stored).unwrap();
         assert_eq!(compacted.len(), 1);

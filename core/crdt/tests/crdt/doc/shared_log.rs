@@ -92,7 +92,7 @@ fn the_cursor_follows_an_append_only_if_no_row_lies_between() {
 #[test]
 fn a_missing_row_ends_all_reading_and_writing() {
     let all = updates(&mut SyncedDoc::new(1), |doc| {
-        (0..2).for_each(|n| doc.push(n, "1"))
+        (0..2).for_each(|n| doc.push(n, "1"));
     });
     for reply in [
         Reply::Tail(vec![row(3, &all[0])]),
