@@ -398,8 +398,8 @@ mod tests {
             ),
             (live(&new), LARGE, 0, paths(&new) + payloads(&new)),
             (live(&new), 10, 0, 10),
-            (removing(64), LARGE, 128 + 64 + 3 * 4, 0),
-            (removing(65), LARGE, 128 + 65 + 3 * 4 + 2 * 65, 0),
+            (removing(64), LARGE, 128 + 64 + 3 * 32, 0),
+            (removing(65), LARGE, 128 + 65 + 3 * 32 + 2 * 65, 0),
         ];
         let size = store.size().content + store.size().dots;
         for (case, (delta, limit, weight, growth)) in cases.into_iter().enumerate() {
