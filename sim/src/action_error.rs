@@ -3,7 +3,8 @@
 use quorate::NodeId;
 use quorate::raft::ConfigError;
 
-/// The reason why an action cannot be applied now. The run is unchanged.
+/// The reason why a fault or an operation cannot be applied to the simulated cluster now, such as its target node not
+/// running. The run is unchanged.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ActionError {
     /// The action is invalid for this scenario, for example because it names an unknown node.

@@ -23,7 +23,8 @@ impl Clone for Box<dyn Listener> {
     }
 }
 
-/// One step that changed a replica.
+/// A notification to a simulation's `SetWatcher` that a replica of the replicated set has just written, merged or
+/// pruned.
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct Change<'a> {
@@ -42,7 +43,8 @@ pub struct Change<'a> {
 }
 
 impl Change<'_> {
-    /// The element that the step added or removed, if it was a local write to the set.
+    /// Returns the element that this change added to or removed from the replicated set, or `None` if it was not a
+    /// local write to the set.
     pub fn element(&self) -> Option<String> {
         let path = &self.effects.event.as_ref()?.path;
         let name = path.last().filter(|_| path.is_under(&set_path()))?;

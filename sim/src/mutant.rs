@@ -57,7 +57,8 @@ impl Mutant {
     /// The unmodified program, without an injected bug.
     pub const NONE: Self = Self(None);
 
-    /// Returns every mutant of this build. The list is empty without the feature `mutants`.
+    /// Returns every bug (mutant) that this build can inject into the simulated nodes. The list is empty without the
+    /// feature `mutants`.
     pub fn all() -> Vec<Self> {
         if !cfg!(feature = "mutants") {
             return Vec::new();

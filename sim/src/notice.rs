@@ -11,7 +11,8 @@ use crate::machine::Operation;
 use crate::scenario::action::Action;
 use crate::snapshot::FlightKind;
 
-/// Whether a simulation records every [`Notice`] or only violations.
+/// Whether a simulation keeps a [`Notice`] of everything that happens, such as each message sent, or only of invariant
+/// violations.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Recording {
     /// Keep only violations.
@@ -20,7 +21,7 @@ pub enum Recording {
     On,
 }
 
-/// A record of something that happened during a run.
+/// An entry in a simulation's event log: something that happened, such as a message being sent, with its time and node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Notice {
     /// The simulated time of the event.
@@ -33,7 +34,8 @@ pub struct Notice {
     pub kind: NoticeKind,
 }
 
-/// The kind of a [`Notice`], with its details.
+/// What happened in one entry of a simulation's event log (a [`Notice`]), such as a message being sent or an invariant
+/// being violated, with the details.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum NoticeKind {
     /// A message was sent.

@@ -6,7 +6,7 @@ use quorate_replay::load::LoadSpec;
 use crate::scenario::action::{Action, TimedAction};
 use crate::scenario::{Scenario, threshold_policy};
 
-/// A scenario with a name for a menu and for the command line.
+/// A built-in example scenario for the simulator, with a title for menus and a name for the command line.
 #[derive(Clone, Debug)]
 pub struct Preset {
     /// The preset's name on the command line.

@@ -31,7 +31,8 @@ use crate::scenario::{Scenario, ScenarioError};
 use crate::wire_struct;
 use crate::world::World;
 
-/// The result of running one seed.
+/// The result of simulating a scenario with one random seed, such as any invariant violation and the time spent without
+/// a leader.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Measurement {
@@ -47,7 +48,8 @@ pub struct Measurement {
     pub longest_divergence: Period,
 }
 
-/// A broken invariant.
+/// An invariant violation that ended a simulated run, with its time, its description and any fault outside the fault
+/// model that explains it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Finding {
@@ -61,7 +63,7 @@ pub struct Finding {
     pub at: Micros,
 }
 
-/// A period of simulated time.
+/// The start and end, in simulated time, of a period measured in a run, such as the longest one without a leader.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Period {
@@ -102,7 +104,8 @@ impl Period {
     }
 }
 
-/// Runs the scenario with its seed, to its end or to the first broken invariant.
+/// Simulates the scenario with its seed, to its end or the first broken invariant, and measures the time without a
+/// leader and the time to converge.
 ///
 /// # Errors
 ///
@@ -206,7 +209,8 @@ impl Stopwatch {
     }
 }
 
-/// The results of many seeds. The order in which you add them makes no difference.
+/// The combined results of simulating one scenario with many random seeds: the invariant violations and timing
+/// statistics. The order in which you add them makes no difference.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Summary {
     /// Sorted by seed.
@@ -225,7 +229,8 @@ pub struct Failures {
     pub finding: Finding,
 }
 
-/// The median and the maximum of a time over all seeds.
+/// The median and the maximum of a measured duration, such as the time without a leader, over runs with different
+/// random seeds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Statistic {
@@ -240,14 +245,14 @@ pub struct Statistic {
 }
 
 impl Summary {
-    /// Adds the result of one seed.
+    /// Adds the result of simulating the scenario with one more random seed to this summary.
     pub fn add(&mut self, measurement: Measurement) {
         let all = &mut self.measurements;
         let place = all.partition_point(|other| other.seed < measurement.seed);
         all.insert(place, measurement);
     }
 
-    /// Returns the results so far, sorted by seed.
+    /// Returns the result of each simulated run added so far, sorted by random seed.
     pub fn measurements(&self) -> &[Measurement] {
         &self.measurements
     }

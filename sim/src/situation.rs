@@ -14,7 +14,7 @@ macro_rules! situations {
         }
 
         impl Situation {
-            /// Every situation. Later releases may add more.
+            /// All rare situations that the fuzzer counts to measure its coverage. Later releases may add more.
             pub const ALL: &[Self] = &[$(Self::$variant,)*];
 
             /// Returns the situation's name in JSON.
@@ -54,7 +54,7 @@ situations! {
     OrderAbandoned "order_abandoned" "a scaling order was abandoned",
 }
 
-/// The situations that one run has reached.
+/// The set of rare situations that one simulation run has reached, used to measure fuzzing coverage.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Situations(u64);
 

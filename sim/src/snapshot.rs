@@ -308,7 +308,7 @@ pub struct SetsView {
     pub max_tombstones: usize,
 }
 
-/// One replica's set.
+/// One simulated node's copy of the replicated set, with its elements and tombstones, for display.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct ReplicaView {
     /// The node that hosts the replica.
@@ -342,7 +342,8 @@ pub struct BytesView {
     pub journal: usize,
 }
 
-/// A live element.
+/// An element that is present in one replica of the replicated set, with the IDs of the adds that keep it there, for
+/// display.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct ElementView {
     /// The element.
@@ -427,7 +428,8 @@ pub struct LoadPoint {
     pub draining: u32,
 }
 
-/// The state of one invariant.
+/// The status of one invariant in a simulation run, such as how often it was checked and whether it was violated, for
+/// display.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct InvariantView {
     /// The invariant's name, such as `Election Safety`.

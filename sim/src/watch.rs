@@ -14,7 +14,8 @@ pub use crate::change::Change;
 use crate::change::Listener;
 use crate::world::World;
 
-/// Follows the replicas of a run. Install one with [`Lab::watch_sets`](crate::Lab::watch_sets).
+/// A callback interface through which you observe the replicas of the replicated set as they write, merge and prune
+/// during a simulation. Install one with [`Lab::watch_sets`](crate::Lab::watch_sets).
 pub trait SetWatcher: Any + Debug + Send + Sync + UnwindSafe + RefUnwindSafe {
     /// Called after a replica has written, merged or pruned.
     fn replica_changed(&mut self, change: &Change<'_>);
@@ -54,25 +55,25 @@ impl Listener for Box<dyn SetWatcher> {
 pub struct Cluster<'a>(pub &'a World);
 
 impl<'a> Cluster<'a> {
-    /// The simulated time.
+    /// Returns the current simulated time of the cluster.
     pub fn now(self) -> Micros {
         self.0.now()
     }
 
-    /// The replicas of the nodes that are up, in the order of their nodes.
+    /// Returns the replicated set's replica on each simulated node that is up, in node order.
     pub fn replicas(self) -> impl Iterator<Item = (NodeId, &'a Replica)> {
         let nodes = self.0.nodes.iter();
         nodes.filter_map(|node| Some((node.id, node.replica.as_ref()?)))
     }
 
-    /// Whether both nodes run and their link is cut in neither direction.
+    /// Returns whether both simulated nodes are running and the link between them is cut in neither direction.
     pub fn are_connected(self, a: NodeId, b: NodeId) -> bool {
         let can_send =
             |from, to| self.0.node(from).can_step() && !self.0.env.network.is_cut(from, to);
         can_send(a, b) && can_send(b, a)
     }
 
-    /// The installed watcher, if it has this type.
+    /// Returns the `SetWatcher` that is installed in the simulation, or `None` if there is none of type `T`.
     pub fn watcher<T: SetWatcher>(self) -> Option<&'a T> {
         let listener: &dyn Any = self.0.env.watcher.as_deref()?;
         let watcher: &dyn Any = &**listener.downcast_ref::<Box<dyn SetWatcher>>()?;

@@ -1,6 +1,6 @@
 //! The direction in which a fleet is scaled.
 
-/// A direction of scaling.
+/// The direction in which an autoscaler changes the fleet size: add nodes, remove nodes or keep the size.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]

@@ -8,7 +8,7 @@
 macro_rules! checked {
     ($settings:ty => $checked:ident, $error:ty) => {
         impl $checked {
-            /// Returns the validated settings.
+            /// Returns the validated settings from which this scaling strategy or guard was created.
             pub const fn settings(&self) -> &$settings {
                 &self.settings
             }

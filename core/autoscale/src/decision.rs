@@ -11,7 +11,7 @@ use super::policy::{StrategyRecord, StrategyRule};
 use super::{Action, Counterfactual, Fleet, GuardReason, GuardRecord};
 use crate::Micros;
 
-/// The target size of the fleet, with the reasons for it.
+/// An autoscaler's decision: the number of nodes that the fleet should have, with the reasons for it.
 ///
 /// `Display` gives a one-line explanation, and [`Decision::steps`] gives the details. The wording
 /// may change between releases, so programs should read the fields.
@@ -78,7 +78,8 @@ impl fmt::Display for BindingRule {
     }
 }
 
-/// The intermediate results of an evaluation, from the observed samples to the target size.
+/// The intermediate results behind a scaling decision: the summarized metrics, the size that the strategy proposed, and
+/// how each guard (safety limit) changed it.
 #[derive(Clone, Debug, PartialEq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Chain {
@@ -105,7 +106,8 @@ impl Chain {
     }
 }
 
-/// A target size with its intermediate results: a [`Decision`] without what-if analysis.
+/// The fleet size that an autoscaling policy chose, with its intermediate results: a [`Decision`] without the analysis
+/// of what would have changed it.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Evaluation {
     /// The requested number of nodes at the time of the evaluation.

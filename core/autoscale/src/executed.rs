@@ -2,7 +2,7 @@
 
 use crate::Micros;
 
-/// A completed change of the fleet size.
+/// A completed change of the fleet size, which you report to the autoscaler so that its cooldowns and budgets count it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Executed {

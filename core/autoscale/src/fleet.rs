@@ -31,7 +31,8 @@ impl Level {
         }
     }
 
-    /// Applies `change` to the value and keeps the variant. An unknown level stays unknown.
+    /// Transforms the resource usage value with `change`, and keeps whether it is partial, complete or unknown. An
+    /// unknown level stays unknown.
     #[must_use]
     pub fn map(self, change: impl FnOnce(i64) -> i64) -> Self {
         match self {

@@ -5,7 +5,7 @@
 //! `mutants` a policy can be told to break one. Without the feature no rule can be broken,
 //! [`Rules`] is empty, and the questions cost nothing.
 
-/// A rule of the autoscaler that a mutant can break, for mutation testing.
+/// A correctness rule of the autoscaler that a test can break on purpose, to check that the resulting bug is detected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -102,7 +102,7 @@ pub enum Rule {
 }
 
 impl Rule {
-    /// Every rule.
+    /// All correctness rules of the autoscaler that a mutation test can break.
     pub const ALL: [Self; 44] = [
         Self::BoundsHold,
         Self::BudgetWindowSlides,

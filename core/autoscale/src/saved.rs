@@ -70,7 +70,7 @@ enum Step {
 }
 
 impl<M: Serialize + DeserializeOwned> Saved<M> {
-    /// Wraps a state value, with no unknown fields.
+    /// Wraps an autoscaler's state so that you can save it as JSON, with no fields from other versions to preserve.
     pub const fn new(memory: M) -> Self {
         Self {
             memory,
@@ -78,7 +78,8 @@ impl<M: Serialize + DeserializeOwned> Saved<M> {
         }
     }
 
-    /// Parses state from JSON written by this or another version, keeping unknown fields.
+    /// Parses an autoscaler's saved state from JSON written by this or another version of the library, keeping unknown
+    /// fields.
     ///
     /// # Errors
     ///
@@ -90,7 +91,8 @@ impl<M: Serialize + DeserializeOwned> Saved<M> {
         Ok(Self::beside(memory, tree))
     }
 
-    /// Wraps state that you already deserialized from `tree`, keeping the unknown fields of `tree`.
+    /// Wraps autoscaler state that you already deserialized from the JSON value `tree`, keeping the fields of `tree`
+    /// that this version does not recognize.
     pub fn beside(memory: M, tree: Value) -> Self {
         let mut saved = Self::new(memory);
         let known = saved.tree();
@@ -98,13 +100,16 @@ impl<M: Serialize + DeserializeOwned> Saved<M> {
         saved
     }
 
-    /// Returns the paths of the JSON fields that this version does not recognize.
+    /// Returns the paths of the fields in the autoscaler's saved JSON state that this version of the library does not
+    /// recognize.
     pub fn unknown(&self) -> impl Iterator<Item = &str> {
         self.unknown.iter().map(|field| field.path.as_str())
     }
 
-    /// Serializes the state to JSON, including the preserved unknown fields. An unknown field is dropped if the object
-    /// that contained it is no longer in the state.
+    /// Serializes the autoscaler's state to JSON for storage, including any unknown fields that another version of the
+    /// library had saved.
+    ///
+    /// An unknown field is dropped if the object that contained it is no longer in the state.
     pub fn write(&self) -> String {
         let mut tree = self.tree();
         for field in &self.unknown {

@@ -35,7 +35,8 @@ pub struct Step {
     pub binding: bool,
 }
 
-/// The stages of an evaluation, roughly in order. Each strategy uses only some of them.
+/// The name of one step in the explanation of a scaling decision, with the variants roughly in the order of evaluation.
+/// Each strategy uses only some of them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]

@@ -29,7 +29,7 @@ pub struct Micros(pub u64);
 impl Micros {
     /// Time zero, or an empty duration.
     pub const ZERO: Self = Self(0);
-    /// The largest value. As a deadline, it means never.
+    /// The largest representable time or duration. As a deadline, it means never.
     pub const MAX: Self = Self(u64::MAX);
 
     /// Creates a time or duration from milliseconds.

@@ -13,7 +13,7 @@ use crate::Micros;
 /// The encoded value of an event, opaque to the store: empty for a set element, a sum for a counter.
 pub type Payload = Box<[u8]>;
 
-/// A write operation at a path of a store.
+/// The effect of a CRDT event on a path in a store: replace the values there, add a value beside them, or remove them.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Write {
     /// Stores the payload at the path and supersedes all live events under it, as a set add or a register write does.

@@ -36,7 +36,7 @@ enum Bytes {
     Long(Arc<[u8]>),
 }
 
-/// A borrowed path.
+/// A borrowed view of a `Path`, the list of segments that locates a value in a CRDT store.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct PathRef<'a>(&'a [u8]);
 

@@ -5,7 +5,8 @@
 //! the feature `mutants` a store or a replica can be told to break one. Without the feature no rule
 //! can be broken, `Rules` is empty, and the questions cost nothing.
 
-/// A correctness rule of the CRDTs. With the feature `mutants`, a test can disable one to inject a bug.
+/// A correctness rule of the CRDT implementation, named so that mutation tests can check that breaking it is detected.
+/// With the feature `mutants`, a test can disable one to inject a bug.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -49,7 +50,7 @@ pub enum Rule {
 }
 
 impl Rule {
-    /// All correctness rules.
+    /// All correctness rules of the CRDTs that a mutation test can disable.
     pub const ALL: [Self; 15] = [
         Self::SupersedingAddIsJournalled,
         Self::DeltaAttaches,

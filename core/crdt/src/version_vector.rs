@@ -35,7 +35,7 @@ pub struct VersionVector {
 }
 
 impl VersionVector {
-    /// Creates an empty vector.
+    /// Creates an empty version vector, which contains no events.
     pub const fn new() -> Self {
         Self {
             entries: Vec::new(),
@@ -69,7 +69,8 @@ impl VersionVector {
         entries.all(|&(replica, counter)| counter <= own(replica))
     }
 
-    /// Adds the first `counter` events of `replica`.
+    /// Raises the version vector's entry for `replica` to at least `counter`, so that it contains that replica's first
+    /// `counter` events.
     pub fn raise(&mut self, replica: ReplicaId, counter: u64) {
         if counter == 0 {
             return;

@@ -74,7 +74,8 @@ struct Trail {
 }
 
 impl Audit {
-    /// Creates the audit of node `own`, which keeps the last `window` digests of each member.
+    /// Creates a detector of diverging state machines for node `own`, which keeps the last `window` state hashes of
+    /// each member.
     pub fn new(own: NodeId, window: usize) -> Self {
         Self {
             own,
@@ -84,7 +85,7 @@ impl Audit {
         }
     }
 
-    /// Records a digest of this node or a peer, and returns the differences that it reveals.
+    /// Records a state machine hash of this node or a peer, and returns the mismatches between nodes that it reveals.
     ///
     /// Each peer is reported once, and so is the fact that this node is outvoted. A node's digest
     /// replaces those from its index on, because a node applies entries again after a restart.

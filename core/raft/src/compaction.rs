@@ -17,7 +17,7 @@ use super::snapshot::Snapshot;
 use crate::NodeId;
 
 impl Raft {
-    /// Suggests an index for [`Input::Compact`](super::Input::Compact).
+    /// Suggests the index up to which to discard log entries with [`Input::Compact`](super::Input::Compact).
     ///
     /// It keeps `trailing_bytes` of payload before the last snapshot, for members that fall behind
     /// briefly. A leader keeps up to `max_bytes` for members that are catching up. Otherwise a member

@@ -11,7 +11,8 @@ use super::progress::InflightLimit;
 use super::rules::Rule;
 use crate::{Micros, NodeId};
 
-/// The settings of one node. The defaults of [`Config::new`] suit a group in one data center.
+/// The settings of one Raft node, such as its ID, its election timeout and its heartbeat interval. The defaults of
+/// [`Config::new`] suit a group in one data center.
 ///
 /// The membership is not a setting. It is stored with the log: see [`Restored`](super::Restored).
 ///

@@ -165,7 +165,8 @@ impl Effects {
     }
 }
 
-/// One write to stable storage. [`Persist::records`] turns it into journal records.
+/// A write that a Raft node asks you to make durable: its hard state, with any new entries, log truncation or snapshot.
+/// [`Persist::records`] turns it into journal records.
 ///
 /// The parts must become durable in this order: snapshot, truncation, entries, hard state.
 /// Otherwise a crash could leave a commit index that points past the end of the log.
@@ -190,7 +191,8 @@ pub struct Persist {
     pub hard_state_first: bool,
 }
 
-/// One of the four parts of a [`Persist`] write.
+/// One of the four parts of a [`Persist`] write to a Raft node's storage: the snapshot, the log truncation, the entries
+/// or the hard state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum PersistPart {
     /// The snapshot to install, [`Persist::snapshot`].
@@ -264,7 +266,8 @@ pub struct Restored {
 }
 
 impl Restored {
-    /// Creates the initial state of a founding member of a new group.
+    /// Creates the stored state from which a founding member of a new Raft group first starts: an empty log and the
+    /// initial `membership`.
     pub fn fresh(membership: Membership) -> Self {
         Self::at(Snapshot {
             position: Boundary::default(),
@@ -272,7 +275,8 @@ impl Restored {
         })
     }
 
-    /// Creates the state of a node that has only `snapshot` and is in the snapshot's term.
+    /// Creates the stored state from which to start a Raft node that has only `snapshot`, with no log entries and in
+    /// the snapshot's term.
     pub fn at(snapshot: Snapshot) -> Self {
         Self {
             hard_state: HardState {

@@ -158,7 +158,7 @@ impl Entries {
         Ok(Self::trusted(previous_hash, entries))
     }
 
-    /// Creates an empty batch that follows a log with the prefix hash `previous_hash`.
+    /// Creates an empty batch of log entries that follows a log whose entries hash to `previous_hash`.
     pub fn none(previous_hash: u128) -> Self {
         Self {
             previous_hash: halves(previous_hash),

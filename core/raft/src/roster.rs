@@ -102,8 +102,10 @@ pub struct Roster {
 }
 
 impl Roster {
-    /// Creates the roster of a node that runs on `disk`. After a restart, add the stored contents
-    /// with [`Roster::learn`] and [`Roster::mark_removed`].
+    /// Creates the record of a Raft group's disks and removed nodes (the roster) for a node whose storage has the ID
+    /// `disk`.
+    ///
+    /// After a restart, add the stored contents with [`Roster::learn`] and [`Roster::mark_removed`].
     pub fn new(raft: &Raft, disk: DiskId) -> Self {
         Self {
             disks: alloc::vec![(raft.id(), Disk::Known(disk))],
@@ -134,7 +136,8 @@ impl Roster {
         self.is_saved = true;
     }
 
-    /// Merges one node's disk record from a stored roster, or from the roster of an admitted peer.
+    /// Records which disk a node uses, or that it lost its disk, as read from a stored roster or from the roster of an
+    /// admitted peer.
     ///
     /// If two rosters disagree, both disks may have voted, and neither is trusted again.
     pub fn learn(&mut self, node: NodeId, disk: Disk) {
@@ -154,7 +157,7 @@ impl Roster {
         }
     }
 
-    /// Records the nodes that have left the applied membership since the last call.
+    /// Marks as removed the nodes that have left the Raft group's applied membership since the last call.
     pub fn observe(&mut self, raft: &Raft) {
         let current = raft.membership();
         if *current == self.membership {
@@ -167,7 +170,8 @@ impl Roster {
         }
     }
 
-    /// Checks the disk that a peer presents, and records it if the peer is new.
+    /// Checks that a peer may take part in the group with the disk ID that it presents, and records that ID if the peer
+    /// is new.
     ///
     /// # Errors
     ///
@@ -196,7 +200,8 @@ impl Roster {
         }
     }
 
-    /// Checks that this node may keep running.
+    /// Checks that this node may keep running in its Raft group, which it may not after it has lost its data or been
+    /// removed.
     ///
     /// # Errors
     ///

@@ -6,7 +6,8 @@
 
 use super::Raft;
 
-/// A rule that Raft depends on. With the feature `mutants`, a node can violate one, to test the checkers.
+/// A correctness rule of the Raft algorithm, such as that a vote is durable before it is sent. With the feature
+/// `mutants`, a node can violate one, to test the checkers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -50,7 +51,7 @@ pub enum Rule {
 }
 
 impl Rule {
-    /// All rules, in declaration order.
+    /// All correctness rules of Raft that a mutation test can break, in declaration order.
     pub const ALL: [Self; 17] = [
         Self::CommitsOwnTermOnly,
         Self::VoteOutlivesRole,

@@ -12,7 +12,7 @@ use serde_json::Value;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FieldError(Box<Fault>);
 
-/// The field path and message of a [`FieldError`].
+/// The details of a JSON deserialization error ([`FieldError`]): the path of the invalid field, and the message.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Fault {
     /// The path of the invalid field, such as `groups[1].node`. Empty if the top-level value is invalid.

@@ -28,7 +28,7 @@ pub use field_error::{Fault, FieldError};
 pub use policy::policy;
 pub use reader::Reader;
 
-/// Parses `text` into a JSON tree.
+/// Parses `text` into an untyped `serde_json::Value`.
 ///
 /// # Errors
 ///

@@ -31,7 +31,7 @@ pub struct Options {
     pub appends: Appends,
 }
 
-/// Whether clients append strings, or write and compare-and-set integers.
+/// The workload of a generated test history: whether clients append strings, or write and compare-and-set integers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Appends {
     /// Generate reads, writes and compare-and-set operations on integers.
@@ -48,7 +48,8 @@ struct Open {
     answer: Option<Answer>,
 }
 
-/// Generates a linearizable history. The same options and seed give the same history.
+/// Generates a random history of concurrent client operations that is linearizable, as test input for a checker. The
+/// same options and seed give the same history.
 ///
 /// # Panics
 ///

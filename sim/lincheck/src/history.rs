@@ -13,7 +13,8 @@ pub struct History<C, A> {
     operations: Vec<Operation<C, A>>,
 }
 
-/// One operation of one client.
+/// One client operation in a history that is checked for linearizability: its key, its request, when it was invoked,
+/// and its outcome.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Operation<C, A> {
     /// The ID of the client that invoked the operation.

@@ -38,7 +38,7 @@ pub struct Witness {
     pub window: Vec<Participant>,
 }
 
-/// A description of one operation in a [`Witness`].
+/// A description of one client operation that is part of a [`Witness`], a counterexample to linearizability.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Participant {
     /// The ID of the client that invoked the operation.

@@ -6,7 +6,8 @@ use serde::{Deserialize, Serialize};
 
 use super::arithmetic::{product, scaled_up};
 
-/// The model of the simulated fleet in a replay. The defaults are those of the published evaluation.
+/// The parameters of the simulated fleet against which a recorded load is replayed, such as its capacity and its nodes'
+/// start-up time. The defaults are those of the published evaluation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Model {

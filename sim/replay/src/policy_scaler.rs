@@ -56,12 +56,12 @@ impl PolicyScaler {
         })
     }
 
-    /// Returns the policy.
+    /// Returns the autoscaling policy that this scaler evaluates in every tick of a replay.
     pub const fn policy(&self) -> &Policy {
         &self.policy
     }
 
-    /// Returns the autoscaler's state.
+    /// Returns the state that the autoscaling policy keeps between decisions, such as cooldowns and load history.
     pub const fn state(&self) -> &State {
         &self.state
     }

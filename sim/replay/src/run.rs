@@ -119,7 +119,8 @@ impl Replay {
         self.at = next;
     }
 
-    /// Returns the score of the ticks played so far.
+    /// Returns how well the autoscaler has done in the ticks replayed so far, such as its under-provisioned time and
+    /// cost.
     pub fn score(&self) -> Score {
         let (ideal, billed_ideal) = self.running.as_ref().map_or((0, 0), |running| {
             (running.oracle.node_time, running.oracle.billed_time)

@@ -47,7 +47,7 @@ impl Tick {
         self.milli(self.queue)
     }
 
-    /// Returns the work that all ready nodes could have done.
+    /// Returns the amount of work that all ready nodes together could have served in this time step of the replay.
     pub fn capacity(&self) -> u64 {
         product(self.node_capacity, self.ready)
     }

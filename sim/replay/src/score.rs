@@ -13,7 +13,8 @@ use quorate_base::Micros;
 use super::arithmetic::narrow;
 use super::tally::{PARTS, Tally};
 
-/// The result of a replay: under-provisioned time, cost, flips and elasticity. All values are integers.
+/// How well an autoscaler did in a load replay: its under-provisioned time, cost, flips (quick reversals of scaling)
+/// and elasticity. All values are integers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Score {
     /// The duration of the replay.
@@ -101,7 +102,8 @@ impl Score {
         hours(self.node_time)
     }
 
-    /// Returns the oracle's node-hours, rounded half to even.
+    /// Returns the node-hours that an ideal autoscaler, which knows the load in advance, would have used, rounded half
+    /// to even.
     pub fn oracle_node_hours(&self) -> u64 {
         hours(self.oracle_node_time)
     }
@@ -111,8 +113,8 @@ impl Score {
         self.under_provisioned.as_secs() / 60
     }
 
-    /// Returns the billed cost above the oracle's, in ten-thousandths of the oracle's cost. It is negative if the
-    /// scaler saved money by under-provisioning.
+    /// Returns how much more the autoscaler cost than an ideal one that knows the load in advance, in ten-thousandths
+    /// of the ideal cost. It is negative if the scaler saved money by under-provisioning.
     pub fn regret(&self) -> i64 {
         let (own, ideal) = (
             narrow(self.billed_time),
@@ -125,7 +127,8 @@ impl Score {
 }
 
 impl Elasticity {
-    /// Returns the overall deviation from perfect elasticity (σ): the 5-norm of the five metrics. Zero is perfect.
+    /// Returns one figure (σ) for how far the fleet size was from following demand perfectly: the 5-norm of the five
+    /// elasticity metrics. Zero is perfect.
     pub fn deviation(&self) -> Share {
         let shares = [
             self.theta_under,
@@ -139,9 +142,11 @@ impl Elasticity {
         Share(fifth_root(sum))
     }
 
-    /// Returns the elastic speed-up over `other`: the geometric mean of the four ratios of θ and τ. A value above one
-    /// means that `self` is better. Returns `None` if one of those four metrics of `self` is zero, which would make the
-    /// ratio infinite.
+    /// Returns how many times better than `other` the fleet followed demand: the geometric mean of the four ratios of
+    /// the amount (θ) and time (τ) of under- and over-provisioning.
+    ///
+    /// A value above one means that `self` is better. Returns `None` if one of those four metrics of `self` is zero,
+    /// which would make the ratio infinite.
     pub fn speed_up_over(&self, other: &Self) -> Option<f64> {
         let pairs = [
             (other.theta_under, self.theta_under),

@@ -19,7 +19,8 @@ pub(super) const RPS: &str = "rps";
 pub const MEASURED: &str = "cpu, memory and queue per node, and requests, rps, concurrency, served and backlog for the \
      fleet";
 
-/// Returns the metrics that `policy` asks for and a [`PolicyScaler`](super::PolicyScaler) does not report.
+/// Returns the metrics that an autoscaling `policy` needs but that a load replay with a
+/// [`PolicyScaler`](super::PolicyScaler) does not provide.
 ///
 /// # Examples
 ///

@@ -62,18 +62,18 @@ pub struct Operations {
 const PIECE: usize = 256;
 
 impl Operations {
-    /// Iterates over the retained operations.
+    /// Iterates over the finished client operations that the simulation still retains, in order of completion.
     pub fn iter(&self) -> impl Iterator<Item = &Performed> {
         let pieces = self.pieces.iter().flat_map(|piece| piece.iter());
         pieces.chain(&self.last)
     }
 
-    /// Returns the number of retained operations.
+    /// Returns the number of finished client operations that the simulation still retains.
     pub fn len(&self) -> usize {
         self.pieces.len() * PIECE + self.last.len()
     }
 
-    /// Returns whether no operations are retained.
+    /// Returns whether the simulation retains no finished client operations.
     pub fn is_empty(&self) -> bool {
         self.len() == 0
     }

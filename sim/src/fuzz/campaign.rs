@@ -44,7 +44,8 @@ pub struct Campaign {
     pub losses: Vec<LossTally>,
 }
 
-/// The number of runs in which one invariant was violated because one assumption was broken.
+/// The number of fuzzing runs in which one invariant was violated as expected, because a fault broke one assumption of
+/// the fault model.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct LossTally {
@@ -70,7 +71,8 @@ pub struct Failure {
     pub violation: Violation,
 }
 
-/// Whether recording a run changed a campaign's list of failures.
+/// Whether a run that was added to a fuzzing campaign found something new: an unknown failure, or a lower seed for a
+/// known one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum News {
     /// The run changed at most the campaign's counters.
@@ -83,7 +85,7 @@ pub enum News {
 const VERSION: u32 = 1;
 
 impl Campaign {
-    /// Creates an empty campaign for the named mutant and the given fault model.
+    /// Creates an empty fuzzing campaign for the injected bug named `mutant` and the given fault model.
     pub fn new(mutant: &str, model: Model) -> Self {
         Self {
             version: VERSION,
@@ -111,12 +113,14 @@ impl Campaign {
         serde_json::to_string_pretty(self).expect("plain data has a JSON form")
     }
 
-    /// Records the outcome of a seed. Recording a seed again has no effect.
+    /// Adds the outcome of the run with the random seed `seed` to this fuzzing campaign, and returns whether the list
+    /// of failures changed. Recording a seed again has no effect.
     pub fn record(&mut self, seed: u64, outcome: &Outcome) -> News {
         self.add(&RunRecord::new(seed, outcome, Situations::default()))
     }
 
-    /// Records a stored run, like [`record`](Self::record).
+    /// Adds the stored result of one run to this fuzzing campaign, like [`record`](Self::record), and returns whether
+    /// the list of failures changed.
     pub fn add(&mut self, run: &RunRecord) -> News {
         let seed = run.seed;
         if self.done.contains(seed) {

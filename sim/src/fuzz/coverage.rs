@@ -7,7 +7,8 @@ use serde::{Deserialize, Serialize};
 use super::ranges::Ranges;
 use crate::situation::{Situation, Situations};
 
-/// How many runs reached each [`Situation`]. The order in which runs are recorded does not matter.
+/// The coverage of a fuzzing campaign: how many runs reached each rare state of the cluster, or [`Situation`]. The
+/// order in which runs are recorded does not matter.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Coverage {
     /// The seeds that were recorded.
@@ -16,7 +17,7 @@ pub struct Coverage {
     reached: BTreeMap<String, Reached>,
 }
 
-/// The number of runs that reached one situation, and their lowest seed.
+/// The number of fuzzing runs that reached one rare situation, and the lowest random seed that reproduces it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Reached {
@@ -41,7 +42,7 @@ impl Coverage {
         }
     }
 
-    /// Returns how many runs were recorded.
+    /// Returns the number of fuzzing runs that these coverage statistics include.
     pub fn runs(&self) -> u64 {
         self.seeds.len()
     }

@@ -18,8 +18,8 @@ const ONE_IN: u64 = 16;
 /// The time without faults at the end of a run. It is long enough for a stuck node to miss its deadline.
 const RECOVERY: Micros = Micros::from_secs(100);
 
-/// Returns the scenario that `quorate fuzz` runs for a seed: from [`long_swarm`] for one seed in 16, and otherwise from
-/// [`swarm_of`].
+/// Returns the random scenario that `quorate fuzz` runs for a seed: a long one from [`long_swarm`] for one seed in 16,
+/// and otherwise a short one from [`swarm_of`].
 pub fn campaign_scenario(model: Model, seed: u64) -> Scenario {
     if seed % ONE_IN == ONE_IN - 1 {
         long_swarm(model, seed)

@@ -17,7 +17,8 @@ use crate::scenario::{Scenario, ScenarioError};
 use crate::situation::Situations;
 use crate::world::World;
 
-/// The result of running a scenario. The same scenario has the same outcome on every platform.
+/// The result of simulating one scenario: its length, the hash of its events, and the first invariant violation, if
+/// any. The same scenario has the same outcome on every platform.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Outcome {
     /// The number of events processed.
@@ -99,7 +100,8 @@ pub fn run_with(scenario: &Scenario, mutant: Mutant) -> Result<Outcome, Scenario
     explore(scenario, mutant).map(|(outcome, _)| outcome)
 }
 
-/// Runs a scenario like [`run_with`], and also returns the rare situations that the run reached.
+/// Simulates a scenario with an injected bug like [`run_with`], and also returns the rare situations that the run
+/// reached, to measure fuzzing coverage.
 ///
 /// # Errors
 ///

@@ -7,7 +7,8 @@ use super::outcome::{Outcome, Violation};
 use crate::fault_model::Assumption;
 use crate::situation::{Situation, Situations};
 
-/// Everything that a [`Campaign`](super::Campaign) and its [`Coverage`](super::Coverage) count of one run.
+/// The stored result of one fuzzing run, with everything that a [`Campaign`](super::Campaign) and its
+/// [`Coverage`](super::Coverage) need to count it.
 ///
 /// The totals of campaigns that share seeds cannot be added up. Merge them by counting their records instead.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -18,7 +18,8 @@ use crate::scenario::{
 /// When faults begin: a leader should have been elected.
 const START: Micros = Micros::from_secs(2);
 
-/// Whether random scenarios stay within the fault model.
+/// Whether the fuzzer injects only faults that Quorate is designed to tolerate, or also faults outside that fault
+/// model.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Model {
@@ -29,8 +30,8 @@ pub enum Model {
     Outside,
 }
 
-/// Generates the random scenario of a seed, with faults within the fault model. The same seed always gives the same
-/// scenario.
+/// Generates a random fuzzing scenario from `seed` (swarm testing), using only faults that Quorate is designed to
+/// tolerate. The same seed always gives the same scenario.
 ///
 /// Faults stop after 10 to 40 seconds. Then the network heals, all nodes are started, and half a minute passes without
 /// faults, at the end of which client traffic stops. See [`Peace`](super::Peace).
@@ -38,8 +39,10 @@ pub fn swarm(seed: u64) -> Scenario {
     swarm_of(Model::Inside, seed)
 }
 
-/// Generates the random scenario of a seed for `model`. [`Model::Outside`] adds further faults to the scenario of
-/// [`swarm`].
+/// Generates a random fuzzing scenario from `seed` (swarm testing), where `model` says whether it may include faults
+/// outside the fault model.
+///
+/// [`Model::Outside`] adds further faults to the scenario of [`swarm`].
 pub fn swarm_of(model: Model, seed: u64) -> Scenario {
     // Apart from the generators of the run itself, which start from the same seed.
     let mut random = Random::new(seed ^ 0x5ca1_ab1e_0ddb_a115);

@@ -14,7 +14,8 @@ use crate::observer::{Invariant, Violation};
 use crate::scenario::ScenarioError;
 use crate::world::World;
 
-/// The result of searching for a run that detects a mutant: one row of the kill matrix.
+/// The result of searching random seeds for a simulation run that detects an injected bug: one row of the mutation
+/// suite's kill matrix.
 #[derive(Clone, Debug)]
 pub struct Hunt {
     /// The number of scenarios that were run.
@@ -29,7 +30,8 @@ pub struct Hunt {
     pub kill: Option<Kill>,
 }
 
-/// The seed and the violation with which the expected invariant detected a mutant.
+/// The detection of an injected bug in mutation testing: the random seed of the run, and the violation of the invariant
+/// that was expected to catch it.
 #[derive(Clone, Debug)]
 pub struct Kill {
     /// The seed of the scenario.
@@ -38,7 +40,7 @@ pub struct Kill {
     pub violation: Violation,
 }
 
-/// The violations and totals of one run of a scene.
+/// The invariant violations, event count and simulated time of one run of a mutation-testing scenario.
 #[derive(Clone, Debug)]
 pub struct Observed {
     /// The number of events processed.
@@ -54,8 +56,10 @@ pub struct Observed {
 /// A message storm ends a run after so many events for each simulated second.
 const EVENTS_PER_SECOND: u64 = 20_000;
 
-/// Runs a mutant's scene with up to `limit` seeds, until the expected invariant detects the mutant. `control`
-/// receives the number of finished seeds, and may stop the search.
+/// Searches for a run that exposes an injected bug, by simulating its scenario with up to `limit` random seeds until
+/// the expected invariant is violated.
+///
+/// `control` receives the number of finished seeds, and may stop the search.
 ///
 /// # Errors
 ///
@@ -82,7 +86,8 @@ pub fn hunt(
     Ok(hunt)
 }
 
-/// Runs a scene with one seed until it ends, the invariant `until` is violated, or the kernel panics.
+/// Simulates a mutation-testing scenario (scene) with one seed until it ends, the invariant `until` is violated, or the
+/// code under test panics.
 ///
 /// # Errors
 ///

@@ -23,7 +23,8 @@ pub struct Specimen {
 /// A row of the catalogue: the name of a rule, who owns it, where it shows, what is done wrong.
 type Row = (&'static str, Invariant, Scene, &'static str);
 
-/// Returns every scene. Later releases may add more.
+/// Returns every scene: a family of random scenarios designed to expose certain injected bugs. Later releases may add
+/// more.
 pub fn all_scenes() -> &'static [Scene] {
     &[
         SWARM,
@@ -53,7 +54,8 @@ pub fn scenes() -> [Scene; 14] {
     std::array::from_fn(|index| all_scenes()[index])
 }
 
-/// Returns the mutation suite's entry for every mutant of this build. The list is empty without the feature `mutants`.
+/// Returns the mutation suite: every bug that this build can inject, with the invariant that must detect it and the
+/// scenarios to run. The list is empty without the feature `mutants`.
 pub fn specimens() -> Vec<Specimen> {
     let rows = CONSENSUS.iter().chain(&SETS).chain(&SCALING).chain(&HOSTS);
     let specimen = |&(name, owner, scene, bug): &Row| {

@@ -79,7 +79,8 @@ pub struct LeaderTerm {
 #[deprecated(note = "use `LeaderTerm`")]
 pub type Reign = LeaderTerm;
 
-/// The role of a node, as shown in its lane of the timeline.
+/// The role of a simulated node, such as follower, leader, worker or off, as shown in the node's row (lane) of the
+/// timeline.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LaneRole {
     /// A follower.
@@ -221,7 +222,8 @@ impl History {
         &self.leaders
     }
 
-    /// Returns the same as [`leaders`](Self::leaders).
+    /// Returns the periods in which each Raft leader led, in chronological order, as an alias of
+    /// [`leaders`](Self::leaders).
     #[deprecated(note = "use `leaders`")]
     pub fn reigns(&self) -> &[LeaderTerm] {
         self.leaders()
@@ -243,7 +245,8 @@ impl History {
         self.roles.get(&node).map_or(&[], Vec::as_slice)
     }
 
-    /// Iterates over the nodes that have a lane in the timeline.
+    /// Iterates over the nodes that have run at some point, each of which gets a row (lane) in the simulation's
+    /// timeline.
     pub fn lanes(&self) -> impl Iterator<Item = NodeId> + '_ {
         let ran = |spans: &[RoleSpan]| spans.iter().any(|span| span.role != LaneRole::Off);
         self.roles
@@ -278,7 +281,8 @@ impl History {
         self.rows.iter()
     }
 
-    /// Returns the latest mark up to `event` that is not a commit, a merge or a prune, if there is one.
+    /// Returns the latest notable event on the timeline up to the event number `event`, if any, skipping routine
+    /// commits, merges and prunes.
     pub fn news_at(&self, event: u64) -> Option<&Mark> {
         let until = self.marks.partition_point(|mark| mark.event <= event);
         let telling = |mark: &&Mark| {

@@ -11,7 +11,8 @@ use crate::world::World;
 /// Each list keeps at least this many items.
 const KEPT: usize = 10_000;
 
-/// A value that holds from one moment until the next sample.
+/// One point of a time series in a simulation's history, such as the fleet size: a value that holds until the next
+/// sample.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Sample {
@@ -100,8 +101,8 @@ impl History {
         &self.trends.fleet_sizes
     }
 
-    /// Returns the number of distinct set states among the running nodes over time. The replicas agree while it is 1.
-    /// At least the last 10,000 changes are kept.
+    /// Returns how many different states of the replicated set the running nodes held over time, which shows when they
+    /// diverged. The replicas agree while it is 1. At least the last 10,000 changes are kept.
     pub fn distinct_sets(&self) -> &[Sample] {
         &self.trends.distinct_sets
     }

@@ -12,7 +12,8 @@ use super::trends::Trends;
 use super::{EventRow, FaultBand, History, LeaderTerm, Mark, MessageTrace, RoleSpan};
 use crate::wire_struct;
 
-/// A cursor that records how much of a [`History`] has been sent to a copy of it.
+/// A cursor that records how much of a simulation's [`History`] has been sent to a copy of it, so that the next update
+/// carries only what is new.
 #[derive(Clone, Debug, Default)]
 pub struct Told {
     revision: Option<u64>,

@@ -30,7 +30,7 @@ pub struct Divergence {
     pub sides: [Option<Happening>; 2],
 }
 
-/// The time and description of a run's next event.
+/// The time and description of one run's next event, at the point where two compared simulation runs diverge.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Happening {
     /// The simulated time of the event.

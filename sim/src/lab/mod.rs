@@ -61,7 +61,8 @@ pub struct Lab {
     edits: Edits,
 }
 
-/// The reason why a call that advances a [`Lab`] returned.
+/// The reason why an interactive simulation ([`Lab`]) stopped advancing: it reached its target, used up its event
+/// budget, violated an invariant or finished.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Progress {
     /// The run reached the requested point.
@@ -78,7 +79,8 @@ pub enum Progress {
 pub const CHECKPOINT_BYTES: usize = 256 << 20;
 
 impl Lab {
-    /// Creates a run at time zero. Pass `trace` if the scenario's load is a recorded trace.
+    /// Creates an interactive simulation of `scenario`, at time zero. Pass `trace` if the scenario's load is a recorded
+    /// trace.
     ///
     /// # Errors
     ///
@@ -87,8 +89,8 @@ impl Lab {
         Self::within(scenario, trace, CHECKPOINT_BYTES)
     }
 
-    /// Creates a run like [`new`](Self::new), with a memory budget for checkpoints in bytes. A smaller budget makes
-    /// seeking slower.
+    /// Creates an interactive simulation like [`new`](Self::new), whose checkpoints for rewinding stay within a memory
+    /// budget in bytes. A smaller budget makes seeking slower.
     ///
     /// # Errors
     ///
@@ -101,7 +103,7 @@ impl Lab {
         Self::with_mutant(scenario, trace, checkpoint_bytes, Mutant::NONE)
     }
 
-    /// Creates a run like [`within`](Self::within), whose nodes have the injected bug `mutant`.
+    /// Creates an interactive simulation like [`within`](Self::within), whose nodes have the injected bug `mutant`.
     ///
     /// # Errors
     ///
@@ -181,7 +183,7 @@ impl Lab {
         self.world.events()
     }
 
-    /// Returns the digest of all events processed so far.
+    /// Returns a hash of all simulation events processed so far, for checking that two runs are identical.
     pub fn digest(&self) -> u64 {
         self.world.digest()
     }
@@ -191,7 +193,8 @@ impl Lab {
         self.scenario.until
     }
 
-    /// Returns the recorded history. After a rewind, it extends beyond the current time.
+    /// Returns the recorded timeline of this simulation run: its leaders, faults, roles, messages and events. After a
+    /// rewind, it extends beyond the current time.
     pub fn history(&self) -> &History {
         &self.history
     }
@@ -232,7 +235,8 @@ impl Lab {
         }
     }
 
-    /// Starts a seek back by one event. If a seek is in progress, moves its target back by one event.
+    /// Starts rewinding the simulation by one event, which `continue_seek` carries out. If a seek is in progress, moves
+    /// its target back by one event.
     pub fn step_back(&mut self) {
         if let Some(seek) = &mut self.seek {
             seek.then_back += 1;
@@ -241,12 +245,14 @@ impl Lab {
         self.begin_seek(Target::Event(self.world.events().saturating_sub(1)));
     }
 
-    /// Starts a seek to an event number. Call [`continue_seek`](Self::continue_seek) to carry it out.
+    /// Starts rewinding or fast-forwarding the simulation to the event with the number `event`. Call
+    /// [`continue_seek`](Self::continue_seek) to carry it out.
     pub fn seek_event(&mut self, event: u64) {
         self.begin_seek(Target::Event(event));
     }
 
-    /// Starts a seek to a time. Call [`continue_seek`](Self::continue_seek) to carry it out.
+    /// Starts rewinding or fast-forwarding the simulation to the simulated time `to`. Call
+    /// [`continue_seek`](Self::continue_seek) to carry it out.
     pub fn seek(&mut self, to: Micros) {
         self.begin_seek(Target::Time(to.min(self.end())));
     }

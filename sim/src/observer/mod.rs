@@ -45,7 +45,8 @@ pub struct Observer {
     pub ledger: Ledger,
 }
 
-/// The description of a cluster from which an [`Observer`] is created.
+/// The facts about a simulated cluster that its invariant checker ([`Observer`]) needs, such as the nodes, initial
+/// membership and autoscaling policy.
 #[derive(Clone, Debug)]
 pub struct Setting {
     /// The initial membership of the Raft group.
@@ -83,7 +84,8 @@ impl Observer {
         }
     }
 
-    /// Sets the time of the next event. Call it before any check of that event.
+    /// Tells the invariant checkers the simulated time of the next event, with which they stamp any violation. Call it
+    /// before any check of that event.
     pub fn advance(&mut self, now: Micros) {
         self.ledger.advance(now);
     }
@@ -149,7 +151,7 @@ impl Observer {
         self.ledger.is_violated()
     }
 
-    /// Returns the status of every invariant, ordered by group.
+    /// Returns the status of every invariant for display, such as how often it was checked, ordered by subsystem.
     pub fn rows(&self) -> Vec<InvariantView> {
         let view =
             |(it, tally): (Invariant, &Tally)| row(it.name(), it.statement(), it.group(), tally);

@@ -14,7 +14,7 @@ use super::{DiskSpec, FaultSpec, NetworkSpec, Scenario, ScenarioError, VERSION, 
 use crate::scenario::action::{Action, DiskChange, LinkChange};
 
 impl Scenario {
-    /// Validates every setting. [`Self::parse`] has done so already.
+    /// Validates every setting and action of this simulation scenario. [`Self::parse`] has done so already.
     ///
     /// # Errors
     ///

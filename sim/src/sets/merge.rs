@@ -5,7 +5,8 @@ use quorate::{Micros, NodeId};
 
 use super::label;
 
-/// A merge that brought at least one add or removal. Of a large set it lists only a few elements, contested ones first.
+/// A record, for display, of a merge in which a simulated replica of the replicated set received at least one add or
+/// removal. Of a large set it lists only a few elements, contested ones first.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Merge {
@@ -33,7 +34,7 @@ pub struct Merge {
     pub affected: usize,
 }
 
-/// An input or the result of a merge.
+/// The elements and tombstones of the replicated set in one input or in the result of a merge, for display.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Operand {
@@ -45,7 +46,7 @@ pub struct Operand {
     pub version: VersionVector,
 }
 
-/// A live element or a tombstone.
+/// A live element or a tombstone of the replicated set, as listed in the display of a merge.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Item {
@@ -57,7 +58,7 @@ pub struct Item {
     pub is_tombstone: bool,
 }
 
-/// The effect of a merge on one element.
+/// The effect of a merge on one element of the replicated set, with the add-wins rule that decided it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Outcome {
@@ -69,7 +70,8 @@ pub struct Outcome {
     pub add: Dot,
 }
 
-/// The cases of merging an add-wins set.
+/// The rule that decided whether an element is in an add-wins set after a merge, such as an add winning over a
+/// concurrent removal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Rule {
     /// The add was concurrent with a removal, so the element is in the set.

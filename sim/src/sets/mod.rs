@@ -43,7 +43,7 @@ pub struct SetActivity {
     pub changed_at: Option<Micros>,
 }
 
-/// An add or a removal by a user.
+/// A record of a user adding an element to the simulation's replicated set, or removing one from it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Edit {
@@ -57,7 +57,7 @@ pub struct Edit {
     pub is_removal: bool,
 }
 
-/// The total of all prunes at one instant.
+/// The number of tombstones and bytes that all replicas of the simulated set pruned at one instant.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Prune {

@@ -20,7 +20,7 @@ mod views;
 #[doc(no_inline)]
 pub use quorate::codec::{DecodeError, Reader};
 
-/// A value that can go to another thread as bytes.
+/// Binary serialization for passing simulator values to another thread that runs the same build.
 ///
 /// [`wire_struct`](crate::wire_struct) and [`wire_enum`](crate::wire_enum) implement it for types made of such
 /// values.
@@ -36,14 +36,14 @@ pub trait Wire: Sized {
     fn read(reader: &mut Reader<'_>) -> Result<Self, DecodeError>;
 }
 
-/// A value as bytes.
+/// Serializes a simulator value as bytes, for passing it to another thread that runs the same build.
 pub fn to_bytes(value: &impl Wire) -> Vec<u8> {
     let mut bytes = Vec::new();
     value.write(&mut bytes);
     bytes
 }
 
-/// The value of some bytes.
+/// Deserializes a simulator value from the bytes that `to_bytes` produced in the same build.
 ///
 /// # Errors
 ///

@@ -187,12 +187,12 @@ impl World {
         self.env.events
     }
 
-    /// Returns the digest of all events processed so far.
+    /// Returns a hash of all simulation events processed so far, for checking that two runs are identical.
     pub fn digest(&self) -> u64 {
         self.digest.value()
     }
 
-    /// Returns how many workers were ordered, drained and stopped.
+    /// Returns how many worker nodes the autoscaler has requested, drained and stopped so far in this simulation.
     pub fn scalings(&self) -> Scalings {
         self.platform.scalings
     }

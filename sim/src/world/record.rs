@@ -17,7 +17,8 @@ impl World {
         std::mem::take(&mut self.env.notices)
     }
 
-    /// Returns the latest edits, merges and prunes of the set. `None` if the world was created with [`Recording::Off`].
+    /// Returns the latest edits, merges and tombstone prunings of the simulated cluster's replicated set. `None` if the
+    /// world was created with [`Recording::Off`].
     pub fn set_activity(&self) -> Option<&SetActivity> {
         self.env.set_activity.as_ref()
     }
@@ -82,8 +83,8 @@ impl World {
         self.env.report_violations();
     }
 
-    /// Records the result of an invariant check that was made elsewhere. `broken` describes the violation, if there is
-    /// one.
+    /// Records the result of an invariant check that the caller made itself, so that it counts among this simulation's
+    /// checks and violations. `broken` describes the violation, if there is one.
     pub fn check_judged(&mut self, invariant: Invariant, broken: Option<String>) {
         self.env.observer.judged(invariant, broken);
         self.env.report_violations();

@@ -25,7 +25,7 @@ macro_rules! invariants {
         }
 
         impl Invariant {
-            /// All invariants, in declaration order.
+            /// All invariants that the simulator and the test cluster check, in declaration order.
             pub const ALL: [Self; 44] = [$($(Self::$invariant,)*)*];
 
             /// Returns the group that the invariant belongs to.
@@ -35,14 +35,15 @@ macro_rules! invariants {
                 }
             }
 
-            /// Returns the stable name, used in JSON output and saved files. Show [`title`](Self::title) to people.
+            /// Returns the invariant's stable name, used in JSON output and saved files. Show [`title`](Self::title) to
+            /// people.
             pub const fn name(self) -> &'static str {
                 match self {
                     $($(Self::$invariant => $name,)*)*
                 }
             }
 
-            /// Returns a short statement of the property.
+            /// Returns a short human-readable statement of what this invariant requires.
             pub const fn statement(self) -> &'static str {
                 match self {
                     $($(Self::$invariant => $statement,)*)*
@@ -172,7 +173,8 @@ impl Invariant {
         }
     }
 
-    /// Returns the title of the invariant with this [`name`](Self::name). Any other text is returned unchanged.
+    /// Looks up an invariant by its stable [`name`](Self::name), and returns its human-readable title. Any other text
+    /// is returned unchanged.
     pub fn title_of(name: &str) -> &str {
         let found = Self::ALL.into_iter().find(|it| it.name() == name);
         found.map_or(name, |it| it.title())
@@ -180,7 +182,8 @@ impl Invariant {
 }
 
 impl InvariantGroup {
-    /// Returns the name of the group.
+    /// Returns the name of the subsystem that this group of invariants covers: `Consensus`, `Clients`, `Sets` or
+    /// `Scaling`.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Consensus => "Consensus",

@@ -171,7 +171,8 @@ impl Ledger {
         Invariant::ALL.into_iter().zip(&self.tallies)
     }
 
-    /// Returns the invariants that have pending violations, in order of occurrence and without duplicates.
+    /// Returns the invariants with violations that `take_fresh` has not collected yet, in order of occurrence and
+    /// without duplicates.
     pub fn broken(&self) -> Vec<Invariant> {
         let mut broken: Vec<Invariant> = Vec::new();
         for violation in &self.fresh {
@@ -195,7 +196,8 @@ impl Ledger {
         last.map(ToString::to_string).unwrap_or_default()
     }
 
-    /// Discards the pending violations of `invariant`. They still count in its tally and in [`Ledger::is_violated`].
+    /// Discards the violations of `invariant` that have not been collected yet, for a test that expects them. They
+    /// still count in its tally and in [`Ledger::is_violated`].
     pub fn forgive(&mut self, invariant: Invariant) {
         self.fresh.retain(|found| found.invariant != invariant);
     }

@@ -8,7 +8,7 @@ use super::order_id::OrderId;
 use crate::Decision;
 use crate::{Micros, NodeId};
 
-/// The output of one controller step: effects to perform and events to report.
+/// The output of one step of the autoscaling controller: scaling orders for you to execute, and events to log.
 ///
 /// If `must_save` is set, save the controller's state before you perform the effects.
 #[derive(Clone, Debug, Default, PartialEq)]

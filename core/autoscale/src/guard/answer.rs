@@ -5,7 +5,8 @@ use crate::Micros;
 use crate::rules::Rules;
 use crate::{Action, Executed, Fleet, Observation, Rule};
 
-/// The input to the guards: the observed fleet, the strategy's proposed size and the time.
+/// The input to the guards, the safety limits on a scaling decision: the observed fleet, the size that the strategy
+/// proposed, and the time.
 #[derive(Clone, Copy, Debug)]
 pub struct GuardInput<'a> {
     /// The snapshot of the fleet that is being evaluated.

@@ -106,7 +106,8 @@ impl Guards {
         self.apply(state, input).target()
     }
 
-    /// Applies every guard to a proposed fleet size and returns their verdicts.
+    /// Applies every guard (a safety limit on scaling) to a proposed fleet size, and returns whether and how each one
+    /// changed it.
     ///
     /// This records the time, the fleet size and the metrics in `state`. Only
     /// [`GuardState::executed`] charges a budget.

@@ -101,7 +101,8 @@ impl GuardVerdict {
     }
 }
 
-/// The measurements and limits on which a guard based its verdict.
+/// The measurements and limits that one guard (a safety limit on scaling) used to allow or change a proposed fleet
+/// size.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(tag = "guard", rename_all = "snake_case"))]

@@ -112,7 +112,8 @@ impl Guards {
         })
     }
 
-    /// Returns a copy without the guard that reports `reason`, for what-if analysis. The bounds are never removed.
+    /// Returns a copy of these scaling limits without the guard that reports `reason`, to find out what the autoscaler
+    /// would decide without it. The bounds are never removed.
     #[must_use]
     pub fn without(&self, reason: GuardReason) -> Self {
         let mut settings = self.settings.clone();

@@ -76,7 +76,8 @@ pub struct Policy {
 }
 
 impl Policy {
-    /// Creates a policy with the strategy's default evaluation interval.
+    /// Creates an autoscaling policy from a strategy, which proposes a fleet size, and guards, which limit it, with the
+    /// strategy's default evaluation interval.
     ///
     /// # Errors
     ///

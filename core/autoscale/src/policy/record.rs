@@ -62,7 +62,8 @@ words!(SizeDoubt {
     Missing => "requested nodes that are missing",
 });
 
-/// A strategy's proposal, adjusted because the observed node count differs from the requested size.
+/// A record of how a strategy's proposed fleet size was corrected because the observed node count differs from the
+/// requested one, as in a rolling update.
 #[derive(Clone, Debug, PartialEq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]

@@ -59,7 +59,8 @@ pub use fragments::{Assembler, FragmentError, Fragments, Limits};
 pub use reader::Reader;
 pub use sink::{Count, Sink, put_bytes, put_varint};
 
-/// The type of a frame's contents.
+/// The type tag in the header of a binary frame, which says what the frame encodes, such as a CRDT delta or a saved
+/// replica.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(u8)]
 pub enum Kind {
@@ -98,7 +99,8 @@ pub enum Kind {
 }
 
 impl Kind {
-    /// Returns the format version that is written. Decoders also read every older version that was released.
+    /// Returns the version of the binary format in which this release encodes frames of this type. Decoders also read
+    /// every older version that was released.
     pub const fn version(self) -> u8 {
         match self {
             Self::Image => 3,
@@ -203,7 +205,8 @@ pub fn unframe_packed(bytes: &[u8]) -> Result<Option<Reader<'_>>, DecodeError> {
     ))
 }
 
-/// Returns a frame whose body is written by `write_body`. See the [module](self) for an example.
+/// Encodes a binary frame: a header with the type and format version, the body that `write_body` writes, and a
+/// checksum. See the [module](self) for an example.
 pub fn frame(kind: Kind, write_body: impl FnOnce(&mut Vec<u8>)) -> Vec<u8> {
     frame_after(0, kind, write_body).0
 }
@@ -218,7 +221,8 @@ pub fn frame_after(seed: u64, kind: Kind, write_body: impl FnOnce(&mut Vec<u8>))
     (bytes, hash)
 }
 
-/// Appends a frame to `bytes`. Reuse the buffer to avoid allocations.
+/// Appends a binary frame to `bytes`: a header with the type and format version, the body that `write_body` writes, and
+/// a checksum. Reuse the buffer to avoid allocations.
 pub fn frame_into(bytes: &mut Vec<u8>, kind: Kind, write_body: impl FnOnce(&mut Vec<u8>)) {
     add_frame(bytes, 0, kind, write_body);
 }
@@ -316,8 +320,8 @@ impl<'a> Frame<'a> {
         }
     }
 
-    /// Verifies the checksum with `seed`, and returns a reader for the body and the hash of the whole frame. See
-    /// [`frame_after`].
+    /// Verifies the frame's checksum, using `seed` as the hash seed, and returns a reader for the body and the hash of
+    /// the whole frame. See [`frame_after`].
     ///
     /// # Errors
     ///

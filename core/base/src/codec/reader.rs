@@ -24,7 +24,8 @@ pub struct Reader<'a> {
 }
 
 impl<'a> Reader<'a> {
-    /// Creates a reader for bytes without a frame. For a frame, use [`unframe`](super::unframe).
+    /// Creates a reader that decodes values from plain bytes, which have no frame header or checksum. For a frame, use
+    /// [`unframe`](super::unframe).
     pub fn new(bytes: &'a [u8]) -> Self {
         Self { bytes, offset: 0 }
     }

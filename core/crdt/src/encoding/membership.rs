@@ -54,12 +54,13 @@ impl Table {
 }
 
 impl PruneCertificate {
-    /// Encodes the certificate as bytes.
+    /// Encodes this certificate, the evidence that justifies a pruning of tombstones, as bytes.
     pub fn encode(&self) -> Vec<u8> {
         codec::frame(Kind::Certificate, |out| put_certificate(out, self))
     }
 
-    /// Decodes a certificate that [`encode`](Self::encode) wrote, without [verifying](Self::verify) it.
+    /// Decodes a certificate of tombstone pruning that [`encode`](Self::encode) wrote, without
+    /// [verifying](Self::verify) it.
     ///
     /// # Errors
     ///

@@ -15,7 +15,7 @@ use crate::Micros;
 use crate::types::{counter, ew_flag, lww_register, mv_register, pn_counter};
 use crate::{Event, HybridClock, MapMut, Path, SetMut, Store, Write};
 
-/// Applies an operation to the object under `key`, and returns the resulting event.
+/// Applies an edit to the CRDT stored under `key`, and returns the resulting event to replicate.
 ///
 /// Returns `None` if nothing changes, as when you remove an absent element or increment by zero. Use one `clock` for
 /// all keys: create it with [`clock_of`](super::clock_of), and pass merged events to [`observe`](super::observe).

@@ -94,7 +94,8 @@ pub fn clock_of(store: &Store) -> HybridClock {
     clock
 }
 
-/// Advances the clock past the timestamps in the events of a merged message. O(events).
+/// Advances a hybrid logical clock past the timestamps in events merged from another replica, so that later local
+/// writes win over them. O(events).
 pub fn observe(clock: &mut HybridClock, live: &[LiveEvent]) {
     lww_register::observe_events(clock, live, is_stamped);
 }

@@ -12,7 +12,7 @@ use core::fmt;
 use super::tags::{TagName, TagValue};
 use crate::Kind;
 
-/// An edit to an object in a keyspace.
+/// An edit to the CRDT under one key of a replicated key-value store (keyspace), such as adding a set element.
 ///
 /// Elements, keys and values are bytes. To convert typed values, see [`Element`](crate::Element).
 #[derive(Clone, Debug, PartialEq, Eq)]

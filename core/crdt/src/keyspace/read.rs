@@ -12,7 +12,7 @@ use super::value::{Value, value_of};
 use crate::types::{counter, ew_flag, lww_register, mv_register, pn_counter};
 use crate::{Element, MapRef, SetRef, Store};
 
-/// A read-only view of the keys, values and tags in a store.
+/// A read-only view of a store as a key-value database, in which each key has a CRDT value and metadata tags.
 ///
 /// [`get`](Self::get) reads the type that the registry assigns to a key. The typed methods ignore the registry, so they
 /// can also read values that a replica with a different registry wrote. A key that was never written has its type's
@@ -157,7 +157,8 @@ impl<'a> Keyspace<'a> {
         tag_of(self.store, key.as_ref(), name)
     }
 
-    /// Returns the unresolved writes to a tag, sorted by dot. There are several if they were concurrent.
+    /// Returns the current writes to one metadata tag of `key`, before conflicts between them are resolved, sorted by
+    /// dot. There are several if they were concurrent.
     pub fn facts(self, key: impl AsRef<[u8]>, name: &TagName) -> Vec<Fact> {
         facts_of(self.store, key.as_ref(), name)
     }

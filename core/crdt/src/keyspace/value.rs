@@ -13,7 +13,8 @@ use super::tags::{Tag, TagName};
 use crate::types::{counter, ew_flag, lww_register, mv_register, pn_counter};
 use crate::{Kind, MapRef, Path, SetRef, Store};
 
-/// An owned copy of the value under a key. Elements, map keys and values are bytes, in sorted order.
+/// An owned copy of the contents of the CRDT under one key, such as a set's elements or a counter's total. Elements,
+/// map keys and values are bytes, in sorted order.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Value {
     /// The elements of a set.

@@ -28,7 +28,8 @@ pub enum Member {
     },
 }
 
-/// The reason why a closed replica was permanently retired.
+/// The reason why a replica that had left the cluster was permanently retired: it handed over all its events, or an
+/// operator abandoned them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Expiry {
     /// The replica stopped, transferred all its events and destroyed its state, so no data was lost.
@@ -38,7 +39,8 @@ pub enum Expiry {
 }
 
 impl Member {
-    /// Returns whether the replica is active or fenced, and so appears in version vectors.
+    /// Returns whether the replica still appears in version vectors: it is active, or it is fenced (excluded, but with
+    /// no agreed final event count yet).
     pub const fn is_open(self) -> bool {
         matches!(self, Self::Active | Self::Fenced { .. })
     }

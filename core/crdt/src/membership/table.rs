@@ -99,7 +99,8 @@ impl Table {
             .map(|(replica, _)| replica)
     }
 
-    /// Returns the fenced replicas, sorted by ID, each with the epoch that fenced or reopened it. O(listed replicas).
+    /// Returns the fenced replicas (excluded, but with no agreed final event count yet), sorted by ID, each with the
+    /// epoch that fenced or reopened it. O(listed replicas).
     pub fn fenced(&self) -> impl Iterator<Item = (ReplicaId, Epoch)> + '_ {
         self.members().filter_map(|(replica, member)| match member {
             Member::Fenced { since } => Some((replica, since)),
@@ -107,7 +108,8 @@ impl Table {
         })
     }
 
-    /// Returns the closed replicas, sorted by ID, each with its agreed event count. O(listed replicas).
+    /// Returns the closed replicas (retired, with a final event count that all members agree on), sorted by ID, each
+    /// with that count. O(listed replicas).
     pub fn closed(&self) -> impl Iterator<Item = (ReplicaId, u64)> + '_ {
         self.members().filter_map(|(replica, member)| match member {
             Member::Closed { at } => Some((replica, at)),
@@ -115,7 +117,8 @@ impl Table {
         })
     }
 
-    /// Returns the expired replicas, sorted by ID, each with the reason for its expiry. O(listed replicas).
+    /// Returns the expired replicas (permanently retired, so that their IDs can never return), sorted by ID, each with
+    /// the reason. O(listed replicas).
     pub fn expired(&self) -> impl Iterator<Item = (ReplicaId, super::Expiry)> + '_ {
         self.members().filter_map(|(replica, member)| match member {
             Member::Expired { expiry } => Some((replica, expiry)),
@@ -123,7 +126,8 @@ impl Table {
         })
     }
 
-    /// Returns the agreed event count of a closed replica, or `None` if the replica is not closed.
+    /// Returns the final event count that the cluster agreed on when it retired (closed) `replica`, or `None` if the
+    /// replica is not closed.
     pub fn closed_at(&self, replica: ReplicaId) -> Option<u64> {
         match self.member(replica)? {
             Member::Closed { at } => Some(at),
@@ -131,19 +135,22 @@ impl Table {
         }
     }
 
-    /// Returns whether `replica` appears in version vectors: it is active or fenced, or the table has no member list.
+    /// Returns whether `replica` appears in version vectors: it is active or still being retired (fenced), or the table
+    /// has no member list.
     pub fn is_open(&self, replica: ReplicaId) -> bool {
         !self.is_managed() || self.member(replica).is_some_and(Member::is_open)
     }
 
-    /// Returns whether a version vector of this epoch includes the event `dot`.
+    /// Returns whether `vector`, a version vector of this table's epoch, includes the event `dot`, counting the retired
+    /// replicas that such vectors omit.
     ///
     /// Events of a replica that was never admitted count as unseen, regardless of the vector.
     pub fn seen(&self, dot: Dot, vector: &VersionVector) -> bool {
         dot.counter <= self.seen_upto(dot.replica, vector)
     }
 
-    /// Returns how many of `replica`'s events a version vector of this epoch includes.
+    /// Returns how many of `replica`'s events a version vector of this table's epoch includes, even if the vector omits
+    /// the replica as retired.
     ///
     /// Returns the agreed count for a closed replica, and `u64::MAX` for an expired replica.
     pub fn seen_upto(&self, replica: ReplicaId, vector: &VersionVector) -> u64 {
@@ -155,7 +162,8 @@ impl Table {
         }
     }
 
-    /// Returns `vector` with the agreed event counts of closed replicas added, so that it is valid in any epoch.
+    /// Returns the version vector with the final event counts of retired (closed) replicas added back, so that it is
+    /// valid under any membership epoch.
     ///
     /// Expired replicas have no count to add. O(listed replicas + vector entries).
     #[must_use]
@@ -167,7 +175,8 @@ impl Table {
         expanded
     }
 
-    /// Returns `vector` without the entries of closed and expired replicas.
+    /// Shortens a version vector by dropping the entries of retired (closed or expired) replicas, which this membership
+    /// table accounts for.
     ///
     /// No information is lost if the vector agrees with the table, that is, if [`unagreed`](Self::unagreed) is empty.
     #[must_use]
@@ -189,7 +198,8 @@ impl Table {
         next.elide(&self.expand(vector))
     }
 
-    /// Returns the entries of an expanded version vector that include events the cluster has not agreed on.
+    /// Returns the entries of an expanded version vector that the cluster has not agreed on: those of unknown replicas,
+    /// or beyond a retired replica's final event count.
     ///
     /// These are closed replicas with more than their agreed event count, and replicas that were never admitted. A
     /// returning replica may merge a full state only if the merged vector has no such entries. Otherwise it must

@@ -5,7 +5,8 @@ use core::fmt;
 use super::{Replica, ReplicaError};
 use crate::{ApplyError, EntryRefused, ReplicaId, SyncMessage};
 
-/// A problem that a replica cannot fix by itself. See [`Replica::alarm`].
+/// A problem that a replica detected and cannot fix by itself, such as another process using its replica ID. See
+/// [`Replica::alarm`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Alarm {

@@ -49,7 +49,8 @@ pub struct Persist {
     pub changes: Vec<Change>,
 }
 
-/// The actions to carry out after a step. The buffers are reused, so take what you need before the next step.
+/// The work that you must do after a step of a CRDT replica, such as sending messages and persisting changes. The
+/// buffers are reused, so take what you need before the next step.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Effects {
     /// The messages to send now.

@@ -51,7 +51,7 @@ pub struct Digest {
     pub live: u64,
 }
 
-/// A message and its receiver.
+/// An outgoing sync message, with the ID of the replica to send it to.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Envelope {
     /// The replica to send the message to.

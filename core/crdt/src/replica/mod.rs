@@ -89,7 +89,8 @@ pub enum Mutation {
     },
 }
 
-/// An input to [`Replica::step`].
+/// An input that drives a CRDT replica through [`Replica::step`], such as a timer tick, a local edit or a peer's
+/// message.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Input {
     /// A timer tick. Pass it when [`Effects::next_deadline`] is reached.
@@ -266,12 +267,12 @@ impl Replica {
         self.store.replica()
     }
 
-    /// Returns the state, including changes that are not yet durable.
+    /// Returns the store that holds this replica's CRDT state, including changes that are not yet durable.
     pub fn store(&self) -> &Store {
         &self.store
     }
 
-    /// Returns a view for reading values.
+    /// Returns a read-only view of this replica's keys and their CRDT values.
     pub fn keyspace(&self) -> Keyspace<'_> {
         Keyspace::new(&self.store, &self.config.registry)
     }

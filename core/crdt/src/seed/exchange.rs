@@ -12,7 +12,8 @@ use super::{Timestamp, TombstoneOrSet};
 use crate::Micros;
 use crate::{Dot, OrSet, Path, ReplicaId, Replicated, StoreError};
 
-/// The result of exporting a set to the legacy format.
+/// A set exported as the classic OR-Set of Quorate's predecessor (called `seed`), with the number of removals that the
+/// export could not express.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SeedExport {
     /// The exported classic OR-Set.
@@ -22,7 +23,8 @@ pub struct SeedExport {
 }
 
 impl OrSet<String> {
-    /// Imports the elements of a classic OR-Set, as one add by `replica` per element.
+    /// Imports the elements of a classic OR-Set, the format of Quorate's predecessor (called `seed`), as one add by
+    /// `replica` per element.
     ///
     /// Tags are not imported, so several adds of an element become one. Tombstones and their times are dropped, because
     /// an absent element needs none here.
@@ -45,7 +47,8 @@ impl OrSet<String> {
         Ok(set)
     }
 
-    /// Exports the set as a classic OR-Set, with one tag per live add and one tombstone per removed add.
+    /// Exports the set as a classic OR-Set, the format of Quorate's predecessor (called `seed`), with one tag per live
+    /// add and one tombstone per removed add.
     ///
     /// `zero` is the wall-clock time at which your clock read [`Micros::ZERO`].
     ///

@@ -34,8 +34,8 @@ impl RemovalAcks {
         }
     }
 
-    /// Records that `node` has all tombstones in `state`. Returns `false`, and records nothing, if the node is not
-    /// listed.
+    /// Records that `node` is known to have every tombstone in the OR-Set `state`, which counts as its acknowledgement
+    /// of those removals. Returns `false`, and records nothing, if the node is not listed.
     pub fn show(&mut self, node: &str, state: &TombstoneOrSet) -> bool {
         let Some(row) = self.rows.get_mut(node) else {
             return false;
@@ -62,7 +62,7 @@ enum Verdict<'a> {
 }
 
 impl TombstoneOrSet {
-    /// Prunes tombstones by age, as the legacy system does.
+    /// Prunes this classic OR-Set's tombstones by age, as Quorate's predecessor does.
     ///
     /// An element is dropped if all its tags were removed at least `age` ago. If `compaction` allows it, an element
     /// with exactly one live tag keeps only that tag, once all its other tags were removed at least `age` ago.

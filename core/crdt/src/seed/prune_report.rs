@@ -14,7 +14,8 @@ pub struct TombstonePruneOptions {
 }
 
 impl TombstonePruneOptions {
-    /// Converts general pruning options, taking `compaction` and the age limit that `trigger` selects.
+    /// Creates the options for pruning a classic OR-Set from the general pruning `options`, taking `compaction` and the
+    /// age limit that `trigger` selects.
     ///
     /// `max_tombstones` is ignored, as in the legacy pruner. `frontier` is ignored because event counters say nothing
     /// about tags.

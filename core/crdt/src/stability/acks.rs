@@ -32,7 +32,8 @@ pub struct Acks {
     rows: BTreeMap<ReplicaId, VersionVector>,
 }
 
-/// The reason why a replica's final event count cannot be agreed yet.
+/// The reason why the cluster cannot yet agree on a departing replica's final event count, which it needs to retire
+/// (close) that replica.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NotClosable {
     /// The replica is not fenced. Only a fenced replica can be closed.
@@ -78,7 +79,8 @@ impl Acks {
         }
     }
 
-    /// Moves to the epoch of `table` and discards all acknowledgements. Does nothing unless `table` is newer.
+    /// Starts collecting acknowledgements for the epoch of a newer membership `table`, and discards all earlier ones.
+    /// Does nothing unless `table` is newer.
     pub fn enter(&mut self, table: &Table) {
         if table.epoch() > self.epoch {
             *self = Self::of(table);
@@ -143,7 +145,8 @@ impl Acks {
             .max_by_key(|&(replica, missing)| (missing, core::cmp::Reverse(replica)))
     }
 
-    /// Returns the final event count of a fenced replica, once all active replicas have acknowledged the same count.
+    /// Returns the final event count with which a departing (fenced) replica can be retired, once all active replicas
+    /// have acknowledged the same count.
     ///
     /// You can then propose `Entry::Close` with this count and this epoch.
     ///

@@ -6,7 +6,8 @@ use super::{Live, Store};
 use crate::Micros;
 use crate::{Dot, Path};
 
-/// The reason why a path has a value or has none. See [`Store::explain`].
+/// The reason why a path in a CRDT store has a value or has none, such as the events that wrote or removed it. See
+/// [`Store::explain`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Explanation<'a> {
     /// The path, or a path under it, has live events.

@@ -54,7 +54,8 @@ impl Default for PruneOptions {
     }
 }
 
-/// Whether pruning is explicit or automatic.
+/// Whether the application requested tombstone pruning or a merge triggered it automatically, which selects the age
+/// limit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum PruneTrigger {
     /// The application requested pruning, so `stability_threshold` is the age limit.

@@ -20,7 +20,8 @@ use crate::{
     Path, ReplicaId, Rule, StoreError, Table, VersionVector,
 };
 
-/// The effect of a membership log entry on a store.
+/// The status of a store's replica after it applied a membership change: active, newly retired, or still waiting for
+/// readmission.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Entered {
     /// The replica is active in the new membership table.
@@ -178,7 +179,8 @@ impl Store {
         can
     }
 
-    /// Returns whether a peer has shown events under this replica's ID that were not made here.
+    /// Returns whether this replica's ID was also used elsewhere, which is known once a peer shows events under that ID
+    /// that this store did not make.
     ///
     /// If so, the store rejects local events until you call [`reincarnate`](Self::reincarnate).
     pub fn is_superseded(&self) -> bool {

@@ -20,7 +20,8 @@ use crate::codec::{
     Count, DecodeError, Frame, Kind, Reader, Sink, TRAILER, frame_into, put_varint, unframe,
 };
 
-/// One record in a node's on-disk journal.
+/// One record in a Raft node's on-disk journal (write-ahead log), such as a snapshot's metadata, a log truncation or
+/// the hard state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Record {
     /// The metadata of a snapshot that the node took or installed, without the state machine's data.

@@ -32,7 +32,8 @@ impl Raft {
         journal
     }
 
-    /// Returns a journal record that marks all writes requested so far as complete. It repeats the hard state.
+    /// Returns a record to append to the on-disk journal that marks all writes requested so far as complete, so that
+    /// recovery can tell corruption from a torn write. It repeats the hard state.
     ///
     /// [`Restored::replay`](crate::Restored::replay) cannot tell damage in the last write from
     /// an interrupted write, and discards it. To have such damage reported, take the seal together

@@ -104,7 +104,8 @@ impl Membership {
         membership.checked()
     }
 
-    /// Returns the voters, including witnesses. In a joint configuration, returns only the new voter set.
+    /// Returns the current voters, including witnesses, or only the new (incoming) voter set during a joint
+    /// configuration.
     pub fn incoming(&self) -> &[NodeId] {
         &self.incoming
     }

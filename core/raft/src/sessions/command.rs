@@ -20,7 +20,8 @@ pub enum Command<'a> {
     },
 }
 
-/// A numbered command for the state machine.
+/// A client's command for the state machine, with the session ID and sequence number that keep a retry from executing
+/// twice.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Call<'a> {
     /// The ID of the client's session.

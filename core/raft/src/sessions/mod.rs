@@ -36,7 +36,7 @@ use alloc::sync::Arc;
 
 pub use command::{Call, Command};
 
-/// Limits on sessions and stored replies.
+/// Limits on the number of client sessions, and on the replies that each stores to answer retried commands.
 ///
 /// They are part of the replicated state and are saved in snapshots. Use the same limits on every
 /// node, or the nodes will expire different sessions and diverge.
@@ -62,7 +62,8 @@ impl Default for Limits {
     }
 }
 
-/// The client sessions of a state machine.
+/// The table of client sessions with which a replicated state machine executes each command at most once, even if the
+/// client retries it.
 ///
 /// Pass every committed command through [`Sessions::apply`], and include [`Sessions::encode`] in
 /// your snapshots. The [module documentation](self) has an example.
@@ -128,7 +129,8 @@ impl Outcome {
     }
 }
 
-/// The reason why a command was rejected. Every node rejects the same commands.
+/// The reason why the session table rejected a client's command, such as an expired session or a gap in its sequence
+/// numbers. Every node rejects the same commands.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum SessionError {
     /// The session is unknown or has expired. Commands without a reply may or may not have run, so

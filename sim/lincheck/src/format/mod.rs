@@ -16,7 +16,8 @@ use super::versioned::{Versioned, VersionedAnswer, VersionedCall};
 
 pub use jsonl::{to_jsonl, versioned_to_jsonl};
 
-/// The file format of a history.
+/// The file format of a history of client operations to check for linearizability, such as JSON Lines or Jepsen's
+/// format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Format {
     /// Quorate's JSON Lines format, with one event per line.

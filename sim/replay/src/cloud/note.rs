@@ -12,7 +12,7 @@ pub struct Note {
 }
 
 impl Note {
-    /// Creates a note about the setting at `path`.
+    /// Creates a warning that an import or export dropped or approximated the autoscaler setting at `path`.
     pub fn new(path: impl Into<String>, message: impl Into<String>) -> Self {
         Self {
             path: path.into(),

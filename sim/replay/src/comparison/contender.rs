@@ -6,7 +6,7 @@ use quorate_base::Micros;
 use super::super::PolicyScaler;
 use super::error::ComparisonError;
 
-/// A named policy that takes part in a comparison.
+/// A named autoscaling policy, to be compared with others by replaying the same recorded load against each.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Contender {
     /// The policy's display name. It must be 1 to 128 bytes long, and unique within a comparison.

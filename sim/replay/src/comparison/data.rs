@@ -38,7 +38,8 @@ pub struct Comparison {
 }
 
 impl Comparison {
-    /// Returns the number of buckets in every time series, which is at least one.
+    /// Returns the number of points (buckets of consecutive ticks) in every time series of this policy comparison,
+    /// which is at least one.
     pub fn buckets(&self) -> usize {
         self.demand.max.len()
     }
@@ -49,7 +50,8 @@ impl Comparison {
     }
 }
 
-/// Metadata that identifies a load trace.
+/// Metadata that identifies a recorded load (a trace of request counts), such as its name, start time, row count and
+/// hash.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TraceFacts {
     /// The trace's display name.
@@ -68,7 +70,7 @@ pub struct TraceFacts {
 }
 
 impl TraceFacts {
-    /// Returns the metadata of `trace`.
+    /// Collects the metadata that identifies the recorded load `trace`, such as its name, start time and hash.
     pub fn of(trace: &Trace) -> Self {
         Self {
             name: trace.name().to_owned(),
@@ -111,7 +113,8 @@ pub struct Series {
     pub queue_max_milli: Vec<u64>,
 }
 
-/// One policy's results in a comparison.
+/// The results of replaying a recorded load against one autoscaling policy of a comparison, such as its score and its
+/// fleet size over time.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct PolicyRun {
     /// The policy's display name, unique within a comparison.
@@ -128,7 +131,8 @@ pub struct PolicyRun {
     pub moments: Moments,
 }
 
-/// A [`Score`] as a row of a table.
+/// An autoscaling policy's [`Score`] from a replay, such as its under-provisioned time and node-hours, as one row of a
+/// comparison table.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ScoreRow {
     /// The time in which fewer nodes were ready than needed.
@@ -203,7 +207,8 @@ pub struct OracleRow {
 }
 
 impl OracleRow {
-    /// Creates the oracle's row from a replay's `score` and the largest number of nodes needed at once.
+    /// Creates the table row of the oracle, an ideal autoscaler that knows the load in advance, from a replay's `score`
+    /// and the most nodes needed at once.
     pub fn new(score: &Score, largest_fleet: u32) -> Self {
         Self {
             node_seconds: seconds(score.oracle_node_time),

@@ -45,8 +45,8 @@ pub struct Figures<'a> {
 }
 
 impl<'a> Figures<'a> {
-    /// Replays `recording` against `policy` and returns only the score, without the series and moments of
-    /// [`compare`](super::compare).
+    /// Replays a recorded load against an autoscaling `policy` and returns only its score, without the time series and
+    /// notable events that [`compare`](super::compare) collects.
     ///
     /// # Errors
     ///

@@ -10,7 +10,8 @@ use std::collections::{BTreeMap, VecDeque};
 use quorate_base::Micros;
 use serde::{Deserialize, Serialize};
 
-/// A policy's notable scaling actions and shortages in a replay. Every list is in chronological order.
+/// The highlights of a load replay for one autoscaling policy: its notable scaling actions, and its worst periods with
+/// too few nodes. Every list is in chronological order.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Moments {
     /// The first scaling actions.

@@ -40,17 +40,17 @@ impl<'a> Recording<'a> {
         })
     }
 
-    /// Returns the underlying trace.
+    /// Returns the original recorded load (request counts over time), before it was resampled into ticks for replay.
     pub const fn trace(&self) -> &'a Trace {
         self.trace
     }
 
-    /// Returns the length of a tick.
+    /// Returns the length of one time step (tick) of the resampled load.
     pub const fn interval(&self) -> Micros {
         self.counts.interval()
     }
 
-    /// Returns the number of ticks, which is at least two.
+    /// Returns the number of time steps (ticks) in the resampled load, which is at least two.
     pub const fn length(&self) -> u64 {
         self.length
     }

@@ -49,7 +49,8 @@ pub struct Progress {
     pub total: u64,
 }
 
-/// Replays `recording` against every contender. `progress` is called periodically, and at the end.
+/// Replays a recorded load against each autoscaling policy in `contenders`, and returns their scores and time series.
+/// `progress` is called periodically, and at the end.
 ///
 /// The moments have no explanations until you call [`Comparison::give_words`].
 ///
@@ -219,7 +220,7 @@ impl<'a> Comparing<'a> {
 }
 
 impl Comparison {
-    /// Adds an explanation of its decision to every notable moment.
+    /// Adds a human-readable explanation of the policy's decision to every notable scaling action in this comparison.
     ///
     /// This replays the load once more against each policy, and `progress` counts policies. Pass the recording that was
     /// compared, because another one gives wrong explanations.

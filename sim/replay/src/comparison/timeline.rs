@@ -11,8 +11,10 @@ use crate::load::Trace;
 /// The number of ticks between two checkpoints.
 const CHECKPOINT_TICKS: usize = 8_192;
 
-/// A replay with one tick per row of a trace. It keeps two bytes per tick, and checkpoints from which it can explain
-/// any decision in constant time.
+/// A replay of a recorded load against one autoscaling policy, with one tick per row of the load, in which you can look
+/// up any past fleet size or decision.
+///
+/// It keeps two bytes per tick, and checkpoints from which it can explain any decision in constant time.
 ///
 /// It does not borrow the trace. Pass the same trace to every method.
 #[derive(Clone, Debug)]
@@ -49,7 +51,7 @@ impl Supply {
 }
 
 impl Timeline {
-    /// Creates a replay that has not played any ticks yet.
+    /// Creates a replay of the recorded load `trace` against one autoscaling policy, without playing any ticks yet.
     ///
     /// # Errors
     ///
@@ -101,23 +103,26 @@ impl Timeline {
         &self.supply
     }
 
-    /// Returns the fewest nodes that serve a row's count within the service level.
+    /// Returns the fewest nodes that can serve one row of a recorded load, `count_milli` thousandths of a request,
+    /// within the service level.
     pub fn needed(&self, trace: &Trace, count_milli: u64) -> u32 {
         let load = product(count_milli, self.model.peak_nodes);
         self.model.demanded(load, trace.peak_milli().max(1))
     }
 
-    /// Returns the policy's score so far.
+    /// Returns the autoscaling policy's score, such as its under-provisioned time and node-hours, for the load replayed
+    /// so far.
     pub fn score(&self) -> ScoreRow {
         ScoreRow::new(&self.replay.score(), self.largest_fleet)
     }
 
-    /// Returns the oracle's score, once all ticks have been played.
+    /// Returns the score of an ideal autoscaler that knows the load in advance, once all ticks have been played.
     pub fn oracle(&self, trace: &Trace) -> OracleRow {
         OracleRow::new(&self.replay.score(), self.needed(trace, trace.peak_milli()))
     }
 
-    /// Returns the decision in a tick, or `None` if that tick has not been played.
+    /// Returns the scaling decision that the policy made in one time step of the replay, or `None` if that tick has not
+    /// been played.
     pub fn decision(&self, trace: &Trace, tick: usize) -> Option<Decision> {
         let (mut replay, mut scaler) = self.checkpoints.get(tick / CHECKPOINT_TICKS)?.clone();
         let rows = trace.rows().get(tick - tick % CHECKPOINT_TICKS..=tick)?;

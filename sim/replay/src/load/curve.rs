@@ -65,8 +65,8 @@ impl LoadCurve {
         }
     }
 
-    /// Returns whether the trace has ended by `now`. After its end, the load stays at the last row's rate. Synthetic
-    /// loads never end.
+    /// Returns whether this load plays a recorded trace that has reached its end by `now`. After its end, the load
+    /// stays at the last row's rate. Synthetic loads never end.
     pub fn ended(&self, now: Micros) -> bool {
         matches!(self, Self::Trace(load) if load.position(now) >= load.trace.duration())
     }
@@ -144,7 +144,7 @@ impl TraceLoad {
         })
     }
 
-    /// Returns the underlying trace.
+    /// Returns the recorded load (request counts over time) that is being played back.
     pub fn trace(&self) -> &Trace {
         &self.trace
     }

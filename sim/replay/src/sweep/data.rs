@@ -66,7 +66,8 @@ pub struct Point {
     pub test: Option<Axes>,
 }
 
-/// The three objectives of a sweep: under-provisioned time, node-time and flips.
+/// The three objectives that a sweep over autoscaler settings minimizes: under-provisioned time, node-time and flips
+/// (quick reversals of scaling).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Axes {
     /// The time in which fewer nodes were ready than needed.
@@ -85,7 +86,8 @@ pub struct Axes {
 }
 
 impl Axes {
-    /// Extracts the objectives from a score.
+    /// Extracts from a replay's score the objectives that a parameter sweep minimizes: under-provisioned time,
+    /// node-time and quick reversals of scaling.
     pub fn new(score: &Score) -> Self {
         let row = ScoreRow::new(score, 0);
         Self {

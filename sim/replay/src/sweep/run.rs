@@ -17,7 +17,8 @@ use super::setting::Setting;
 /// How many refused points are reported one by one.
 const MAX_REPORTED: usize = 16;
 
-/// Replays `recording` against `base` with every chosen combination of `settings`.
+/// Runs a parameter sweep: replays a recorded load against the autoscaling policy `base` with every chosen combination
+/// of `settings`, and scores each.
 ///
 /// `progress` counts ticks and is called after every run. Its total grows once the Pareto front is known. Takes
 /// O(points · ticks) time and O(points) memory.

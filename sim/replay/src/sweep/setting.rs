@@ -9,7 +9,7 @@ use serde_json::Value;
 /// The most values of one setting.
 pub(super) const MAX_VALUES: u64 = 10_000;
 
-/// A setting of a policy and the values that are tried.
+/// One setting of an autoscaling policy that a parameter sweep varies, with the values to try.
 ///
 /// As text: `/strategy/cover=500,1000,2000`, `/strategy/cover=500..2000/250` (from, to, step) or
 /// `/strategy/metrics/0/resource=cpu,memory`; a list that needs commas within its values is a JSON array.
@@ -22,7 +22,7 @@ pub struct Setting {
     pub values: Values,
 }
 
-/// The values that are tried for one setting, in this order.
+/// The values that a parameter sweep tries for one policy setting, in order: an explicit list or a range of integers.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(untagged)]
 pub enum Values {
@@ -40,7 +40,8 @@ pub enum Values {
 }
 
 impl Values {
-    /// Returns the number of values. It is zero for a range whose step is not positive or whose bounds are reversed.
+    /// Returns the number of values that a parameter sweep can try for this setting. It is zero for a range whose step
+    /// is not positive or whose bounds are reversed.
     pub fn count(&self) -> u64 {
         match *self {
             Self::List(ref values) => values.len() as u64,

@@ -44,7 +44,7 @@ pub(super) enum Meddling {
 }
 
 impl Scene {
-    /// Generates the scene's scenario for a seed.
+    /// Generates the scenario for the random seed `seed` from this family of bug-exposing scenarios.
     pub fn scenario(&self, seed: u64) -> Scenario {
         let mut scenario = (self.draw)(seed);
         scenario.name = format!("{} {seed}", self.name);

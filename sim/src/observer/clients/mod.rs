@@ -12,7 +12,8 @@ mod sessions;
 pub use linearizability::{Answer, OperationId, Registers};
 pub use sessions::Executions;
 
-/// The checkers for client responses and for the execution of session commands.
+/// The simulator's checkers of what clients observe: that responses are linearizable, and that session commands are
+/// executed correctly.
 #[derive(Clone, Debug, Default)]
 pub struct Clients {
     /// The linearizability checker for the key-value registers.

@@ -182,7 +182,8 @@ pub enum Action {
     },
 }
 
-/// An action and its time. In JSON, this is the action's object with an extra field `at`.
+/// A fault or an operation in a scenario, with the simulated time at which it is applied to the cluster. In JSON, this
+/// is the action's object with an extra field `at`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TimedAction {
     /// When the action happens, in microseconds of simulated time.

@@ -5,7 +5,8 @@ use std::collections::VecDeque;
 use quorate_base::NodeId;
 use quorate_raft::{Body, Message};
 
-/// A filter that matches messages by sender, receiver and type. A field that is `None` matches anything.
+/// A filter that selects Raft messages in a test cluster by sender, receiver and type, so that a test can drop or delay
+/// them. A field that is `None` matches anything.
 #[derive(Clone, Debug, Default)]
 pub struct Selector {
     /// The sender to match, or `None` for any.

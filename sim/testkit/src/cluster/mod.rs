@@ -89,7 +89,7 @@ pub fn group(voters: u64) -> Membership {
     Membership::of_voters((1..=voters).map(NodeId)).unwrap()
 }
 
-/// Returns the default settings of a test node.
+/// Returns the default Raft settings, such as timeouts and batch sizes, for the node `id` of a test cluster.
 pub fn config(id: NodeId) -> Config {
     Config {
         election_timeout: ELECTION,
@@ -252,7 +252,8 @@ impl Cluster {
         self.judge(id);
     }
 
-    /// Crashes a node, keeping only the first `torn` units of its oldest pending write.
+    /// Crashes a node and simulates a torn write, in which only the first `torn` units of its oldest pending write
+    /// reach the disk.
     ///
     /// The units are the snapshot, the truncation, each entry and the hard state. Pass zero to lose all pending writes.
     pub fn crash(&mut self, id: NodeId, torn: usize) {

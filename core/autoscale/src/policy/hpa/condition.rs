@@ -28,7 +28,8 @@ pub struct Conditions {
     pub scaling_limited: Option<ScalingLimited>,
 }
 
-/// The reasons of the condition `AbleToScale`.
+/// The reason in a Kubernetes HPA's `AbleToScale` status condition, which says whether the replica count could be read
+/// and updated, and whether stabilization held it back.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -100,7 +101,8 @@ impl AbleToScale {
     }
 }
 
-/// The reasons of the condition `ScalingActive`.
+/// The reason in a Kubernetes HPA's `ScalingActive` status condition, which says whether a replica count could be
+/// computed from the metrics.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]

@@ -22,7 +22,7 @@ pub struct ReplicaBounds {
     pub max: i32,
 }
 
-/// A replica count after bounds and rate limits, with the limit that applied.
+/// A Kubernetes HPA's desired replica count after clamping to its bounds and rate limits, with the limit that applied.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Limited {
@@ -34,7 +34,8 @@ pub struct Limited {
     pub rate_limit: Option<i32>,
 }
 
-/// The reasons of the condition `ScalingLimited`.
+/// The reason in a Kubernetes HPA's `ScalingLimited` status condition: which bound or rate limit, if any, changed the
+/// desired replica count.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum LimitReason {

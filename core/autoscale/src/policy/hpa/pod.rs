@@ -66,7 +66,7 @@ pub struct Sample {
     pub window: Micros,
 }
 
-/// One pod, as the autoscaler sees it for one metric.
+/// One Kubernetes pod as an HPA sees it when it evaluates one metric, including its phase, readiness and metric sample.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default, deny_unknown_fields))]
@@ -122,7 +122,8 @@ impl ResourceName {
     }
 }
 
-/// The classification of a pod that determines how its sample counts towards a metric.
+/// Whether a Kubernetes HPA treats a pod as ready, unready, missing or ignored, which determines how its sample counts
+/// towards a metric.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -137,7 +138,7 @@ pub enum PodClass {
     Ignored,
 }
 
-/// The controller flags that determine when a starting pod's CPU samples are used.
+/// The Kubernetes controller flags that determine how long an HPA ignores the CPU samples of a pod that is starting.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default, deny_unknown_fields))]

@@ -32,7 +32,8 @@ pub struct Proposal {
     pub basis: Basis,
 }
 
-/// A metric's measured value, in the same form as its target.
+/// The measured value of a Kubernetes HPA metric, in the same form as its target: a utilization, a per-pod average or a
+/// total.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -50,7 +51,8 @@ pub enum Usage {
     Total(i64),
 }
 
-/// The rule by which a proposed replica count was computed.
+/// The rule by which a Kubernetes HPA turned one metric into a proposed replica count, such as scaling proportionally
+/// or staying within the tolerance.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -69,7 +71,7 @@ pub enum Basis {
     Total,
 }
 
-/// Why a metric cannot make a proposal.
+/// The reason why a Kubernetes HPA cannot compute a replica count from a metric, such as missing samples.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]

@@ -132,7 +132,8 @@ pub struct Target {
     pub selector: Selector,
 }
 
-/// The validity of a workload's pod selector.
+/// The result of checking the label selector with which a Kubernetes HPA finds its pods: valid, invalid, or overlapping
+/// with another autoscaler's.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Selector {
     /// The selector is valid, and no other autoscaler selects the same pods.
@@ -214,7 +215,8 @@ impl Reconciliation {
     }
 }
 
-/// The path by which a reconcile arrived at its replica count.
+/// The case that decided the replica count in one Kubernetes HPA evaluation, such as autoscaling being disabled or the
+/// workload being above its maximum.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]

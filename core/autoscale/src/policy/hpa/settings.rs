@@ -226,7 +226,7 @@ pub struct Hpa {
 }
 
 impl Hpa {
-    /// The maximum number of metrics.
+    /// The maximum number of metrics that one Kubernetes HPA strategy can scale on.
     pub const MAX_METRICS: usize = 32;
     /// The maximum number of scaling policies per direction.
     pub const MAX_POLICIES: usize = 32;
@@ -235,7 +235,7 @@ impl Hpa {
     /// The longest stabilization window: one hour, as in Kubernetes.
     pub const MAX_WINDOW: Micros = Micros::from_secs(3_600);
 
-    /// Validates `settings` and creates the strategy.
+    /// Validates `settings` and creates a scaling strategy that reproduces the Kubernetes Horizontal Pod Autoscaler.
     ///
     /// ```
     /// use quorate::autoscale::hpa::{Hpa, HpaMetric, HpaSettings, ResourceName};

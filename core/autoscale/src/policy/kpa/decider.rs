@@ -45,7 +45,8 @@ pub struct Decider {
     spec: DeciderSpec,
 }
 
-/// The input of one decider tick: the ready pods and the two load averages.
+/// The input of one evaluation of Knative's autoscaler: the ready pods, and the load averaged over the long (stable)
+/// and the short (panic) window.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Load {
     /// The number of ready pods.
@@ -56,7 +57,8 @@ pub struct Load {
     pub panic: f64,
 }
 
-/// The state that a [`Decider`] keeps between ticks.
+/// The state that a [`Decider`], Knative's scaling calculation, keeps between evaluations: its panic mode and its
+/// scale-down delay.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
@@ -133,7 +135,8 @@ pub enum Mode {
     Panic,
 }
 
-/// The result and intermediate values of one decider tick, in the order in which they are computed.
+/// The desired pod count from one evaluation of Knative's autoscaler, with the intermediate values in the order in
+/// which they are computed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Tick {

@@ -28,7 +28,7 @@ pub struct KpaRecord {
     pub nodes: u32,
 }
 
-/// The stable and panic load averages, with the decider's result for them.
+/// The load averaged over Knative's long (stable) and short (panic) windows, with the pod count computed from the two.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Reading {
@@ -40,7 +40,8 @@ pub struct Reading {
     pub tick: Tick,
 }
 
-/// The scale-to-zero outcome of an evaluation that needs no nodes.
+/// The decision on whether Knative's autoscaler may scale to zero yet, recorded when an evaluation finds that no nodes
+/// are needed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Sleep {

@@ -63,7 +63,8 @@ pub enum Activity {
     },
 }
 
-/// The next step of the scale-to-zero procedure.
+/// The next step that Knative's autoscaler takes in scaling an idle workload to zero, such as keeping the last pod for
+/// longer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]

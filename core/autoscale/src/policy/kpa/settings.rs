@@ -105,7 +105,7 @@ impl Kpa {
     /// How often Knative's autoscaler evaluates.
     pub const USUAL_INTERVAL: Micros = super::TICK_INTERVAL;
 
-    /// Validates `settings` and creates the strategy.
+    /// Validates `settings` and creates a scaling strategy that reproduces the Knative Pod Autoscaler.
     ///
     /// ```
     /// use quorate::autoscale::kpa::{Kpa, KpaSettings};

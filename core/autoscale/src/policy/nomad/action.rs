@@ -42,7 +42,8 @@ words!(Direction {
     Up => "up",
 });
 
-/// The reason for an action's count. It displays with Nomad's wording.
+/// The reason that the Nomad Autoscaler gives for the node count of a scaling action, such as the ratio of a metric to
+/// its target. It displays with Nomad's wording.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -110,7 +111,8 @@ impl fmt::Display for Reason {
     }
 }
 
-/// An action's metadata: its count before capping, earlier reasons and dry-run count.
+/// The metadata of a Nomad Autoscaler scaling action: its node count before capping, its earlier reasons, and the count
+/// that a dry run would have set.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
@@ -123,7 +125,8 @@ pub struct Meta {
     pub dry_run_count: Option<i64>,
 }
 
-/// A scaling action proposed by a check: a count, a direction and a reason.
+/// A scaling action that one check (metric rule) of the Nomad Autoscaler proposes: a node count, a direction and a
+/// reason.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]

@@ -11,7 +11,8 @@
 use super::{Action, Direction};
 use crate::Micros;
 
-/// The waiting times after scaling actions.
+/// The times for which the Nomad Autoscaler waits before it scales again: one after a scale-up, and one after any other
+/// action.
 ///
 /// In JSON, the scale-up cooldown defaults to the general cooldown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -73,7 +74,8 @@ impl From<WrittenCooldowns> for Cooldowns {
     }
 }
 
-/// The phase of a policy's handler: idle, waiting, scaling or in cooldown.
+/// The phase of a Nomad Autoscaler policy in executing scaling actions: idle, waiting for its turn, scaling or in
+/// cooldown.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -92,7 +94,8 @@ pub enum HandlerState {
     },
 }
 
-/// The handler's response to a proposed action.
+/// What happens to a scaling action submitted to the Nomad Autoscaler's policy handler: it is queued, blocked or
+/// unnecessary.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -146,7 +149,8 @@ impl Handler {
         self.next.as_ref()
     }
 
-    /// Submits the checks' winning action, and returns whether it is queued, blocked or unnecessary.
+    /// Submits the scaling action that a Nomad policy's checks chose, and returns whether it is queued for execution,
+    /// blocked or unnecessary.
     ///
     /// A cooldown includes its last instant. The handler leaves it only when a later action needs a change.
     pub fn offer(&mut self, action: Action, now: Micros) -> Offer {

@@ -24,7 +24,8 @@ pub fn on_error(check: Option<OnError>, policy: Option<OnError>) -> OnError {
     check.or(policy).unwrap_or_default()
 }
 
-/// One check's proposed action and group, as input to [`merge()`].
+/// The scaling action that one Nomad Autoscaler check proposes, with the check's group, from which [`merge()`] picks
+/// the safest.
 #[derive(Clone, Copy, Debug)]
 pub struct Vote<'a> {
     /// The name of the check's group, or an empty string if it has no group.

@@ -164,7 +164,7 @@ impl Nomad {
     /// The maximum number of checks in a policy.
     pub const MAX_CHECKS: usize = 64;
 
-    /// Validates `settings` and creates the strategy.
+    /// Validates `settings` and creates a scaling strategy that reproduces the Nomad Autoscaler.
     ///
     /// ```
     /// use quorate::autoscale::Signal;

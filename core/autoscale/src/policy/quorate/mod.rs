@@ -82,7 +82,7 @@ pub struct Quorate {
     settings: QuorateSettings,
 }
 
-/// The strategy's input for one evaluation interval: the measured load and the node counts.
+/// The input of the `Quorate` forecasting strategy for one evaluation interval: the measured load and the node counts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Tick {
     /// The work served during the interval, in thousandths of what one node can do in the interval.
@@ -110,7 +110,7 @@ impl Quorate {
         }
     }
 
-    /// Evaluates one interval and records the proposed size as executed at once.
+    /// Chooses the fleet size for one interval, and updates `state` as if the fleet had been resized to it at once.
     ///
     /// This combines [`Quorate::evaluate`] and [`Quorate::executed`]. Takes amortized O(1) time.
     pub fn tick(&self, state: &mut QuorateState, tick: &Tick, now: Micros) -> QuorateRecord {

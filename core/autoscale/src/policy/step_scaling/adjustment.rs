@@ -29,7 +29,8 @@ pub struct Adjustment {
     pub min_adjustment_magnitude: u32,
 }
 
-/// The result of applying an [`Adjustment`] to a capacity.
+/// The new instance count, and the change before and after rounding, that result from applying an EC2 step scaling
+/// [`Adjustment`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Adjusted {

@@ -41,7 +41,8 @@ pub struct Bands {
 }
 
 impl Bands {
-    /// The maximum number of bands in a policy.
+    /// The maximum number of bands (metric ranges, each with its own capacity adjustment) in an EC2 step scaling
+    /// policy.
     pub const MAX: usize = 20;
 
     /// Sorts `bands` and validates them by the rules of the EC2 Auto Scaling API.

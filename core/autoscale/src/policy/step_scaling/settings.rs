@@ -130,7 +130,7 @@ impl StepScaling {
     /// The maximum number of step policies in a group.
     pub const MAX_POLICIES: usize = 50;
 
-    /// Validates `settings` and creates the strategy.
+    /// Validates `settings` and creates a scaling strategy that reproduces the step scaling of EC2 Auto Scaling.
     ///
     /// ```
     /// use quorate::autoscale::step_scaling::{StepScaling, StepScalingSettings};

@@ -98,7 +98,8 @@ pub struct Threshold {
 }
 
 impl Threshold {
-    /// Validates `settings` and creates the strategy.
+    /// Validates `settings` and creates a strategy that scales when CPU, memory or queue length crosses an upper or a
+    /// lower threshold.
     ///
     /// ```
     /// use quorate::autoscale::threshold::Reading;

@@ -136,7 +136,8 @@ pub enum Verdict {
     Unproven,
 }
 
-/// The combined result of all resources' proposals, before the cooldown.
+/// The fleet size that the threshold strategy picks from the proposals for CPU, memory and queue length, before it
+/// applies the cooldown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Winner {

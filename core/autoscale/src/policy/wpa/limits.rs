@@ -23,7 +23,8 @@ pub struct Limits {
     pub scale_down_factor: i64,
 }
 
-/// The limit that was applied to a proposal, named as in the `ScalingLimited` condition.
+/// The bound or rate limit, if any, that changed the Watermark Pod Autoscaler's proposed replica count, named as in its
+/// `ScalingLimited` condition.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -48,7 +49,8 @@ words!(LimitReason {
     TooManyReplicas => "TooManyReplicas",
 });
 
-/// A replica count after velocity limits and bounds, with the limit that applied.
+/// The Watermark Pod Autoscaler's replica count after clamping to its rate (velocity) limits and bounds, with the limit
+/// that applied.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Normalized {

@@ -70,7 +70,8 @@ impl Status {
     }
 }
 
-/// Whether all metrics are within their watermarks.
+/// Whether all metrics of a Watermark Pod Autoscaler are between their low and high thresholds (stable) or not
+/// (unstable).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -81,7 +82,7 @@ pub enum Regime {
     Unstable,
 }
 
-/// The time remaining in the scale-up and scale-down forbidden windows.
+/// The time until the Watermark Pod Autoscaler's cooldowns (forbidden windows) allow scaling up and scaling down again.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Countdown {
@@ -91,7 +92,8 @@ pub struct Countdown {
     pub down: Micros,
 }
 
-/// Whether the forbidden windows and delays allow a change of the replica count.
+/// Whether the Watermark Pod Autoscaler's cooldowns (forbidden windows) and delays allow it to change the replica count
+/// now.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]

@@ -6,7 +6,8 @@
 use super::{Limits, Normalized, Patience, Permission, Regime, Status};
 use crate::Micros;
 
-/// The requested, existing, ready and proposed pod counts for one evaluation.
+/// The requested, existing, ready and proposed pod counts that are the input of one Watermark Pod Autoscaler
+/// evaluation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Scale {
     /// The most recently requested replica count. Zero disables the autoscaler.
@@ -38,7 +39,8 @@ pub enum ReconcileRule {
     FromZero,
 }
 
-/// The result of one evaluation, with the numbers on the way.
+/// The desired replica count from one Watermark Pod Autoscaler evaluation, with the limits and waiting times that
+/// applied.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Reconciled {

@@ -7,7 +7,8 @@ use core::ops::{Bound, Not, RangeBounds};
 
 use crate::keyspace::tags::{TagName, TagValue};
 
-/// A condition that selects objects by their tags.
+/// A search condition that selects keys of a replicated key-value store by their tags, the named metadata values
+/// attached to them.
 ///
 /// A tag matches if its value matches or, for a list, if any item does. A tag with several concurrent values matches if
 /// any of them does.

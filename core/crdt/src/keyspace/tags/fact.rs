@@ -15,7 +15,7 @@ use crate::Micros;
 use crate::codec::{Reader, put_bytes, put_varint};
 use crate::{Dot, Live, Stamp};
 
-/// One write to a tag that has not been overwritten or removed.
+/// One write to a key's metadata tag that has not been overwritten or removed, with its value, source and version.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Fact {
     /// The tag value that was written.

@@ -36,7 +36,7 @@ pub enum MergeMode {
     Union = 2,
 }
 
-/// A tag's values and metadata, after resolving concurrent writes.
+/// A named metadata attribute of a key, as read after resolving concurrent writes: its values, source and version.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Tag {
     /// The tag's values, sorted. There is exactly one, unless [`MergeMode::MultiValue`] keeps concurrent values.
@@ -54,7 +54,7 @@ pub struct Tag {
 }
 
 impl MergeMode {
-    /// All merge modes, sorted by discriminant.
+    /// All modes of resolving concurrent writes to a metadata tag, sorted by discriminant.
     pub const ALL: [Self; 3] = [Self::LastWriterWins, Self::MultiValue, Self::Union];
 
     /// The mode that a byte stands for.

@@ -20,7 +20,8 @@ pub struct Schema<'a> {
     store: &'a Store,
 }
 
-/// The tag names that a merge mode applies to.
+/// The metadata tags that a conflict resolution (merge) mode applies to: those with one name, or all that have no mode
+/// of their own.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum TagScope {
     /// Every tag name that has no merge mode of its own.

@@ -14,7 +14,7 @@ use super::{JsonLimits, SeedJsonError, decode_base64, encode_base64, parse_insta
 use crate::codec::seal;
 use crate::seed::Timestamp;
 
-/// One key and its complete value in a legacy sync message.
+/// One key and its complete value in a sync message of Quorate's predecessor (called `seed`).
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SeedSyncItem {
     /// The key that the value is stored under.
@@ -27,7 +27,8 @@ pub struct SeedSyncItem {
     pub last_modified: Timestamp,
 }
 
-/// A legacy sync message: a list of keys with their values and vector clocks.
+/// A sync message in the format of Quorate's predecessor (called `seed`): a list of keys with their values and vector
+/// clocks.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SeedSyncBatch {
     /// The keys and values in the message.
@@ -48,7 +49,8 @@ struct Wire {
 }
 
 impl SeedSyncBatch {
-    /// Parses a batch from legacy JSON that has no authentication code.
+    /// Parses a sync message that has no authentication code from the JSON format of Quorate's predecessor (called
+    /// `seed`).
     ///
     /// # Errors
     ///
@@ -70,7 +72,8 @@ impl SeedSyncBatch {
         })
     }
 
-    /// Serialises the batch as legacy JSON, without an authentication code.
+    /// Serialises this sync message in the JSON format of Quorate's predecessor (called `seed`), without an
+    /// authentication code.
     pub fn to_json(&self) -> Vec<u8> {
         let wires: Vec<Wire> = self.items.iter().map(Wire::of).collect();
         write(&wires)
@@ -79,7 +82,8 @@ impl SeedSyncBatch {
 
 #[cfg(feature = "hmac")]
 impl SeedSyncBatch {
-    /// Verifies the HMAC-SHA256 at the end of a message, then parses the batch before it.
+    /// Verifies the HMAC-SHA256 at the end of a sync message from Quorate's predecessor (called `seed`), then parses
+    /// the JSON before it.
     ///
     /// The comparison takes constant time, and nothing is parsed until it succeeds.
     ///
@@ -93,7 +97,8 @@ impl SeedSyncBatch {
         Self::from_json(document, limits)
     }
 
-    /// Serialises the batch as legacy JSON and appends an HMAC-SHA256.
+    /// Serialises this sync message in the JSON format of Quorate's predecessor (called `seed`), and appends an
+    /// HMAC-SHA256.
     ///
     /// # Errors
     ///

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{JsonLimits, SeedJsonError, decode_base64, encode_base64, read, write};
 
-/// A grow-only counter in the legacy format, with one count per node.
+/// A grow-only counter in the format of Quorate's predecessor (called `seed`), with one count per node.
 ///
 /// The legacy system does not validate amounts, so a count can be negative.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -18,7 +18,7 @@ pub struct SeedGCounter {
     pub counts: BTreeMap<String, i64>,
 }
 
-/// A counter in the legacy format that tracks increments and decrements separately.
+/// A counter in the format of Quorate's predecessor (called `seed`), which tracks increments and decrements separately.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SeedPnCounter {
     /// The increments of each node.
@@ -41,7 +41,7 @@ impl SeedGCounter {
         }
     }
 
-    /// Parses a counter from the legacy JSON form `{"node": n}`.
+    /// Parses a grow-only counter from `{"node": n}`, the JSON form of Quorate's predecessor (called `seed`).
     ///
     /// # Errors
     ///
@@ -51,7 +51,7 @@ impl SeedGCounter {
         Ok(Self { counts })
     }
 
-    /// Serialises the counter in the legacy JSON form `{"node":n}`.
+    /// Serialises the grow-only counter as `{"node":n}`, the JSON form of Quorate's predecessor (called `seed`).
     pub fn to_json(&self) -> Vec<u8> {
         write(&self.counts)
     }
@@ -78,7 +78,8 @@ impl SeedPnCounter {
         self.negative.merge(&other.negative);
     }
 
-    /// Parses a counter from the legacy JSON form `{"p": base64, "n": base64}`.
+    /// Parses an increment/decrement counter from `{"p": base64, "n": base64}`, the JSON form of Quorate's predecessor
+    /// (called `seed`).
     ///
     /// # Errors
     ///
@@ -92,7 +93,8 @@ impl SeedPnCounter {
         })
     }
 
-    /// Serialises the counter in the legacy JSON form `{"p":base64,"n":base64}`.
+    /// Serialises the increment/decrement counter as `{"p":base64,"n":base64}`, the JSON form of Quorate's predecessor
+    /// (called `seed`).
     pub fn to_json(&self) -> Vec<u8> {
         write(&Wire {
             p: Some(encode_base64(&self.positive.to_json())),

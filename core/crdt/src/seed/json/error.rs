@@ -7,7 +7,8 @@ use core::fmt;
 use crate::codec::seal::SealError;
 use crate::seed::TimestampError;
 
-/// An error from reading or authenticating a legacy JSON document. Nothing is imported.
+/// An error from reading or authenticating a JSON document in the format of Quorate's predecessor (called `seed`).
+/// Nothing is imported.
 #[derive(Debug)]
 pub enum SeedJsonError {
     /// The document exceeds the size limit.

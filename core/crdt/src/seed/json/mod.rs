@@ -38,7 +38,8 @@ pub use counter::{SeedGCounter, SeedPnCounter};
 pub use error::SeedJsonError;
 pub use register::SeedLwwRegister;
 
-/// Size limits for parsing a legacy JSON document. Parsing uses memory in proportion to the document's size.
+/// Size limits for parsing a JSON document in the legacy format of Quorate's predecessor. Parsing uses memory in
+/// proportion to the document's size.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct JsonLimits {
     /// The maximum size of a document, in bytes.

@@ -8,7 +8,8 @@ use serde::{Deserialize, Serialize};
 use super::{JsonLimits, SeedJsonError, decode_base64, encode_base64, parse_instant, read, write};
 use crate::seed::Timestamp;
 
-/// A last-writer-wins register in the legacy format: a value with its writer and wall-clock time.
+/// A last-writer-wins register in the format of Quorate's predecessor (called `seed`): a value with its writer and
+/// wall-clock time.
 ///
 /// It has no `merge` method, because the legacy merge depends on the local clock and never converges for two values
 /// with the same time and node. Copy the value into one of this crate's registers instead.
@@ -33,7 +34,8 @@ struct Wire {
 }
 
 impl SeedLwwRegister {
-    /// Parses a register from the legacy JSON form `{"value": base64, "timestamp": instant, "nodeId": text}`.
+    /// Parses a register from `{"value": base64, "timestamp": instant, "nodeId": text}`, the JSON form of Quorate's
+    /// predecessor (called `seed`).
     ///
     /// # Errors
     ///
@@ -47,7 +49,8 @@ impl SeedLwwRegister {
         })
     }
 
-    /// Serialises the register in the legacy JSON form `{"value":base64,"timestamp":instant,"nodeId":text}`.
+    /// Serialises the register as `{"value":base64,"timestamp":instant,"nodeId":text}`, the JSON form of Quorate's
+    /// predecessor (called `seed`).
     pub fn to_json(&self) -> Vec<u8> {
         write(&Wire {
             value: Some(encode_base64(&self.value)),

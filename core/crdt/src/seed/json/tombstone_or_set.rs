@@ -32,7 +32,7 @@ struct Outgoing<'a> {
 }
 
 impl TombstoneOrSet {
-    /// Parses a set from legacy JSON.
+    /// Parses a classic OR-Set from the legacy JSON format of Quorate's predecessor.
     ///
     /// The set gets the default options, because the format has none. A tombstone whose time is missing or unreadable
     /// gets the oldest possible time. An element with an empty list of tags is skipped.
@@ -49,7 +49,8 @@ impl TombstoneOrSet {
         Ok(set)
     }
 
-    /// Serialises the set as legacy JSON. [`size`](Self::size) gives the length of the result.
+    /// Serialises this classic OR-Set in the legacy JSON format of Quorate's predecessor. [`size`](Self::size) gives
+    /// the length of the result.
     pub fn to_json(&self) -> Vec<u8> {
         let times: BTreeMap<_, _> = self
             .remove_timestamps

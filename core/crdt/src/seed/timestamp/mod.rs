@@ -17,7 +17,8 @@ use reader::{FRACTION_DIGITS, Reader, TICKS_PER_SECOND};
 
 pub use reader::TimestampError;
 
-/// A wall-clock time in the legacy format: ticks of 100 ns since the start of year 1 in UTC, with a UTC offset.
+/// A wall-clock time in the legacy format of Quorate's predecessor: ticks of 100 ns since the start of year 1 in UTC,
+/// with a UTC offset.
 ///
 /// Timestamps are ordered by instant, then by offset. The earliest is [`MIN`](Self::MIN).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -105,7 +106,8 @@ impl Timestamp {
         }
     }
 
-    /// Returns a wrapper that formats the timestamp without trailing zeros, as legacy registers and batches do.
+    /// Returns a wrapper that formats the timestamp without trailing zeros in its fractional seconds, as the registers
+    /// and sync messages of Quorate's predecessor do.
     pub const fn trimmed(self) -> Trimmed {
         Trimmed(self)
     }

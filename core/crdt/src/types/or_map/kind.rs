@@ -44,7 +44,7 @@ pub enum Kind {
 }
 
 impl Kind {
-    /// All field types, in the order of their discriminants.
+    /// All CRDT types that a field of an `OrMap` can have, in the order of their discriminants.
     pub const ALL: [Self; 6] = [
         Self::Counter,
         Self::Flag,
@@ -54,8 +54,8 @@ impl Kind {
         Self::MultiRegister,
     ];
 
-    /// Returns the type of the innermost field that an event at this path belongs to, or `None` if no map writes such a
-    /// path.
+    /// Returns the CRDT type of the innermost map field that an event at this store path belongs to, or `None` if no
+    /// map writes such a path.
     pub fn of_path(path: PathRef<'_>) -> Option<Self> {
         let mut segments = path.segments();
         loop {

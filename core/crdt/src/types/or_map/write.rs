@@ -56,7 +56,8 @@ impl<'a, K: Element> MapMut<'a, K> {
         self.store.record(self.now, &path, Write::Remove)
     }
 
-    /// Removes one field of a key, which resets a counter. Returns `None` if the field did not exist.
+    /// Removes the value of one CRDT type (a field) under a key and keeps the key's other fields, which for a counter
+    /// resets it. Returns `None` if the field did not exist.
     ///
     /// # Errors
     ///

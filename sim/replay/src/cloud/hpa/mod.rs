@@ -68,7 +68,8 @@ impl Manifest {
         }
     }
 
-    /// Returns the source of each metric, for [`export_back`].
+    /// Returns the Kubernetes source of each metric in the manifest, which [`export_back`] needs to preserve them on
+    /// export.
     pub fn sources(&self) -> Vec<MetricSource> {
         let metrics = self.metrics.iter();
         metrics.map(|metric| metric.source.clone()).collect()
@@ -175,7 +176,8 @@ pub fn import(text: &str, size: NodeSize) -> Result<Imported, CloudError> {
 }
 
 impl Imported {
-    /// Builds the policy, with the bounds as its only guard.
+    /// Builds an autoscaling policy from the imported Kubernetes HPA settings, with the replica bounds as its only
+    /// guard (safety limit).
     ///
     /// # Errors
     ///
@@ -190,8 +192,10 @@ pub fn export(policy: &Policy, identity: Identity, size: NodeSize) -> Exported {
     written(manifest(policy, identity, size))
 }
 
-/// Exports an imported `policy` as a manifest again, keeping the objects and containers of its metrics. `sources` lists
-/// the original manifest's metric sources in order.
+/// Exports a `policy` that was imported from a Kubernetes HPA as a manifest again, keeping the objects and containers
+/// that its metrics refer to.
+///
+/// `sources` lists the original manifest's metric sources in order.
 pub fn export_back(
     policy: &Policy,
     identity: Identity,

@@ -22,7 +22,7 @@ use super::{CloudError, Note, Place};
 /// The note on a setting that a policy cannot express.
 const IGNORED: &str = "ignored: a policy has no equivalent";
 
-/// An autoscaler imported from a configuration file.
+/// An autoscaler found in a configuration file, such as a Kubernetes manifest, with the equivalent Quorate policy.
 #[derive(Clone, Debug, PartialEq)]
 #[non_exhaustive]
 pub struct Found {
@@ -71,7 +71,8 @@ pub fn names(text: &str) -> Result<Vec<String>, CloudError> {
     Ok(choose::names(&File::parse(text)?.candidates))
 }
 
-/// Reads a policy file, or every autoscaler in a manifest. Returns `None` if the text is neither.
+/// Detects whether `text` is a Quorate policy file or a manifest, and imports every autoscaler in it. Returns `None` if
+/// the text is neither.
 ///
 /// If only some autoscalers are invalid, their errors become notes on the first valid one.
 ///

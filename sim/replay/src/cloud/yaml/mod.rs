@@ -19,7 +19,7 @@ pub(super) use writer::Writer;
 
 use std::fmt;
 
-/// A position in a file. Lines and columns count from 1.
+/// A line and column in an autoscaler's configuration file, for error messages. Lines and columns count from 1.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Place {
     /// The line.

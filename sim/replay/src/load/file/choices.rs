@@ -69,7 +69,7 @@ impl From<&ReadOptions> for Choices {
 }
 
 impl Choices {
-    /// Returns these options with `choice` applied.
+    /// Returns these options for reading a load file, with the one option `choice` set.
     #[must_use]
     pub fn with(mut self, choice: Choice) -> Self {
         match choice {
@@ -85,7 +85,8 @@ impl Choices {
     }
 }
 
-/// The meaning of the values in a load file.
+/// How the values in a recorded load file translate into requests: as counts, rates, running totals or one request per
+/// row.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Meaning {
@@ -187,7 +188,8 @@ impl TimeUnit {
     }
 }
 
-/// One option for reading a load file. It displays as the corresponding command-line option.
+/// One option that says how to interpret a recorded load file, such as which column holds the load or the order of day
+/// and month. It displays as the corresponding command-line option.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Choice {

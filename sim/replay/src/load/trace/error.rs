@@ -115,7 +115,7 @@ impl TraceError {
     }
 }
 
-/// A column of the file.
+/// The number and name of a column in a recorded load file, for error messages.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Column {
     /// The column's number, counted from 1.

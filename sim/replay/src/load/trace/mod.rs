@@ -193,7 +193,7 @@ impl Trace {
         }
     }
 
-    /// Returns the trace's display name.
+    /// Returns the name under which this recorded load is displayed.
     pub fn name(&self) -> &str {
         &self.name
     }
@@ -224,7 +224,7 @@ impl Trace {
         (offset <= self.last().offset).then_some(offset)
     }
 
-    /// Returns the last row.
+    /// Returns the last row of the recorded load: its time and its request count.
     pub fn last(&self) -> Row {
         *self.rows.last().expect("a trace has at least two rows")
     }
@@ -249,7 +249,7 @@ impl Trace {
         self.gaps
     }
 
-    /// Returns the hash of the content.
+    /// Returns the hash of the file content from which this recorded load was read, which identifies the recording.
     pub fn hash(&self) -> TraceHash {
         self.hash
     }

@@ -18,7 +18,8 @@ use std::fmt::Write as _;
 
 use super::error::TraceError;
 
-/// Options for [`Trace::read`](super::Trace::read).
+/// Options for parsing a recorded load file with [`Trace::read`](super::Trace::read), such as size limits and whether
+/// to skip invalid rows.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ReadOptions {
     /// The limits on the file's size.
@@ -73,7 +74,7 @@ impl SeriesChoice {
     }
 }
 
-/// The handling of several series that match a selection.
+/// Whether several Prometheus time series that match a selection are summed into one load, or are an error.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Combine {
     /// Exactly one series must match.
@@ -101,7 +102,7 @@ pub struct ReadReport {
     pub partial: u64,
 }
 
-/// How many skipped rows are reported one by one.
+/// The maximum number of skipped rows that the report on reading a load file lists individually.
 pub const MAX_REPORTED: usize = 100;
 
 impl ReadReport {

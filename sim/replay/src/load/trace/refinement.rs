@@ -9,7 +9,8 @@
 
 use quorate_base::Micros;
 
-/// Options for resampling a trace into ticks.
+/// Options for resampling a recorded load into the fixed time steps (ticks) of a replay, such as the tick length and
+/// the interpolation.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Refinement {
     /// The length of a tick, or `None` for the trace's step. A longer tick must be a multiple of the step; its rows are

@@ -181,7 +181,7 @@ pub(in crate::load) fn cut(text: &str) -> String {
     text.chars().take(40).collect()
 }
 
-/// One row of a trace.
+/// One data point of a recorded load: a time, and the number of requests in the time step that starts there.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Row {
     /// The time since the first row.

@@ -116,7 +116,7 @@ pub struct Ticks<'a> {
 }
 
 impl Ticks<'_> {
-    /// Returns the length of a tick.
+    /// Returns the length of the time step (tick) that each load value of this iterator covers.
     pub const fn interval(&self) -> Micros {
         self.interval
     }
