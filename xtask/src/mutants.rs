@@ -21,16 +21,19 @@ const SELECTION: [&str; 4] = [
     "--exclude-re=check_invariants|is_sent_valid|measures",
 ];
 
-/// The tests of documents in the order of their cost, each with a limit in CPU seconds that ends an endless loop.
-/// `doc::cost` is left out, because it notices a slow algorithm only by running for a long time.
-const STAGES: [(&str, u32); 3] = [
+/// The arguments of `cargo test` in each round. A round tests only the mutants that survived the ones before, because an
+/// optimized build takes five times as long. `doc::cost` is left out: it notices a slow algorithm only by running long.
+const ROUNDS: [(&str, &str); 3] = [
     (
+        "--profile=dev --test=crdt",
         "doc:: hostile::documents --skip simulation --skip doc::cost",
-        60,
     ),
-    ("with_one_server", 180),
-    ("simulation --skip with_one_server", 90),
+    ("--profile=dev --package=quorate --lib --test=stored", ""),
+    ("--test=crdt", "simulation"),
 ];
+
+/// The limits of a test program, which end an endless loop: CPU seconds, and kilobytes of memory.
+const LIMITS: &str = "ulimit -t 150; ulimit -v 6000000";
 
 /// Which mutants to test.
 #[derive(Debug, Args)]
@@ -53,6 +56,8 @@ pub(crate) struct Options {
 #[derive(Debug, Args)]
 pub(crate) struct Runner {
     program: PathBuf,
+    #[arg(allow_hyphen_values = true)]
+    arguments: Vec<String>,
 }
 
 /// Tests a sample, and prints the mutants that no test caught.
@@ -64,91 +69,84 @@ pub(crate) fn run(workspace: &Workspace, options: &Options) -> Result<(), Error>
     leave_out(all.lines().filter(|name| !sample.contains(name)), &output)?;
     let xtask = env::current_exe().map_err(Error::file(workspace.root()))?;
 
-    let test = |arguments: &[&str]| {
+    let runner = format!(
+        "--config=target.'cfg(unix)'.runner=['{}','run-mutant']",
+        xtask.display()
+    );
+    let read = |list: &str| {
+        fs::read_to_string(output.join(format!("mutants.out/{list}.txt"))).unwrap_or_default()
+    };
+    let mut viable = sample.len();
+    for (build, filter) in ROUNDS {
         let mut test = cargo_mutants(workspace, &tools);
         test.args([
             "--iterate",
             "--features=serde,mutants",
             "--gitignore=true",
+            "--timeout=3000",
             "--caught",
-            "--output",
         ])
+        .args(
+            build
+                .split(' ')
+                .chain([&*runner])
+                .map(|argument| format!("--cargo-arg={argument}")),
+        )
+        .arg(format!("--jobs={}", options.jobs))
+        .arg("--output")
         .arg(&output)
-        .args(arguments)
+        .args(["--", "--", "--test-threads=1"])
+        .args(filter.split_whitespace())
         .env("CARGO_PROFILE_DEV_DEBUG", "none");
         let status = test.status().map_err(Error::file(workspace.root()))?;
         // 2 and 3 say that a mutant survived or timed out.
-        matches!(status.code(), Some(0 | 2 | 3))
-            .then_some(())
-            .ok_or_else(|| {
-                Error::Other(format!(
-                    "cargo-mutants ended with {status}; see {}",
-                    output.display()
-                ))
-            })
-    };
-    let read = |list: &str| {
-        fs::read_to_string(output.join(format!("mutants.out/{list}.txt"))).unwrap_or_default()
-    };
-    let runner = format!(
-        "--cargo-arg=--config=target.'cfg(unix)'.runner=['{}','run-mutant']",
-        xtask.display()
-    );
-    test(&[
-        "--cargo-arg=--test=crdt",
-        &runner,
-        "--timeout=1500",
-        &format!("--jobs={}", options.jobs),
-    ])?;
-    let viable = sample.len() - read("unviable").lines().count();
-    if !read("missed").is_empty() {
-        // The unit tests and the stored data need builds of their own, so only the survivors get them.
-        test(&[
-            "--test-package=quorate-crdt,quorate",
-            "--cargo-arg=--lib",
-            "--cargo-arg=--test=stored",
-            "--cargo-arg=--profile=dev",
-            "--timeout=200",
-        ])?;
+        if !matches!(status.code(), Some(0 | 2 | 3)) {
+            return Err(Error::Other(format!(
+                "cargo-mutants ended with {status}; see {}",
+                output.display()
+            )));
+        }
+        viable -= read("unviable").lines().count();
+        if status.success() {
+            break;
+        }
     }
-    let missed = read("missed");
+    let missed = read("missed") + &read("timeout");
     println!("\nNot caught:\n{missed}");
     println!(
-        "Caught {} of the {viable} mutants that compile. The logs are in {}.",
-        viable - missed.lines().count(),
-        output.display()
+        "Caught {} of the {viable} mutants that compile.",
+        viable - missed.lines().count()
     );
     Ok(())
 }
 
 /// Runs the tests of one mutant, and stops at the first failure.
-pub(crate) fn run_tests(Runner { program }: &Runner) -> Result<(), Error> {
-    for (filter, seconds) in STAGES {
-        let script = format!(
-            "ulimit -t {seconds}; ulimit -v 6000000; exec \"$0\" --test-threads=1 {filter}"
-        );
-        let mut shell = process::command("sh");
-        shell
-            .arg("-c")
-            .arg(script)
-            .arg(program)
-            .stdout(Stdio::piped());
-        let mut tests = shell.spawn().map_err(Error::file(Path::new("sh")))?;
-        let lines = BufReader::new(tests.stdout.take().expect("it is piped")).lines();
-        let failure = lines
-            .map_while(Result::ok)
-            .find(|line| line.ends_with("... FAILED"));
-        if failure.is_some() {
-            let _ = tests.kill();
-        }
-        let status = tests.wait().map_err(Error::file(program))?;
-        if failure.is_some() || !status.success() {
-            return Err(Error::Other(
-                failure.unwrap_or_else(|| format!("`{filter}` ended with {status}")),
-            ));
+pub(crate) fn run_tests(Runner { program, arguments }: &Runner) -> Result<(), Error> {
+    let mut shell = process::command("sh");
+    shell
+        .args(["-c", &format!("{LIMITS}; exec \"$0\" \"$@\"")])
+        .arg(program)
+        .args(arguments);
+    let mut tests = shell
+        .stdout(Stdio::piped())
+        .spawn()
+        .map_err(Error::file(Path::new("sh")))?;
+    let lines = BufReader::new(tests.stdout.take().expect("it is piped")).lines();
+    let failure = lines
+        .map_while(Result::ok)
+        .find(|line| line.ends_with("... FAILED"));
+    if failure.is_some() {
+        let _ = tests.kill();
+    }
+    let status = tests.wait().map_err(Error::file(program))?;
+    match failure {
+        None if status.success() => Ok(()),
+        _ => {
+            Err(Error::Other(failure.unwrap_or_else(|| {
+                format!("the tests ended with {status}")
+            })))
         }
     }
-    Ok(())
 }
 
 fn cargo_mutants(workspace: &Workspace, tools: &Toolbox) -> Command {
