@@ -121,7 +121,7 @@ pub(super) struct Link {
     pub(super) firm_ticks: u8,
     /// The revision at which the full state was sent since the last tick.
     pub(super) sent_everything: Option<u64>,
-    /// Sync requests since the last progress.
+    /// Sync requests since the last progress, or since a tick found all of them answered.
     pub(super) requests: u8,
     /// The revision to confirm, and the revision and version that the probe in flight asks about.
     pub(super) wanted: Option<u64>,
@@ -330,6 +330,10 @@ impl Link {
     pub(super) fn tick(&mut self, doc: &Doc) {
         debug_assert!((1..=LONGEST_WAIT).contains(&self.patience) && self.firm_ticks <= FIRM_TICKS);
         self.sent_everything = None;
+        // Another link may have brought what the requests were for, so they must not add up over a long session.
+        if self.awaits == Awaits::Nothing {
+            self.requests = 0;
+        }
         if self.firm_ticks == 1 {
             self.request(doc);
         }

@@ -10,7 +10,7 @@ use super::message::{Update, encode_update};
 use super::{Origin, StoreId, SyncError, SyncedDoc, log};
 use crate::Micros;
 use crate::doc::{Doc, DocRule};
-use crate::{News, Replicated, VersionVector};
+use crate::{ApplyError, News, Replicated, VersionVector};
 
 /// A log is rewritten when it is this many times as large as its snapshot, and at least this large.
 const GROWTH: usize = 4;
@@ -123,9 +123,13 @@ impl SyncedDoc {
             updates.try_for_each(|(offset, update)| {
                 doc.give_way(update.context());
                 let joined = doc.doc.join_stored(&update);
-                joined.map(drop).map_err(|cause| SyncError::Log {
-                    offset,
-                    cause: cause.into(),
+                joined.map(drop).map_err(|cause| match cause {
+                    // The log is intact.
+                    ApplyError::OwnEventsAhead { .. } => cause.into(),
+                    _ => SyncError::Log {
+                        offset,
+                        cause: cause.into(),
+                    },
                 })
             })
         })?;

@@ -364,3 +364,22 @@ fn a_departure_with_the_highest_clock_does_not_end_later_announcements() {
     wire.run(&mut client, &mut server).unwrap();
     assert_eq!(states(&server), ["2"]);
 }
+
+#[test]
+fn gaps_that_another_link_fills_do_not_add_up_to_a_stuck_link() {
+    let [mut author, mut tab] = [1, 2].map(SyncedDoc::new);
+    let link = tab.connect(LinkOptions::new(Role::Broadcast));
+    for round in 0..40 {
+        let sent =
+            super::peers::updates(&mut author, |doc| (0..2).for_each(|_| doc.push(round, "1")));
+        assert_eq!(
+            tab.receive(at(round), link, &[&[3], &sent[1][..]].concat()),
+            Ok(())
+        );
+        tab.apply(at(round), &sent[0], Origin::REMOTE).unwrap();
+        tab.receive(at(round), link, &[&[2], &author.version()[..]].concat())
+            .unwrap();
+        tab.tick();
+    }
+    assert_eq!(shown(&tab), shown(&author));
+}
