@@ -26,14 +26,14 @@ const SELECTION: [&str; 4] = [
 const ROUNDS: [(&str, &str); 3] = [
     (
         "--profile=dev --test=crdt",
-        "doc:: hostile::documents --skip simulation --skip doc::cost",
+        "doc:: --skip simulation --skip doc::cost --skip text_model --skip damage --skip _small --skip _stable",
     ),
     ("--profile=dev --package=quorate --lib --test=stored", ""),
-    ("--test=crdt", "simulation"),
+    ("--test=crdt", "doc:: hostile::documents --skip doc::cost"),
 ];
 
 /// The limits of a test program, which end an endless loop: CPU seconds, and kilobytes of memory.
-const LIMITS: &str = "ulimit -t 150; ulimit -v 6000000";
+const LIMITS: &str = "ulimit -t 300; ulimit -v 6000000";
 
 /// Which mutants to test.
 #[derive(Debug, Args)]

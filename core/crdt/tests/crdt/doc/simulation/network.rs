@@ -33,7 +33,7 @@ pub(super) struct Member {
     pub(super) inbox: VecDeque<Vec<u8>>,
     /// The revision that the process waits to have confirmed.
     pub(super) awaited: Option<u64>,
-    /// The session that was on the other side when it began to wait.
+    /// The first session that was on the other side. A confirmation may be from it, even after it has ended.
     pub(super) witness: Option<usize>,
 }
 

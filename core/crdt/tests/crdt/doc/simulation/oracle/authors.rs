@@ -243,8 +243,12 @@ impl Ledger {
             self.record_repair_removals(before, after, own);
         }
         for id in before.writes() {
-            let copies = &self.copies[self.records[id].original];
-            if self.write(id).is_sum() || copies.iter().any(|&copy| after.holds(copy)) {
+            let copies = self.copies[self.records[id].original].iter().copied();
+            let kept: Vec<WriteId> = copies.filter(|&copy| after.holds(copy)).collect();
+            if self.write(id).is_sum() || !kept.is_empty() {
+                self.records[id]
+                    .replaced_by
+                    .extend(kept.iter().filter(|_| !after.holds(id)));
                 continue;
             }
             // The end of the step may have removed the copy as a leftover.

@@ -195,6 +195,10 @@ impl Ledger {
         let record = &self.records[id];
         let mut removals = record.removed_by.iter().chain(&record.perhaps_removed_by);
         record.has_lost_tombstone
+            || record
+                .replaced_by
+                .iter()
+                .any(|&copy| self.is_removed(view, copy))
             || removals.any(|&change| {
                 change > made && (view.has_part_of(change) || self.changes[change].is_renamed)
             })

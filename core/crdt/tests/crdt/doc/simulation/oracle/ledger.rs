@@ -56,6 +56,8 @@ pub(super) struct Record {
     pub(super) perhaps_removed_by: Vec<ChangeId>,
     /// The other changes that have its dot.
     pub(super) rivals: Vec<ChangeId>,
+    /// The copies that a reconciliation kept in its place. An older deletion of one of them wins over it.
+    pub(super) replaced_by: Vec<WriteId>,
     /// Its index in [`Ledger::copies`].
     pub(super) original: usize,
     /// Whether a replica removed it, and then reconciled, which dropped the tombstone.
@@ -364,6 +366,7 @@ impl Ledger {
             removed_by: Vec::new(),
             perhaps_removed_by: Vec::new(),
             rivals,
+            replaced_by: Vec::new(),
             original,
             has_lost_tombstone: false,
         });

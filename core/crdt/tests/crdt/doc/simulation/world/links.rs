@@ -46,7 +46,14 @@ impl World {
         let doc = &mut self.session(process).doc;
         let link = doc.connect(options);
         doc.start(link);
-        let (inbox, awaited, witness) = (VecDeque::new(), None, None);
+        let (own, mut witness) = (self.session(process).witness.session, None);
+        for other in &mut self.channels[channel].members {
+            other.witness.get_or_insert(own);
+            witness = self.processes[other.process]
+                .as_ref()
+                .map(|it| it.session.witness.session);
+        }
+        let (inbox, awaited) = (VecDeque::new(), None);
         self.channels[channel].members.push(Member {
             process,
             link,
@@ -80,36 +87,22 @@ impl World {
     }
 
     pub(super) fn confirm(&mut self, index: usize) {
-        for channel in self
+        let doc = &mut self.processes[index].as_mut().expect("it runs").session.doc;
+        let channels = self
             .channels
             .iter_mut()
-            .filter(|channel| !matches!(channel.medium, Medium::Tabs(_)))
-        {
-            let other = channel
-                .members
-                .iter()
-                .find(|member| member.process != index);
-            let other = other.and_then(|other| self.processes[other.process].as_ref());
-            let witness = other.map(|other| other.session.witness.session);
-            if let Some(member) = channel
-                .members
-                .iter_mut()
-                .find(|member| member.process == index && index != SERVER)
-            {
-                let revision = self.processes[index]
-                    .as_mut()
-                    .expect("it runs")
-                    .session
-                    .doc
-                    .confirm(member.link);
-                match member.awaited.replace(revision) {
-                    Some(earlier) if earlier < revision => drop(
-                        self.oracle
-                            .reached
-                            .insert("confirmation asked for during another"),
-                    ),
-                    Some(_) => {}
-                    None => member.witness = witness,
+            .filter(|channel| !matches!(channel.medium, Medium::Tabs(_)));
+        for member in channels.flat_map(|channel| &mut channel.members) {
+            if member.process == index && index != SERVER {
+                let revision = doc.confirm(member.link);
+                if member
+                    .awaited
+                    .replace(revision)
+                    .is_some_and(|earlier| earlier < revision)
+                {
+                    self.oracle
+                        .reached
+                        .insert("confirmation asked for during another");
                 }
             }
         }
