@@ -192,7 +192,8 @@ impl Breach {
 }
 
 impl Action {
-    /// Returns the assumption that the action may break, or `None` if the action is within the fault model.
+    /// Returns the assumption of the fault model that injecting this fault may break, or `None` if Quorate is designed
+    /// to tolerate it.
     pub fn may_break(&self, clocks: &ClockSpec) -> Option<Assumption> {
         match self {
             Self::RestartEmpty { .. } | Self::LoseDisk { .. } => {

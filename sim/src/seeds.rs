@@ -217,7 +217,8 @@ pub struct Summary {
     measurements: Vec<Measurement>,
 }
 
-/// The seeds in which one invariant broke.
+/// The runs that violated one invariant when a scenario was simulated with many random seeds: their number, and the
+/// earliest violation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Failures {

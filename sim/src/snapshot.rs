@@ -120,7 +120,7 @@ pub enum Safety {
     Committed,
 }
 
-/// One log entry on one node: a cell of the log grid.
+/// One Raft log entry on one simulated node, for display as a cell in a grid of nodes and log indexes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct CellView {
     /// The entry's log index.
@@ -238,7 +238,7 @@ pub struct LogView {
     pub selected: Option<EntryView>,
 }
 
-/// One node's row of the log grid.
+/// One simulated node's Raft log, for display as a row in a grid of nodes and log indexes.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct LogRow {
     /// The voter.

@@ -19,7 +19,7 @@ use crate::snapshot::{
 use crate::values::{ORDERS, element_of, set_path};
 use crate::world::World;
 
-/// The part of the log that a [`Snapshot`] should show in detail.
+/// The part of the Raft log that a [`Snapshot`], the displayed state of a simulation, should show in detail.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Focus {
     /// The selected log index.

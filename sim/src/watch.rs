@@ -50,7 +50,7 @@ impl Listener for Box<dyn SetWatcher> {
     }
 }
 
-/// A read-only view of the replicas and the links between them.
+/// A read-only view of a simulated cluster's CRDT replicas and the network links between them.
 #[derive(Clone, Copy, Debug)]
 pub struct Cluster<'a>(pub &'a World);
 

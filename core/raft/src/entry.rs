@@ -56,7 +56,8 @@ pub struct Entry {
 }
 
 impl Entry {
-    /// Creates an entry that follows a log with the prefix hash `previous_hash`. Pass zero for the first entry.
+    /// Creates a Raft log entry whose hash is chained to `previous_hash`, the hash of all earlier entries. Pass zero
+    /// for the first entry.
     pub fn new(previous_hash: u128, term: u64, kind: EntryKind, payload: Arc<[u8]>) -> Self {
         let stamp = stamp(term, kind);
         let prefix_hash = chain(halves(previous_hash), stamp, &payload);
@@ -97,7 +98,8 @@ impl Entry {
         whole(self.prefix_hash)
     }
 
-    /// Returns whether this entry directly follows a log with the prefix hash `previous_hash`.
+    /// Returns whether this entry's hash chains from `previous_hash`, that is, whether it directly follows the log with
+    /// that hash.
     pub fn follows(&self, previous_hash: u128) -> bool {
         self.prefix_hash == chain(halves(previous_hash), self.stamp, &self.payload)
     }
@@ -142,7 +144,8 @@ enum Batch {
 }
 
 impl Entries {
-    /// Creates a batch that follows a log with the prefix hash `previous_hash`, and verifies the hash of every entry.
+    /// Creates a batch of consecutive Raft log entries, verifying that their hashes chain from `previous_hash`, the
+    /// hash of the log before them.
     ///
     /// # Errors
     ///

@@ -369,12 +369,14 @@ impl Raft {
         Ok(&mut self.effects)
     }
 
-    /// Returns the effects of the last step, except those that you have taken.
+    /// Returns the work that the last step left for you, such as messages to send and entries to persist, except what
+    /// you have taken.
     pub fn effects(&self) -> &Effects {
         &self.effects
     }
 
-    /// Returns a mutable reference to the effects of the last step.
+    /// Returns a mutable reference to the work that the last step left for you, such as messages to send and entries to
+    /// persist.
     pub fn effects_mut(&mut self) -> &mut Effects {
         &mut self.effects
     }

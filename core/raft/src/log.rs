@@ -50,7 +50,7 @@ pub struct Log {
 }
 
 impl Log {
-    /// Returns the position just before the first entry.
+    /// Returns the position just before the first entry that the log still holds, which is where it was last compacted.
     pub fn boundary(&self) -> Boundary {
         self.boundary
     }
@@ -60,12 +60,12 @@ impl Log {
         self.boundary.index + 1
     }
 
-    /// Returns the index of the last entry, or of the boundary if there are no entries.
+    /// Returns the index of the last entry, or of the last compacted position if there are no entries.
     pub fn last_index(&self) -> u64 {
         self.last.index
     }
 
-    /// Returns the term of the last entry, or of the boundary if there are no entries.
+    /// Returns the term of the last entry, or of the last compacted position if there are no entries.
     pub fn last_term(&self) -> u64 {
         self.last.term
     }
@@ -81,7 +81,8 @@ impl Log {
         self.piece(index).first()
     }
 
-    /// Returns the term at `index`, or `None` if `index` is before the boundary or past the end. Takes O(1) time.
+    /// Returns the term at `index`, or `None` if `index` is before the last compacted position or past the end. Takes
+    /// O(1) time.
     #[inline]
     pub fn term_at(&self, index: u64) -> Option<u64> {
         match index {
@@ -91,8 +92,8 @@ impl Log {
         }
     }
 
-    /// Returns the hash of the log up to and including `index`, or `None` if `index` is before the boundary or past the
-    /// end. Takes O(1) time.
+    /// Returns the hash of the log up to and including `index`, or `None` if `index` is before the last compacted
+    /// position or past the end. Takes O(1) time.
     pub fn prefix_hash_at(&self, index: u64) -> Option<u128> {
         match index {
             _ if index == self.last.index => Some(self.last.prefix_hash),
@@ -101,7 +102,8 @@ impl Log {
         }
     }
 
-    /// Returns the index, term and prefix hash at `index`, or `None` if `index` is before the boundary or past the end.
+    /// Returns the index, term and cumulative log hash at `index`, or `None` if `index` is before the last compacted
+    /// position or past the end.
     pub fn position(&self, index: u64) -> Option<Boundary> {
         Some(Boundary {
             index,

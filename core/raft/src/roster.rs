@@ -115,7 +115,8 @@ impl Roster {
         }
     }
 
-    /// Returns the known disk of each node, including this one. Store the list, and send it to peers.
+    /// Returns the known storage ID of each node in the Raft group, including this one, which reveals a node that has
+    /// lost its data. Store the list, and send it to peers.
     pub fn disks(&self) -> &[(NodeId, Disk)] {
         &self.disks
     }
@@ -126,12 +127,13 @@ impl Roster {
         &self.removed
     }
 
-    /// Returns whether the roster is unchanged since the last call of [`Roster::saved`].
+    /// Returns whether this record of a Raft group's disks and removed nodes is unchanged since you last stored it and
+    /// called [`Roster::saved`].
     pub fn is_saved(&self) -> bool {
         self.is_saved
     }
 
-    /// Marks the roster's current contents as durably stored.
+    /// Marks this record of a Raft group's disks and removed nodes as durably stored.
     pub fn saved(&mut self) {
         self.is_saved = true;
     }
@@ -149,7 +151,7 @@ impl Roster {
         self.is_saved = false;
     }
 
-    /// Records that a node was removed.
+    /// Records that a node was removed from the Raft group, so that its ID cannot be used again.
     pub fn mark_removed(&mut self, node: NodeId) {
         if !self.removed.contains(&node) {
             self.removed.push(node);
@@ -185,7 +187,8 @@ impl Roster {
         Ok(())
     }
 
-    /// Checks that a node ID can be added to the group.
+    /// Checks that a node ID can be added to the Raft group: it does not belong to a node that was removed or has lost
+    /// its data.
     ///
     /// # Errors
     ///
@@ -210,7 +213,8 @@ impl Roster {
         self.check_running(raft, raft.id())
     }
 
-    /// Checks the sender's disk, and then passes its message to `raft`. `disk` is the ID that the sender presented.
+    /// Passes a peer's message to `raft`, after checking by the sender's disk ID that it may still take part in the
+    /// group. `disk` is the ID that the sender presented.
     ///
     /// # Errors
     ///

@@ -22,7 +22,7 @@ pub struct Fault {
 }
 
 impl FieldError {
-    /// Creates an error about the current value, with an empty path.
+    /// Creates a deserialization error about the JSON value being read, with an empty field path.
     pub fn here(what: impl Into<String>) -> Self {
         Self::at("", &what.into())
     }

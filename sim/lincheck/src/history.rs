@@ -43,7 +43,8 @@ pub enum Outcome<A> {
     Unknown,
 }
 
-/// Whether the positions in a history are line numbers or event numbers.
+/// Whether the events in a file of client operations are identified by line number or by event number, for error
+/// messages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Numbering {
@@ -54,7 +55,7 @@ pub enum Numbering {
 }
 
 impl Numbering {
-    /// Returns the name of a position in messages: `line` or `event`.
+    /// Returns the word with which messages refer to a position in a history file: `line` or `event`.
     pub const fn unit(self) -> &'static str {
         match self {
             Self::Lines => "line",
@@ -128,7 +129,8 @@ impl<C, A> Default for Recorder<C, A> {
 }
 
 impl<C, A> Recorder<C, A> {
-    /// Records that `client` invoked `call` on `key` at position `at`.
+    /// Records in the history for a linearizability check that `client` invoked `call` on `key`, at position `at` in
+    /// the order of events.
     ///
     /// # Errors
     ///

@@ -51,7 +51,7 @@ pub struct Participant {
     pub words: String,
 }
 
-/// An operation in a valid sequential order, with the state that it produces.
+/// One operation in a valid sequential order that the linearizability checker found, with the state that it produces.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Ordered {
     /// The description of the operation.
@@ -66,7 +66,8 @@ const LONGEST: usize = 60;
 const POSSIBLE: usize = 5;
 
 impl Witness {
-    /// The maximum number of ordered operations, and of operations with unknown outcome, that a witness displays.
+    /// The maximum number of ordered operations, and of operations with unknown outcome, that a counterexample to
+    /// linearizability displays.
     pub const SHOWN: usize = 8;
 
     pub(super) fn new<S: Specification>(
@@ -125,7 +126,8 @@ impl Witness {
         }
     }
 
-    /// Formats the witness like [`Display`](fmt::Display), but labels positions as lines or events per `numbering`.
+    /// Formats this counterexample to linearizability like [`Display`](fmt::Display), but labels positions as lines or
+    /// events per `numbering`.
     pub fn display(&self, numbering: Numbering) -> impl fmt::Display {
         Numbered(self, numbering)
     }

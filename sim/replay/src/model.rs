@@ -27,7 +27,7 @@ pub struct Model {
     pub flip_window: Micros,
 }
 
-/// Whether a scaling decision takes effect at the start or the end of the tick that it observed.
+/// Whether a scaling decision in a load replay takes effect at the start or the end of the time step that it observed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]

@@ -17,7 +17,8 @@ use super::arithmetic::scaled;
 use super::unmeasured::{FLEET_METRICS, RPS, reads_metric};
 use super::{Scaler, Tick};
 
-/// A [`Scaler`] that evaluates a [`Policy`] in every tick and applies its decisions immediately.
+/// A [`Scaler`] that evaluates an autoscaling [`Policy`] in every time step of a load replay and applies its decisions
+/// immediately.
 ///
 /// Every ready node reports its CPU usage and its share of the queue. The fleet reports `served` and `backlog` in
 /// milli-nodes, and `requests`, `rps` and `concurrency` in thousandths of a request. The [crate documentation](crate)
@@ -31,8 +32,8 @@ pub struct PolicyScaler {
 }
 
 impl PolicyScaler {
-    /// Creates a scaler that evaluates `policy` every `interval`, the length of a tick. This overrides the policy's own
-    /// interval.
+    /// Creates an autoscaler for load replays that evaluates `policy` every `interval`, the length of one time step.
+    /// This overrides the policy's own interval.
     ///
     /// # Errors
     ///
@@ -66,7 +67,7 @@ impl PolicyScaler {
         &self.state
     }
 
-    /// Returns the metrics that the policy observed in the latest tick.
+    /// Returns the metrics that the autoscaling policy observed in the latest time step of the load replay.
     pub const fn observation(&self) -> &Observation {
         &self.observation
     }

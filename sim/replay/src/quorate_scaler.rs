@@ -7,7 +7,8 @@ use quorate_autoscale::quorate::{Quorate, QuorateState, Tick as QuorateTick};
 
 use super::{Scaler, Tick};
 
-/// A [`Scaler`] that applies the decisions of a [`Quorate`] strategy directly, without guards.
+/// A [`Scaler`] for load replays that applies the decisions of the [`Quorate`] forecasting strategy directly, without
+/// guards (safety limits).
 #[derive(Clone, Debug, Default)]
 pub struct QuorateScaler {
     policy: Quorate,
@@ -15,7 +16,8 @@ pub struct QuorateScaler {
 }
 
 impl QuorateScaler {
-    /// Creates a scaler for `policy` with empty state.
+    /// Creates an autoscaler for load replays that follows the forecasting strategy `policy` directly, starting with
+    /// empty state.
     pub fn new(policy: Quorate) -> Self {
         Self {
             policy,

@@ -8,7 +8,7 @@ use super::oracle::Oracle;
 use super::tally::{Sizes, Tally};
 use super::{Model, ModelError, Scaler, Score, Tick, Timing};
 
-/// A replay of a load against a simulated fleet, which you advance one tick at a time.
+/// A replay of a load against a simulated, autoscaled fleet, which you advance one time step at a time.
 ///
 /// Its memory usage does not depend on how long it runs.
 ///
@@ -51,8 +51,8 @@ struct Running {
 }
 
 impl Replay {
-    /// Creates a replay with ticks of length `interval` and a peak load of `peak_milli` thousandths of a request per
-    /// tick.
+    /// Creates a simulated fleet to replay a load against, with time steps of length `interval` and a peak load of
+    /// `peak_milli` thousandths of a request per step.
     ///
     /// The peak determines a node's capacity. To replay part of a recording, you can pass the peak of the whole.
     ///
@@ -75,7 +75,8 @@ impl Replay {
         })
     }
 
-    /// Plays one tick in which `count_milli` thousandths of a request arrive.
+    /// Simulates one time step in which `count_milli` thousandths of a request arrive, and lets `scaler` resize the
+    /// fleet.
     pub fn step(&mut self, count_milli: u64, scaler: &mut (impl Scaler + ?Sized)) {
         let model = &self.model;
         let load = product(count_milli, model.peak_nodes);
@@ -129,8 +130,8 @@ impl Replay {
     }
 }
 
-/// Replays the per-tick loads `counts` against `scaler`, and returns the score. `peak_milli` is the largest of the
-/// counts.
+/// Replays `counts`, the load in each time step, against a simulated fleet that the autoscaler `scaler` resizes, and
+/// returns how well it did. `peak_milli` is the largest of the counts.
 ///
 /// # Errors
 ///

@@ -4,13 +4,13 @@ use quorate_base::Micros;
 
 use super::arithmetic::{product, scaled};
 
-/// An autoscaler that chooses the fleet size in each tick of a replay.
+/// An autoscaler that chooses the size of a simulated fleet in each time step of a load replay.
 pub trait Scaler {
     /// Returns the desired fleet size after `tick`. The replay clamps it to the model's bounds.
     fn decide(&mut self, tick: &Tick) -> u32;
 }
 
-/// The load and the fleet in one finished tick, as a [`Scaler`] observes them.
+/// The load and the fleet in one finished time step of a load replay, as an autoscaler ([`Scaler`]) observes them.
 ///
 /// Work is measured in units that keep every number exact. One node can do `node_capacity` units per tick.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -37,12 +37,14 @@ pub struct Tick {
 }
 
 impl Tick {
-    /// Returns the work that was done, in thousandths of what one node can do; rounded down.
+    /// Returns the work that the fleet did in this time step of a load replay, in thousandths of what one node can do,
+    /// rounded down.
     pub fn served_milli(&self) -> u64 {
         self.milli(self.served)
     }
 
-    /// Returns the queued work, in thousandths of one node's capacity per tick, rounded down.
+    /// Returns the work queued in this time step of a load replay, in thousandths of what one node can do per step,
+    /// rounded down.
     pub fn queue_milli(&self) -> u64 {
         self.milli(self.queue)
     }

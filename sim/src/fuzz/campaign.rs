@@ -207,7 +207,8 @@ impl Campaign {
         }
     }
 
-    /// Returns the failures with their signatures, sorted by seed.
+    /// Returns the distinct failures that this fuzzing campaign found, each with the signature of its cause, sorted by
+    /// the random seed that reproduces it.
     pub fn by_seed(&self) -> Vec<(Signature, &Failure)> {
         let mut failures: Vec<_> = self
             .failures

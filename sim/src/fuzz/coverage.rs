@@ -28,7 +28,8 @@ pub struct Reached {
 }
 
 impl Coverage {
-    /// Records the situations that the run of a seed reached. Recording a seed again has no effect.
+    /// Adds to the fuzzing coverage the rare cluster states (situations) that the run with the random seed `seed`
+    /// reached. Recording a seed again has no effect.
     pub fn record(&mut self, seed: u64, situations: Situations) {
         if self.seeds.contains(seed) {
             return;
@@ -47,7 +48,8 @@ impl Coverage {
         self.seeds.len()
     }
 
-    /// Returns the runs that reached a situation, or `None` if no run did.
+    /// Returns how many fuzzing runs reached a rare cluster state (situation) and the lowest random seed that did, or
+    /// `None` if no run did.
     pub fn reached(&self, situation: Situation) -> Option<Reached> {
         self.reached.get(situation.name()).copied()
     }

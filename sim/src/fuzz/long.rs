@@ -28,7 +28,8 @@ pub fn campaign_scenario(model: Model, seed: u64) -> Scenario {
     }
 }
 
-/// Generates a scenario of 6 to 15 minutes in which the load rises and falls three to five times.
+/// Generates a random fuzzing scenario of 6 to 15 simulated minutes in which the load rises and falls three to five
+/// times.
 pub fn long_swarm(model: Model, seed: u64) -> Scenario {
     let random = &mut Random::new(seed ^ 0x10f6_5ca1_ed00_7a1e);
     let voters = [3, 3, 5][random.index(3)];

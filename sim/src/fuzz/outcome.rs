@@ -249,7 +249,8 @@ impl Violation {
 }
 
 impl Signature {
-    /// Returns an ID of 16 hexadecimal digits that is the same on every machine.
+    /// Returns the ID of this group of fuzzing failures with the same cause: 16 hexadecimal digits that are the same on
+    /// every machine.
     pub fn id(&self) -> String {
         let text = format!("{}\n{}", self.invariant, self.witness);
         format!("{:016x}", xxhash_rust::xxh3::xxh3_64(text.as_bytes()))

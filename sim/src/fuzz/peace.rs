@@ -68,8 +68,8 @@ struct Seen {
 }
 
 impl Peace {
-    /// Returns the scenario's recovery phase, or `None` if it has none. For the last 25 seconds, no node may be down,
-    /// no link may be cut, and no scripted or random fault may occur.
+    /// Returns the fault-free recovery phase at the end of a simulation scenario, or `None` if it has none. For the
+    /// last 25 seconds, no node may be down, no link may be cut, and no scripted or random fault may occur.
     pub fn of(scenario: &Scenario) -> Option<Self> {
         let last = last_fault(scenario)?;
         if scenario.until < last + SHORTEST || !leaves_all_whole(scenario) {

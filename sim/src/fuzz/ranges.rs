@@ -5,7 +5,7 @@ use std::ops::RangeInclusive;
 
 use serde::{Deserialize, Serialize};
 
-/// A set of seeds, stored as ranges of consecutive seeds.
+/// A set of random seeds of fuzzing runs, stored as ranges of consecutive numbers.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "Vec<(u64, u64)>", into = "Vec<(u64, u64)>")]
 pub struct Ranges(
@@ -30,7 +30,7 @@ impl Ranges {
         self.0.is_empty()
     }
 
-    /// Returns the ranges of consecutive seeds, in ascending order.
+    /// Returns this set of fuzzing seeds as ranges of consecutive numbers, in ascending order.
     pub fn spans(&self) -> impl Iterator<Item = RangeInclusive<u64>> {
         self.0.iter().map(|&(first, last)| first..=last)
     }

@@ -34,7 +34,8 @@ pub struct RunRecord {
 }
 
 impl RunRecord {
-    /// Creates a record from the results that [`explore`](super::explore) returned for a seed.
+    /// Creates the storable result of one fuzzing run from what [`explore`](super::explore) returned for the random
+    /// seed `seed`.
     pub fn new(seed: u64, outcome: &Outcome, situations: Situations) -> Self {
         let loss = outcome.loss.as_ref();
         Self {

@@ -4,7 +4,7 @@
 
 use super::Specimen;
 
-/// A real system that had the same bug as a mutant.
+/// A real system that had the same bug as one that the mutation suite injects.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Precedent {

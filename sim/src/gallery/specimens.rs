@@ -7,7 +7,7 @@ use super::scenes::{
 use crate::mutant::Mutant;
 use crate::observer::Invariant;
 
-/// An entry of the mutation suite: an injected bug, the invariant that must detect it, and the scene to run.
+/// An entry of the mutation suite: an injected bug, the invariant that must detect it, and the scenarios to simulate.
 #[derive(Clone, Copy, Debug)]
 pub struct Specimen {
     /// The mutant.

@@ -43,7 +43,7 @@ pub enum MarkKind {
 }
 
 impl MarkKind {
-    /// Returns the name of this kind, as used in event rows.
+    /// Returns the name of this kind of notable simulation event, such as `election`, as shown in the event log.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Election => "election",

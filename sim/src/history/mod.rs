@@ -110,7 +110,7 @@ pub struct RoleSpan {
     pub term: u64,
 }
 
-/// A message, as a line of the space-time diagram.
+/// One message between simulated nodes, with its send and arrival times, for drawing as a line in a space-time diagram.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct MessageTrace {
     /// The sender.
@@ -187,7 +187,8 @@ const MESSAGES: usize = 60_000;
 const ROWS: usize = 4_000;
 
 impl History {
-    /// Creates an empty history in which the voters are followers and the workers do not exist yet.
+    /// Creates the empty timeline that records a simulation of `scenario`, in which the voters are followers and the
+    /// workers do not exist yet.
     pub fn new(scenario: &Scenario) -> Self {
         let lane = |id: NodeId| {
             let voter = id.0 <= u64::from(scenario.voters);
@@ -212,7 +213,7 @@ impl History {
         }
     }
 
-    /// Returns the furthest time reached on this branch.
+    /// Returns the furthest simulated time that this recorded timeline of a run has reached.
     pub fn end(&self) -> Micros {
         self.end
     }
@@ -235,7 +236,7 @@ impl History {
         &self.faults
     }
 
-    /// Returns the timeline's marks in chronological order.
+    /// Returns the notable events on the simulation's timeline, such as elections and merges, in chronological order.
     pub fn marks(&self) -> &[Mark] {
         &self.marks
     }

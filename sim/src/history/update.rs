@@ -137,7 +137,8 @@ fn place(number: u64, gone: u64) -> usize {
 }
 
 impl History {
-    /// Returns the changes that a copy at the cursor `told` is missing, and advances the cursor past them.
+    /// Returns the changes that a copy of this simulation timeline lacks, given the cursor `told` of what it was
+    /// already sent, and advances the cursor.
     pub fn update(&self, told: &mut Told) -> Update {
         let anew = told.revise(self);
         let lost = self.lost_since(told);
@@ -172,7 +173,7 @@ impl History {
         update
     }
 
-    /// Applies an update from the original history to this copy.
+    /// Brings this copy of a simulation's recorded timeline up to date by applying an update from the original.
     pub fn take(&mut self, update: Update) {
         if update.anew {
             *self = Self::default();

@@ -109,8 +109,8 @@ impl Trail {
 }
 
 impl Lab {
-    /// Compares this run with another, as far as both have run. Takes O(log events), plus a replay from the nearest
-    /// checkpoints.
+    /// Compares this simulation run with another, as far as both have run, to find where they diverge. Takes O(log
+    /// events), plus a replay from the nearest checkpoints.
     pub fn compare(&self, other: &Self) -> Comparison {
         let common = self.trail.common(&other.trail);
         let both = self.world.events().min(other.world.events());

@@ -47,17 +47,20 @@ impl Edits {
 }
 
 impl Lab {
-    /// Returns the action that [`undo`](Self::undo) would revert, if any.
+    /// Returns the manually injected fault or operation that [`undo`](Self::undo) would revert in this interactive
+    /// simulation, if any.
     pub fn undoable(&self) -> Option<&Action> {
         self.edits.done.last().map(|edit| &edit.action)
     }
 
-    /// Returns the action that [`redo`](Self::redo) would apply again, if any.
+    /// Returns the undone fault or operation that [`redo`](Self::redo) would apply to this interactive simulation
+    /// again, if any.
     pub fn redoable(&self) -> Option<&Action> {
         self.edits.undone.last().map(|edit| &edit.action)
     }
 
-    /// Reverts the last manual action and starts a seek to the moment before it. Returns `false` if there is none.
+    /// Reverts the last fault or operation that was applied manually, and starts rewinding the simulation to the moment
+    /// before it. Returns `false` if there is none.
     pub fn undo(&mut self) -> bool {
         let Some(edit) = self.edits.done.pop() else {
             return false;
@@ -69,7 +72,8 @@ impl Lab {
         true
     }
 
-    /// Applies the last undone action again and starts a seek to the moment after it. Returns `false` if there is none.
+    /// Applies the last undone fault or operation again, and starts moving the simulation to the moment after it.
+    /// Returns `false` if there is none.
     pub fn redo(&mut self) -> bool {
         let Some(edit) = self.edits.undone.pop() else {
             return false;

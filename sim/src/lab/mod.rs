@@ -128,7 +128,8 @@ impl Lab {
         })
     }
 
-    /// Keeps only the latest `most` client operations, now and for the rest of the run.
+    /// Limits this interactive simulation's log of client operations to the latest `most`, now and for the rest of the
+    /// run.
     ///
     /// In a run of a hundred million events, this list takes more memory than everything else. [`World::operations`]
     /// returns the retained operations.
@@ -152,7 +153,8 @@ impl Lab {
         self.world.pass_time(now);
     }
 
-    /// Returns an independent branch of this run with the same past. The two branches share their common data.
+    /// Returns an independent copy of this interactive simulation, which has the same past and can continue
+    /// differently. The two branches share their common data.
     #[must_use]
     pub fn fork(&self) -> Self {
         self.clone()
@@ -163,7 +165,8 @@ impl Lab {
         (self.checkpoints.len(), self.checkpoints.bytes())
     }
 
-    /// Returns the scenario, including all manual actions.
+    /// Returns the scenario that this interactive simulation runs, including all faults and operations that were
+    /// applied manually.
     pub fn scenario(&self) -> &Scenario {
         &self.scenario
     }
@@ -178,7 +181,7 @@ impl Lab {
         self.world.now()
     }
 
-    /// Returns the number of events processed so far.
+    /// Returns the number of events that this interactive simulation has processed so far.
     pub fn events(&self) -> u64 {
         self.world.events()
     }
@@ -199,7 +202,7 @@ impl Lab {
         &self.history
     }
 
-    /// Runs up to the time `until`, processing at most `max_events` events.
+    /// Runs the simulation up to the simulated time `until`, processing at most `max_events` events.
     pub fn advance(&mut self, until: Micros, max_events: u64) -> Progress {
         self.seek = None;
         let was_violated = self.world.is_violated();
@@ -221,7 +224,7 @@ impl Lab {
         }
     }
 
-    /// Processes one event.
+    /// Advances the interactive simulation by one event.
     pub fn step_forward(&mut self) -> Progress {
         self.seek = None;
         let was_violated = self.world.is_violated();
@@ -257,7 +260,8 @@ impl Lab {
         self.begin_seek(Target::Time(to.min(self.end())));
     }
 
-    /// Returns the progress of the current seek in thousandths, or `None` if no seek is in progress.
+    /// Returns the progress of rewinding or fast-forwarding the simulation, in thousandths, or `None` if neither is in
+    /// progress.
     pub fn seeking(&self) -> Option<u32> {
         let seek = self.seek?;
         let (done, total) = match seek.target {
@@ -270,7 +274,8 @@ impl Lab {
         Some(u32::try_from(done.min(total) * 1_000 / total.max(1)).unwrap_or(1_000))
     }
 
-    /// Continues the current seek, processing at most `max_events` events.
+    /// Continues rewinding or fast-forwarding the simulation to the requested point, processing at most `max_events`
+    /// events.
     pub fn continue_seek(&mut self, max_events: u64) -> Progress {
         let Some(seek) = self.seek else {
             return Progress::Reached;
@@ -297,7 +302,8 @@ impl Lab {
         Progress::Paused
     }
 
-    /// Applies a manual action now, and discards the recorded history after the current time.
+    /// Applies a fault or an operation to the simulated cluster now, and discards the recorded history after the
+    /// current time.
     ///
     /// # Errors
     ///
@@ -325,7 +331,7 @@ impl Lab {
         self.trail.truncate(events);
     }
 
-    /// Returns a snapshot of the current state, for display.
+    /// Returns a snapshot of the simulated cluster's current state, for display.
     pub fn snapshot(&self, focus: &Focus) -> Snapshot {
         let status = self.history.status_at(self.world.events());
         view::snapshot(&self.world, focus, status)

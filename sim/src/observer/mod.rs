@@ -73,7 +73,7 @@ impl Setting {
 }
 
 impl Observer {
-    /// Creates an observer for a cluster that has not started yet.
+    /// Creates the invariant checkers for a simulated cluster that has not started yet.
     pub fn new(setting: Setting) -> Self {
         Self {
             consensus: Consensus::new(setting.group, setting.patience),

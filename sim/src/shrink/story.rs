@@ -13,7 +13,7 @@ use crate::observer::Invariant;
 use crate::scenario::{Scenario, ScenarioError};
 use crate::world::World;
 
-/// One line of a run's summary, as returned by [`story`].
+/// One key event of a simulation run, such as a fault or an election, with its time, as [`story`] lists it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Chapter {
     /// The simulated time of the event.

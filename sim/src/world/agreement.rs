@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use super::World;
 
-/// How many different logs and sets the running nodes hold. A committed entry or a set event that is
-/// still in flight counts as a difference.
+/// How many different Raft logs and states of the replicated set the running nodes of a simulation hold, which shows
+/// whether they have converged. A committed entry or a set event that is still in flight counts as a difference.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Agreement {
@@ -18,7 +18,8 @@ pub struct Agreement {
 }
 
 impl World {
-    /// Compares the logs and the sets of the running nodes.
+    /// Counts the different Raft logs and states of the replicated set on the running nodes, to show whether they have
+    /// converged.
     pub fn agreement(&self) -> Agreement {
         let committed = self.commit_index();
         let logs = || {

@@ -250,8 +250,8 @@ impl World {
         rafts.map(raft::Raft::commit_index).max().unwrap_or(0)
     }
 
-    /// Adds an action to the scenario and applies it at the first moment after the latest event. The run is exactly as
-    /// if the scenario had contained the action from the start.
+    /// Injects a fault or an operation into the running simulation, at the first moment after the latest event, and
+    /// adds it to the scenario. The run is exactly as if the scenario had contained the action from the start.
     ///
     /// # Errors
     ///

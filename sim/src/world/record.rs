@@ -12,7 +12,8 @@ use crate::sets::SetActivity;
 use crate::snapshot::InvariantView;
 
 impl World {
-    /// Removes and returns the notices recorded since the last call.
+    /// Removes and returns the entries of the simulation's event log, such as messages sent, that were recorded since
+    /// the last call.
     pub fn take_notices(&mut self) -> Vec<Notice> {
         std::mem::take(&mut self.env.notices)
     }

@@ -33,7 +33,7 @@ pub struct Finding {
 }
 
 impl Finding {
-    /// Creates a finding that involves one node.
+    /// Creates the description of a failed invariant check that involves one node.
     pub fn of(node: NodeId, words: impl Into<String>) -> Self {
         Self {
             nodes: vec![node],
@@ -41,7 +41,7 @@ impl Finding {
         }
     }
 
-    /// Creates a finding that involves several nodes.
+    /// Creates the description of a failed invariant check that involves several nodes.
     pub fn about<const N: usize>(nodes: [NodeId; N], words: impl Into<String>) -> Self {
         Self {
             nodes: nodes.to_vec(),
@@ -99,7 +99,8 @@ impl Default for Ledger {
 }
 
 impl Ledger {
-    /// Starts the next event: increments the event number and sets the time to `now`.
+    /// Moves this record of invariant checks to the next simulation event: increments the event number and sets the
+    /// time to `now`.
     pub fn advance(&mut self, now: Micros) {
         self.now = now;
         self.event += 1;
@@ -183,14 +184,16 @@ impl Ledger {
         broken
     }
 
-    /// Returns a description of all pending violations, each with its invariant's title, or `None` if there are none.
+    /// Returns a description of all invariant violations not collected yet, each with its invariant's title, or `None`
+    /// if there are none.
     pub fn findings(&self) -> Option<String> {
         let found = self.fresh.iter();
         let found: Vec<String> = found.map(|it| format!("{}: {it}", it.invariant)).collect();
         (!found.is_empty()).then(|| found.join("; "))
     }
 
-    /// Returns the description of the latest pending violation, or an empty string if there is none.
+    /// Returns the description of the latest invariant violation not collected yet, or an empty string if there is
+    /// none.
     pub fn last_words(&self) -> String {
         let last = self.fresh.last();
         last.map(ToString::to_string).unwrap_or_default()

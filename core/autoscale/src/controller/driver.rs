@@ -23,7 +23,8 @@ pub struct Driver<P, E> {
 }
 
 impl<P: MetricProvider, E: ScalingExecutor> Driver<P, E> {
-    /// Creates a driver that feeds `controller` from `provider` and sends its orders to `executor`.
+    /// Creates a synchronous autoscaling loop that feeds `controller` with metrics from `provider` and sends its
+    /// scaling orders to `executor`.
     pub const fn new(controller: Controller, provider: P, executor: E) -> Self {
         Self {
             controller,
@@ -42,7 +43,8 @@ impl<P: MetricProvider, E: ScalingExecutor> Driver<P, E> {
         self.controller.next_deadline()
     }
 
-    /// Makes the controller the leader of `term`, and returns the resulting events.
+    /// Tells the autoscaling controller that its node is the leader of `term`, so that it may scale the fleet, and
+    /// returns the resulting events.
     ///
     /// # Errors
     ///

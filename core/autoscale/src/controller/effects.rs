@@ -23,7 +23,8 @@ pub struct Effects {
 }
 
 impl Effects {
-    /// Returns `true` if there is nothing to perform, report or save.
+    /// Returns `true` if a step of the autoscaling controller produced no scaling orders, no events and no state to
+    /// save.
     pub fn is_empty(&self) -> bool {
         self.orders.is_empty() && self.events.is_empty() && !self.must_save
     }

@@ -126,7 +126,8 @@ pub struct Controller {
 }
 
 impl Controller {
-    /// Creates a controller with empty state. It stays idle until it receives [`Input::Lead`].
+    /// Creates a controller with empty state, which evaluates an autoscaling `policy` and issues scaling orders while
+    /// its node is the leader. It stays idle until it receives [`Input::Lead`].
     ///
     /// # Errors
     ///

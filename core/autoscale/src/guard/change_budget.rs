@@ -98,7 +98,8 @@ pub struct ChangeBudget {
 }
 
 impl ChangeBudget {
-    /// Creates a change budget that enforces all of `windows`.
+    /// Creates a limit on how many nodes an autoscaler may add or remove over time, which enforces all of the sliding
+    /// `windows`.
     ///
     /// # Errors
     ///

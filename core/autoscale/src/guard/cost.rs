@@ -66,7 +66,7 @@ pub struct CostCeiling {
 }
 
 impl CostCeiling {
-    /// Creates a cost ceiling from `settings`.
+    /// Creates a spending limit for an autoscaled fleet from the node price and budgets in `settings`.
     ///
     /// # Errors
     ///

@@ -65,7 +65,8 @@ pub struct FlapBudget {
 }
 
 impl FlapBudget {
-    /// Creates a flap budget from `settings`.
+    /// Creates a limit on how often an autoscaler may flap (quickly reverse between scale-out and scale-in), from
+    /// `settings`.
     ///
     /// # Errors
     ///

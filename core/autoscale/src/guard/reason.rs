@@ -2,7 +2,7 @@
 
 use crate::words::words;
 
-/// The reason why a guard objects to a proposed fleet size.
+/// The reason why a guard (a safety limit on scaling) objects to a proposed fleet size, such as stale metrics.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]

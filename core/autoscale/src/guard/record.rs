@@ -47,8 +47,8 @@ impl GuardRecord {
         self.limits.last().unwrap_or(&self.bounded).after
     }
 
-    /// Returns the verdict of the last guard that changed the target, or `None` if the final target
-    /// equals the strategy's proposal.
+    /// Returns the verdict of the last guard (safety limit) that changed the target fleet size, or `None` if the final
+    /// target equals the strategy's proposal.
     pub fn binding(&self) -> Option<&GuardVerdict> {
         if self.target() == self.proposed() {
             return None;

@@ -65,7 +65,8 @@ pub struct Guards {
 }
 
 impl Guards {
-    /// Creates guards from `settings`, checking that they are consistent with each other.
+    /// Creates the safety limits on an autoscaler's decisions from `settings`, checking that they are consistent with
+    /// each other.
     ///
     /// # Errors
     ///
@@ -96,7 +97,7 @@ impl Guards {
         }
     }
 
-    /// Returns a copy of these guards with other size bounds.
+    /// Returns a copy of these safety limits on scaling with another minimum and maximum fleet size.
     ///
     /// # Errors
     ///
@@ -141,7 +142,7 @@ impl Guards {
         self.settings.bounds
     }
 
-    /// Returns these guards with an injected bug that violates `rule`, for mutation testing.
+    /// Returns these safety limits on scaling with an injected bug that violates `rule`, for mutation testing.
     #[cfg(feature = "mutants")]
     #[must_use]
     pub const fn breaking(mut self, rule: Rule) -> Self {

@@ -32,7 +32,8 @@ pub struct GuardState {
 }
 
 impl GuardState {
-    /// Creates an empty state, with no recorded observations or size changes.
+    /// Creates the initial state for an autoscaler's safety limits (guards), with no recorded observations or size
+    /// changes.
     pub fn new() -> Self {
         Self::default()
     }

@@ -94,7 +94,7 @@ impl fmt::Display for Signal {
     }
 }
 
-/// The observed value of a strategy's metric, as a per-node average and a fleet total.
+/// The observed value of the metric on which an autoscaling strategy scales, as a per-node average and a fleet total.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Seen {

@@ -14,7 +14,8 @@ use crate::{
 };
 
 impl Doc {
-    /// Loads a saved `OrSet<String>` or `GCounter` as the container `name` of a new document.
+    /// Migrates a saved standalone `OrSet<String>` or `GCounter` into a new document, as its top-level set or counter
+    /// `name`.
     ///
     /// `bytes` is the output of [`encode`](crate::Replicated::encode). An empty state is read as a set. Returns `None`
     /// if the name starts with a zero byte.

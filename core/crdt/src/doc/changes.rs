@@ -50,7 +50,8 @@ pub enum Step {
     },
 }
 
-/// A [`Change`] with the list indices and text edits needed to apply it to a plain copy of the document.
+/// A [`Change`] to a document, with the list indices and text edits needed to repeat it on your own non-CRDT copy of
+/// the data, such as a UI model.
 ///
 /// Apply the patches of a step in order. For a list item, take it out at `from`, then put it in at `to`: an
 /// insertion has only `to`, a deletion only `from`, and a move has both. For a text, apply the operations in
@@ -97,15 +98,16 @@ enum Side {
 }
 
 impl Doc {
-    /// Returns the changes since the last call, and an [`Undo`] that reverts the local edits among them. Requires
-    /// [`watch`](Self::watch).
+    /// Returns the document's changes since the last call, with old and new values, and an [`Undo`] that reverts the
+    /// local edits among them. Requires [`watch`](Self::watch).
     pub fn changes(&mut self) -> (Vec<Change>, Undo) {
         let undo = self.undone();
         let patches = self.patches().into_iter();
         (patches.map(|patch| patch.change).collect(), undo)
     }
 
-    /// Returns the changes since the last call, as patches for a plain copy. Requires [`watch`](Self::watch).
+    /// Returns the document's changes since the last call, with the list indices and text edits needed to update your
+    /// own non-CRDT copy of the data, such as a UI model. Requires [`watch`](Self::watch).
     pub fn patches(&mut self) -> Vec<Patch> {
         let notes = self.notes.as_mut().map(mem::take).unwrap_or_default();
         let diff = Diff::of(self, &notes);

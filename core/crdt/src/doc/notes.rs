@@ -31,7 +31,8 @@ pub(super) const ALL: Filter<'static> = &|_| true;
 pub(super) const NONE: Filter<'static> = &|_| false;
 
 impl Doc {
-    /// Starts or stops recording changes, for [`changes`](Self::changes) and [`undone`](Self::undone).
+    /// Starts or stops recording the document's changes, so that you can read them with [`changes`](Self::changes) or
+    /// get the data to undo them with [`undone`](Self::undone).
     pub fn watch(&mut self, is_watched: bool) {
         if is_watched != self.notes.is_some() {
             self.notes = is_watched.then(Vec::new);

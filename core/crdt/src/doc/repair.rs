@@ -23,7 +23,8 @@ use crate::{Dot, LiveEvent, Path, Record};
 const MOST_WAITING: usize = 256;
 
 impl Doc {
-    /// Makes the corrective edits that a merge can require. You do not need to call it: every merge does.
+    /// Makes the corrective edits that a document can need after a merge, such as restoring a container that was undone
+    /// while another replica wrote into it. You do not need to call it: every merge does.
     ///
     /// - A container that undo removed comes back if another replica wrote into it at the same time.
     /// - If another replica cleared a counter while this one added to it, only the addition remains.

@@ -2,7 +2,8 @@
 
 use super::Doc;
 
-/// A correctness rule of documents. With the feature `mutants`, a test can disable one to inject a bug.
+/// A correctness rule of replicated documents that a mutation test can disable, to check that the resulting bug is
+/// detected. With the feature `mutants`, a test can disable one to inject a bug.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum DocRule {
@@ -47,7 +48,7 @@ pub enum DocRule {
 }
 
 impl DocRule {
-    /// All correctness rules of documents.
+    /// All correctness rules of replicated documents that a mutation test can disable.
     pub const ALL: &[Self] = &[
         Self::OrderFollowsMerges,
         Self::StoreBeforeSend,

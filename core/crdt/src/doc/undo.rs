@@ -63,8 +63,8 @@ impl Undo {
 }
 
 impl Doc {
-    /// Returns an [`Undo`] for the local edits since the last call of [`changes`](Self::changes). Merged updates are
-    /// not part of it.
+    /// Returns an [`Undo`], the data needed to revert the document's local edits since the last call of
+    /// [`changes`](Self::changes). Merged updates are not part of it.
     pub fn undone(&self) -> Undo {
         self.undone_from(0)
     }

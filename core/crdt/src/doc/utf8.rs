@@ -122,7 +122,8 @@ impl Doc {
 }
 
 impl TextOp {
-    /// Applies the operations of one change to a copy of the text.
+    /// Applies the retain, insert and delete operations of one text change to your own `String` copy of a document's
+    /// text.
     ///
     /// ```
     /// use quorate::crdt::doc::TextOp;

@@ -60,7 +60,8 @@ pub struct Session {
     base: Base,
 }
 
-/// An error from decoding a session message. The session is unchanged, and the sender must [reset](Session::reset).
+/// An error from decoding a message in a compressed stream of CRDT deltas between two replicas. The session is
+/// unchanged, and the sender must [reset](Session::reset).
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum SessionError {
     /// Earlier messages of the session were lost or have not arrived yet.
@@ -113,7 +114,8 @@ const NEW_NAMES: u8 = 2;
 const RECORDS: u8 = 4;
 
 impl Session {
-    /// Creates a session whose first message is self-contained.
+    /// Creates a stateful codec that compresses a one-way stream of CRDT deltas between two replicas, starting with a
+    /// self-contained message.
     ///
     /// The receiver rejects a restart whose `generation` is not higher than the last. If the sender loses its session
     /// in a crash, pass a higher `generation` than ever before, such as the current time. Alternatively, create new
@@ -126,7 +128,8 @@ impl Session {
         }
     }
 
-    /// Restarts the session, so that the next message is self-contained.
+    /// Restarts this compressed stream of deltas, so that the receiver can decode the next message without any earlier
+    /// ones.
     ///
     /// Call it on the sender when the receiver has rejected a message or may have missed one.
     pub fn reset(&mut self) {
@@ -135,7 +138,7 @@ impl Session {
         }
     }
 
-    /// Encodes a delta as the session's next message.
+    /// Encodes a delta as the next message of this compressed stream between two replicas.
     ///
     /// You must send the message or reset the session. The session resets itself when the delta's sender or epoch
     /// changes.
@@ -143,7 +146,8 @@ impl Session {
         self.encode_interval(&Interval::of(delta))
     }
 
-    /// Encodes the events that `store` has beyond `since` as the session's next message.
+    /// Encodes the events that `store` has beyond the version vector `since` as the next message of this compressed
+    /// stream of deltas.
     ///
     /// The bytes are the same as from [`encode`](Self::encode) on [`delta_since`](Store::delta_since), but skipping the
     /// copy halves the time. Returns `None` if the tombstones that the delta needs were pruned.
@@ -195,7 +199,8 @@ impl Session {
         }
     }
 
-    /// Decodes the session's next message into a delta. A restart with a newer generation is accepted at any time.
+    /// Decodes the next message of this compressed stream between two replicas into a delta. A restart with a newer
+    /// generation is accepted at any time.
     ///
     /// # Errors
     ///
@@ -206,7 +211,8 @@ impl Session {
         Ok(delta)
     }
 
-    /// Decodes the session's next message into an existing delta, reusing its buffers if the message is a single add.
+    /// Decodes the next message of this compressed stream into an existing delta, reusing its buffers if the message is
+    /// a single add.
     ///
     /// # Errors
     ///

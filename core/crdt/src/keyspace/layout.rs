@@ -71,7 +71,8 @@ impl Layout for Keyspace<'_> {
     }
 }
 
-/// Returns whether events at this path carry a [`HybridClock`] timestamp, as writes to registers and tags do.
+/// Returns whether CRDT events at this store path carry a [`HybridClock`] timestamp, as writes to registers and
+/// metadata tags do.
 ///
 /// Pass this function to [`newest_stamp`](crate::newest_stamp) to check a message for clock skew.
 pub fn is_stamped(path: PathRef<'_>) -> bool {

@@ -47,7 +47,8 @@ pub struct Keyspace<'a> {
 }
 
 impl<'a> Keyspace<'a> {
-    /// Creates a view of `store` that takes each key's type from `registry`.
+    /// Creates a read-only view of `store` as a key-value database of CRDTs, which takes each key's CRDT type from
+    /// `registry`.
     pub fn new(store: &'a Store, registry: &'a Registry) -> Self {
         Self { store, registry }
     }
@@ -118,7 +119,8 @@ impl<'a> Keyspace<'a> {
         MapRef::new(self.store, value_path(key.as_ref(), KeyKind::Map))
     }
 
-    /// Returns an object's tag, with concurrent writes resolved by its merge mode, or `None` if there is no such tag.
+    /// Returns the metadata tag `name` of `key`, with concurrent writes resolved by the tag's merge mode, or `None` if
+    /// there is no such tag.
     ///
     /// ```
     /// use quorate::crdt::keyspace::{
@@ -168,7 +170,7 @@ impl<'a> Keyspace<'a> {
         tags_of(self.store, key.as_ref())
     }
 
-    /// Returns a view of the merge modes that resolve concurrent writes to tags.
+    /// Returns a view of the settings (merge modes) that say how concurrent writes to each metadata tag are resolved.
     pub fn schema(self) -> Schema<'a> {
         Schema::new(self.store)
     }

@@ -36,7 +36,8 @@ pub struct Table {
 }
 
 impl Table {
-    /// Creates a table without a member list, which accepts every sender and never retires a replica.
+    /// Creates a membership table without a member list, which accepts messages from every replica and never retires
+    /// one.
     ///
     /// This is the default. Without a list, the replicas that must acknowledge an event are unknown, so there is no
     /// frontier of acknowledged events.
@@ -66,7 +67,8 @@ impl Table {
         self.epoch
     }
 
-    /// Returns whether the table has a member list. A table without a list never changes.
+    /// Returns whether this membership table lists the cluster's replicas, as opposed to accepting any replica. A table
+    /// without a list never changes.
     pub fn is_managed(&self) -> bool {
         self.members.is_some()
     }
@@ -188,7 +190,8 @@ impl Table {
             .collect()
     }
 
-    /// Converts a version vector or pruning horizon from this epoch to the `next` membership table.
+    /// Converts a version vector or pruning horizon to the `next` membership table, dropping the replicas that it
+    /// retires and restoring those that it reopens.
     ///
     /// A replica that `next` closes leaves the vector. A replica that it reopens returns at its agreed event count:
     /// those events have been seen, and their tombstones were dropped when it was closed. A horizon that returned at

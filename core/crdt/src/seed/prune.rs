@@ -24,7 +24,8 @@ pub struct RemovalAcks {
 }
 
 impl RemovalAcks {
-    /// Creates a record for the given active nodes, with no tombstones acknowledged yet.
+    /// Creates a tracker of which OR-Set tombstones each of the given active nodes has acknowledged, with none
+    /// acknowledged yet.
     pub fn of_nodes<N: Into<String>>(nodes: impl IntoIterator<Item = N>) -> Self {
         Self {
             rows: nodes

@@ -71,7 +71,8 @@ pub enum NotClosable {
 }
 
 impl Acks {
-    /// Creates an empty set of acknowledgements for the epoch of `table`.
+    /// Creates an empty tracker of the events that each replica has acknowledged as durable, for the membership epoch
+    /// of `table`.
     pub fn of(table: &Table) -> Self {
         Self {
             epoch: table.epoch(),

@@ -110,7 +110,8 @@ pub enum CertificateError {
 }
 
 impl PruneCertificate {
-    /// Creates the certificate for a pruning that raised the pruning horizon from `before` to `after`.
+    /// Creates a verifiable record of the acknowledgements behind a tombstone pruning that raised the pruning horizon
+    /// from `before` to `after`.
     ///
     /// It lists every counter in between, whether or not that event had a tombstone: a horizon at `n` means that no
     /// tombstone up to `n` will be sent to any replica.
@@ -140,7 +141,8 @@ impl PruneCertificate {
         self.uncovered.is_empty()
     }
 
-    /// Checks the certificate against its epoch's membership table and each replica's durable version vector.
+    /// Checks this record of a tombstone pruning against its epoch's membership table and each replica's durable
+    /// version vector.
     ///
     /// `durable` returns a replica's vector in that epoch. `None` counts as an empty vector. Durable vectors only grow,
     /// so a valid certificate stays valid within its epoch.

@@ -145,7 +145,8 @@ impl Store {
         Ok(())
     }
 
-    /// Adopts the ID of a replica that has stopped after its `last` event, and returns whether that succeeded.
+    /// Makes this store write under the ID of a replica that has stopped after its `last` event, so that version
+    /// vectors do not grow, and returns whether that succeeded.
     ///
     /// Every ID that ever wrote stays in the version vectors. If each session that ends passes its ID on, a document
     /// needs only as many IDs as it had simultaneous writers. You must ensure that the old replica creates no more

@@ -10,9 +10,10 @@ use crate::doc::{Patch, Place, TextOp};
 pub struct Origin(pub u32);
 
 impl Origin {
-    /// The origin of local edits that need no particular tag.
+    /// The tag for the source of a document transaction that marks local edits which need no particular tag.
     pub const NONE: Self = Self(0);
-    /// The default origin of updates and presence received from another replica.
+    /// The default tag for the source of a document change that marks updates and presence received from another
+    /// replica.
     pub const REMOTE: Self = Self(u32::MAX);
 }
 
@@ -21,7 +22,8 @@ impl Origin {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct LinkId(pub u32);
 
-/// The ID of a store attached to a document. Calls with the ID of a detached store have no effect.
+/// The ID of a storage backend, such as a file or a database, that is attached to a document to save it. Calls with the
+/// ID of a detached store have no effect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct StoreId(pub u32);
 

@@ -6,7 +6,8 @@ use super::SyncedDoc;
 use crate::{Dot, ReplicaId, Replicated, VersionVector};
 
 impl SyncedDoc {
-    /// Releases the current replica ID so that one other session can reuse it, and returns the ID's last event.
+    /// Releases this document's replica ID so that one other instance of the document can write under it, and returns
+    /// the ID's last event.
     ///
     /// Later edits use a new ID. Returns `None` if there is no ID to hand over.
     pub fn hand_over(&mut self) -> Option<Dot> {
@@ -20,7 +21,8 @@ impl SyncedDoc {
         Some(last)
     }
 
-    /// Takes over the replica ID of a session that has ended, given that session's `last` event.
+    /// Reuses the replica ID that another instance of the document has released, given that ID's `last` event, so that
+    /// version vectors do not grow.
     ///
     /// Returns `false` if this session has written already, has taken over another ID, or has not seen exactly the
     /// events up to `last`.

@@ -58,7 +58,8 @@ pub struct LinkOptions {
 }
 
 impl LinkOptions {
-    /// Returns the default options for a role.
+    /// Returns the default options for a document's sync connection on which this replica has the given role, such as
+    /// client or server.
     pub const fn new(role: Role) -> Self {
         Self {
             role,

@@ -227,19 +227,22 @@ impl SyncedDoc {
         &mut self.doc
     }
 
-    /// Ends the step that [`begin`](Self::begin) opened, and publishes its edits to subscribers and links.
+    /// Ends the transaction that [`begin`](Self::begin) opened, and publishes its edits to subscribers and connected
+    /// replicas.
     pub fn commit(&mut self, now: Micros, origin: Origin) {
         self.is_in_step = false;
         self.end_step(now, origin.into());
     }
 
-    /// Selects whether [`Event::Update`] and [`Event::Changes`] are reported. By default neither is.
+    /// Selects whether the document notifies you of encoded updates ([`Event::Update`]) and of changed values
+    /// ([`Event::Changes`]). By default neither is.
     pub fn subscribe(&mut self, updates: bool, changes: bool) {
         (self.reports.updates, self.reports.changes) = (updates, changes);
         self.watch();
     }
 
-    /// Selects whether [`Event::Text`] is reported, which is all that an editor needs. By default it is not.
+    /// Selects whether the document notifies you of edits to its texts ([`Event::Text`]), which is all that a text
+    /// editor needs. By default it is not.
     pub fn subscribe_text(&mut self, is_reported: bool) {
         self.reports.text = is_reported;
         self.watch();

@@ -36,8 +36,8 @@ impl SyncedDoc {
         }
     }
 
-    /// Queues a sync request on a link. Call it when the connection opens, and after every interruption. A server waits
-    /// for its client's request instead.
+    /// Starts syncing the document over a connection to another replica, by queuing a sync request. Call it when the
+    /// connection opens, and after every interruption. A server waits for its client's request instead.
     pub fn start(&mut self, link: LinkId) {
         let Some(index) = self.link_index(link) else {
             return;
@@ -60,7 +60,8 @@ impl SyncedDoc {
         self.send_participants(index);
     }
 
-    /// Tells the other side that this participant has left. [`start`](Self::start) announces it again.
+    /// Tells the replica at the other end of a connection that the local participant has left, which removes its
+    /// presence there. [`start`](Self::start) announces it again.
     pub fn leave(&mut self, link: LinkId) {
         if let Some(index) = self.link_index(link) {
             let link = &mut self.links[index];
@@ -141,8 +142,8 @@ impl SyncedDoc {
         Ok(())
     }
 
-    /// Repeats presence and unanswered requests, and removes silent participants. Call it every
-    /// [`TICK`](super::TICK).
+    /// Does the document's periodic work: sends presence and unanswered sync requests again, and removes participants
+    /// that have gone silent. Call it every [`TICK`](super::TICK).
     pub fn tick(&mut self) {
         for link in &mut self.links {
             link.tick(&self.doc);

@@ -27,7 +27,8 @@ use crate::{AnswerError, Delta, FullState, News, Record, ReplicaId, Replicated, 
 /// The approximate cost of a row in the database, apart from its update.
 const ROW_OVERHEAD: usize = 128;
 
-/// The position of a row in a shared log. The default matches no row.
+/// The position of a row in the database log of updates through which several servers share a document. The default
+/// matches no row.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Cursor {
     /// The row's number. Rows are numbered from 1, without gaps.
@@ -36,7 +37,7 @@ pub struct Cursor {
     pub stamp: u64,
 }
 
-/// A row of the log.
+/// One encoded update, with its position, in the database log through which several servers share a document.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Row {
     /// The row's position in the log.
@@ -45,7 +46,8 @@ pub struct Row {
     pub bytes: Vec<u8>,
 }
 
-/// An operation on the shared log that your database must perform atomically.
+/// A read or write that your database must perform atomically on the log of updates through which several servers share
+/// a document.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Request {
     /// Reads the rows after the cursor. Reply with [`Reply::Tail`] if the cursor's row exists, and with
@@ -76,7 +78,8 @@ pub struct Append {
     pub snapshot: Option<Vec<u8>>,
 }
 
-/// The outcome of a [`Request`].
+/// Your database's response to a [`Request`] to read or write the log of updates through which several servers share a
+/// document.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Reply {
     /// The rows after the cursor, in order.
@@ -89,7 +92,8 @@ pub enum Reply {
     Retry,
 }
 
-/// One process's view of a shared log. Pass the same document to every call.
+/// One server's handle on a database log of updates, through which several servers store and sync the same document.
+/// Pass the same document to every call.
 ///
 /// ```
 /// use quorate::Micros;
@@ -137,8 +141,8 @@ enum State {
 }
 
 impl SharedLog {
-    /// Attaches a shared log to a document as a store. From now on, its server links send only what is committed to the
-    /// log.
+    /// Starts saving `doc` to a database log of updates that several servers share, and returns this server's handle on
+    /// that log. From now on, its server links send only what is committed to the log.
     pub fn attach(doc: &mut SyncedDoc) -> Self {
         Self {
             store: doc.attach_store(StoreLayout::Records),
@@ -150,30 +154,32 @@ impl SharedLog {
         }
     }
 
-    /// Sets how often the log is compacted: on average, when it has grown by the document's size plus `bytes`. The
-    /// default is 64 KiB.
+    /// Sets how often the database log of a document's updates is compacted: on average, when it has grown by the
+    /// document's size plus `bytes`. The default is 64 KiB.
     pub fn set_slack(&mut self, bytes: usize) {
         self.slack = bytes;
     }
 
-    /// Returns the log's store ID, to pass to [`SyncedDoc::stored_revision`].
+    /// Returns the ID under which this database log is attached to its document as storage, to pass to
+    /// [`SyncedDoc::stored_revision`].
     pub fn store(&self) -> StoreId {
         self.store
     }
 
-    /// Returns the position of the row up to which the document has every row.
+    /// Returns the position in the shared database log up to which this server's document has merged every row.
     pub fn cursor(&self) -> Cursor {
         self.cursor
     }
 
-    /// Returns whether no request is in flight and the document has every row that was committed before the last
-    /// request.
+    /// Returns whether this server's document is up to date: no database request is in flight, and it has every log row
+    /// committed before the last request.
     pub fn is_current(&self) -> bool {
         matches!(self.state, State::Current)
     }
 
-    /// Schedules a read of new rows. Call it when another process announces a row. Announcements can be lost, so also
-    /// compare the last row with the [`cursor`](Self::cursor) periodically.
+    /// Schedules a database read of the document updates that other servers have appended to the shared log. Call it
+    /// when another process announces a row. Announcements can be lost, so also compare the last row with the
+    /// [`cursor`](Self::cursor) periodically.
     pub fn refresh(&mut self) {
         self.wants_refresh = true;
     }
@@ -196,7 +202,8 @@ impl SharedLog {
         Some(request)
     }
 
-    /// Reports the outcome of the request in flight. New rows are merged as one step with this origin.
+    /// Passes in your database's reply to the pending read or write of the shared update log, and merges any new rows
+    /// into the document. New rows are merged as one step with this origin.
     ///
     /// After an error, the document sends no more updates to clients. Disconnect them and discard it. If the error
     /// [is a reused ID](SyncError::is_reused_id), the log is intact, and the clients reconcile when they reconnect.

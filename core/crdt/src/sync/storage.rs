@@ -97,7 +97,8 @@ impl SyncedDoc {
         id
     }
 
-    /// Removes a store. Close the server links first: they no longer wait for it.
+    /// Stops saving the document to an attached storage backend. Close the server links first: they no longer wait for
+    /// it.
     pub fn detach_store(&mut self, store: StoreId) {
         self.writers.retain(|writer| writer.id != store);
     }
@@ -166,7 +167,8 @@ impl SyncedDoc {
         })
     }
 
-    /// Returns whether [`next_write`](Self::next_write) has data for a store.
+    /// Returns whether the document has unsaved changes for a storage backend, which [`next_write`](Self::next_write)
+    /// would return.
     pub fn has_write(&self, store: StoreId) -> bool {
         let mut writers = self.writers.iter();
         writers.any(|writer| {
@@ -204,8 +206,8 @@ impl SyncedDoc {
         Some(StoreWrite { bytes, replaces })
     }
 
-    /// Reports whether the oldest write in flight is durable. Returns `false` from a failure until a write that
-    /// replaces everything has succeeded. Wait a while before you retry.
+    /// Tells the document whether its oldest pending write to a storage backend became durable or failed. Returns
+    /// `false` from a failure until a write that replaces everything has succeeded. Wait a while before you retry.
     pub fn finish_write(&mut self, store: StoreId, is_durable: bool) -> bool {
         let rewrites = self.doc.keeps(DocRule::RewriteAfterFailure);
         let Some(writer) = self.writer(store) else {
@@ -222,7 +224,8 @@ impl SyncedDoc {
         !writer.has_failed
     }
 
-    /// Reports that a store may have lost its contents. The next write replaces them.
+    /// Tells the document that a storage backend may have lost its contents, so that it is saved there again in full.
+    /// The next write replaces them.
     pub fn invalidate_store(&mut self, store: StoreId) {
         if let Some(writer) = self.writer(store) {
             writer.rewrite();

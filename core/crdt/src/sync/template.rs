@@ -12,7 +12,8 @@ use crate::doc::Doc;
 use crate::{Delta, Greeting, News, ReplicaId, Replicated, VersionVector};
 use crate::{Micros, NodeId, Random};
 
-/// The state of a client's copy of a document that the server does not have.
+/// What a connecting client's copy holds of a document that the server does not have: nothing, its own edits, or
+/// initial contents from a template.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Arrival {
@@ -25,7 +26,8 @@ pub enum Arrival {
 }
 
 impl SyncedDoc {
-    /// The time for the edits of a [`template`](Self::template). They lose to every concurrent write.
+    /// The fixed, early timestamp for the edits that write a new document's initial contents in a
+    /// [`template`](Self::template). They lose to every concurrent write.
     pub const TEMPLATE_TIME: Micros = Micros(1);
 
     /// Creates a template: an empty document in which you write the initial contents of a new document. `key`
@@ -55,13 +57,15 @@ impl SyncedDoc {
         synced
     }
 
-    /// Returns whether this is a [`template`](Self::template) that is not finished.
+    /// Returns whether this document is an unfinished [`template`](Self::template), in which the initial contents of a
+    /// new document are still being written.
     pub fn is_template(&self) -> bool {
         self.template.is_some()
     }
 
-    /// Gives the events of a [`template`](Self::template) their final IDs. It is an ordinary document afterwards.
-    /// Merging into a template, or connecting it, finishes it too. On other documents this has no effect.
+    /// Turns a [`template`](Self::template), which holds a new document's initial contents, into an ordinary document
+    /// by giving its events their final IDs. It is an ordinary document afterwards. Merging into a template, or
+    /// connecting it, finishes it too. On other documents this has no effect.
     pub fn finish_template(&mut self) {
         let Some((node, seed)) = self.template.take() else {
             return;
@@ -89,8 +93,8 @@ impl SyncedDoc {
         self.end_step(Self::TEMPLATE_TIME, Origin::NONE.into());
     }
 
-    /// Determines from a client's first messages whether its copy is empty, edited, or filled from the
-    /// [`template`](Self::template) with this key.
+    /// Determines from a connecting client's first messages whether its copy of a document is empty, edited, or filled
+    /// with the initial contents of the [`template`](Self::template) with this key.
     ///
     /// Returns `None` for a presence message, which precedes the sync request.
     ///

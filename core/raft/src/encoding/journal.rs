@@ -17,7 +17,7 @@ pub struct OutOfPlace {
 }
 
 impl Restored {
-    /// Applies one journal record to this state.
+    /// Updates a Raft node's recovered state with one record from its on-disk journal (write-ahead log).
     ///
     /// To read a whole journal, use [`Restored::replay`], which also distinguishes an interrupted last write from
     /// damage.

@@ -174,7 +174,8 @@ pub enum SessionError {
 }
 
 impl Sessions {
-    /// Creates an empty session table. A limit of 0 is treated as 1.
+    /// Creates an empty table of client sessions, with which a replicated state machine executes each command at most
+    /// once despite retries. A limit of 0 is treated as 1.
     pub fn new(limits: Limits) -> Self {
         Self {
             limits: Limits {
@@ -190,7 +191,8 @@ impl Sessions {
         }
     }
 
-    /// Creates a session table for mutation tests, which executes duplicates again if `rule` is `SessionsApplyOnce`.
+    /// Creates a table of client sessions with an injected bug for mutation tests: it executes retried commands again
+    /// if `rule` is `SessionsApplyOnce`.
     #[cfg(feature = "mutants")]
     pub fn breaking(limits: Limits, rule: crate::Rule) -> Self {
         Self {
@@ -199,7 +201,8 @@ impl Sessions {
         }
     }
 
-    /// Applies the command in the log entry at `index`.
+    /// Applies the client command in the log entry at `index`: opens or closes a session, or executes a call unless it
+    /// is a retry.
     ///
     /// Calls `execute` with the payload of a [`Call`] unless it is a duplicate. `execute` must be
     /// deterministic. The cost is O(log sessions), plus dropping the acknowledged replies.

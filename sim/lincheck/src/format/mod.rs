@@ -127,7 +127,8 @@ impl Recorded {
         Self::read_numbered(bytes, format).map(|(recorded, _)| recorded)
     }
 
-    /// Parses a history file, and also returns whether its positions are line numbers or event numbers.
+    /// Parses a file of client operations to check for linearizability, and also returns whether its events are
+    /// identified by line number or by event number.
     ///
     /// # Errors
     ///

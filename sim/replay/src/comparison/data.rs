@@ -83,7 +83,8 @@ impl TraceFacts {
     }
 }
 
-/// The load and the number of nodes needed over time, with one value per bucket of ticks.
+/// The load and the number of nodes needed over the course of a load replay, downsampled for charts to one value per
+/// time bucket.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DemandSeries {
     /// The peak load of one tick in each bucket, in thousandths of a request.
@@ -94,7 +95,8 @@ pub struct DemandSeries {
     pub max: Vec<u32>,
 }
 
-/// One policy's fleet size and shortages over time, with one value per bucket of ticks.
+/// One autoscaling policy's fleet size and node shortages over the course of a load replay, downsampled for charts to
+/// one value per time bucket.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Series {
     /// The minimum number of ready nodes in each bucket.
@@ -169,7 +171,8 @@ pub struct ScoreRow {
 }
 
 impl ScoreRow {
-    /// Creates a row from `score` and the largest number of nodes that were ready at once.
+    /// Creates one autoscaling policy's row of a comparison table, from its replay `score` and the largest number of
+    /// nodes that were ready at once.
     pub fn new(score: &Score, largest_fleet: u32) -> Self {
         let shares = score.elasticity;
         Self {
@@ -192,8 +195,8 @@ impl ScoreRow {
     }
 }
 
-/// The score of an oracle that knows the load in advance. The oracle is never under-provisioned, and has no flips
-/// because it does not react.
+/// The score of an ideal autoscaler that knows the load in advance, as the baseline row in a comparison of policies.
+/// The oracle is never under-provisioned, and has no flips because it does not react.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OracleRow {
     /// Needed nodes over time, in node-seconds, rounded down.

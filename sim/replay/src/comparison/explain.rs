@@ -15,8 +15,8 @@ use super::error::ComparisonError;
 use super::moments::Words;
 use super::recording::Recording;
 
-/// Replays the recording up to `tick`, counted from zero, and returns the decision of `contender` in that tick.
-/// O(tick).
+/// Replays a recorded load against the autoscaling policy `contender`, and returns its decision, with reasons, in the
+/// time step `tick`, counted from zero. O(tick).
 ///
 /// # Errors
 ///
@@ -34,7 +34,8 @@ pub fn explain(
     })
 }
 
-/// Returns the decisions of `contender` in all of `ticks`, from a single replay. O(last tick).
+/// Replays a recorded load once against the autoscaling policy `contender`, and returns its decision, with reasons, in
+/// each of the time steps `ticks`. O(last tick).
 ///
 /// # Errors
 ///

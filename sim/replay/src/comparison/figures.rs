@@ -8,7 +8,7 @@ use serde::Serialize;
 use super::super::{Model, PolicyScaler, Scaler, Tick, replay};
 use super::{ComparisonError, PolicyRun, Recording, ScoreRow};
 
-/// A policy's score in everyday units: minutes, node-hours and percentages.
+/// An autoscaling policy's score from a load replay, in everyday units: minutes, node-hours and percentages.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize)]
 #[non_exhaustive]
 pub struct Figures<'a> {
@@ -97,7 +97,8 @@ impl<'a> Figures<'a> {
 }
 
 impl PolicyRun {
-    /// Returns the policy's score in everyday units.
+    /// Returns the autoscaling policy's score from this load replay in everyday units: minutes, node-hours and
+    /// percentages.
     pub fn figures(&self) -> Figures<'_> {
         Figures::new(&self.name, &self.policy, &self.score)
     }

@@ -26,7 +26,7 @@ pub struct Moments {
     pub breach_count: u64,
 }
 
-/// One scaling action in a replay.
+/// One scaling action that an autoscaling policy took during the replay of a recorded load.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Moment {
     /// The tick of the action, counted from zero.
@@ -46,7 +46,7 @@ pub struct Moment {
     pub words: Option<Words>,
 }
 
-/// A shortage: consecutive ticks in which fewer nodes were ready than needed.
+/// A shortage in a load replay: consecutive time steps in which fewer nodes were ready than needed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Breach {
     /// The first tick of the shortage, counted from zero.

@@ -8,7 +8,8 @@ use quorate_base::Micros;
 
 use crate::load::{Refinement, RefinementError, Ticks, Trace};
 
-/// A load trace resampled into ticks for replay, with its peak load.
+/// A recorded load (request counts over time) resampled into fixed time steps for replay against autoscaling policies,
+/// with its peak load.
 #[derive(Clone, Debug)]
 pub struct Recording<'a> {
     trace: &'a Trace,
@@ -19,7 +20,8 @@ pub struct Recording<'a> {
 }
 
 impl<'a> Recording<'a> {
-    /// Resamples `trace` into ticks according to `refinement`, and finds the peak load. O(ticks).
+    /// Prepares the recorded load `trace` for replay: resamples it into fixed time steps according to `refinement`, and
+    /// finds the peak load. O(ticks).
     ///
     /// # Errors
     ///
@@ -55,12 +57,12 @@ impl<'a> Recording<'a> {
         self.length
     }
 
-    /// Returns the peak load, in thousandths of a request per tick.
+    /// Returns the peak of the recorded load, in thousandths of a request per time step.
     pub const fn peak_milli(&self) -> u64 {
         self.peak_milli
     }
 
-    /// Iterates over the load of each tick, in thousandths of a request.
+    /// Iterates over the recorded load in each time step, in thousandths of a request.
     pub fn counts(&self) -> Ticks<'a> {
         self.counts.clone()
     }

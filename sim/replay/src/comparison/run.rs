@@ -18,7 +18,8 @@ use crate::load::Ticks;
 /// How many ticks pass between two reports of progress.
 const SLICE: u64 = 8_192;
 
-/// The fleet model of a comparison, and the amount of detail to keep.
+/// Options for comparing autoscaling policies on a recorded load: the simulated fleet's parameters, and the amount of
+/// detail to keep.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ComparisonOptions {
     /// The model of the simulated fleet.
@@ -40,7 +41,8 @@ impl Default for ComparisonOptions {
     }
 }
 
-/// The progress of a comparison or a sweep.
+/// The number of time steps replayed so far, and in total, in a comparison of autoscaling policies or a parameter
+/// sweep.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Progress {
     /// The number of ticks replayed so far.
@@ -91,7 +93,8 @@ pub fn compare(
     }
 }
 
-/// A comparison that runs in slices, so that a user interface can update in between.
+/// A comparison of autoscaling policies on a recorded load that runs in slices, so that a user interface can update in
+/// between.
 ///
 /// Its size depends on the options and on the number of policies, not on the length of the
 /// recording.
@@ -119,7 +122,8 @@ struct Run {
 }
 
 impl<'a> Comparing<'a> {
-    /// Prepares a comparison without replaying any ticks.
+    /// Prepares an incremental comparison of the autoscaling policies `contenders` on a recorded load, without
+    /// replaying any of it yet.
     ///
     /// # Errors
     ///
@@ -168,7 +172,8 @@ impl<'a> Comparing<'a> {
         })
     }
 
-    /// Replays up to `ticks` more ticks, and returns the progress.
+    /// Replays up to `ticks` more time steps of the recorded load against the autoscaling policies being compared, and
+    /// returns the progress.
     pub fn advance(&mut self, ticks: u64) -> Progress {
         let end = self.progress.done.saturating_add(ticks);
         while self.progress.done < end.min(self.progress.total) {
@@ -192,12 +197,12 @@ impl<'a> Comparing<'a> {
         self.progress
     }
 
-    /// Returns the progress so far, in ticks.
+    /// Returns how many time steps this comparison of autoscaling policies has replayed so far, and the total.
     pub const fn progress(&self) -> Progress {
         self.progress
     }
 
-    /// Replays the remaining ticks and returns the results.
+    /// Replays the rest of the recorded load, and returns the results of this comparison of autoscaling policies.
     pub fn finish(mut self) -> Comparison {
         self.advance(u64::MAX);
         let score = self.runs.first().map(|run| run.replay.score());

@@ -27,7 +27,7 @@ pub struct Timeline {
     largest_fleet: u32,
 }
 
-/// The number of ready nodes in one tick, and whether they were too few.
+/// The number of ready nodes in one time step of a load replay, and whether they were too few.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Supply(u16);
 
@@ -37,7 +37,7 @@ impl Supply {
         Self(packed.expect("a model has at most 10,000 nodes"))
     }
 
-    /// Returns the number of ready nodes.
+    /// Returns the number of nodes that were ready in this time step of a load replay.
     #[inline]
     pub fn ready(self) -> u32 {
         u32::from(self.0 >> 1)
@@ -71,7 +71,8 @@ impl Timeline {
         })
     }
 
-    /// Replays the next few thousand ticks. Returns `false` if none were left.
+    /// Replays the next few thousand time steps of the recorded load against the autoscaling policy. Returns `false` if
+    /// none were left.
     ///
     /// # Panics
     ///
@@ -98,7 +99,7 @@ impl Timeline {
         true
     }
 
-    /// Returns the number of ready nodes in each tick that has been played.
+    /// Returns the number of ready nodes in each time step of the load that has been replayed so far.
     pub fn supply(&self) -> &[Supply] {
         &self.supply
     }
@@ -116,7 +117,8 @@ impl Timeline {
         ScoreRow::new(&self.replay.score(), self.largest_fleet)
     }
 
-    /// Returns the score of an ideal autoscaler that knows the load in advance, once all ticks have been played.
+    /// Returns the score of an ideal autoscaler that knows the load in advance, once the whole recorded load has been
+    /// replayed.
     pub fn oracle(&self, trace: &Trace) -> OracleRow {
         OracleRow::new(&self.replay.score(), self.needed(trace, trace.peak_milli()))
     }

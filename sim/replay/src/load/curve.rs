@@ -36,7 +36,8 @@ pub enum LoadCurve {
 }
 
 impl LoadCurve {
-    /// Builds the curve that `spec` describes. Pass `trace` only if `spec` names a recorded trace.
+    /// Builds the request rate over time that `spec` describes, from a synthetic pattern or a recorded load. Pass
+    /// `trace` only if `spec` names a recorded trace.
     ///
     /// # Errors
     ///

@@ -43,7 +43,8 @@ pub struct Sweep {
     pub refused: Vec<RefusedPoint>,
 }
 
-/// The sizes of the training and test parts of a recording.
+/// The sizes of the two parts into which a parameter sweep splits a recorded load: one to choose autoscaler settings
+/// on, and one to test them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SplitFacts {
     /// The requested training share, per mille.
@@ -54,7 +55,7 @@ pub struct SplitFacts {
     pub test_ticks: u64,
 }
 
-/// One combination of settings in a sweep, with its score.
+/// One combination of autoscaler settings that a parameter sweep tried, with its score.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Point {
     /// The value of each varied setting, in the order of the sweep's paths.
@@ -111,7 +112,8 @@ pub struct RefusedPoint {
 }
 
 impl Sweep {
-    /// Returns the policy of the point at index `point`, or `None` if there is no such point.
+    /// Returns the autoscaling policy for the combination of settings at index `point` of this parameter sweep, or
+    /// `None` if there is no such combination.
     ///
     /// # Errors
     ///
@@ -122,7 +124,8 @@ impl Sweep {
         Some(assemble(&base, &self.paths, &point.values))
     }
 
-    /// Formats every point as a row of CSV (RFC 4180), with a header.
+    /// Formats every combination of settings in this parameter sweep, with its score, as a row of CSV (RFC 4180), with
+    /// a header.
     ///
     /// The columns are `point` (the index), `front` and `front_with_flips` (1 or 0), one per path, and the objectives.
     /// With a split, the objectives on the test part follow as `test_…`, empty for points that were not tested.

@@ -101,7 +101,8 @@ struct Candidate {
 }
 
 impl<'a> Sweeping<'a> {
-    /// Builds and validates every combination of settings, without replaying any.
+    /// Prepares an incremental parameter sweep of an autoscaling policy: builds and validates every combination of
+    /// settings, without replaying any.
     ///
     /// # Errors
     ///
@@ -186,7 +187,8 @@ impl<'a> Sweeping<'a> {
         Ok(())
     }
 
-    /// Runs the next replay. Returns `false` if none is left.
+    /// Runs the next replay of this parameter sweep, which scores one combination of autoscaler settings on the
+    /// recorded load. Returns `false` if none is left.
     pub fn advance(&mut self) -> bool {
         if self.trained < self.candidates.len() {
             let axes = self.play(self.trained, 0, self.training_ticks);
@@ -206,7 +208,7 @@ impl<'a> Sweeping<'a> {
         true
     }
 
-    /// Returns the progress so far, in ticks.
+    /// Returns how many time steps of load this parameter sweep has replayed so far, and the total.
     pub const fn progress(&self) -> Progress {
         let training = self.training_ticks;
         let test = self.recording.length() - training;
@@ -216,7 +218,8 @@ impl<'a> Sweeping<'a> {
         }
     }
 
-    /// Runs the remaining replays and returns the results.
+    /// Runs the remaining load replays of this parameter sweep, and returns the scores of the autoscaler settings that
+    /// it tried.
     pub fn finish(mut self) -> Sweep {
         while self.advance() {}
         let (front, front_with_flips) = self.fronts();

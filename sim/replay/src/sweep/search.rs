@@ -66,7 +66,8 @@ pub enum Refusals {
     Skip,
 }
 
-/// A split of a recording into a training part, on which settings are chosen, and a test part.
+/// A split of a recorded load into a training part, on which a parameter sweep chooses autoscaler settings, and a test
+/// part.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Split {
     /// The training part's share of the ticks, per mille, from 1 to 999.

@@ -23,7 +23,7 @@ pub(super) use groups::{GROWTH, NEWCOMERS};
 pub(super) use replicas::{CLOSINGS, FENCES, RETURNS};
 pub(super) use storage::{OVERTAKEN, SLOW_DISKS};
 
-/// A family of scenarios, one per seed, designed to expose certain bugs.
+/// A family of simulation scenarios, one per random seed, designed to expose certain injected bugs.
 #[derive(Clone, Copy, Debug)]
 pub struct Scene {
     /// The name of the scene.

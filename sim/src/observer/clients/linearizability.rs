@@ -68,8 +68,8 @@ pub struct Registers {
 }
 
 impl Registers {
-    /// Records that a node applied the log entry at `index`. `write` is the key and the value that the entry wrote.
-    /// Recording an entry again has no effect.
+    /// Tells the linearizability checker that a node applied the log entry at `index`. `write` is the key and the value
+    /// that the entry wrote. Recording an entry again has no effect.
     pub fn applied(&mut self, index: u64, write: Option<(u32, Option<u64>)>) {
         if index <= self.replayed {
             return;
@@ -86,19 +86,19 @@ impl Registers {
         }
     }
 
-    /// Records that a client invoked an operation.
+    /// Tells the linearizability checker that a client invoked an operation.
     pub fn invoked(&mut self, operation: OperationId) {
         self.open.insert(operation, self.floor);
         *self.floors.entry(self.floor).or_default() += 1;
     }
 
-    /// Records that a client gave up on an operation. The operation may take effect at any time or never, and its
-    /// response is not checked.
+    /// Tells the linearizability checker that a client stopped waiting for the response to an operation. The operation
+    /// may take effect at any time or never, and its response is not checked.
     pub fn given_up(&mut self, operation: OperationId) {
         self.close(operation);
     }
 
-    /// Checks the response that node `by` gave to a client.
+    /// Checks that the response that node `by` gave to a client is linearizable.
     pub fn returned(
         &mut self,
         ledger: &mut Ledger,

@@ -30,7 +30,8 @@ struct Executed {
 }
 
 impl Executions {
-    /// Checks a node's application of the log entry at `index`. Call it for every entry on every node.
+    /// Checks that a node's application of the log entry at `index` does not execute a client session's command a
+    /// second time. Call it for every entry on every node.
     ///
     /// `executed` is the session and sequence number of the executed command. It is `None` if the entry executed
     /// nothing, as for a duplicate.
@@ -70,15 +71,16 @@ impl Executions {
         }
     }
 
-    /// Records that an applied entry closed or evicted a session, and discards the session's records. No command of the
-    /// session is executed afterwards.
+    /// Tells the checker of at-most-once execution that a log entry closed or evicted a client session, and discards
+    /// the session's records. No command of the session is executed afterwards.
     pub fn ended(&mut self, session: u64) {
         let commands = self.sessions.entry(session).or_default();
         commands.beyond.clear();
         commands.has_ended = true;
     }
 
-    /// Discards the records up to the log index `upto`, which no node will apply again.
+    /// Discards this checker's records of executed client commands up to the log index `upto`, which no node will apply
+    /// again.
     pub fn forget(&mut self, upto: u64) {
         self.forgotten = self.forgotten.max(upto);
         self.by_index = self.by_index.split_off(&(upto + 1));

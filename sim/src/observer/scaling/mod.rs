@@ -40,7 +40,8 @@ pub struct Scaling {
 }
 
 impl Scaling {
-    /// Creates a checker for `policy`, with no scaling recorded yet.
+    /// Creates a checker that verifies a simulated autoscaler against the bounds, cooldowns and change budgets of
+    /// `policy`, with no scaling recorded yet.
     pub fn new(policy: &Policy) -> Self {
         let cooldown = match policy.strategy() {
             Strategy::Threshold(threshold) => threshold.settings().cooldown,
@@ -59,7 +60,8 @@ impl Scaling {
         }
     }
 
-    /// Checks a leader's decision to resize the fleet from `current` to `target` nodes.
+    /// Checks the autoscaler's invariants against a leader's decision to resize the fleet from `current` to `target`
+    /// nodes.
     ///
     /// A fleet that is outside of the bounds may be left there: only a decision that moves away from
     /// them, or ends outside, is wrong.
@@ -76,8 +78,8 @@ impl Scaling {
         ledger.check(Invariant::ScaleBounds, broken);
     }
 
-    /// Checks a scaling order that a leader issued. While an order is open, the leader may repeat it but may not issue
-    /// another.
+    /// Checks the autoscaler's invariants against a scaling order that a leader issued. While an order is open, the
+    /// leader may repeat it but may not issue another.
     pub fn ordered(&mut self, ledger: &mut Ledger, id: NodeId, order: OrderName) {
         if order.term < self.newest_term {
             // It is deposed and does not know: its order is void.
@@ -98,14 +100,16 @@ impl Scaling {
         self.open = Some((order, id));
     }
 
-    /// Records that an order was completed or abandoned, so that the next order may be issued.
+    /// Tells the autoscaler's invariant checker that a scaling order was completed or abandoned, so that the next order
+    /// may be issued.
     pub fn closed(&mut self, order: OrderName) {
         if self.open.is_some_and(|(open, _)| open == order) {
             self.open = None;
         }
     }
 
-    /// Records the start of a new term, in which any open order belongs to a deposed leader.
+    /// Tells the autoscaler's invariant checker that a new Raft term began, so that any open scaling order belongs to a
+    /// deposed leader.
     pub fn term_began(&mut self, term: u64) {
         if term > self.newest_term {
             self.newest_term = term;
@@ -113,8 +117,8 @@ impl Scaling {
         }
     }
 
-    /// Checks the execution of an order that resizes the fleet from `from` to `to` nodes. `applied_in` is the term of
-    /// the log entry that carries the order.
+    /// Checks the autoscaler's invariants against the execution of an order that resizes the fleet from `from` to `to`
+    /// nodes. `applied_in` is the term of the log entry that carries the order.
     pub fn executed(
         &mut self,
         ledger: &mut Ledger,

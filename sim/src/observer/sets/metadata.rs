@@ -65,8 +65,9 @@ impl Sets {
         (before.records + added).saturating_sub(forgotten)
     }
 
-    /// Checks that a replica's metadata is bounded after a prune. The bound depends on the live elements, the number of
-    /// replicas, and the tombstones that some replica may still lack. O(those tombstones).
+    /// Checks the invariant that a simulated CRDT replica's metadata stays bounded after it has pruned tombstones. The
+    /// bound depends on the live elements, the number of replicas, and the tombstones that some replica may still lack.
+    /// O(those tombstones).
     pub fn pruned(
         &self,
         ledger: &mut Ledger,

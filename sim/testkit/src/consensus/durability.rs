@@ -217,7 +217,7 @@ impl Consensus {
         }
     }
 
-    /// Forgets a node's history, so that it can start with an empty disk as a new node.
+    /// Makes the Raft invariant checker forget a node's history, so that it can start with an empty disk as a new node.
     pub fn replaced(&mut self, id: NodeId) {
         self.hosts[super::place(id)] = None;
     }

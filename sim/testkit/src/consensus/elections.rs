@@ -169,7 +169,8 @@ impl Consensus {
         self.churn.asked_until = now + self.churn.patience.unwrap_or(Micros::ZERO);
     }
 
-    /// Sets whether messages or disks are currently slower or less reliable than configured.
+    /// Tells the Raft invariant checker whether messages or disks are currently slower or less reliable than
+    /// configured.
     ///
     /// That excuses endless elections. Nodes that are down and links that are cut do not.
     pub fn unsteady(&mut self, is_unsteady: bool) {

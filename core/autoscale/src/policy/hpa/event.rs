@@ -40,7 +40,8 @@ impl EventLog {
     /// The maximum number of events in the log. When the log is full, a new event replaces the oldest.
     pub const CAPACITY: usize = 4096;
 
-    /// Creates a log from `entries`, keeping their order and only the last [`Self::CAPACITY`] of them.
+    /// Creates a Kubernetes HPA's log of recent replica count changes from `entries`, keeping their order and only the
+    /// last [`Self::CAPACITY`] of them.
     pub fn new(mut entries: Vec<ScaleEvent>) -> Self {
         let surplus = entries.len().saturating_sub(Self::CAPACITY);
         entries.drain(..surplus);

@@ -199,7 +199,8 @@ impl Default for StartUp {
     }
 }
 
-/// The pods of a workload by class, as indexes into the slice that was classified.
+/// A workload's pods as a Kubernetes HPA groups them for one metric (ready, unready, missing or ignored), as indexes
+/// into the slice that was classified.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Grouping {
     /// The number of pods with a usable sample.

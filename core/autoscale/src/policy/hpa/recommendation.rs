@@ -45,7 +45,8 @@ impl RecommendationLog {
     /// oldest.
     pub const CAPACITY: usize = 4096;
 
-    /// Creates a log from `entries`, keeping their order and only the last [`Self::CAPACITY`] of them.
+    /// Creates a Kubernetes HPA's log of recently recommended replica counts, for stabilization, from the last
+    /// [`Self::CAPACITY`] of `entries`, in their order.
     pub fn new(mut entries: Vec<Recommendation>) -> Self {
         let surplus = entries.len().saturating_sub(Self::CAPACITY);
         entries.drain(..surplus);

@@ -249,7 +249,7 @@ pub enum Course {
 }
 
 impl Course {
-    /// Returns the resulting replica count, given the `current` count.
+    /// Returns the replica count that this outcome of a Kubernetes HPA evaluation leads to, given the `current` count.
     pub const fn replicas(self, current: i32) -> i32 {
         match self {
             Self::Disabled | Self::Failed => current,

@@ -29,7 +29,7 @@ pub struct HpaRecord {
 }
 
 impl HpaRecord {
-    /// Returns the proposed fleet size, before guards are applied.
+    /// Returns the fleet size that this Kubernetes HPA evaluation proposed, before guards (safety limits) are applied.
     pub const fn nodes(&self) -> u32 {
         self.nodes
     }

@@ -42,12 +42,14 @@ pub(super) struct ClassSum {
 }
 
 impl PodSums {
-    /// Creates empty sums for an average-value metric.
+    /// Creates an empty accumulator of pod counts and usage, from which a Kubernetes HPA computes a replica count for
+    /// an average-value metric.
     pub fn for_average() -> Self {
         Self::for_utilization(0)
     }
 
-    /// Creates empty sums for a utilization metric with a target of `target_percent` of the requests.
+    /// Creates an empty accumulator of pod usage and requests, from which a Kubernetes HPA computes a replica count for
+    /// a utilization target of `target_percent`.
     ///
     /// A missing pod is taken to use its whole request when the fleet might shrink, or the target
     /// where that is higher.
@@ -58,7 +60,8 @@ impl PodSums {
         }
     }
 
-    /// Adds all `pods`, classified for a metric of `resource` (`None` for a custom one). O(n).
+    /// Classifies all `pods` by readiness and adds them to these totals for a Kubernetes HPA metric of `resource`
+    /// (`None` for a custom one). O(n).
     #[must_use]
     pub fn with_pods(
         mut self,
@@ -74,14 +77,15 @@ impl PodSums {
         self
     }
 
-    /// Adds one pod of `class` that reports `usage` and requests `request`, in milli-units.
+    /// Adds one pod of `class` to the totals for a Kubernetes HPA metric, with its `usage` and its resource `request`
+    /// in milli-units.
     ///
     /// A ready pod without usage counts as a missing one.
     pub fn add(&mut self, class: PodClass, usage: Option<i64>, request: Option<i64>) {
         self.add_alike(1, class, usage, request);
     }
 
-    /// Adds `pods` identical pods at once; see [`add`](Self::add). O(1).
+    /// Adds `pods` identical pods at once to the totals for a Kubernetes HPA metric; see [`add`](Self::add). O(1).
     pub fn add_alike(
         &mut self,
         pods: u32,
@@ -117,7 +121,8 @@ impl PodSums {
         self.foreign.add(1, usage, 0);
     }
 
-    /// Returns the number of pods in `class`.
+    /// Returns the number of pods counted for this Kubernetes HPA metric in `class`: ready, unready, missing or
+    /// ignored.
     pub const fn pods(&self, class: PodClass) -> u32 {
         match class {
             PodClass::Ready => self.ready.pods,

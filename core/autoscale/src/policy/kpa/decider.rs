@@ -11,7 +11,8 @@ use crate::Micros;
 use crate::policy::double::{from_i64, to_i32, to_pods};
 use crate::words::words;
 
-/// The unvalidated parameters of a [`Decider`] (Knative's `DeciderSpec`).
+/// The unvalidated parameters of a [`Decider`], Knative's calculation of a pod count from the load (Knative's
+/// `DeciderSpec`).
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct DeciderSpec {
     /// The target load per pod.
@@ -72,7 +73,8 @@ pub struct State {
 }
 
 impl State {
-    /// Creates the state of a decider that starts at `now` with `ready_pods` ready pods.
+    /// Creates the initial state of Knative's scaling calculation, for an autoscaler that starts at `now` with
+    /// `ready_pods` ready pods.
     ///
     /// With more than one pod it starts in panic: a restarted autoscaler has lost its averages,
     /// and must not remove anything until it has new ones.
@@ -84,7 +86,8 @@ impl State {
         }
     }
 
-    /// Returns this state in panic mode, entered at `since` and with a peak of `max_pods` desired pods.
+    /// Returns this Knative autoscaler state in panic (burst) mode, entered at `since` and with a peak of `max_pods`
+    /// desired pods.
     #[must_use]
     pub fn in_panic(self, since: Micros, max_pods: u32) -> Self {
         Self {
@@ -94,7 +97,7 @@ impl State {
         }
     }
 
-    /// Returns the current mode: stable or panic.
+    /// Returns whether Knative's autoscaler is in stable mode or in panic mode, in which it reacts to a burst of load.
     pub const fn mode(&self) -> Mode {
         match self.panic_since {
             Some(_) => Mode::Panic,
@@ -102,12 +105,13 @@ impl State {
         }
     }
 
-    /// Returns when panic mode began or was last extended, or `None` in stable mode.
+    /// Returns when the Knative autoscaler's panic (burst) mode began or was last extended, or `None` in stable mode.
     pub const fn panic_since(&self) -> Option<Micros> {
         self.panic_since
     }
 
-    /// Returns the highest pod count desired during the current panic.
+    /// Returns the highest pod count that Knative's autoscaler has desired during its current period in panic (burst)
+    /// mode.
     pub const fn max_panic_pods(&self) -> u32 {
         self.max_panic_pods
     }
@@ -170,7 +174,8 @@ pub struct Tick {
 }
 
 impl Decider {
-    /// Validates `spec` and creates a decider.
+    /// Creates Knative's scaling calculation, which turns load averages into a desired pod count, after validating its
+    /// parameters in `spec`.
     ///
     /// # Errors
     ///
@@ -199,7 +204,7 @@ impl Decider {
         Ok(Self { spec })
     }
 
-    /// Returns the decider's parameters.
+    /// Returns the parameters with which this Knative scaling calculation turns load into a pod count.
     pub const fn spec(&self) -> &DeciderSpec {
         &self.spec
     }
@@ -210,7 +215,8 @@ impl Decider {
         self
     }
 
-    /// Computes the desired pod count for `load` at `now`, and updates `state`. O(1) amortized.
+    /// Runs one evaluation of Knative's autoscaler: computes the desired pod count for `load` at `now`, and updates
+    /// `state`. O(1) amortized.
     ///
     /// # Errors
     ///
@@ -291,7 +297,7 @@ fn is_unlimited(burst: f64) -> bool {
     to_i32(burst) == -1 && floor(burst) >= burst
 }
 
-/// The name of a [`DeciderSpec`] field that failed validation.
+/// The name of a Knative autoscaler parameter (a [`DeciderSpec`] field) that failed validation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SpecField {
     /// The `target` field.
@@ -317,7 +323,7 @@ words!(SpecField {
     MaxScaleDownRate => "max_scale_down_rate",
 });
 
-/// An invalid value in a [`DeciderSpec`].
+/// An invalid value among the parameters of Knative's scaling calculation, a [`DeciderSpec`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum SpecError {
     /// The field is not a finite number above zero.

@@ -10,7 +10,8 @@ use alloc::collections::VecDeque;
 
 use crate::Micros;
 
-/// The time between two ticks of Knative's autoscaler, and the width of a bucket.
+/// The time between two evaluations of Knative's autoscaler, which is also the width of a time bucket in its scale-down
+/// delay window.
 pub const TICK_INTERVAL: Micros = Micros::from_secs(2);
 
 /// A sliding-window maximum of desired pod counts, which implements the scale-down delay.
@@ -24,7 +25,8 @@ pub struct DelayWindow {
 }
 
 impl DelayWindow {
-    /// Creates a window of length `delay`, or returns `None` if `delay` is zero.
+    /// Creates a sliding-window maximum of desired pod counts that postpones scale-downs by `delay`, or returns `None`
+    /// if `delay` is zero.
     ///
     /// A one-bucket window differs from no window: of two counts in the same bucket, it returns the larger.
     pub fn new(delay: Micros) -> Option<Self> {

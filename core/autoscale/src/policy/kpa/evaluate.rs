@@ -18,7 +18,8 @@ use crate::policy::signal::Seen;
 /// The most buckets of a window.
 const MAX_BUCKETS: u64 = 3_600;
 
-/// The state that a [`Kpa`] keeps between evaluations. Its size depends only on the settings.
+/// The state that a [`Kpa`] (Knative Pod Autoscaler) strategy keeps between evaluations. Its size depends only on the
+/// settings.
 #[derive(Clone, Debug, Default, PartialEq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
@@ -42,7 +43,8 @@ struct Windows {
 }
 
 impl KpaState {
-    /// Returns the decider's state, or `None` before the first evaluation with load data.
+    /// Returns the panic mode and scale-down delay state of Knative's scaling calculation, or `None` before the first
+    /// evaluation with load data.
     pub const fn decider(&self) -> Option<&State> {
         self.decider.as_ref()
     }

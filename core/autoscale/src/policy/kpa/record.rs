@@ -12,7 +12,7 @@ use crate::policy::signal::Seen;
 use crate::words::{Nodes, Span, steps_in_words, words};
 use crate::{Step, StepName};
 
-/// The result and intermediate values of one [`Kpa`](super::Kpa) evaluation.
+/// The result and intermediate values of one [`Kpa`](super::Kpa) (Knative Pod Autoscaler) evaluation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct KpaRecord {
@@ -87,7 +87,8 @@ words!(KpaRule {
 });
 
 impl KpaRecord {
-    /// Returns the proposed fleet size, before guards are applied.
+    /// Returns the fleet size that this Knative autoscaler evaluation proposed, before guards (safety limits) are
+    /// applied.
     pub const fn nodes(&self) -> u32 {
         self.nodes
     }
@@ -159,7 +160,7 @@ impl KpaRecord {
 }
 
 impl Tick {
-    /// Returns the rule that determined the desired pod count.
+    /// Returns the rule that determined the desired pod count in this evaluation of Knative's autoscaler.
     pub fn rule(&self) -> KpaRule {
         if self.desired != self.undelayed {
             return KpaRule::ScaleDownDelay;
@@ -265,7 +266,8 @@ impl fmt::Display for Sleep {
 }
 
 impl ZeroDecision {
-    /// Returns the remaining wait, or `None` if the decision involves no wait or its length is unknown.
+    /// Returns how long Knative's autoscaler still waits before scaling to zero, or `None` if the decision involves no
+    /// wait or its length is unknown.
     pub const fn remaining(&self) -> Option<Micros> {
         match self {
             Self::KeepOne { remaining } => Some(*remaining),

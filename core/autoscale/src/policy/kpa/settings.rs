@@ -194,7 +194,7 @@ impl Default for Kpa {
 
 checked!(KpaSettings => Kpa, KpaError);
 
-/// The name of a percentage field of [`KpaSettings`] that is out of range.
+/// The name of a percentage setting of the Knative Pod Autoscaler ([`KpaSettings`]) that is out of range.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Percentage {
     /// The `target_percentage` field, which must be from 1 to 100.
@@ -211,7 +211,7 @@ words!(Percentage {
     PanicThreshold => "panic_threshold_percentage must be from 110 to 1000",
 });
 
-/// Invalid settings for a [`Kpa`].
+/// Invalid settings for a [`Kpa`] (Knative Pod Autoscaler) strategy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum KpaError {
     /// The stable window is shorter than 6 s or longer than an hour.

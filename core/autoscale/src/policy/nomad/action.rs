@@ -164,12 +164,13 @@ impl Action {
         }
     }
 
-    /// Returns the desired count, or `None` if the action has no scaling direction.
+    /// Returns the node count that this Nomad Autoscaler action asks for, or `None` if it scales neither up nor down.
     pub fn wanted(&self) -> Option<i64> {
         (self.direction != Direction::None).then_some(self.count)
     }
 
-    /// Clamps the count to `min..=max`, and moves the previous reason to the history if the count changes.
+    /// Clamps this scaling action's node count to `min..=max`, and moves its previous reason to its list of earlier
+    /// reasons if the count changes.
     ///
     /// The direction is unchanged, so a check that wants to grow a fleet at its maximum still votes for scaling up. A
     /// dry run is not capped.

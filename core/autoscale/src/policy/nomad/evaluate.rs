@@ -35,7 +35,8 @@ struct Series {
 }
 
 impl NomadState {
-    /// Returns the handler, which tracks whether the policy is idle, waiting, scaling or in cooldown.
+    /// Returns the state machine that tracks whether the Nomad Autoscaler policy is idle, waiting, scaling or in
+    /// cooldown.
     pub const fn handler(&self) -> &Handler {
         &self.handler
     }

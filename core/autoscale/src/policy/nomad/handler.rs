@@ -115,7 +115,7 @@ pub enum Offer {
     RequestSlot,
 }
 
-/// The state machine that queues a policy's scaling actions and enforces its cooldown.
+/// The Nomad Autoscaler's state machine that queues a policy's scaling actions and enforces its cooldown.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
@@ -126,7 +126,8 @@ pub struct Handler {
 }
 
 impl Handler {
-    /// Creates a handler for a target that was last scaled at `last_event`.
+    /// Creates the state machine that queues a Nomad policy's scaling actions and enforces its cooldown, for a fleet
+    /// last scaled at `last_event`.
     ///
     /// The direction of that event is unknown, so the shorter cooldown applies from then on. A restart therefore does
     /// not skip the cooldown.
@@ -139,12 +140,14 @@ impl Handler {
         Self { state, next: None }
     }
 
-    /// Returns the current phase: idle, waiting, scaling or in cooldown.
+    /// Returns the phase of a Nomad Autoscaler policy in executing scaling actions: idle, waiting, scaling or in
+    /// cooldown.
     pub const fn state(&self) -> HandlerState {
         self.state
     }
 
-    /// Returns the most recently offered scaling action, or `None` if none was offered since the last success.
+    /// Returns the scaling action that a Nomad policy most recently submitted for execution, or `None` if there was
+    /// none since the last success.
     pub const fn next_action(&self) -> Option<&Action> {
         self.next.as_ref()
     }
@@ -171,7 +174,8 @@ impl Handler {
         }
     }
 
-    /// Starts executing the newest waiting action and returns it, or returns `None` if no action is waiting.
+    /// Starts executing a Nomad policy's newest queued scaling action and returns it, or returns `None` if no action is
+    /// waiting.
     pub fn granted(&mut self) -> Option<&Action> {
         if self.state != HandlerState::WaitingTurn {
             return None;
@@ -180,7 +184,7 @@ impl Handler {
         self.next.as_ref()
     }
 
-    /// Records that the action completed at `now`, and starts the cooldown for `direction`.
+    /// Records that a Nomad policy's scaling action completed at `now`, and starts the cooldown for `direction`.
     pub fn succeeded(&mut self, direction: Direction, cooldowns: Cooldowns, now: Micros) {
         self.state = HandlerState::Cooldown {
             until: now + cooldowns.after(direction),
@@ -188,7 +192,7 @@ impl Handler {
         self.next = None;
     }
 
-    /// Records that the action failed or timed out waiting for its turn, and makes the handler idle.
+    /// Records that a Nomad policy's scaling action failed or timed out in the queue, and returns the policy to idle.
     pub fn failed(&mut self) {
         self.state = HandlerState::Idle;
     }

@@ -19,7 +19,8 @@ pub enum OnError {
     Fail,
 }
 
-/// Returns how to handle a failed check: the check's setting, otherwise the policy's, otherwise `Ignore`.
+/// Returns how the Nomad Autoscaler handles a failed check (metric rule): by the check's setting, otherwise the
+/// policy's, otherwise `Ignore`.
 pub fn on_error(check: Option<OnError>, policy: Option<OnError>) -> OnError {
     check.or(policy).unwrap_or_default()
 }
@@ -45,7 +46,8 @@ pub fn preempt<'a>(first: &'a Action, second: &'a Action) -> &'a Action {
     }
 }
 
-/// Returns the index of the vote with the safest action, or `None` if no vote has an action.
+/// Picks the safest of the scaling actions that a Nomad policy's checks (metric rules) propose, and returns its index
+/// in `votes`, or `None` if no vote has an action.
 ///
 /// Within a named group, votes for no change count only if the whole group votes that way. A tie goes to the earliest
 /// vote. O(n²) for n votes.

@@ -27,7 +27,7 @@ pub struct NomadRecord {
     pub nodes: u32,
 }
 
-/// The result of one check in one evaluation.
+/// The result of one Nomad Autoscaler check (metric rule) in one evaluation of a scaling policy.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct CheckRecord {
@@ -77,12 +77,14 @@ words!(NomadRule {
 });
 
 impl NomadRecord {
-    /// Returns the proposed fleet size, before guards are applied.
+    /// Returns the fleet size that this Nomad Autoscaler evaluation proposed, before guards (safety limits) are
+    /// applied.
     pub const fn nodes(&self) -> u32 {
         self.nodes
     }
 
-    /// Returns the action of the winning check, or `None` if no check won.
+    /// Returns the scaling action that the Nomad Autoscaler chose among those of its checks (metric rules), or `None`
+    /// if it chose none.
     pub fn winning_action(&self) -> Option<&Action> {
         self.checks.get(self.winner?)?.action.as_ref()
     }
@@ -123,7 +125,8 @@ impl NomadRecord {
         steps_in_words(binding, steps)
     }
 
-    /// Returns a description of the check that failed or won, or of all checks if none did.
+    /// Returns a description of the Nomad check (metric rule) that failed or decided the fleet size, or of all checks
+    /// if none did.
     pub fn evidence(&self) -> String {
         match self.failed.or(self.winner) {
             Some(at) => self.check(at),

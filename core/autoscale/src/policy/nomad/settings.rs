@@ -128,7 +128,8 @@ pub struct NomadCheck {
 }
 
 impl NomadCheck {
-    /// Creates an ungrouped check with a query window of one minute.
+    /// Creates a Nomad Autoscaler rule that applies `strategy` to the last minute of the metric `signal`, and belongs
+    /// to no group of checks.
     pub const fn new(signal: Signal, strategy: Check) -> Self {
         Self {
             group: String::new(),

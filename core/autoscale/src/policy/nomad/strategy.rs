@@ -112,7 +112,7 @@ pub enum Check {
 }
 
 impl Check {
-    /// Validates the strategy's parameters.
+    /// Validates the parameters of this Nomad Autoscaler strategy for turning metric samples into a node count.
     ///
     /// # Errors
     ///
@@ -129,7 +129,8 @@ impl Check {
         }
     }
 
-    /// Returns the action that the strategy proposes for the current `count` and the `samples`, oldest first.
+    /// Returns the scaling action that this Nomad Autoscaler strategy proposes for the current node `count` and the
+    /// metric `samples`, oldest first.
     pub fn run(&self, count: i64, samples: &[f64]) -> Action {
         match self {
             Self::TargetValue(strategy) => strategy.run(count, samples),
@@ -141,7 +142,8 @@ impl Check {
 }
 
 impl TargetValue {
-    /// Creates a strategy for `target` with a threshold of 0.01 and no step limits.
+    /// Creates a Nomad Autoscaler strategy that scales to keep a metric at `target`, with a tolerance (`threshold`) of
+    /// 0.01 and no step limits.
     pub const fn new(target: f64) -> Self {
         Self {
             target,
@@ -238,7 +240,8 @@ impl Tier {
         }
     }
 
-    /// Returns the action that applies the tier's change to `count` if enough `samples` lie within its bounds.
+    /// Returns the scaling action that applies this Nomad threshold strategy's change to the node `count`, if enough
+    /// metric `samples` lie within its bounds.
     pub fn run(&self, count: i64, samples: &[f64]) -> Action {
         let within = samples.iter().filter(|sample| self.contains(**sample));
         let enough = usize::try_from(self.within_bounds_trigger).unwrap_or(usize::MAX);
@@ -273,7 +276,7 @@ impl TierChange {
 }
 
 impl FixedValue {
-    /// Returns the action that changes `count` to the fixed value.
+    /// Returns the Nomad scaling action that changes the node `count` to this strategy's fixed value.
     pub fn run(&self, count: i64) -> Action {
         let fixed = self.fixed;
         match Direction::between(count, fixed) {
@@ -284,7 +287,8 @@ impl FixedValue {
 }
 
 impl PassThrough {
-    /// Returns the action that changes `count` to the newest finite sample's value, within the step limits.
+    /// Returns the Nomad scaling action that changes the node `count` to the newest finite metric sample, within the
+    /// step limits.
     pub fn run(&self, count: i64, samples: &[f64]) -> Action {
         let Some(sample) = newest(samples) else {
             return Action::NONE;
@@ -349,7 +353,7 @@ const fn usual_trigger() -> u32 {
     5
 }
 
-/// Invalid parameters for a check's strategy.
+/// Invalid parameters for a Nomad Autoscaler strategy, such as `target-value` or `threshold`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum StrategyError {
     /// A parameter is infinite or NaN.

@@ -98,7 +98,8 @@ pub struct Tick {
 }
 
 impl Quorate {
-    /// Creates the forecasting strategy from `settings`.
+    /// Creates Quorate's own scaling strategy, which sizes the fleet from a forecast of demand, after validating
+    /// `settings`.
     ///
     /// # Errors
     ///

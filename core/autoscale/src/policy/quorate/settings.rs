@@ -118,8 +118,8 @@ impl QuorateSettings {
         }
     }
 
-    /// Returns settings with half the minimum headroom. They use fewer node-hours, but
-    /// under-provision more often on smooth traffic.
+    /// Returns cheaper settings for the forecasting autoscaler, with half the default minimum headroom (spare
+    /// capacity). They use fewer node-hours, but under-provision more often on smooth traffic.
     pub const fn thrifty() -> Self {
         Self {
             base_headroom: 50,

@@ -45,7 +45,8 @@ impl Bands {
     /// policy.
     pub const MAX: usize = 20;
 
-    /// Sorts `bands` and validates them by the rules of the EC2 Auto Scaling API.
+    /// Creates the metric ranges of an EC2 step scaling policy, each with its capacity adjustment, by sorting `bands`
+    /// and validating them as the EC2 API does.
     ///
     /// # Errors
     ///
@@ -89,12 +90,13 @@ impl Bands {
         Ok(Self { bands })
     }
 
-    /// Returns the bands in ascending order.
+    /// Returns the metric ranges of an EC2 step scaling policy, each with its capacity adjustment, in ascending order.
     pub fn as_slice(&self) -> &[StepAdjustment] {
         &self.bands
     }
 
-    /// Returns the index of the band that contains `breach`, the metric minus the threshold, or `None` if no band does.
+    /// Returns the index of the step scaling range (band) that contains `breach`, the metric minus the alarm threshold,
+    /// or `None` if no band does.
     ///
     /// O(bands).
     ///
@@ -118,7 +120,7 @@ impl Bands {
 
 checked!(Vec<StepAdjustment> => Bands.bands, BandError);
 
-/// An invalid set of bands for a step policy.
+/// An invalid set of bands (metric ranges with capacity adjustments) for an EC2 step scaling policy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum BandError {
     /// The list of bands is empty.

@@ -80,7 +80,8 @@ words!(StepScalingRule {
 });
 
 impl StepScalingRecord {
-    /// Returns the proposed fleet size, before guards are applied.
+    /// Returns the fleet size that this EC2 step scaling evaluation proposed, before guards (safety limits) are
+    /// applied.
     pub const fn nodes(&self) -> u32 {
         self.nodes
     }

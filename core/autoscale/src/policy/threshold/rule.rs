@@ -30,7 +30,8 @@ pub struct Reading {
 }
 
 impl Reading {
-    /// Creates a reading from `fleet`, using the fleet's observed size as the current size.
+    /// Creates the input of the threshold scaling strategy from the resource usage of `fleet`, using its observed size
+    /// as the current size.
     pub const fn of(fleet: &Fleet, since_last_action: Option<Micros>) -> Self {
         Self {
             current: fleet.size(),

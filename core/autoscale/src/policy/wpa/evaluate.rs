@@ -10,7 +10,7 @@ use crate::policy::Input;
 use crate::rules::Rules;
 use crate::{Executed, Rule};
 
-/// The state that a [`Wpa`] keeps between evaluations.
+/// The state that a [`Wpa`] (Watermark Pod Autoscaler) strategy keeps between evaluations.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
@@ -19,7 +19,8 @@ pub struct WpaState {
 }
 
 impl WpaState {
-    /// Returns the times of the last scaling action and of the current watermark crossings.
+    /// Returns when the Watermark Pod Autoscaler last scaled, and since when metrics have been beyond their high or low
+    /// thresholds (watermarks).
     pub const fn status(&self) -> &Status {
         &self.status
     }

@@ -44,7 +44,8 @@ impl Default for Patience {
     }
 }
 
-/// The times of the last scaling action and of the current watermark crossings.
+/// The times at which the Watermark Pod Autoscaler last scaled, and since which metrics have been beyond their high or
+/// low thresholds (watermarks).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
@@ -61,7 +62,8 @@ pub struct Status {
 }
 
 impl Status {
-    /// Records whether any metric is outside its watermarks at `now`.
+    /// Records whether any metric is beyond its high or low threshold (watermark) at `now`, to time the Watermark Pod
+    /// Autoscaler's scaling delays.
     ///
     /// A direction's timer resets when no metric is beyond that watermark.
     pub fn observe(&mut self, outside: Outside, now: Micros) {
@@ -115,7 +117,8 @@ pub enum Permission {
 }
 
 impl Patience {
-    /// Returns the time remaining at `now` in each direction's forbidden window.
+    /// Returns how long after `now` the Watermark Pod Autoscaler's cooldowns (forbidden windows) still block scaling up
+    /// and scaling down.
     pub fn countdown(&self, status: &Status, now: Micros) -> Countdown {
         let Some(last) = status.last_scale else {
             return Countdown::default();
@@ -127,7 +130,8 @@ impl Patience {
         }
     }
 
-    /// Returns whether the replica count may change from `current` to `desired` at `now`.
+    /// Returns whether the Watermark Pod Autoscaler's cooldowns and delays let the replica count change from `current`
+    /// to `desired` at `now`.
     ///
     /// The very first change is always allowed, as in the original, delays or not.
     pub fn permission(

@@ -13,7 +13,7 @@ use crate::fixed::Milli;
 use crate::words::{Nodes, Span, join, steps_in_words, words};
 use crate::{Step, StepName};
 
-/// The result and intermediate values of one [`Wpa`](super::Wpa) evaluation.
+/// The result and intermediate values of one [`Wpa`](super::Wpa) (Watermark Pod Autoscaler) evaluation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct WpaRecord {
@@ -111,7 +111,8 @@ words!(WpaRule {
 });
 
 impl WpaRecord {
-    /// Returns the proposed fleet size, before guards are applied.
+    /// Returns the fleet size that this Watermark Pod Autoscaler evaluation proposed, before guards (safety limits) are
+    /// applied.
     pub const fn nodes(&self) -> u32 {
         self.nodes
     }

@@ -89,7 +89,8 @@ impl Wpa {
     /// The maximum number of metrics in a policy.
     pub const MAX_METRICS: usize = 64;
 
-    /// Validates `settings` and creates the strategy.
+    /// Validates `settings` and creates a scaling strategy that reproduces Datadog's Watermark Pod Autoscaler, which
+    /// keeps metrics between a low and a high threshold.
     ///
     /// ```
     /// use quorate::autoscale::Signal;
@@ -131,7 +132,8 @@ impl Wpa {
         Ok(Self { settings })
     }
 
-    /// Returns the configured velocity limits combined with the fleet size `bounds`.
+    /// Returns the Watermark Pod Autoscaler's limits on the size of one scaling step, combined with the fleet size
+    /// `bounds`.
     pub const fn limits(&self, bounds: Bounds) -> Limits {
         Limits {
             min: bounds.min_nodes(),
@@ -150,7 +152,7 @@ impl Default for Wpa {
 
 checked!(WpaSettings => Wpa, WpaError);
 
-/// Invalid settings for a [`Wpa`].
+/// Invalid settings for a [`Wpa`] (Watermark Pod Autoscaler) strategy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum WpaError {
     /// There is no metric, or more than [`Wpa::MAX_METRICS`].

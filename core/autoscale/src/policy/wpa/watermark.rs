@@ -67,7 +67,7 @@ pub struct Watermarks {
     pub tolerate_zero: bool,
 }
 
-/// A metric's value and the pod counts needed to compute its proposal.
+/// A metric's value and the pod counts from which the Watermark Pod Autoscaler computes a proposed replica count.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Usage {
     /// The metric's value in thousandths, before any division by the ready pods.
@@ -237,7 +237,8 @@ impl Watermarks {
     }
 }
 
-/// Returns the largest proposed count and whether any metric is outside its watermarks.
+/// Combines the Watermark Pod Autoscaler's per-metric proposals into the largest replica count, and whether any metric
+/// is beyond its thresholds.
 ///
 /// Returns `None` if `proposals` is empty.
 pub fn combine(proposals: &[Proposal]) -> Option<(u32, Outside)> {
@@ -250,7 +251,8 @@ pub fn combine(proposals: &[Proposal]) -> Option<(u32, Outside)> {
     Some((replicas, outside))
 }
 
-/// Whether any metric is above or below its watermarks. With several metrics, both can be true.
+/// Whether any metric of a Watermark Pod Autoscaler is above its high threshold or below its low one. With several
+/// metrics, both can be true.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Outside {

@@ -49,18 +49,18 @@ pub struct ValueRange {
 }
 
 impl Query {
-    /// Matches objects that have a tag of this name.
+    /// Creates a query that selects the keys that have a metadata tag of this name.
     pub fn exists(name: TagName) -> Self {
         Self::Exists(name)
     }
 
-    /// Matches objects whose tag equals `value`, or is a list that contains it.
+    /// Creates a query that selects the keys whose metadata tag `name` equals `value`, or is a list that contains it.
     pub fn equals(name: TagName, value: impl Into<TagValue>) -> Self {
         let value = value.into();
         Self::range(name, value.clone()..=value)
     }
 
-    /// Matches objects whose tag has a value or list item in `range`.
+    /// Creates a query that selects the keys whose metadata tag `name` has a value or list item in `range`.
     pub fn range(name: TagName, range: impl RangeBounds<TagValue>) -> Self {
         Self::Within(name, ValueRange::new(range))
     }

@@ -18,7 +18,7 @@ use crate::keyspace::place::Place;
 use crate::keyspace::tags::{TagName, TagValue};
 use crate::{Dot, Event, MergeReport, Store};
 
-/// An inverted index that finds the objects in a store by their tags.
+/// An inverted index that finds the keys of a replicated key-value store by their metadata tags.
 ///
 /// Update the index immediately after every change to the store: call [`note_event`](Self::note_event) for local
 /// events, and [`note_merge`](Self::note_merge) for merges. Each takes O(log n) per changed tag. A changed merge mode
@@ -90,7 +90,7 @@ struct Touched {
 }
 
 impl TagIndex {
-    /// Builds an index of all tags in a store. O(n log n).
+    /// Builds an inverted index of all metadata tags in a store, for finding keys by their tags. O(n log n).
     pub fn build(store: &Store) -> Self {
         let mut index = Self::default();
         for key in keys_under(store, &[]) {
@@ -105,14 +105,16 @@ impl TagIndex {
         index
     }
 
-    /// Updates the index after a local event. `store` must already contain the event.
+    /// Updates this index of keys by metadata tag after a local edit to the store. `store` must already contain the
+    /// event.
     pub fn note_event(&mut self, store: &Store, event: &Event) {
         let mut touched = Touched::default();
         touched.add(Place::of(event.path.as_ref()));
         self.look_at(store, &touched);
     }
 
-    /// Updates the index after a merge. `store` must not have changed since that merge.
+    /// Updates this index of keys by metadata tag after the store merged another replica's changes. `store` must not
+    /// have changed since that merge.
     pub fn note_merge(&mut self, store: &Store, report: &MergeReport) {
         let mut touched = Touched::default();
         for path in report.added.iter().chain(&report.removed) {

@@ -14,7 +14,8 @@ use super::name::TagName;
 use super::resolve::MergeMode;
 use alloc::string::String;
 
-/// A read-only view of the merge modes that resolve concurrent writes to tags.
+/// A read-only view of the settings (merge modes) that say how concurrent writes to each metadata tag of a key are
+/// resolved.
 #[derive(Clone, Copy, Debug)]
 pub struct Schema<'a> {
     store: &'a Store,
@@ -31,23 +32,27 @@ pub enum TagScope {
 }
 
 impl<'a> Schema<'a> {
-    /// Creates a view of the tag merge modes in `store`.
+    /// Creates a view of the settings in `store` (merge modes) that say how concurrent writes to each metadata tag are
+    /// resolved.
     pub fn new(store: &'a Store) -> Self {
         Self { store }
     }
 
-    /// Returns the merge mode for a tag name, or the default mode if the name has none.
+    /// Returns how concurrent writes to the metadata tag with this name are resolved: by its own merge mode, or else by
+    /// the default.
     pub fn mode_of(self, name: &TagName) -> MergeMode {
         let own = self.written(Some(name));
         own.unwrap_or_else(|| self.default_mode())
     }
 
-    /// Returns the merge mode for tag names that have none of their own. Unless you set it, the last writer wins.
+    /// Returns how concurrent writes are resolved for metadata tags that have no merge mode of their own. Unless you
+    /// set it, the last writer wins.
     pub fn default_mode(self) -> MergeMode {
         self.written(None).unwrap_or_default()
     }
 
-    /// Returns the tag names that have their own merge mode, in order, each with that mode.
+    /// Returns the names of the metadata tags that have their own conflict resolution (merge) mode, in order, each with
+    /// that mode.
     pub fn names(self) -> impl Iterator<Item = (TagName, MergeMode)> + 'a {
         let modes = MapRef::<String>::new(self.store, value_path(SCHEMA, KeyKind::Map));
         let names: alloc::vec::Vec<String> = modes.keys().collect();
@@ -65,7 +70,8 @@ impl<'a> Schema<'a> {
     }
 }
 
-/// Sets the merge mode for the tags in `scope`, replacing the modes that this replica has seen for that scope.
+/// Sets how concurrent writes to the metadata tags in `scope` are resolved, replacing the merge modes that this replica
+/// has seen for that scope.
 ///
 /// The mode applies to existing and future writes, because conflicts are resolved when a tag is read.
 ///
@@ -83,7 +89,8 @@ pub fn set_merge_mode(
     lww_register::write(store, clock, now, &path, &[mode as u8])
 }
 
-/// Removes the merge mode for `scope`, so that the default applies. Returns `None` if no mode was set.
+/// Removes the conflict resolution (merge) mode of the metadata tags in `scope`, so that the default applies. Returns
+/// `None` if no mode was set.
 ///
 /// # Errors
 ///

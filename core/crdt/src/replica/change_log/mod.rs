@@ -133,7 +133,7 @@ impl ChangeLog {
         record(&content)
     }
 
-    /// Encodes one or more write requests as a single record to append to the log.
+    /// Encodes one or more of a replica's requests to persist changes as a single record to append to its log file.
     ///
     /// The record is atomic: after a crash, the log has all of its changes or none.
     pub fn record<'a>(persists: impl IntoIterator<Item = &'a Persist>) -> Vec<u8> {

@@ -77,7 +77,8 @@ impl SyncedDoc {
         self.presence.encode(true)
     }
 
-    /// Merges the bytes of an [`Event::Presence`] that you delivered without a link.
+    /// Merges other participants' presence state from the bytes of an [`Event::Presence`] that you delivered yourself,
+    /// outside the document's sync connections.
     ///
     /// # Errors
     ///

@@ -62,7 +62,8 @@ impl Authority {
 }
 
 impl SyncedDoc {
-    /// Sets the owner of a link's presence: a number that is the same for all connections of one user.
+    /// Sets which user owns the presence state announced on a connection, so that other users cannot change it: a
+    /// number shared by all of that user's connections.
     ///
     /// A participant belongs to the first owner that announces it, until about 30 seconds after it has left. Links of
     /// other owners cannot change or remove it. Links without an owner can. If you change a link's owner, its
@@ -81,9 +82,9 @@ impl SyncedDoc {
         }
     }
 
-    /// Returns the owners of the participants in the bytes of an [`Event::Presence`](crate::sync::Event) or of
-    /// [`encode_presence`](Self::encode_presence). Another server of this document passes both to
-    /// [`apply_owned_presence`](Self::apply_owned_presence).
+    /// Returns which user owns each participant's presence state in the bytes of an
+    /// [`Event::Presence`](crate::sync::Event) or of [`encode_presence`](Self::encode_presence), for passing to another
+    /// server. Another server of this document passes both to [`apply_owned_presence`](Self::apply_owned_presence).
     pub fn presence_owners(&self, bytes: &[u8]) -> String {
         let mut owners = String::new();
         for entry in parse(bytes).unwrap_or_default() {
@@ -98,8 +99,9 @@ impl SyncedDoc {
         owners
     }
 
-    /// Merges presence from another server, together with its [`presence_owners`](Self::presence_owners). Otherwise it
-    /// works like [`apply_presence`](Self::apply_presence).
+    /// Merges participants' presence state from another server, together with the users who own each entry, as
+    /// [`presence_owners`](Self::presence_owners) returns them. Otherwise it works like
+    /// [`apply_presence`](Self::apply_presence).
     ///
     /// # Errors
     ///

@@ -187,7 +187,8 @@ impl Imported {
     }
 }
 
-/// Exports `policy` as a manifest for the autoscaler `identity`. The manifest also contains the notes, as comments.
+/// Exports an autoscaling `policy` as a Kubernetes HPA manifest, with the autoscaler and workload names in `identity`.
+/// The manifest also contains the notes, as comments.
 pub fn export(policy: &Policy, identity: Identity, size: NodeSize) -> Exported {
     written(manifest(policy, identity, size))
 }

@@ -234,7 +234,7 @@ impl Trace {
         self.last().offset + self.step
     }
 
-    /// Returns the largest count, in thousandths of a request per step.
+    /// Returns the largest request count of the recorded load, in thousandths of a request per time step.
     pub fn peak_milli(&self) -> u64 {
         self.peak_milli
     }

@@ -22,7 +22,8 @@ pub struct Refinement {
     pub gaps: GapRule,
 }
 
-/// How a row's count is spread over the ticks of its step. Their sum is always the count.
+/// How the request count of one row of a recorded load is spread over the shorter time steps of a replay. Their sum is
+/// always the count.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Interpolation {
     /// No interpolation: ticks shorter than the step are an error.
@@ -53,7 +54,7 @@ pub enum GapRule {
     Linear,
 }
 
-/// The reason why a trace cannot be resampled into the requested ticks.
+/// The reason why a recorded load cannot be resampled into time steps of the requested length.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum RefinementError {
     /// The tick is neither a multiple nor a divisor of the trace's step.
@@ -86,7 +87,7 @@ pub enum RefinementError {
     TooFewTicks(u64),
 }
 
-/// The maximum number of ticks into which one step of a trace can be divided.
+/// The maximum number of replay time steps into which one row of a recorded load can be divided.
 pub const MAX_PARTS: u64 = 10_000;
-/// The maximum number of ticks in a resampled trace: more than four years of seconds.
+/// The maximum number of time steps in a recorded load that is resampled for replay: more than four years of seconds.
 pub const MAX_TICKS: u64 = 1 << 27;

@@ -12,7 +12,8 @@ use super::spread::{Slope, spread, throw};
 use super::{Row, Trace};
 
 impl Trace {
-    /// Resamples the whole trace into counts per tick, in thousandths of a request.
+    /// Resamples the whole recorded load into fixed time steps (ticks), and iterates over the load of each, in
+    /// thousandths of a request.
     ///
     /// The result is a lazy iterator, so even years of one-second ticks need no memory. Clone it to iterate twice.
     ///
@@ -97,7 +98,7 @@ impl Cut {
     }
 }
 
-/// An iterator over a trace's load per tick, in thousandths of a request.
+/// An iterator over a recorded load in fixed time steps, which yields the load of each in thousandths of a request.
 #[derive(Clone, Debug)]
 pub struct Ticks<'a> {
     interval: Micros,
