@@ -7,7 +7,9 @@ use alloc::collections::VecDeque;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use super::message::{CHUNK, LAST_CHUNK, PRESENCE, PRESENCE_BYTES, UPDATE, encode_update, weight};
+use super::message::{
+    CHUNK, LAST_CHUNK, PRESENCE, PRESENCE_BYTES, UPDATE, VERSION, encode_update, weight,
+};
 use super::stream::Stream;
 use crate::doc::Doc;
 use crate::{Delta, VersionVector};
@@ -100,12 +102,15 @@ impl Outbox {
 
     /// Drops the updates that have not started to leave, and restarts the stream. A sync response replaces them.
     pub(super) fn drop_updates(&mut self) {
-        let mut has_started = self.sent > 0;
-        self.queue
-            .retain(|entry| core::mem::take(&mut has_started) || entry.kind != UPDATE);
-        debug_assert!(self.is_sent_valid());
+        self.drop_unsent(UPDATE);
         self.lag = None;
         self.stream = Stream::default();
+    }
+
+    /// Drops the versions that reply to earlier sync requests. Without the updates before them they would make the
+    /// other side ask again, and that request would drop the updates of the next reply in turn.
+    pub(super) fn drop_versions(&mut self) {
+        self.drop_unsent(VERSION);
     }
 
     /// The next message, if it reveals no more than the revision `limit`.
@@ -163,6 +168,13 @@ impl Outbox {
     fn is_sent_valid(&self) -> bool {
         let length = self.queue.front().map_or(0, |first| first.content.len());
         self.sent == 0 || self.sent.is_multiple_of(CHUNK_BYTES) && self.sent < length
+    }
+
+    fn drop_unsent(&mut self, kind: u8) {
+        let mut has_started = self.sent > 0;
+        self.queue
+            .retain(|entry| core::mem::take(&mut has_started) || entry.kind != kind);
+        debug_assert!(self.is_sent_valid());
     }
 
     fn catch_up(&mut self, doc: &Doc) {

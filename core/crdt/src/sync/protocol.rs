@@ -232,6 +232,10 @@ impl SyncedDoc {
         // On a shared channel, the updates that wait are for the other members too.
         if link.options.role != Role::Broadcast {
             link.outbox.drop_updates();
+            // Version 0.1.0 may count on one reply for each request.
+            if link.peer == Peer::Current {
+                link.outbox.drop_versions();
+            }
         }
         link.answer(doc, &theirs);
         link.answered = Some(hash(version));

@@ -383,3 +383,21 @@ fn gaps_that_another_link_fills_do_not_add_up_to_a_stuck_link() {
     }
     assert_eq!(shown(&tab), shown(&author));
 }
+
+#[test]
+fn a_second_request_does_not_leave_the_first_version_without_its_updates() {
+    let [mut client, mut server] = [1, 2].map(SyncedDoc::new);
+    server.set(1, "key", "1");
+    let up = client.connect(LinkOptions::new(Role::Client));
+    let down = server.connect(LinkOptions::new(Role::Server));
+    client.start(up);
+    client.start(up);
+    while let Some(message) = client.next_message(up) {
+        server.receive(at(2), down, &message).unwrap();
+    }
+    while let Some(message) = server.next_message(down) {
+        client.receive(at(2), up, &message).unwrap();
+    }
+    assert_eq!(shown(&client), shown(&server));
+    assert_eq!(client.next_message(up), None, "the client asks again");
+}
