@@ -99,3 +99,29 @@ pub(super) fn weight(delta: &Delta) -> usize {
 pub(super) fn event_weight(live: Live<'_>) -> usize {
     32 + live.path.as_bytes().len() + live.payload.len()
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{Dot, Micros, Path, Record, ReplicaId};
+
+    #[test]
+    fn a_tombstone_weighs_its_path_and_32_bytes_for_each_dot() {
+        let dot = |counter| Dot::new(ReplicaId::default(), counter);
+        let (path, kills) = (Path::of(["key"]), Vec::from([1, 2, 3].map(dot)).into());
+        let expected = path.as_bytes().len() + 3 * 32;
+        let records = Vec::from([Record {
+            dot: dot(4),
+            path,
+            kills,
+            at: Micros::ZERO,
+        }]);
+        assert_eq!(
+            weight(&Delta {
+                records,
+                ..Delta::default()
+            }),
+            expected
+        );
+    }
+}

@@ -30,8 +30,8 @@ impl SyncedDoc {
     /// [`template`](Self::template). They lose to every concurrent write.
     pub const TEMPLATE_TIME: Micros = Micros(1);
 
-    /// Creates a template: an empty document in which you write the initial contents of a new document. `key`
-    /// identifies that document, and `seed` must be random.
+    /// Creates an empty document for a new document's initial contents, which are not duplicated if several servers
+    /// write them. `key` identifies the new document, and `seed` must be random.
     ///
     /// Make the edits at [`TEMPLATE_TIME`](Self::TEMPLATE_TIME), and then call
     /// [`finish_template`](Self::finish_template). Two templates with the same key and the same edits merge into one.

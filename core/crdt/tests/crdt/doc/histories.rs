@@ -111,3 +111,13 @@ fn an_edit_in_an_open_step_keeps_what_a_merge_in_that_step_brings_back() {
         json!({"map": {"card": {"concurrent": 2, "new": 3}}})
     );
 }
+
+#[test]
+fn replacing_text_is_a_step_to_undo() {
+    let mut doc = SyncedDoc::new(1);
+    doc.splice(0, 0, "old");
+    let history = doc.keep_history(HistoryOptions::default());
+    doc.splice(0, 3, "new");
+    assert_eq!(doc.undo(at(2), history, Origin::NONE), Ok(true));
+    assert_eq!(shown(&doc), json!({"text": "old"}));
+}

@@ -188,7 +188,7 @@ pub struct ScalingPolicy {
     pub period_seconds: u32,
 }
 
-/// The unit of a scaling rate limit (the policy's `type`).
+/// Whether an HPA's scaling rate limit is a number of pods or a percentage of them: `type` in its manifest.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ScalingPolicyKind {
     /// The limit is a number of pods.

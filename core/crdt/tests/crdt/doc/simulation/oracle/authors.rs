@@ -121,6 +121,9 @@ impl Ledger {
     ) -> Verdict {
         let Some(own) = own else { return Ok(()) };
         for id in before.writes().filter(|&id| !after.holds(id)) {
+            if self.is_discarded(before, id) {
+                self.changes[own].leftovers.push(id);
+            }
             self.remove(id, own);
         }
         let session = self.changes[own].session;

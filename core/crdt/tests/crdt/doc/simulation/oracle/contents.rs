@@ -68,14 +68,23 @@ impl Ledger {
             )
         })?;
         // A reconciliation can count an addition twice.
-        let changes = self
+        let (mut added, mut is_exact, mut incomplete) = (0, !self.has_reuse, BTreeSet::new());
+        for (id, change) in self
             .changes
             .iter()
             .enumerate()
-            .filter(|(id, _)| view.has_part_of(*id));
-        let added: i128 = changes.map(|(_, change)| change.amount).sum();
+            .filter(|(_, change)| change.amount != 0)
+        {
+            if view.has_part_of(id) {
+                added += change.amount;
+                // After a session has changed its ID, a redo can arrive before the undo.
+                is_exact &= !incomplete.contains(&change.session);
+            } else {
+                incomplete.insert(change.session);
+            }
+        }
         Property::Conflicts.require(
-            total == self.total(view) && (total == added || self.has_reuse),
+            total == self.total(view) && (total == added || !is_exact),
             || {
                 format!(
                     "the counter shows {total}, holds {} and was given {added}",

@@ -127,8 +127,9 @@ impl Ledger {
     fn check_still_stored(&self, before: &View, after: &View) -> Verdict {
         let is_new = |&id: &ChangeId| {
             let replica = self.changes[id].replica;
+            // A tombstone that was skipped as a duplicate arrives again within the next one of a series of backspaces.
             after.has_part_of(id)
-                && !before.has_change(id)
+                && (!before.has_change(id) || self.changes[id].is_contested)
                 && after.version.get(replica) > before.version.get(replica)
         };
         let has_new_tombstone = |&id: &WriteId| {

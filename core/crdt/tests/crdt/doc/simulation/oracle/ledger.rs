@@ -36,6 +36,8 @@ pub(super) struct Change {
     pub(super) target: Option<Path>,
     pub(super) added: Vec<WriteId>,
     pub(super) removed: Vec<WriteId>,
+    /// Those of `removed` that the end of an undo's step found in deleted containers.
+    pub(super) leftovers: Vec<WriteId>,
     /// What it adds to the counter `total`.
     pub(super) amount: i128,
     /// Whether another change has one of its dots.
@@ -331,6 +333,7 @@ impl Ledger {
             target: None,
             added: Vec::new(),
             removed: Vec::new(),
+            leftovers: Vec::new(),
             amount: 0,
             is_contested,
             is_renamed: false,

@@ -69,8 +69,14 @@ impl Ledger {
             Some(other) => view.holds(other) || self.is_removed(view, other),
             // The rival's event is a tombstone.
             None => {
-                let removed = &self.changes[rival].removed;
-                removed.is_empty()
+                let Change {
+                    counters,
+                    added,
+                    removed,
+                    ..
+                } = &self.changes[rival];
+                // Or it is an event that the same call removed again.
+                counters.clone().count() > added.len() + removed.len()
                     || self.may_lack_tombstones(rival)
                     || !removed.iter().all(|&write| view.holds(write))
             }
@@ -125,26 +131,26 @@ impl Ledger {
             return false;
         }
         let (seen, mut is_undone) = (&self.changes[self.records[id].change].seen, false);
-        for value in self
-            .writes_at(entry)
-            .filter(|&value| view.version.contains(self.write(value).dot))
-        {
-            let record = &self.records[value];
-            if !record.rivals.is_empty() || record.has_lost_tombstone {
-                return false;
-            }
-            for &change in record
-                .removed_by
-                .iter()
-                .filter(|&&change| view.has_part_of(change))
-            {
-                if seen.contains(self.changes[change].last()) {
-                    continue;
-                }
-                if !record.write.is_container() || !self.is_standing_undo(view, change, value) {
+        // A deletion further out discards the write too, even if that container has been created again.
+        for &(around, _) in &self.write(id).enclosing {
+            let is_known = |&value: &WriteId| view.version.contains(self.write(value).dot);
+            for value in self.writes_at(around).filter(is_known) {
+                let record = &self.records[value];
+                let is_concurrent = |&&change: &&ChangeId| {
+                    view.has_part_of(change) && !seen.contains(self.changes[change].last())
+                };
+                let mut removals = record.removed_by.iter().filter(is_concurrent).peekable();
+                is_undone |= around == entry && removals.peek().is_some();
+                let is_undo = |&change: &ChangeId| {
+                    record.write.is_container() && self.is_standing_undo(view, change, value)
+                };
+                if !record.rivals.is_empty() || record.has_lost_tombstone || !removals.all(is_undo)
+                {
                     return false;
                 }
-                is_undone = true;
+            }
+            if around == entry {
+                break;
             }
         }
         is_undone
@@ -156,6 +162,7 @@ impl Ledger {
 
     /// Whether a change is an undo that removed a container and left its entry empty, and its tombstone still counts.
     fn is_standing_undo(&self, view: &View, id: ChangeId, container: WriteId) -> bool {
+        let is_leftover = self.changes[id].leftovers.contains(&container);
         let (undo, container) = (&self.changes[id], self.write(container));
         let deletes_around = |(other, later): (ChangeId, &Change)| {
             let is_around = later
@@ -169,6 +176,7 @@ impl Ledger {
                 && !later.removed.is_empty()
         };
         undo.kind == Kind::Undo
+            && !is_leftover
             && self.is_certain(id)
             && !view.floor.contains(undo.first())
             && undo
