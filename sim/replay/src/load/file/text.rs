@@ -27,7 +27,7 @@ impl Encoding {
     }
 }
 
-/// Decodes a small text file, such as a manifest or a policy, and removes its byte order mark. The file may be UTF-8,
+/// Converts the bytes of a text file, such as a manifest, to a string without a byte order mark. The file may be UTF-8,
 /// or UTF-16 as PowerShell writes it.
 ///
 /// # Errors
