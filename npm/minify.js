@@ -15,6 +15,7 @@ for (const name of await readdir(dist, { recursive: true })) {
   const file = new URL(name, dist);
   const [script, ...loader] = (await readFile(file, "utf8")).split(LOADER);
   // Node prints the source line of an uncaught error, so lines stay short.
-  const { code } = await transform(script, { minifyWhitespace: true, minifySyntax: true, lineLimit: 200, charset: "utf8" });
+  const options = { minifyWhitespace: true, minifySyntax: true, lineLimit: 200, charset: "utf8" };
+  const { code } = await transform(script, options);
   await writeFile(file, [code, ...loader].join(LOADER));
 }

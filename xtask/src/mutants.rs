@@ -21,7 +21,7 @@ const SELECTION: [&str; 4] = [
     "--exclude-re=check_invariants|is_sent_valid|measures",
 ];
 
-/// The arguments of `cargo test` in each round. A round tests only the mutants that survived the ones before, because an
+/// The arguments of `cargo test` in each round. A round tests only the survivors of the one before, because an
 /// optimized build takes five times as long. `doc::cost` is left out: it notices a slow algorithm only by running long.
 const ROUNDS: [(&str, &str); 3] = [
     (

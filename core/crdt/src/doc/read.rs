@@ -266,7 +266,7 @@ impl Doc {
                 json.push_text(self.previewed(&place.path).unwrap_or(&stored));
             }
             Shape::Flag if ew_flag::is_enabled(&self.store, &place.path) => {
-                json.text.push_str("true")
+                json.text.push_str("true");
             }
             Shape::Flag => json.text.push_str("false"),
         }

@@ -414,7 +414,7 @@ fn a_store_that_is_invalidated_before_it_has_loaded_recovers() {
 #[test]
 fn an_update_that_waited_for_a_stored_one_is_written_to_the_store() {
     let all = updates(&mut SyncedDoc::new(1), |doc| {
-        (0..2).for_each(|n| doc.push(n, &n.to_string()))
+        (0..2).for_each(|n| doc.push(n, &n.to_string()));
     });
     let mut doc = SyncedDoc::new(2);
     assert_eq!(doc.apply(at(2), &all[1], Origin::REMOTE), Ok(false));

@@ -86,7 +86,7 @@ impl Cluster {
         let mut oracle = Oracle::default();
         oracle.reuses_ids = random.chance(250);
         // The other topology has the large cases of text and lists more often.
-        let theme = if seed % 3 == 0 {
+        let theme = if seed.is_multiple_of(3) {
             Theme::of(seed)
         } else {
             Theme::Small
@@ -370,7 +370,7 @@ impl Cluster {
             .pop_if(|_| index != READER && self.random.chance(200))
         {
             Some(bulk) => {
-                _ = session.edit_in_bulk(&mut self.oracle, &mut self.users, self.now, bulk)?
+                _ = session.edit_in_bulk(&mut self.oracle, &mut self.users, self.now, bulk)?;
             }
             None => session.edit(&mut self.oracle, &mut self.users, self.now)?,
         }

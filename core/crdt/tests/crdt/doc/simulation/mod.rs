@@ -3,7 +3,7 @@
 //! It drives [`SyncedDoc`](quorate::crdt::sync::SyncedDoc), the code that the npm package runs. Users edit, move,
 //! delete, undo, redo and reload. Messages are lost, repeated and reordered, connections stall and break, clocks are
 //! wrong, processes crash between any two steps, and disks fill up, tear writes and flip bits. Then the faults stop.
-//! A second topology, in [`cluster`], has several servers on one database. The seed also chooses what is large in a run.
+//! A second topology, in [`cluster`], has several servers on one database. The seed chooses what is large in a run.
 //!
 //! `DOCUMENT_SEEDS=0..100000` selects other seeds. With a single seed, a violation comes with the oracle's ledger.
 

@@ -137,7 +137,10 @@ impl Session {
             return Ok(());
         };
         let outcome = match self.random.below(20) {
-            0 => return Ok(self.doc.end_group(history)),
+            0 => {
+                self.doc.end_group(history);
+                return Ok(());
+            }
             1..7 => self.doc.redo(now, history, Origin::NONE),
             _ => self.doc.undo(now, history, Origin::NONE),
         };

@@ -65,22 +65,19 @@ impl Ledger {
 
     /// Whether a document can have taken a rival's event in place of the write with the same dot.
     pub(super) fn has_won(&self, view: &View, id: WriteId, rival: ChangeId) -> bool {
-        match self.rival_write(id, rival) {
-            Some(other) => view.holds(other) || self.is_removed(view, other),
-            // The rival's event is a tombstone.
-            None => {
-                let Change {
-                    counters,
-                    added,
-                    removed,
-                    ..
-                } = &self.changes[rival];
-                // Or it is an event that the same call removed again.
-                counters.clone().count() > added.len() + removed.len()
-                    || self.may_lack_tombstones(rival)
-                    || !removed.iter().all(|&write| view.holds(write))
-            }
+        if let Some(other) = self.rival_write(id, rival) {
+            return view.holds(other) || self.is_removed(view, other);
         }
+        // The rival's event is a tombstone, or one that the same call removed again.
+        let Change {
+            counters,
+            added,
+            removed,
+            ..
+        } = &self.changes[rival];
+        counters.clone().count() > added.len() + removed.len()
+            || self.may_lack_tombstones(rival)
+            || !removed.iter().all(|&write| view.holds(write))
     }
 
     pub(super) fn rival_write(&self, id: WriteId, rival: ChangeId) -> Option<WriteId> {

@@ -206,7 +206,7 @@ impl World {
             }
             12 => {
                 self.skews[device] =
-                    Micros::from_secs([0, 1, 3_600, 400_000_000][self.random.index(4)])
+                    Micros::from_secs([0, 1, 3_600, 400_000_000][self.random.index(4)]);
             }
             13 if device != SERVER && self.random.chance(300) => self.erase(device)?,
             14 if process != SERVER => self.attach_again(process),

@@ -13,7 +13,7 @@ pub(super) struct Attachment {
 }
 
 impl World {
-    /// The stores that a process uses. The tabs of device 2 have none, so they cannot make up for what the server loses.
+    /// The stores of a process. The tabs of device 2 have none, so they cannot make up for what the server loses.
     pub(super) fn stores_of(&self, process: usize) -> Vec<usize> {
         let first = Some(device(process)).filter(|&device| device != 2);
         let second =
