@@ -21,19 +21,27 @@ const SELECTION: [&str; 4] = [
     "--exclude-re=check_invariants|is_sent_valid|measures",
 ];
 
-/// The arguments of `cargo test` in each round. A round tests only the survivors of the one before, because an
-/// optimized build takes five times as long. `doc::cost` is left out: it notices a slow algorithm only by running long.
-const ROUNDS: [(&str, &str); 3] = [
+/// The arguments of `cargo test` in each round, its filter, and the CPU seconds that mean an endless loop.
+///
+/// A round tests only the survivors of the one before, because an optimized build takes five times as long. `doc::cost`
+/// is left out: it notices a slow algorithm only by running long.
+const ROUNDS: [(&str, &str, u32); 3] = [
     (
         "--profile=dev --test=crdt",
         "doc:: --skip simulation --skip doc::cost --skip text_model --skip damage --skip _small --skip _stable",
+        70,
     ),
-    ("--profile=dev --package=quorate --lib --test=stored", ""),
-    ("--test=crdt", "doc:: hostile::documents --skip doc::cost"),
+    (
+        "--profile=dev --package=quorate --lib --test=stored",
+        "",
+        70,
+    ),
+    (
+        "--test=crdt",
+        "doc:: hostile::documents --skip doc::cost",
+        300,
+    ),
 ];
-
-/// The limits of a test program, which end an endless loop: CPU seconds, and kilobytes of memory.
-const LIMITS: &str = "ulimit -t 300; ulimit -v 6000000";
 
 /// Which mutants to test.
 #[derive(Debug, Args)]
@@ -55,6 +63,7 @@ pub(crate) struct Options {
 /// The test program that Cargo asks its runner to run.
 #[derive(Debug, Args)]
 pub(crate) struct Runner {
+    seconds: u32,
     program: PathBuf,
     #[arg(allow_hyphen_values = true)]
     arguments: Vec<String>,
@@ -69,15 +78,15 @@ pub(crate) fn run(workspace: &Workspace, options: &Options) -> Result<(), Error>
     leave_out(all.lines().filter(|name| !sample.contains(name)), &output)?;
     let xtask = env::current_exe().map_err(Error::file(workspace.root()))?;
 
-    let runner = format!(
-        "--config=target.'cfg(unix)'.runner=['{}','run-mutant']",
-        xtask.display()
-    );
     let read = |list: &str| {
         fs::read_to_string(output.join(format!("mutants.out/{list}.txt"))).unwrap_or_default()
     };
     let mut viable = sample.len();
-    for (build, filter) in ROUNDS {
+    for (build, filter, seconds) in ROUNDS {
+        let runner = format!(
+            "--config=target.'cfg(unix)'.runner=['{}','run-mutant','{seconds}']",
+            xtask.display()
+        );
         let mut test = cargo_mutants(workspace, &tools);
         test.args([
             "--iterate",
@@ -121,12 +130,15 @@ pub(crate) fn run(workspace: &Workspace, options: &Options) -> Result<(), Error>
 }
 
 /// Runs the tests of one mutant, and stops at the first failure.
-pub(crate) fn run_tests(Runner { program, arguments }: &Runner) -> Result<(), Error> {
+pub(crate) fn run_tests(runner: &Runner) -> Result<(), Error> {
+    let Runner {
+        seconds,
+        program,
+        arguments,
+    } = runner;
+    let script = format!("ulimit -t {seconds}; ulimit -v 6000000; exec \"$0\" \"$@\"");
     let mut shell = process::command("sh");
-    shell
-        .args(["-c", &format!("{LIMITS}; exec \"$0\" \"$@\"")])
-        .arg(program)
-        .args(arguments);
+    shell.args(["-c", &script]).arg(program).args(arguments);
     let mut tests = shell
         .stdout(Stdio::piped())
         .spawn()
