@@ -56,11 +56,11 @@ pub(crate) fn serve(workspace: &Workspace, options: &ServeOptions) -> Result<(),
     let profile = Profile::release_if(options.release);
     let estimate = match profile {
         Profile::Development => {
-            "5 to 11 minutes on two cores the first time, seconds after an edit"
+            "about 8 minutes on two cores the first time, seconds after an edit of the page"
         }
         Profile::Release => "about 7 minutes on two cores the first time, minutes after an edit",
     };
-    println!("Building the page: {estimate}. Missing tools add up to 3 minutes.");
+    println!("Building the page: {estimate}.");
     println!("It will be at http://127.0.0.1:{port} (Ctrl-C stops it).");
     let tools = install_while_compiling(workspace, profile)?;
     let mut trunk = trunk(workspace, &tools, "serve", profile);

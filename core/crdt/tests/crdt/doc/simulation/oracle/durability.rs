@@ -91,7 +91,10 @@ impl Oracle {
         ledger.check_saved(view, u32::MAX)?;
         let is_saved = |&id: &WriteId| {
             let change = &ledger.changes[ledger.records[id].change];
-            change.saved_in != 0 && !change.is_lost_in_failover && ledger.is_visible(view, id)
+            change.saved_in != 0
+                && !change.is_lost_in_failover
+                && ledger.is_visible(view, id)
+                && !ledger.is_deleted(view, id)
         };
         let saved: Vec<WriteId> = view.writes().filter(is_saved).collect();
         let mut losses = Losses::default();
@@ -127,9 +130,8 @@ impl Ledger {
     fn check_still_stored(&self, before: &View, after: &View) -> Verdict {
         let is_new = |&id: &ChangeId| {
             let replica = self.changes[id].replica;
-            // A tombstone that was skipped as a duplicate arrives again within the next one of a series of backspaces.
             after.has_part_of(id)
-                && (!before.has_change(id) || self.changes[id].is_contested)
+                && !before.has_change(id)
                 && after.version.get(replica) > before.version.get(replica)
         };
         let has_new_tombstone = |&id: &WriteId| {
@@ -148,6 +150,7 @@ impl Ledger {
         };
         let is_lost = |&id: &WriteId| {
             !after.holds(id)
+                && !self.is_deleted(after, id)
                 && !self.by_dot[&self.write(id).dot]
                     .iter()
                     .any(has_new_tombstone)
@@ -164,11 +167,20 @@ impl Ledger {
         })
     }
 
+    /// Whether a change in the version removed a write. Under a reused ID, its tombstone can take effect late or never.
+    fn is_deleted(&self, view: &View, id: WriteId) -> bool {
+        self.records[id]
+            .removed_by
+            .iter()
+            .any(|&change| view.has_part_of(change))
+    }
+
     fn check_kept(&self, view: &View, id: ChangeId, is_at_server: bool) -> Verdict {
         let change = &self.changes[id];
-        Property::Durability.require(view.has_change(id) || change.is_renamed, || {
-            format!("change {id}, {}, is not in {}", change.last(), view.version)
-        })?;
+        Property::Durability.require(
+            view.version.contains(change.last()) || change.is_renamed,
+            || format!("change {id}, {}, is not in {}", change.last(), view.version),
+        )?;
         if !change.is_renamed && !change.is_contested {
             return Ok(());
         }
