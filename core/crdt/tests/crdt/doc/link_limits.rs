@@ -1,11 +1,11 @@
 //! The limits on messages, buffers and documents, each from both sides.
 
 use quorate::crdt::sync::Role::{Client, Peer, Server};
-use quorate::crdt::sync::{LinkOptions, Origin, Role, SyncError, SyncedDoc};
+use quorate::crdt::sync::{LinkOptions, Role, SyncError, SyncedDoc};
 use quorate::crdt::{Delta, Greeting, VersionVector};
 
 use super::messages::*;
-use super::peers::{Steps, at, shown};
+use super::peers::{Steps, shown};
 use super::{test, *};
 
 const KIB: usize = 1 << 10;
@@ -50,6 +50,9 @@ fn with_value() -> SyncedDoc {
 #[cfg(not(target_family = "wasm"))]
 #[test]
 fn up_to_64_mib_of_updates_wait_for_a_missing_one() {
+    use super::peers::at;
+    use quorate::crdt::sync::Origin;
+
     let mut authors = [3, 4, 5].map(|seed| copy(&with_value(), seed));
     let repeated = overwrite(&mut authors[0], MIB);
     for (excess, author) in authors[1..].iter_mut().enumerate() {

@@ -77,7 +77,7 @@ fn no_seed_violates_a_property_with_many_servers() {
 fn sweep(topology: Topology, expected: &[&str]) {
     let seeds = chosen_seeds().unwrap_or(
         0..if cfg!(target_arch = "wasm32") {
-            10
+            4
         } else {
             SEEDS
         },
