@@ -28,11 +28,25 @@ export default async function load(instantiate) {
 }
 `;
 
-const generated = new URL(`${name}.js`, dist);
+/**
+ * Keeps four digits of the hash in each import's name, which still tell a module of another release apart. The others
+ * become zeros, which take no room after compression.
+ *
+ * @param {string} text
+ */
+const withShortHashes = (text) =>
+  text.replace(/(__wbg_\w+?_[0-9a-f]{4})[0-9a-f]{12}/g, (_, start) => start + "0".repeat(12));
+
+const [generated, module] = [`${name}.js`, `${name}_bg.wasm`].map((file) => new URL(file, dist));
 const [code, replaced] = (await readFile(generated, "utf8")).split(GENERATED);
 if (!replaced) throw new Error(`${generated} has no \`${GENERATED}\``);
-await writeFile(generated, code + LOADER);
+const imports = new Set(code.match(/__wbg_\w+/g));
+if (new Set([...imports].map(withShortHashes)).size < imports.size) {
+  throw new Error(`two imports of ${generated} differ only late in their hashes; keep more digits`);
+}
+await writeFile(generated, withShortHashes(code) + LOADER);
+await writeFile(module, withShortHashes(await readFile(module, "latin1")), "latin1");
 
-const bytes = gzipSync(await readFile(new URL(`${name}_bg.wasm`, dist)), { level: 9 });
+const bytes = gzipSync(await readFile(module), { level: 9 });
 const script = `import { unzip } from "./unzip.js";\n\nexport const read = () => unzip("${bytes.toString("base64")}");\n`;
 await writeFile(new URL(`${name}_bg.embedded.js`, dist), script);
