@@ -140,6 +140,11 @@ impl Ledger {
             all.filter(move |copy| copy.write.time == time)
         };
         for id in before.writes() {
+            // The undo can uncover a concurrent value further out, which discards the write.
+            let is_covered = || {
+                matches!(self.obstacle(after, id), Some((_, Some(_))))
+                    && self.is_discarded(after, id)
+            };
             let is_right = if after.holds(id) {
                 self.obstacle(before, id).is_some()
                     || !matches!(self.obstacle(after, id), Some((_, None)))
@@ -148,6 +153,7 @@ impl Ledger {
                 self.write(id).is_sum()
                     || copies(id).any(|copy| is_own(copy.change))
                     || self.is_discarded(before, id)
+                    || is_covered()
             };
             Property::OwnUndo.require(is_right, || {
                 format!("change {own} undid {:?}", self.write(id))
