@@ -1,4 +1,4 @@
-//! What a replica may write and remove in a call of its own.
+//! Checks the writes and removals that a replica makes in a call of its own.
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,4 @@
-//! What a replica shows, given the writes that it holds.
+//! Checks the contents that a replica shows against the writes that it holds.
 
 use std::collections::{BTreeMap, BTreeSet};
 

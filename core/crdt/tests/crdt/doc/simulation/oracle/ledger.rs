@@ -270,7 +270,7 @@ impl Ledger {
         }
         let unknown = || Violation {
             property: Property::Merge,
-            details: format!("nobody wrote {dot} at {}: {payload:.40?}", path.to_path()),
+            details: format!("no user wrote {dot} at {}: {payload:.40?}", path.to_path()),
         };
         let write = Write::parse((dot, time, path.to_path(), payload), &mut self.entries)
             .ok_or_else(unknown)?;

@@ -1,4 +1,4 @@
-//! What a replica must hold, given its version: the rules of `docs/guides/conflicts.md`.
+//! Derives the writes that a replica must hold from its version, by the rules of `docs/guides/conflicts.md`.
 
 use quorate::crdt::ReplicaId;
 
