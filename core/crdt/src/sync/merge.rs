@@ -17,8 +17,8 @@ const TEXT_EXPANSION: usize = 64;
 
 /// The metadata that any update may have, on top of three times the document's size. See [`has_more_metadata`].
 const METADATA_BYTES: u64 = 16 << 20;
-/// What a tombstone or a replica ID counts for, and a dot. Half a million dots fit, which take a quarter of a
-/// second to merge.
+/// What a tombstone or a replica ID counts for, and a dot. Half a million dots fit, which take about 0.3
+/// seconds to merge.
 const ENTRY: u64 = 128;
 const DOT: u64 = 32;
 /// An update that adds more replica IDs than this answers for the known ones too, so that a burst cannot pile them up.
