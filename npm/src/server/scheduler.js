@@ -134,7 +134,7 @@ export function scheduleLoad(bytes, load) {
   return bytes < SHORT_LOAD_BYTES ? attempt() : new Promise((resolve) => loads.run(() => resolve(attempt())));
 }
 
-/** It is charged to nobody, so it goes first in a turn: acknowledgements wait for it. */
+/** It has no account, so it goes first in a turn. Acknowledgements wait for it. */
 const writes = new TaskQueue();
 
 /**
