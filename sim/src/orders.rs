@@ -58,17 +58,17 @@ pub(crate) enum Stage {
 }
 
 impl Orders {
-    /// Returns how many orders were completed.
+    /// Returns how many scaling orders were completed.
     pub const fn completed(&self) -> u64 {
         self.completed
     }
 
-    /// Returns how many orders were abandoned.
+    /// Returns how many scaling orders were abandoned.
     pub const fn abandoned(&self) -> u64 {
         self.abandoned
     }
 
-    /// Returns how many orders are in progress.
+    /// Returns how many scaling orders are in progress.
     pub const fn in_progress(&self) -> usize {
         self.open.len()
     }

@@ -19,7 +19,7 @@ pub struct Preset {
     pub scenario: Scenario,
 }
 
-/// Returns all presets, beginning with the one to show first.
+/// Returns all built-in example scenarios, beginning with the one to show first.
 pub fn all() -> Vec<Preset> {
     vec![
         preset(
@@ -58,7 +58,7 @@ pub fn all() -> Vec<Preset> {
     ]
 }
 
-/// Returns the preset with this command-line name, or `None` if there is none.
+/// Returns the built-in example scenario with this command-line name, or `None` if there is none.
 pub fn find(slug: &str) -> Option<Preset> {
     all().into_iter().find(|preset| preset.slug == slug)
 }

@@ -108,7 +108,7 @@ pub struct RaftView {
     pub tail: Vec<CellView>,
 }
 
-/// The durability of a log entry on one node.
+/// Whether a Raft log entry on one simulated node is only in memory, on disk, or committed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Safety {
@@ -135,7 +135,7 @@ pub struct CellView {
     pub conflicting: bool,
 }
 
-/// The kind of a message, for display.
+/// The kind of a message between simulated nodes, such as a heartbeat, for display.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(tag = "kind", rename_all = "snake_case")]
 pub enum FlightKind {
@@ -162,7 +162,7 @@ pub enum FlightKind {
     Control,
 }
 
-/// A message in flight.
+/// A message in flight between two simulated nodes, for display.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct FlightView {
     /// The ID of the event that will deliver the message, unique in the run.

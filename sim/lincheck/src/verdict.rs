@@ -6,7 +6,8 @@ use super::search::{Found, Search};
 use super::specification::Specification;
 use super::witness::Witness;
 
-/// The default search budget per key, which decides all but the most adversarial histories in about 100 MB.
+/// The default number of search steps that a linearizability check may take per key, which decides all but the most
+/// adversarial histories in about 100 MB.
 pub const DEFAULT_STEPS: u64 = 2_000_000;
 
 /// How much of a budget goes into each search for a witness beyond what the verdict took: a fraction of a

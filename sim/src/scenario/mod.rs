@@ -42,10 +42,10 @@ pub(crate) use format::MAX_BYTES;
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(remote = "Self", deny_unknown_fields)]
 pub struct Scenario {
-    /// The format version.
+    /// The version of the scenario file format.
     #[cfg_attr(feature = "schema", schemars(transform = restrictions::known_versions))]
     pub version: u32,
-    /// The title.
+    /// The scenario's title, for display.
     pub name: String,
     /// The seed for all randomness.
     pub seed: u64,
@@ -54,7 +54,7 @@ pub struct Scenario {
     /// The number of initial voters. They have IDs from 1 and are never scaled in.
     #[cfg_attr(feature = "schema", schemars(transform = restrictions::within(limits::VOTERS)))]
     pub voters: u32,
-    /// Raft settings.
+    /// Raft's timeouts, batch sizes and snapshot interval.
     #[serde(default)]
     pub raft: RaftSpec,
     /// The initial settings of every link.
@@ -63,19 +63,19 @@ pub struct Scenario {
     /// The initial settings of every disk.
     #[serde(default)]
     pub disk: DiskSpec,
-    /// Clock settings.
+    /// The drift of the nodes' clocks.
     #[serde(default)]
     pub clocks: ClockSpec,
-    /// Random faults.
+    /// The frequency and duration of random faults.
     #[serde(default)]
     pub faults: FaultSpec,
-    /// Set replication settings.
+    /// The synchronization and pruning of the replicated set.
     #[serde(default)]
     pub sets: SetSpec,
-    /// Client traffic.
+    /// The rate and mix of client operations.
     #[serde(default)]
     pub workload: WorkloadSpec,
-    /// Settings of the autoscaled service.
+    /// The capacity and boot time of the autoscaled service's nodes.
     #[serde(default)]
     pub service: ServiceSpec,
     /// The service's request rate over time.

@@ -1,4 +1,4 @@
-//! The sections of a scenario, and what they are if nothing is said.
+//! The sections of a scenario, with their defaults.
 
 use quorate::Micros;
 use quorate::crdt::PruneOptions;
@@ -10,7 +10,7 @@ use super::{
     restrictions::{never_or, within},
 };
 
-/// Settings, each with what it is if nothing is said.
+/// Defines a struct of settings, with a default for each field.
 macro_rules! settings {
     ($(#[$about:meta])* pub struct $name:ident {
         $($(#[$field_about:meta])* pub $field:ident: $type:ty = $default:expr,)*
@@ -31,7 +31,7 @@ macro_rules! settings {
 }
 
 settings! {
-    /// Raft settings.
+    /// The Raft settings of a simulated cluster, such as timeouts, batch sizes and the snapshot interval.
     #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
     #[cfg_attr(feature = "schema", schemars(inline))]
     pub struct RaftSpec {
@@ -61,13 +61,13 @@ settings! {
     }
 }
 
-/// How reads are confirmed.
+/// How a simulated Raft leader confirms that it is still the leader before it serves a read.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schema", schemars(inline))]
 #[serde(rename_all = "snake_case")]
 pub enum ReadSpec {
-    /// The leader asks a quorum.
+    /// The leader waits for a quorum to acknowledge its leadership.
     #[default]
     Quorum,
     /// The leader relies on its lease, which assumes that clock drift stays within [`ClockSpec::bound_ppm`].
@@ -75,7 +75,8 @@ pub enum ReadSpec {
 }
 
 settings! {
-    /// The settings of each direction of a link. Actions can override them for individual links.
+    /// The latency, loss and bandwidth of each direction of a simulated network link. Actions can override them for
+    /// individual links.
     #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
     #[cfg_attr(feature = "schema", schemars(rename = "LinkSettings"))]
     pub struct NetworkSpec {
@@ -107,7 +108,7 @@ settings! {
 }
 
 settings! {
-    /// The settings of a node's disks. Actions can override them for individual nodes.
+    /// The sync latency and the faults of a simulated node's disks. Actions can override them for individual nodes.
     #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
     #[cfg_attr(feature = "schema", schemars(rename = "DiskSettings"))]
     pub struct DiskSpec {
@@ -129,7 +130,7 @@ settings! {
 }
 
 settings! {
-    /// Clock settings.
+    /// How far the clocks of simulated nodes drift, and how much drift Raft's leases tolerate.
     #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
     #[cfg_attr(feature = "schema", schemars(inline))]
     pub struct ClockSpec {
@@ -144,7 +145,8 @@ settings! {
 }
 
 settings! {
-    /// Random faults. Intervals and durations are exponentially distributed, and given in microseconds.
+    /// How often a simulation injects random crashes, pauses, partitions and clock faults, and how long they last.
+    /// Intervals and durations are exponentially distributed, and given in microseconds.
     #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
     #[cfg_attr(feature = "schema", schemars(inline))]
     pub struct FaultSpec {
@@ -182,7 +184,8 @@ settings! {
 }
 
 settings! {
-    /// Set replication settings.
+    /// How simulated nodes synchronize their replicas of the replicated set (a CRDT), and when they prune its
+    /// tombstones.
     #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
     #[cfg_attr(feature = "schema", schemars(inline))]
     pub struct SetSpec {
@@ -197,13 +200,13 @@ settings! {
         /// How long a replica may be silent before it is fenced, in microseconds. Zero disables fencing.
         #[cfg_attr(feature = "schema", schemars(transform = never_or(Micros(4 * limits::OFTEN.0))))]
         pub fence_after: Micros = Micros::from_secs(60),
-        /// Tombstone pruning settings.
+        /// When replicas prune their tombstones.
         pub prune: PruneSpec = PruneSpec::default(),
     }
 }
 
 settings! {
-    /// Tombstone pruning settings.
+    /// When simulated replicas prune tombstones, the records of elements removed from the replicated set.
     #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
     #[cfg_attr(feature = "schema", schemars(inline))]
     pub struct PruneSpec {
@@ -219,7 +222,7 @@ settings! {
 }
 
 settings! {
-    /// Client traffic.
+    /// The rate and the mix of the key-value and set operations that simulated clients perform.
     #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
     #[cfg_attr(feature = "schema", schemars(inline))]
     pub struct WorkloadSpec {
@@ -254,7 +257,8 @@ settings! {
 }
 
 settings! {
-    /// Settings of the autoscaled service.
+    /// The simulated service that the autoscaler resizes: each node's capacity, boot time and metric reporting
+    /// interval.
     #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
     #[cfg_attr(feature = "schema", schemars(inline))]
     pub struct ServiceSpec {

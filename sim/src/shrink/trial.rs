@@ -12,7 +12,7 @@ use crate::scenario::{Scenario, ScenarioError};
 /// continues. Stopping keeps the result so far.
 pub type Control<'a> = &'a mut dyn FnMut(u64, &Scenario) -> ControlFlow<()>;
 
-/// The reason why a scenario cannot be shrunk.
+/// The reason why a scenario cannot be reduced to a smaller one that fails in the same way.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NotFailing {
     /// The scenario cannot be run.

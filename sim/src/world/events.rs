@@ -45,7 +45,8 @@ impl World {
         }
     }
 
-    /// Processes the next event. Returns `false` if there is none before the end of the scenario.
+    /// Advances the simulation by processing its next event. Returns `false` if there is none before the end of the
+    /// scenario.
     pub fn step(&mut self) -> bool {
         while let Some(at) = self.next_time() {
             self.env.now = at;

@@ -21,7 +21,7 @@ pub struct Bounds {
 }
 
 impl Bounds {
-    /// Creates bounds from `min_nodes` to `max_nodes`, both inclusive.
+    /// Creates limits on the fleet size, from `min_nodes` to `max_nodes`, both inclusive.
     ///
     /// # Errors
     ///
@@ -42,12 +42,12 @@ impl Bounds {
         })
     }
 
-    /// Returns the minimum number of nodes.
+    /// Returns the smallest number of nodes to which the autoscaler may shrink the fleet.
     pub const fn min_nodes(self) -> u32 {
         self.min_nodes
     }
 
-    /// Returns the maximum number of nodes.
+    /// Returns the largest number of nodes to which the autoscaler may grow the fleet.
     pub const fn max_nodes(self) -> u32 {
         self.max_nodes
     }
@@ -91,7 +91,7 @@ pub enum BoundsError {
     },
 }
 
-/// Bounds as they come in, before the check.
+/// The minimum and maximum number of nodes in the fleet, both inclusive.
 #[cfg(feature = "serde")]
 #[derive(serde::Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]

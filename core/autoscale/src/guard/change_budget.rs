@@ -24,7 +24,8 @@ const MAX_WINDOWS: usize = 8;
 /// So many changes are remembered one by one.
 const MAX_CHANGES: usize = 256;
 
-/// A limit on the nodes added or removed within one window, as a count, a share of the fleet or both.
+/// A limit on the nodes that an autoscaler adds or removes within one time window, as a count, a share of the fleet or
+/// both.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -121,7 +122,7 @@ impl ChangeBudget {
         Ok(Self { windows })
     }
 
-    /// Returns the budget's sliding windows with their limits.
+    /// Returns the sliding time windows, each with its limits on the nodes added and removed.
     pub fn windows(&self) -> &[ChangeWindow] {
         &self.windows
     }
@@ -328,7 +329,7 @@ impl ChangeLog {
     }
 }
 
-/// An invalid change budget.
+/// An invalid limit on how many nodes an autoscaler may add or remove over time (a [`ChangeBudget`]).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ChangeBudgetError {
     /// The budget has no windows, or more than 8.

@@ -21,7 +21,8 @@ use crate::checked::checked;
 use crate::rules::Rules;
 use crate::{Executed, Fleet, Rule};
 
-/// The node price and spending limits of a cost ceiling. Amounts are in thousandths of any currency unit.
+/// The price of a node, and the limits on what an autoscaled fleet may cost per hour and per day. Amounts are in
+/// thousandths of any currency unit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]

@@ -31,7 +31,7 @@ const MAX_DISAGREEMENTS: usize = 16;
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "serde", serde(default, deny_unknown_fields))]
 pub struct DistrustSettings {
-    /// The changes that are blocked while metrics are unreliable.
+    /// Whether only scale-in, or all scaling, is blocked while metrics are unreliable.
     pub hold: DistrustHold,
     /// The share of ready nodes, per mille, that must have fresh metrics: at least one fresh value and no stale one.
     /// `null` disables this check.
@@ -63,7 +63,7 @@ impl Default for DistrustSettings {
     }
 }
 
-/// The changes that are blocked while metrics are unreliable.
+/// Whether only scale-in, or all scaling, is blocked while metrics are unreliable.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -93,7 +93,8 @@ pub struct Disagreement {
     pub permille: u32,
 }
 
-/// A per-node metric that is summed over the ready nodes.
+/// A per-node metric whose sum over the ready nodes is compared with a fleet-wide metric, to detect conflicting
+/// metrics.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]

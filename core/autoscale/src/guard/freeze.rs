@@ -17,7 +17,7 @@ const WEEK: u64 = 7 * DAY;
 /// 1970 began on a Thursday: three days after a Monday.
 const MONDAY_TO_EPOCH: u64 = 3 * DAY;
 
-/// The times at which a freeze window is active. All times are UTC, in microseconds.
+/// The times at which a freeze window forbids scaling: once, daily or weekly. All times are UTC, in microseconds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -204,7 +204,7 @@ fn end_of_freeze(
     None
 }
 
-/// A window as it comes in, before the check.
+/// A scheduled period during which scale-out, scale-in or both are forbidden.
 #[cfg(feature = "serde")]
 #[derive(serde::Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]

@@ -101,7 +101,7 @@ fn not_ready(observation: &Observation) -> Vec<NodeId> {
         .collect()
 }
 
-/// A share as it comes in, before the check.
+/// A guard that allows a scale-in only if a minimum share of the fleet is ready before and after it.
 #[cfg(feature = "serde")]
 #[derive(serde::Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]

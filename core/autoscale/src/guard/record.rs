@@ -29,7 +29,8 @@ pub struct GuardRecord {
 }
 
 impl GuardRecord {
-    /// Returns the verdicts in the order in which the guards were applied. There is at least one.
+    /// Returns what each guard (a safety limit on scaling) did to the proposed fleet size, in the order in which the
+    /// guards were applied. There is at least one.
     pub fn verdicts(&self) -> impl Iterator<Item = &GuardVerdict> {
         self.doubts
             .iter()

@@ -66,9 +66,9 @@ use crate::Micros;
 )]
 #[cfg_attr(feature = "serde", serde(try_from = "UncheckedPolicy"))]
 pub struct Policy {
-    /// What is wanted.
+    /// The algorithm that proposes a fleet size.
     pub(super) strategy: Strategy,
-    /// What is allowed.
+    /// The limits on the proposed size.
     pub(super) guards: Guards,
     /// Not zero.
     #[cfg_attr(feature = "serde", serde(rename = "evaluation_interval_micros"))]
@@ -172,7 +172,7 @@ pub enum PolicyError {
     EmptyFleet,
 }
 
-/// A policy as it comes in, before the check.
+/// An autoscaling policy: a strategy, the guards that limit it, and an evaluation interval.
 #[cfg(feature = "serde")]
 #[derive(serde::Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]

@@ -177,7 +177,7 @@ impl Default for Limits {
 }
 
 impl Assembler {
-    /// Creates an empty assembler with the given limits.
+    /// Creates an empty buffer for reassembling fragmented messages, with the given size limits.
     pub const fn new(limits: Limits) -> Self {
         Self {
             limits,

@@ -9,10 +9,10 @@ use serde_json::Value;
 
 use super::{Trace, TraceHash};
 
-/// The load of a scenario. In JSON the field `kind` says which variant it is, and a field that
-/// the variant does not have is an error.
+/// The request rate that a simulated service receives over time: constant, a daily cycle, a spike or a recording. In
+/// JSON, the field `kind` selects the variant, and unknown fields are an error.
 ///
-/// Requests are whole requests per second, times whole seconds.
+/// Rates are in whole requests per second, and times are in whole seconds.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schema", schemars(rename = "Load", tag = "kind"))]
@@ -25,26 +25,26 @@ pub enum LoadSpec {
     },
     /// A smooth cycle from `low` to `high` and back, once per period. It starts at `low`.
     Diurnal {
-        /// The rate at night.
+        /// The lowest rate, at the start and the end of each period.
         low: u64,
-        /// The rate at noon.
+        /// The highest rate, in the middle of each period.
         high: u64,
-        /// The length of a day.
+        /// The length of one cycle, in seconds.
         period_s: u64,
     },
     /// A linear rise from `base` to `peak`, a plateau, and a linear fall.
     FlashCrowd {
-        /// The rate before and after.
+        /// The rate before the rise and after the fall.
         base: u64,
         /// The rate of the plateau.
         peak: u64,
-        /// When the rise begins.
+        /// The time at which the rise begins, in seconds.
         at_s: u64,
-        /// The duration of the rise; zero is a jump.
+        /// The duration of the rise, in seconds. With zero, the rate rises at once.
         rise_s: u64,
-        /// The duration of the plateau.
+        /// The duration of the plateau, in seconds.
         hold_s: u64,
-        /// The duration of the fall; zero is a jump.
+        /// The duration of the fall, in seconds. With zero, the rate falls at once.
         fall_s: u64,
     },
     /// A recorded load.
@@ -66,8 +66,8 @@ pub struct TraceSpec {
     /// row.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub from: Option<String>,
-    /// How many seconds of the trace pass in one second of the simulation. The rates stay what
-    /// they are; only the time between their changes shrinks.
+    /// How many seconds of the trace pass in one second of the simulation. This shortens the time between rate changes,
+    /// and does not change the rates.
     #[serde(default = "real_time")]
     pub speed: u32,
 }

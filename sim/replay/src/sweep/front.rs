@@ -1,9 +1,9 @@
-//! The Pareto front: what nothing else beats.
+//! The Pareto front: the points that no other point dominates.
 
-/// Returns the indices of the points that no other point dominates. A point dominates another if it is as good on every
-/// axis and better on one. Lower is better, and equal points do not dominate each other.
+/// Returns the indices of the Pareto-optimal points: those for which no other point is at least as good on every axis
+/// and better on one. Lower is better, and equal points are all kept.
 ///
-/// In ascending order of the first axis, then of the second, and so on. O(n log n + n · front).
+/// The result is sorted by the first axis, then by the second, and so on. It takes O(n log n + n · front) time.
 pub fn pareto_front<const AXES: usize>(points: &[[u64; AXES]]) -> Vec<usize> {
     let mut order: Vec<usize> = (0..points.len()).collect();
     // A point that dominates another comes before it in this order.

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use crate::scenario::restrictions;
 use crate::scenario::{DiskSpec, NetworkSpec};
 
-/// A change of some settings: who they are of, how a change is made that changes nothing yet, and the settings.
+/// Defines a partial update of settings: the IDs of its target, a constructor for an empty update, and the fields.
 macro_rules! change {
     (
         $(#[$about:meta])* $change:ident of $settings:ident
@@ -34,7 +34,7 @@ macro_rules! change {
                 Self { $($id,)* $($setting: None,)* }
             }
 
-            /// The settings after the change where these are now.
+            /// Returns the settings `now` with this change applied.
             pub(crate) fn applied_to(&self, now: &$settings) -> $settings {
                 $settings { $($setting: self.$setting.unwrap_or(now.$setting),)* }
             }

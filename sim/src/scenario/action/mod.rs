@@ -17,7 +17,8 @@ use crate::scenario::{limits, restrictions};
 
 pub use change::{DiskChange, LinkChange};
 
-/// A fault or an operation applied to the cluster. In JSON, the field `do` selects the kind of action.
+/// A fault or an operation that a scenario applies to the simulated cluster, such as a crash, a partition or a write.
+/// In JSON, the field `do` selects the kind of action.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schema", schemars(tag = "do"))]

@@ -16,7 +16,7 @@ use super::event::{EventLog, Events};
 use crate::Micros;
 use crate::policy::double::to_i32;
 
-/// A limit on how much the replica count may change within a period.
+/// A limit on how much a Kubernetes HPA may change the replica count within a period.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -34,7 +34,7 @@ pub struct ScalingPolicy {
     pub period: Micros,
 }
 
-/// The unit of a scaling policy's value: pods or percent.
+/// Whether a Kubernetes HPA's limit on the scaling rate is a number of pods or a percentage of them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -47,7 +47,7 @@ pub enum ScalingPolicyKind {
     Percent,
 }
 
-/// The choice of which scaling policy applies when a direction has several.
+/// Which limit on the scaling rate a Kubernetes HPA applies when several are set for one direction (`selectPolicy`).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]

@@ -37,7 +37,8 @@ pub struct EventLog {
 }
 
 impl EventLog {
-    /// The maximum number of events in the log. When the log is full, a new event replaces the oldest.
+    /// The maximum number of replica count changes that a Kubernetes HPA's log keeps. When the log is full, a new event
+    /// replaces the oldest.
     pub const CAPACITY: usize = 4096;
 
     /// Creates a Kubernetes HPA's log of recent replica count changes from `entries`, keeping their order and only the
@@ -48,7 +49,7 @@ impl EventLog {
         Self { entries }
     }
 
-    /// Returns the events in storage order, which need not be chronological.
+    /// Returns the logged changes of the replica count in storage order, which need not be chronological.
     pub fn entries(&self) -> &[ScaleEvent] {
         &self.entries
     }

@@ -28,7 +28,7 @@ pub enum Phase {
     Failed,
 }
 
-/// The status of a condition, as in the Kubernetes API.
+/// The status of a Kubernetes condition: `True`, `False` or `Unknown`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum ConditionStatus {
@@ -98,8 +98,8 @@ impl Pod {
     }
 }
 
-/// The resource that a metric measures. Only CPU is treated specially, because a pod that starts
-/// uses CPU for itself; custom metrics are of no resource.
+/// The resource that a Kubernetes HPA metric measures: CPU or memory. CPU samples of a starting pod may be ignored,
+/// because start-up itself uses CPU. A custom metric has no resource.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]

@@ -58,7 +58,8 @@ impl RecommendationLog {
         &self.entries
     }
 
-    /// Records `desired` and returns the highest recommendation younger than `window`, including `desired`. O(n).
+    /// Records the replica count `desired`, and returns the highest count recommended within the last `window`,
+    /// including `desired`, so that a brief dip causes no scale-down. O(n).
     pub fn stabilize(&mut self, desired: i32, window: Micros, now: Micros) -> i32 {
         let mut highest = desired;
         let mut reusable = None;

@@ -28,7 +28,7 @@ use super::sums::PodSums;
 use super::tolerance::Tolerance;
 use crate::Micros;
 
-/// One metric and its target, as known at the moment of a reconcile.
+/// One metric's measurement and target value, as the input of one Kubernetes HPA evaluation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct MetricReading {
     /// The metric's source type.
@@ -37,7 +37,8 @@ pub struct MetricReading {
     pub value: MetricValue,
 }
 
-/// A metric's measurement together with its target. All values are in milli-units.
+/// The measured value of a Kubernetes HPA metric, together with the value at which the HPA tries to keep it. All values
+/// are in milli-units.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum MetricValue {
     /// Resource usage relative to the pods' requests; see [`propose_utilization`].

@@ -69,7 +69,8 @@ impl Default for HpaSettings {
     }
 }
 
-/// A metric and its target. Targets other than percentages are milli-units.
+/// A metric on which a Kubernetes HPA scales, with the value at which it tries to keep that metric. Targets other than
+/// percentages are in thousandths.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -118,7 +119,8 @@ pub enum HpaMetric {
 }
 
 impl HpaMetric {
-    /// Returns the target: a percentage for utilization metrics, otherwise milli-units.
+    /// Returns the value at which the HPA tries to keep this metric: a percentage for utilization, and otherwise
+    /// thousandths of the metric's unit.
     pub fn target(&self) -> i64 {
         match *self {
             Self::Utilization { target_percent, .. } => i64::from(target_percent),

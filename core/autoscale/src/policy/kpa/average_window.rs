@@ -15,7 +15,8 @@ use super::NotFinite;
 use crate::Micros;
 use crate::policy::double::from_i64;
 
-/// The method for averaging the buckets of a metric window.
+/// How Knative's autoscaler averages a metric over a time window: with equal weights, or with more weight on newer
+/// samples.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]

@@ -86,7 +86,8 @@ pub enum ZeroDecision {
 }
 
 impl ScaleToZero {
-    /// Decides whether to scale to zero at `now`. A `desired` count above zero is passed through unchanged.
+    /// Decides whether Knative's autoscaler may remove the last pod of an idle workload at `now`. A `desired` count
+    /// above zero is passed through unchanged.
     pub fn decide(
         &self,
         desired: u32,

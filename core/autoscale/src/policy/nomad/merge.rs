@@ -5,7 +5,7 @@
 
 use super::{Action, Direction};
 
-/// What to do if a check fails.
+/// What the Nomad Autoscaler does if a check (metric rule) fails: ignore that check, or abort the evaluation.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]

@@ -102,7 +102,8 @@ impl From<WrittenSettings> for NomadSettings {
     }
 }
 
-/// A check that applies one strategy to one signal. Samples are in the signal's unit: 70% CPU is 0.7.
+/// One rule of a Nomad Autoscaler policy: a metric, and the strategy that turns its samples into a node count. Samples
+/// are in the signal's unit: 70% CPU is 0.7.
 #[derive(Clone, Debug, PartialEq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -162,7 +163,7 @@ impl Nomad {
     /// How often Nomad's agent evaluates a policy.
     pub const USUAL_INTERVAL: Micros = Micros::from_secs(10);
 
-    /// The maximum number of checks in a policy.
+    /// The maximum number of checks (metric rules) in a Nomad Autoscaler policy.
     pub const MAX_CHECKS: usize = 64;
 
     /// Validates `settings` and creates a scaling strategy that reproduces the Nomad Autoscaler.
@@ -202,7 +203,8 @@ impl Nomad {
         })
     }
 
-    /// Returns the general and scale-up cooldowns.
+    /// Returns how long the Nomad Autoscaler waits before it scales again: after a scale-up, and after any other
+    /// action.
     pub const fn cooldowns(&self) -> Cooldowns {
         Cooldowns {
             cooldown: self.settings.cooldown,

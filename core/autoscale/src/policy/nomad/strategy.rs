@@ -8,7 +8,7 @@ use libm::{ceil, floor};
 use super::{Action, Direction, Reason};
 use crate::policy::double::{from_i64, to_i64};
 
-/// A check strategy that scales proportionally to keep a metric at a target (`target-value`).
+/// A Nomad Autoscaler strategy that scales proportionally to keep a metric at a target (`target-value`).
 ///
 /// With a target of zero, the metric itself is the scaling factor. This suits a queue that should be empty.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -32,7 +32,7 @@ pub struct TargetValue {
     pub max_scale_down: Option<i64>,
 }
 
-/// A check strategy that changes the count when enough samples lie within a range (`threshold`).
+/// A Nomad Autoscaler strategy that changes the node count when enough metric samples lie within a range (`threshold`).
 #[derive(Clone, Copy, Debug, PartialEq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -52,7 +52,7 @@ pub struct Tier {
     pub within_bounds_trigger: u32,
 }
 
-/// The change that a threshold check applies to the count.
+/// How Nomad's `threshold` strategy changes the node count: by a number, by a percentage or to a fixed value.
 #[derive(Clone, Copy, Debug, PartialEq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -67,7 +67,7 @@ pub enum TierChange {
     Value(#[cfg_attr(feature = "schema", schemars(range(min = 0)))] i64),
 }
 
-/// A check strategy that always proposes the same count (`fixed-value`).
+/// A Nomad Autoscaler strategy that always proposes the same node count (`fixed-value`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -79,7 +79,7 @@ pub struct FixedValue {
     pub fixed: i64,
 }
 
-/// A check strategy that uses the metric's value as the count (`pass-through`).
+/// A Nomad Autoscaler strategy that uses the metric's value as the node count (`pass-through`).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -94,7 +94,7 @@ pub struct PassThrough {
     pub max_scale_down: Option<i64>,
 }
 
-/// The strategy by which a Nomad check turns samples into a proposed count.
+/// The strategy by which a Nomad Autoscaler check (metric rule) turns metric samples into a proposed node count.
 #[derive(Clone, Copy, Debug, PartialEq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]

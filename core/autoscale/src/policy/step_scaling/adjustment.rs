@@ -2,7 +2,8 @@
 
 use crate::fixed::saturated;
 
-/// Whether an adjustment is relative, absolute or a percentage.
+/// Whether an EC2 step scaling policy changes the instance count by a number, sets it to a number, or changes it by a
+/// percentage.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -43,7 +44,8 @@ pub struct Adjusted {
 }
 
 impl Adjustment {
-    /// Applies the adjustment to the `current` capacity. O(1), saturating.
+    /// Returns the instance count that results from applying this EC2 step scaling adjustment to `current` instances.
+    /// O(1), saturating.
     pub fn apply(&self, current: u32) -> Adjusted {
         let exact = match self.adjustment_type {
             AdjustmentType::ChangeInCapacity => i128::from(self.value) * 1_000,

@@ -17,7 +17,7 @@ pub enum Comparison {
     Below,
 }
 
-/// An alarm that triggers a step policy when a metric breaches a threshold.
+/// An alarm that triggers an EC2 step scaling policy when a metric breaches a threshold.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]

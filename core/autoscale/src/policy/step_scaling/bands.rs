@@ -8,8 +8,8 @@ use alloc::vec::Vec;
 
 use crate::checked::checked;
 
-/// A metric range (band) and its capacity adjustment. Bounds are relative to the alarm threshold, in thousandths of the
-/// metric's unit.
+/// One step of an EC2 step scaling policy: a range (band) of metric values, and the change of the instance count in
+/// that range. Bounds are relative to the alarm threshold, in thousandths of the metric's unit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -26,7 +26,7 @@ pub struct StepAdjustment {
     pub adjustment: i64,
 }
 
-/// The metric ranges (bands) of a step policy, in ascending order and without gaps or overlaps.
+/// The metric ranges (bands) of an EC2 step scaling policy, in ascending order and without gaps or overlaps.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]

@@ -143,7 +143,8 @@ pub struct WarmUp {
 }
 
 impl WarmUp {
-    /// The maximum number of launches tracked separately. Beyond it, the oldest launches are merged.
+    /// The maximum number of EC2 instance launches whose warm-up periods are tracked separately. Beyond it, the oldest
+    /// launches are merged.
     pub const MAX: usize = 64;
 
     /// Records that `instances` were launched and will finish warming up at `until`.

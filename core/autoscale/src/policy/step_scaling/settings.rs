@@ -30,7 +30,8 @@ pub struct StepScalingSettings {
     pub cooldown: Micros,
 }
 
-/// A step scaling policy: an alarm, and the capacity adjustments for each size of breach.
+/// An EC2 step scaling policy: an alarm, and changes of the instance count that depend on how far the metric is beyond
+/// the alarm's threshold.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]

@@ -122,7 +122,7 @@ pub struct Proposal {
     pub nodes: u32,
 }
 
-/// The position of a resource's level relative to its thresholds.
+/// Where the usage of CPU, memory or the request queue lies relative to its scale-out and scale-in thresholds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]

@@ -9,7 +9,8 @@ use core::cmp::Ordering;
 use super::watermark::Outside;
 use crate::Micros;
 
-/// The waiting times before scaling: cooldowns after a change, and delays after a watermark is crossed.
+/// How long the Watermark Pod Autoscaler waits before it scales: cooldowns after a change, and delays after a metric
+/// crosses a threshold (watermark).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]

@@ -20,7 +20,7 @@ pub struct Scale {
     pub proposed: u32,
 }
 
-/// The rule that determined the replica count of a reconcile.
+/// The rule that determined the replica count in one Watermark Pod Autoscaler evaluation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]

@@ -29,7 +29,7 @@ pub struct WpaRecord {
     pub nodes: u32,
 }
 
-/// One metric's value and proposal in one evaluation.
+/// One metric's value, and the replica count that it proposed, in one Watermark Pod Autoscaler evaluation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct MetricRecord {
@@ -39,7 +39,8 @@ pub struct MetricRecord {
     pub proposal: Option<Proposal>,
 }
 
-/// The result of combining the metrics' proposals, or the reason why that was not possible.
+/// The replica count that the Watermark Pod Autoscaler chose from its metrics' proposals, or the reason why it could
+/// not choose one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]

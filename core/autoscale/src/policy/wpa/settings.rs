@@ -53,7 +53,7 @@ impl Default for WpaSettings {
     }
 }
 
-/// A signal and the watermarks to keep it between.
+/// A metric, and the low and high thresholds (watermarks) between which the Watermark Pod Autoscaler keeps it.
 ///
 /// The `absolute` algorithm compares the watermarks with the value per ready node, or with a fleet-wide value as it is.
 /// The `average` algorithm divides the total by the number of ready nodes.

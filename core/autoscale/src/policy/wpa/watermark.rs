@@ -5,7 +5,8 @@ use libm::{ceil, floor};
 use crate::fixed::per_mille;
 use crate::policy::double::{from_i64, to_i64, to_pods};
 
-/// Whether a metric is compared with its watermarks directly or per ready pod.
+/// Whether the Watermark Pod Autoscaler compares a metric with its thresholds (watermarks) directly, or first divides
+/// it by the number of ready pods.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -19,7 +20,8 @@ pub enum Algorithm {
     Average,
 }
 
-/// The scaling behavior while a metric is between its watermarks.
+/// Whether the Watermark Pod Autoscaler keeps, removes or adds pods while a metric is between its low and high
+/// thresholds (watermarks).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -35,7 +37,8 @@ pub enum Converge {
     LowWatermark,
 }
 
-/// A metric's low and high watermarks and related scaling options. Metric values are in thousandths.
+/// The low and high thresholds (watermarks) beyond which a metric causes scaling, with related options. Metric values
+/// are in thousandths.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -82,7 +85,7 @@ pub struct Usage {
     pub max: u32,
 }
 
-/// The position of a metric relative to its watermarks.
+/// Where a metric lies relative to its low and high thresholds (watermarks).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -130,7 +133,7 @@ impl Watermarks {
         }
     }
 
-    /// Validates the watermarks and their options.
+    /// Validates a metric's low and high thresholds (watermarks) and their options.
     ///
     /// # Errors
     ///
@@ -285,7 +288,7 @@ const fn one() -> u32 {
     1
 }
 
-/// Invalid watermark settings.
+/// Invalid thresholds (watermarks) or options for a metric of the Watermark Pod Autoscaler.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum WatermarkError {
     /// The low watermark is zero or negative.

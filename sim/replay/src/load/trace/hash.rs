@@ -5,10 +5,10 @@ use std::str::FromStr;
 
 use xxhash_rust::xxh3::Xxh3;
 
-/// The hash of a file's content: xxh3 (64 bits) over its lines without the byte order mark,
-/// carriage returns at line ends and empty lines.
+/// A hash that identifies a recorded load file by its content. It is the 64-bit xxh3 of the file's lines, ignoring the
+/// byte order mark, carriage returns at line ends and empty lines.
 ///
-/// Written as 16 hexadecimal digits, in JSON too, where numbers end at 53 bits.
+/// It is written as 16 hexadecimal digits. JSON uses a string too, because many parsers keep only 53 bits of a number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, serde::Serialize, serde::Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schema", schemars(inline, extend("pattern" = "^[0-9A-Fa-f]{16}$")))]

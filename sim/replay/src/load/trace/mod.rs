@@ -244,7 +244,7 @@ impl Trace {
         self.total_milli
     }
 
-    /// Returns statistics on missing and early rows.
+    /// Returns statistics on the irregular time steps of this recorded load: rows that are missing or come early.
     pub fn gaps(&self) -> Gaps {
         self.gaps
     }
