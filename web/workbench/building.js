@@ -5,10 +5,15 @@ const NOTICE = "The workbench is still building, and opens here when it is ready
 const loading = globalThis.document?.getElementById("loading");
 if (loading) {
   loading.textContent = NOTICE;
-  setInterval(async () => {
-    const response = await fetch(import.meta.url, { cache: "no-store" }).catch(() => undefined);
-    if (response?.ok && !(await response.text()).includes(NOTICE)) location.reload();
-  }, 1_000);
+  // Polling must end before the reload, or the next poll would start a slow reload again.
+  let script = NOTICE;
+  while (script.includes(NOTICE)) {
+    await new Promise((resolve) => setTimeout(resolve, 1_000));
+    script = await fetch(import.meta.url, { cache: "no-store" })
+      .then((response) => (response.ok ? response.text() : NOTICE))
+      .catch(() => NOTICE);
+  }
+  location.reload();
 }
 
 // The script that imports this one never starts.
