@@ -1,4 +1,4 @@
-//! How many tests ran, read from the closing lines that test runners print.
+//! How many tests ran and which of them failed, read from the output of test runners.
 //!
 //! An exit status alone cannot tell a green run from one in which nothing ran: a filter that
 //! matches nothing, a file that is skipped in this environment and a suite that was never compiled
@@ -7,15 +7,31 @@
 use std::ops::AddAssign;
 
 /// Tests that passed and tests that did not.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Counts {
     /// Tests that ran and succeeded.
     pub(crate) passed: u64,
     /// Tests that ran and failed, were interrupted, or succeeded only when repeated.
     pub(crate) failed: u64,
+    /// The names of failed tests, where the runner prints them.
+    pub(crate) failures: Vec<String>,
 }
 
 impl Counts {
+    /// Counts without names.
+    pub(crate) const fn new(passed: u64, failed: u64) -> Self {
+        Self {
+            passed,
+            failed,
+            failures: Vec::new(),
+        }
+    }
+
+    /// The counts of a single test.
+    pub(crate) fn one(has_passed: bool) -> Self {
+        Self::new(has_passed.into(), (!has_passed).into())
+    }
+
     /// Takes in one line of a runner's output; most lines say nothing about counts.
     pub(crate) fn read(&mut self, line: &str) {
         let line = without_colours(line);
@@ -26,6 +42,10 @@ impl Counts {
             .or_else(|| compatibility(line))
         {
             *self += counts;
+        } else if let Some(name) = failed_test(line)
+            && !self.failures.iter().any(|known| known == name)
+        {
+            self.failures.push(name.to_owned());
         }
     }
 }
@@ -34,7 +54,26 @@ impl AddAssign for Counts {
     fn add_assign(&mut self, other: Self) {
         self.passed += other.passed;
         self.failed += other.failed;
+        self.failures.extend(other.failures);
     }
+}
+
+/// The name of the test whose failure this line reports. A runner may report one failure several times.
+fn failed_test(line: &str) -> Option<&str> {
+    if let Some(test) = line.strip_prefix("test ") {
+        // Cargo writes `FAILED`, and wasm-bindgen's runner `FAIL`.
+        return Some(test.split_once(" ... FAIL")?.0);
+    }
+    // Node writes TAP up to version 22, and its own format after that.
+    if let Some(test) = line.strip_prefix("not ok ") {
+        return Some(test.split_once(" - ")?.1);
+    }
+    if let Some(test) = line.strip_prefix("✖ ") {
+        return Some(test.rsplit_once(" (")?.0);
+    }
+    // Playwright lists the tests below its count of failures, as `[project] › file › title ───`.
+    let (_, test) = line.strip_prefix('[')?.split_once("] › ")?;
+    Some(test.trim_end_matches(['─', ' ']))
 }
 
 /// `test result: ok. 12 passed; 0 failed; …`, by cargo and by wasm-bindgen's runner alike.
@@ -64,14 +103,8 @@ fn node(line: &str) -> Option<Counts> {
     let (word, number) = rest.split_once(' ')?;
     let number = number.trim().parse().ok()?;
     match word {
-        "pass" => Some(Counts {
-            passed: number,
-            failed: 0,
-        }),
-        "fail" | "cancelled" => Some(Counts {
-            passed: 0,
-            failed: number,
-        }),
+        "pass" => Some(Counts::new(number, 0)),
+        "fail" | "cancelled" => Some(Counts::new(0, number)),
         _ => None,
     }
 }
@@ -84,14 +117,8 @@ fn playwright(line: &str) -> Option<Counts> {
         return None;
     }
     match what {
-        "passed" => Some(Counts {
-            passed: number,
-            failed: 0,
-        }),
-        "failed" | "flaky" | "interrupted" | "did not run" => Some(Counts {
-            passed: 0,
-            failed: number,
-        }),
+        "passed" => Some(Counts::new(number, 0)),
+        "failed" | "flaky" | "interrupted" | "did not run" => Some(Counts::new(0, number)),
         _ => None,
     }
 }
@@ -101,10 +128,7 @@ fn playwright(line: &str) -> Option<Counts> {
 fn compatibility(line: &str) -> Option<Counts> {
     let (stored, programs) = line.strip_prefix("stored: ")?.split_once("; programs: ")?;
     let first = |shares: &str| shares.split_once('/')?.0.parse::<u64>().ok();
-    Some(Counts {
-        passed: first(stored)? + first(programs)?,
-        failed: 0,
-    })
+    Some(Counts::new(first(stored)? + first(programs)?, 0))
 }
 
 fn number_and_word(text: &str) -> Option<(u64, &str)> {
@@ -165,6 +189,28 @@ mod tests {
             read("  \x1b[32m7 passed\x1b[39m\x1b[2m (4.1s)\x1b[22m"),
             (7, 0)
         );
+    }
+
+    #[test]
+    fn each_failed_test_is_named_once() {
+        let output = "test log::appends ... ok\n\
+            test log::compacts ... FAILED\n\
+            test codec::varints ... FAIL\n\
+            test result: FAILED. 1 passed; 2 failed; 0 ignored\n\
+            ok 1 - opens\n    not ok 2 - syncs - twice\n\
+            ✖ closes (cleanly) (1.5ms)\n✖ failing tests:\n✖ closes (cleanly) (1.5ms)\n\
+            ✓  1 [development] › lab.spec.mjs:1:1 › starts (1.0s)\n\
+            1 failed\n    \x1b[31m[development] › lab.spec.mjs:3:1 › pauses ─────\x1b[39m\n";
+        let mut counts = Counts::default();
+        output.lines().for_each(|line| counts.read(line));
+        let names = [
+            "log::compacts",
+            "codec::varints",
+            "syncs - twice",
+            "closes (cleanly)",
+            "lab.spec.mjs:3:1 › pauses",
+        ];
+        assert_eq!(counts.failures, names);
     }
 
     #[test]

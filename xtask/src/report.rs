@@ -5,6 +5,9 @@ use std::time::{Duration, Instant};
 use crate::counts::Counts;
 use crate::error::Error;
 
+/// The most failed tests of one suite that the summary names.
+const MAX_NAMED: usize = 10;
+
 /// What became of every step, in the order they ran.
 #[derive(Debug, Default)]
 pub(crate) struct Report {
@@ -83,13 +86,14 @@ impl Report {
         Err(Error::Reported)
     }
 
-    /// Prints the table and, alone on the last line, `N passed, N failed`.
+    /// Prints the table, the names of failed tests and, alone on the last line, `N passed, N failed`.
     pub(crate) fn finish(&self) -> Result<(), Error> {
         println!("\n{}", self.table());
         let total = self.total();
         let is_clean = total.failed == 0 && total.passed > 0;
         if !is_clean {
-            println!("FAILED: {}\n", self.failures().join(", "));
+            println!("FAILED: {}", self.failures().join(", "));
+            println!("{}", self.failed_tests());
         }
         println!("{} passed, {} failed", total.passed, total.failed);
         if is_clean {
@@ -110,6 +114,24 @@ impl Report {
         } else {
             names
         }
+    }
+
+    /// One line for each failed test. `.ci/run` finds these lines by their first words.
+    fn failed_tests(&self) -> String {
+        let mut lines = Vec::new();
+        for row in &self.rows {
+            let mut tests = counted(&row.outcome).failures;
+            if tests.len() > MAX_NAMED {
+                let more = tests.drain(MAX_NAMED..).count();
+                tests.push(format!("and {more} more"));
+            }
+            lines.extend(
+                tests
+                    .iter()
+                    .map(|test| format!("failed in {}: {test}\n", row.name)),
+            );
+        }
+        lines.concat()
     }
 
     fn step(&mut self, name: &'static str, run: impl FnOnce() -> Outcome) {
@@ -155,7 +177,7 @@ impl Row {
             outcome,
             took,
         } = self;
-        let Counts { passed, failed } = counted(outcome);
+        let Counts { passed, failed, .. } = counted(outcome);
         let seconds = took.as_secs_f64();
         match outcome {
             Outcome::Done => format!("{name:<16}{:>16}{seconds:>10.1}\n", "done"),
@@ -172,7 +194,8 @@ impl Row {
 /// A suite in which nothing ran has proved nothing.
 fn judge(counts: Counts) -> Outcome {
     if counts.failed > 0 {
-        Outcome::Failed(counts, format!("{} tests failed", counts.failed))
+        let reason = format!("{} tests failed", counts.failed);
+        Outcome::Failed(counts, reason)
     } else if counts.passed == 0 {
         Outcome::Failed(counts, "no test ran".to_owned())
     } else {
@@ -184,10 +207,10 @@ fn judge(counts: Counts) -> Outcome {
 fn counted(outcome: &Outcome) -> Counts {
     match outcome {
         Outcome::Done | Outcome::Absent => Counts::default(),
-        Outcome::Passed(counts) => *counts,
+        Outcome::Passed(counts) => counts.clone(),
         Outcome::Failed(counts, _) => Counts {
             failed: counts.failed.max(1),
-            ..*counts
+            ..counts.clone()
         },
     }
 }
@@ -199,7 +222,7 @@ mod tests {
     use crate::error::Error;
 
     fn counts(passed: u64, failed: u64) -> Counts {
-        Counts { passed, failed }
+        Counts::new(passed, failed)
     }
 
     #[test]
@@ -229,6 +252,19 @@ mod tests {
             Err((counts(7, 0), Error::Other("exit 101".to_owned())))
         });
         assert_eq!(report.total(), counts(7, 1));
+    }
+
+    #[test]
+    fn the_summary_names_the_first_failed_tests_of_each_suite() {
+        let mut report = Report::default();
+        for (suite, failed) in [("e2e", 1), ("doc", 0), ("native", 12)] {
+            let mut counts = counts(5, failed);
+            counts.failures = (0..failed).map(|test| format!("test {test}")).collect();
+            report.suite(suite, || Ok(counts));
+        }
+        let summary = report.failed_tests();
+        assert!(summary.starts_with("failed in e2e: test 0\nfailed in native: test 0\n"));
+        assert!(summary.ends_with("test 9\nfailed in native: and 2 more\n"));
     }
 
     #[test]

@@ -169,10 +169,7 @@ pub(crate) fn measure(workspace: &Workspace) -> Result<Counts, Error> {
             },
             budget.bytes
         );
-        counts += Counts {
-            passed: u64::from(within),
-            failed: u64::from(!within),
-        };
+        counts += Counts::one(within);
     }
     Ok(counts)
 }

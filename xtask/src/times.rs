@@ -86,10 +86,7 @@ pub(crate) fn check_first_build(workspace: &Workspace) -> Result<Counts, Error> 
     if is_over {
         println!("That is OVER THE LIMIT. To see what has grown, run: cargo build --timings");
     }
-    Ok(Counts {
-        passed: u64::from(!is_over),
-        failed: u64::from(is_over),
-    })
+    Ok(Counts::one(!is_over))
 }
 
 impl Row {

@@ -74,10 +74,7 @@ pub(crate) fn compare(workspace: &Workspace) -> Result<Counts, Error> {
                 ""
             }
         );
-        counts += Counts {
-            passed: u64::from(!is_slower),
-            failed: u64::from(is_slower),
-        };
+        counts += Counts::one(!is_slower);
     }
     counts += slopes::check(&program(workspace)?)?;
     Ok(counts)

@@ -82,10 +82,7 @@ pub(super) fn check(program: &Path) -> Result<Counts, Error> {
             "{first:>7} at 10^{small}, {then:>7} at 10^{large}  {}{verdict}",
             slope.what
         );
-        counts += Counts {
-            passed: u64::from(is_within),
-            failed: u64::from(!is_within),
-        };
+        counts += Counts::one(is_within);
     }
     Ok(counts)
 }

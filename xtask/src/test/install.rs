@@ -66,10 +66,7 @@ fn run_in(context: &Context, manual: &str, folder: &Path) -> Result<Counts, Erro
     shell(context, CLONE, folder)?;
     let checkout = folder.join("checkout");
     shell(context, PACKAGE, &checkout)?;
-    let mut counts = Counts {
-        passed: 1,
-        failed: 0,
-    };
+    let mut counts = Counts::one(true);
     for (heading, create, use_it) in PRODUCTS {
         for Method { install, prepare } in methods(manual, heading) {
             let project: PathBuf =
@@ -92,6 +89,7 @@ fn run_in(context: &Context, manual: &str, folder: &Path) -> Result<Counts, Erro
                 Err(error) => {
                     eprintln!("error: {error}");
                     counts.failed += 1;
+                    counts.failures.push(install);
                 }
             }
         }

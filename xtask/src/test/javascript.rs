@@ -45,7 +45,7 @@ pub(super) fn run_consumers(context: &Context, consumers: &[PathBuf]) -> Ran {
     for consumer in consumers {
         let name = consumer.file_name().unwrap_or_default();
         let copy = context.workspace.target().join("consumers").join(name);
-        set_up(context, consumer, &copy, &tarball).map_err(|error| (total, error))?;
+        set_up(context, consumer, &copy, &tarball).map_err(|error| (total.clone(), error))?;
         let mut node = context.tools.command("node");
         // A test that failed may have left a connection open, which would keep its process alive.
         node.args(["--test", "--test-force-exit", "--test-timeout=600000"])
