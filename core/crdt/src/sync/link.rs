@@ -124,9 +124,9 @@ pub(super) struct Link {
     pub(super) sent_everything: Option<u64>,
     /// Sync requests since the last progress, or since a tick found all of them answered.
     pub(super) requests: u8,
-    /// The revision to confirm, and the revision and version that the probe in flight asks about.
+    /// The revision to confirm, and the revision, version and content hash that the probe in flight asks about.
     pub(super) wanted: Option<u64>,
-    probe: Option<(u64, VersionVector)>,
+    probe: Option<(u64, Greeting)>,
     /// Whether something was sent since the last probe.
     is_unverified: bool,
     /// Ticks since the last request, and how many to wait.
@@ -299,10 +299,12 @@ impl Link {
         kind: u8,
     ) -> Result<Option<Event>, SyncError> {
         let probe = self.probe.take();
-        let (true, Some((revision, version))) = (self.compare(doc, theirs)?, probe) else {
+        let (true, Some((revision, ours))) = (self.compare(doc, theirs)?, probe) else {
             return Ok(None);
         };
-        if kind != DECLINED && !theirs.context.covers(&version) {
+        // The document may have changed since the probe, and then `compare` could not check the hash.
+        let differs = theirs.context == ours.context && theirs.content != ours.content;
+        if differs || kind != DECLINED && !theirs.context.covers(&ours.context) {
             return self.request_missing(doc).map(|()| None);
         }
         debug_assert!(revision <= doc.revision());
@@ -362,12 +364,13 @@ impl Link {
         if self.awaits != Awaits::Nothing || self.probe.is_some() || self.firm_ticks > 0 {
             return;
         }
+        let ours = doc.greeting();
         if self.peer == Peer::Current {
-            self.outbox.push(doc, PROBE, doc.greeting().encode());
+            self.outbox.push(doc, PROBE, ours.encode());
         } else {
             self.request(doc);
         }
-        self.probe = Some((doc.revision(), doc.context().clone()));
+        self.probe = Some((doc.revision(), ours));
         (self.is_unverified, self.waited) = (false, 0);
     }
 }

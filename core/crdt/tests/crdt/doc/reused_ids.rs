@@ -1,7 +1,9 @@
 //! How a reused replica ID is noticed, and which side reconciles.
 
 use quorate::crdt::sync::Role::{Broadcast, Client, Leader, Peer, Server};
-use quorate::crdt::sync::{LinkOptions, Origin, Role, StoreLayout, SyncError, SyncedDoc, records};
+use quorate::crdt::sync::{
+    Event, LinkOptions, Origin, Role, StoreLayout, SyncError, SyncedDoc, records,
+};
 use quorate::crdt::{AnswerError, Delta};
 use serde_json::json;
 
@@ -212,6 +214,32 @@ fn equal_versions_with_different_contents_cause_a_sync_request() {
     let mut other = SyncedDoc::new(3);
     merge(&mut other, &twin);
     assert_eq!(end.hear(REPORT, &other.version()), "offer hello");
+}
+
+#[test]
+fn a_reply_with_the_version_of_the_probe_and_other_contents_confirms_nothing() {
+    for is_reused in [false, true] {
+        let (mut end, twin) = in_conflict(Client);
+        let mut server = SyncedDoc::new(3);
+        merge(
+            &mut server,
+            &if is_reused {
+                twin
+            } else {
+                end.doc.full_update()
+            },
+        );
+        end.doc.confirm(end.link);
+        assert_eq!(end.sent(), "probe");
+        // The reply can no longer be compared with the document itself.
+        end.doc.set(3, "later", "3");
+        end.drain();
+        let sent = end.hear(REPORT, &server.version());
+        let is_confirmed = std::iter::from_fn(|| end.doc.next_event())
+            .any(|event| matches!(event, Event::Confirmed { .. }));
+        let expected = if is_reused { "offer hello" } else { "" };
+        assert_eq!((is_confirmed, &*sent), (!is_reused, expected));
+    }
 }
 
 #[test]
