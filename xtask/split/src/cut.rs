@@ -80,8 +80,8 @@ impl<'a> Cut<'a> {
     }
 
     /// The names and sizes of what is in the first part, the largest first, and its stubs, with the number by which a
-    /// browser tells where a call came from.
-    pub(crate) fn report(&self) -> String {
+    /// browser tells where a call came from. `arranged` maps each index in [`first`](Self::first) to that number.
+    pub(crate) fn report(&self, arranged: &[u32]) -> String {
         let name = |function| self.survey.name(function);
         let mut sizes: Vec<(usize, &str)> = self
             .defined(Part::First)
@@ -93,8 +93,9 @@ impl<'a> Cut<'a> {
             .map(|(size, name)| format!("{size} {name}\n"));
         let numbers = self.numbers();
         let stubs = self.stubs(Part::First).into_iter();
+        let number = |function| arranged[numbers[&function] as usize];
         let stubs =
-            stubs.map(|function| format!("stub {}: {}\n", numbers[&function], name(function)));
+            stubs.map(|function| format!("stub {}: {}\n", number(function), name(function)));
         sizes.chain(stubs).collect()
     }
 

@@ -8,7 +8,8 @@
 //! Binaryen has a program for this, `wasm-split`, which its npm package lacks, and that is where most machines get
 //! `wasm-opt` from.
 //!
-//! With the arguments `arrange FILE`, it makes a module of the npm package more compressible instead.
+//! It also renumbers the functions and locals of each first part, so that it compresses better. With the arguments
+//! `arrange FILE`, it does only that, to a module of the npm package.
 
 #![allow(
     clippy::cast_possible_truncation,
@@ -75,7 +76,7 @@ fn run() -> Result<(), String> {
 }
 
 fn arrange_file(path: &Path) -> Result<(), Error> {
-    Ok(fs::write(path, arrange::arrange(&fs::read(path)?)?)?)
+    Ok(fs::write(path, arrange::arrange(&fs::read(path)?)?.0)?)
 }
 
 fn cut_all(folder: &Path) -> Result<(), String> {
@@ -125,11 +126,15 @@ fn cut(path: &Path, name: &str, functions: &mut Vec<String>) -> Result<(), Error
     let Some(cut) = Cut::through(survey, |function| Part::of(function, LATER)) else {
         return Ok(());
     };
+    let (first, indices) = arrange::arrange(&cut.first(&module)?)?;
     if let Some(folder) = env::var_os(REPORTS) {
-        fs::write(Path::new(&folder).join(format!("{name}.txt")), cut.report())?;
+        fs::write(
+            Path::new(&folder).join(format!("{name}.txt")),
+            cut.report(&indices),
+        )?;
     }
     let mut hasher = DefaultHasher::new();
-    let mut files = vec![(Part::First, cut.first(&module)?)];
+    let mut files = vec![(Part::First, first)];
     for part in Part::LATER {
         let bytes = cut.later(part)?;
         hasher.write(&bytes);
