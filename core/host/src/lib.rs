@@ -1,0 +1,111 @@
+//! A complete Raft node, without I/O.
+//!
+//! [`Raft`](quorate_raft::Raft) decides the order of a log. A service needs more: a journal that survives crashes,
+//! snapshots, retries that take effect once, linearizable reads, safe membership changes, and protection against nodes
+//! that have lost their disks. [`Node`] has all of that logic. A *driver* gives it sockets, files, a clock and a state
+//! machine, and makes no decisions of its own.
+//!
+//! You rarely need this crate directly. `quorate-node` is the driver for Tokio, `RaftNode` is the one for Node.js, and
+//! `quorate-simtest` is the one that injects faults.
+//!
+//! # Writing a driver
+//!
+//! 1. Lock the node's directory, remove the files whose names start with [`TEMPORARY_PREFIX`], and pass the rest to
+//!    [`Stored::read`].
+//! 2. Call [`Node::create`] on the first start, and [`Node::open`] on every later one.
+//! 3. Pass every waiting event to [`Node::handle`]. Events that you pass together share one packet and one sync.
+//! 4. Call [`Node::poll`] until it returns `None`, and carry out each [`Output`].
+//! 5. Wait for the next event, or until [`Node::deadline`], and continue with step 3.
+//!
+//! This driver runs a group of one node. Its files are in memory, and its state machine echoes each command:
+//!
+//! ```
+//! use std::collections::BTreeMap;
+//!
+//! use quorate_base::{Micros, NodeId};
+//! use quorate_host::{
+//!     Execution, Framing, Input, Node, Operation, Options, Output, Replicated, Report, Request, RequestId,
+//!     Stored, Task,
+//! };
+//!
+//! let (id, mut now) = (NodeId(1), Micros::ZERO);
+//! let (mut files, mut replicated) = (BTreeMap::new(), Replicated::default());
+//! let mut node = Node::create(Options::new(id, 0x5eed), Stored::default(), &[id], now)?;
+//! let request = Request::Propose(b"hello".to_vec());
+//! node.handle(now, Input::Request { id: RequestId(1), request, deadline: Micros::from_secs(10) });
+//!
+//! let replies = loop {
+//!     match node.poll(now) {
+//!         Some(Output::Store(job)) => {
+//!             for operation in job.operations {
+//!                 match operation {
+//!                     Operation::Write { file, bytes } => drop(files.insert(file, bytes)),
+//!                     Operation::Append { file, bytes } => files.entry(file).or_default().extend(bytes),
+//!                     Operation::Rename { from, to } => {
+//!                         let bytes = files.remove(&from).unwrap_or_default();
+//!                         files.insert(to, bytes);
+//!                     }
+//!                     _ => {}
+//!                 }
+//!             }
+//!             node.handle(now, Input::Stored(job.id));
+//!         }
+//!         Some(Output::Task(Task::Apply(batch))) => {
+//!             let echo = |commands: &[u8]| Ok(Execution { replies: commands.to_vec(), digest: None });
+//!             let report: Report = replicated.apply(&batch, echo)?;
+//!             node.handle(now, Input::Report(report));
+//!         }
+//!         Some(Output::Executed { replies, .. }) => break replies,
+//!         Some(_) => {}
+//!         None => now = node.deadline(),
+//!     }
+//! };
+//! assert_eq!(Framing::split_binary(&replies)?, [b"hello"]);
+//! # Ok::<(), Box<dyn std::error::Error>>(())
+//! ```
+//!
+//! # Files
+//!
+//! | name | contents |
+//! |---|---|
+//! | `journal` | Raft [records](quorate_raft::Record). Each write is synced and then sealed. |
+//! | `node.json` | The IDs of the node, its disk and its group, and the [roster](quorate_raft::roster). |
+//! | `snapshot-INDEX` | The SHA-256 of the rest, the [session table](Replicated::encode), and the machine's state. |
+//!
+//! A file is replaced by writing a temporary file, syncing it, renaming it, and syncing the directory. Any storage
+//! failure stops the node, because the contents of a file are unknown after a failed sync.
+#![no_std]
+#![forbid(unsafe_code)]
+#![warn(clippy::missing_errors_doc)]
+#![cfg_attr(docsrs, feature(doc_cfg))]
+
+extern crate alloc;
+#[cfg(feature = "machine")]
+extern crate std;
+
+mod error;
+mod events;
+mod files;
+mod frame;
+mod framing;
+#[cfg(feature = "machine")]
+pub mod machine;
+mod node;
+mod options;
+mod replicated;
+mod request;
+mod roster_file;
+mod stored;
+mod task;
+
+pub use error::{OpenError, Stop, Warning};
+pub use events::{Divergence, Identity, Input, LinkId, Output};
+pub use files::{File, Job, JobId, Operation, TEMPORARY_PREFIX};
+pub use frame::{AuditKind, Frame, FrameError};
+pub use framing::Framing;
+pub use node::{Node, Status};
+pub use options::{Options, Rule};
+pub use replicated::{ApplyError, Execution, Replicated};
+pub use request::{Change, Refusal, Request, RequestError, RequestId, Uncertainty};
+pub use stored::Stored;
+pub use task::{Applied, Batch, Report, Task};

@@ -1,0 +1,106 @@
+//! Performs a node's tasks on a Rust state machine.
+
+use alloc::format;
+use alloc::string::{String, ToString};
+use alloc::vec::Vec;
+use std::io::{self, Read, Seek, Write};
+
+use quorate_base::codec::{hash, put_bytes};
+
+use super::{StateMachine, decode, encode, snapshot_file};
+use crate::framing::Framing;
+use crate::replicated::{ApplyError, Execution, Replicated};
+use crate::task::{Batch, Report};
+
+/// A state machine together with its session table. The node must use [`Framing::Binary`].
+#[derive(Clone, Debug, Default)]
+pub struct Executor<M> {
+    sessions: Replicated,
+    machine: M,
+}
+
+/// A copy of an [`Executor`]'s state, from which a snapshot is written while commands continue.
+#[derive(Debug)]
+pub struct Frozen<M> {
+    sessions: Vec<u8>,
+    machine: M,
+}
+
+impl<M: StateMachine> Executor<M> {
+    /// Returns the state, for [`Task::Read`](crate::Task::Read).
+    pub fn machine(&self) -> &M {
+        &self.machine
+    }
+
+    /// Performs [`Task::Apply`](crate::Task::Apply).
+    ///
+    /// # Errors
+    ///
+    /// If a command cannot be decoded, or a reply cannot be encoded.
+    pub fn apply(&mut self, batch: &Batch) -> Result<Report, ApplyError> {
+        let machine = &mut self.machine;
+        self.sessions
+            .apply(batch, |commands| execute(machine, commands))
+    }
+
+    /// Returns a copy for [`Task::Snapshot`](crate::Task::Snapshot), if the state machine supplies one.
+    pub fn freeze(&self) -> Option<Frozen<M>> {
+        Some(Frozen {
+            machine: self.machine.freeze()?,
+            sessions: self.sessions.encode(),
+        })
+    }
+
+    /// Performs [`Task::Snapshot`](crate::Task::Snapshot) on an empty file.
+    ///
+    /// # Errors
+    ///
+    /// If the file cannot be written, or the state cannot be encoded.
+    pub fn write_snapshot(&self, file: &mut (impl Write + Seek)) -> io::Result<Report> {
+        snapshot_file::write(file, &self.sessions.encode(), &self.machine).map(written)
+    }
+
+    /// Performs [`Task::Restore`](crate::Task::Restore). The old state is dropped first, so that memory does not
+    /// double.
+    ///
+    /// # Errors
+    ///
+    /// If the file is damaged or cannot be decoded. The state is then undefined.
+    pub fn restore(&mut self, index: u64, file: &mut (impl Read + Seek)) -> io::Result<Report> {
+        let bytes = snapshot_file::verify_snapshot(file)?;
+        self.machine = M::default();
+        (self.sessions, self.machine) = snapshot_file::read(file)?;
+        Ok(Report::Restored { index, bytes })
+    }
+}
+
+impl<M: StateMachine> Frozen<M> {
+    /// Performs [`Task::Snapshot`](crate::Task::Snapshot) on an empty file.
+    ///
+    /// # Errors
+    ///
+    /// If the file cannot be written, or the state cannot be encoded.
+    pub fn write_snapshot(&self, file: &mut (impl Write + Seek)) -> io::Result<Report> {
+        snapshot_file::write(file, &self.sessions, &self.machine).map(written)
+    }
+}
+
+/// There is no digest, because equal states with a `HashMap` have different bytes.
+fn written(bytes: u64) -> Report {
+    let digest = None;
+    Report::SnapshotWritten { bytes, digest }
+}
+
+fn execute<M: StateMachine>(machine: &mut M, commands: &[u8]) -> Result<Execution, String> {
+    let mut replies = Vec::new();
+    for command in Framing::split_binary(commands).map_err(|error| error.to_string())? {
+        let command = decode(command).map_err(|error| {
+            format!("this program does not know the command ({error}); upgrade this node")
+        })?;
+        let reply = encode(&machine.apply(command));
+        let reply = reply.map_err(|error| format!("the reply cannot be encoded ({error})"))?;
+        put_bytes(&mut replies, &reply);
+    }
+    let digest = Some(hash(&replies));
+    Ok(Execution { replies, digest })
+}

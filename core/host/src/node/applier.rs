@@ -1,0 +1,108 @@
+//! Gives the committed log to the state machine, one batch at a time, and processes its reports.
+
+use alloc::sync::Arc;
+use alloc::vec::Vec;
+
+use quorate_raft::{self as raft, EntryKind};
+
+use super::Node;
+use crate::events::Output;
+use crate::frame::AuditKind;
+use crate::options::Rule;
+use crate::task::{Applied, Batch, Report, Task};
+
+/// Limits a batch, so that a long backlog is reported in steps.
+const BATCH_ENTRIES: u64 = 1024;
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Applier {
+    /// The last index that can be applied.
+    pub(super) committed: u64,
+    /// The index that the state machine will have after the tasks in flight.
+    assigned: u64,
+    /// The index that the state machine has reported.
+    pub(super) applied: u64,
+    /// The index of the last snapshot that it was told to load.
+    restoring: u64,
+}
+
+impl Applier {
+    pub(super) fn is_restoring(&self) -> bool {
+        self.applied < self.restoring
+    }
+}
+
+impl Node {
+    /// Tells the state machine to load a snapshot. The one at index 0 is its initial state.
+    pub(super) fn restore(&mut self, index: u64) {
+        if index == 0 {
+            return;
+        }
+        (self.applier.assigned, self.applier.restoring) = (index, index);
+        self.snapshots.restart();
+        if self.options.keeps(Rule::RestoresSnapshots) || !self.storage.is_open {
+            self.outputs
+                .push_back(Output::Task(Task::Restore { index }));
+        } else {
+            self.applier.applied = index;
+        }
+    }
+
+    pub(super) fn advance_machine(&mut self) {
+        self.propose_checkpoint();
+        self.start_snapshot();
+        let applier = &self.applier;
+        let is_idle = applier.applied == applier.assigned && !self.snapshots.is_due();
+        if !is_idle || applier.assigned >= applier.committed {
+            return;
+        }
+        let (first, mut entries) = (applier.assigned + 1, Vec::new());
+        let mut last_index = applier.committed.min(applier.assigned + BATCH_ENTRIES);
+        for (index, entry) in self.raft.log().range(first..last_index + 1) {
+            if entry.kind() != EntryKind::Command {
+                continue;
+            }
+            entries.push((index, Arc::clone(entry.payload())));
+            // The batch ends at a snapshot, so that the state and its index are taken in one step.
+            if self.snapshots.count(index, entry.payload(), &self.options) {
+                last_index = index;
+                break;
+            }
+        }
+        self.applier.assigned = last_index;
+        let batch = Batch {
+            entries,
+            last_index,
+        };
+        self.outputs.push_back(Output::Task(Task::Apply(batch)));
+        self.start_snapshot();
+    }
+
+    pub(super) fn take_report(&mut self, report: Report) {
+        match report {
+            Report::Applied {
+                last_index,
+                entries,
+            } => self.finish_batch(last_index, entries),
+            Report::SnapshotWritten { bytes, digest } => self.commit_snapshot(bytes, digest),
+            Report::Restored { index, bytes } => {
+                self.applier.applied = index;
+                self.finish_restore(index, bytes);
+                self.skipped_entries();
+            }
+        }
+    }
+
+    fn finish_batch(&mut self, last_index: u64, entries: Vec<Applied>) {
+        self.applier.applied = self.applier.applied.max(last_index);
+        // A leader's snapshot may have replaced these entries meanwhile.
+        if last_index > self.applier.restoring {
+            let applied = self.step(raft::Input::Applied { index: last_index });
+            applied.expect("the state machine reports each batch once, in order");
+        }
+        for entry in entries {
+            self.audit(AuditKind::Result, entry.index, entry.digest);
+            self.finish_entry(entry);
+        }
+    }
+}

@@ -1,0 +1,198 @@
+//! When snapshots are taken, how they become durable, and what is removed afterwards.
+//!
+//! Snapshots are taken at checkpoint entries, so that all nodes take them at the same index and can compare them.
+
+use alloc::collections::BTreeSet;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use quorate_raft::{self as raft, Message};
+
+use super::peers::snapshot_index;
+use super::storage::Purpose;
+use super::{Node, Phase};
+use crate::error::Warning;
+use crate::events::{LinkId, Output};
+use crate::files::{File, Operation};
+use crate::frame::AuditKind;
+use crate::options::Options;
+use crate::replicated::{FORCED_CHECKPOINT, ROUTINE_CHECKPOINT, decode_entry};
+use crate::request::RequestId;
+use crate::task::Task;
+
+/// The approximate size of an entry in the journal, apart from its payload.
+const ENTRY_OVERHEAD: u64 = 64;
+/// The log may always grow by the size of the last snapshot divided by this. It trades memory for disk writes.
+const LOG_SHARE: u64 = 4;
+/// The log that a leader keeps for a member that is catching up, unless the snapshot is larger.
+const CATCH_UP_BYTES: u64 = 64 << 20;
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Snapshots {
+    /// The indexes of the snapshot files.
+    files: BTreeSet<u64>,
+    /// The size of the last snapshot, and of the entries since.
+    bytes: u64,
+    growth: u64,
+    /// The index of a checkpoint whose snapshot has not been started. Nothing after it is applied until then.
+    due: Option<u64>,
+    /// The snapshot that is being written or synced.
+    saving: Option<(u64, File)>,
+    /// The index of the latest snapshot from which the journal starts.
+    compacted: u64,
+    /// Checkpoint requests, each with the index of its entry.
+    waiting: Vec<(u64, RequestId)>,
+}
+
+impl Snapshots {
+    pub(super) fn new(files: BTreeSet<u64>) -> Self {
+        Self {
+            files,
+            ..Self::default()
+        }
+    }
+
+    pub(super) fn is_due(&self) -> bool {
+        self.due.is_some()
+    }
+
+    /// Accounts for an entry that is about to be applied, and returns whether a snapshot follows it.
+    pub(super) fn count(&mut self, index: u64, entry: &[u8], options: &Options) -> bool {
+        let is_due = match decode_entry(entry) {
+            Some((_, FORCED_CHECKPOINT)) => true,
+            // Several nodes propose a routine checkpoint at about the same time. Only the first finds enough growth.
+            Some((_, ROUTINE_CHECKPOINT)) => {
+                self.saving.is_none() && self.growth > self.threshold(options) / 2
+            }
+            _ => {
+                self.growth += entry.len() as u64 + ENTRY_OVERHEAD;
+                false
+            }
+        };
+        if is_due {
+            (self.due, self.growth) = (Some(index), 0);
+        }
+        is_due
+    }
+
+    /// Starts to count again, because the state is about to be replaced.
+    pub(super) fn restart(&mut self) {
+        (self.due, self.growth) = (None, 0);
+    }
+
+    pub(super) fn add_file(&mut self, index: u64) {
+        self.files.insert(index);
+    }
+
+    pub(super) fn remove_files(&mut self, is_obsolete: impl Fn(u64) -> bool) -> Vec<Operation> {
+        let obsolete = self.files.iter().filter(|index| is_obsolete(**index));
+        let operations = obsolete.map(|index| Operation::Remove(File::Snapshot(*index)));
+        let operations = operations.collect();
+        self.files.retain(|index| !is_obsolete(*index));
+        operations
+    }
+
+    fn threshold(&self, options: &Options) -> u64 {
+        options.snapshot_bytes.max(self.bytes / LOG_SHARE)
+    }
+}
+
+impl Node {
+    pub(super) fn propose_checkpoint(&mut self) {
+        let snapshots = &self.snapshots;
+        if snapshots.saving.is_none() && snapshots.growth > snapshots.threshold(&self.options) {
+            self.submit_checkpoint(ROUTINE_CHECKPOINT);
+        }
+    }
+
+    pub(super) fn start_snapshot(&mut self) {
+        let snapshots = &mut self.snapshots;
+        if let Some(index) = snapshots.due.take_if(|_| snapshots.saving.is_none()) {
+            let file = self.storage.temporary_file();
+            snapshots.saving = Some((index, file));
+            let task = Task::Snapshot { index, file };
+            self.outputs.push_back(Output::Task(task));
+        }
+    }
+
+    pub(super) fn commit_snapshot(&mut self, bytes: u64, digest: Option<u64>) {
+        let (index, file) = self.snapshots.saving.expect("a snapshot was requested");
+        self.snapshots.bytes = bytes;
+        self.audit(AuditKind::Snapshot, index, digest);
+        let operations = self.commit_file(file, File::Snapshot(index));
+        self.start_job(Purpose::OwnSnapshot(index), operations);
+    }
+
+    /// Drops the entries that a durable snapshot covers, unless a later snapshot was installed meanwhile.
+    pub(super) fn compact(&mut self, index: u64) {
+        self.snapshots.saving = None;
+        self.snapshots.add_file(index);
+        if index > self.raft.snapshot().position.index {
+            let taken = self.step(raft::Input::SnapshotTaken { index });
+            taken.expect("a snapshot is reported after the batch that it follows");
+            let trailing = self.options.snapshot_bytes / LOG_SHARE;
+            let catch_up = CATCH_UP_BYTES.max(self.snapshots.bytes);
+            let index = self.raft.compaction_index(trailing, catch_up);
+            self.tell(raft::Input::Compact { index });
+        }
+        self.storage.request_rewrite(index);
+    }
+
+    pub(super) fn finish_restore(&mut self, index: u64, bytes: u64) {
+        self.snapshots.bytes = bytes;
+        if self.phase == Phase::Running {
+            self.storage.request_rewrite(index);
+        }
+    }
+
+    /// Removes the snapshots before `index`, which the rewritten journal no longer needs.
+    pub(super) fn finish_compaction(&mut self, index: u64) {
+        let operations = self.snapshots.remove_files(|other| other < index);
+        self.start_job(Purpose::Cleanup, operations);
+        self.snapshots.compacted = self.snapshots.compacted.max(index);
+        for (index, request) in core::mem::take(&mut self.snapshots.waiting) {
+            self.await_snapshot(index, request);
+        }
+    }
+
+    /// Ends a checkpoint request once a snapshot at `index` or later is durable.
+    pub(super) fn await_snapshot(&mut self, index: u64, request: RequestId) {
+        if index <= self.snapshots.compacted {
+            self.succeed(request, Output::Done(request));
+        } else {
+            self.snapshots.waiting.push((index, request));
+        }
+    }
+
+    /// Makes a leader's snapshot durable, and only then shows Raft the message that announces it.
+    pub(super) fn receive_snapshot(&mut self, link: LinkId, message: Message, file: Option<File>) {
+        let sender = self.peers.sender(link).filter(|sender| self.admit(*sender));
+        match (sender, snapshot_index(&message), file) {
+            (Some(sender), Some(0), None) => return self.receive_message(sender, message),
+            (Some(sender), Some(index @ 1..), Some(file)) => {
+                let operations = self.commit_file(file, File::Snapshot(index));
+                let purpose = Purpose::ReceivedSnapshot(index, sender, message);
+                return self.start_job(purpose, operations);
+            }
+            (Some(sender), ..) => self.refuse(link, Warning::Protocol(sender.id)),
+            (None, ..) => {}
+        }
+        let removal = file.map(Operation::Remove);
+        self.start_job(Purpose::Cleanup, removal.into_iter().collect());
+    }
+
+    /// Takes a new snapshot in place of one that cannot be sent.
+    pub(super) fn replace_snapshot(&mut self, link: LinkId, index: u64, reason: String) {
+        let is_replaced = self.snapshots.saving.is_some() || self.snapshots.is_due();
+        if index == self.raft.snapshot().position.index
+            && !is_replaced
+            && self.submit_checkpoint(FORCED_CHECKPOINT)
+        {
+            let warning = Warning::UnreadableSnapshot { index, reason };
+            self.outputs.push_back(Output::Warning(warning));
+        }
+        if let Some(sender) = self.peers.sender(link) {
+            self.snapshot_failed(sender.id);
+        }
+    }
+}

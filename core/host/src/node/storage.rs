@@ -1,0 +1,184 @@
+//! Everything that a node writes, and the order that makes it survive a crash.
+
+use alloc::collections::BTreeMap;
+use alloc::vec;
+use alloc::vec::Vec;
+
+use quorate_raft::{self as raft, Message, Persist};
+
+use super::Node;
+use super::peers::Sender;
+use crate::events::Output;
+use crate::files::{File, Job, JobId, Operation};
+use crate::options::Rule;
+use crate::roster_file::RosterFile;
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Storage {
+    jobs: BTreeMap<JobId, Purpose>,
+    /// The last number that was used for a job or a temporary file.
+    counter: u64,
+    pub(super) is_open: bool,
+    /// The records that wait for the next write, and the number of the last `Persist` among them.
+    records: Vec<u8>,
+    io: u64,
+    /// The index of a snapshot from which the next write should restart the journal.
+    rewrite: Option<u64>,
+    pub(super) is_writing: bool,
+    /// The number of completed journal writes.
+    pub(super) syncs: u64,
+    is_saving_roster: bool,
+}
+
+/// What a job in flight is for.
+#[derive(Clone, Debug)]
+pub(super) enum Purpose {
+    Open(RosterFile),
+    Roster(RosterFile),
+    Journal { io: u64, rewrite: Option<u64> },
+    OwnSnapshot(u64),
+    ReceivedSnapshot(u64, Sender, Message),
+    Cleanup,
+}
+
+impl Storage {
+    pub(super) fn add(&mut self, persist: &Persist) {
+        for record in persist.records() {
+            record.encode_into(&mut self.records);
+        }
+        self.io = persist.io;
+    }
+
+    /// Makes the next write replace the journal with one that starts at the latest snapshot.
+    pub(super) fn request_rewrite(&mut self, snapshot: u64) {
+        self.rewrite = self.rewrite.max(Some(snapshot));
+    }
+
+    pub(super) fn temporary_file(&mut self) -> File {
+        self.counter += 1;
+        File::Temporary(self.counter)
+    }
+}
+
+impl Node {
+    /// Makes the recovered state durable before the node acts on it. With no intact bytes, it creates the journal.
+    pub(super) fn open_files(&mut self, intact_bytes: usize) {
+        let file = File::Journal;
+        let mut operations = if intact_bytes == 0 {
+            self.replace_file(file, self.raft.journal_after(u64::MAX))
+        } else {
+            let length = intact_bytes as u64;
+            // The first seal ends a write that a crash may have cut between two records.
+            let bytes = self.raft.seal().encode().repeat(2);
+            vec![
+                Operation::Truncate { file, length },
+                Operation::Sync(file),
+                Operation::SyncDirectory,
+                Operation::Append { file, bytes },
+            ]
+        };
+        // `node.json` comes second, because without a journal it means that the journal was lost.
+        let roster = self.roster_file();
+        operations.extend(self.replace_file(File::Roster, roster.encode()));
+        let current = self.raft.snapshot().position.index;
+        operations.extend(self.snapshots.remove_files(|index| index != current));
+        self.start_job(Purpose::Open(roster), operations);
+    }
+
+    /// Starts to write the pending records, unless a write is in flight. Records that arrive meanwhile share the next.
+    pub(super) fn flush_journal(&mut self) {
+        let storage = &mut self.storage;
+        if storage.is_writing || (storage.records.is_empty() && storage.rewrite.is_none()) {
+            return;
+        }
+        storage.is_writing = true;
+        let (file, io, rewrite) = (File::Journal, storage.io, storage.rewrite.take());
+        let bytes = core::mem::take(&mut storage.records);
+        let mut operations = if rewrite.is_some() {
+            self.replace_file(file, self.raft.journal_after(u64::MAX))
+        } else if self.options.keeps(Rule::SyncsBeforeReporting) {
+            vec![Operation::Append { file, bytes }, Operation::Sync(file)]
+        } else {
+            vec![Operation::Append { file, bytes }]
+        };
+        let bytes = self.raft.seal().encode();
+        operations.push(Operation::Append { file, bytes });
+        self.start_job(Purpose::Journal { io, rewrite }, operations);
+    }
+
+    /// Starts to save the roster if it has changed, which happens about twice in the life of each member.
+    pub(super) fn save_roster(&mut self) {
+        if self.roster.is_saved() || self.storage.is_saving_roster {
+            return;
+        }
+        self.storage.is_saving_roster = true;
+        let roster = self.roster_file();
+        let operations = self.replace_file(File::Roster, roster.encode());
+        self.start_job(Purpose::Roster(roster), operations);
+    }
+
+    /// Returns the operations that durably give a complete file its final name.
+    pub(super) fn commit_file(&self, from: File, to: File) -> Vec<Operation> {
+        let mut operations = vec![Operation::Sync(from), Operation::Rename { from, to }];
+        if self.options.keeps(Rule::SyncsDirectory) || !self.storage.is_open {
+            operations.push(Operation::SyncDirectory);
+        }
+        operations
+    }
+
+    pub(super) fn start_job(&mut self, purpose: Purpose, operations: Vec<Operation>) {
+        if operations.is_empty() {
+            return;
+        }
+        self.storage.counter += 1;
+        let id = JobId(self.storage.counter);
+        self.storage.jobs.insert(id, purpose);
+        self.outputs
+            .push_back(Output::Store(Job { id, operations }));
+    }
+
+    pub(super) fn finish_job(&mut self, job: JobId) {
+        match self.storage.jobs.remove(&job) {
+            Some(Purpose::Open(saved) | Purpose::Roster(saved)) => {
+                (self.storage.is_open, self.storage.is_saving_roster) = (true, false);
+                if saved == self.roster_file() {
+                    self.roster.saved();
+                    self.resume_links();
+                }
+            }
+            Some(Purpose::Journal { io, rewrite }) => {
+                self.storage.is_writing = false;
+                self.storage.syncs += 1;
+                // A rewrite may contain no new write.
+                self.tell(raft::Input::Persisted { io });
+                if let Some(index) = rewrite {
+                    self.finish_compaction(index);
+                }
+            }
+            Some(Purpose::OwnSnapshot(index)) => self.compact(index),
+            Some(Purpose::ReceivedSnapshot(index, sender, message)) => {
+                self.snapshots.add_file(index);
+                self.receive_message(sender, message);
+            }
+            Some(Purpose::Cleanup) | None => {}
+        }
+    }
+
+    fn replace_file(&mut self, to: File, bytes: Vec<u8>) -> Vec<Operation> {
+        let file = self.storage.temporary_file();
+        let mut operations = vec![Operation::Write { file, bytes }];
+        operations.extend(self.commit_file(file, to));
+        operations
+    }
+
+    fn roster_file(&self) -> RosterFile {
+        RosterFile {
+            id: self.identity.id,
+            disk: self.identity.disk,
+            group: self.identity.group,
+            disks: self.roster.disks().to_vec(),
+            removed: self.roster.removed().to_vec(),
+            has_log: true,
+        }
+    }
+}

@@ -1,0 +1,110 @@
+//! The settings of a node, and the rules that a mutation test can make it break.
+
+use quorate_base::{Micros, NodeId, Random};
+use quorate_raft::Config;
+
+use crate::framing::Framing;
+
+/// The settings of a [`Node`](crate::Node).
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Options {
+    /// The settings of the consensus, including the node's ID.
+    pub raft: Config,
+    /// The source of the node's random IDs. It must be different on every start of every node.
+    pub seed: u64,
+    /// How several commands are joined into one log entry. It must be the same on all nodes.
+    pub framing: Framing,
+    /// The log growth that triggers a snapshot: 16 MiB by default, and at least a quarter of the previous snapshot.
+    pub snapshot_bytes: u64,
+    /// The size of the largest command that is accepted: 16 MiB by default.
+    pub max_command_bytes: usize,
+    /// The number of open requests at which new ones are refused: 65,536 by default.
+    pub max_requests: usize,
+    /// The size of the unsent commands at which new ones are refused: 64 MiB by default.
+    pub max_queued_bytes: usize,
+    /// Whether the node compares digests of its results and snapshots with its peers, as it does by default.
+    pub audits: bool,
+    /// The rule that this node deliberately violates, for mutation tests.
+    #[cfg(feature = "mutants")]
+    pub broken_rule: Option<Rule>,
+}
+
+impl Options {
+    /// Creates the default settings for node `id`, with an election timeout of half a second.
+    ///
+    /// Draw `seed` from the operating system's random number generator.
+    pub fn new(id: NodeId, seed: u64) -> Self {
+        let mut raft = Config::new(id);
+        // Every append restarts the follower's election timer, so one append must not take long on a slow link.
+        raft.max_append_bytes = 64 << 10;
+        raft.max_inflight_bytes = 4 << 20;
+        raft.seed = Random::new(!seed).next_u64();
+        let options = Self {
+            raft,
+            seed,
+            framing: Framing::Binary,
+            snapshot_bytes: 16 << 20,
+            max_command_bytes: 16 << 20,
+            max_requests: 1 << 16,
+            max_queued_bytes: 64 << 20,
+            audits: true,
+            #[cfg(feature = "mutants")]
+            broken_rule: None,
+        };
+        options.with_election_timeout(Micros::from_millis(500))
+    }
+
+    /// Sets the election timeout, and sets the heartbeat interval to a fifth of it.
+    #[must_use]
+    pub fn with_election_timeout(mut self, timeout: Micros) -> Self {
+        self.raft.election_timeout = timeout;
+        self.raft.heartbeat_interval = Micros(timeout.0.div_ceil(5));
+        self
+    }
+
+    #[cfg(feature = "mutants")]
+    pub(crate) fn keeps(&self, rule: Rule) -> bool {
+        self.broken_rule != Some(rule)
+    }
+
+    #[cfg(not(feature = "mutants"))]
+    #[expect(clippy::unused_self, reason = "only mutants break rules")]
+    pub(crate) const fn keeps(&self, _: Rule) -> bool {
+        true
+    }
+}
+
+/// A rule that a Raft host must keep, or it silently loses data. With the feature `mutants`, a node can violate one, to
+/// test the simulator.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Rule {
+    /// The journal is synced before a write is reported as durable.
+    SyncsBeforeReporting,
+    /// The directory is synced after a rename.
+    SyncsDirectory,
+    /// A failed write or sync stops the node.
+    StopsOnFailure,
+    /// A node that returns with another disk is kept out of the group.
+    ExcludesLostDisks,
+    /// A snapshot from the leader is loaded into the state machine.
+    RestoresSnapshots,
+    /// Read IDs are unique across restarts.
+    UniqueReadIds,
+    /// A command whose outcome is unknown is retried only with its original session and sequence number.
+    RetriesInSession,
+}
+
+impl Rule {
+    /// All rules, in declaration order.
+    pub const ALL: &[Self] = &[
+        Self::SyncsBeforeReporting,
+        Self::SyncsDirectory,
+        Self::StopsOnFailure,
+        Self::ExcludesLostDisks,
+        Self::RestoresSnapshots,
+        Self::UniqueReadIds,
+        Self::RetriesInSession,
+    ];
+}

@@ -1,0 +1,80 @@
+//! Recovery: what a node finds in its directory.
+
+use alloc::collections::BTreeSet;
+
+use quorate_raft::Restored;
+
+use crate::error::OpenError;
+use crate::roster_file::RosterFile;
+
+/// The checked contents of a node's directory. The default value is an empty directory.
+#[derive(Clone, Debug, Default)]
+pub struct Stored {
+    pub(crate) restored: Restored,
+    pub(crate) roster: Option<RosterFile>,
+    pub(crate) snapshots: BTreeSet<u64>,
+    /// The length of the journal without a torn last write.
+    pub(crate) intact_bytes: usize,
+    torn_bytes: usize,
+}
+
+impl Stored {
+    /// Checks the contents of [`File::Journal`](crate::File::Journal) and [`File::Roster`](crate::File::Roster), which
+    /// are `None` if the file does not exist. `snapshots` are the indexes of the snapshot files.
+    ///
+    /// # Errors
+    ///
+    /// If a file is damaged or missing, so that the node may have lost something that it acknowledged.
+    pub fn read(
+        journal: Option<&[u8]>,
+        roster: Option<&[u8]>,
+        snapshots: impl IntoIterator<Item = u64>,
+    ) -> Result<Self, OpenError> {
+        let roster = roster.map(RosterFile::decode).transpose();
+        let roster = roster.map_err(OpenError::DamagedRoster)?;
+        let snapshots = BTreeSet::from_iter(snapshots);
+        if journal.is_none() && (roster.is_some() || !snapshots.is_empty()) {
+            return Err(OpenError::MissingJournal);
+        }
+        let journal = journal.unwrap_or_default();
+        let (restored, intact_bytes) = Restored::replay(journal)?;
+        if intact_bytes == 0 && roster.as_ref().is_some_and(|roster| roster.has_log) {
+            return Err(OpenError::EmptyJournal);
+        }
+        let index = restored.snapshot.position.index;
+        if index > 0 && !snapshots.contains(&index) {
+            return Err(OpenError::MissingSnapshot(index));
+        }
+        Ok(Self {
+            restored,
+            roster,
+            snapshots,
+            intact_bytes,
+            torn_bytes: journal.len() - intact_bytes,
+        })
+    }
+
+    /// Returns whether the directory holds a node, so that [`Node::open`](crate::Node::open) accepts it.
+    pub fn is_created(&self) -> bool {
+        self.intact_bytes > 0
+    }
+
+    /// Returns whether the directory holds no term, entry or snapshot, so that [`Node::create`](crate::Node::create)
+    /// accepts it.
+    pub fn is_unused(&self) -> bool {
+        let restored = &self.restored;
+        restored.hard_state.term == 0
+            && restored.entries.is_empty()
+            && restored.snapshot.position.index == 0
+    }
+
+    /// Returns the size of a last write that a crash interrupted. It was never acknowledged, and is discarded.
+    pub fn torn_bytes(&self) -> usize {
+        self.torn_bytes
+    }
+
+    /// Returns the Raft state that the journal holds.
+    pub fn raft(&self) -> &Restored {
+        &self.restored
+    }
+}
