@@ -74,6 +74,35 @@ fn no_seed_violates_a_property_with_many_servers() {
     sweep(many_servers, cluster::SITUATIONS);
 }
 
+#[cfg(not(target_arch = "wasm32"))]
+#[test]
+fn the_oracle_accepts_rare_outcomes_that_the_conflict_rules_allow() {
+    for (seed, case) in [
+        (
+            2_928,
+            "an undo subtracts from a counter in a deleted container",
+        ),
+        (
+            6_640,
+            "the author of an undo prunes its tombstone before an edit arrives",
+        ),
+        (
+            7_535,
+            "a store holds a reused ID, and a commit prunes a tombstone",
+        ),
+        (16_271, "a tombstone has a reused dot"),
+        (18_182, "a reconciliation keeps a part of a tombstone"),
+        (
+            19_190,
+            "an undo removes the sum of an ID that was handed over",
+        ),
+    ] {
+        let verdict = one_server(seed, None).0;
+        let is_right = verdict.as_ref().is_ok_and(|losses| losses.excused == 0);
+        assert!(is_right, "seed {seed}, in which {case}: {verdict:?}");
+    }
+}
+
 fn sweep(topology: Topology, expected: &[&str]) {
     let seeds = chosen_seeds().unwrap_or(
         0..if cfg!(target_arch = "wasm32") {

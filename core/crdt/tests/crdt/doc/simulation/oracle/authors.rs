@@ -273,6 +273,7 @@ impl Ledger {
     /// Attributes to a repair the removals that it may make. Returns whether it removed a leftover.
     fn record_repair_removals(&mut self, before: &View, after: &View, own: ChangeId) -> bool {
         let mut has_swept = false;
+        self.changes[own].floor = after.floor.clone();
         for id in 0..self.records.len() {
             let write = self.write(id);
             let is_new = before.holds(id)
@@ -292,6 +293,9 @@ impl Ledger {
             if is_own_sum || is_leftover {
                 if self.is_missing(after, id) {
                     has_swept |= !is_own_sum;
+                    if let Some((entry, None)) = self.obstacle(after, id) {
+                        self.changes[own].swept.push(entry);
+                    }
                     self.remove(id, own);
                 } else {
                     self.records[id].perhaps_removed_by.push(own);

@@ -7,7 +7,7 @@ use quorate::crdt::Path;
 use quorate::crdt::doc::Json;
 use serde_json::Value;
 
-use super::ledger::{Ledger, View};
+use super::ledger::{ChangeId, Kind, Ledger, View, WriteId};
 use super::write::{Content, Token, token_in};
 use super::{Oracle, Property, Verdict};
 
@@ -76,7 +76,7 @@ impl Ledger {
             .filter(|(_, change)| change.amount != 0)
         {
             if view.has_part_of(id) {
-                added += change.amount;
+                added += change.amount + self.uncorrected(view, id);
                 // After a session has changed its ID, a redo can arrive before the undo.
                 is_exact &= !incomplete.contains(&change.session);
             } else {
@@ -92,6 +92,35 @@ impl Ledger {
                 )
             },
         )
+    }
+
+    /// What an undo took out of `total` that still counts. It removed the sum of an ID that its session had handed
+    /// over, while the new owner added to that sum. The owner corrects its sum when it receives the undo.
+    fn uncorrected(&self, view: &View, id: ChangeId) -> i128 {
+        let undo = &self.changes[id];
+        let amount = |&sum: &WriteId| {
+            let (write, removals) = (self.write(sum), &self.records[sum].removed_by);
+            let Content::Sum(amount) = write.content else {
+                return None;
+            };
+            let is_by_owner = |other: ChangeId| {
+                self.changes[other].replica == write.dot.replica && view.has_part_of(other)
+            };
+            let corrects = |other: ChangeId| {
+                let change = &self.changes[other];
+                let mut rows = change.added.iter().map(|&row| &self.write(row).path);
+                change.kind == Kind::Repair
+                    && is_by_owner(other)
+                    && rows.any(|row| *row == write.path)
+            };
+            let still_counts = undo.kind == Kind::Undo
+                && undo.replica != write.dot.replica
+                && write.path.is_under(&Path::of(["total"]))
+                && removals.iter().copied().any(is_by_owner)
+                && !(id..self.changes.len()).any(corrects);
+            still_counts.then_some(i128::from(amount))
+        };
+        undo.removed.iter().filter_map(amount).sum()
     }
 
     /// Sorted. A character that two replicas restored counts once.

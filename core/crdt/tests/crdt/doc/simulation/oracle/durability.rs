@@ -213,7 +213,8 @@ impl Ledger {
                 .iter()
                 .any(|&copy| self.is_removed(view, copy))
             || removals.any(|&change| {
-                change > made && (view.has_part_of(change) || self.changes[change].is_renamed)
+                let has_arrived = view.has_part_of(change) || record.has_skipped_tombstone;
+                change > made && (has_arrived || self.changes[change].is_renamed)
             })
     }
 

@@ -38,6 +38,9 @@ pub(super) struct Change {
     pub(super) removed: Vec<WriteId>,
     /// Those of `removed` that the end of an undo's step found in deleted containers.
     pub(super) leftovers: Vec<WriteId>,
+    /// The empty entries whose contents a repair removed, and the pruning horizon of its replica afterwards.
+    pub(super) swept: Vec<EntryId>,
+    pub(super) floor: VersionVector,
     /// What it adds to the counter `total`.
     pub(super) amount: i128,
     /// Whether another change has one of its dots.
@@ -64,6 +67,8 @@ pub(super) struct Record {
     pub(super) original: usize,
     /// Whether a replica removed it, and then reconciled, which dropped the tombstone.
     pub(super) has_lost_tombstone: bool,
+    /// Whether a replica received it as removed, and skipped the tombstone because it had that dot already.
+    pub(super) has_skipped_tombstone: bool,
 }
 
 #[derive(Default)]
@@ -278,7 +283,12 @@ impl Ledger {
         let change = own
             .or_else(|| self.unobserved_author(&write))
             .ok_or_else(unknown)?;
-        Ok(self.push_write(write, change))
+        let is_swept = own.is_none() && self.changes[change].kind == Kind::Undo;
+        let id = self.push_write(write, change);
+        if is_swept {
+            self.remove(id, change);
+        }
+        Ok(id)
     }
 
     /// The change of a write that the oracle could not see at its author.
@@ -290,9 +300,16 @@ impl Ledger {
         is_copy.then_some(())?;
         match self.changes.iter().position(|change| change.has(write.dot)) {
             // One call made it, sent it, and removed it again.
-            Some(id) => {
-                matches!(self.changes[id].kind, Kind::Repair | Kind::Reconciliation).then_some(id)
-            }
+            Some(id) => match self.changes[id].kind {
+                Kind::Repair | Kind::Reconciliation => Some(id),
+                // It subtracted from a counter in a deleted container, and the end of its step removed that row.
+                Kind::Undo => {
+                    let mut leftovers = self.changes[id].leftovers.iter();
+                    let is_swept = leftovers.any(|&other| self.write(other).path == write.path);
+                    (write.is_sum() && is_swept).then_some(id)
+                }
+                Kind::Edit => None,
+            },
             // Compacting records reconciles in a document of its own.
             None => self.has_reuse.then(|| {
                 let Dot { replica, counter } = write.dot;
@@ -334,6 +351,8 @@ impl Ledger {
             added: Vec::new(),
             removed: Vec::new(),
             leftovers: Vec::new(),
+            swept: Vec::new(),
+            floor: VersionVector::new(),
             amount: 0,
             is_contested,
             is_renamed: false,
@@ -372,6 +391,7 @@ impl Ledger {
             replaced_by: Vec::new(),
             original,
             has_lost_tombstone: false,
+            has_skipped_tombstone: false,
         });
         id
     }

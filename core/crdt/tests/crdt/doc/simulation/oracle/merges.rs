@@ -49,12 +49,31 @@ impl Ledger {
         let record = &self.records[id];
         let is_explained = || {
             self.is_removed(view, id)
+                || record.has_skipped_tombstone
                 || record
                     .rivals
                     .iter()
                     .any(|&rival| self.has_won(view, id, rival))
         };
         !view.holds(id) && view.version.contains(record.write.dot) && !is_explained()
+    }
+
+    /// Under a reused ID, a replica can have the dot of a tombstone before it receives the write that was removed.
+    /// It skips the tombstone, and so passes the removal on without it.
+    pub(super) fn note_skipped_tombstones(&mut self, before: &View, after: &View) {
+        if !self.has_reuse {
+            return;
+        }
+        for (id, record) in self.records.iter_mut().enumerate() {
+            let dot = record.write.dot;
+            record.has_skipped_tombstone |= !before.version.contains(dot)
+                && after.version.contains(dot)
+                && !after.holds(id)
+                && record
+                    .removed_by
+                    .iter()
+                    .any(|&change| before.has_part_of(change));
+        }
     }
 
     pub(super) fn is_removed(&self, view: &View, id: WriteId) -> bool {
@@ -166,11 +185,15 @@ impl Ledger {
                 .target
                 .as_ref()
                 .is_some_and(|target| container.path.is_under(target));
+            // Having pruned the undo's tombstone, its author deleted what arrived in the container.
+            let has_swept = later.floor.contains(undo.first())
+                && container
+                    .entry
+                    .is_some_and(|entry| later.swept.contains(&entry));
             other > id
                 && later.replica == undo.replica
                 && view.has_part_of(other)
-                && is_around
-                && !later.removed.is_empty()
+                && (is_around && !later.removed.is_empty() || has_swept)
         };
         undo.kind == Kind::Undo
             && !is_leftover

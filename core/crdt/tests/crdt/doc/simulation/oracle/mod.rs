@@ -120,6 +120,8 @@ impl Oracle {
         call: Call<'_>,
     ) -> Verdict<bool> {
         if doc.revision() == witness.revision {
+            // Pruning makes no new revision.
+            self.ledger.pruned.join(doc.store().floor());
             if let Call::Edit(edit) = call {
                 self.ledger
                     .check_edit(edit, &witness.view, &witness.view, None)?;
@@ -139,6 +141,7 @@ impl Oracle {
             "two events have one dot".into()
         })?;
         let after = ledger.read(doc, own)?;
+        ledger.note_skipped_tombstones(before, &after);
         match call {
             Call::Edit(edit) => ledger.check_edit(edit, before, &after, own)?,
             Call::UndoOrRedo => ledger.check_undo(before, &after, own)?,

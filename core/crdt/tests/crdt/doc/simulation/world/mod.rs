@@ -169,7 +169,11 @@ impl World {
             29..31 => self.take_over(process),
             31..35 => self.load_stores(process)?,
             35..38 => self.carry_update(process)?,
-            38 if self.setting.prunes => _ = self.session(process).doc.prune_all(),
+            38 if self.setting.prunes => {
+                let (_, session, oracle) = self.call(process);
+                session.doc.prune_all();
+                session.observe(oracle, Call::Other)?;
+            }
             39 | 40 => self.start_again(process),
             41..58 => self.finish_writes(process)?,
             _ => {
