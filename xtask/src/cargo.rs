@@ -9,7 +9,8 @@ use crate::process;
 use crate::workspace::Workspace;
 
 /// The features that are tested and linted natively. Those of the two programs enable `mutants` in all libraries.
-const FEATURES: &str = "quorate/hmac,quorate-cli/mutants,quorate-web/mutants";
+const FEATURES: &str =
+    "quorate/hmac,quorate-cli/mutants,quorate-simtest/mutants,quorate-web/mutants";
 
 /// The tests on public load traces and recorded histories, which are too large for the repository.
 const TRACES: &str = "quorate-lincheck/traces,quorate-replay/traces";
@@ -21,15 +22,17 @@ pub(crate) const WASM: &str = "wasm32-unknown-unknown";
 pub(crate) const LABORATORY: [&str; 2] = ["--bin=quorate-web", "--bin=quorate-engine"];
 
 /// The libraries that do the work of a simulation.
-const LIBRARIES: [&str; 9] = [
+const LIBRARIES: [&str; 11] = [
     "quorate-autoscale",
     "quorate-base",
     "quorate-crdt",
+    "quorate-host",
     "quorate-raft",
     "quorate-json",
     "quorate-lincheck",
     "quorate-replay",
     "quorate-sim",
+    "quorate-simtest",
     "quorate-testkit",
 ];
 
@@ -95,12 +98,12 @@ pub(crate) const fn page(profile: Profile) -> [&'static str; 8] {
 }
 
 /// The arguments that set the optimization level of the libraries in a profile. The level is a TOML value.
-pub(crate) fn optimized_at(profile: &str, level: &str) -> [String; 9] {
+pub(crate) fn optimized_at(profile: &str, level: &str) -> [String; 11] {
     LIBRARIES.map(|name| format!("--config=profile.{profile}.package.{name}.opt-level={level}"))
 }
 
 /// The arguments for a build whose tests take less time than optimizing it would.
-pub(crate) fn unoptimized() -> [String; 9] {
+pub(crate) fn unoptimized() -> [String; 11] {
     optimized_at("test", "0")
 }
 

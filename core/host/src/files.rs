@@ -57,13 +57,6 @@ pub enum Operation {
         /// The bytes to add.
         bytes: Vec<u8>,
     },
-    /// Shortens an existing file.
-    Truncate {
-        /// The file to shorten.
-        file: File,
-        /// Its new length in bytes.
-        length: u64,
-    },
     /// Makes the contents and the length of a file durable, as `fdatasync` does.
     Sync(File),
     /// Renames a file, and atomically replaces any file that has the new name.

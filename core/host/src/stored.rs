@@ -13,8 +13,8 @@ pub struct Stored {
     pub(crate) restored: Restored,
     pub(crate) roster: Option<RosterFile>,
     pub(crate) snapshots: BTreeSet<u64>,
-    /// The length of the journal without a torn last write.
-    pub(crate) intact_bytes: usize,
+    /// Whether the journal has a record.
+    pub(crate) is_created: bool,
     torn_bytes: usize,
 }
 
@@ -49,14 +49,14 @@ impl Stored {
             restored,
             roster,
             snapshots,
-            intact_bytes,
+            is_created: intact_bytes > 0,
             torn_bytes: journal.len() - intact_bytes,
         })
     }
 
     /// Returns whether the directory holds a node, so that [`Node::open`](crate::Node::open) accepts it.
     pub fn is_created(&self) -> bool {
-        self.intact_bytes > 0
+        self.is_created
     }
 
     /// Returns whether the directory holds no term, entry or snapshot, so that [`Node::create`](crate::Node::create)

@@ -122,7 +122,7 @@ impl Node {
             }
             _ => Restored::fresh(Membership::of_voters(voters.iter().copied())?),
         };
-        stored.intact_bytes = 0;
+        stored.is_created = false;
         Self::start(options, stored, now)
     }
 
@@ -191,7 +191,7 @@ impl Node {
             changes: Vec::new(),
             options,
         };
-        node.open_files(stored.intact_bytes);
+        node.open_files();
         node.restore(index);
         Ok(node)
     }

@@ -61,22 +61,15 @@ impl Storage {
 }
 
 impl Node {
-    /// Makes the recovered state durable before the node acts on it. With no intact bytes, it creates the journal.
-    pub(super) fn open_files(&mut self, intact_bytes: usize) {
-        let file = File::Journal;
-        let mut operations = if intact_bytes == 0 {
-            self.replace_file(file, self.raft.journal_after(u64::MAX))
-        } else {
-            let length = intact_bytes as u64;
-            // The first seal ends a write that a crash may have cut between two records.
-            let bytes = self.raft.seal().encode().repeat(2);
-            vec![
-                Operation::Truncate { file, length },
-                Operation::Sync(file),
-                Operation::SyncDirectory,
-                Operation::Append { file, bytes },
-            ]
-        };
+    /// Makes the recovered state durable before the node acts on it.
+    ///
+    /// The journal is written again, not just synced. After a failed sync, Linux keeps the data readable but never
+    /// writes it, so a journal that was only continued would have a hole after the next power failure.
+    pub(super) fn open_files(&mut self) {
+        let journal = self.raft.journal_after(0);
+        let mut operations = self.replace_file(File::Journal, journal);
+        let (file, bytes) = (File::Journal, self.raft.seal().encode());
+        operations.push(Operation::Append { file, bytes });
         // `node.json` comes second, because without a journal it means that the journal was lost.
         let roster = self.roster_file();
         operations.extend(self.replace_file(File::Roster, roster.encode()));

@@ -1,0 +1,83 @@
+//! The settings of a simulated run.
+
+/// The kinds of faults that a run may inject. Each seed uses a random subset of them. All are on by default.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "the switches are independent"
+)]
+pub struct Faults {
+    /// Processes are killed and restarted. Their unsynced writes survive.
+    pub crashes: bool,
+    /// One machine or all lose power. Unsynced writes are torn or lost, and so are unsynced renames.
+    pub power_failures: bool,
+    /// Links are reset, stalled in one direction, or cut.
+    pub partitions: bool,
+    /// Processes, their disks or their state machines stand still for a while.
+    pub pauses: bool,
+    /// Disks fill up, and syncs fail. The data of a failed sync stays readable, but never becomes durable.
+    pub disk_errors: bool,
+    /// A node of a group of three or more restarts with an empty disk, and is then replaced.
+    pub lost_disks: bool,
+    /// Members are replaced, and leadership is transferred.
+    pub membership_changes: bool,
+}
+
+impl Faults {
+    /// Allows every kind of fault.
+    pub const fn all() -> Self {
+        Self::each(true)
+    }
+
+    /// Allows no fault. Nodes still take snapshots.
+    pub const fn none() -> Self {
+        Self::each(false)
+    }
+
+    const fn each(is_on: bool) -> Self {
+        Self {
+            crashes: is_on,
+            power_failures: is_on,
+            partitions: is_on,
+            pauses: is_on,
+            disk_errors: is_on,
+            lost_disks: is_on,
+            membership_changes: is_on,
+        }
+    }
+}
+
+impl Default for Faults {
+    fn default() -> Self {
+        Self::all()
+    }
+}
+
+/// The group that a run simulates.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Setup {
+    /// The number of voters, from 1 to [`Setup::MAX_NODES`].
+    pub nodes: usize,
+    /// The faults to inject.
+    pub faults: Faults,
+    /// The rule that every node deliberately violates, for mutation tests.
+    #[cfg(feature = "mutants")]
+    pub broken_rule: Option<quorate_host::Rule>,
+}
+
+impl Setup {
+    /// The size of the largest group.
+    pub const MAX_NODES: usize = 9;
+
+    /// Creates a group of `nodes` voters with all faults.
+    pub const fn new(nodes: usize) -> Self {
+        Self {
+            nodes,
+            faults: Faults::all(),
+            #[cfg(feature = "mutants")]
+            broken_rule: None,
+        }
+    }
+}

@@ -1,0 +1,80 @@
+//! What a simulated run leaves behind.
+
+use std::fmt;
+
+use quorate_base::{Micros, NodeId};
+
+/// A run in which the nodes kept all their guarantees.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Run {
+    /// What the state machines did, ordered by the number of commands that they had executed.
+    pub(crate) steps: Vec<Step>,
+    /// How often notable situations occurred.
+    pub coverage: Coverage,
+}
+
+/// The number of an instance of the state machine. Every start and every restore creates one.
+pub(crate) type Instance = usize;
+
+/// One step of the instances of a state machine, which advance together.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Step {
+    /// Every live instance executes the command with this number.
+    Command(usize),
+    /// A node starts from the initial state.
+    Start { instance: Instance, node: NodeId },
+    /// A node loads the snapshot of another instance.
+    Restore {
+        instance: Instance,
+        node: NodeId,
+        from: Instance,
+    },
+    /// An instance executes no further command.
+    End(Instance),
+}
+
+/// How often notable situations occurred in a run.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Coverage {
+    /// Commands that were executed.
+    pub commands: usize,
+    /// Reads that were answered.
+    pub reads: usize,
+    /// Commands that were refused.
+    pub refusals: usize,
+    /// Commands whose outcome the client did not learn.
+    pub unknown_outcomes: usize,
+    /// Terms that had a leader.
+    pub elections: usize,
+    /// Restarts that found a torn write in the journal.
+    pub torn_writes: usize,
+    /// Renames that a power failure undid.
+    pub lost_renames: usize,
+    /// Nodes that stopped because a write or a sync failed.
+    pub storage_failures: usize,
+    /// Disks that were lost.
+    pub lost_disks: usize,
+    /// Snapshots that a running node loaded from a leader.
+    pub installed_snapshots: usize,
+    /// Membership changes that succeeded.
+    pub membership_changes: usize,
+}
+
+/// A guarantee that the simulated nodes have broken. It is a bug in Quorate, whatever the state machine.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Violation {
+    /// The simulated time at which it was detected.
+    pub at: Micros,
+    /// What happened.
+    pub description: String,
+}
+
+impl fmt::Display for Violation {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "after {} s, {}", self.at, self.description)
+    }
+}
+
+impl std::error::Error for Violation {}

@@ -1,0 +1,183 @@
+//! Clients that write and read through random nodes. Some keep a session, and repeat a command until it is answered.
+
+use quorate_base::{Micros, NodeId};
+use quorate_host::{Input, Request, RequestError, RequestId, Uncertainty};
+
+use super::machine::{decode_list, encode};
+use super::process::Life;
+use super::{Checked, ELECTION_TIMEOUT, Event, FAULTS_END, World};
+
+const CLIENTS: usize = 5;
+/// The requests that each client must complete after the faults have ended.
+const FINAL_REQUESTS: usize = 2;
+
+#[derive(Default)]
+pub(super) struct Client {
+    wants_session: bool,
+    /// Its session and the next sequence number.
+    session: Option<(u64, u64)>,
+    /// The command in flight.
+    command: Option<usize>,
+    /// The oracle's floor when the request in flight began.
+    floor: usize,
+    final_requests: usize,
+}
+
+impl Client {
+    pub(super) fn is_finished(&self) -> bool {
+        self.final_requests >= FINAL_REQUESTS
+    }
+}
+
+/// Who waits for a request.
+#[derive(Clone, Copy)]
+pub(super) enum Caller {
+    Client(usize),
+    Operator,
+    Nobody,
+}
+
+pub(super) enum Outcome {
+    /// The position of the command among the executed ones.
+    Executed(usize),
+    /// The number of executed commands.
+    Read(usize),
+    Session(u64),
+    Done,
+    Failed(RequestError),
+}
+
+impl World {
+    pub(super) fn add_clients(&mut self) {
+        for client in 0..CLIENTS {
+            self.clients.push(Client {
+                wants_session: client < 2,
+                ..Client::default()
+            });
+            self.after(ELECTION_TIMEOUT, Event::Client(client));
+        }
+    }
+
+    pub(super) fn send_request(&mut self, number: usize) {
+        let node = self.pick_node();
+        let client = &mut self.clients[number];
+        if client.command.is_none() {
+            let can_write = client.session.is_some() || !client.wants_session;
+            client.floor = self.oracle.floor;
+            client.command =
+                (can_write && self.random.chance(700)).then(|| self.oracle.new_command());
+        }
+        let request = match (client.command.map(encode), client.session) {
+            (Some(command), None) => Request::Propose(command),
+            (Some(command), Some((session, sequence))) => Request::Call {
+                session,
+                sequence,
+                command,
+            },
+            (None, None) if client.wants_session => Request::OpenSession,
+            (None, _) => Request::Read,
+        };
+        self.request(node, request, Caller::Client(number));
+    }
+
+    pub(super) fn request(&mut self, node: NodeId, request: Request, caller: Caller) {
+        let id = RequestId(self.next_number());
+        let deadline = self.now + self.delay(ELECTION_TIMEOUT.times(8));
+        let Some(process) = &mut self.server_mut(node).process else {
+            return self.abandon(caller);
+        };
+        process.requests.insert(id, (caller, deadline));
+        let life = process.life;
+        let input = Input::Request {
+            id,
+            request,
+            deadline,
+        };
+        self.input(life, input);
+    }
+
+    pub(super) fn executed(
+        &mut self,
+        life: Life,
+        requests: &[RequestId],
+        replies: &[u8],
+    ) -> Checked {
+        let positions = decode_list(replies)?;
+        if positions.len() != requests.len() {
+            return Err(format!("{} got the wrong number of replies", life.node));
+        }
+        for (request, position) in requests.iter().zip(positions) {
+            let process = self.process(life);
+            if process.is_some_and(|process| process.requests.contains_key(request)) {
+                self.finish(life, *request, Outcome::Executed(position))?;
+            }
+        }
+        Ok(())
+    }
+
+    pub(super) fn finish(&mut self, life: Life, request: RequestId, outcome: Outcome) -> Checked {
+        let open = self
+            .process(life)
+            .and_then(|it| it.requests.remove(&request));
+        match open.ok_or_else(|| format!("{} ended a request twice", life.node))? {
+            (Caller::Client(client), _) => return self.finish_client(client, outcome),
+            (Caller::Operator, _) => self.finish_change(matches!(outcome, Outcome::Done)),
+            (Caller::Nobody, _) => {}
+        }
+        Ok(())
+    }
+
+    /// Ends a request without an answer.
+    pub(super) fn abandon(&mut self, caller: Caller) {
+        match caller {
+            Caller::Client(number) => {
+                let client = &mut self.clients[number];
+                client.command.take_if(|_| client.session.is_none());
+                self.after(self.nemesis.think_time, Event::Client(number));
+            }
+            Caller::Operator => self.finish_change(false),
+            Caller::Nobody => {}
+        }
+    }
+
+    fn finish_client(&mut self, number: usize, outcome: Outcome) -> Checked {
+        let client = &mut self.clients[number];
+        match (outcome, client.command) {
+            (Outcome::Executed(position), Some(command)) => {
+                self.oracle.replied(command, position, client.floor)?;
+                client.session = client.session.map(|(id, sequence)| (id, sequence + 1));
+                client.command = None;
+            }
+            (Outcome::Read(executed), None) => {
+                self.oracle.read(executed, client.floor)?;
+                self.coverage.reads += 1;
+            }
+            (Outcome::Session(session), None) => client.session = Some((session, 1)),
+            (Outcome::Failed(error), command) => {
+                match (error, command) {
+                    (
+                        RequestError::Unknown(
+                            error @ (Uncertainty::Session(_) | Uncertainty::ReplyDiscarded(_)),
+                        ),
+                        _,
+                    ) => return Err(format!("a correct client lost its session: {error}")),
+                    // In a session, an earlier attempt may still be executed.
+                    (RequestError::Refused(_), Some(command)) if client.session.is_none() => {
+                        self.oracle.refused(command)?;
+                        self.coverage.refusals += 1;
+                    }
+                    (RequestError::Unknown(_), Some(_)) => self.coverage.unknown_outcomes += 1,
+                    _ => {}
+                }
+                self.abandon(Caller::Client(number));
+                return Ok(());
+            }
+            _ => return Err("a request got the answer to another kind of request".into()),
+        }
+        client.final_requests += usize::from(self.now > FAULTS_END + Micros::from_secs(1));
+        if !client.is_finished() {
+            self.after(self.nemesis.think_time, Event::Client(number));
+        }
+        Ok(())
+    }
+}

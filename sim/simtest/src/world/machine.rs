@@ -1,0 +1,169 @@
+//! The recording state machine. A command is a number, and its reply is its position among the executed commands.
+
+use std::collections::VecDeque;
+
+use quorate_base::Micros;
+use quorate_base::codec::{DecodeError, Reader, hash, put_varint};
+use quorate_host::{
+    Batch, Execution, File, Framing, Input, Operation, Replicated, Report, Stop, Task,
+};
+
+use super::clients::Outcome;
+use super::process::Life;
+use super::{Checked, Event, World};
+use crate::run::Instance;
+
+pub(super) struct Machine {
+    instance: Instance,
+    /// The whole state: the number of executed commands.
+    pub(super) executed: usize,
+    sessions: Replicated,
+    tasks: VecDeque<Task>,
+    pub(super) stalled_until: Micros,
+}
+
+impl Machine {
+    pub(super) fn new(instance: Instance) -> Self {
+        Self {
+            instance,
+            executed: 0,
+            sessions: Replicated::default(),
+            tasks: VecDeque::new(),
+            stalled_until: Micros::ZERO,
+        }
+    }
+
+    fn snapshot(&self) -> Vec<u8> {
+        let mut bytes = encode(self.instance);
+        bytes.extend(encode(self.executed));
+        bytes.extend(self.sessions.encode());
+        [&hash(&bytes).to_le_bytes(), &*bytes].concat()
+    }
+
+    /// Loads a snapshot, and returns the instance that took it.
+    fn restore(&mut self, file: &[u8]) -> Option<Instance> {
+        let (checksum, bytes) = file.split_first_chunk()?;
+        let mut reader = Reader::new((hash(bytes).to_le_bytes() == *checksum).then_some(bytes)?);
+        let origin = decode(&mut reader).ok()?;
+        self.executed = decode(&mut reader).ok()?;
+        self.sessions = Replicated::decode(reader.ahead().get(4..)?).ok()?;
+        Some(origin)
+    }
+}
+
+pub(super) fn encode(number: usize) -> Vec<u8> {
+    let mut bytes = Vec::new();
+    put_varint(&mut bytes, number as u64);
+    bytes
+}
+
+fn decode(reader: &mut Reader<'_>) -> Result<usize, DecodeError> {
+    Ok(usize::try_from(reader.varint()?).unwrap_or(usize::MAX))
+}
+
+/// Decodes a list of commands or of replies.
+pub(super) fn decode_list(bytes: &[u8]) -> Result<Vec<usize>, String> {
+    let numbers = Framing::split_binary(bytes).and_then(|items| {
+        let items = items.into_iter();
+        items.map(|item| decode(&mut Reader::new(item))).collect()
+    });
+    numbers.map_err(|error| format!("a list cannot be decoded: {error}"))
+}
+
+impl World {
+    pub(super) fn queue_task(&mut self, life: Life, task: Task) {
+        let process = self.process(life).expect("a running node gives tasks");
+        if let Task::Read(requests) = &task {
+            // The node has ended these requests, so their deadlines no longer apply.
+            for request in requests {
+                let open = process.requests.entry(*request);
+                open.and_modify(|(_, deadline)| *deadline = Micros::MAX);
+            }
+        }
+        process.machine.tasks.push_back(task);
+        let stalled_until = process.machine.stalled_until;
+        let at = self.now.max(stalled_until) + self.delay(self.task_delay);
+        self.at(at, Event::Task(life));
+    }
+
+    pub(super) fn perform_task(&mut self, life: Life) -> Checked {
+        let Some(machine) = self.process(life).map(|process| &mut process.machine) else {
+            return Ok(());
+        };
+        match machine.tasks.pop_front().expect("each event has its task") {
+            Task::Apply(batch) => self.apply(life, &batch)?,
+            Task::Restore { index } => self.restore(life, index)?,
+            Task::Read(requests) => {
+                let executed = machine.executed;
+                for request in requests {
+                    self.finish(life, request, Outcome::Read(executed))?;
+                }
+            }
+            Task::Snapshot { file, .. } => {
+                let bytes = machine.snapshot();
+                if self.random.chance(500) {
+                    self.write_snapshot(life, file, bytes);
+                } else {
+                    let event = Event::FrozenSnapshot(life, file, bytes);
+                    self.after(self.task_delay.times(30), event);
+                }
+            }
+        }
+        Ok(())
+    }
+
+    pub(super) fn write_snapshot(&mut self, life: Life, file: File, contents: Vec<u8>) {
+        let (bytes, digest) = (contents.len() as u64, None);
+        let report = Report::SnapshotWritten { bytes, digest };
+        self.write_file(life, file, contents, Input::Report(report));
+    }
+
+    /// Writes a file as a driver does, without a sync, and passes `done` to the node if that succeeds.
+    pub(super) fn write_file(&mut self, life: Life, file: File, bytes: Vec<u8>, done: Input) {
+        if self.process(life).is_none() {
+            return;
+        }
+        let disk = &mut self.server_mut(life.node).disk;
+        let input = match disk.perform(Operation::Write { file, bytes }) {
+            Ok(()) => done,
+            Err(reason) => Input::Stop(Stop::Storage(reason.into())),
+        };
+        self.input(life, input);
+    }
+
+    fn apply(&mut self, life: Life, batch: &Batch) -> Checked {
+        let machine = &mut self.process(life).expect("it runs").machine;
+        let (instance, first, mut commands) = (machine.instance, machine.executed, Vec::new());
+        let report = machine.sessions.apply(batch, |list| {
+            let start = first + commands.len();
+            commands.extend(decode_list(list)?);
+            let positions: Vec<_> = (start..first + commands.len()).map(encode).collect();
+            let replies = Framing::Binary.join(positions.iter().map(Vec::as_slice));
+            let digest = Some(hash(&replies));
+            Ok(Execution { replies, digest })
+        });
+        machine.executed += commands.len();
+        for (position, command) in (first..).zip(commands) {
+            self.oracle.execute(instance, position, command)?;
+        }
+        let report = report.map_err(|error| format!("on {}, {error}", life.node))?;
+        self.input(life, Input::Report(report));
+        Ok(())
+    }
+
+    fn restore(&mut self, life: Life, index: u64) -> Checked {
+        let (node, file) = (life.node, File::Snapshot(index));
+        let contents = self.server(node).disk.read(file).map(<[u8]>::to_vec);
+        let contents = contents.ok_or_else(|| format!("{node} has removed {file} too early"))?;
+        let process = self.process(life).expect("it runs");
+        let from = process.machine.restore(&contents);
+        let from = from.ok_or_else(|| format!("{file} of {node} is damaged"))?;
+        let (executed, is_running) = (process.machine.executed, process.is_ready);
+        self.coverage.installed_snapshots += usize::from(is_running);
+        let instance = self.oracle.restore(node, from, executed);
+        self.process(life).expect("it runs").machine.instance = instance;
+        let bytes = contents.len() as u64;
+        self.input(life, Input::Report(Report::Restored { index, bytes }));
+        Ok(())
+    }
+}

@@ -1,0 +1,185 @@
+//! The event loop of a simulated group. A run has a period of faults, and then one in which the group must recover.
+
+mod clients;
+mod machine;
+mod nemesis;
+mod network;
+mod oracle;
+mod process;
+
+use std::collections::BTreeMap;
+
+use quorate_base::{Micros, NodeId, Random};
+use quorate_host::{File, JobId, LinkId};
+
+use self::clients::Client;
+use self::nemesis::{Nemesis, Repair};
+use self::network::{Network, Packet};
+use self::oracle::Oracle;
+use self::process::{Life, Server};
+use crate::faults::Setup;
+use crate::run::{Coverage, Run, Violation};
+
+const ELECTION_TIMEOUT: Micros = Micros::from_millis(200);
+const FAULTS_END: Micros = Micros::from_secs(10);
+const RECOVERY_END: Micros = Micros::from_secs(40);
+
+/// A check fails with a description of what happened.
+type Checked = Result<(), String>;
+
+struct World {
+    setup: Setup,
+    random: Random,
+    now: Micros,
+    /// Ordered by time, and then by the order in which they were scheduled.
+    events: BTreeMap<(Micros, u64), Event>,
+    counter: u64,
+    /// The longest usual delay of a packet, a file operation and a task.
+    network_delay: Micros,
+    disk_delay: Micros,
+    task_delay: Micros,
+    /// By node ID, from 1.
+    servers: Vec<Server>,
+    network: Network,
+    clients: Vec<Client>,
+    nemesis: Nemesis,
+    oracle: Oracle,
+    coverage: Coverage,
+}
+
+enum Event {
+    Wake(Life),
+    Operation(Life, JobId),
+    Task(Life),
+    FrozenSnapshot(Life, File, Vec<u8>),
+    Packet(Life, LinkId, Packet),
+    Start(NodeId),
+    Dial,
+    Client(usize),
+    Fault,
+    Repair(Repair),
+    Operator,
+}
+
+/// Runs a group under the faults that `seed` selects, and checks the guarantees of its nodes.
+///
+/// # Errors
+///
+/// If the nodes break a guarantee.
+///
+/// # Panics
+///
+/// If the number of nodes is not from 1 to [`Setup::MAX_NODES`].
+pub fn simulate(setup: Setup, seed: u64) -> Result<Run, Violation> {
+    let (nodes, most) = (setup.nodes, Setup::MAX_NODES);
+    assert!(
+        (1..=most).contains(&nodes),
+        "a group has 1 to {most} nodes, not {nodes}"
+    );
+    let mut world = World::new(setup, seed);
+    match world.run() {
+        Ok(()) => Ok(Run {
+            coverage: world.oracle.count(world.coverage),
+            steps: world.oracle.into_steps(),
+        }),
+        Err(description) => Err(Violation {
+            at: world.now,
+            description,
+        }),
+    }
+}
+
+impl World {
+    fn new(setup: Setup, seed: u64) -> Self {
+        let mut random = Random::new(seed);
+        let mut delay = || Micros([300, 3_000, 15_000][random.index(3)]);
+        let mut world = Self {
+            network_delay: delay(),
+            disk_delay: delay(),
+            task_delay: delay(),
+            nemesis: Nemesis::new(setup, &mut random),
+            setup,
+            random,
+            now: Micros::ZERO,
+            events: BTreeMap::new(),
+            counter: 0,
+            servers: Vec::new(),
+            network: Network::default(),
+            clients: Vec::new(),
+            oracle: Oracle::default(),
+            coverage: Coverage::default(),
+        };
+        for _ in 0..setup.nodes {
+            world.add_server();
+        }
+        world.add_clients();
+        world.after(ELECTION_TIMEOUT, Event::Dial);
+        world.after(ELECTION_TIMEOUT, Event::Operator);
+        world.after(ELECTION_TIMEOUT.times(5), Event::Fault);
+        world
+    }
+
+    fn run(&mut self) -> Checked {
+        while let Some(((at, _), event)) = self.events.pop_first()
+            && at < RECOVERY_END
+        {
+            self.now = at;
+            match event {
+                Event::Wake(life) => self.wake(life)?,
+                Event::Operation(life, job) => self.perform_operation(life, job),
+                Event::Task(life) => self.perform_task(life)?,
+                Event::FrozenSnapshot(life, file, bytes) => self.write_snapshot(life, file, bytes),
+                Event::Packet(life, link, packet) => self.deliver(life, link, packet)?,
+                Event::Start(node) => self.start(node)?,
+                Event::Dial => self.dial(),
+                Event::Client(client) => self.send_request(client),
+                Event::Fault => self.inject_fault(),
+                Event::Repair(repair) => self.repair(repair),
+                Event::Operator if self.has_recovered() => return Ok(()),
+                Event::Operator => self.operate(),
+            }
+        }
+        let running = self.servers.iter().filter_map(|it| it.process.as_ref());
+        let states = running.map(|process| {
+            let status = process.node.status();
+            let (id, term, applied) = (status.id, status.term, status.applied_index);
+            format!(
+                "{id} is a {:?} in term {term} at index {applied}",
+                status.role
+            )
+        });
+        let states = states.collect::<Vec<_>>().join(", ");
+        Err(format!("the group has not recovered: {states}"))
+    }
+
+    /// Returns whether the members are in place, have executed every command, and have served every client again.
+    fn has_recovered(&self) -> bool {
+        let is_current = |node: &NodeId| {
+            let process = self.server(*node).process.as_ref();
+            process.is_some_and(|process| process.machine.executed == self.oracle.executed())
+        };
+        self.clients.iter().all(Client::is_finished)
+            && self.nemesis.is_idle()
+            && self.nemesis.members.iter().all(is_current)
+    }
+
+    /// Schedules an event after a random delay of up to `longest`.
+    fn after(&mut self, longest: Micros, event: Event) {
+        let at = self.now + self.delay(longest);
+        self.at(at, event);
+    }
+
+    fn at(&mut self, at: Micros, event: Event) {
+        let number = self.next_number();
+        self.events.insert((at.max(self.now), number), event);
+    }
+
+    fn delay(&mut self, longest: Micros) -> Micros {
+        self.random.span(Micros(longest.0 / 10), longest)
+    }
+
+    fn next_number(&mut self) -> u64 {
+        self.counter += 1;
+        self.counter
+    }
+}

@@ -1,0 +1,252 @@
+//! Injects faults, and plays the operator who replaces members.
+
+use std::collections::VecDeque;
+
+use quorate_base::{Micros, NodeId, Random};
+use quorate_host::{Change, File, Operation, Request};
+use quorate_raft::Role;
+
+use super::clients::Caller;
+use super::{ELECTION_TIMEOUT, Event, FAULTS_END, World};
+use crate::disk::Disk;
+use crate::faults::Setup;
+
+pub(super) struct Nemesis {
+    /// The faults of this run, and the longest time between two.
+    faults: Vec<Fault>,
+    interval: Micros,
+    pub(super) snapshot_bytes: u64,
+    /// The longest time between two requests of a client.
+    pub(super) think_time: Micros,
+    /// The voters, as of the changes that have succeeded.
+    pub(super) members: Vec<NodeId>,
+    changes: VecDeque<Change>,
+    is_changing: bool,
+}
+
+#[derive(Clone, Copy)]
+enum Fault {
+    Crash,
+    PowerFailure,
+    Blackout,
+    TornWrite,
+    LostRename,
+    Isolate,
+    Cut,
+    Stall,
+    Pause,
+    SlowDisk,
+    SlowMachine,
+    FullDisk,
+    FailedSync,
+    LostDisk,
+    Replace,
+    Transfer,
+    Checkpoint,
+}
+
+/// The second half of a fault.
+#[derive(Clone, Copy)]
+pub(super) enum Repair {
+    FreeSpace(NodeId),
+    /// The node restarts with an empty disk, at the worst moment: while the leader is down.
+    SwapDisk(NodeId),
+}
+
+impl Nemesis {
+    pub(super) fn new(setup: Setup, random: &mut Random) -> Self {
+        use Fault as F;
+        let allowed = setup.faults;
+        let kinds: [(bool, &[Fault]); 8] = [
+            (allowed.crashes, &[F::Crash]),
+            (allowed.power_failures, &[F::PowerFailure, F::Blackout]),
+            (allowed.power_failures, &[F::TornWrite, F::LostRename]),
+            (allowed.partitions, &[F::Isolate, F::Cut, F::Stall]),
+            (allowed.pauses, &[F::Pause, F::SlowDisk, F::SlowMachine]),
+            (allowed.disk_errors, &[F::FullDisk, F::FailedSync]),
+            (allowed.lost_disks && setup.nodes >= 3, &[F::LostDisk]),
+            (allowed.membership_changes, &[F::Replace, F::Transfer]),
+        ];
+        let mut faults = vec![F::Checkpoint];
+        for (_, kind) in kinds.iter().filter(|(is_allowed, _)| *is_allowed) {
+            faults.extend(kind.iter().filter(|_| random.chance(600)));
+        }
+        Self {
+            faults,
+            interval: Micros::from_millis([300, 700, 1_500][random.index(3)]),
+            snapshot_bytes: [300, 1_500, 6_000][random.index(3)],
+            think_time: Micros::from_millis([100, 400][random.index(2)]),
+            members: (1..=setup.nodes as u64).map(NodeId).collect(),
+            changes: VecDeque::new(),
+            is_changing: false,
+        }
+    }
+
+    pub(super) fn is_idle(&self) -> bool {
+        self.changes.is_empty()
+    }
+}
+
+impl World {
+    /// Returns a node that is not retired, or any node if all are.
+    pub(super) fn pick_node(&mut self) -> NodeId {
+        let active = self.active_nodes();
+        let at = self.random.index(active.len().max(1));
+        active.get(at).copied().unwrap_or(NodeId(1))
+    }
+
+    pub(super) fn inject_fault(&mut self) {
+        if self.now >= FAULTS_END {
+            return;
+        }
+        let fault = self.nemesis.faults[self.random.index(self.nemesis.faults.len())];
+        let (any, other) = (self.pick_node(), self.pick_node());
+        let node = self
+            .leader()
+            .filter(|_| self.random.chance(300))
+            .unwrap_or(any);
+        let duration = ELECTION_TIMEOUT.times([1, 3, 8][self.random.index(3)]);
+        let until = self.now + self.delay(duration);
+        let server = self.server_mut(node);
+        match (fault, &mut server.process) {
+            (Fault::Crash, _) => self.kill(node, duration),
+            (Fault::PowerFailure, _) => self.lose_power(node, duration),
+            (Fault::Blackout, _) => {
+                for node in self.active_nodes() {
+                    self.lose_power(node, duration);
+                }
+            }
+            (Fault::TornWrite, _) => server.fatal_operation = Some(Operation::Sync(File::Journal)),
+            (Fault::LostRename, _) => server.fatal_operation = Some(Operation::SyncDirectory),
+            (Fault::Isolate, _) => self.isolate(node, until),
+            (Fault::Cut, _) => self.cut(node, other, until),
+            (Fault::Stall, _) => self.stall(node, other, until),
+            (Fault::Pause, Some(process)) => process.paused_until = until,
+            (Fault::SlowMachine, Some(process)) => process.machine.stalled_until = until,
+            (Fault::Pause | Fault::SlowMachine, None) => {}
+            (Fault::SlowDisk, _) => server.disk_stalled_until = until,
+            (Fault::FullDisk, _) => {
+                server.disk.is_full = true;
+                self.at(until, Event::Repair(Repair::FreeSpace(node)));
+            }
+            (Fault::FailedSync, _) => server.disk.fails_next_sync = true,
+            (Fault::LostDisk, _) => self.doom_disk(node, other, until),
+            (Fault::Replace, _) => self.replace(node),
+            (Fault::Transfer, _) => {
+                let to = self.random.chance(500).then_some(other);
+                self.request(node, Request::TransferLeadership(to), Caller::Nobody);
+            }
+            (Fault::Checkpoint, _) => self.request(node, Request::Checkpoint, Caller::Nobody),
+        }
+        self.after(self.nemesis.interval, Event::Fault);
+    }
+
+    pub(super) fn repair(&mut self, repair: Repair) {
+        match repair {
+            Repair::FreeSpace(node) => self.server_mut(node).disk.is_full = false,
+            Repair::SwapDisk(node) => {
+                if let Some(leader) = self.leader().filter(|leader| *leader != node) {
+                    self.kill(leader, ELECTION_TIMEOUT.times(10));
+                }
+                self.kill(node, ELECTION_TIMEOUT);
+                self.server_mut(node).disk = Disk::default();
+                self.coverage.lost_disks += 1;
+                self.nemesis.is_changing = false;
+            }
+        }
+    }
+
+    /// Sends the next membership change, usually to the leader.
+    pub(super) fn operate(&mut self) {
+        self.after(ELECTION_TIMEOUT, Event::Operator);
+        if let Some(&change) = self.nemesis.changes.front()
+            && !std::mem::replace(&mut self.nemesis.is_changing, true)
+        {
+            let any = self.pick_node();
+            let node = self
+                .leader()
+                .filter(|_| self.random.chance(800))
+                .unwrap_or(any);
+            self.request(node, Request::ChangeMembers(change), Caller::Operator);
+        }
+    }
+
+    pub(super) fn finish_change(&mut self, has_succeeded: bool) {
+        self.nemesis.is_changing = false;
+        if !has_succeeded {
+            return;
+        }
+        self.coverage.membership_changes += 1;
+        match self.nemesis.changes.pop_front() {
+            Some(Change::Remove(node)) => {
+                self.nemesis.members.retain(|member| *member != node);
+                self.server_mut(node).is_retired = true;
+            }
+            Some(Change::Voter(node)) => self.nemesis.members.push(node),
+            Some(Change::Learner(_)) | None => {}
+        }
+    }
+
+    fn replace(&mut self, node: NodeId) {
+        if self.nemesis.is_idle() && self.nemesis.members.contains(&node) {
+            self.server_mut(node).is_doomed = true;
+            let successor = self.add_server();
+            self.nemesis.changes = [Change::Voter(successor), Change::Remove(node)].into();
+        }
+    }
+
+    /// Lets another node fall behind, so that some entries are only on the leader and on the disk that will be lost.
+    fn doom_disk(&mut self, node: NodeId, laggard: NodeId, until: Micros) {
+        if self.nemesis.is_idle() && self.is_known_to_all(node) {
+            self.isolate(laggard, until);
+            self.at(until, Event::Repair(Repair::SwapDisk(node)));
+            self.server_mut(node).is_doomed = true;
+            let successor = self.add_server();
+            self.nemesis.changes = [Change::Remove(node), Change::Voter(successor)].into();
+            // The operator waits for the swap.
+            self.nemesis.is_changing = true;
+        }
+    }
+
+    /// A member that has never heard of a disk cannot tell its loss from a first start.
+    fn is_known_to_all(&self, node: NodeId) -> bool {
+        let Some(process) = &self.server(node).process else {
+            return false;
+        };
+        let disk = format!("[{},\"{:016x}\"]", node.0, process.node.identity().disk.0);
+        let knows = |member: &NodeId| {
+            let roster = self.server(*member).disk.read_durable(File::Roster);
+            String::from_utf8_lossy(roster.unwrap_or_default()).contains(&disk)
+        };
+        self.nemesis.members.contains(&node) && self.nemesis.members.iter().all(knows)
+    }
+
+    fn isolate(&mut self, node: NodeId, until: Micros) {
+        for other in self.active_nodes() {
+            self.cut(node, other, until);
+        }
+    }
+
+    pub(super) fn lose_power(&mut self, node: NodeId, downtime: Micros) {
+        self.kill(node, downtime);
+        let mut random = Random::new(self.random.next_u64());
+        self.coverage.lost_renames += self.server_mut(node).disk.lose_power(&mut random);
+    }
+
+    fn active_nodes(&self) -> Vec<NodeId> {
+        let servers = (1..).map(NodeId).zip(&self.servers);
+        let active = servers.filter(|(_, server)| !server.is_retired);
+        active.map(|(node, _)| node).collect()
+    }
+
+    fn leader(&self) -> Option<NodeId> {
+        let rafts = self
+            .servers
+            .iter()
+            .filter_map(|it| Some(it.process.as_ref()?.node.raft()));
+        let leaders = rafts.filter(|raft| raft.role() == Role::Leader);
+        leaders
+            .max_by_key(|raft| raft.term())
+            .map(quorate_raft::Raft::id)
+    }
+}

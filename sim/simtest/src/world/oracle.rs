@@ -1,0 +1,181 @@
+//! Checks the guarantees from outside the nodes: from what state machines execute, clients see, and links carry.
+
+use std::collections::BTreeMap;
+
+use quorate_base::NodeId;
+use quorate_host::Frame;
+use quorate_raft::Body;
+
+use super::Checked;
+use super::process::Life;
+use crate::run::{Coverage, Instance, Step};
+
+#[derive(Default)]
+pub(super) struct Oracle {
+    /// The one order in which commands are executed.
+    order: Vec<usize>,
+    /// By command number.
+    fates: Vec<Fate>,
+    /// The most executed commands that any finished request has seen. No later request may see fewer.
+    pub(super) floor: usize,
+    spans: Vec<Span>,
+    leaders: BTreeMap<u64, NodeId>,
+    read_ids: BTreeMap<(NodeId, u64), Life>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Fate {
+    Open,
+    Executed,
+    Refused,
+}
+
+/// The positions from which and to which an instance of the state machine has executed commands.
+struct Span {
+    node: NodeId,
+    from: Option<Instance>,
+    start: usize,
+    end: usize,
+}
+
+impl Oracle {
+    pub(super) fn executed(&self) -> usize {
+        self.order.len()
+    }
+
+    pub(super) fn new_command(&mut self) -> usize {
+        self.fates.push(Fate::Open);
+        self.fates.len() - 1
+    }
+
+    pub(super) fn start(&mut self, node: NodeId) -> Instance {
+        self.add_span(node, None, 0)
+    }
+
+    pub(super) fn restore(&mut self, node: NodeId, from: Instance, executed: usize) -> Instance {
+        self.add_span(node, Some(from), executed)
+    }
+
+    pub(super) fn execute(
+        &mut self,
+        instance: Instance,
+        position: usize,
+        command: usize,
+    ) -> Checked {
+        let node = self.spans[instance].node;
+        self.spans[instance].end = position + 1;
+        match (self.order.get(position), self.fates[command]) {
+            (Some(other), _) if *other == command => Ok(()),
+            (Some(other), _) => Err(format!(
+                "{node} executed command {command} at position {position}, where command {other} was executed before"
+            )),
+            (None, Fate::Executed) => Err(format!("{node} executed command {command} twice")),
+            (None, Fate::Refused) => Err(format!("{node} executed the refused command {command}")),
+            (None, Fate::Open) => {
+                self.fates[command] = Fate::Executed;
+                self.order.push(command);
+                Ok(())
+            }
+        }
+    }
+
+    pub(super) fn refused(&mut self, command: usize) -> Checked {
+        match std::mem::replace(&mut self.fates[command], Fate::Refused) {
+            Fate::Executed => Err(format!("command {command} was executed, and then refused")),
+            Fate::Open | Fate::Refused => Ok(()),
+        }
+    }
+
+    /// `floor` is the value of [`Oracle::floor`] when the command was first sent.
+    pub(super) fn replied(&mut self, command: usize, position: usize, floor: usize) -> Checked {
+        if self.order.get(position) != Some(&command) || position < floor {
+            return Err(format!(
+                "the reply to command {command} is not linearizable"
+            ));
+        }
+        self.floor = self.floor.max(position + 1);
+        Ok(())
+    }
+
+    pub(super) fn read(&mut self, executed: usize, floor: usize) -> Checked {
+        if executed < floor {
+            return Err(format!(
+                "a read saw {executed} commands, although an earlier request had seen {floor}"
+            ));
+        }
+        self.floor = self.floor.max(executed);
+        Ok(())
+    }
+
+    pub(super) fn leads(&mut self, node: NodeId, term: u64) -> Checked {
+        match *self.leaders.entry(term).or_insert(node) {
+            other if other == node => Ok(()),
+            other => Err(format!("{other} and {node} have both led term {term}")),
+        }
+    }
+
+    /// A reused read ID rarely causes a stale read within one run, so the reuse itself counts as the violation.
+    pub(super) fn sent(&mut self, life: Life, frame: &Frame) -> Checked {
+        let messages = match frame {
+            Frame::Message(message) => std::slice::from_ref(message),
+            Frame::Batch(messages) => messages,
+            _ => &[],
+        };
+        for message in messages {
+            if let Body::Read { id } = message.body
+                && *self.read_ids.entry((life.node, id)).or_insert(life) != life
+            {
+                return Err(format!("{} reused read ID {id} after a restart", life.node));
+            }
+        }
+        Ok(())
+    }
+
+    pub(super) fn count(&self, coverage: Coverage) -> Coverage {
+        Coverage {
+            commands: self.order.len(),
+            elections: self.leaders.len(),
+            ..coverage
+        }
+    }
+
+    pub(super) fn into_steps(self) -> Vec<Step> {
+        // At each position, instances begin, then others end, and then the next command is executed.
+        let mut steps = Vec::new();
+        for (
+            instance,
+            Span {
+                node,
+                from,
+                start,
+                end,
+            },
+        ) in self.spans.into_iter().enumerate()
+        {
+            let begin = match from {
+                None => Step::Start { instance, node },
+                Some(from) => Step::Restore {
+                    instance,
+                    node,
+                    from,
+                },
+            };
+            steps.push(((start, 0, instance), begin));
+            steps.push(((end, 1, instance), Step::End(instance)));
+        }
+        steps.extend((0..self.order.len()).map(|at| ((at, 2, 0), Step::Command(at))));
+        let ordered: BTreeMap<_, _> = steps.into_iter().collect();
+        ordered.into_values().collect()
+    }
+
+    fn add_span(&mut self, node: NodeId, from: Option<Instance>, start: usize) -> Instance {
+        let end = start;
+        self.spans.push(Span {
+            node,
+            from,
+            start,
+            end,
+        });
+        self.spans.len() - 1
+    }
+}

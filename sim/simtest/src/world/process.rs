@@ -1,0 +1,293 @@
+//! The driver: starts a node from its disk, passes it events, and carries out its outputs.
+
+use std::collections::{BTreeMap, VecDeque};
+
+use quorate_base::{Micros, NodeId};
+use quorate_host::{
+    File, Input, JobId, Node, Operation, Options, Output, RequestId, Stop, Stored, Warning,
+};
+use quorate_raft::{Role, StepError};
+
+use super::clients::{Caller, Outcome};
+use super::machine::Machine;
+use super::{Checked, ELECTION_TIMEOUT, Event, World};
+use crate::disk::{Disk, FULL, SYNC_FAILED};
+
+/// One process of a node. Events for an earlier one are ignored.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Life {
+    pub(super) node: NodeId,
+    number: u64,
+}
+
+#[derive(Default)]
+pub(super) struct Server {
+    pub(super) disk: Disk,
+    pub(super) process: Option<Process>,
+    /// Whether the group may exclude it, because it has lost its disk or is being removed.
+    pub(super) is_doomed: bool,
+    /// Whether it stays down.
+    pub(super) is_retired: bool,
+    pub(super) disk_stalled_until: Micros,
+    /// The power fails just before this operation, the next time that it comes.
+    pub(super) fatal_operation: Option<Operation>,
+}
+
+pub(super) struct Process {
+    pub(super) life: Life,
+    pub(super) node: Node,
+    pub(super) machine: Machine,
+    pub(super) is_ready: bool,
+    pub(super) paused_until: Micros,
+    /// The open requests and their deadlines.
+    pub(super) requests: BTreeMap<RequestId, (Caller, Micros)>,
+    inbox: Vec<Input>,
+    jobs: BTreeMap<JobId, VecDeque<Operation>>,
+    /// The time of the next `Event::Wake`.
+    wakes_at: Micros,
+}
+
+impl World {
+    pub(super) fn add_server(&mut self) -> NodeId {
+        self.servers.push(Server::default());
+        let node = NodeId(self.servers.len() as u64);
+        self.after(ELECTION_TIMEOUT, Event::Start(node));
+        node
+    }
+
+    pub(super) fn server(&self, node: NodeId) -> &Server {
+        &self.servers[place(node)]
+    }
+
+    pub(super) fn server_mut(&mut self, node: NodeId) -> &mut Server {
+        &mut self.servers[place(node)]
+    }
+
+    pub(super) fn process(&mut self, life: Life) -> Option<&mut Process> {
+        let process = self.server_mut(life.node).process.as_mut();
+        process.filter(|process| process.life == life)
+    }
+
+    /// Starts a node. On an empty disk it is created with its original settings, as a careless operator would do.
+    pub(super) fn start(&mut self, id: NodeId) -> Checked {
+        if self.server(id).process.is_some() || self.server(id).is_retired {
+            return Ok(());
+        }
+        let (options, now) = (self.options(id), self.now);
+        let founders: Vec<_> = (1..=self.setup.nodes as u64).map(NodeId).collect();
+        let voters = if founders.contains(&id) {
+            &founders[..]
+        } else {
+            &[]
+        };
+        let stored = read(&mut self.server_mut(id).disk);
+        let node = stored.and_then(|stored| {
+            self.coverage.torn_writes += usize::from(stored.torn_bytes() > 0);
+            if stored.is_created() {
+                Node::open(options, stored, now)
+            } else {
+                Node::create(options, stored, voters, now)
+            }
+        });
+        let life = Life {
+            node: id,
+            number: self.next_number(),
+        };
+        self.server_mut(id).process = Some(Process {
+            life,
+            node: node.map_err(|error| format!("{id} cannot start: {error}"))?,
+            machine: Machine::new(self.oracle.start(id)),
+            is_ready: false,
+            paused_until: Micros::ZERO,
+            requests: BTreeMap::new(),
+            inbox: Vec::new(),
+            jobs: BTreeMap::new(),
+            wakes_at: now,
+        });
+        self.at(now, Event::Wake(life));
+        Ok(())
+    }
+
+    /// Ends a node's process, and restarts it within `downtime`.
+    pub(super) fn kill(&mut self, node: NodeId, downtime: Micros) {
+        if let Some(process) = self.server_mut(node).process.take() {
+            self.close_links(process.life);
+            for (caller, _) in process.requests.into_values() {
+                self.abandon(caller);
+            }
+            self.after(downtime, Event::Start(node));
+        }
+    }
+
+    /// Queues an input. Those that arrive close together are handled in one turn.
+    pub(super) fn input(&mut self, life: Life, input: Input) {
+        let at = self.now + self.delay(Micros(200));
+        if let Some(process) = self.process(life) {
+            process.inbox.push(input);
+            self.wake_at(life, at);
+        }
+    }
+
+    pub(super) fn wake(&mut self, life: Life) -> Checked {
+        let now = self.now;
+        let Some(process) = self.process(life).filter(|it| it.wakes_at == now) else {
+            return Ok(());
+        };
+        process.wakes_at = Micros::MAX;
+        if now < process.paused_until {
+            self.wake_at(life, now);
+            return Ok(());
+        }
+        for input in process.inbox.drain(..) {
+            process.node.handle(now, input);
+        }
+        while let Some(output) = self.process(life).and_then(|it| it.node.poll(now)) {
+            self.carry_out(life, output)?;
+        }
+        let Some(process) = self.process(life) else {
+            return Ok(());
+        };
+        if process.requests.values().any(|(_, at)| *at <= now) {
+            return Err(format!("a request to {} outlived its deadline", life.node));
+        }
+        let (raft, deadline) = (process.node.raft(), process.node.deadline());
+        if let (Role::Leader, term) = (raft.role(), raft.term()) {
+            self.oracle.leads(life.node, term)?;
+        }
+        if deadline <= now {
+            return Err(format!("{} has a deadline in the past", life.node));
+        }
+        self.wake_at(life, deadline);
+        Ok(())
+    }
+
+    pub(super) fn perform_operation(&mut self, life: Life, job: JobId) {
+        let Some(process) = self.process(life) else {
+            return;
+        };
+        let Some(operation) = process.jobs.get_mut(&job).and_then(VecDeque::pop_front) else {
+            process.jobs.remove(&job);
+            return self.input(life, Input::Stored(job));
+        };
+        let server = self.server_mut(life.node);
+        if server
+            .fatal_operation
+            .take_if(|it| *it == operation)
+            .is_some()
+        {
+            return self.lose_power(life.node, ELECTION_TIMEOUT);
+        }
+        match server.disk.perform(operation) {
+            Ok(()) => self.schedule_operation(life, job),
+            Err(reason) => {
+                let reason = reason.into();
+                self.input(life, Input::StorageFailed { job, reason });
+            }
+        }
+    }
+
+    fn carry_out(&mut self, life: Life, output: Output) -> Checked {
+        let process = self
+            .process(life)
+            .expect("the process has just been polled");
+        match output {
+            Output::Ready => process.is_ready = true,
+            Output::Store(job) => {
+                process.jobs.insert(job.id, job.operations.into());
+                self.schedule_operation(life, job.id);
+            }
+            Output::Task(task) => self.queue_task(life, task),
+            Output::Send { link, frame } => self.send_frame(life, link, &frame)?,
+            Output::SendSnapshot {
+                link,
+                index,
+                message,
+            } => self.send_snapshot(life, link, index, message),
+            Output::Disconnect(link) => self.close_link(link),
+            Output::Executed { requests, replies } => self.executed(life, &requests, &replies)?,
+            Output::SessionOpened { request, session } => {
+                self.finish(life, request, Outcome::Session(session))?;
+            }
+            Output::Done(request) => self.finish(life, request, Outcome::Done)?,
+            Output::Failed { request, error } => {
+                self.finish(life, request, Outcome::Failed(error))?;
+            }
+            Output::Warning(warning) if is_expected(&warning) => {}
+            Output::Warning(warning) => return Err(format!("{} {warning}", life.node)),
+            Output::Diverged(found) => {
+                return Err(format!("{} has diverged from {}", life.node, found.peer));
+            }
+            Output::Stopped(reason) => self.stopped(life.node, &reason)?,
+        }
+        Ok(())
+    }
+
+    fn stopped(&mut self, node: NodeId, reason: &Stop) -> Checked {
+        match reason {
+            Stop::Storage(cause) if cause == FULL || cause == SYNC_FAILED => {
+                self.coverage.storage_failures += 1;
+            }
+            Stop::Excluded(_) if self.server(node).is_doomed => {
+                self.server_mut(node).is_retired = true;
+            }
+            _ => return Err(format!("{node} has stopped: {reason}")),
+        }
+        self.kill(node, ELECTION_TIMEOUT.times(2));
+        Ok(())
+    }
+
+    fn schedule_operation(&mut self, life: Life, job: JobId) {
+        let next = self.process(life).and_then(|it| it.jobs[&job].front());
+        let is_slow = matches!(next, Some(Operation::Sync(_) | Operation::SyncDirectory));
+        let delay = self.delay(if is_slow { self.disk_delay } else { Micros(50) });
+        let start = self.now.max(self.server(life.node).disk_stalled_until);
+        self.at(start + delay, Event::Operation(life, job));
+    }
+
+    fn wake_at(&mut self, life: Life, at: Micros) {
+        let Some(process) = self.process(life) else {
+            return;
+        };
+        let at = at.max(process.paused_until);
+        if at < process.wakes_at {
+            process.wakes_at = at;
+            self.at(at, Event::Wake(life));
+        }
+    }
+
+    fn options(&mut self, id: NodeId) -> Options {
+        let options = Options::new(id, self.random.next_u64());
+        let mut options = options.with_election_timeout(ELECTION_TIMEOUT);
+        options.snapshot_bytes = self.nemesis.snapshot_bytes;
+        options.raft.max_append_entries = [1, 4, 1024][self.random.index(3)];
+        #[cfg(feature = "mutants")]
+        {
+            options.broken_rule = self.setup.broken_rule;
+        }
+        options
+    }
+}
+
+fn read(disk: &mut Disk) -> Result<Stored, quorate_host::OpenError> {
+    let mut snapshots = Vec::new();
+    for file in disk.files() {
+        match file {
+            File::Snapshot(index) => snapshots.push(index),
+            File::Temporary(_) | File::Incoming(_) => drop(disk.perform(Operation::Remove(file))),
+            File::Journal | File::Roster => {}
+        }
+    }
+    Stored::read(disk.read(File::Journal), disk.read(File::Roster), snapshots)
+}
+
+/// Nodes that have lost their disk or their membership keep trying for a while.
+fn is_expected(warning: &Warning) -> bool {
+    match warning {
+        Warning::Rejected { error, .. } => matches!(error, StepError::UnknownSender { .. }),
+        warning => matches!(warning, Warning::Excluded(_)),
+    }
+}
+
+fn place(node: NodeId) -> usize {
+    usize::try_from(node.0 - 1).expect("there are few nodes")
+}

@@ -1,0 +1,4 @@
+//! The node under simulation, and the check of users' state machines.
+
+mod machines;
+mod node;

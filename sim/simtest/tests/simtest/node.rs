@@ -1,0 +1,79 @@
+//! The node keeps its guarantees under faults, and the simulation notices when it does not.
+
+use std::ops::Range;
+
+use quorate_simtest::{Coverage, Faults, Setup, simulate};
+
+type Count = fn(&Coverage) -> usize;
+
+/// `HOST_SEEDS=0..20000` runs more.
+fn seeds() -> Range<u64> {
+    let text = std::env::var("HOST_SEEDS").unwrap_or("0..150".into());
+    let (start, end) = text.split_once("..").expect("HOST_SEEDS is a range");
+    let [start, end] = [start, end].map(|bound| bound.parse().expect("a seed is a number"));
+    start..end
+}
+
+fn setup(seed: u64) -> Setup {
+    Setup::new([3, 3, 5, 3, 1, 3, 2, 3, 4, 3][(seed % 10) as usize])
+}
+
+#[test]
+fn no_seed_breaks_a_guarantee_and_every_situation_occurs() {
+    let (mut runs, mut failures) = (Vec::new(), Vec::new());
+    for seed in seeds() {
+        match simulate(setup(seed), seed) {
+            Ok(run) => runs.push(run.coverage),
+            Err(violation) => failures.push(format!("seed {seed}: {violation}")),
+        }
+    }
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
+    let situations: [(&str, Count); 10] = [
+        ("commands", |it| it.commands),
+        ("reads", |it| it.reads),
+        ("refusals", |it| it.refusals),
+        ("unknown outcomes", |it| it.unknown_outcomes),
+        ("torn writes", |it| it.torn_writes),
+        ("lost renames", |it| it.lost_renames),
+        ("storage failures", |it| it.storage_failures),
+        ("lost disks", |it| it.lost_disks),
+        ("installed snapshots", |it| it.installed_snapshots),
+        ("membership changes", |it| it.membership_changes),
+    ];
+    for (name, count) in situations {
+        let seen = runs.iter().filter(|run| count(run) > 0).count();
+        let total: usize = runs.iter().map(count).sum();
+        println!("{name}: {total} in {seen} of {} runs", runs.len());
+        assert!(seen * 20 >= runs.len(), "{name} occur in only {seen} runs");
+    }
+}
+
+#[test]
+fn a_seed_always_gives_the_same_run() {
+    let run = |seed| simulate(Setup::new(3), seed).unwrap();
+    assert_eq!(run(7), run(7));
+    assert_ne!(run(7), run(8));
+}
+
+#[test]
+fn a_group_without_faults_keeps_its_first_leader_and_loses_no_write() {
+    let mut setup = Setup::new(3);
+    setup.faults = Faults::none();
+    let coverage = simulate(setup, 0).unwrap().coverage;
+    assert_eq!(coverage.elections, 1);
+    assert_eq!(coverage.torn_writes + coverage.storage_failures, 0);
+    assert!(coverage.commands > 50, "{coverage:?}");
+}
+
+#[cfg(feature = "mutants")]
+#[test]
+fn every_broken_rule_is_caught() {
+    for rule in quorate_host::Rule::ALL {
+        let mut setup = Setup::new(3);
+        setup.broken_rule = Some(*rule);
+        let caught = (0..150).find_map(|seed| Some((seed, simulate(setup, seed).err()?)));
+        let (seed, violation) = caught.unwrap_or_else(|| panic!("{rule:?} is not caught"));
+        println!("{rule:?}, seed {seed}: {violation}");
+        assert!(simulate(Setup::new(3), seed).is_ok());
+    }
+}
