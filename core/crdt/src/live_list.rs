@@ -98,7 +98,8 @@ impl<'a> LiveList<'a> {
 
     /// Copies, by dot. Decoded events at one path share it: a message can repeat a long path at almost no cost.
     pub(super) fn to_events(&self) -> Vec<LiveEvent> {
-        let (mut paths, mut previous) = (Vec::<Path>::new(), &[][..]);
+        let mut paths = Vec::<Path>::with_capacity(self.by_path.len());
+        let mut previous = &[][..];
         for live in &self.by_path {
             let shared = paths
                 .last()

@@ -145,7 +145,8 @@ impl PathBytes {
             if previous.first() >= rest.first() && previous >= rest {
                 return Err(refused("a path in ascending order"));
             }
-            check_segments(next).map_err(|_| refused("a path"))?;
+            // The shared bytes were checked with the previous path. Only the last can be a zero that lost its successor.
+            check_segments(&next[shared.saturating_sub(1)..]).map_err(|_| refused("a path"))?;
             paths.spans.push((end, paths.bytes.len()));
         }
         Ok(paths)
@@ -234,6 +235,16 @@ mod tests {
         assert!(read(b"\x02\x03\x02abac").is_err());
         assert!(read(b"\x03\x03\x02abac").is_err(), "more than there is");
         assert!(read(b"\x01\x03\x01aba").is_err(), "not in order");
+    }
+
+    #[test]
+    fn a_shared_zero_must_be_followed_by_a_terminator_or_an_escape() {
+        for (byte, is_valid) in [(0xff, true), (2, false), (b'c', false)] {
+            // The second path shares `a\0` with `a/b`, and continues with the byte.
+            let body = [b"\x02\x05\x01a\0\x01b", &[byte][..]].concat();
+            let read = PathBytes::read(&mut Reader::new(&body), 2);
+            assert_eq!(read.is_ok(), is_valid, "{byte}");
+        }
     }
 
     #[test]
