@@ -273,7 +273,7 @@ impl Ledger {
     /// Attributes to a repair the removals that it may make. Returns whether it removed a leftover.
     fn record_repair_removals(&mut self, before: &View, after: &View, own: ChangeId) -> bool {
         let mut has_swept = false;
-        self.changes[own].floor = after.floor.clone();
+        self.changes[own].floor.clone_from(&after.floor);
         for id in 0..self.records.len() {
             let write = self.write(id);
             let is_new = before.holds(id)
