@@ -145,7 +145,7 @@ impl PathBytes {
             if previous.first() >= rest.first() && previous >= rest {
                 return Err(refused("a path in ascending order"));
             }
-            // The shared bytes were checked with the previous path. Only the last can be a zero that lost its successor.
+            // The shared bytes were checked with the previous path. If the last is a zero, its successor is new.
             check_segments(&next[shared.saturating_sub(1)..]).map_err(|_| refused("a path"))?;
             paths.spans.push((end, paths.bytes.len()));
         }
