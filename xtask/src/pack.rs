@@ -47,7 +47,7 @@ struct Module {
 }
 
 /// The slowest to build comes first: `wasm-opt` works on it while the others are compiled.
-const MODULES: [Module; 5] = [
+const MODULES: [Module; 6] = [
     // Whole campaigns may run in it: fast, and larger for it. At `3` it is larger still, and no faster.
     Module {
         name: "quorate_simulation",
@@ -77,6 +77,14 @@ const MODULES: [Module; 5] = [
         compiled: "'z'",
         inlined: None,
         optimised: &["-Oz"],
+    },
+    // Only Node loads it, so its speed matters more than its size.
+    Module {
+        name: "quorate_host",
+        directory: "host",
+        compiled: "'s'",
+        inlined: None,
+        optimised: &["-O3"],
     },
     Module {
         name: "quorate_raft",

@@ -58,7 +58,7 @@ enum Part {
     Named(fn(&str) -> bool),
 }
 
-const BUDGETS: [Budget; 8] = [
+const BUDGETS: [Budget; 9] = [
     Budget {
         what: "npm package, documents (wasm and scripts)",
         directory: "npm/dist",
@@ -84,7 +84,13 @@ const BUDGETS: [Budget; 8] = [
         what: "npm package, Raft (wasm and scripts)",
         directory: "npm/dist",
         part: Part::Entry("raft/index.js"),
-        bytes: 120_000,
+        bytes: 87_000,
+    },
+    Budget {
+        what: "npm package, host of RaftNode (wasm and its script)",
+        directory: "npm/dist",
+        part: Part::Entry("quorate_host.js"),
+        bytes: 140_000,
     },
     Budget {
         what: "npm package, simulator (wasm and scripts)",

@@ -4,7 +4,7 @@
 // journal is appended to. Its reader recognizes a torn last write.
 
 import { randomBytes } from "node:crypto";
-import { closeSync, constants, fsyncSync, openSync, renameSync, writeFileSync, writeSync } from "node:fs";
+import { constants } from "node:fs";
 import { mkdir, open, readFile, readdir, rename, rm, truncate } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 
@@ -26,8 +26,7 @@ export class Directory {
   #lock;
   /** @type {import("node:fs/promises").FileHandle | undefined} */
   #journal;
-  /** @type {string | number} */
-  #journalFlags = "a";
+  #journalFlags = process.platform === "linux" ? SYNCED_APPEND : "a";
   /** Files that are being replaced. @type {Set<Promise<void>>} */
   #replacing = new Set();
 
@@ -45,15 +44,20 @@ export class Directory {
   static async open(path) {
     const absolute = resolve(path);
     await create(absolute);
-    const held = await lock(absolute);
+    const directory = new Directory(absolute, await lock(absolute));
     try {
-      const unfinished = (await readdir(absolute)).filter((name) => name.startsWith(BESIDE));
-      await Promise.all(unfinished.map((name) => rm(join(absolute, name), { force: true })));
+      await directory.removeUnfinished();
     } catch (error) {
-      await held.release();
+      await directory.close();
       throw error;
     }
-    return new Directory(absolute, held);
+    return directory;
+  }
+
+  /** Removes the files that were never completed. */
+  async removeUnfinished() {
+    const unfinished = (await readdir(this.#path)).filter((name) => name.startsWith(BESIDE));
+    await Promise.all(unfinished.map((name) => rm(join(this.#path, name), { force: true })));
   }
 
   /** The absolute path. */
@@ -70,31 +74,14 @@ export class Directory {
    * Begins to write behind the first `whole` bytes. What comes after them is the torn end of the last write.
    *
    * @param {number} whole
-   * @param {{ syncsEveryAppend?: boolean }} [options] Set it if you will not call `appendUnsynced`.
    */
-  async continueJournal(whole, { syncsEveryAppend = false } = {}) {
-    if (syncsEveryAppend && process.platform === "linux") this.#journalFlags = SYNCED_APPEND;
+  async continueJournal(whole) {
     const path = join(this.#path, JOURNAL);
     await (await open(path, "a")).close();
     await truncate(path, whole);
     this.#journal = await open(path, this.#journalFlags);
     await this.#journal.sync();
     await sync(this.#path);
-  }
-
-  /**
-   * Appends to the journal in the page cache, which is cheaper than a trip through the thread pool.
-   *
-   * @param {Uint8Array} bytes
-   */
-  appendUnsynced(bytes) {
-    if (!this.#journal) throw new Error("the journal is not open");
-    for (let at = 0; at < bytes.length;) at += writeSync(this.#journal.fd, bytes, at);
-  }
-
-  /** Makes everything that was appended durable. */
-  syncJournal() {
-    return this.#journal?.datasync();
   }
 
   /**
@@ -162,15 +149,6 @@ export class Directory {
     await sync(this.#path);
   }
 
-  /** Like `replace`, but blocks until the file is durable. @param {string} name @param {string} text */
-  replaceSync(name, text) {
-    const beside = join(this.#path, BESIDE + name);
-    writeFileSync(beside, text);
-    syncNow(beside, "r+");
-    renameSync(beside, join(this.#path, name));
-    syncNow(this.#path, "r");
-  }
-
   /** Removes a file durably, if it exists. @param {string} name */
   async remove(name) {
     await rm(join(this.#path, name), { force: true });
@@ -193,16 +171,6 @@ async function create(path) {
   const first = await mkdir(path, { recursive: true });
   if (first === undefined) return;
   for (let at = path; at.length >= first.length; at = dirname(at)) await sync(dirname(at));
-}
-
-/** Syncs a file or a directory, and blocks meanwhile. @param {string} path @param {string} flags */
-function syncNow(path, flags) {
-  const descriptor = openSync(path, flags);
-  try {
-    fsyncSync(descriptor);
-  } finally {
-    closeSync(descriptor);
-  }
 }
 
 /** Makes the names in a directory durable. @param {string} path */

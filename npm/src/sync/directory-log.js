@@ -113,7 +113,7 @@ export class DirectoryLog {
       const earlier = (await this.#directory.read(TORN_FILE)) ?? new Uint8Array();
       await this.#directory.replace(TORN_FILE, Buffer.concat([earlier, torn]));
     }
-    await this.#directory.continueJournal(intact, { syncsEveryAppend: true });
+    await this.#directory.continueJournal(intact);
   }
 
   #schedule() {

@@ -2,9 +2,10 @@
 
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { cp, readFile, readdir, rm, truncate, writeFile } from "node:fs/promises";
+import { cp, mkdtemp, readFile, readdir, rm, truncate, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { test } from "node:test";
+import { fileURLToPath, pathToFileURL } from "node:url";
 
 import { Raft } from "quorate/raft";
 import { RaftNode } from "quorate/raft/node";
@@ -50,6 +51,23 @@ test("a timeout beyond the range of a timer waits", LIMIT, async (t) => {
   const { all } = await Nodes.start(t, 1);
   await Promise.all([Infinity, 2 ** 31 * 1000].map((timeout) => all[0].propose(1, { timeout })));
   await assert.rejects(all[0].propose(1, { timeout: NaN }), { code: "bad-argument" });
+});
+
+test("the machine and a read can call their own node", LIMIT, async (t) => {
+  let next;
+  const apply = (isFirst) => (isFirst && (next = all[0].propose(false)), all[0].status().role);
+  const { all } = await Nodes.start(t, 1, { machine: { ...counter(), apply } });
+  assert.deepEqual([await all[0].propose(true), await next], ["leader", "leader"]);
+  assert.equal(await all[0].read(() => all[0].read(() => all[0].status().id)), 1);
+});
+
+test("a node opens with its committed commands applied", LIMIT, async (t) => {
+  const nodes = await Nodes.start(t, 1);
+  for (const by of [1, 2, 3]) await nodes.all[0].propose(by);
+  await nodes.all[0].close();
+  const machine = counter();
+  await nodes.open(1, { machine });
+  assert.ok(machine.apply(0) >= 3, "the journal learns of a commit with the next entry at the latest");
 });
 
 test("a port in use is reported with the option to change", LIMIT, async (t) => {
@@ -238,6 +256,19 @@ test("a removed node stops, and does not come back", LIMIT, async (t) => {
   await assert.rejects(leader.closed, { code: "excluded", message: new RegExp(`node ${id} was removed`) });
   assert.equal(await other.propose(1), 1);
   await assert.rejects(nodes.open(id).then((node) => node.closed), { code: "excluded" });
+});
+
+test("a node starts without the package's .wasm files, as in a bundle", LIMIT, async (t) => {
+  // The copy must be able to import `ws`.
+  const moved = await mkdtemp(join(fileURLToPath(new URL("..", import.meta.url)), "moved-"));
+  t.after(() => rm(moved, { recursive: true }));
+  const dist = new URL(".", import.meta.resolve("quorate/raft.wasm"));
+  await cp(dist, moved, { recursive: true, filter: (file) => !file.endsWith(".wasm") });
+  const copy = await import(pathToFileURL(join(moved, "raft/node/index.js")));
+  const options = { id: 1, peers: {}, port: 0, secret: "0123456789abcdef", machine: counter() };
+  const node = await copy.RaftNode.open({ ...options, dir: join(moved, "data") });
+  assert.equal(await node.propose(1), 1);
+  await node.close();
 });
 
 test("options are checked", LIMIT, async () => {

@@ -3,28 +3,55 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { internal } from "../nodes.js";
+import { Hosts } from "../hosts.js";
 
-const { Pacer } = await internal("pacer.js");
+/** Returns a group whose members have opened their sessions. */
+function start(t) {
+  const group = Hosts.pair(t);
+  for (const member of group.hosts.members) member.propose(1);
+  group.hosts.settle();
+  return group;
+}
 
 test("a leader waits until its round is committed or overdue", (t) => {
-  t.mock.timers.enable({ apis: ["setTimeout"] });
-  let [last, committed] = [1, 1];
-  const turn = () => [pacer.pace(() => (last += 1)), last];
-  const pacer = new Pacer({ leaderIndex: () => last, commitIndex: () => committed }, {}, turn);
-  assert.deepEqual([turn(), turn()], [[false, 2], [true, 2]]);
-  committed = 2;
-  assert.deepEqual([turn(), turn()], [[false, 3], [true, 3]]);
-  t.mock.timers.tick(10);
-  assert.equal(last, 4);
+  const { hosts, leader } = start(t);
+  const sends = () => (leader.turn(), leader.sent.length > 0);
+  for (const id of [10, 20]) {
+    leader.propose(id);
+    assert.ok(sends());
+    const { lastIndex } = leader.host.status();
+    leader.deliverTo(hosts.members.find((member) => member !== leader));
+    leader.host.openSession(id + 1, Infinity);
+    assert.ok(!sends());
+    assert.equal(leader.turn(), hosts.now + 10);
+    if (id === 20) hosts.now += 10;
+    assert.equal(sends(), id === 20);
+    hosts.settle();
+    assert.equal(leader.host.status().commitIndex, lastIndex + 1);
+  }
 });
 
-test("a follower waits for at most one sync", () => {
-  const journal = { flush() {} };
-  const pacer = new Pacer({ leaderIndex: () => 0 }, journal, () => {});
-  for (const [isWriting, syncs, expected] of [[false, 0, 1], [true, 0, 0], [true, 1, 1], [true, 1, 0]]) {
-    Object.assign(journal, { isWriting, syncs });
-    let proposed = 0;
-    assert.deepEqual([pacer.pace(() => (proposed += 1)), proposed], [false, expected]);
-  }
+test("a follower waits for at most one sync", (t) => {
+  const { hosts, leader, follower } = start(t);
+  const append = (id) => {
+    leader.host.openSession(id, Infinity);
+    hosts.now += 10;
+    leader.turn();
+    leader.deliverTo(follower);
+  };
+  const hasSent = (id) => {
+    follower.turn();
+    return follower.sent.some(({ contents }) => Buffer.from(contents).includes(`[${id}]`));
+  };
+  follower.propose(10);
+  assert.ok(hasSent(10));
+  hosts.settle();
+
+  append(11);
+  follower.propose(12);
+  assert.ok(!hasSent(12));
+  append(13);
+  follower.sync();
+  assert.ok(hasSent(12));
+  assert.equal(follower.jobs.length, 1, "the next write is already in flight");
 });

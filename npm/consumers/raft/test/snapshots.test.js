@@ -51,7 +51,7 @@ test("chunks of any size arrive as the same bytes in both kinds of machine", LIM
   assert.ok(restored.length >= 2);
 });
 
-test("commands are replicated but not applied while a snapshot is written", LIMIT, async (t) => {
+test("reads are served, and commands are replicated but not applied, while a snapshot is written", LIMIT, async (t) => {
   const [paused, resumed] = [signal(), signal()];
   t.after(resumed.resolve);
   const machine = streamingCounter(() => (paused.resolve(), resumed));
@@ -61,6 +61,7 @@ test("commands are replicated but not applied while a snapshot is written", LIMI
   await leader.changeMembers({ learner: 2 });
   const saved = leader.checkpoint();
   await paused;
+  assert.equal(await leader.read(() => machine.count), 0);
   assert.deepEqual([await other.propose(1), machine.count], [1, 0]);
   resumed.resolve();
   await saved;

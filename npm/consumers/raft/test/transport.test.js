@@ -7,11 +7,13 @@ import { buffer } from "node:stream/consumers";
 import { mock, test } from "node:test";
 import { setImmediate as turn } from "node:timers/promises";
 
+import { Hosts, MESSAGE } from "../hosts.js";
 import { LIMIT, internal, signal } from "../nodes.js";
 
-const [{ Transport }, { Transfer }, { Peers }, { BATCH, MESSAGE, PIECE, sendMessages, splitBatch }] = await Promise.all(
-  ["transport.js", "transfer.js", "peers.js", "frames.js"].map(internal),
+const [{ Transport }, { PIECE, Transfer }, { Peers }] = await Promise.all(
+  ["transport.js", "transfer.js", "peers.js"].map(internal),
 );
+const BATCH = 4;
 
 mock.timers.enable({ apis: ["setInterval"] });
 
@@ -31,7 +33,10 @@ function files(count, stored = []) {
   const pieces = (index) => Array(count).fill(Buffer.alloc(32 << 10, index));
   return {
     read: (index, use) => use({ size: count << 15, verify() {}, pieces: () => pieces(index) }),
-    write: async (index, stream) => stored.push([index, (await buffer(stream)).equals(Buffer.concat(pieces(index)))]),
+    async receive(stream) {
+      const bytes = await buffer(stream);
+      return stored.push([bytes[0], bytes.equals(Buffer.concat(pieces(bytes[0])))]);
+    },
   };
 }
 
@@ -89,27 +94,33 @@ test("a later snapshot cancels one that is in flight", LIMIT, async () => {
   const send = (type, data) => (type === PIECE ? receiver.receivePiece(data) : messages.push(receiver.receive(data)));
   const sender = new Transfer({ isOpen: true, send, ping: () => (started.resolve(), turn(true)) }, files(50), 100);
   await Promise.all([sender.send(7, Buffer.of(7)), started.then(() => sender.send(8, Buffer.of(8)))]);
-  assert.deepEqual(await Promise.all(messages), [undefined, Buffer.of(8)]);
+  assert.deepEqual(await Promise.all(messages), [undefined, { message: Buffer.of(8), file: 1 }]);
   assert.deepEqual(stored, [[8, true]]);
 });
 
-test("only a peer that announces batches is sent one", () => {
-  const [messages, frames] = [[Buffer.of(1), Buffer.of(2, 3)], []];
-  const send = (type, bytes) => frames.push([type, type === BATCH ? splitBatch(bytes) : bytes]);
-  for (const batches of [true, false]) sendMessages({ peer: { batches }, send }, messages);
-  assert.deepEqual(frames, [[BATCH, messages], [MESSAGE, messages[0]], [MESSAGE, messages[1]]]);
+test("only a peer that announces batches is sent one", (t) => {
+  for (const [batches, expected] of [[true, [BATCH]], [false, [MESSAGE, MESSAGE]]]) {
+    const { hosts, follower } = Hosts.pair(t, { batches });
+    for (const id of [1, 2]) follower.host.openSession(id, Infinity);
+    follower.turn();
+    assert.deepEqual(follower.sent.map(({ type }) => type), expected);
+    hosts.settle();
+    assert.deepEqual(follower.resolved, [1, 2]);
+  }
 });
 
-test("messages to a peer that does not read are dropped, and reported to the kernel", () => {
-  const inputs = [];
-  const peers = new Peers({}, {
-    kernel: { admit() {}, exclusion() {}, step: (input) => inputs.push(input) },
-    roster: { save() {}, disks: [] },
-    audit: { encode: () => [] },
-    clients: { connected() {} },
-  });
-  const link = { queued: 0, send: (_, { length }) => (link.queued += length) };
-  peers.accept({ id: 2, disk: "0".repeat(16) }, link);
-  for (let count = 0; count < 40; count += 1) peers.send([{ to: 2, bytes: { length: 1 << 20 } }]);
-  assert.deepEqual(inputs, Array(8).fill({ do: "unreachable", peer: 2 }));
+test("messages to a peer that does not read are dropped until it reads again", (t) => {
+  const { hosts, leader, follower } = Hosts.pair(t);
+  const peers = new Peers({}, { host: leader.host, signal: new AbortController().signal, schedule() {} });
+  const link = { queued: 0 };
+  leader.host.disconnected(leader.link);
+  peers.accept({ id: follower.id, disk: follower.host.disk.toString(16).padStart(16, "0") }, link);
+  const sendsHeartbeat = (queued) => {
+    link.queued = queued;
+    peers.checkQueues();
+    hosts.now += 100;
+    leader.turn();
+    return leader.sent.splice(0).some(({ type }) => type === MESSAGE);
+  };
+  assert.deepEqual([32 << 20, (32 << 20) + 1, 0].map(sendsHeartbeat), [true, false, true]);
 });

@@ -1,9 +1,8 @@
-// `quorate/raft/node`: a member of a group as a Node program, and an example of a host for `quorate/raft`.
+// `quorate/raft/node`: a member of a group as a Node program.
 
-import { QuorateError } from "../../error.js";
 import { init } from "../index-node.js";
-import { Host } from "./host.js";
-import { changeMembers, handOver } from "./members.js";
+import { Driver } from "./driver.js";
+import { loadHost } from "./module.js";
 import { checked, refuse } from "./options.js";
 import { MOST_BYTES } from "./transport.js";
 
@@ -12,8 +11,27 @@ export * from "../../error.js";
 /** The most bytes of a command, so that an append with it can be sent. */
 const COMMAND_BYTES = MOST_BYTES / 4;
 
+/**
+ * How each kind of request reports that its time is over.
+ *
+ * @satisfies {Record<string, import("./requests.js").Details>}
+ */
+const TIMEOUTS = {
+  session: { timeouts: ["busy", "no-leader"] },
+  read: { timeouts: ["busy"] },
+  checkpoint: {
+    timeouts: ["busy", "no-leader", "timeout"],
+    late: "the checkpoint timed out: check `status()`, and try again",
+  },
+  change: { timeouts: ["busy", "timeout"], late: "the membership change timed out: check `status()`, and try again" },
+};
+
 /** @typedef {import("../../types.js").Micros} Micros */
-/** @typedef {import("./members.js").MemberChange} MemberChange */
+/**
+ * A change to one member.
+ *
+ * @typedef {{ voter: number } | { learner: number } | { remove: number }} MemberChange
+ */
 /**
  * @template Command, Result
  * @typedef {import("./options.js").RaftNodeOptions<Command, Result>} RaftNodeOptions
@@ -30,7 +48,7 @@ const COMMAND_BYTES = MOST_BYTES / 4;
  * @template Command, Result
  * @typedef {import("./machine.js").StreamingStateMachine<Command, Result>} StreamingStateMachine
  */
-/** @typedef {import("./audit.js").Divergence} Divergence */
+/** @typedef {import("./divergences.js").Divergence} Divergence */
 
 /**
  * A complete Raft node for Node.js, with storage and networking. It replicates your state machine.
@@ -39,8 +57,9 @@ const COMMAND_BYTES = MOST_BYTES / 4;
  * @template [Result=any]
  */
 export class RaftNode {
-  #host;
+  #driver;
   #options;
+  #closed;
 
   /**
    * Starts a node whose state machine streams its snapshots, and recovers its state from `options.dir`.
@@ -61,14 +80,16 @@ export class RaftNode {
   /** @param {RaftNodeOptions<any, any> | StreamingRaftNodeOptions<any, any>} options */
   static async open(options) {
     const all = checked(options);
-    await init();
-    return new RaftNode(await Host.open(all), all);
+    // A program may use `quorate/raft` after this without calling its `init`.
+    await Promise.all([loadHost(), init()]);
+    return new RaftNode(await Driver.open(all), all);
   }
 
-  /** @private @param {Host} host @param {import("./options.js").Options} options */
-  constructor(host, options) {
-    this.#host = host;
+  /** @private @param {Driver} driver @param {import("./options.js").Options} options */
+  constructor(driver, options) {
+    this.#driver = driver;
     this.#options = options;
+    this.#closed = driver.stopped();
   }
 
   /**
@@ -76,22 +97,26 @@ export class RaftNode {
    * `diverged`. If you do not handle the rejection, it ends the process.
    */
   get closed() {
-    return this.#host.closed;
+    return this.#closed;
   }
 
   /** The port that the node listens on. */
   get port() {
-    return this.#host.port;
+    return this.#driver.port;
   }
 
-  /** Returns the node's role, the leader, log indices and the membership. */
+  /**
+   * Returns the node's role, the leader, log indices and the membership.
+   *
+   * @returns {import("../types.js").RaftStatus}
+   */
   status() {
-    return this.#host.status();
+    return this.#driver.host.status();
   }
 
   /** Returns the differences between this node's state machine and its peers' that were found since it started. */
   divergences() {
-    return structuredClone(this.#host.audit.found);
+    return structuredClone(this.#driver.divergences.found);
   }
 
   /**
@@ -101,9 +126,8 @@ export class RaftNode {
    * @returns {Promise<void>}
    */
   async checkpoint({ timeout = 60_000_000 } = {}) {
-    const { requests, applier } = this.#host;
-    const late = () => new QuorateError("timeout", "the checkpoint timed out: check `status()`, and try again");
-    return requests.add(timeout, ({ resolve, reject }) => applier.checkpoint().then(resolve, reject), late);
+    const { host, requests } = this.#driver;
+    return requests.add(timeout, (id, time) => host.checkpoint(id, time), TIMEOUTS.checkpoint);
   }
 
   /**
@@ -120,8 +144,9 @@ export class RaftNode {
     const text = JSON.stringify(command);
     refuse(text === undefined, "a command must be a JSON value");
     refuse(text.length > COMMAND_BYTES, `the command is ${text.length} bytes as JSON; the limit is ${COMMAND_BYTES}`);
-    if (session === undefined) return this.#host.clients.propose(text, timeout);
-    return this.#host.clients.call(text, { session, sequence }, timeout);
+    const [{ host, requests }, bytes] = [this.#driver, Buffer.from(text)];
+    if (session === undefined) return requests.add(timeout, (id, time) => host.propose(id, time, bytes));
+    return requests.add(timeout, (id, time) => host.call(id, time, bytes, session, sequence), TIMEOUTS.session);
   }
 
   /**
@@ -130,7 +155,8 @@ export class RaftNode {
    * @returns {Promise<number>}
    */
   async openSession() {
-    return this.#host.clients.openSession(this.#options.timeout);
+    const { host, requests } = this.#driver;
+    return requests.add(this.#options.timeout, (id, time) => host.openSession(id, time), TIMEOUTS.session);
   }
 
   /**
@@ -143,7 +169,8 @@ export class RaftNode {
    * @returns {Promise<Awaited<T>>}
    */
   async read(view, { timeout = this.#options.timeout } = {}) {
-    return this.#host.clients.read(view, timeout);
+    const { host, requests } = this.#driver;
+    return requests.add(timeout, (id, time) => host.read(id, time), { view, timeouts: TIMEOUTS.read.timeouts });
   }
 
   /**
@@ -156,18 +183,19 @@ export class RaftNode {
    * @returns {Promise<void>}
    */
   async changeMembers(change, { timeout = 60_000_000 } = {}) {
-    const late = () => new QuorateError("timeout", "the membership change timed out: check `status()`, and try again");
-    const round = this.#options.electionTimeout;
-    return this.#host.requests.add(timeout, (request) => changeMembers(this.#host, request, change, round), late);
+    const [[kind, node] = ["", NaN], ...more] = Object.entries(change);
+    const isChange = ["voter", "learner", "remove"].includes(kind) && Number.isSafeInteger(node) && node >= 0;
+    refuse(!isChange || more.length > 0, "the change must be { voter: id }, { learner: id } or { remove: id }");
+    const { host, requests } = this.#driver;
+    return requests.add(timeout, (id, time) => host.changeMembers(id, time, kind, node), TIMEOUTS.change);
   }
 
   /** Stops the node. A leader first tries to transfer leadership. Every acknowledged entry is already on disk. */
   async close() {
-    // If that takes longer than an election, the others elect one.
-    const { electionTimeout } = this.#options;
-    const late = () => new QuorateError("timeout", "the leadership transfer timed out");
-    await this.#host.requests.add(electionTimeout, (request) => handOver(this.#host, request), late).catch(() => {});
-    await this.#host.stop();
+    const { host, requests } = this.#driver;
+    // If that takes longer than an election, the others elect a leader.
+    await requests.add(this.#options.electionTimeout, (id, time) => host.transferLeadership(id, time)).catch(() => {});
+    await this.#driver.stop();
     await this.closed.catch(() => {});
   }
 }

@@ -1,12 +1,9 @@
-// The replicated state: the program's state machine, and the sessions that keep a command from being executed twice.
-//
-// A log entry holds a mark, by which the node that proposed it recognises it, and a session payload. The command in it
-// is a JSON list of the program's commands. The reply is a JSON list of answers.
+// Runs the program's state machine: executes commands, and writes and loads snapshots.
 
+import { createHash } from "node:crypto";
 import { Readable } from "node:stream";
 import { isAsyncFunction } from "node:util/types";
 
-import { Sessions } from "../member.js";
 import { refuse } from "./options.js";
 
 /**
@@ -32,43 +29,41 @@ import { refuse } from "./options.js";
  */
 /** @typedef {{ value?: unknown, error?: string, executed?: true }} Answer */
 
-export const MARK_BYTES = 8;
 const LENGTH_BYTES = 4;
 const WRITE_BYTES = 256 << 10;
 const READ_BYTES = 64 << 10;
 const ASYNCHRONOUS = "`machine.apply` must not be asynchronous";
 
-/** @template Command, Result */
-export class Replicated {
+export class Machine {
   #machine;
+  #parts;
   #isAsync;
-  #sessions = new Sessions({ maxSessions: 10_000 });
 
-  /** @param {StateMachine<Command, Result> | StreamingStateMachine<Command, Result>} machine */
-  constructor(machine) {
+  /**
+   * @param {StateMachine<any, any> | StreamingStateMachine<any, any>} machine
+   * @param {Pick<import("./peers.js").Parts, "host" | "files" | "signal">} parts
+   */
+  constructor(machine, parts) {
     this.#machine = machine;
+    this.#parts = parts;
     this.#isAsync = isAsyncFunction(machine.apply);
   }
 
   /**
-   * Applies an entry. `results` must be equal on all nodes, so it omits error messages, which vary with Node's version.
+   * Executes a JSON list of commands. Nodes do not compare error messages, which vary with Node's version.
    *
-   * @param {number} index @param {Uint8Array} entry
+   * @param {Uint8Array} list @returns {import("../../quorate_host.js").Executed}
    */
-  apply(index, entry) {
-    let results = "";
-    const outcome = this.#sessions.apply(index, entry.subarray(MARK_BYTES), (bytes) => {
-      /** @type {Command[]} */
-      const commands = JSON.parse(view(bytes).toString());
-      const answers = commands.map((command) => this.#execute(command));
-      results = answers.map((answer) => (answer.startsWith('{"error"') ? "error" : answer)).join();
-      return Buffer.from(`[${answers.join()}]`);
-    });
-    return { mark: view(entry).toString("hex", 0, MARK_BYTES), outcome, results };
+  execute(list) {
+    /** @type {unknown[]} */
+    const commands = JSON.parse(text(list));
+    const answers = commands.map((command) => this.#apply(command));
+    const compared = answers.some(isError) ? answers.map((it) => (isError(it) ? "error" : it)).join() : undefined;
+    return { answers: answers.join(), compared };
   }
 
-  /** @param {Command} command @returns {string} An `Answer` as JSON. */
-  #execute(command) {
+  /** @param {unknown} command @returns {string} An `Answer` as JSON. */
+  #apply(command) {
     if (this.#isAsync) return JSON.stringify({ error: ASYNCHRONOUS });
     let executed;
     try {
@@ -81,28 +76,43 @@ export class Replicated {
     }
   }
 
+  /** @param {string} file @param {Uint8Array} sessions The session table, after its length. */
+  async writeSnapshot(file, sessions) {
+    const [{ host, files, signal }, hash] = [this.#parts, createHash("sha256")];
+    const size = await files.write(file, this.#serialize(sessions, hash));
+    if (!signal.aborted) host.snapshotWritten(size, hash.digest("hex"));
+  }
+
   /**
    * Yields the sessions and the state. Each piece overwrites the last.
    *
-   * @param {import("node:crypto").Hash} hash Receives the state without the sessions.
-   * @returns {AsyncGenerator<Buffer>}
+   * @param {Uint8Array} sessions @param {import("node:crypto").Hash} hash Receives the state without the sessions.
    */
-  async *snapshot(hash) {
-    const [machine, sessions, length] = [this.#machine, this.#sessions.encode(), Buffer.alloc(LENGTH_BYTES)];
-    length.writeUInt32BE(sessions.length);
-    yield Buffer.concat([length, sessions]);
+  async *#serialize(sessions, hash) {
+    const machine = this.#machine;
+    yield sessions;
     for await (const piece of pack("snapshotStream" in machine ? machine.snapshotStream() : [machine.snapshot()])) {
+      this.#parts.signal.throwIfAborted();
       hash.update(piece);
       yield piece;
     }
   }
 
-  /** Replaces the sessions and the state. @param {import("./snapshot-files.js").SnapshotReader} snapshot */
-  async restore(snapshot) {
-    await snapshot.verify();
-    const length = (await snapshot.fill(Buffer.alloc(LENGTH_BYTES), 0)).readUInt32BE();
-    const sessions = Sessions.decode(await snapshot.fill(Buffer.alloc(length), LENGTH_BYTES));
-    const [machine, start] = [this.#machine, LENGTH_BYTES + length];
+  /** Replaces the sessions and the state with a stored snapshot. @param {number} index */
+  restore(index) {
+    const { host, files, signal } = this.#parts;
+    return files.read(index, async (snapshot) => {
+      await snapshot.verify();
+      const length = (await snapshot.fill(Buffer.alloc(LENGTH_BYTES), 0)).readUInt32BE();
+      const sessions = await snapshot.fill(Buffer.alloc(length), LENGTH_BYTES);
+      await this.#restoreState(snapshot, LENGTH_BYTES + length);
+      if (!signal.aborted) host.restored(index, snapshot.size, sessions);
+    });
+  }
+
+  /** @param {import("./snapshot-files.js").SnapshotReader} snapshot @param {number} start */
+  async #restoreState(snapshot, start) {
+    const machine = this.#machine;
     if ("snapshotStream" in machine) {
       const stream = Readable.from(copies(snapshot.pieces(start, READ_BYTES)), { objectMode: false });
       try {
@@ -111,9 +121,17 @@ export class Replicated {
         stream.destroy();
       }
     } else machine.restore(await snapshot.fill(Buffer.alloc(snapshot.size - start), start));
-    this.#sessions.free();
-    this.#sessions = sessions;
   }
+}
+
+/** @param {string} answer */
+function isError(answer) {
+  return answer.startsWith('{"error"');
+}
+
+/** Decodes UTF-8. @param {Uint8Array} bytes */
+export function text(bytes) {
+  return view(bytes).toString();
 }
 
 /**

@@ -1,69 +1,100 @@
-// Promises that end: with an answer, after a time, or when the node is closed.
+// The promises of the requests that the host is working on.
 
 import { QuorateError } from "../../error.js";
+import { text } from "./machine.js";
 import { refuse } from "./options.js";
 
-/** Node fires a longer timer at once. In milliseconds. */
-export const LONGEST_TIMER = 2 ** 31 - 1;
-
 /**
- * @typedef {object} Request
- * @property {boolean} isOpen It waits for its answer.
- * @property {boolean} isSent Something may come of it, even if it is not waited for any more.
- * @property {(value: any) => void} resolve
- * @property {(error: unknown) => void} reject
+ * @typedef {import("../../error.js").LaterErrorCode} Code
+ * @typedef {object} Details
+ * @property {() => unknown} [view] What a read calls.
+ * @property {Code[]} [timeouts] The codes that this kind of request reports as `timeout`.
+ * @property {string} [late] The message for those.
+ * @typedef {{ resolve(value: unknown): void, reject(error: unknown): void, details?: Details }} Request
  */
 
 export class Requests {
-  /** @type {Set<Request>} */
-  #open = new Set();
+  #schedule;
+  /** @type {Map<number, Request>} */
+  #open = new Map();
+  #lastId = 0;
   /** @type {QuorateError | undefined} */
   #closed;
 
+  /** @param {() => void} schedule Requests a turn. */
+  constructor(schedule) {
+    this.#schedule = schedule;
+  }
+
   /**
-   * A promise for the answer to a request.
+   * Returns a promise for the result of a request.
    *
    * @param {number} timeout In microseconds.
-   * @param {(request: Request) => unknown} begin
-   * @param {(request: Request) => Error} late What to say when the time is over.
+   * @param {(id: number, timeout: number) => void} submit Passes the request to the host.
+   * @param {Details} [details]
    * @returns {Promise<any>}
    */
-  add(timeout, begin, late) {
+  add(timeout, submit, details) {
     return new Promise((resolve, reject) => {
       if (this.#closed) throw this.#closed;
       refuse(Number.isNaN(Number(timeout)), "timeout must be a number of microseconds");
-      /** @type {NodeJS.Timeout} */
-      let timer;
-      const end = () => {
-        clearTimeout(timer);
-        request.isOpen = false;
-        this.#open.delete(request);
-      };
-      /** @type {Request} */
-      const request = {
-        isOpen: true,
-        isSent: false,
-        resolve: (value) => (end(), resolve(value)),
-        reject: (error) => (end(), reject(error)),
-      };
-      const wait = (/** @type {number} */ delay) => {
-        const next = () => (delay > LONGEST_TIMER ? wait(delay - LONGEST_TIMER) : request.reject(late(request)));
-        timer = setTimeout(next, Math.min(delay, LONGEST_TIMER));
-      };
-      wait(timeout / 1000);
-      this.#open.add(request);
-      try {
-        begin(request);
-      } catch (error) {
-        request.reject(error);
-      }
+      const id = ++this.#lastId;
+      submit(id, Number(timeout));
+      this.#open.set(id, { resolve, reject, details });
+      this.#schedule();
     });
   }
 
-  /** Refuses all requests, now and later. @param {unknown} [cause] */
+  /** @param {number} id @param {unknown} value */
+  resolve(id, value) {
+    this.#take(id)?.resolve(value);
+  }
+
+  /** @param {number} id @param {Code} code @param {string} message */
+  reject(id, code, message) {
+    // `close` follows, and knows the cause.
+    if (code === "closed") return;
+    const request = this.#take(id);
+    const { timeouts = [], late = message } = request?.details ?? {};
+    request?.reject(timeouts.includes(code) ? new QuorateError("timeout", late) : new QuorateError(code, message));
+  }
+
+  /** Tells each request what `apply` returned or threw. @param {Float64Array} ids @param {Uint8Array} replies */
+  answer(ids, replies) {
+    /** @type {import("./machine.js").Answer[]} */
+    const answers = JSON.parse(text(replies));
+    ids.forEach((id, at) => {
+      const { value, error, executed } = answers[at] ?? {};
+      if (error === undefined) this.resolve(id, value);
+      else if (!executed) this.reject(id, "command-refused", error);
+      else this.reject(id, "bad-result", `the command was executed, but its result is not a JSON value: ${error}`);
+    });
+  }
+
+  /** Answers confirmed reads from the current state. @param {Float64Array} ids */
+  read(ids) {
+    for (const id of ids) {
+      const request = this.#take(id);
+      try {
+        request?.resolve(/** @type {Required<Details>} */ (request.details).view());
+      } catch (error) {
+        request?.reject(error);
+      }
+    }
+  }
+
+  /** Rejects all requests, now and later. @param {unknown} [cause] */
   close(cause) {
     const message = "the node is closed; a command in flight may have been executed, or may be executed later";
     this.#closed ??= new QuorateError("closed", message, undefined, undefined, { cause });
-    for (const request of this.#open) request.reject(this.#closed);
+    for (const request of this.#open.values()) request.reject(this.#closed);
+    this.#open.clear();
+  }
+
+  /** @param {number} id */
+  #take(id) {
+    const request = this.#open.get(id);
+    this.#open.delete(id);
+    return request;
   }
 }

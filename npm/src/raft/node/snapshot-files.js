@@ -1,39 +1,58 @@
 // Reads and writes snapshot files piece by piece. A file holds a SHA-256 hash, and then the bytes that it covers.
 
 import { createHash } from "node:crypto";
-import { open, readdir, rm } from "node:fs/promises";
-import { join } from "node:path";
+import { open, rm } from "node:fs/promises";
 
 import { QuorateError } from "../../error.js";
-import { REPLACE } from "./roster.js";
+import { Host } from "../../quorate_host.js";
+import { REPLACE } from "./storage.js";
 
 const PREFIX = "snapshot-";
 const HASH_BYTES = 32;
 const READ_BYTES = 1 << 20;
 
 export class SnapshotFiles {
-  #directory;
+  #storage;
+  #lastIncoming = 0;
 
-  /** @param {import("../../disk/directory.js").Directory} directory */
-  constructor(directory) {
-    this.#directory = directory;
+  /** @param {import("./storage.js").Storage} storage */
+  constructor(storage) {
+    this.#storage = storage;
   }
 
   /**
-   * Stores a snapshot durably. If `pieces` throws, no file remains.
+   * Writes a file without syncing it, and resolves with its size without the hash. If `pieces` throws, no file remains.
    *
-   * @param {number} index @param {AsyncIterable<Uint8Array>} pieces
+   * @param {string} name @param {AsyncIterable<Uint8Array>} pieces
    */
-  write(index, pieces) {
-    return this.#directory.replace(PREFIX + index, async (file) => {
-      const hash = createHash("sha256");
+  async write(name, pieces) {
+    const [path, hash] = [this.#storage.path(name), createHash("sha256")];
+    const file = await open(path, "wx");
+    let size = 0;
+    try {
       await file.writeFile(Buffer.alloc(HASH_BYTES));
       for await (const piece of pieces) {
         hash.update(piece);
+        size += piece.length;
         await file.writeFile(piece);
       }
       await file.write(hash.digest(), 0, HASH_BYTES, 0);
-    });
+      return size;
+    } catch (error) {
+      await rm(path, { force: true }).catch(() => {});
+      throw error;
+    } finally {
+      await file.close();
+    }
+  }
+
+  /** Writes a peer's snapshot, and resolves with the number of its file. @param {AsyncIterable<Uint8Array>} pieces */
+  async receive(pieces) {
+    const number = ++this.#lastIncoming;
+    const written = this.write(Host.incomingFile(number), pieces);
+    this.#storage.keepOpenFor(written);
+    await written;
+    return number;
   }
 
   /**
@@ -42,20 +61,13 @@ export class SnapshotFiles {
    * @param {number} index @param {(snapshot: SnapshotReader) => Promise<void>} use
    */
   async read(index, use) {
-    const path = join(this.#directory.path, PREFIX + index);
+    const path = this.#storage.path(PREFIX + index);
     const file = await open(path);
     try {
       await use(new SnapshotReader(path, file, (await file.stat()).size - HASH_BYTES));
     } finally {
       await file.close();
     }
-  }
-
-  /** @param {number} index */
-  async removeBefore(index) {
-    const { path } = this.#directory;
-    const isOld = (/** @type {string} */ name) => name.startsWith(PREFIX) && Number(name.slice(PREFIX.length)) < index;
-    await Promise.all((await readdir(path)).filter(isOld).map((name) => rm(join(path, name), { force: true })));
   }
 }
 

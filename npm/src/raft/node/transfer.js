@@ -2,12 +2,16 @@
 
 import { Readable } from "node:stream";
 
-import { PIECE, SNAPSHOT } from "./frames.js";
+/** The types of the frames of a transfer. The host handles all other types. */
+export const SNAPSHOT = 1;
+export const PIECE = 2;
 
 const HEADER_BYTES = 16;
 const PIECE_BYTES = 32 << 10;
 /** The most bytes that are unacknowledged, and the most that wait for the receiver's disk. */
 const WINDOW_BYTES = 4 << 20;
+
+/** @typedef {{ message: Buffer, file?: number }} Received A Raft message, and the number of its incoming file. */
 
 export class Transfer {
   #link;
@@ -72,19 +76,19 @@ export class Transfer {
   }
 
   /**
-   * Starts to receive a snapshot. Resolves with its Raft message once it is durable, or with nothing if it is
-   * cancelled. Rejects if the disk fails.
+   * Starts to receive a snapshot. Resolves once it is written, or with nothing if it is cancelled. Rejects if the disk
+   * fails.
    *
-   * @param {Buffer} frame @returns {Promise<Buffer | undefined>}
+   * @param {Buffer} frame @returns {Promise<Received | undefined>}
    */
   receive(frame) {
     this.cancel();
     const [index, size, message] = [frame.readDoubleBE(0), frame.readDoubleBE(8), frame.subarray(HEADER_BYTES)];
-    if (index === 0) return Promise.resolve(message);
+    if (index === 0) return Promise.resolve({ message });
     const stream = new Readable({ highWaterMark: WINDOW_BYTES, read: () => this.#link.resume() });
     this.#incoming = { stream, missing: size };
-    return this.#files.write(index, stream).then(
-      () => message,
+    return this.#files.receive(stream).then(
+      (file) => ({ message, file }),
       (error) => (error.code === "ERR_STREAM_PREMATURE_CLOSE" ? undefined : Promise.reject(error)),
     );
   }

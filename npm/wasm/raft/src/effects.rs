@@ -23,7 +23,7 @@ pub(super) struct Effects {
 
 /// A message, and the snapshot whose state goes with it.
 #[derive(Serialize)]
-pub(super) struct Outgoing {
+struct Outgoing {
     to: u64,
     #[serde(serialize_with = "as_bytes")]
     bytes: Vec<u8>,
@@ -78,7 +78,7 @@ pub(super) fn take(raft: &mut Raft, founding: &mut Option<Snapshot>) -> Effects 
 }
 
 impl Outgoing {
-    pub(super) fn of(message: &Message) -> Self {
+    fn of(message: &Message) -> Self {
         let snapshot = match &message.body {
             Body::Snapshot {
                 snapshot,

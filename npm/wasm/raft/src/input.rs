@@ -7,9 +7,9 @@ use std::sync::Arc;
 use wasm_bindgen::{JsCast, JsValue};
 
 use super::config::nodes;
-use super::exact;
 use quorate_wasm::argument::{self, Fields, property, shown};
 use quorate_wasm::error::{Code, QuorateError};
+use quorate_wasm::raft::exact;
 
 const KINDS: &str = "tick, receive, propose, propose_batch, change_members, read, transfer, campaign, \
                      forget_leader, quiesce, persisted, applied, snapshot_taken, compact, snapshot_sent, \

@@ -4,31 +4,25 @@
 //! Messages and records are the kernel's own formats, so a host only moves bytes.
 //!
 //! - `config`: which member it is; `input`: what happens to it; `effects`: what its host has to do.
-//! - `status`: what it is at the moment; `kernel`: the variant that `RaftNode` uses.
 //! - `sessions`: commands that are executed once.
-//! - `exact`: numbers that JavaScript has no exact form for; `refusal`: errors with their codes.
 
 mod config;
 mod effects;
-mod exact;
 mod input;
-mod kernel;
-mod refusal;
 mod sessions;
-mod status;
 
 use quorate_base::Micros;
 use quorate_raft as raft;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
 
-pub use kernel::NodeKernel;
 pub use sessions::Sessions;
 
 use config::Founding;
 use quorate_wasm::argument;
 use quorate_wasm::error::QuorateError;
 use quorate_wasm::plain::plain;
+use quorate_wasm::raft::{damaged_journal, exact, status};
 
 /// The types of the data are written by hand and travel with the package.
 #[wasm_bindgen(typescript_custom_section)]
@@ -78,7 +72,7 @@ impl Raft {
             argument::bytes(disk, "disk")?
         };
         let (mut restored, journal_bytes) =
-            raft::Restored::replay(&disk).map_err(refusal::of_journal)?;
+            raft::Restored::replay(&disk).map_err(damaged_journal)?;
         exact::check_restored(&restored)?;
         let founding = (journal_bytes == 0).then(|| raft::Snapshot {
             membership: group,

@@ -11,6 +11,8 @@ pub mod json;
 pub mod plain;
 #[cfg(feature = "policies")]
 pub mod policy;
+#[cfg(feature = "raft")]
+pub mod raft;
 #[cfg(feature = "traces")]
 pub mod trace;
 #[cfg(feature = "policies")]

@@ -1,18 +1,8 @@
 //! Refusals of the kernel, with their codes.
 
-use quorate_raft::roster::ReceiveError;
 use quorate_raft::{ConfigError, StepError};
 
 use crate::error::{Code, QuorateError};
-
-impl From<ReceiveError> for QuorateError {
-    fn from(error: ReceiveError) -> Self {
-        match error {
-            ReceiveError::Step(error) => error.into(),
-            error => Self::new(Code::ActionRefused, error.to_string()),
-        }
-    }
-}
 
 impl From<ConfigError> for QuorateError {
     fn from(error: ConfigError) -> Self {

@@ -2,11 +2,12 @@
 
 use js_sys::Reflect;
 use quorate_raft::JournalError;
-use quorate_wasm::error::{Code, QuorateError};
 use wasm_bindgen::JsValue;
 
-/// A journal that is refused. The error has the byte, as only this module needs it.
-pub(super) fn of_journal(error: JournalError) -> JsValue {
+use crate::error::{Code, QuorateError};
+
+/// Returns a `bad-bytes` error with the offset of the damage in its property `byte`.
+pub fn damaged_journal(error: JournalError) -> JsValue {
     let refused = JsValue::from(QuorateError::new(Code::BadBytes, error.to_string()));
     let is_set = Reflect::set(&refused, &"byte".into(), &JsValue::from(error.byte));
     debug_assert!(is_set.is_ok(), "an error is an object");

@@ -4,9 +4,10 @@ use quorate_base::NodeId;
 use quorate_raft::{Membership, Raft, Role, Standing};
 use serde::Serialize;
 
-#[derive(Serialize)]
+/// The type `RaftStatus` of the package.
+#[derive(Debug, Serialize)]
 #[serde(rename_all = "camelCase")]
-pub(super) struct Status<'a> {
+pub struct Status<'a> {
     id: NodeId,
     role: Role,
     standing: Standing,
@@ -24,7 +25,7 @@ pub(super) struct Status<'a> {
     progress: Vec<Peer>,
 }
 
-#[derive(Serialize)]
+#[derive(Debug, Serialize)]
 struct Group<'a> {
     voters: &'a [NodeId],
     outgoing: &'a [NodeId],
@@ -32,7 +33,7 @@ struct Group<'a> {
     learners: &'a [NodeId],
 }
 
-#[derive(Serialize)]
+#[derive(Debug, Serialize)]
 #[serde(rename_all = "camelCase")]
 struct Peer {
     node: NodeId,
@@ -40,7 +41,8 @@ struct Peer {
     active: bool,
 }
 
-pub(super) fn of(raft: &Raft) -> Status<'_> {
+/// Returns the status of a member.
+pub fn of(raft: &Raft) -> Status<'_> {
     let membership = raft.membership();
     let peers = membership.members().into_iter();
     let progress = peers.filter(|node| *node != raft.id()).filter_map(|node| {
@@ -63,6 +65,18 @@ pub(super) fn of(raft: &Raft) -> Status<'_> {
         quiesced: raft.is_quiesced(),
         progress: progress.collect(),
         membership: Group::of(membership),
+    }
+}
+
+impl Status<'_> {
+    /// Adds what only the host knows: how far its state machine is, and to which peers it has a link.
+    #[must_use]
+    pub fn with_host(mut self, applied_index: u64, connected: &[NodeId]) -> Self {
+        self.applied_index = applied_index;
+        for peer in &mut self.progress {
+            peer.active &= connected.contains(&peer.node);
+        }
+        self
     }
 }
 

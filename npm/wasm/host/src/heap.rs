@@ -4,7 +4,7 @@
 //! starts a major garbage collection. With a growing log, that took a third of a node's CPU time.
 
 /// If the memory has grown since the last call, grows it further. Untouched pages are not resident.
-pub(super) fn reserve() {
+pub(crate) fn reserve() {
     #[cfg(target_arch = "wasm32")]
     {
         use std::arch::wasm32::memory_size;

@@ -6,11 +6,11 @@
 use quorate_base::NodeId;
 use quorate_raft::{Body, EntryKind, Membership, MembershipChange, Message, Restored, Snapshot};
 
-use quorate_wasm::argument::MAX_SAFE_INTEGER;
-use quorate_wasm::error::{Code, QuorateError};
+use crate::argument::MAX_SAFE_INTEGER;
+use crate::error::{Code, QuorateError};
 
 /// Refuses a message that would bring a number in.
-pub(super) fn check_message(message: &Message) -> Result<(), QuorateError> {
+pub fn check_message(message: &Message) -> Result<(), QuorateError> {
     check([message.from.0, message.term])?;
     match &message.body {
         Body::Snapshot { snapshot, .. } => check_snapshot(snapshot),
@@ -23,7 +23,7 @@ pub(super) fn check_message(message: &Message) -> Result<(), QuorateError> {
 }
 
 /// Refuses a disk that has such a number.
-pub(super) fn check_restored(restored: &Restored) -> Result<(), QuorateError> {
+pub fn check_restored(restored: &Restored) -> Result<(), QuorateError> {
     let hard_state = restored.hard_state;
     let vote = hard_state.vote.map_or(0, |vote| vote.0);
     check([hard_state.term, vote, restored.boundary.index])?;
@@ -71,7 +71,7 @@ mod tests {
     use quorate_raft::{Boundary, EntryKind, Membership, Snapshot, SnapshotContent};
 
     use super::check_message;
-    use quorate_wasm::argument::MAX_SAFE_INTEGER;
+    use crate::argument::MAX_SAFE_INTEGER;
 
     fn is_exact(from: u64, term: u64, body: Body) -> bool {
         let (from, to) = (NodeId(from), NodeId(1));

@@ -1,0 +1,42 @@
+// Reports the differences that the host finds between state machines.
+
+import { QuorateError } from "../../error.js";
+import { REPLACE } from "./storage.js";
+
+/**
+ * A difference between the state machines of this node and a peer.
+ *
+ * @typedef {object} Divergence
+ * @property {"result" | "snapshot"} kind Whether the results of `apply` or the bytes of a snapshot differ.
+ * @property {number} index The log index.
+ * @property {number} peer The ID of the peer.
+ * @property {boolean} outvoted Whether a majority of the voters agrees with the peer.
+ */
+
+const ADVICE = {
+  result: "check that `apply` is deterministic, and that all nodes run the same code",
+  snapshot: "check that `apply` is deterministic, and that equal states serialize to equal bytes",
+};
+
+export class Divergences {
+  #options;
+  #fail;
+  /** @type {Divergence[]} */
+  found = [];
+
+  /** @param {import("./options.js").Options} options @param {(error: unknown) => void} fail Stops the node. */
+  constructor(options, fail) {
+    this.#options = options;
+    this.#fail = fail;
+  }
+
+  /** @param {Divergence} found */
+  report(found) {
+    const [{ id, divergence, warn }, { kind, index, peer, outvoted }] = [this.#options, found];
+    this.found.push(found);
+    const others = outvoted ? "the majority" : `node ${peer}`;
+    const what = `node ${id} has diverged from ${others}: the ${kind} at index ${index} differs; ${ADVICE[kind]}`;
+    if (outvoted && divergence === "stop") this.#fail(new QuorateError("diverged", `${what}; then ${REPLACE}`));
+    else warn(what);
+  }
+}

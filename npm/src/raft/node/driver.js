@@ -1,0 +1,186 @@
+// Drives the host, which makes all decisions of a node. Its source is the Rust crate `quorate-host`.
+//
+// Events go to the host as they occur. Once per turn of the event loop, its outputs go to the parts that carry them
+// out: `Storage`, `Peers`, `Machine` and `Requests`.
+
+import { randomBytes } from "node:crypto";
+
+import { QuorateError } from "../../error.js";
+import { Host } from "../../quorate_host.js";
+import { Divergences } from "./divergences.js";
+import { Machine } from "./machine.js";
+import { Peers } from "./peers.js";
+import { Requests } from "./requests.js";
+import { SnapshotFiles } from "./snapshot-files.js";
+import { Storage } from "./storage.js";
+import { Transport } from "./transport.js";
+
+/** Node fires a longer timer at once. In milliseconds. */
+const LONGEST_TIMER = 2 ** 31 - 1;
+
+/** @typedef {import("./options.js").Options} Options */
+
+export class Driver {
+  #storage;
+  #peers;
+  #transport;
+  #outputs;
+  #isScheduled = false;
+  /** @type {NodeJS.Timeout | undefined} */
+  #timer;
+  /** When the timer fires, in microseconds. */
+  #dueAt = Infinity;
+  #stopping = new AbortController();
+  #ready = deferred();
+  #stopped = deferred();
+
+  /** Starts a node from its directory. @param {Options} options */
+  static async open(options) {
+    const storage = await Storage.open(options.dir);
+    let driver;
+    try {
+      const host = new Host(settings(options), await storage.read());
+      const torn = host.tornBytes;
+      if (torn > 0) options.warn(`discarded ${torn} bytes in ${options.dir}: a crash interrupted the last write`);
+      driver = new Driver(options, storage, host);
+      driver.#turn();
+      await Promise.race([driver.#ready.promise, driver.#stopped.promise]);
+      await driver.#transport.open();
+      // This turn applies the entries that were committed before the restart.
+      driver.#takeOutputs();
+      return driver;
+    } catch (error) {
+      await (driver ? driver.stop() : storage.close());
+      throw error;
+    }
+  }
+
+  /** @param {Options} options @param {Storage} storage @param {Host} host */
+  constructor(options, storage, host) {
+    const { signal } = this.#stopping;
+    const schedule = () => this.#schedule();
+    const fail = (/** @type {unknown} */ error) => void this.stop(error);
+    const files = new SnapshotFiles(storage);
+    this.host = host;
+    this.requests = new Requests(schedule);
+    this.divergences = new Divergences(options, fail);
+    this.#storage = storage;
+    this.#peers = new Peers(options, { host, files, signal, schedule, fail });
+    const disk = host.disk.toString(16).padStart(16, "0");
+    this.#transport = new Transport({ id: options.id, disk }, options, this.#peers);
+    this.#outputs = this.#routeOutputs(options, new Machine(options.machine, { host, files, signal }));
+  }
+
+  /** @param {Options} options @param {Machine} machine @returns {import("../../quorate_host.js").Driver} */
+  #routeOutputs(options, machine) {
+    const [{ host, requests, divergences }, storage, peers] = [this, this.#storage, this.#peers];
+    return {
+      ready: () => this.#ready.resolve(),
+      store: (job, operations) => this.#start(storage.run(operations).then(() => host.stored(job))),
+      send: (link, type, contents) => peers.send(link, type, contents),
+      sendSnapshot: (link, index, message) => void peers.sendSnapshot(link, index, message),
+      disconnect: (link) => peers.disconnect(link),
+      execute: (commands) => machine.execute(commands),
+      writeSnapshot: (file, sessions) => this.#start(machine.writeSnapshot(file, sessions)),
+      restore: (index) => this.#start(machine.restore(index)),
+      read: (ids) => requests.read(ids),
+      answer: (ids, replies) => requests.answer(ids, replies),
+      resolve: (id, value) => requests.resolve(id, value),
+      reject: (id, code, message) => requests.reject(id, code, message),
+      diverged: (kind, index, peer, outvoted) => divergences.report({ kind, index, peer, outvoted }),
+      warn: (message) => options.warn(message),
+      excluded: (message) => void this.stop(new QuorateError("excluded", message)),
+    };
+  }
+
+  /** Returns a new promise for the end of the node, whose rejection is unhandled until the caller handles it. */
+  async stopped() {
+    await this.#stopped.promise;
+  }
+
+  get port() {
+    return this.#transport.port;
+  }
+
+  /** Requests a turn after some work, or stops the node if the work fails. @param {Promise<unknown>} work */
+  #start(work) {
+    const done = work.then(
+      () => this.#schedule(),
+      (error) => void this.stop(error),
+    );
+    this.#storage.keepOpenFor(done);
+  }
+
+  #schedule() {
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
+    setImmediate(() => {
+      // Waiting messages come before an overdue timer: a busy process must not take its delay for others' silence.
+      if (performance.now() * 1000 >= this.#dueAt) setImmediate(() => this.#turn());
+      else this.#turn();
+    });
+  }
+
+  #turn() {
+    this.#isScheduled = false;
+    if (this.#stopping.signal.aborted) return;
+    try {
+      this.#takeOutputs();
+    } catch (error) {
+      // The outputs that were skipped cannot be recovered.
+      void this.stop(error);
+    }
+  }
+
+  #takeOutputs() {
+    this.#peers.checkQueues();
+    const deadline = this.host.turn(this.#outputs);
+    if (deadline >= this.#dueAt || this.#stopping.signal.aborted) return;
+    clearTimeout(this.#timer);
+    this.#dueAt = deadline;
+    const wake = () => {
+      this.#dueAt = Infinity;
+      this.#schedule();
+    };
+    this.#timer = setTimeout(wake, Math.min(Math.max(deadline / 1000 - performance.now(), 0) + 1, LONGEST_TIMER));
+  }
+
+  /** Ends the node. Everything that it has acknowledged is durable. @param {unknown} [error] Why it has failed. */
+  async stop(error) {
+    if (this.#stopping.signal.aborted) return;
+    this.#stopping.abort();
+    clearTimeout(this.#timer);
+    this.requests.close(error);
+    this.host.haltMachine();
+    // This may have been called during a turn, which must end first.
+    await undefined;
+    try {
+      // A clean stop completes the journal, so that the next start finds the latest snapshot and commit index.
+      if (!error) await this.#storage.drain(() => this.#takeOutputs());
+      this.host.stop();
+      this.#takeOutputs();
+    } catch (failure) {
+      error ??= failure;
+    }
+    await this.#transport.close();
+    await this.#storage.close();
+    if (error) this.#stopped.reject(error);
+    else this.#stopped.resolve();
+  }
+}
+
+/** @param {Options} options @returns {import("../../quorate_host.js").Settings} */
+function settings({ id, peers, join, electionTimeout, snapshotBytes, divergence }) {
+  const voters = join ? [] : [id, ...Object.keys(peers).map(Number)];
+  const seed = randomBytes(8).readBigUInt64BE();
+  return { id, voters, seed, electionTimeout, snapshotBytes, audits: divergence !== "ignore" };
+}
+
+/** Like `Promise.withResolvers`, which Node 20 lacks. */
+function deferred() {
+  /** @type {{ resolve(): void, reject(error: unknown): void }} */
+  let settle = { resolve() {}, reject() {} };
+  /** @type {Promise<void>} */
+  const promise = new Promise((resolve, reject) => (settle = { resolve, reject }));
+  return { promise, ...settle };
+}

@@ -1,0 +1,124 @@
+// Performs the host's file operations in the locked directory of a node.
+//
+// Operations on the page cache block, which is cheaper than a trip through the thread pool. That also keeps a save of
+// the roster short, during which the node is silent. Syncs do not block, and neither does freeing the space of a file.
+
+import { close, closeSync, constants, fdatasync, fsync, openSync, renameSync, writeFileSync, writeSync } from "node:fs";
+import { readdir, rm } from "node:fs/promises";
+import { join } from "node:path";
+import { promisify } from "node:util";
+
+import { Directory } from "../../disk/directory.js";
+
+/** What the operator does about a node that cannot run again. */
+export const REPLACE = "remove this node from its group, and add one with a new ID";
+
+const closeDescriptor = promisify(close);
+const syncData = promisify(fdatasync);
+const syncAll = promisify(fsync);
+
+/** @typedef {import("../../quorate_host.js").Operation} Operation */
+
+export class Storage {
+  #directory;
+  /** The descriptors of the files that are appended to, by name. @type {Map<string, number>} */
+  #appending = new Map();
+  /** @type {Set<Promise<void>>} */
+  #work = new Set();
+
+  /** @param {Directory} directory */
+  constructor(directory) {
+    this.#directory = directory;
+  }
+
+  /** @param {string} path */
+  static async open(path) {
+    return new Storage(await Directory.open(path));
+  }
+
+  /** @param {string} file */
+  path(file) {
+    return join(this.#directory.path, file);
+  }
+
+  /** @returns {Promise<import("../../quorate_host.js").Contents>} */
+  async read() {
+    const directory = this.#directory;
+    const [journal, roster] = [await directory.readJournal(), await directory.read("node.json")];
+    return { names: await readdir(directory.path), journal, roster };
+  }
+
+  /** Performs operations in order, and stops at the first failure. @param {Operation[]} operations */
+  async run(operations) {
+    for (const operation of operations) {
+      const pending = this.#perform(operation);
+      if (pending) await pending;
+    }
+  }
+
+  /** @param {Operation} operation @returns {Promise<void> | void} */
+  #perform(operation) {
+    switch (operation.do) {
+      case "append":
+        return this.#append(operation.file, operation.bytes);
+      case "sync":
+        return this.#sync(operation.file);
+      case "write":
+        return writeFileSync(this.path(operation.file), operation.bytes);
+      case "rename":
+        return this.#rename(operation.file, operation.to);
+      case "remove":
+        return rm(this.path(operation.file), { force: true });
+      case "syncDirectory":
+        return sync(this.#directory.path, "r");
+    }
+  }
+
+  /** @param {string} file @param {Uint8Array} bytes */
+  #append(file, bytes) {
+    const descriptor = this.#appending.get(file) ?? openSync(this.path(file), constants.O_WRONLY | constants.O_APPEND);
+    this.#appending.set(file, descriptor);
+    for (let at = 0; at < bytes.length; ) at += writeSync(descriptor, bytes, at);
+  }
+
+  /** @param {string} file */
+  #sync(file) {
+    const descriptor = this.#appending.get(file);
+    return descriptor === undefined ? sync(this.path(file), "r+") : syncData(descriptor);
+  }
+
+  /** @param {string} from @param {string} to */
+  async #rename(from, to) {
+    renameSync(this.path(from), this.path(to));
+    const replaced = this.#appending.get(to);
+    this.#appending.delete(to);
+    if (replaced !== undefined) await closeDescriptor(replaced);
+  }
+
+  /** Keeps the directory locked until some work has ended. @param {Promise<unknown>} work */
+  keepOpenFor(work) {
+    const forget = () => void this.#work.delete(ended);
+    const ended = work.then(forget, forget);
+    this.#work.add(ended);
+  }
+
+  /** Waits until no work is in flight. @param {() => void} [proceed] May start more work. */
+  async drain(proceed) {
+    for (proceed?.(); this.#work.size > 0; proceed?.()) await Promise.all(this.#work);
+  }
+
+  /** Waits for the work in flight, and releases the directory. */
+  async close() {
+    await this.drain();
+    // On a full disk, an unfinished file holds the space that the next start needs.
+    const descriptors = [...this.#appending.values()].map((descriptor) => closeDescriptor(descriptor));
+    await Promise.allSettled([...descriptors, this.#directory.removeUnfinished()]);
+    await this.#directory.close();
+  }
+}
+
+/** Syncs a file or a directory. @param {string} path @param {string} flags */
+function sync(path, flags) {
+  const descriptor = openSync(path, flags);
+  return syncAll(descriptor).finally(() => closeSync(descriptor));
+}

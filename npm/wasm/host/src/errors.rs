@@ -1,0 +1,55 @@
+//! The error codes of the package for the errors of a node.
+
+use quorate_host::{OpenError, Refusal, RequestError, Uncertainty};
+use quorate_raft::sessions::SessionError;
+use quorate_wasm::error::{Code, QuorateError};
+use quorate_wasm::raft::damaged_journal;
+use wasm_bindgen::JsValue;
+
+#[expect(clippy::needless_pass_by_value, reason = "it is passed to `map_err`")]
+pub(crate) fn bad_bytes(error: impl ToString) -> QuorateError {
+    QuorateError::new(Code::BadBytes, error.to_string())
+}
+
+pub(crate) fn of_open(error: OpenError) -> JsValue {
+    match error {
+        OpenError::Journal(error) => return damaged_journal(error),
+        OpenError::Config(error) => error.into(),
+        OpenError::OtherNode { .. } => QuorateError::bad_argument(format!("options.dir: {error}")),
+        OpenError::Membership(_) => QuorateError::bad_argument(format!("options.peers: {error}")),
+        _ => bad_bytes(error),
+    }
+    .into()
+}
+
+/// Returns the code and the message for a failed request.
+pub(crate) fn of_request(error: &RequestError) -> (&'static str, String) {
+    let code = match error {
+        RequestError::Refused(refusal) => match refusal {
+            Refusal::NoLeader => "no-leader",
+            Refusal::NotLeader(_) => "not-leader",
+            Refusal::TimedOut { .. } | Refusal::QueueFull => "busy",
+            Refusal::Stopped => "closed",
+            Refusal::UnsafeChange { .. } => "unsafe-change",
+            Refusal::Invalid(error) => QuorateError::from(error.clone()).code().as_str(),
+            _ => "bad-argument",
+        },
+        RequestError::Unknown(uncertainty) => match uncertainty {
+            Uncertainty::TimedOut { leader } => {
+                let leader = leader.map_or("unknown".into(), |leader| leader.0.to_string());
+                return ("timeout", format!("{TIMED_OUT}; the leader is {leader}"));
+            }
+            Uncertainty::LeaderChanged { leader: None } => "no-leader",
+            Uncertainty::LeaderChanged { leader: Some(id) } => {
+                return ("not-leader", format!("{error}, which is node {}", id.0));
+            }
+            Uncertainty::Stopped => "closed",
+            Uncertainty::Session(SessionError::Expired { .. }) => "session-expired",
+            _ => "bad-argument",
+        },
+    };
+    (code, error.to_string())
+}
+
+const TIMED_OUT: &str =
+    "the request timed out: the command may have been executed, or may be executed later";

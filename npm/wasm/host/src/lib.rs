@@ -1,0 +1,96 @@
+//! The host of `RaftNode`: [`quorate_host::Node`] with its values converted for JavaScript. It is internal to the
+//! package, and trusts its caller.
+//!
+//! Each input is a method of [`Host`]. [`Host::turn`] passes the outputs to the methods of a JavaScript driver. The
+//! driver runs the user's code, which may call the host again, so the node is never borrowed during such a call.
+//!
+//! - `open`, `requests` and `links`: the inputs.
+//! - `driver`: the outputs; `tasks`: the work of the state machine.
+//! - `errors`: error codes; `numbers`: IDs and times; `heap`: growth of the memory.
+
+mod driver;
+mod errors;
+mod heap;
+mod links;
+mod numbers;
+mod open;
+mod requests;
+mod tasks;
+
+use std::cell::RefCell;
+
+use quorate_base::Micros;
+use quorate_host::{Input, JobId, Node, Output, Stop};
+use quorate_wasm::error::QuorateError;
+use quorate_wasm::plain::plain;
+use quorate_wasm::raft::status;
+use wasm_bindgen::JsValue;
+use wasm_bindgen::prelude::wasm_bindgen;
+
+use driver::Driver;
+use numbers::{now, number, whole};
+use tasks::Tasks;
+
+#[wasm_bindgen(typescript_custom_section)]
+const IMPORTED_TYPES: &str = r#"import type { RaftStatus } from "./raft/types.js";"#;
+
+/// A node with its session table. Times are microseconds on the clock of `performance.now()`.
+#[wasm_bindgen]
+#[derive(Debug)]
+pub struct Host {
+    node: RefCell<Node>,
+    tasks: Tasks,
+    /// The buffer in which frames are encoded.
+    frame: RefCell<Vec<u8>>,
+    torn_bytes: usize,
+}
+
+#[wasm_bindgen]
+impl Host {
+    /// Passes all outputs to the driver, and returns when the next turn is due. After `driver.ready`, it returns at
+    /// once, so that the driver can listen before the node acts.
+    pub fn turn(&self, driver: &Driver) -> Result<f64, JsValue> {
+        heap::reserve();
+        // Time stands still during a turn, or a slow `apply` would look like the silence of the peers.
+        let now = now();
+        loop {
+            let output = self.node.borrow_mut().poll(now);
+            match output {
+                Some(ready @ Output::Ready) => {
+                    return self.perform(driver, ready).map(|()| f64::INFINITY);
+                }
+                Some(output) => self.perform(driver, output)?,
+                None if self.run_task(driver, now)? => {}
+                None => break,
+            }
+        }
+        Ok(match self.node.borrow().deadline() {
+            Micros::MAX => f64::INFINITY,
+            Micros(deadline) => number(deadline),
+        })
+    }
+
+    /// Reports that all operations of a job have succeeded.
+    pub fn stored(&self, job: f64) {
+        self.handle(Input::Stored(JobId(whole(job))));
+    }
+
+    /// Stops the node. One more turn sends its last frames.
+    pub fn stop(&self) {
+        self.handle(Input::Stop(Stop::Closed));
+    }
+
+    /// Returns the node's role, term, log indices and membership.
+    #[wasm_bindgen(unchecked_return_type = "RaftStatus")]
+    pub fn status(&self) -> Result<JsValue, QuorateError> {
+        let node = self.node.borrow();
+        let own = node.status();
+        plain(&status::of(node.raft()).with_host(own.applied_index, &own.connected))
+    }
+}
+
+impl Host {
+    fn handle(&self, input: Input) {
+        self.node.borrow_mut().handle(now(), input);
+    }
+}

@@ -1,0 +1,106 @@
+//! Starts a node from the contents of its directory.
+
+use std::cell::RefCell;
+
+use quorate_base::{Micros, NodeId};
+use quorate_host::{File, Framing, Node, Options, Stored};
+use quorate_wasm::raft::exact;
+use wasm_bindgen::JsValue;
+use wasm_bindgen::prelude::wasm_bindgen;
+
+use crate::numbers::{now, whole};
+use crate::tasks::Tasks;
+use crate::{Host, errors};
+
+#[wasm_bindgen(typescript_custom_section)]
+const TYPES: &str = r"
+export interface Settings {
+  id: number;
+  /** The founders of the group, or none for a node that joins. A used directory overrides them. */
+  voters: number[];
+  seed: bigint;
+  electionTimeout: number;
+  snapshotBytes: number;
+  audits: boolean;
+}
+export interface Contents {
+  names: string[];
+  journal?: Uint8Array;
+  roster?: Uint8Array;
+}
+";
+
+#[wasm_bindgen]
+extern "C" {
+    #[wasm_bindgen(typescript_type = "Settings")]
+    pub type Settings;
+    #[wasm_bindgen(method, getter)]
+    fn id(this: &Settings) -> f64;
+    #[wasm_bindgen(method, getter)]
+    fn voters(this: &Settings) -> Vec<f64>;
+    #[wasm_bindgen(method, getter)]
+    fn seed(this: &Settings) -> u64;
+    #[wasm_bindgen(method, getter, js_name = electionTimeout)]
+    fn election_timeout(this: &Settings) -> f64;
+    #[wasm_bindgen(method, getter, js_name = snapshotBytes)]
+    fn snapshot_bytes(this: &Settings) -> f64;
+    #[wasm_bindgen(method, getter)]
+    fn audits(this: &Settings) -> bool;
+
+    #[wasm_bindgen(typescript_type = "Contents")]
+    pub type Contents;
+    #[wasm_bindgen(method, getter)]
+    fn names(this: &Contents) -> Vec<String>;
+    #[wasm_bindgen(method, getter)]
+    fn journal(this: &Contents) -> Option<Vec<u8>>;
+    #[wasm_bindgen(method, getter)]
+    fn roster(this: &Contents) -> Option<Vec<u8>>;
+}
+
+#[wasm_bindgen]
+impl Host {
+    /// Creates a node in an unused directory, and otherwise restarts the one that the directory holds.
+    #[wasm_bindgen(constructor)]
+    pub fn new(settings: &Settings, contents: &Contents) -> Result<Host, JsValue> {
+        let (options, stored) = (options(settings), read(contents)?);
+        let torn_bytes = stored.torn_bytes();
+        let node = if stored.is_unused() {
+            let voters = settings.voters().into_iter().map(whole).map(NodeId);
+            Node::create(options, stored, &voters.collect::<Vec<_>>(), now())
+        } else {
+            Node::open(options, stored, now())
+        };
+        Ok(Self {
+            node: RefCell::new(node.map_err(errors::of_open)?),
+            tasks: Tasks::default(),
+            frame: RefCell::default(),
+            torn_bytes,
+        })
+    }
+
+    /// The size of a last write that a crash interrupted.
+    #[wasm_bindgen(getter, js_name = tornBytes)]
+    pub fn torn_bytes(&self) -> usize {
+        self.torn_bytes
+    }
+}
+
+fn options(settings: &Settings) -> Options {
+    let mut options = Options::new(NodeId(whole(settings.id())), settings.seed())
+        .with_election_timeout(Micros(whole(settings.election_timeout())));
+    options.framing = Framing::Json;
+    options.snapshot_bytes = whole(settings.snapshot_bytes());
+    options.audits = settings.audits();
+    // `RaftNode` queues any number of requests, and only their timeouts end them.
+    (options.max_requests, options.max_queued_bytes) = (usize::MAX, usize::MAX);
+    options
+}
+
+fn read(contents: &Contents) -> Result<Stored, JsValue> {
+    let (names, journal, roster) = (contents.names(), contents.journal(), contents.roster());
+    let snapshots = names.iter().filter_map(|name| File::snapshot_index(name));
+    let stored =
+        Stored::read(journal.as_deref(), roster.as_deref(), snapshots).map_err(errors::of_open)?;
+    exact::check_restored(stored.raft())?;
+    Ok(stored)
+}
