@@ -59,7 +59,7 @@ pub enum Loss {
 /// A record of a broken assumption of the fault model.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Breach {
-    /// The broken assumption.
+    /// The assumption about disks or clocks that Quorate's guarantees rely on, and that the simulated fault broke.
     pub assumption: Assumption,
     /// The node at which the assumption was broken.
     pub node: NodeId,

@@ -63,7 +63,7 @@ impl Path {
         Self::new(&[])
     }
 
-    /// Creates a path from its segments.
+    /// Creates the path of a replicated value from its nested keys, outermost first, such as `["cart", "milk"]`.
     pub fn of<S: AsRef<[u8]>>(segments: impl IntoIterator<Item = S>) -> Self {
         let mut bytes = Vec::new();
         for segment in segments {

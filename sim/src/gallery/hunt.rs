@@ -49,7 +49,7 @@ pub struct Observed {
     pub simulated: Micros,
     /// The first violation of every invariant that broke.
     pub violations: Vec<Violation>,
-    /// The panic message, if the kernel panicked on an impossible state.
+    /// The panic message, if a simulated node panicked during the run because an internal assertion failed.
     pub panic: Option<String>,
 }
 

@@ -25,7 +25,8 @@ pub enum Key<'a> {
 }
 
 impl Place {
-    /// Returns the address of the top-level container `name`, or `None` if the name starts with a zero byte.
+    /// Returns a reference to a document's top-level map, list or other value called `name`, or `None` if the name
+    /// starts with a zero byte.
     pub fn new(name: &str, shape: Shape) -> Option<Self> {
         let path = Path::of([name.as_bytes()]).child(shape.segment());
         part_of(path.as_ref())?;

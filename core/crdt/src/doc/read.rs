@@ -51,7 +51,8 @@ impl Doc {
         items.map_or(0, Sequence::len)
     }
 
-    /// Returns the number of entries, items, elements or UTF-16 code units. O(n) for a map and a set, otherwise O(1).
+    /// Returns the size of the map, list or set at `place`, or the length of a text in UTF-16 code units. O(n) for a
+    /// map and a set, otherwise O(1).
     pub fn len(&self, place: &Place) -> usize {
         if !self.exists(place) {
             return 0;

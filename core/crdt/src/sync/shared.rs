@@ -31,7 +31,7 @@ const ROW_OVERHEAD: usize = 128;
 /// matches no row.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Cursor {
-    /// The row's number. Rows are numbered from 1, without gaps.
+    /// The position of an update (a row) in the log that several servers share. Rows are numbered from 1, without gaps.
     pub number: u64,
     /// A random number below 2⁵³ that distinguishes rows with the same number after a database failover.
     pub stamp: u64,

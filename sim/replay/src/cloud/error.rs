@@ -39,7 +39,7 @@ pub enum CloudFault {
         /// The type that was found.
         found: &'static str,
     },
-    /// The value is not an integer within the allowed range.
+    /// A field of an imported cloud scaling configuration is not an integer from `least` to `most`.
     #[error("`{}` is not a whole number from {least} to {most}", cut(.found))]
     NotWithin {
         /// The value that was found.

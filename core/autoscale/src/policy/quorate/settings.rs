@@ -220,7 +220,7 @@ pub enum QuorateError {
     TooLarge {
         /// The name of the setting.
         setting: &'static str,
-        /// The rejected value, per mille.
+        /// The setting's value in thousandths, which is above the maximum for that setting.
         share: u32,
     },
 }

@@ -89,8 +89,8 @@ pub fn set_merge_mode(
     lww_register::write(store, clock, now, &path, &[mode as u8])
 }
 
-/// Removes the conflict resolution (merge) mode of the metadata tags in `scope`, so that the default applies. Returns
-/// `None` if no mode was set.
+/// Restores the default rule for merging concurrent writes to tags (key-value labels on an entity), for the tags that
+/// `scope` selects. Returns `None` if no mode was set.
 ///
 /// # Errors
 ///
