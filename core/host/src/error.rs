@@ -70,6 +70,9 @@ pub enum Stop {
     /// The state machine could not apply a command, or could not save or load a snapshot.
     #[error("the state machine failed: {0}")]
     Machine(String),
+    /// The driver ended without stopping the node, because it panicked or its runtime was shut down.
+    #[error("the node's driver panicked, or its runtime was shut down: restart the node")]
+    Aborted,
 }
 
 /// A problem that an operator should know about, although the node keeps running.
