@@ -1,0 +1,124 @@
+//! The settings of a node.
+
+use std::collections::BTreeMap;
+use std::fmt;
+use std::path::PathBuf;
+use std::time::Duration;
+
+use quorate_base::{Micros, NodeId};
+use quorate_host::Options;
+
+/// The settings of a [`Node`](crate::Node). None of them is stored, so pass them on every start.
+///
+/// ```
+/// use quorate_node::{Config, NodeId};
+///
+/// let config = Config::new(NodeId(1), "data/1", "replace this example secret")
+///     .listen("127.0.0.1:7101")
+///     .peers([(NodeId(2), "127.0.0.1:7102"), (NodeId(3), "127.0.0.1:7103")]);
+/// ```
+#[derive(Clone, Debug)]
+#[must_use]
+pub struct Config {
+    pub(crate) directory: PathBuf,
+    pub(crate) secret: Secret,
+    pub(crate) listen: String,
+    pub(crate) peers: BTreeMap<NodeId, String>,
+    pub(crate) request_timeout: Duration,
+    pub(crate) id: NodeId,
+    election_timeout: Option<Duration>,
+    snapshot_bytes: Option<u64>,
+    max_requests: Option<usize>,
+}
+
+impl Config {
+    /// Creates the default settings for node `id`, which keeps its files in `directory`.
+    ///
+    /// All nodes of a group need the same `secret` of at least 16 bytes. Make it random, and give each group its own.
+    pub fn new(id: NodeId, directory: impl Into<PathBuf>, secret: impl Into<Vec<u8>>) -> Self {
+        Self {
+            directory: directory.into(),
+            secret: Secret(secret.into()),
+            listen: "127.0.0.1:0".into(),
+            peers: BTreeMap::new(),
+            request_timeout: Duration::from_secs(10),
+            id,
+            election_timeout: None,
+            snapshot_bytes: None,
+            max_requests: None,
+        }
+    }
+
+    /// Sets the `host:port` on which the node accepts its peers. The default is a free port on `127.0.0.1`.
+    pub fn listen(mut self, address: impl Into<String>) -> Self {
+        self.listen = address.into();
+        self
+    }
+
+    /// Adds the `host:port` of other nodes. The node's own ID is ignored, so all nodes can use the same list.
+    ///
+    /// Of any two nodes, at least one needs the address of the other.
+    pub fn peers(mut self, peers: impl IntoIterator<Item = (NodeId, impl Into<String>)>) -> Self {
+        let peers = peers.into_iter().map(|(id, address)| (id, address.into()));
+        self.peers.extend(peers);
+        self
+    }
+
+    /// Sets how long a follower waits for its leader before it starts an election. The default is half a second.
+    ///
+    /// Use the same value on all nodes, and make it at least ten times the round trip between them.
+    pub fn election_timeout(mut self, timeout: Duration) -> Self {
+        self.election_timeout = Some(timeout);
+        self
+    }
+
+    /// Sets the time after which a request fails. The default is ten seconds.
+    ///
+    /// [`Node::with_timeout`](crate::Node::with_timeout) overrides it for some requests.
+    pub fn request_timeout(mut self, timeout: Duration) -> Self {
+        self.request_timeout = timeout;
+        self
+    }
+
+    /// Sets the growth of the log that triggers a snapshot. The default is 16 MiB.
+    ///
+    /// The log may always grow by a quarter of the previous snapshot.
+    pub fn snapshot_bytes(mut self, bytes: u64) -> Self {
+        self.snapshot_bytes = Some(bytes);
+        self
+    }
+
+    /// Sets the number of open requests at which new ones are refused. The default is 65,536.
+    pub fn max_requests(mut self, count: usize) -> Self {
+        self.max_requests = Some(count.clamp(1, tokio::sync::Semaphore::MAX_PERMITS));
+        self
+    }
+
+    pub(crate) fn options(&self, seed: u64) -> Options {
+        let mut options = Options::new(self.id, seed);
+        options.snapshot_bytes = self.snapshot_bytes.unwrap_or(options.snapshot_bytes);
+        options.max_requests = self.max_requests.unwrap_or(options.max_requests);
+        match self.election_timeout {
+            Some(timeout) => options.with_election_timeout(micros(timeout)),
+            None => options,
+        }
+    }
+}
+
+/// The key that a group shares. It never appears in debug output.
+#[derive(Clone)]
+pub(crate) struct Secret(pub(crate) Vec<u8>);
+
+impl Secret {
+    pub(crate) const MIN_BYTES: usize = 16;
+}
+
+impl fmt::Debug for Secret {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("<hidden>")
+    }
+}
+
+pub(crate) fn micros(duration: Duration) -> Micros {
+    duration.as_micros().try_into().map_or(Micros::MAX, Micros)
+}

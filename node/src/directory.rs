@@ -1,0 +1,145 @@
+//! A node's directory: its creation, its lock, and access to its files.
+
+use std::fs::{self, TryLockError};
+use std::io;
+use std::path::{Path, PathBuf};
+use std::sync::{PoisonError, RwLock};
+
+use quorate_host::{File, OpenError, Stored, TEMPORARY_PREFIX};
+
+use crate::error::StartError;
+
+/// A locked directory. All of its methods block.
+#[derive(Debug)]
+pub(crate) struct Directory {
+    path: PathBuf,
+    /// The handle that holds the lock, until the directory is closed.
+    handle: RwLock<Option<fs::File>>,
+}
+
+impl Directory {
+    /// Creates the directory and its missing parents durably, and locks it.
+    pub(crate) fn create(path: &Path) -> Result<Self, StartError> {
+        let created = std::path::absolute(path).and_then(|path| create_durably(&path));
+        created.map_err(|reason| unusable(path, reason))?;
+        Self::lock(path)
+    }
+
+    /// Locks an existing directory. The operating system releases the lock if the process dies.
+    pub(crate) fn lock(path: &Path) -> Result<Self, StartError> {
+        let handle = fs::File::open(path).map_err(|reason| match reason.kind() {
+            io::ErrorKind::NotFound => rejected(path, OpenError::NotCreated),
+            _ => unusable(path, reason),
+        })?;
+        handle.try_lock().map_err(|error| match error {
+            TryLockError::WouldBlock => StartError::DirectoryInUse(path.into()),
+            TryLockError::Error(reason) => unusable(path, reason),
+        })?;
+        Ok(Self {
+            path: std::path::absolute(path).map_err(|reason| unusable(path, reason))?,
+            handle: RwLock::new(Some(handle)),
+        })
+    }
+
+    /// Passes the contents of the directory to `start`, and removes unfinished files if it accepts them.
+    pub(crate) fn recover<T>(
+        &self,
+        start: impl FnOnce(Stored) -> Result<T, OpenError>,
+    ) -> Result<T, StartError> {
+        let unusable = |reason| unusable(&self.path, reason);
+        let names = self.names().map_err(unusable)?;
+        let journal = self.read(File::Journal).map_err(unusable)?;
+        let roster = self.read(File::Roster).map_err(unusable)?;
+        let snapshots = names.iter().filter_map(|name| File::snapshot_index(name));
+        let stored = Stored::read(journal.as_deref(), roster.as_deref(), snapshots);
+        let started = stored.and_then(start);
+        let started = started.map_err(|reason| rejected(&self.path, reason))?;
+        for name in names.iter().filter(|name| is_unfinished(name)) {
+            fs::remove_file(self.path.join(name)).map_err(unusable)?;
+        }
+        Ok(started)
+    }
+
+    pub(crate) fn path_of(&self, file: File) -> PathBuf {
+        self.path.join(file.to_string())
+    }
+
+    /// Runs `work` with the directory's handle, and keeps the directory locked meanwhile.
+    ///
+    /// It fails once the directory is closed, so that a late thread cannot touch the files of the next node.
+    pub(crate) fn while_locked<T>(
+        &self,
+        work: impl FnOnce(&fs::File) -> io::Result<T>,
+    ) -> io::Result<T> {
+        match &*self.handle.read().unwrap_or_else(PoisonError::into_inner) {
+            Some(handle) => work(handle),
+            None => Err(io::Error::other("the node has stopped")),
+        }
+    }
+
+    pub(crate) fn open_file(&self, file: File) -> io::Result<fs::File> {
+        self.while_locked(|_| fs::File::open(self.path_of(file)))
+    }
+
+    pub(crate) fn create_file(&self, file: File) -> io::Result<fs::File> {
+        self.while_locked(|_| fs::File::create(self.path_of(file)))
+    }
+
+    pub(crate) fn remove_file(&self, file: File) -> io::Result<()> {
+        self.while_locked(|_| fs::remove_file(self.path_of(file)))
+    }
+
+    /// Waits for the work in flight, and releases the lock.
+    pub(crate) fn close(&self) {
+        let mut handle = self.handle.write().unwrap_or_else(PoisonError::into_inner);
+        // Closing the handle is not enough while a child process that is being spawned has a copy of it.
+        let _ = handle.take().map(|handle| handle.unlock());
+    }
+
+    fn names(&self) -> io::Result<Vec<String>> {
+        let name = |entry: fs::DirEntry| entry.file_name().to_string_lossy().into_owned();
+        let entries = fs::read_dir(&self.path)?;
+        entries.map(|entry| entry.map(name)).collect()
+    }
+
+    fn read(&self, file: File) -> io::Result<Option<Vec<u8>>> {
+        match fs::read(self.path_of(file)) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
+            result => result.map(Some),
+        }
+    }
+}
+
+impl Drop for Directory {
+    fn drop(&mut self) {
+        self.close();
+    }
+}
+
+/// The host numbers its unfinished files. Other names with their prefix belong to someone else.
+fn is_unfinished(name: &str) -> bool {
+    let number = name.rsplit('-').next().unwrap_or_default();
+    name.starts_with(TEMPORARY_PREFIX) && number.parse::<u64>().is_ok()
+}
+
+/// A new directory survives a power loss only if its parent is synced.
+fn create_durably(path: &Path) -> io::Result<()> {
+    let Some(parent) = path.parent() else {
+        return Ok(());
+    };
+    if !parent.is_dir() {
+        create_durably(parent)?;
+    }
+    fs::create_dir_all(path)?;
+    fs::File::open(parent)?.sync_all()
+}
+
+fn unusable(path: &Path, reason: io::Error) -> StartError {
+    let directory = path.into();
+    StartError::Directory { directory, reason }
+}
+
+fn rejected(path: &Path, reason: OpenError) -> StartError {
+    let directory = path.into();
+    StartError::Rejected { directory, reason }
+}

@@ -1,0 +1,275 @@
+//! The task that owns the host: it passes events in, and carries out what comes back.
+
+use std::collections::BTreeMap;
+use std::pin::pin;
+use std::time::Duration;
+
+use quorate_base::{Micros, NodeId};
+use quorate_host::{
+    self as host, Divergence, Framing, Input, Output, Request, RequestError, RequestId, Status,
+    Stop, Task,
+};
+use tokio::sync::{mpsc, oneshot, watch};
+use tokio::time::{self, Instant};
+
+use crate::config::micros;
+use crate::machine::{Query, Work};
+use crate::net::{Connection, Network};
+use crate::storage::Storage;
+
+/// The number of events at which links and threads wait for the driver.
+const MAX_EVENTS: usize = 256;
+/// The most requests in one turn, so that a flood of them cannot delay a heartbeat.
+const TURN_REQUESTS: usize = 1024;
+const LONGEST_SLEEP: Duration = Duration::from_secs(3600);
+
+/// Everything that reaches the driver, apart from requests.
+#[derive(Debug)]
+pub(crate) enum Event {
+    Host(Input),
+    Authenticated(Box<Connection>),
+    /// Sets or removes the address of a peer.
+    Address(NodeId, Option<String>),
+}
+
+impl From<Input> for Event {
+    fn from(input: Input) -> Self {
+        Self::Host(input)
+    }
+}
+
+/// Sends events to the driver. Those that arrive after it has stopped are dropped.
+#[derive(Clone, Debug)]
+pub(crate) struct Events(mpsc::Sender<Event>);
+
+impl Events {
+    pub(crate) fn channel() -> (Self, mpsc::Receiver<Event>) {
+        let (sender, receiver) = mpsc::channel(MAX_EVENTS);
+        (Self(sender), receiver)
+    }
+
+    pub(crate) async fn send(&self, event: impl Into<Event>) {
+        let _ = self.0.send(event.into()).await;
+    }
+
+    pub(crate) fn blocking_send(&self, input: Input) {
+        let _ = self.0.blocking_send(input.into());
+    }
+}
+
+/// A request on its way from a handle to the driver.
+pub(crate) struct Submission<M> {
+    pub(crate) request: Request,
+    pub(crate) timeout: Duration,
+    pub(crate) caller: Caller<M>,
+}
+
+pub(crate) struct Caller<M> {
+    pub(crate) respond: oneshot::Sender<Result<Response, RequestError>>,
+    pub(crate) query: Option<Query<M>>,
+}
+
+#[derive(Debug)]
+pub(crate) enum Response {
+    Reply(Vec<u8>),
+    Session(u64),
+    /// For a read, this means that its query was passed to the state machine.
+    Done,
+}
+
+/// The slow-changing part of what handles can observe.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Lifecycle {
+    pub(crate) is_ready: bool,
+    pub(crate) divergence: Option<Divergence>,
+    /// Set once the node has released its directory and its port.
+    pub(crate) stopped: Option<Stop>,
+}
+
+pub(crate) struct Driver<M> {
+    pub(crate) host: host::Node,
+    /// The host's time zero.
+    pub(crate) epoch: Instant,
+    pub(crate) storage: Storage,
+    pub(crate) network: Network,
+    pub(crate) machine: std::sync::mpsc::Sender<Work<M>>,
+    pub(crate) callers: BTreeMap<RequestId, Caller<M>>,
+    pub(crate) last_request: u64,
+    pub(crate) status: watch::Sender<Status>,
+    pub(crate) lifecycle: watch::Sender<Lifecycle>,
+}
+
+impl<M> Driver<M> {
+    pub(crate) async fn run(
+        mut self,
+        mut events: mpsc::Receiver<Event>,
+        mut requests: mpsc::Receiver<Submission<M>>,
+    ) {
+        let mut timer = pin!(time::sleep_until(self.epoch));
+        let reason = loop {
+            let now = self.now();
+            for event in std::iter::from_fn(|| events.try_recv().ok()).take(MAX_EVENTS) {
+                self.handle(now, event);
+            }
+            for request in std::iter::from_fn(|| requests.try_recv().ok()).take(TURN_REQUESTS) {
+                self.submit(now, request);
+            }
+            if let Some(reason) = self.turn(now) {
+                break reason;
+            }
+            // Most turns only postpone the deadline. One early wake-up costs less than moving the timer each time.
+            let wait = Duration::from_micros(self.host.deadline().since(now).0).min(LONGEST_SLEEP);
+            let deadline = self.epoch + Duration::from_micros(now.0) + wait;
+            if timer.is_elapsed() || deadline < timer.deadline() {
+                timer.as_mut().reset(deadline);
+            }
+            tokio::select! {
+                Some(event) = events.recv() => self.handle(self.now(), event),
+                request = requests.recv() => match request {
+                    Some(request) => self.submit(self.now(), request),
+                    None => self.host.handle(self.now(), Input::Stop(Stop::Closed)),
+                },
+                // The links read first, so that a pause of this process does not look like the silence of a peer.
+                () = &mut timer => tokio::task::yield_now().await,
+            }
+        };
+        drop(events);
+        requests.close();
+        while let Some(request) = requests.recv().await {
+            self.submit(self.now(), request);
+        }
+        self.turn(self.now());
+        self.finish(reason).await;
+    }
+
+    fn now(&self) -> Micros {
+        micros(self.epoch.elapsed())
+    }
+
+    fn handle(&mut self, now: Micros, event: Event) {
+        let input = match event {
+            Event::Host(input) => input,
+            Event::Authenticated(connection) => self.network.start_link(*connection),
+            Event::Address(peer, address) => return self.network.set_address(peer, address),
+        };
+        if let Input::Disconnected(link) = input {
+            self.network.disconnect(link);
+        }
+        self.host.handle(now, input);
+    }
+
+    fn submit(&mut self, now: Micros, submission: Submission<M>) {
+        self.last_request += 1;
+        let id = RequestId(self.last_request);
+        self.callers.insert(id, submission.caller);
+        let input = Input::Request {
+            id,
+            request: submission.request,
+            deadline: Micros(now.0.saturating_add(micros(submission.timeout).0)),
+        };
+        self.host.handle(now, input);
+    }
+
+    /// Carries out all of the host's outputs, and returns the reason if it has stopped.
+    fn turn(&mut self, now: Micros) -> Option<Stop> {
+        for input in self.network.congestion_changes() {
+            self.host.handle(now, input);
+        }
+        let mut stopped = None;
+        while let Some(output) = self.host.poll(now) {
+            stopped = stopped.or(self.perform(output));
+        }
+        self.publish_status();
+        stopped
+    }
+
+    fn perform(&mut self, output: Output) -> Option<Stop> {
+        match output {
+            Output::Ready => {
+                self.network.start();
+                self.lifecycle.send_modify(|it| it.is_ready = true);
+            }
+            Output::Store(job) => self.storage.submit(job),
+            Output::Task(task) => self.assign(task),
+            Output::Send { link, frame } => self.network.send(link, &frame),
+            Output::SendSnapshot {
+                link,
+                index,
+                message,
+            } => self.network.send_snapshot(link, index, message),
+            Output::Disconnect(link) => self.network.disconnect(link),
+            Output::Executed { requests, replies } => {
+                let replies = Framing::split_binary(&replies).expect("the executor framed them");
+                for (request, reply) in requests.into_iter().zip(replies) {
+                    self.respond(request, Ok(Response::Reply(reply.to_vec())));
+                }
+            }
+            Output::SessionOpened { request, session } => {
+                self.respond(request, Ok(Response::Session(session)));
+            }
+            Output::Done(request) => self.respond(request, Ok(Response::Done)),
+            Output::Failed { request, error } => self.respond(request, Err(error)),
+            Output::Diverged(divergence) => {
+                let (peer, index) = (divergence.peer.0, divergence.index);
+                tracing::error!(
+                    "the replies of this node and node {peer} differ at index {index}: make `apply` deterministic, \
+                     and replace the node that is wrong"
+                );
+                self.lifecycle
+                    .send_modify(|it| it.divergence = it.divergence.or(Some(divergence)));
+            }
+            Output::Warning(warning) => tracing::warn!("{warning}"),
+            Output::Stopped(reason) => return Some(reason),
+        }
+        None
+    }
+
+    fn assign(&mut self, task: Task) {
+        let work = match task {
+            Task::Apply(batch) => Work::Apply(batch),
+            Task::Snapshot { file, .. } => Work::Snapshot(file),
+            Task::Restore { index } => Work::Restore(index),
+            Task::Read(requests) => {
+                let callers = requests.iter().filter_map(|id| self.callers.remove(id));
+                let queries = callers.filter_map(|Caller { respond, query }| {
+                    respond.send(Ok(Response::Done)).ok().and(query)
+                });
+                Work::Read(queries.collect())
+            }
+        };
+        // If the thread has failed, its `Input::Stop` is on the way.
+        let _ = self.machine.send(work);
+    }
+
+    fn respond(&mut self, request: RequestId, response: Result<Response, RequestError>) {
+        if let Some(Caller { respond, query }) = self.callers.remove(&request) {
+            // A query holds a permit, which the caller's next read may need.
+            drop(query);
+            let _ = respond.send(response);
+        }
+    }
+
+    fn publish_status(&self) {
+        let new = self.host.status();
+        self.network.publish(self.host.identity(), &new.connected);
+        self.status.send_if_modified(|old| {
+            if (old.role, old.leader) != (new.role, new.leader) {
+                let leader = new.leader.map(|leader| leader.0);
+                tracing::info!(role = ?new.role, leader, term = new.term, "leadership changed");
+            }
+            let is_modified = *old != new;
+            *old = new;
+            is_modified
+        });
+    }
+
+    async fn finish(self, reason: Stop) {
+        if reason != Stop::Closed {
+            tracing::error!("the node has stopped: {reason}");
+        }
+        drop(self.machine);
+        self.network.close().await;
+        self.storage.close().await;
+        self.lifecycle.send_modify(|it| it.stopped = Some(reason));
+    }
+}

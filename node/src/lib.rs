@@ -1,0 +1,80 @@
+//! A replicated service from one method.
+//!
+//! Implement [`StateMachine::apply`], and run a [`Node`] in each of your processes. The nodes elect a leader, agree on
+//! the order of commands, store them durably, and take snapshots. Any node accepts commands and reads while a majority
+//! is running. This group has one node:
+//!
+//! ```
+//! use quorate_node::{Config, Node, NodeId, StateMachine};
+//!
+//! #[derive(Default, serde::Serialize, serde::Deserialize)]
+//! struct Counter(u64);
+//!
+//! impl StateMachine for Counter {
+//!     type Command = u64;
+//!     type Reply = u64;
+//!
+//!     fn apply(&mut self, amount: u64) -> u64 {
+//!         self.0 += amount;
+//!         self.0
+//!     }
+//! }
+//!
+//! # #[tokio::main(flavor = "current_thread")]
+//! # async fn main() -> Result<(), Box<dyn std::error::Error>> {
+//! # let temporary = tempfile::tempdir()?;
+//! # let directory = temporary.path();
+//! let config = Config::new(NodeId(1), directory, "replace this example secret");
+//!
+//! // The first start founds the group.
+//! let node = Node::<Counter>::create(config.clone(), [NodeId(1)]).await?;
+//! assert_eq!(node.propose(5).await?, 5);
+//! node.close().await?;
+//!
+//! // Every later start opens the directory.
+//! let node = Node::<Counter>::open(config).await?;
+//! assert_eq!(node.read(|counter| counter.0).await?, 5);
+//! node.close().await?;
+//! # Ok(())
+//! # }
+//! ```
+//!
+//! `examples/kv.rs` runs three processes. The guide `docs/guides/replicated-service.md` explains it, and covers
+//! membership changes, upgrades and limits.
+//!
+//! # Tasks and threads
+//!
+//! All decisions are made by [`quorate_host`], which has no I/O. This crate moves its bytes.
+//!
+//! | where | work |
+//! |---|---|
+//! | tasks on your Tokio runtime | the protocol, timers and connections |
+//! | the thread `quorate-machine` | `apply`, reads, and snapshots of a state that is not [frozen](StateMachine::freeze) |
+//! | the thread `quorate-snapshot` | snapshots of a frozen state |
+//! | the thread `quorate-journal` | writes and syncs of the log |
+//! | Tokio's blocking pool | all other file operations |
+//!
+//! A slow `apply` therefore delays no heartbeat, but a task that blocks your runtime can.
+//!
+//! The node reports role changes, refused connections and divergence through [`tracing`]. Install a subscriber to see
+//! them. It needs a Unix system and a local disk.
+#![forbid(unsafe_code)]
+#![warn(clippy::missing_errors_doc)]
+
+mod config;
+mod directory;
+mod driver;
+mod error;
+mod machine;
+mod net;
+mod node;
+mod start;
+mod storage;
+
+pub use config::Config;
+pub use error::{Error, StartError};
+pub use node::{Node, SessionId};
+pub use quorate_base::NodeId;
+pub use quorate_host::machine::{EncodingError, Snapshot, StateMachine};
+pub use quorate_host::{Divergence, OpenError, Refusal, Status, Stop, Uncertainty};
+pub use quorate_raft::{Membership, Role};

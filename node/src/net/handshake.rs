@@ -1,0 +1,175 @@
+//! Mutual authentication with a shared secret.
+//!
+//! Each side sends a *hello* with its identity and a random nonce. The secret and both hellos make one key for each
+//! direction. The dialer proves that it has its key, and only then does the listener, so a stranger who connects learns
+//! nothing that depends on the secret. All of these messages have a fixed size.
+//!
+//! | bytes of a hello | contents, big-endian |
+//! |---|---|
+//! | 8 | `quorate`, and the protocol version |
+//! | 8, 8 | the IDs of the node and its disk |
+//! | 8, 8 | 1 and the ID of its group, or two zeros |
+//! | 16 | the nonce |
+
+use std::io;
+
+use hmac::Mac;
+use quorate_base::NodeId;
+use quorate_host::Identity;
+use quorate_raft::roster::DiskId;
+use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
+
+use super::wire::{Key, TAG_BYTES, invalid, keyed};
+use crate::config::Secret;
+
+const PROTOCOL: [u8; 8] = *b"quorate\x01";
+
+type Hello = [[u8; 8]; 7];
+
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Side {
+    Dialer,
+    Listener,
+}
+
+#[derive(Debug)]
+pub(super) struct Keys {
+    pub(super) sending: Key,
+    pub(super) receiving: Key,
+}
+
+/// Returns the identity of a peer that knows the secret, and the keys of this connection.
+pub(super) async fn handshake(
+    stream: &mut (impl AsyncRead + AsyncWrite + Unpin),
+    side: Side,
+    own: Identity,
+    secret: &Secret,
+) -> io::Result<(Identity, Keys)> {
+    let (ours, mut theirs) = (hello(own)?, Hello::default());
+    stream.write_all(ours.as_flattened()).await?;
+    stream.read_exact(&mut theirs[0]).await?;
+    if theirs[0] != PROTOCOL {
+        return Err(invalid(
+            "the other side is not a node, or uses another version of the protocol",
+        ));
+    }
+    stream.read_exact(theirs[1..].as_flattened_mut()).await?;
+
+    let (own_label, their_label) = match side {
+        Side::Dialer => ("dialer", "listener"),
+        Side::Listener => ("listener", "dialer"),
+    };
+    let mut keys = Keys {
+        sending: derive(secret, own_label, &ours, &theirs),
+        receiving: derive(secret, their_label, &theirs, &ours),
+    };
+    let (proof, mut their_proof) = (keys.sending.next().finish(), [0; TAG_BYTES]);
+    match side {
+        Side::Dialer => {
+            stream.write_all(&proof).await?;
+            let answer = stream.read_exact(&mut their_proof).await;
+            answer.map_err(|_| invalid("it hung up; check that all nodes use the same secret"))?;
+            keys.receiving.next().verify(&their_proof)?;
+        }
+        Side::Listener => {
+            stream.read_exact(&mut their_proof).await?;
+            keys.receiving.next().verify(&their_proof)?;
+            stream.write_all(&proof).await?;
+        }
+    }
+    Ok((identity(theirs), keys))
+}
+
+fn hello(own: Identity) -> io::Result<Hello> {
+    let (has_group, group) = own.group.map_or((0, 0), |group| (1, group));
+    let mut hello = [0, own.id.0, own.disk.0, has_group, group, 0, 0].map(u64::to_be_bytes);
+    hello[0] = PROTOCOL;
+    getrandom::fill(hello[5..].as_flattened_mut())?;
+    Ok(hello)
+}
+
+fn identity(hello: Hello) -> Identity {
+    let [_, id, disk, has_group, group, ..] = hello.map(u64::from_be_bytes);
+    Identity {
+        id: NodeId(id),
+        disk: DiskId(disk),
+        group: (has_group != 0).then_some(group),
+        batches: true,
+    }
+}
+
+/// The label keeps an attacker from reflecting a node's own packets back to it.
+fn derive(secret: &Secret, label: &str, sender: &Hello, receiver: &Hello) -> Key {
+    let mac = keyed(&secret.0)
+        .chain_update(sender.as_flattened())
+        .chain_update(receiver.as_flattened())
+        .chain_update(label);
+    Key::new(&mac.finalize().into_bytes())
+}
+
+#[cfg(test)]
+mod tests {
+    use tokio::io::duplex;
+
+    use super::*;
+
+    fn node(id: u64, group: Option<u64>) -> Identity {
+        Identity {
+            id: NodeId(id),
+            disk: DiskId(id + 10),
+            group,
+            batches: true,
+        }
+    }
+
+    /// Runs one side, and hangs up when it is done.
+    async fn run(
+        mut stream: impl AsyncRead + AsyncWrite + Unpin,
+        side: Side,
+        own: Identity,
+        secret: &str,
+    ) -> io::Result<Identity> {
+        let result = handshake(&mut stream, side, own, &Secret(secret.into())).await;
+        result.map(|(peer, _)| peer)
+    }
+
+    #[tokio::test]
+    async fn only_equal_secrets_authenticate() {
+        let (dialer, listener) = (node(1, None), node(2, Some(0)));
+        for (secret, expected) in [("a", [Some(listener), Some(dialer)]), ("b", [None, None])] {
+            let (near, far) = duplex(1024);
+            let (first, second) = tokio::join!(
+                run(near, Side::Dialer, dialer, "a"),
+                run(far, Side::Listener, listener, secret)
+            );
+            assert_eq!([first.ok(), second.ok()], expected);
+        }
+    }
+
+    #[tokio::test]
+    async fn a_dialer_rejects_its_own_echo() {
+        let (near, far) = duplex(1024);
+        let (mut input, mut output) = tokio::io::split(far);
+        let echo = tokio::io::copy(&mut input, &mut output);
+        let (result, _) = tokio::join!(run(near, Side::Dialer, node(1, None), "a"), echo);
+        assert_eq!(result.unwrap_err().kind(), io::ErrorKind::InvalidData);
+    }
+
+    #[tokio::test]
+    async fn a_proof_is_valid_for_one_connection() {
+        let (secret, ours) = (Secret("a".into()), hello(node(1, None)).unwrap());
+        let mut recorded = None;
+        for is_replay in [false, true] {
+            let (mut near, far) = duplex(1024);
+            let dial = async {
+                let mut theirs = Hello::default();
+                near.write_all(ours.as_flattened()).await.unwrap();
+                near.read_exact(theirs.as_flattened_mut()).await.unwrap();
+                let proof = derive(&secret, "dialer", &ours, &theirs).next().finish();
+                near.write_all(recorded.get_or_insert(proof)).await.unwrap();
+            };
+            let (result, ()) = tokio::join!(run(far, Side::Listener, node(2, None), "a"), dial);
+            assert_eq!(result.is_err(), is_replay);
+        }
+    }
+}

@@ -1,0 +1,165 @@
+//! The transport: authenticated TCP connections between nodes.
+//!
+//! [`connect`] dials and accepts, [`handshake`] authenticates, and [`wire`] signs each packet. A [`link`] then carries
+//! the host's frames, and [`transfer`] streams snapshots between them.
+
+mod connect;
+mod handshake;
+mod link;
+mod transfer;
+mod wire;
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use quorate_base::NodeId;
+use quorate_host::{Frame, Identity, Input, LinkId};
+use quorate_raft::Message;
+use tokio::net::TcpListener;
+use tokio::sync::watch;
+use tokio::task::{AbortHandle, JoinSet};
+use tokio::time;
+use tracing::Instrument;
+
+pub(crate) use self::connect::Connection;
+use self::link::Link;
+use crate::config::{Config, Secret};
+use crate::directory::Directory;
+use crate::driver::Events;
+
+/// A connection that is silent for this many election timeouts is dead.
+const SILENT_TIMEOUTS: u32 = 8;
+
+/// The driver's side of the transport. Dropping it ends all of its tasks.
+#[derive(Debug)]
+pub(crate) struct Network {
+    context: Arc<Context>,
+    /// The listener and the configured addresses, until the host is ready.
+    waiting: Option<(TcpListener, BTreeMap<NodeId, String>)>,
+    /// The tasks that accept and dial.
+    connectors: JoinSet<()>,
+    dialers: BTreeMap<NodeId, AbortHandle>,
+    link_tasks: JoinSet<()>,
+    links: BTreeMap<LinkId, Link>,
+    last_link: u64,
+}
+
+/// What the tasks of the transport share.
+#[derive(Debug)]
+struct Context {
+    secret: Secret,
+    election_timeout: Duration,
+    directory: Arc<Directory>,
+    events: Events,
+    identity: watch::Sender<Identity>,
+    connected: watch::Sender<Vec<NodeId>>,
+}
+
+impl Network {
+    pub(crate) fn new(
+        listener: TcpListener,
+        config: Config,
+        identity: Identity,
+        election_timeout: Duration,
+        directory: Arc<Directory>,
+        events: Events,
+    ) -> Self {
+        let context = Context {
+            secret: config.secret,
+            election_timeout,
+            directory,
+            events,
+            identity: watch::Sender::new(identity),
+            connected: watch::Sender::default(),
+        };
+        Self {
+            context: Arc::new(context),
+            waiting: Some((listener, config.peers)),
+            connectors: JoinSet::new(),
+            dialers: BTreeMap::new(),
+            link_tasks: JoinSet::new(),
+            links: BTreeMap::new(),
+            last_link: 0,
+        }
+    }
+
+    /// Starts to accept and to dial.
+    pub(crate) fn start(&mut self) {
+        let (listener, peers) = self.waiting.take().expect("the host gets ready once");
+        let accept = connect::accept(listener, Arc::clone(&self.context));
+        spawn(&mut self.connectors, accept);
+        for (peer, address) in peers {
+            self.set_address(peer, Some(address));
+        }
+    }
+
+    pub(crate) fn set_address(&mut self, peer: NodeId, address: Option<String>) {
+        if let Some(dialer) = self.dialers.remove(&peer) {
+            dialer.abort();
+        }
+        if let Some(address) = address.filter(|_| peer != self.context.identity.borrow().id) {
+            let dial = connect::dial(peer, address, Arc::clone(&self.context));
+            self.dialers.insert(peer, spawn(&mut self.connectors, dial));
+        }
+    }
+
+    /// Tells the tasks what to present to peers, and which peers they need not dial.
+    pub(crate) fn publish(&self, identity: Identity, connected: &[NodeId]) {
+        if *self.context.identity.borrow() != identity {
+            self.context.identity.send_replace(identity);
+        }
+        if *self.context.connected.borrow() != connected {
+            self.context.connected.send_replace(connected.to_vec());
+        }
+    }
+
+    /// Starts to exchange frames, and returns the input that tells the host.
+    pub(crate) fn start_link(&mut self, connection: Connection) -> Input {
+        self.last_link += 1;
+        let (id, peer) = (LinkId(self.last_link), connection.peer);
+        let (link, task) = Link::new(id, connection, Arc::clone(&self.context));
+        self.links.insert(id, link);
+        spawn(&mut self.link_tasks, task);
+        Input::Connected { link: id, peer }
+    }
+
+    pub(crate) fn send(&self, link: LinkId, frame: &Frame) {
+        if let Some(link) = self.links.get(&link) {
+            link.send(frame);
+        }
+    }
+
+    pub(crate) fn send_snapshot(&self, link: LinkId, index: u64, message: Message) {
+        if let Some(link) = self.links.get(&link) {
+            link.send_snapshot(index, message);
+        }
+    }
+
+    /// Closes a link after the frames that were sent on it.
+    pub(crate) fn disconnect(&mut self, link: LinkId) {
+        self.links.remove(&link);
+    }
+
+    pub(crate) fn congestion_changes(&mut self) -> impl Iterator<Item = Input> {
+        self.links.iter_mut().filter_map(|(&link, state)| {
+            let is_congested = state.congestion_change()?;
+            Some(Input::Congested { link, is_congested })
+        })
+    }
+
+    /// Releases the port, and gives the links one election timeout to deliver their last frames.
+    pub(crate) async fn close(mut self) {
+        self.connectors.shutdown().await;
+        self.links.clear();
+        let ended = async { while self.link_tasks.join_next().await.is_some() {} };
+        let _ = time::timeout(self.context.election_timeout, ended).await;
+        self.link_tasks.shutdown().await;
+    }
+}
+
+/// Spawns a task in the node's span, and forgets the tasks that have ended.
+fn spawn(tasks: &mut JoinSet<()>, task: impl Future<Output = ()> + Send + 'static) -> AbortHandle {
+    while tasks.try_join_next().is_some() {}
+    tasks.spawn(task.in_current_span())
+}

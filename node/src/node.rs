@@ -1,0 +1,371 @@
+//! The handle through which an application uses its node.
+
+use std::fmt;
+use std::net::SocketAddr;
+use std::panic::{self, AssertUnwindSafe};
+use std::sync::Arc;
+use std::time::Duration;
+
+use quorate_base::NodeId;
+use quorate_host::machine::{StateMachine, decode, encode_command};
+use quorate_host::{
+    Change, Divergence, Input, OpenError, Refusal, Request, Status, Stop, Uncertainty,
+};
+use tokio::sync::mpsc::error::TrySendError;
+use tokio::sync::{Semaphore, mpsc, oneshot, watch};
+use tokio::time::{self, Instant};
+
+use crate::config::Config;
+use crate::driver::{Caller, Event, Events, Lifecycle, Response, Submission};
+use crate::error::{Error, StartError};
+use crate::machine::Query;
+use crate::start::{Mode, start};
+
+/// A handle to a running node, whose replicated state is an `M`.
+///
+/// Clones share the node. It runs until you [close](Self::close) it, it [fails](Self::closed), or you drop its last
+/// handle. Every request ends within its [timeout](Config::request_timeout). Dropping the future of a request does not
+/// cancel it.
+pub struct Node<M> {
+    shared: Arc<Shared<M>>,
+    timeout: Duration,
+}
+
+/// The ID of a session for [`Node::call`]. It is valid on every node of the group, also after restarts.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct SessionId(pub u64);
+
+/// Starting a node.
+impl<M: StateMachine + Send + 'static> Node<M> {
+    /// Starts a founder of a new group for the first time. Give every founder the same `voters`.
+    ///
+    /// It creates the directory if necessary, and does not wait for the other founders. Use [`Node::open`] for every
+    /// later start. Never fall back from `open` to `create`: nodes that have lost their disks would found a second
+    /// group.
+    ///
+    /// # Errors
+    ///
+    /// If the directory already holds a node, `voters` omits this node, or the directory or the address cannot be used.
+    pub async fn create(
+        config: Config,
+        voters: impl IntoIterator<Item = NodeId>,
+    ) -> Result<Self, StartError> {
+        let voters = Vec::from_iter(voters);
+        if voters.is_empty() {
+            return Err(StartError::Rejected {
+                reason: OpenError::NotAFounder(config.id),
+                directory: config.directory,
+            });
+        }
+        Self::start(config, Mode::Create(voters)).await
+    }
+
+    /// Starts a new node for an existing group for the first time. Its ID must never have been used in that group.
+    ///
+    /// The node connects to its [peers](Config::peers), and waits until you call [`Node::add_voter`] or
+    /// [`Node::add_learner`] on the leader. Use [`Node::open`] for every later start.
+    ///
+    /// # Errors
+    ///
+    /// If the directory already holds a node, or the directory or the address cannot be used.
+    pub async fn join(config: Config) -> Result<Self, StartError> {
+        Self::start(config, Mode::Create(Vec::new())).await
+    }
+
+    /// Restarts a node from its directory, and returns once its snapshot is loaded.
+    ///
+    /// # Errors
+    ///
+    /// If the directory is missing, empty, damaged, in use or another node's, or the address cannot be used.
+    pub async fn open(config: Config) -> Result<Self, StartError> {
+        Self::start(config, Mode::Open).await
+    }
+
+    async fn start(config: Config, mode: Mode) -> Result<Self, StartError> {
+        let timeout = config.request_timeout;
+        let shared = Arc::new(start(config, mode).await?);
+        Ok(Self { shared, timeout })
+    }
+}
+
+/// Commands and reads. Any node accepts them.
+impl<M: StateMachine> Node<M> {
+    /// Executes a command on all nodes, and returns its reply once a majority has stored it durably.
+    ///
+    /// The command is executed at most once, even if the node has to send it again to a new leader.
+    ///
+    /// # Errors
+    ///
+    /// If no majority answers in time, the queue is full, the command is too large, or the node stops. The command may
+    /// still be executed, unless [`Error::had_no_effect`] says otherwise.
+    pub async fn propose(&self, command: M::Command) -> Result<M::Reply, Error> {
+        let command = encode_command(&command).map_err(Error::InvalidCommand)?;
+        self.execute(Request::Propose(command)).await
+    }
+
+    /// Opens a session for [`Node::call`]. A group keeps 10,000 sessions, and evicts the least recently used.
+    ///
+    /// # Errors
+    ///
+    /// If no majority answers in time, the queue is full, or the node stops. You can safely try again.
+    pub async fn open_session(&self) -> Result<SessionId, Error> {
+        match self.request(Request::OpenSession, None).await? {
+            Response::Session(session) => Ok(SessionId(session)),
+            response => unreachable!("a session was answered with {response:?}"),
+        }
+    }
+
+    /// Executes a command like [`Node::propose`], but you can repeat the call on any node after any error.
+    ///
+    /// A repeated call returns the first reply, and does not execute the command again. Number the commands of a
+    /// session from 1, and wait for each reply before you use the next number.
+    ///
+    /// # Errors
+    ///
+    /// As for [`Node::propose`], and if the session was evicted or `sequence` is out of order.
+    pub async fn call(
+        &self,
+        session: SessionId,
+        sequence: u64,
+        command: M::Command,
+    ) -> Result<M::Reply, Error> {
+        let request = Request::Call {
+            session: session.0,
+            sequence,
+            command: encode_command(&command).map_err(Error::InvalidCommand)?,
+        };
+        self.execute(request).await
+    }
+
+    /// Runs `query` on a state that includes every command that has finished before this call, on any node.
+    ///
+    /// The query runs on the state machine's thread, so commands wait for it. If it panics, this call panics, and the
+    /// node keeps running.
+    ///
+    /// # Errors
+    ///
+    /// If no majority answers in time, the state machine is busy for too long, the queue is full, or the node stops.
+    pub async fn read<T: Send + 'static>(
+        &self,
+        query: impl FnOnce(&M) -> T + Send + 'static,
+    ) -> Result<T, Error> {
+        let start = Instant::now();
+        let permit = Arc::clone(&self.shared.reads).try_acquire_owned();
+        let permit = permit.map_err(|_| Refusal::QueueFull)?;
+        let (sender, result) = oneshot::channel();
+        let query = move |machine: &M| {
+            if !sender.is_closed() {
+                let result = panic::catch_unwind(AssertUnwindSafe(|| query(machine)));
+                drop(permit);
+                let _ = sender.send(result);
+            }
+        };
+        self.request(Request::Read, Some(Box::new(query))).await?;
+        tokio::select! {
+            biased;
+            result = result => match result {
+                Ok(result) => Ok(result.unwrap_or_else(|panic| panic::resume_unwind(panic))),
+                Err(_) => Err(Refusal::Stopped.into()),
+            },
+            _ = self.closed() => Err(Refusal::Stopped.into()),
+            () = time::sleep(self.timeout.saturating_sub(start.elapsed())) => Err(Error::MachineBusy),
+        }
+    }
+
+    async fn execute(&self, request: Request) -> Result<M::Reply, Error> {
+        match self.request(request, None).await? {
+            Response::Reply(reply) => decode(&reply).map_err(Error::InvalidReply),
+            response => unreachable!("a command was answered with {response:?}"),
+        }
+    }
+}
+
+/// Membership. Call these methods on the leader. You can safely repeat each of them.
+impl<M> Node<M> {
+    /// Sends a [joining](Node::join) node the state, waits until it has caught up, and makes it a voter.
+    ///
+    /// For a large state, allow more time with [`Node::with_timeout`].
+    ///
+    /// # Errors
+    ///
+    /// If this node is not the leader, the ID was used before, or the new node does not catch up in time. The new node
+    /// may then remain a learner.
+    pub async fn add_voter(&self, id: NodeId) -> Result<(), Error> {
+        self.change(Change::Voter(id)).await
+    }
+
+    /// Adds a member that receives all commands but does not vote, or demotes a voter to such a member.
+    ///
+    /// # Errors
+    ///
+    /// If this node is not the leader, the ID was used before, or the voters that respond would not be a majority.
+    pub async fn add_learner(&self, id: NodeId) -> Result<(), Error> {
+        self.change(Change::Learner(id)).await
+    }
+
+    /// Removes a member permanently. It stops with [`Stop::Excluded`], and its ID can never be used again.
+    ///
+    /// # Errors
+    ///
+    /// If this node is not the leader, or the voters that respond would not be a majority.
+    pub async fn remove_member(&self, id: NodeId) -> Result<(), Error> {
+        self.change(Change::Remove(id)).await
+    }
+
+    /// Makes `new` a voter, and then removes `old`, which may be down.
+    ///
+    /// # Errors
+    ///
+    /// As for [`Node::add_voter`] and [`Node::remove_member`]. An error describes only the step that failed, so `new`
+    /// may have been added. Repeat the call to finish the replacement.
+    pub async fn replace_member(&self, old: NodeId, new: NodeId) -> Result<(), Error> {
+        self.add_voter(new).await?;
+        self.remove_member(old).await
+    }
+
+    /// Makes the voter `to` the leader.
+    ///
+    /// # Errors
+    ///
+    /// If no leader is known, `to` is not a voter, or it does not take over in time.
+    pub async fn transfer_leadership(&self, to: NodeId) -> Result<(), Error> {
+        self.perform(Request::TransferLeadership(Some(to))).await
+    }
+
+    async fn change(&self, change: Change) -> Result<(), Error> {
+        self.perform(Request::ChangeMembers(change)).await
+    }
+}
+
+/// Operating a node.
+impl<M> Node<M> {
+    /// Returns a handle to the same node whose requests have another timeout.
+    #[must_use]
+    pub fn with_timeout(&self, timeout: Duration) -> Self {
+        let shared = Arc::clone(&self.shared);
+        Self { shared, timeout }
+    }
+
+    /// Returns the address on which the node accepts its peers.
+    pub fn local_addr(&self) -> SocketAddr {
+        self.shared.local_addr
+    }
+
+    /// Sets the `host:port` at which this node dials a peer, until it is restarted. This does not change the members.
+    pub async fn add_peer(&self, id: NodeId, address: impl Into<String>) {
+        let event = Event::Address(id, Some(address.into()));
+        self.shared.events.send(event).await;
+    }
+
+    /// Stops dialing a peer, for example after it was removed from the group. An open connection stays open.
+    pub async fn remove_peer(&self, id: NodeId) {
+        self.shared.events.send(Event::Address(id, None)).await;
+    }
+
+    /// Makes all nodes take a snapshot now, and returns once this node's snapshot is durable.
+    ///
+    /// # Errors
+    ///
+    /// If no majority answers, the snapshot is not written in time, or the node stops.
+    pub async fn checkpoint(&self) -> Result<(), Error> {
+        self.perform(Request::Checkpoint).await
+    }
+
+    /// Returns the node's role, leader, log indexes and members.
+    pub fn status(&self) -> Status {
+        self.shared.status.borrow().clone()
+    }
+
+    /// Returns a channel with the latest [status](Self::status). It closes when the node has stopped.
+    ///
+    /// Release each borrow of the status at once, because the node waits for it.
+    pub fn watch(&self) -> watch::Receiver<Status> {
+        let mut status = self.shared.status.clone();
+        status.mark_unchanged();
+        status
+    }
+
+    /// Returns the first difference between the replies of this node and a peer since the node started.
+    ///
+    /// A difference means that `apply` is not deterministic, or that the nodes run different code. The node keeps
+    /// running.
+    pub fn divergence(&self) -> Option<Divergence> {
+        self.shared.lifecycle.borrow().divergence
+    }
+
+    /// Waits until the node has stopped and has released its directory and its port, and returns the reason.
+    ///
+    /// A node stops by itself if its disk or its state machine fails, or if it is excluded from its group.
+    pub async fn closed(&self) -> Stop {
+        self.shared.closed().await
+    }
+
+    /// Hands over leadership if this node leads, fails the open requests, and releases the directory and the port.
+    ///
+    /// It does not wait for an `apply` that is still running.
+    ///
+    /// # Errors
+    ///
+    /// If the node had already stopped because of a failure.
+    pub async fn close(&self) -> Result<(), Stop> {
+        let impatient = self.with_timeout(2 * self.shared.election_timeout);
+        // If no other node takes over, they hold an election later.
+        let _ = impatient.perform(Request::TransferLeadership(None)).await;
+        self.shared.events.send(Input::Stop(Stop::Closed)).await;
+        match self.closed().await {
+            Stop::Closed => Ok(()),
+            reason => Err(reason),
+        }
+    }
+
+    async fn perform(&self, request: Request) -> Result<(), Error> {
+        self.request(request, None).await.map(drop)
+    }
+
+    async fn request(&self, request: Request, query: Option<Query<M>>) -> Result<Response, Error> {
+        let (respond, response) = oneshot::channel();
+        let submitted = self.shared.requests.try_send(Submission {
+            request,
+            timeout: self.timeout,
+            caller: Caller { respond, query },
+        });
+        submitted.map_err(|error| match error {
+            TrySendError::Full(_) => Refusal::QueueFull,
+            TrySendError::Closed(_) => Refusal::Stopped,
+        })?;
+        Ok(response.await.map_err(|_| Uncertainty::Stopped)??)
+    }
+}
+
+impl<M> Clone for Node<M> {
+    fn clone(&self) -> Self {
+        self.with_timeout(self.timeout)
+    }
+}
+
+impl<M> fmt::Debug for Node<M> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_tuple("Node").field(&self.status()).finish()
+    }
+}
+
+/// What all handles of a node share.
+pub(crate) struct Shared<M> {
+    pub(crate) local_addr: SocketAddr,
+    pub(crate) election_timeout: Duration,
+    pub(crate) requests: mpsc::Sender<Submission<M>>,
+    pub(crate) events: Events,
+    /// Limits the reads that wait for the state machine, which the host no longer counts.
+    pub(crate) reads: Arc<Semaphore>,
+    pub(crate) status: watch::Receiver<Status>,
+    pub(crate) lifecycle: watch::Receiver<Lifecycle>,
+}
+
+impl<M> Shared<M> {
+    pub(crate) async fn closed(&self) -> Stop {
+        let mut lifecycle = self.lifecycle.clone();
+        let last = lifecycle.wait_for(|it| it.stopped.is_some()).await;
+        let reason = last.ok().and_then(|it| it.stopped.clone());
+        reason.unwrap_or(Stop::Aborted)
+    }
+}

@@ -1,0 +1,142 @@
+//! Performs the host's file operations. The journal has its own thread, so it never waits behind another file.
+
+use std::fs::{self, OpenOptions};
+use std::io::{self, Write};
+use std::sync::{Arc, mpsc};
+use std::thread;
+
+use quorate_host::{File, Input, Job, Operation};
+
+use crate::directory::Directory;
+use crate::driver::Events;
+
+#[derive(Debug)]
+pub(crate) struct Storage {
+    directory: Arc<Directory>,
+    events: Events,
+    /// The host has at most one job for the journal in flight.
+    journal: mpsc::Sender<Job>,
+}
+
+impl Storage {
+    pub(crate) fn start(directory: Arc<Directory>, events: Events) -> io::Result<Self> {
+        let (journal, jobs) = mpsc::channel();
+        let mut worker = Worker::new(&directory, &events);
+        thread::Builder::new()
+            .name("quorate-journal".into())
+            .spawn(move || jobs.iter().for_each(|job| worker.run(&job)))?;
+        Ok(Self {
+            directory,
+            events,
+            journal,
+        })
+    }
+
+    pub(crate) fn submit(&self, job: Job) {
+        let mut files = job.operations.iter().filter_map(target);
+        if files.any(|file| file == File::Journal) {
+            let sent = self.journal.send(job);
+            sent.expect("the journal's thread runs until the storage is dropped");
+        } else {
+            let mut worker = Worker::new(&self.directory, &self.events);
+            tokio::task::spawn_blocking(move || worker.run(&job));
+        }
+    }
+
+    /// Waits for the jobs in flight, and unlocks the directory.
+    pub(crate) async fn close(self) {
+        blocking(move || self.directory.close()).await;
+    }
+}
+
+/// Runs `work` on Tokio's blocking pool.
+pub(crate) async fn blocking<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> T {
+    match tokio::task::spawn_blocking(work).await {
+        Ok(result) => result,
+        Err(error) if error.is_panic() => std::panic::resume_unwind(error.into_panic()),
+        // The runtime is shutting down, and is about to drop this task as well.
+        Err(_) => std::future::pending().await,
+    }
+}
+
+struct Worker {
+    directory: Arc<Directory>,
+    events: Events,
+    /// The file that was written last.
+    open: Option<(File, fs::File)>,
+}
+
+impl Worker {
+    fn new(directory: &Arc<Directory>, events: &Events) -> Self {
+        Self {
+            directory: Arc::clone(directory),
+            events: events.clone(),
+            open: None,
+        }
+    }
+
+    fn run(&mut self, job: &Job) {
+        let directory = Arc::clone(&self.directory);
+        let result = directory.while_locked(|handle| {
+            job.operations.iter().try_for_each(|operation| {
+                self.perform(operation, handle).map_err(|error| {
+                    let name = target(operation).map(|file| directory.path_of(file));
+                    let name = name.unwrap_or_else(|| "the directory".into());
+                    io::Error::other(format!("{}: {error}", name.display()))
+                })
+            })
+        });
+        self.events.blocking_send(match result {
+            Ok(()) => Input::Stored(job.id),
+            Err(error) => Input::StorageFailed {
+                job: job.id,
+                reason: error.to_string(),
+            },
+        });
+    }
+
+    fn perform(&mut self, operation: &Operation, directory: &fs::File) -> io::Result<()> {
+        match operation {
+            Operation::Write { file, bytes } => {
+                fs::File::create(self.directory.path_of(*file))?;
+                self.handle(*file)?.write_all(bytes)
+            }
+            Operation::Append { file, bytes } => self.handle(*file)?.write_all(bytes),
+            Operation::Truncate { file, length } => self.handle(*file)?.set_len(*length),
+            Operation::Sync(file) => self.handle(*file)?.sync_data(),
+            Operation::Rename { from, to } => {
+                self.open = None;
+                fs::rename(self.directory.path_of(*from), self.directory.path_of(*to))
+            }
+            Operation::Remove(file) => match fs::remove_file(self.directory.path_of(*file)) {
+                Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
+                result => result,
+            },
+            Operation::SyncDirectory => directory.sync_all(),
+        }
+    }
+
+    fn handle(&mut self, file: File) -> io::Result<&mut fs::File> {
+        let open = match self.open.take() {
+            Some(open) if open.0 == file => open,
+            _ => {
+                let path = self.directory.path_of(file);
+                (file, OpenOptions::new().append(true).open(path)?)
+            }
+        };
+        Ok(&mut self.open.insert(open).1)
+    }
+}
+
+/// Returns the file that an operation changes.
+fn target(operation: &Operation) -> Option<File> {
+    match operation {
+        Operation::Write { file, .. }
+        | Operation::Append { file, .. }
+        | Operation::Truncate { file, .. }
+        | Operation::Sync(file)
+        | Operation::Rename { to: file, .. }
+        | Operation::Remove(file) => Some(*file),
+        Operation::SyncDirectory => None,
+    }
+}
