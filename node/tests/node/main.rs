@@ -1,0 +1,12 @@
+//! Tests of real nodes, with files and loopback connections. They wait for events, and never judge by elapsed time.
+#![cfg(test)]
+
+mod chaos;
+mod machine;
+mod members;
+mod requests;
+mod snapshots;
+mod starting;
+mod support;
+mod transport;
+mod tutorial;

@@ -1,0 +1,68 @@
+//! Membership changes and leadership.
+
+use std::time::Duration;
+
+use quorate_node::{Error, Node, NodeId, Refusal, Stop};
+
+use crate::support::{Group, Store, eventually, get, put, wait_for};
+
+#[tokio::test]
+async fn a_failed_member_is_replaced_by_a_node_that_dials_in() {
+    let mut group = Group::new(3).await;
+    group.node(1).propose(put("a", "1")).await.unwrap();
+    group.close(3).await;
+    let new = group.join(4).await;
+    wait_for(&new, |it| it.connected.len() == 2).await;
+    let replace = async |leader: Node<Store>| leader.replace_member(NodeId(3), NodeId(4)).await;
+    group.on_leader(replace).await.unwrap();
+
+    // The new node is now needed for a majority.
+    group.close(1).await;
+    assert_eq!(new.propose(put("a", "2")).await.unwrap().unwrap(), "1");
+    assert_eq!(new.status().membership.voters(), [1, 2, 4].map(NodeId));
+
+    let reuse = group.on_leader(async |it| it.add_voter(NodeId(3)).await);
+    let reuse = reuse.await;
+    assert!(matches!(reuse, Err(Error::Refused(Refusal::Excluded(_)))));
+}
+
+#[tokio::test]
+async fn a_removed_leader_stops_and_the_others_continue() {
+    let group = Group::new(3).await;
+    let leader = group.leader().await;
+    let id = leader.status().id;
+    let removal = group.on_leader(async |it| it.remove_member(id).await);
+    removal.await.unwrap();
+    let reason = eventually(leader.closed()).await;
+    group.switch.plug(id.0, None);
+    assert!(matches!(reason, Stop::Excluded(_)), "{reason}");
+    group
+        .node(id.0 % 3 + 1)
+        .propose(put("a", "1"))
+        .await
+        .unwrap();
+}
+
+#[tokio::test]
+async fn leadership_is_transferred_on_request_and_on_close() {
+    let mut group = Group::empty();
+    let config = group.config(1).election_timeout(Duration::from_millis(500));
+    let founder = group.insert(Node::create(config, [NodeId(1)]).await.unwrap());
+    // The election timers of the other nodes cannot fire during this test, so only a transfer makes one of them lead.
+    for id in 2..=5 {
+        let config = group.config(id).election_timeout(Duration::from_secs(3600));
+        let node = group.insert(Node::join(config).await.unwrap());
+        wait_for(&node, |it| it.connected.len() as u64 == id - 1).await;
+        group.leader().await.add_voter(NodeId(id)).await.unwrap();
+    }
+    founder.transfer_leadership(NodeId(2)).await.unwrap();
+    let refused = group.node(3).add_learner(NodeId(6)).await;
+    assert!(matches!(refused, Err(Error::Refused(_))), "{refused:?}");
+    group.close(1).await;
+
+    for id in 2..=5 {
+        group.node(id).propose(put("a", "1")).await.unwrap();
+    }
+    group.close(2).await;
+    assert_eq!(get(&group.node(3), "a").await.unwrap(), "1");
+}

@@ -1,0 +1,165 @@
+//! Writing, sending and loading snapshots.
+
+use std::fs;
+use std::io::{self, Read, Write};
+use std::path::PathBuf;
+
+use quorate_node::{Node, NodeId, Snapshot, StartError, StateMachine};
+
+use crate::support::{Command, Gate, Group, Store, eventually, get, put, wait_for};
+
+/// Makes a state of several pieces, and a snapshot after which the earlier log is gone.
+async fn fill(node: &Node<Store>) {
+    for key in 0..8 {
+        let command = put(&key.to_string(), &"x".repeat(50_000));
+        node.propose(command).await.unwrap();
+    }
+    node.checkpoint().await.unwrap();
+}
+
+fn files(group: &Group, id: u64, prefix: &str) -> Vec<PathBuf> {
+    let entries = fs::read_dir(group.directory(id)).unwrap().flatten();
+    let matching = entries.filter(|it| it.file_name().to_string_lossy().starts_with(prefix));
+    matching.map(|it| it.path()).collect()
+}
+
+fn damage_snapshot(group: &Group, id: u64) {
+    let [path] = &files(group, id, "snapshot-")[..] else {
+        panic!("there is not exactly one snapshot");
+    };
+    let mut bytes = fs::read(path).unwrap();
+    bytes[100_000] ^= 1;
+    fs::write(path, bytes).unwrap();
+}
+
+#[tokio::test]
+async fn a_restart_applies_each_command_once_around_a_snapshot() {
+    let mut group = Group::new(1).await;
+    let node = group.node(1);
+    let session = node.open_session().await.unwrap();
+    let (first, checkpoint, second) = tokio::join!(
+        biased;
+        node.call(session, 1, put("a", "1")),
+        node.checkpoint(),
+        node.propose(put("a", "2")),
+    );
+    first.and(checkpoint).and(second).unwrap();
+    group.close(1).await;
+
+    let node = group.open(1).await;
+    assert!(node.status().snapshot_index > 0);
+    assert_eq!(node.call(session, 1, put("a", "1")).await, Ok(None));
+    let state = node.read(Store::clone).await.unwrap();
+    assert_eq!(state.written, ["1", "2"]);
+}
+
+#[tokio::test]
+async fn a_snapshot_replaces_the_whole_state_of_a_follower() {
+    let mut group = Group::new(1).await;
+    let (leader, follower) = (group.node(1), group.join(2).await);
+    leader.add_learner(NodeId(2)).await.unwrap();
+    follower.propose(put("removed", "1")).await.unwrap();
+    group.switch.isolate(Some(2));
+    wait_for(&leader, |it| it.connected.is_empty()).await;
+    let removal = Command::Remove("removed".into());
+    leader.propose(removal).await.unwrap();
+    fill(&leader).await;
+    group.switch.isolate(None);
+
+    assert_eq!(get(&follower, "removed").await, None);
+    let expected = leader.read(Store::clone).await;
+    assert!(follower.read(Store::clone).await == expected);
+    group.close(2).await;
+    assert!(group.open(2).await.read(Store::clone).await == expected);
+}
+
+#[tokio::test]
+async fn commands_continue_during_a_transfer_that_stalls_and_is_repeated() {
+    let mut group = Group::new(1).await;
+    let leader = group.node(1);
+    fill(&leader).await;
+    group.switch.set_quota(Some(200_000));
+    let follower = group.join(2).await;
+    leader.add_learner(NodeId(2)).await.unwrap();
+    let write_until = async |is_receiving| {
+        while files(&group, 2, "new-incoming").is_empty() == is_receiving {
+            leader.propose(put("a", "1")).await.unwrap();
+        }
+    };
+    eventually(write_until(true)).await;
+    group.switch.set_quota(None);
+    group.switch.isolate(Some(2));
+    eventually(write_until(false)).await;
+    group.switch.isolate(None);
+    assert!(follower.read(Store::clone).await == leader.read(Store::clone).await);
+}
+
+#[tokio::test]
+async fn a_damaged_snapshot_is_replaced_instead_of_sent() {
+    let mut group = Group::new(1).await;
+    let leader = group.node(1);
+    fill(&leader).await;
+    damage_snapshot(&group, 1);
+    let follower = group.join(2).await;
+    leader.add_voter(NodeId(2)).await.unwrap();
+    assert!(follower.read(Store::clone).await == leader.read(Store::clone).await);
+}
+
+#[tokio::test]
+async fn a_damaged_snapshot_is_not_loaded() {
+    let mut group = Group::new(1).await;
+    fill(&group.node(1)).await;
+    group.close(1).await;
+    damage_snapshot(&group, 1);
+    let error = Node::<Store>::open(group.config(1)).await.unwrap_err();
+    assert!(matches!(error, StartError::Stopped(_)), "{error}");
+    assert!(error.to_string().contains("damaged"), "{error}");
+}
+
+#[tokio::test]
+async fn commands_continue_while_a_frozen_state_is_written() {
+    static GATE: Gate = Gate::new();
+
+    #[derive(Default)]
+    struct Counter(u64);
+
+    impl StateMachine for Counter {
+        type Command = ();
+        type Reply = u64;
+
+        fn apply(&mut self, (): ()) -> u64 {
+            self.0 += 1;
+            self.0
+        }
+
+        fn freeze(&self) -> Option<Self> {
+            Some(Self(self.0))
+        }
+    }
+
+    impl Snapshot for Counter {
+        fn write_snapshot(&self, out: &mut dyn Write) -> io::Result<()> {
+            GATE.pass();
+            write!(out, "{}", self.0)
+        }
+
+        fn read_snapshot(input: &mut dyn Read) -> io::Result<Self> {
+            let count = io::read_to_string(input)?.parse();
+            count.map(Self).map_err(io::Error::other)
+        }
+    }
+
+    let group = Group::empty();
+    let node = Node::<Counter>::create(group.config(1), [NodeId(1)]).await;
+    let (node, closed) = (node.unwrap(), GATE.close().await);
+    node.propose(()).await.unwrap();
+    let (checkpoint, ()) = tokio::join!(node.checkpoint(), async {
+        GATE.wait_for_arrivals(1).await;
+        assert_eq!(node.propose(()).await, Ok(2));
+        drop(closed);
+    });
+    checkpoint.unwrap();
+    node.close().await.unwrap();
+    let node = Node::<Counter>::open(group.config(1)).await.unwrap();
+    assert_eq!(node.propose(()).await, Ok(3));
+}
