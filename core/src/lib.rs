@@ -45,7 +45,7 @@
 //! # Raft
 //!
 //! Pass each input to [`Raft::step`](raft::Raft::step) and carry out the effects that it returns.
-//! `examples/raft_group.rs` runs three nodes with timers, a network, disks and a state machine.
+//! The crate `quorate-node` does that for you, with timers, a network, disks and your state machine.
 //!
 //! ```
 //! use quorate::raft::{Config, Input, Membership, Raft, Restored};

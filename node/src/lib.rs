@@ -49,8 +49,8 @@
 //! | where | work |
 //! |---|---|
 //! | tasks on your Tokio runtime | the protocol, timers and connections |
-//! | the thread `quorate-machine` | `apply`, reads, and snapshots of a state that is not [frozen](StateMachine::freeze) |
-//! | the thread `quorate-snapshot` | snapshots of a frozen state |
+//! | the thread `quorate-machine` | `apply`, reads, and snapshots of a state that is not frozen |
+//! | the thread `quorate-snapshot` | snapshots of a [frozen](StateMachine::freeze) state |
 //! | the thread `quorate-journal` | writes and syncs of the log |
 //! | Tokio's blocking pool | all other file operations |
 //!

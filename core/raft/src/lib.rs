@@ -71,7 +71,7 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!
-//! `examples/raft_group.rs` runs three nodes with threads and files. To apply a retried command only
+//! The crate `quorate-node` is a complete host, with files and sockets. To apply a retried command only
 //! once, use [`sessions`]. To detect state machines that diverge, use [`audit`].
 //!
 //! # Storage

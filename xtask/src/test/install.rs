@@ -25,7 +25,7 @@ const PACKAGE: &str = r#"cargo package --quiet --workspace --no-verify --exclude
     for crate in target/package/*.crate; do [ "$(tar tf "$crate" | grep -c /LICENSE-)" = 2 ] || exit; done"#;
 
 /// For each heading of the manual: how to create a project, and how to use what was installed in it.
-const PRODUCTS: [(&str, &str, &str); 3] = [
+const PRODUCTS: [(&str, &str, &str); 4] = [
     (
         "## The npm package",
         "echo '{}' >package.json",
@@ -36,6 +36,11 @@ const PRODUCTS: [(&str, &str, &str); 3] = [
         "## The crate",
         "cargo init --quiet --name project",
         "echo 'fn main() { assert_eq!(quorate::Micros::from_secs(1).0, 1_000_000); }' >src/main.rs && cargo run --quiet",
+    ),
+    (
+        "## The Raft node",
+        "cargo init --quiet --name project",
+        "echo 'fn main() { let _ = quorate_node::NodeId(1); }' >src/main.rs && cargo check --quiet",
     ),
     (
         "## The command line",
