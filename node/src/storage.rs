@@ -102,7 +102,6 @@ impl Worker {
                 self.handle(*file)?.write_all(bytes)
             }
             Operation::Append { file, bytes } => self.handle(*file)?.write_all(bytes),
-            Operation::Truncate { file, length } => self.handle(*file)?.set_len(*length),
             Operation::Sync(file) => self.handle(*file)?.sync_data(),
             Operation::Rename { from, to } => {
                 self.open = None;
@@ -133,7 +132,6 @@ fn target(operation: &Operation) -> Option<File> {
     match operation {
         Operation::Write { file, .. }
         | Operation::Append { file, .. }
-        | Operation::Truncate { file, .. }
         | Operation::Sync(file)
         | Operation::Rename { to: file, .. }
         | Operation::Remove(file) => Some(*file),
