@@ -54,7 +54,7 @@ export type LaterErrorCode =
   | "sync-stuck"
   /** A server cannot serve this client at the moment. The client tries again. */
   | "unavailable"
-  /** The server is too old to acknowledge edits, or to use the schema in its database. */
+  /** The server is too old to acknowledge edits, or to use the schema in its database. Or the call needs Node. */
   | "unsupported"
   /** The autoscaling policy is invalid. */
   | "bad-policy"
@@ -80,6 +80,8 @@ export type LaterErrorCode =
   | "unsafe-change"
   /** The node's state machine disagrees with a majority of the voters, and the node has stopped. */
   | "diverged"
+  /** `checkMachine` found a fault in the state machine. The message is the report. */
+  | "check-failed"
   /** The session was evicted. Read the state to learn whether its last command was executed. */
   | "session-expired"
   /** The node was removed from its group or has lost its disk, and has stopped. */
@@ -106,4 +108,6 @@ export class QuorateError extends Error {
   readonly column?: number;
   /** The offset of the damage in a journal, starting at 0. */
   readonly byte?: number;
+  /** The seed with which `checkMachine` failed. */
+  readonly seed?: number;
 }

@@ -4,6 +4,7 @@ import { readPackaged } from "./packaged.js";
 import { module } from "./simulator.js";
 
 export * from "./error.js";
+export { checkMachine } from "./raft/node/check-machine.js";
 export * from "./simulation-types.js";
 export { Simulation } from "./simulator.js";
 

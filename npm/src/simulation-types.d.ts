@@ -359,3 +359,52 @@ export interface InvariantView {
   /** A description of the violation, if there is one. */
   witness: string | null;
 }
+
+/** What `checkMachine` tests, and under which faults. */
+export interface CheckMachineOptions<Command = any> {
+  /** Returns a new state machine in its initial state, as `RaftNode.open` takes it. */
+  machine: () => CheckedMachine<Command>;
+  /** Returns the next command. Draw keys from a small range, so that commands affect each other. */
+  commands: (random: SeededRandom) => Command;
+  /** The number of voters, from 1 to 9. The default is 3. */
+  nodes?: number;
+  /** How many seeds to run from 0, or a range that excludes its end. The default is 100. */
+  seeds?: number | readonly [from: number, to: number];
+  /** The faults to inject. Each is on unless you set it to `false`. */
+  faults?: MachineFaults;
+}
+
+/** A `StateMachine` or a `StreamingStateMachine` of `quorate/raft/node`. */
+export type CheckedMachine<Command = any> = { apply(command: Command): unknown } & (
+  | { snapshot(): Uint8Array; restore(state: Uint8Array): void }
+  | {
+      snapshotStream(): Iterable<Uint8Array | string> | AsyncIterable<Uint8Array | string>;
+      /** The stream is a Node `Readable`. */
+      restoreStream(stream: any): Promise<unknown>;
+    }
+);
+
+/** Random numbers that depend only on the seed. It is valid only during the call of `commands`. */
+export interface SeededRandom {
+  /** Returns a whole number that is at least 0 and less than `end`. */
+  below(end: number): number;
+  /** Returns a number that is at least 0 and less than 1, like `Math.random`. */
+  fraction(): number;
+}
+
+export interface MachineFaults {
+  /** Processes are killed and restarted. */
+  crashes?: boolean;
+  /** Machines lose power, and with it their unsynced writes. */
+  powerFailures?: boolean;
+  /** Links are reset, stalled or cut. */
+  partitions?: boolean;
+  /** Processes, disks or state machines stand still for a while. */
+  pauses?: boolean;
+  /** Disks fill up, and syncs fail. */
+  diskErrors?: boolean;
+  /** A node restarts with an empty disk, and is then replaced. */
+  lostDisks?: boolean;
+  /** Members are replaced, and leadership is transferred. */
+  membershipChanges?: boolean;
+}

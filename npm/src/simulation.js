@@ -1,5 +1,6 @@
 // `quorate/simulation` in browsers, workers and bundlers.
 
+import { QuorateError } from "./error.js";
 import { module } from "./simulator.js";
 
 export * from "./error.js";
@@ -10,3 +11,13 @@ export { Simulation } from "./simulator.js";
 export function init(source) {
   return module.loadOnce(() => source);
 }
+
+/**
+ * Tests a state machine for `RaftNode` under simulated faults, and resolves with the number of executed commands. If
+ * replicas differ, it rejects with the code `check-failed` and a report. Like `RaftNode`, it runs only in Node.
+ *
+ * @type {<Command>(options: import("./simulation-types.js").CheckMachineOptions<Command>) => Promise<number>}
+ */
+export const checkMachine = async () => {
+  throw new QuorateError("unsupported", "checkMachine needs Node: run this test there, without a browser environment");
+};

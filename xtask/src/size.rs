@@ -90,7 +90,8 @@ const BUDGETS: [Budget; 9] = [
         what: "npm package, host of RaftNode (wasm and its script)",
         directory: "npm/dist",
         part: Part::Entry("quorate_host.js"),
-        bytes: 140_000,
+        // A quarter of it is the simulation behind `checkMachine`.
+        bytes: 187_000,
     },
     Budget {
         what: "npm package, simulator (wasm and scripts)",

@@ -69,7 +69,7 @@ test("nothing else is exported", () => {
   const containers = ["Counter", "Flag", "SharedList", "SharedMap", "SharedSet", "SharedText"];
   const others = ["Doc", "GCounter", "History", "OrSet", "QuorateError", "init", "shared"];
   assert.deepEqual(Object.keys(quorate).sort(), [...containers, ...others].sort());
-  assert.deepEqual(Object.keys(simulation).sort(), ["QuorateError", "Simulation", "init"]);
+  assert.deepEqual(Object.keys(simulation).sort(), ["QuorateError", "Simulation", "checkMachine", "init"]);
 });
 
 test("without its file `init` takes the script with the same bytes, and without both it says what to give it", async (t) => {

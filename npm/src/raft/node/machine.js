@@ -4,7 +4,7 @@ import { createHash } from "node:crypto";
 import { Readable } from "node:stream";
 import { isAsyncFunction } from "node:util/types";
 
-import { refuse } from "./options.js";
+import { ASYNCHRONOUS, execute, isError, requireChunk } from "./commands.js";
 
 /**
  * The state machine to replicate. All methods must be synchronous, and `apply` must be deterministic.
@@ -27,12 +27,10 @@ import { refuse } from "./options.js";
  * @property {(stream: Readable) => Promise<unknown>} restoreStream Replaces the state with a snapshot. The stream has
  *   the same bytes, in chunks of other sizes.
  */
-/** @typedef {{ value?: unknown, error?: string, executed?: true }} Answer */
 
 const LENGTH_BYTES = 4;
 const WRITE_BYTES = 256 << 10;
 const READ_BYTES = 64 << 10;
-const ASYNCHRONOUS = "`machine.apply` must not be asynchronous";
 
 export class Machine {
   #machine;
@@ -64,16 +62,7 @@ export class Machine {
 
   /** @param {unknown} command @returns {string} An `Answer` as JSON. */
   #apply(command) {
-    if (this.#isAsync) return JSON.stringify({ error: ASYNCHRONOUS });
-    let executed;
-    try {
-      const value = this.#machine.apply(command);
-      executed = true;
-      if (value instanceof Promise) throw new Error(ASYNCHRONOUS);
-      return JSON.stringify({ value });
-    } catch (error) {
-      return JSON.stringify({ error: String(error instanceof Error ? error.message : error), executed });
-    }
+    return this.#isAsync ? JSON.stringify({ error: ASYNCHRONOUS }) : execute(this.#machine, command);
   }
 
   /** @param {string} file @param {Uint8Array} sessions The session table, after its length. */
@@ -124,11 +113,6 @@ export class Machine {
   }
 }
 
-/** @param {string} answer */
-function isError(answer) {
-  return answer.startsWith('{"error"');
-}
-
 /** Decodes UTF-8. @param {Uint8Array} bytes */
 export function text(bytes) {
   return view(bytes).toString();
@@ -143,7 +127,7 @@ async function* pack(chunks) {
   const buffer = Buffer.allocUnsafe(WRITE_BYTES);
   let used = 0;
   for await (const chunk of chunks) {
-    refuse(typeof chunk !== "string" && !ArrayBuffer.isView(chunk), "a snapshot must consist of Uint8Arrays or strings");
+    requireChunk(chunk);
     // A UTF-16 code unit takes at most three bytes. If the string is sure to fit, it needs no buffer of its own.
     if (typeof chunk === "string" && used + 3 * chunk.length < buffer.length) {
       used += buffer.write(chunk, used);

@@ -1,6 +1,7 @@
 // What a node is told when it starts.
 
 import { QuorateError } from "../../error.js";
+import { requireMethods } from "./commands.js";
 
 /**
  * @template Command, Result
@@ -72,10 +73,7 @@ export function checked(options) {
     const scheme = all.tls ? /^wss:\/\// : /^wss?:\/\//;
     refuse(!scheme.test(url), `options.peers[${peer}] must begin with ${all.tls ? "" : "ws:// or "}wss://, not ${url}`);
   }
-  const methods = "snapshotStream" in Object(machine) ? ["snapshotStream", "restoreStream"] : ["snapshot", "restore"];
-  for (const method of ["apply", ...methods]) {
-    refuse(typeof Object(machine)[method] !== "function", `options.machine must have a method \`${method}\``);
-  }
+  requireMethods(machine, "options.machine");
   for (const key of /** @type {const} */ (["port", "timeout", "electionTimeout", "snapshotBytes"])) {
     if (key === "timeout" && all.timeout === Infinity) continue;
     refuse(!isWhole(all[key]), `options.${key} must be a whole number, not ${all[key]}`);

@@ -61,7 +61,7 @@ export class Requests {
 
   /** Tells each request what `apply` returned or threw. @param {Float64Array} ids @param {Uint8Array} replies */
   answer(ids, replies) {
-    /** @type {import("./machine.js").Answer[]} */
+    /** @type {import("./commands.js").Answer[]} */
     const answers = JSON.parse(text(replies));
     ids.forEach((id, at) => {
       const { value, error, executed } = answers[at] ?? {};

@@ -7,7 +7,9 @@
 //! - `open`, `requests` and `links`: the inputs.
 //! - `driver`: the outputs; `tasks`: the work of the state machine.
 //! - `errors`: error codes; `numbers`: IDs and times; `heap`: growth of the memory.
+//! - `check`: the simulation behind `checkMachine`, which runs the same compiled node.
 
+mod check;
 mod driver;
 mod errors;
 mod heap;
@@ -26,6 +28,8 @@ use quorate_wasm::plain::plain;
 use quorate_wasm::raft::status;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
+
+pub use check::{Script, check_seed};
 
 use driver::Driver;
 use numbers::{now, number, whole};

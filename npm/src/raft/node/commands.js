@@ -1,0 +1,46 @@
+// What `RaftNode` and `checkMachine` ask of a state machine, and how both execute a command.
+
+import { QuorateError } from "../../error.js";
+
+/**
+ * What `apply` returned or threw. With `executed`, it returned something that is not a JSON value.
+ *
+ * @typedef {{ value?: unknown, error?: string, executed?: true }} Answer
+ */
+
+export const ASYNCHRONOUS = "`machine.apply` must not be asynchronous";
+
+/**
+ * Executes a command, and returns an `Answer` as JSON.
+ *
+ * @param {{ apply(command: any): unknown }} machine @param {unknown} command
+ */
+export function execute(machine, command) {
+  let executed;
+  try {
+    const value = machine.apply(command);
+    executed = true;
+    if (value instanceof Promise) throw new Error(ASYNCHRONOUS);
+    return JSON.stringify({ value });
+  } catch (error) {
+    return JSON.stringify({ error: String(error instanceof Error ? error.message : error), executed });
+  }
+}
+
+/** @param {string} answer An `Answer` as JSON. */
+export function isError(answer) {
+  return answer.startsWith('{"error"');
+}
+
+/** Throws unless `machine` has the methods of a state machine. @param {unknown} machine @param {string} name */
+export function requireMethods(machine, name) {
+  const methods = "snapshotStream" in Object(machine) ? ["snapshotStream", "restoreStream"] : ["snapshot", "restore"];
+  const missing = ["apply", ...methods].find((method) => typeof Object(machine)[method] !== "function");
+  if (missing) throw new QuorateError("bad-argument", `${name} must have a method \`${missing}\``);
+}
+
+/** Throws unless a state machine may put `chunk` into its snapshot. @param {unknown} chunk */
+export function requireChunk(chunk) {
+  if (typeof chunk === "string" || ArrayBuffer.isView(chunk)) return;
+  throw new QuorateError("bad-argument", "a snapshot must consist of Uint8Arrays or strings");
+}
