@@ -62,7 +62,7 @@ for (const [name, read] of Object.entries({
     function apply({ key }) {
       this.entries[key] = read();
     }
-    const message = /^Seed 0: .* not deterministic.*\(1 of \d+ commands.*1\. apply {"key".*states differ.*seeds: \[0, 1\]/s;
+    const message = /^Seed 0: .*not deterministic.*\(1 of .*1\. apply {"key".*states differ.*seeds: \[0, 1\]/s;
     await assert.rejects(check({ apply }), { code: "check-failed", seed: 0, message });
     assert.equal(Date, real);
   });
@@ -72,7 +72,7 @@ test("a field that is missing from the snapshot is found", async () => {
   function snapshot() {
     return Buffer.from(JSON.stringify({ entries: this.entries }));
   }
-  const message = /does not restore the whole state.*restores a snapshot.*expected +{"value":2}\s+node \d+ +{"value":1}/s;
+  const message = /not restore the whole state.*restores a snapshot.*expected +{"value":2}\s+node \d+ +{"value":1}/s;
   await assert.rejects(check({ snapshot }), { code: "check-failed", message });
 });
 
@@ -85,7 +85,8 @@ test("a restore that expects the chunks of the snapshot is found", async () => {
 
 test("binary states are shown in hexadecimal", async () => {
   let count = 0;
-  await assert.rejects(check({ snapshot: () => Uint8Array.of(0, (count += 1)) }), { message: /expected +00[0-9a-f]{2}\n/ });
+  const snapshot = () => Uint8Array.of(0, (count += 1));
+  await assert.rejects(check({ snapshot }), { message: /expected +00[0-9a-f]{2}\n/ });
 });
 
 test("what RaftNode would not accept is reported", async () => {

@@ -38,7 +38,7 @@ const TIMEOUTS = {
  */
 /**
  * @template Command, Result
- * @typedef {import("./machine.js").StateMachine<Command, Result>} StateMachine
+ * @typedef {import("./commands.js").StateMachine<Command, Result>} StateMachine
  */
 /**
  * @template Command, Result
@@ -46,7 +46,7 @@ const TIMEOUTS = {
  */
 /**
  * @template Command, Result
- * @typedef {import("./machine.js").StreamingStateMachine<Command, Result>} StreamingStateMachine
+ * @typedef {import("./commands.js").StreamingStateMachine<Command, Result>} StreamingStateMachine
  */
 /** @typedef {import("./divergences.js").Divergence} Divergence */
 

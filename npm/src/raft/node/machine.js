@@ -6,28 +6,6 @@ import { isAsyncFunction } from "node:util/types";
 
 import { ASYNCHRONOUS, execute, isError, requireChunk } from "./commands.js";
 
-/**
- * The state machine to replicate. All methods must be synchronous, and `apply` must be deterministic.
- *
- * @template Command, Result
- * @typedef {object} StateMachine
- * @property {(command: Command) => Result} apply Executes a command. Commands and results are JSON values. To reject
- *   a command, throw deterministically before you change the state.
- * @property {() => Uint8Array} snapshot Serializes the whole state.
- * @property {(state: Uint8Array) => void} restore Replaces the state with a snapshot.
- */
-/**
- * A state machine that writes and reads its snapshots in chunks. The node does not call `apply` meanwhile.
- *
- * @template Command, Result
- * @typedef {object} StreamingStateMachine
- * @property {(command: Command) => Result} apply As in `StateMachine`.
- * @property {() => Iterable<Uint8Array | string> | AsyncIterable<Uint8Array | string>} snapshotStream Yields the
- *   whole state. Strings are encoded as UTF-8.
- * @property {(stream: Readable) => Promise<unknown>} restoreStream Replaces the state with a snapshot. The stream has
- *   the same bytes, in chunks of other sizes.
- */
-
 const LENGTH_BYTES = 4;
 const WRITE_BYTES = 256 << 10;
 const READ_BYTES = 64 << 10;
@@ -38,7 +16,7 @@ export class Machine {
   #isAsync;
 
   /**
-   * @param {StateMachine<any, any> | StreamingStateMachine<any, any>} machine
+   * @param {import("./options.js").Options["machine"]} machine
    * @param {Pick<import("./peers.js").Parts, "host" | "files" | "signal">} parts
    */
   constructor(machine, parts) {

@@ -10,7 +10,7 @@ import { requireMethods } from "./commands.js";
  * @property {Record<number, string>} peers The addresses of the others, such as `{ 2: "ws://b:7000" }`.
  * @property {string} dir The directory of this node's log. It is created if there is none.
  * @property {string} secret The secret that the nodes share, of at least 16 characters.
- * @property {import("./machine.js").StateMachine<Command, Result>} machine The state machine, in its initial state.
+ * @property {import("./commands.js").StateMachine<Command, Result>} machine The state machine, in its initial state.
  * @property {boolean} [join] On an empty directory, wait to be added to a group by `changeMembers`. Otherwise the node
  *   forms a new group with its peers.
  * @property {string} [host] Where to listen: `127.0.0.1` by default, which other machines cannot reach.
@@ -30,7 +30,7 @@ import { requireMethods } from "./commands.js";
 /**
  * @template Command, Result
  * @typedef {Omit<RaftNodeOptions<Command, Result>, "machine"> & {
- *   machine: import("./machine.js").StreamingStateMachine<Command, Result>
+ *   machine: import("./commands.js").StreamingStateMachine<Command, Result>
  * }} StreamingRaftNodeOptions
  */
 /** @typedef {ReturnType<typeof checked<any, any>>} Options */

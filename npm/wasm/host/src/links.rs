@@ -1,4 +1,4 @@
-//! What happens on the links to the peers. The driver numbers the links.
+//! Link events and incoming frames. The driver numbers the links.
 
 use quorate_base::NodeId;
 use quorate_host::{File, Frame, Identity, Input, LinkId};
