@@ -2,13 +2,14 @@
 
 use std::panic::{self, AssertUnwindSafe};
 use std::sync::{Arc, mpsc};
-use std::{fs, io, thread};
+use std::{io, thread};
 
 use quorate_host::machine::{Executor, StateMachine};
 use quorate_host::{Batch, File, Input, Report, Stop};
 
 use crate::directory::Directory;
 use crate::driver::Events;
+use crate::storage::PacedFile;
 
 /// A read, which passes its result to the caller by itself.
 pub(crate) type Query<M> = Box<dyn FnOnce(&M) + Send>;
@@ -54,7 +55,7 @@ fn perform<M: StateMachine + Send + 'static>(
         },
         Work::Snapshot(name) => {
             let failure = failure("write", directory, name);
-            let mut file: fs::File = directory.create_file(name).map_err(&failure)?;
+            let mut file = PacedFile::create(directory, name).map_err(&failure)?;
             let Some(frozen) = executor.freeze() else {
                 let report = executor.write_snapshot(&mut file);
                 return report.map(Some).map_err(failure);

@@ -1,7 +1,7 @@
 //! Performs the host's file operations. The journal has its own thread, so it never waits behind another file.
 
 use std::fs::{self, OpenOptions};
-use std::io::{self, Write};
+use std::io::{self, Seek, SeekFrom, Write};
 use std::sync::{Arc, mpsc};
 use std::thread;
 
@@ -46,6 +46,49 @@ impl Storage {
     /// Waits for the jobs in flight, and unlocks the directory.
     pub(crate) async fn close(self) {
         blocking(move || self.directory.close()).await;
+    }
+}
+
+/// A large file that is synced while it is written.
+///
+/// One sync of the whole file would fill the disk's queue, and the journal's next sync would wait behind it.
+#[derive(Debug)]
+pub(crate) struct PacedFile {
+    file: fs::File,
+    unsynced_bytes: usize,
+}
+
+impl PacedFile {
+    const MAX_UNSYNCED_BYTES: usize = 8 << 20;
+
+    pub(crate) fn create(directory: &Directory, name: File) -> io::Result<Self> {
+        Ok(Self {
+            file: directory.create_file(name)?,
+            unsynced_bytes: 0,
+        })
+    }
+}
+
+impl Write for PacedFile {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        if self.unsynced_bytes == Self::MAX_UNSYNCED_BYTES {
+            self.file.sync_data()?;
+            self.unsynced_bytes = 0;
+        }
+        let room = Self::MAX_UNSYNCED_BYTES - self.unsynced_bytes;
+        let written = self.file.write(&bytes[..bytes.len().min(room)])?;
+        self.unsynced_bytes += written;
+        Ok(written)
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        self.file.flush()
+    }
+}
+
+impl Seek for PacedFile {
+    fn seek(&mut self, position: SeekFrom) -> io::Result<u64> {
+        self.file.seek(position)
     }
 }
 

@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 use std::convert::Infallible;
-use std::io;
+use std::io::{self, Write};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
@@ -11,13 +11,13 @@ use quorate_host::machine::verify_snapshot;
 use quorate_host::{File, Input, Stop};
 use quorate_raft::Message;
 use tokio::fs;
-use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::io::AsyncReadExt;
 use tokio::sync::{mpsc, watch};
 use tokio::time::Instant;
 
 use super::link::Task;
 use super::wire::{Packet, invalid, kind};
-use crate::storage::blocking;
+use crate::storage::{PacedFile, blocking};
 
 const PIECE_BYTES: u64 = 64 << 10;
 /// The most pieces that are sent but not yet written by the receiver.
@@ -150,7 +150,7 @@ pub(super) struct Receiver<'a> {
 
 struct Incoming {
     message: Message,
-    file: fs::File,
+    file: PacedFile,
     missing: u64,
 }
 
@@ -168,7 +168,7 @@ impl<'a> Receiver<'a> {
         while let Some(Packet { kind, contents }) = packets.recv().await {
             incoming = match incoming {
                 _ if kind == kind::SNAPSHOT => self.begin(&contents).await?,
-                Some(incoming) => self.extend(incoming, &contents).await?,
+                Some(incoming) => self.extend(incoming, contents).await?,
                 None => return Err(invalid("it sent a piece of no snapshot")),
             };
         }
@@ -198,10 +198,10 @@ impl<'a> Receiver<'a> {
         let name = File::Incoming(LAST_NUMBER.fetch_add(1, Ordering::Relaxed));
         self.unfinished = Some(name);
         let directory = Arc::clone(&self.link.context.directory);
-        let file = blocking(move || directory.create_file(name)).await;
+        let file = blocking(move || PacedFile::create(&directory, name)).await;
         Ok(Some(Incoming {
             message,
-            file: self.or_stop(file).await?.into(),
+            file: self.or_stop(file).await?,
             missing,
         }))
     }
@@ -209,16 +209,16 @@ impl<'a> Receiver<'a> {
     async fn extend(
         &mut self,
         mut incoming: Incoming,
-        piece: &[u8],
+        piece: Vec<u8>,
     ) -> io::Result<Option<Incoming>> {
         let missing = incoming.missing.checked_sub(piece.len() as u64);
         incoming.missing = missing.ok_or_else(|| invalid("it sent too many snapshot bytes"))?;
-        self.or_stop(incoming.file.write_all(piece).await).await?;
+        let written = blocking(move || incoming.file.write_all(&piece).map(|()| incoming)).await;
+        let incoming = self.or_stop(written).await?;
         self.link.outbox.push(kind::PIECE_WRITTEN, Vec::new());
         if incoming.missing > 0 {
             return Ok(Some(incoming));
         }
-        self.or_stop(incoming.file.flush().await).await?;
         self.finish(incoming.message).await;
         Ok(None)
     }
