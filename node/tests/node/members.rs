@@ -46,7 +46,7 @@ async fn a_removed_leader_stops_and_the_others_continue() {
 #[tokio::test]
 async fn leadership_is_transferred_on_request_and_on_close() {
     let mut group = Group::empty();
-    let config = group.config(1).election_timeout(Duration::from_millis(500));
+    let config = group.config(1).election_timeout(Duration::from_secs(1));
     let founder = group.insert(Node::create(config, [NodeId(1)]).await.unwrap());
     // The election timers of the other nodes cannot fire during this test, so only a transfer makes one of them lead.
     for id in 2..=5 {
