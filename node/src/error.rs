@@ -1,7 +1,7 @@
 //! Why a request fails, and why a node does not start.
 
-use std::io;
 use std::path::PathBuf;
+use std::{fmt, io};
 
 use quorate_host::machine::EncodingError;
 use quorate_host::{OpenError, Refusal, RequestError, Stop, Uncertainty};
@@ -51,7 +51,7 @@ impl From<RequestError> for Error {
 }
 
 /// The reason why a node did not start.
-#[derive(Debug, thiserror::Error)]
+#[derive(thiserror::Error)]
 #[non_exhaustive]
 pub enum StartError {
     /// The secret is too short.
@@ -93,4 +93,11 @@ pub enum StartError {
     /// The node could not write its files or load its snapshot.
     #[error(transparent)]
     Stopped(Stop),
+}
+
+/// Shows the message, because this is what the operator sees when `main` returns the error.
+impl fmt::Debug for StartError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        fmt::Display::fmt(self, f)
+    }
 }
