@@ -1,0 +1,21 @@
+//! Benchmarks of `quorate-node` in real processes. `docs/benchmarks/service.md` has the method and the results.
+
+mod client;
+mod grpc;
+mod process;
+mod server;
+mod snapshot;
+mod writes;
+
+type Result<T> = std::result::Result<T, Box<dyn std::error::Error + Send + Sync>>;
+
+#[tokio::main(flavor = "current_thread")]
+async fn main() -> Result<()> {
+    let arguments: Vec<_> = std::env::args().skip(1).collect();
+    match &arguments.iter().map(String::as_str).collect::<Vec<_>>()[..] {
+        ["writes"] => writes::run().await,
+        ["snapshot"] => snapshot::run().await,
+        ["serve", arguments @ ..] => server::run(arguments).await,
+        _ => Err("pass `writes` or `snapshot`".into()),
+    }
+}
