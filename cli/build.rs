@@ -14,6 +14,7 @@ const IN_WORKSPACE: &[&str] = &[
     "../core/autoscale/src",
     "../core/base/src",
     "../core/crdt/src",
+    "../core/host/src",
     "../core/raft/src",
     "../sim/json/src",
     "../sim/lincheck/src",

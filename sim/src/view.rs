@@ -74,7 +74,7 @@ fn node_view(world: &World, node: &Node) -> Option<NodeView> {
     };
     let store = node.replica.as_ref().map(Replica::store);
     let root = set_path();
-    let is_member = node.raft.is_some() || node.has_joined_group();
+    let is_member = node.host.is_some() || node.has_joined_group();
     Some(NodeView {
         id: node.id,
         process,
@@ -90,9 +90,9 @@ fn node_view(world: &World, node: &Node) -> Option<NodeView> {
 }
 
 fn raft_view(world: &World, node: &Node) -> RaftView {
-    let image = node.raft_disk.durable();
-    let Some(raft) = &node.raft else {
-        let last_index = image.last_index();
+    let image = &node.stored;
+    let Some(raft) = node.raft() else {
+        let last_index = last_stored(image);
         return RaftView {
             role: node.last.role,
             term: image.hard_state.term,
@@ -117,6 +117,10 @@ fn raft_view(world: &World, node: &Node) -> RaftView {
             .and_then(|votes| u32::try_from(votes).ok()),
         tail: cells(world, node, last_index.saturating_sub(TAIL - 1), last_index),
     }
+}
+
+fn last_stored(stored: &quorate::raft::Restored) -> u64 {
+    stored.boundary.index + stored.entries.len() as u64
 }
 
 /// What is left of the election timer, in thousandths, by the node's clock.
@@ -145,15 +149,15 @@ fn cells(world: &World, node: &Node, from: u64, to: u64) -> Vec<CellView> {
             Safety::Volatile
         }
     };
-    if let Some(raft) = &node.raft {
+    if let Some(raft) = node.raft() {
         let (commit, stable) = (raft.commit_index(), raft.stable_index());
         let entries = raft.log().range(from..to + 1);
         return entries
             .map(|(index, entry)| cell(index, entry, safety(index, commit, stable)))
             .collect();
     }
-    let image = node.raft_disk.durable();
-    let entries = image.indexed();
+    let image = &node.stored;
+    let entries = (image.boundary.index + 1..).zip(&image.entries);
     let entries = entries.filter(|(index, _)| (from..=to).contains(index));
     let commit = image.hard_state.commit_index;
     entries
@@ -224,30 +228,27 @@ fn log_view(world: &World, focus: &Focus, leader: Option<NodeId>) -> LogView {
         .chain(&learners)
         .map(|&id| world.node(id))
         .collect();
-    let last = |node: &&Node| match &node.raft {
+    let last = |node: &&Node| match node.raft() {
         Some(raft) => raft.last_index(),
-        None => node.raft_disk.durable().entries.len() as u64,
+        None => last_stored(&node.stored),
     };
     let columns = u64::from(focus.log_columns.max(1));
     // A young log leaves columns empty: cells keep their size while it grows.
     let to = nodes.iter().map(last).max().unwrap_or(0).max(columns);
     let from = to - columns + 1;
-    let led_by = leader.and_then(|id| world.node(id).raft.as_ref());
+    let led_by = leader.and_then(|id| world.node(id).raft());
     let match_index = |id: NodeId| match led_by {
         Some(raft) if raft.id() == id => Some(raft.stable_index()),
         Some(raft) => raft.progress(id).map(|progress| progress.match_index),
         None => None,
     };
     let rows = nodes.iter().map(|node| {
-        let image = node.raft_disk.durable().hard_state;
+        let image = node.stored.hard_state;
         LogRow {
             node: node.id,
-            role: node.raft.as_ref().map(Raft::role),
-            term: node.raft.as_ref().map_or(image.term, Raft::term),
-            commit_index: node
-                .raft
-                .as_ref()
-                .map_or(image.commit_index, Raft::commit_index),
+            role: node.raft().map(Raft::role),
+            term: node.raft().map_or(image.term, Raft::term),
+            commit_index: node.raft().map_or(image.commit_index, Raft::commit_index),
             match_index: match_index(node.id),
             cells: cells(world, node, from, to),
         }
@@ -267,9 +268,9 @@ fn log_view(world: &World, focus: &Focus, leader: Option<NodeId>) -> LogView {
 
 /// The voters and the learners, as the leader knows them; without one, as the node does that has committed most.
 fn members(world: &World, leader: Option<NodeId>) -> (Vec<NodeId>, Vec<NodeId>) {
-    let led_by = leader.and_then(|id| world.node(id).raft.as_ref());
+    let led_by = leader.and_then(|id| world.node(id).raft());
     let furthest = || {
-        let all = world.nodes.iter().filter_map(|node| node.raft.as_ref());
+        let all = world.nodes.iter().filter_map(|node| node.raft());
         all.filter(|raft| raft.commit_index() > 0)
             .max_by_key(|raft| raft.commit_index())
     };
@@ -299,15 +300,21 @@ fn progress(world: &World, leader: &Raft) -> Vec<ProgressView> {
 
 fn entry_view(world: &World, leader: Option<NodeId>, index: u64) -> Option<EntryView> {
     let holder = |id: NodeId| {
-        let entry = world.node(id).raft.as_ref()?.log().entry(index)?;
+        let entry = world.node(id).raft()?.log().entry(index)?;
         Some((id, entry.clone()))
     };
     let mut nodes = world.nodes.iter().map(|node| node.id);
     let (id, entry) = leader.and_then(holder).or_else(|| nodes.find_map(holder))?;
     let on_disk = |id: &NodeId| {
-        let entries = &world.node(*id).raft_disk.durable().entries;
-        let at = usize::try_from(index - 1).ok();
-        let stored = at.and_then(|at| entries.get(at));
+        let node = world.node(*id);
+        let stored = if let Some(raft) = node.raft() {
+            raft.log()
+                .entry(index)
+                .filter(|_| index <= raft.stable_index())
+        } else {
+            let at = index.checked_sub(node.stored.boundary.index + 1);
+            at.and_then(|at| node.stored.entries.get(usize::try_from(at).ok()?))
+        };
         stored.is_some_and(|stored| stored.term() == entry.term())
     };
     Some(EntryView {

@@ -40,7 +40,7 @@ fn the_lock_file_and_every_library_of_the_simulator_count() {
         .lines()
         .filter_map(|line| line.strip_prefix("quorate-")?.split(['.', ' ']).next());
     let sources = libraries
-        .map(|name| format!("sim/{name}"))
+        .map(|name| format!("{}/{name}", if name == "host" { "core" } else { "sim" }))
         .chain(["autoscale", "base", "crdt", "raft"].map(|name| format!("core/{name}")))
         .chain(["sim".into(), "cli".into()])
         .map(|name| format!("{name}/src/fuzz/a.rs"));

@@ -104,7 +104,7 @@ pub use files::{File, Job, JobId, Operation, TEMPORARY_PREFIX};
 pub use frame::{AuditKind, Frame, FrameError};
 pub use framing::Framing;
 pub use node::{Node, Status};
-pub use options::{Options, Rule};
+pub use options::{Laboratory, Options, Rule};
 pub use replicated::{ApplyError, Execution, Replicated};
 pub use request::{Change, Refusal, Request, RequestError, RequestId, Uncertainty};
 pub use stored::Stored;

@@ -25,9 +25,23 @@ pub struct Options {
     pub max_queued_bytes: usize,
     /// Whether the node compares digests of its results and snapshots with its peers, as it does by default.
     pub audits: bool,
+    /// The settings with which `quorate-sim` runs the node.
+    #[doc(hidden)]
+    pub laboratory: Option<Laboratory>,
     /// The rule that this node deliberately violates, for mutation tests.
     #[cfg(feature = "mutants")]
     pub broken_rule: Option<Rule>,
+}
+
+/// The settings of a node in `quorate-sim`. Such a node has no roster and proposes no checkpoints. It has a link to
+/// every peer, with the ID of that peer.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug)]
+pub struct Laboratory {
+    /// The number of applied entries after which the node takes a snapshot, or 0 for never.
+    pub snapshot_after: u64,
+    /// The number of entries before the snapshot that stay in memory.
+    pub keep_entries: u64,
 }
 
 impl Options {
@@ -49,6 +63,7 @@ impl Options {
             max_requests: 1 << 16,
             max_queued_bytes: 64 << 20,
             audits: true,
+            laboratory: None,
             #[cfg(feature = "mutants")]
             broken_rule: None,
         };

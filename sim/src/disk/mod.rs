@@ -115,12 +115,7 @@ impl<I: Image> Disk<I> {
         let report = I::report(&write);
         match mode {
             SyncMode::Cached => self.cached.push_back(write),
-            SyncMode::Durable => {
-                for cached in self.cached.drain(..) {
-                    self.durable.write(cached);
-                }
-                self.durable.write(write);
-            }
+            SyncMode::Durable => self.flush().write(write),
         }
         Some(report)
     }
@@ -150,6 +145,14 @@ impl<I: Image> Disk<I> {
         self.cached.clear();
         self.lose_pending();
         Remains { lost, done, torn }
+    }
+
+    /// Writes out the cache, and gives direct access to the contents.
+    pub(crate) fn flush(&mut self) -> &mut I {
+        for cached in self.cached.drain(..) {
+            self.durable.write(cached);
+        }
+        &mut self.durable
     }
 
     /// The disk breaks and an empty one takes its place.

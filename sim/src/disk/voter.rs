@@ -1,11 +1,13 @@
-//! A voter's disk: its hard state, its snapshot with the state machine in it, and its log.
+//! A voter's disk: the files of its Raft host, as bytes.
+//!
+//! Each job of the host is one request. A torn request leaves its first operations, so a rename may be lost, and a part
+//! of the bytes of the next.
 
-use std::sync::Arc;
+use std::collections::BTreeMap;
 
 use quorate::Random;
-use quorate::raft::{
-    self, Boundary, Entry, HardState, Membership, PersistPart, Restored, Snapshot,
-};
+use quorate::raft::{Membership, Persist, PersistPart, Record, Restored};
+use quorate_host::{File, JobId, OpenError, Operation, Stored};
 
 use super::{Disk, Image};
 
@@ -15,139 +17,105 @@ pub(crate) type RaftDisk = Disk<VoterImage>;
 /// What a voter has on disk.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct VoterImage {
-    /// Term, vote, and a hint of what is committed.
-    pub(crate) hard_state: HardState,
-    /// Where the last snapshot stands. Before the first: the beginning, and the group there.
-    pub(crate) snapshot: Arc<Snapshot>,
-    /// The encoded state machine as of the snapshot's position; `None` before the first.
-    pub(crate) state: Option<Arc<[u8]>>,
-    /// What the log starts after: the position of the snapshot, or one before that.
-    pub(crate) boundary: Boundary,
-    /// The log after the boundary.
-    pub(crate) entries: Vec<Entry>,
+    files: BTreeMap<File, Vec<u8>>,
+    /// Whether any write of the consensus has reached the journal.
+    is_used: bool,
+    /// Whether the journal has been rewritten to start from a snapshot.
+    is_compacted: bool,
 }
 
 /// A request to a voter's disk.
 #[derive(Clone, Debug)]
-pub(crate) enum VoterWrite {
-    /// What the consensus asks for.
-    Consensus {
-        /// The parts, in the order that they name.
-        persist: raft::Persist,
-        /// The state machine of the snapshot that the write starts over from, if it does.
-        state: Option<Arc<[u8]>>,
-    },
-    /// A snapshot of the node's own state machine. All or nothing.
-    Snapshot {
-        /// Where it stands: at an applied index.
-        snapshot: Arc<Snapshot>,
-        /// The encoded state machine.
-        state: Arc<[u8]>,
-    },
-    /// Entries up to an index that the snapshot covers are not needed any more. All or nothing.
-    Compaction { index: u64 },
+pub(crate) struct VoterWrite {
+    pub(crate) job: JobId,
+    pub(crate) operations: Vec<Operation>,
+    /// The writes of the consensus that the operations make durable, for the observer.
+    pub(crate) persists: Vec<Persist>,
+    /// The index up to which the log was compacted, if the operations replace the journal.
+    pub(crate) compacted: Option<u64>,
 }
 
-/// Which request is done.
+/// A request that is done.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum VoterSynced {
-    /// [`VoterWrite::Consensus`] of this number, and all before it.
-    Consensus { io: u64 },
-    /// [`VoterWrite::Snapshot`] that stands at this index.
-    Snapshot { index: u64 },
-    /// [`VoterWrite::Compaction`] up to this index.
-    Compaction { index: u64 },
+pub(crate) struct VoterSynced {
+    pub(crate) job: JobId,
+    /// The last write of the consensus in it.
+    pub(crate) io: Option<u64>,
+    pub(crate) compacted: Option<u64>,
 }
 
-/// What a crash has left of a [`VoterWrite::Consensus`].
+/// What a crash has left of the writes of the consensus in a request.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct TornWrite {
-    /// The parts that were begun, in their order.
+    /// The last write that is complete.
+    pub(crate) io: Option<u64>,
+    /// The complete parts of the next write.
     pub(crate) parts: Vec<PersistPart>,
-    /// How many of the entries are there, if their part was begun.
-    pub(crate) entries: usize,
 }
 
 impl VoterImage {
     /// The disk of a node whose group starts with this membership.
     pub(crate) fn fresh(group: Membership) -> Self {
+        let journal = Record::Snapshot(Restored::fresh(group).snapshot).encode();
         Self {
-            snapshot: Arc::new(Restored::fresh(group).snapshot),
+            files: [(File::Journal, journal)].into(),
             ..Self::default()
         }
     }
 
-    /// Whether nothing was ever written to it.
+    /// Whether the consensus has never written to it.
     pub(crate) fn is_blank(&self) -> bool {
-        self.last_index() == 0 && self.hard_state == HardState::default()
+        !self.is_used
     }
 
-    /// What the consensus starts from, and the state machine that it starts with.
-    pub(crate) fn restored(&self) -> (Restored, Option<Arc<[u8]>>) {
-        let restored = Restored {
-            hard_state: self.hard_state,
-            snapshot: (*self.snapshot).clone(),
-            boundary: self.boundary,
-            entries: self.entries.clone(),
-            applied_index: self.snapshot.position.index,
-        };
-        (restored, self.state.clone())
+    pub(crate) fn read(&self, file: File) -> Option<&[u8]> {
+        self.files.get(&file).map(Vec::as_slice)
     }
 
-    /// The index of the last entry, or of the boundary.
-    pub(crate) fn last_index(&self) -> u64 {
-        self.boundary.index + self.entries.len() as u64
+    /// Runs the host's recovery on the files.
+    pub(crate) fn recover(&self) -> Result<Stored, OpenError> {
+        let (journal, roster) = (self.read(File::Journal), self.read(File::Roster));
+        Stored::read(journal, roster, self.snapshots())
     }
 
-    /// The entries with their indices.
-    pub(crate) fn indexed(&self) -> impl Iterator<Item = (u64, &Entry)> {
-        (self.boundary.index + 1..).zip(&self.entries)
+    /// An index at or before the one from which the node would restart.
+    pub(crate) fn oldest_snapshot(&self) -> u64 {
+        self.snapshots()
+            .next()
+            .filter(|_| self.is_compacted)
+            .unwrap_or(0)
     }
 
-    /// Does one part of a write; of its entries the first `entries`.
-    fn put(
-        &mut self,
-        part: PersistPart,
-        persist: &raft::Persist,
-        state: Option<&Arc<[u8]>>,
-        entries: usize,
-    ) {
-        match part {
-            PersistPart::Snapshot => {
-                if let Some(snapshot) = &persist.snapshot {
-                    self.snapshot = Arc::clone(snapshot);
-                    self.state = state.cloned();
-                    self.boundary = snapshot.position;
-                    self.entries.clear();
-                }
+    fn snapshots(&self) -> impl Iterator<Item = u64> {
+        self.files.keys().filter_map(|file| match file {
+            File::Snapshot(index) => Some(*index),
+            _ => None,
+        })
+    }
+
+    /// The memory that the files take.
+    pub(crate) fn bytes(&self) -> usize {
+        self.files.values().map(Vec::len).sum()
+    }
+
+    pub(crate) fn perform(&mut self, operation: Operation) {
+        match operation {
+            Operation::Write { file, bytes } => drop(self.files.insert(file, bytes)),
+            Operation::Append { file, bytes } => self.files.entry(file).or_default().extend(bytes),
+            Operation::Rename { from, to } => {
+                let bytes = self.files.remove(&from);
+                self.files
+                    .insert(to, bytes.expect("a file is written before it is renamed"));
             }
-            PersistPart::Truncation => {
-                if let Some(from) = persist.truncate_from {
-                    self.entries.truncate(self.places_before(from));
-                }
-            }
-            PersistPart::Entries => self.entries.extend_from_slice(&persist.entries[..entries]),
-            PersistPart::HardState => self.hard_state = persist.hard_state,
+            Operation::Remove(file) => drop(self.files.remove(&file)),
+            Operation::Sync(_) | Operation::SyncDirectory => {}
         }
     }
 
-    /// Drops the entries up to an index.
-    fn compact(&mut self, index: u64) {
-        let dropped = self.places_before(index + 1).min(self.entries.len());
-        if let Some(last) = dropped.checked_sub(1).map(|last| &self.entries[last]) {
-            self.boundary = Boundary {
-                index: self.boundary.index + dropped as u64,
-                term: last.term(),
-                prefix_hash: last.prefix_hash(),
-            };
-            self.entries.drain(..dropped);
-        }
-    }
-
-    /// How many places there are in the log before an index.
-    fn places_before(&self, index: u64) -> usize {
-        let places = index.saturating_sub(self.boundary.index + 1);
-        usize::try_from(places).expect("a simulated log fits into memory")
+    /// Removes unfinished files, as a driver does before it opens a node.
+    pub(crate) fn remove_temporary_files(&mut self) {
+        let is_temporary = |file: &File| matches!(file, File::Temporary(_) | File::Incoming(_));
+        self.files.retain(|file, _| !is_temporary(file));
     }
 }
 
@@ -157,51 +125,88 @@ impl Image for VoterImage {
     type Torn = TornWrite;
 
     fn report(write: &VoterWrite) -> VoterSynced {
-        match write {
-            VoterWrite::Consensus { persist, .. } => VoterSynced::Consensus { io: persist.io },
-            VoterWrite::Snapshot { snapshot, .. } => VoterSynced::Snapshot {
-                index: snapshot.position.index,
-            },
-            VoterWrite::Compaction { index } => VoterSynced::Compaction { index: *index },
+        VoterSynced {
+            job: write.job,
+            io: write.persists.last().map(|persist| persist.io),
+            compacted: write.compacted,
         }
     }
 
     fn write(&mut self, write: VoterWrite) {
-        match write {
-            VoterWrite::Consensus { persist, state } => {
-                for part in persist.parts() {
-                    self.put(part, &persist, state.as_ref(), persist.entries.len());
-                }
-            }
-            // A snapshot received meanwhile may stand beyond one's own.
-            VoterWrite::Snapshot { snapshot, state } => {
-                if snapshot.position.index >= self.snapshot.position.index {
-                    self.snapshot = snapshot;
-                    self.state = Some(state);
-                }
-            }
-            VoterWrite::Compaction { index } => self.compact(index),
+        self.is_used |= !write.persists.is_empty();
+        self.is_compacted |= write.compacted.is_some();
+        for operation in write.operations {
+            self.perform(operation);
         }
     }
 
-    /// A prefix of the parts, in the order that the write names; the entries possibly cut short.
     fn tear(&mut self, write: VoterWrite, random: &mut Random) -> TornWrite {
-        let VoterWrite::Consensus { persist, state } = write else {
-            return TornWrite::default();
-        };
-        let order = persist.parts();
-        let whole = random.index(order.len() + 1);
-        let mut entries = persist.entries.len();
-        let mut begun = whole;
-        if order.get(whole) == Some(&PersistPart::Entries) {
-            entries = random.index(entries + 1);
-            begun += 1;
+        let mut operations = write.operations;
+        // The records of an ordinary write are its first append. Most of the time goes into them.
+        let is_append = |operation: &Operation| matches!(operation, Operation::Append { .. });
+        let records = operations.iter().position(is_append);
+        let records = records.filter(|_| write.compacted.is_none());
+        let last = records.unwrap_or_else(|| random.index(operations.len()));
+        operations.truncate(last + 1);
+        let mut whole_records = 0;
+        if let Some(Operation::Append { bytes, .. } | Operation::Write { bytes, .. }) =
+            operations.last_mut()
+        {
+            bytes.truncate(random.index(bytes.len() + 1));
+            whole_records = records.map_or(0, |_| count_records(bytes));
         }
-        let parts = order[..begun].to_vec();
-        for &part in &parts {
-            self.put(part, &persist, state.as_ref(), entries);
+        for operation in operations {
+            if matches!(
+                operation,
+                Operation::Rename {
+                    to: File::Journal,
+                    ..
+                }
+            ) {
+                whole_records = usize::MAX;
+            }
+            self.perform(operation);
         }
-        TornWrite { parts, entries }
+        self.is_used |= whole_records > 0 && !write.persists.is_empty();
+        TornWrite::of(&write.persists, whole_records)
+    }
+}
+
+impl TornWrite {
+    /// What the first `records` records of these writes amount to.
+    fn of(persists: &[Persist], mut records: usize) -> Self {
+        let mut torn = Self::default();
+        for persist in persists {
+            let count = persist.records().count();
+            if records < count {
+                torn.parts = persist
+                    .records()
+                    .take(records)
+                    .map(|it| part(&it))
+                    .collect();
+                break;
+            }
+            records -= count;
+            torn.io = Some(persist.io);
+        }
+        torn
+    }
+}
+
+fn count_records(mut bytes: &[u8]) -> usize {
+    let mut count = 0;
+    while let Ok((_, length)) = Record::decode_first(bytes) {
+        (bytes, count) = (&bytes[length..], count + 1);
+    }
+    count
+}
+
+fn part(record: &Record) -> PersistPart {
+    match record {
+        Record::Snapshot(_) | Record::Compaction(_) => PersistPart::Snapshot,
+        Record::Truncation { .. } => PersistPart::Truncation,
+        Record::Entries { .. } => PersistPart::Entries,
+        Record::HardState(_) => PersistPart::HardState,
     }
 }
 

@@ -160,7 +160,7 @@ impl Peace {
             ));
         }
         for id in scenario.voter_ids() {
-            let Some(raft) = &world.node(id).raft else {
+            let Some(raft) = world.node(id).raft() else {
                 return Some(format!("{id} is not running in the recovery phase"));
             };
             let (at, index) = (raft.applied_index(), seen.commit_index);
@@ -176,7 +176,7 @@ impl Peace {
 
 /// The last index of every log.
 fn lengths(world: &World) -> BTreeMap<NodeId, u64> {
-    let rafts = world.nodes.iter().filter_map(|node| node.raft.as_ref());
+    let rafts = world.nodes.iter().filter_map(|node| node.raft());
     rafts.map(|raft| (raft.id(), raft.last_index())).collect()
 }
 

@@ -2,7 +2,7 @@
 
 use super::scenes::{
     BEHIND, CLOSINGS, CROWDS, DEAF_LEADER, DUELS, FENCES, GROWTH, HANDOVER, LEASES, NEWCOMERS,
-    OVERTAKEN, RETURNS, SLOW_DISKS, SWARM, Scene, WAVES,
+    OVERTAKEN, RELAYS, RETURNS, SLOW_DISKS, STRAGGLERS, SWARM, Scene, WAVES,
 };
 use crate::mutant::Mutant;
 use crate::observer::Invariant;
@@ -42,6 +42,8 @@ pub fn all_scenes() -> &'static [Scene] {
         RETURNS,
         CROWDS,
         WAVES,
+        RELAYS,
+        STRAGGLERS,
     ]
 }
 
@@ -110,7 +112,7 @@ const CONSENSUS: [Row; 17] = [
     (
         "campaign_after_change",
         Invariant::MembershipSafety,
-        GROWTH,
+        RELAYS,
         "a candidate counts votes using its applied membership instead of the newest in its log",
     ),
     (
@@ -240,7 +242,7 @@ const SETS: [Row; 15] = [
     (
         "reports_end_with_epoch",
         Invariant::EpochAgreement,
-        FENCES,
+        STRAGGLERS,
         "a report from before a replica was fenced still counts",
     ),
     (

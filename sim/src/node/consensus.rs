@@ -1,117 +1,58 @@
-//! A member's steps: what its consensus asks for becomes writes, messages and applied entries.
+//! A member's Raft steps as the observer and the history see them, and the entries that it applies.
 
 use std::ops::Range;
-use std::sync::Arc;
 
-use quorate::Micros;
-use quorate::raft::{
-    Body, Effects, Entry, EntryKind, Input, MemberChange, MembershipChange, Persist, Read, Role,
-    RoleChange,
-};
+use quorate::raft::{Entry, EntryKind, Input, MemberChange, MembershipChange, Role, RoleChange};
 
 use super::Node;
-use crate::disk::VoterWrite;
 use crate::environment::Environment;
 use crate::machine::{Applied, Command};
-use crate::network::Parcel;
 use crate::notice::NoticeKind;
 use crate::queue::NodeEvent;
 use crate::situation::Situation;
 
-/// A step of a member that is not over before committed entries are applied.
-pub(crate) struct Step {
-    pub(crate) committed: Range<u64>,
-    /// Reads that may be served then.
-    reads: Vec<Read>,
-    /// Reads that cannot be served any more.
-    abandoned_reads: Vec<u64>,
-}
-
 impl Node {
-    /// Takes one step of the consensus: writes and sends what it asks for. What it returns has to be
-    /// [ended](Self::end_step). An input that is refused changes nothing.
-    pub(crate) fn step_raft(&mut self, env: &mut Environment, input: Input) -> Option<Step> {
+    /// Steps the consensus, and returns whether it has accepted the input. The host must then be [driven](Self::drive).
+    pub(crate) fn step_raft(&mut self, env: &mut Environment, input: Input) -> bool {
         let now = self.clock.local(env.now);
-        let raft = self.raft.as_mut();
-        let raft = raft.filter(|_| !self.pause.is_paused())?;
-        env.accepted(self.id, raft.step(now, input))?;
+        let Some(host) = self.host.as_mut().filter(|_| !self.pause.is_paused()) else {
+            return false;
+        };
+        let is_accepted = env.accepted(self.id, host.step_raft(now, input)).is_some();
+        self.observe_step(env);
+        is_accepted
+    }
+
+    /// Shows the observer the step that the host has just made, if any, and answers the reads that it has settled.
+    #[inline]
+    pub(super) fn observe_step(&mut self, env: &mut Environment) {
+        let Some(host) = &mut self.host else { return };
+        if !host.take_stepped() {
+            return;
+        }
+        let (raft, effects) = (host.raft(), host.raft().effects());
         let (consensus, ledger) = env.consensus();
-        consensus.stepped(ledger, raft, raft.effects());
-        let effects = raft.effects_mut();
-        // Most steps ask for one thing or none: what is not asked for is not touched.
-        let (role, sends) = (effects.role, !effects.send.is_empty());
-        let serves = !(effects.committed.is_empty()
-            && effects.reads.is_empty()
-            && effects.abandoned_reads.is_empty());
-        if let Some(persist) = effects.persist.take() {
-            self.persist(env, persist);
+        consensus.stepped(ledger, raft, effects);
+        if let Some(persist) = &effects.persist {
+            if persist.truncate_from.is_some() {
+                env.situations.insert(Situation::LogTruncated);
+            }
+            if let Some(snapshot) = &persist.snapshot {
+                self.driver.installing = Some((persist.io, snapshot.position.index));
+            }
+            self.driver.persists.push(persist.clone());
+        }
+        let role = effects.role;
+        if !(effects.reads.is_empty() && effects.abandoned_reads.is_empty()) {
+            let (reads, abandoned) = (effects.reads.clone(), effects.abandoned_reads.clone());
+            self.answer_reads(env, &reads, &abandoned);
         }
         self.note_role(env, role);
-        if sends {
-            self.send_messages(env);
-        }
-        if !serves {
-            self.arm_raft_timer(env);
-            return None;
-        }
-        let effects = self.effects();
-        let step = Step {
-            committed: effects.committed.clone(),
-            reads: std::mem::take(&mut effects.reads),
-            abandoned_reads: std::mem::take(&mut effects.abandoned_reads),
-        };
-        if step.committed.is_empty() {
-            self.end_step(env, &step);
-            return None;
-        }
-        Some(step)
-    }
-
-    fn send_messages(&mut self, env: &mut Environment) {
-        let mut messages = std::mem::take(&mut self.effects().send);
-        for message in messages.drain(..) {
-            if matches!(message.body, Body::Snapshot { .. }) {
-                self.ship_snapshot(env, message);
-            } else {
-                env.send(self.id, message.to, Parcel::Raft(message));
-            }
-        }
-        // Given back empty: the next step finds room in it.
-        self.effects().send = messages;
-    }
-
-    /// What the step that is being taken asks for.
-    fn effects(&mut self) -> &mut Effects {
-        let raft = self.raft.as_mut();
-        raft.expect("a process does not end within a step")
-            .effects_mut()
-    }
-
-    /// All that was committed is applied: answers reads, and sets the timer.
-    pub(crate) fn end_step(&mut self, env: &mut Environment, step: &Step) {
-        self.answer_reads(env, &step.reads, &step.abandoned_reads);
-        self.arm_raft_timer(env);
-    }
-
-    /// Gives the disk what a step asked to be written, with the state of the snapshot that it starts
-    /// over from, if it does.
-    fn persist(&mut self, env: &mut Environment, persist: Persist) {
-        if persist.truncate_from.is_some() {
-            env.situations.insert(Situation::LogTruncated);
-        }
-        let wanted = persist.snapshot.as_ref().map(|it| it.position.index);
-        let received = &mut self.snapshots.received;
-        let received = received.take_if(|(at, _)| Some(*at) == wanted);
-        let state = received.map(|(_, state)| state);
-        if let Some(state) = &state {
-            self.snapshots.installing = Some((persist.io, Arc::clone(state)));
-        }
-        self.write_log(env, VoterWrite::Consensus { persist, state });
     }
 
     /// Keeps the role and the term for when the node is down, and tells of changes.
     fn note_role(&mut self, env: &mut Environment, change: Option<RoleChange>) {
-        let Some(raft) = &self.raft else { return };
+        let Some(raft) = self.raft() else { return };
         let (role, term) = (raft.role(), raft.term());
         let kind = match change {
             Some(change) => {
@@ -141,8 +82,8 @@ impl Node {
         env: &mut Environment,
         committed: Range<u64>,
     ) -> Vec<(u64, u64, Applied)> {
-        let raft = self.raft.as_ref();
-        let raft = raft.expect("only a running member commits");
+        let host = self.host.as_ref();
+        let raft = host.expect("only a running member commits").raft();
         let last = committed.end - 1;
         let mut all = Vec::new();
         for index in committed {
@@ -178,9 +119,8 @@ impl Node {
     /// Sets a timer for the deadline that the consensus asked for, if it comes earlier than the armed
     /// one. A deadline that moved back is looked at when the old one comes.
     pub(crate) fn arm_raft_timer(&mut self, env: &mut Environment) {
-        let Some(raft) = &self.raft else { return };
-        let local = raft.next_deadline().unwrap_or(Micros::MAX);
-        let deadline = self.clock.world(local).max(env.now);
+        let Some(host) = &self.host else { return };
+        let deadline = self.clock.world(host.deadline()).max(env.now);
         if deadline < self.raft_timer {
             self.raft_timer = deadline;
             self.schedule(env, deadline, NodeEvent::RaftTimer);
@@ -189,7 +129,7 @@ impl Node {
 
     /// What the entry at an index of the node's log does, in words.
     pub(crate) fn describe(&self, index: u64) -> String {
-        let raft = self.raft.as_ref();
+        let raft = self.raft();
         match raft.and_then(|raft| raft.log().entry(index)) {
             Some(entry) if entry.kind() == EntryKind::NoOp => "no-op".into(),
             Some(entry) if entry.kind() == EntryKind::Membership => describe_change(entry),
@@ -206,12 +146,12 @@ impl Node {
     /// of their appends ends before it.
     #[cfg(feature = "mutants")]
     pub(crate) fn compare_from_afar(&self, env: &mut Environment) {
-        let Some(raft) = &self.raft else { return };
+        let Some(raft) = self.raft() else { return };
         let (start, term, commit_index) = (raft.log().boundary(), raft.term(), raft.commit_index());
         let from = self.id;
         let members = raft.membership().members().into_iter();
         for to in members.filter(|to| *to != from) {
-            let body = Body::Append {
+            let body = quorate::raft::Body::Append {
                 previous_index: start.index,
                 previous_term: start.term,
                 entries: quorate::raft::Entries::default(),
@@ -223,7 +163,7 @@ impl Node {
                 term,
                 body,
             };
-            env.send(from, to, Parcel::Raft(message));
+            env.send(from, to, crate::network::Parcel::Raft(message));
         }
     }
 }

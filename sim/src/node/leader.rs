@@ -58,7 +58,7 @@ impl Node {
             return None;
         }
         Some(Scaling {
-            term: self.raft.as_ref()?.term(),
+            term: self.raft()?.term(),
             decided_at: now,
             orders: effects.orders.clone(),
             state: Memory::of(self.controller.as_ref()?.save()),
@@ -100,7 +100,7 @@ impl Node {
 
     /// Whether a worker gets the log of the group, and with it the membership of the sets.
     pub(crate) fn is_in_group(&self, worker: NodeId) -> bool {
-        let raft = self.raft.as_ref();
+        let raft = self.raft();
         raft.is_some_and(|raft| raft.membership().standing(worker) != Standing::Outsider)
     }
 
@@ -152,7 +152,7 @@ impl Node {
     /// The group grows into the fleet: a learner that has caught up is promoted while votes are
     /// free, and a worker is taken in while there is a place.
     pub(crate) fn next_member(&self, now: Micros, scenario: &Scenario) -> Option<MemberChange> {
-        let raft = self.raft.as_ref()?;
+        let raft = self.raft()?;
         let membership = raft.membership();
         if membership.is_joint() {
             return None;

@@ -3,19 +3,19 @@
 //! A node takes its steps by itself, with what surrounds it. What concerns others, too, it returns.
 
 mod consensus;
+mod driver;
 mod duty;
 mod leader;
 mod process;
 mod replication;
 mod requests;
-mod snapshots;
 
 use std::collections::VecDeque;
 use std::sync::Arc;
 
 use quorate::autoscale::controller::{Controller, OrderId};
 use quorate::crdt::{Epoch, Path, Replica, ReplicaId, Store, Table};
-use quorate::raft::{Raft, Role};
+use quorate::raft::{Raft, Restored, Role};
 use quorate::{Micros, NodeId};
 
 use crate::clock::Clock;
@@ -28,9 +28,9 @@ use crate::queue::{Event, NodeEvent};
 use crate::reports::Reports;
 use crate::scenario::{DiskSpec, Scenario};
 use crate::service::Service;
+use driver::Driver;
 pub(crate) use leader::DECISIONS;
 use requests::Requests;
-use snapshots::Snapshots;
 
 /// Whether the process runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -72,12 +72,14 @@ pub(crate) struct Node {
     pub(crate) clock: Clock,
     /// What the disks are like.
     pub(crate) disk: DiskSpec,
-    /// The consensus; `None` for a worker that was never asked to join, and while the process is
+    /// The Raft host; `None` for a worker that was never asked to join, and while the process is
     /// down.
-    pub(crate) raft: Option<Raft>,
+    pub(crate) host: Option<quorate_host::Node>,
+    pub(crate) driver: Driver,
+    /// What the journal held when the process last ended. A view shows it while the node is down.
+    pub(crate) stored: Arc<Restored>,
     pub(crate) raft_disk: RaftDisk,
     pub(crate) machine: StateMachine,
-    pub(crate) snapshots: Snapshots,
     /// What the autoscaler remembers, while this node leads.
     pub(crate) controller: Option<Controller>,
     pub(crate) reports: Reports,
@@ -137,10 +139,11 @@ impl Node {
             pause: Pause::default(),
             clock: Clock::new(0),
             disk: scenario.disk,
-            raft: None,
+            host: None,
+            driver: Driver::default(),
+            stored: Arc::default(),
             raft_disk: RaftDisk::new(VoterImage::fresh(scenario.group())),
             machine: StateMachine::new(scenario),
-            snapshots: Snapshots::default(),
             controller: None,
             reports: Reports::new(scenario.service.report_interval, Micros::ZERO),
             requests: Requests::default(),
@@ -182,12 +185,12 @@ impl Node {
         const PEER: usize = 300;
         /// What a controller remembers: mostly its last decisions.
         const CONTROLLER: usize = 34 << 10;
-        let in_memory = self.raft.as_ref().map_or(0, |raft| {
+        let in_memory = self.raft().map_or(0, |raft| {
             let first = raft.log().boundary().index;
             usize::try_from(raft.last_index() - first).unwrap_or(0)
         });
-        let on_disk = self.raft_disk.durable().entries.len();
-        let entries = (in_memory + on_disk) * size_of::<quorate::raft::Entry>();
+        let on_disk = self.raft_disk.durable().bytes();
+        let entries = in_memory * size_of::<quorate::raft::Entry>() + on_disk;
         // Their lists have room to grow.
         let bytes = |store: &Store| {
             let size = store.size();
@@ -205,6 +208,11 @@ impl Node {
             + bytes(self.replica_disk.durable())
             + peers * PEER
             + self.controller.as_ref().map_or(0, |_| CONTROLLER)
+    }
+
+    /// The consensus, if the node takes part in the group and its process runs.
+    pub(crate) fn raft(&self) -> Option<&Raft> {
+        self.host.as_ref().map(quorate_host::Node::raft)
     }
 
     /// Whether the process runs at all.
@@ -236,20 +244,20 @@ impl Node {
 
     /// Whether it leads, as far as it knows.
     pub(crate) fn leads(&self) -> bool {
-        let raft = self.raft.as_ref();
+        let raft = self.raft();
         raft.is_some_and(|raft| raft.role() == Role::Leader)
     }
 
     /// Whether it knows whom to pass a proposal on to.
     pub(crate) fn knows_leader(&self) -> bool {
-        let raft = self.raft.as_ref();
+        let raft = self.raft();
         raft.is_some_and(|raft| raft.leader().is_some())
     }
 
     /// The term it leads with everything applied that was committed before: only then may it decide
     /// by what its state machine says.
     pub(crate) fn settled_term(&self) -> Option<u64> {
-        let raft = self.raft.as_ref().filter(|_| self.leads())?;
+        let raft = self.raft().filter(|_| self.leads())?;
         let term = raft.term();
         (raft.log().term_at(raft.applied_index()) == Some(term)).then_some(term)
     }

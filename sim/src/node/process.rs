@@ -6,14 +6,14 @@ use std::sync::Arc;
 
 use quorate::Micros;
 use quorate::crdt::{Replica, ReplicaConfig, ReplicaId};
-use quorate::raft::Raft;
+use quorate::raft::ConfigError;
+use quorate_host::OpenError;
 
 use super::{Node, Process};
 use crate::action_error::ActionError;
-use crate::disk::{Remains, Tearing, VoterImage, VoterSynced};
+use crate::disk::{Remains, Tearing, VoterImage};
 use crate::environment::Environment;
 use crate::fault_model::{Assumption, Loss};
-use crate::machine::StateMachine;
 use crate::pause::Pause;
 use crate::queue::NodeEvent;
 use crate::reports::Reports;
@@ -71,31 +71,28 @@ impl Node {
     }
 
     fn start_raft(&mut self, env: &mut Environment) -> Result<(), ActionError> {
-        let scenario = &env.scenario;
-        let (restored, state) = self.raft_disk.durable().restored();
-        if state.is_some() {
-            env.situations.insert(Situation::RestartFromSnapshot);
-        }
-        self.machine = match state {
-            Some(state) => StateMachine::restored(&state),
-            None => self.mutant.machine(scenario),
-        };
-        let seed = scenario.seed ^ (u64::from(self.life) << 32) ^ self.id.0;
-        let mut config = scenario.raft_config(self.id, seed);
-        self.mutant.break_raft(&mut config);
-        let raft = Raft::new(config, restored, self.clock.local(env.now));
-        let started = raft.map(|raft| self.raft = Some(raft));
-        started.map_err(|why| {
+        self.stored = Arc::default();
+        self.open_host(env).map_err(|why| {
             // A crash may leave much, but nothing like that, so something wrote in the wrong order.
             self.halt(self.process.crashed());
             let (consensus, ledger) = env.consensus();
             consensus.start_refused(ledger, self.id, &why.to_string());
+            let why = match why {
+                OpenError::Config(error) => error,
+                _ => ConfigError::BrokenLog { index: 0 },
+            };
             ActionError::CannotStart(self.id, why)
         })
     }
 
+    /// Reads the journal for the view of a node that is down. A node that cannot start shows an empty log.
+    fn read_stored(&mut self) {
+        let stored = self.raft_disk.durable().recover().unwrap_or_default();
+        self.stored = Arc::new(stored.raft().clone());
+    }
+
     fn observe_start(&self, env: &mut Environment) {
-        if let Some(raft) = &self.raft {
+        if let Some(raft) = self.raft() {
             let (consensus, ledger) = env.consensus();
             consensus.started(ledger, raft);
         }
@@ -106,12 +103,13 @@ impl Node {
         self.process = process;
         self.life += 1;
         self.pause = Pause::default();
-        self.raft = None;
+        self.host = None;
         self.replica = None;
         self.controller = None;
-        self.snapshots = super::Snapshots::default();
+        self.driver = super::Driver::default();
         self.requests = super::Requests::default();
         self.raft_disk.lose_pending();
+        self.read_stored();
         self.replica_disk.lose_pending();
         self.service = Service::IDLE;
         self.last.fresh.clear();
@@ -160,17 +158,21 @@ impl Node {
         }
         let (consensus, ledger) = env.consensus();
         for done in &log.done {
-            match *done {
-                VoterSynced::Consensus { io } => consensus.synced(ledger, self.id, io),
-                VoterSynced::Compaction { index } => consensus.compacted(self.id, index),
-                VoterSynced::Snapshot { .. } => {}
+            if let Some(io) = done.io {
+                consensus.synced(ledger, self.id, io);
+            }
+            if let Some(index) = done.compacted {
+                consensus.compacted(self.id, index);
             }
         }
         if let Some(torn) = &log.torn {
-            consensus.torn(ledger, self.id, &torn.parts, torn.entries);
+            if let Some(io) = torn.io {
+                consensus.synced(ledger, self.id, io);
+            }
+            consensus.torn(ledger, self.id, &torn.parts, usize::MAX);
         }
         if log.lost > 0 {
-            consensus.rolled_back(ledger, self.id, &self.raft_disk.durable().restored().0);
+            consensus.rolled_back(ledger, self.id, &self.stored);
         }
         consensus.crashed(ledger, self.id);
     }
@@ -182,6 +184,7 @@ impl Node {
         // Who has written nothing yet loses nothing: a worker before it takes part.
         if !self.raft_disk.durable().is_blank() {
             self.raft_disk.replace(empty.raft_disk.durable().clone());
+            self.read_stored();
         }
         let sets = empty.replica_disk.durable().clone();
         self.replica_disk.replace(sets);

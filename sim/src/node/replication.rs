@@ -90,7 +90,7 @@ impl Node {
     /// reports that its replica has heard. A worker outside of the group leaves that to the member which it
     /// passes the entry on to.
     pub(crate) fn may_append(&self, entry: &Entry) -> bool {
-        if self.raft.is_none() {
+        if self.host.is_none() {
             return true;
         }
         let table = self.machine.table();

@@ -144,7 +144,7 @@ impl Node {
     /// which it is asked: a read that has waited was confirmed by a quorum, and may be answered late.
     fn observe_lease(&self, env: &mut Environment) {
         let reads = env.scenario.raft.reads;
-        let Some(raft) = self.raft.as_ref().filter(|_| reads == ReadSpec::Lease) else {
+        let Some(raft) = self.raft().filter(|_| reads == ReadSpec::Lease) else {
             return;
         };
         if raft.role() == Role::Leader {

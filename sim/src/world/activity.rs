@@ -103,7 +103,7 @@ struct Voters<'a> {
 
 impl<'a> Voters<'a> {
     fn of(env: &'a Environment, nodes: &'a Nodes) -> Self {
-        let rafts = nodes.iter().filter_map(|node| node.raft.as_ref());
+        let rafts = nodes.iter().filter_map(|node| node.raft());
         let newest = rafts.max_by_key(|raft| raft.applied_index());
         let ids = newest.map_or_else(
             || env.scenario.voter_ids().collect(),

@@ -25,7 +25,7 @@ impl World {
         let logs = || {
             self.nodes
                 .iter()
-                .filter_map(|node| Some(node.raft.as_ref()?.log()))
+                .filter_map(|node| Some(node.raft()?.log()))
         };
         let sets = self
             .nodes

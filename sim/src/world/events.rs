@@ -143,7 +143,7 @@ impl World {
         self.env
             .schedule_in(scenario.service.report_interval, Event::Report);
         let is_member =
-            |node: &&Node| node.raft.is_some() || node.id.0 <= u64::from(scenario.voters);
+            |node: &&Node| node.host.is_some() || node.id.0 <= u64::from(scenario.voters);
         let listeners = self.nodes.iter().filter(is_member);
         let listeners: Vec<NodeId> = listeners.map(|node| node.id).collect();
         for from in scenario.node_ids() {
@@ -185,7 +185,7 @@ impl World {
         if let Some(id) = node {
             let node = &self.nodes[id];
             words[1] = id.0;
-            if let Some(raft) = &node.raft {
+            if let Some(raft) = node.raft() {
                 let hash = raft.log().last_prefix_hash();
                 words[2] = raft.term() << 2 | raft.role() as u64;
                 words[3] = raft.commit_index();

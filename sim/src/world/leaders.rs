@@ -108,7 +108,7 @@ impl World {
     fn propose_scaling(&mut self, id: NodeId, scaling: Scaling) -> Option<u64> {
         let is_order = !scaling.orders.is_empty();
         self.propose(id, &Command::Scaling(Box::new(scaling)));
-        let raft = self.nodes[id].raft.as_ref()?;
+        let raft = self.nodes[id].raft()?;
         is_order.then(|| raft.last_index())
     }
 

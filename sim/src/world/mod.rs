@@ -246,7 +246,7 @@ impl World {
 
     /// Returns the highest index that any running voter knows to be committed.
     pub fn commit_index(&self) -> u64 {
-        let rafts = self.nodes.iter().filter_map(|node| node.raft.as_ref());
+        let rafts = self.nodes.iter().filter_map(|node| node.raft());
         rafts.map(raft::Raft::commit_index).max().unwrap_or(0)
     }
 

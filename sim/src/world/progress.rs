@@ -123,7 +123,7 @@ impl<'a> Healthy<'a> {
     /// `None` if there is no working leader, or if an assumption of the fault model was broken.
     fn of(env: &Environment, nodes: &'a Nodes) -> Option<Self> {
         let leader = &nodes[nodes.leader()?];
-        let raft = leader.raft.as_ref()?;
+        let raft = leader.raft()?;
         let mut connected = reach::connected(env, nodes, leader);
         let has = |id: NodeId| connected.iter().any(|node| node.id == id);
         if !has(leader.id) || !env.faults.breaches().is_empty() {
@@ -160,7 +160,7 @@ impl<'a> Healthy<'a> {
                 (has_place && serves && self.is_whole)
                     .then_some(LogPosition::Waiting { members })?
             } else {
-                let applied = node.raft.as_ref().map_or(0, Raft::applied_index);
+                let applied = node.raft().map_or(0, Raft::applied_index);
                 LogPosition::Member { applied }
             };
             Some((node.id, position))

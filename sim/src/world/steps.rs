@@ -4,16 +4,15 @@
 //! replica. What it asks for beyond itself, it gets here: an entry of one leads to a step of the other, and
 //! orders of the log go to the platform.
 
-use std::ops::Range;
 use std::sync::Arc;
 
 use quorate::crdt::{self, Entry, Epoch, ReplicaId};
-use quorate::raft::{Body, Input, Message, SnapshotOutcome};
+use quorate::raft::{Input, Message, SnapshotOutcome};
 use quorate::{Micros, NodeId};
+use quorate_host::{self as host, Report};
 
 use super::World;
 use crate::clients::is_client;
-use crate::disk::{VoterSynced, VoterWrite};
 use crate::machine::{Applied, Command};
 use crate::mutant::HostRule;
 use crate::network::Parcel;
@@ -58,14 +57,11 @@ impl World {
     pub(super) fn receive(&mut self, to: NodeId, (from, sent): (NodeId, Micros), parcel: Parcel) {
         match parcel {
             Parcel::Raft(message) => self.receive_raft(to, message),
-            // The state is kept until the kernel says whether it is wanted.
             Parcel::Snapshot { message, state } => {
-                if let Body::Snapshot { snapshot, .. } = &message.body {
-                    let received = Some((snapshot.position.index, state));
-                    self.nodes[to].snapshots.received = received;
+                if self.nodes[to].host.is_some() || self.join_group(to) {
+                    self.nodes[to].receive_snapshot(&mut self.env, *message, state);
+                    self.drive(to);
                 }
-                self.receive_raft(to, *message);
-                self.nodes[to].snapshots.received = None;
             }
             Parcel::Sync(message) => {
                 let (from, message) = (ReplicaId::first(from), *message);
@@ -88,7 +84,7 @@ impl World {
                 // The leader sends these only to nodes outside the group. Such a node may still run Raft,
                 // because a deposed leader has called on it, but it will never find them in its log.
                 let node = &self.nodes[to];
-                if node.raft.is_none() || !node.mutant.breaks(HostRule::OldLogIsNotMembership) {
+                if node.host.is_none() || !node.mutant.breaks(HostRule::OldLogIsNotMembership) {
                     self.enter(to, &entries);
                 }
             }
@@ -106,7 +102,7 @@ impl World {
     /// A message of the group. A worker that the leader has just taken in starts to take part.
     #[inline]
     fn receive_raft(&mut self, id: NodeId, message: Message) {
-        let takes_part = self.nodes[id].raft.is_some() || !message.body.is_from_leader();
+        let takes_part = self.nodes[id].host.is_some() || !message.body.is_from_leader();
         if takes_part || self.join_group(id) {
             self.step_raft(id, Input::Receive(message));
         }
@@ -175,45 +171,31 @@ impl World {
     }
 
     fn raft_synced(&mut self, id: NodeId) {
-        let (env, node) = (&mut self.env, &mut self.nodes[id]);
-        match node.raft_disk.sync() {
-            Some(VoterSynced::Consensus { io }) => {
-                let (consensus, ledger) = env.consensus();
-                consensus.synced(ledger, id, io);
-                if node.install_state(env, io) {
-                    self.feed_replica(id);
-                }
-                self.step_raft(id, Input::Persisted { io });
-            }
-            Some(VoterSynced::Snapshot { index }) => {
-                node.snapshots.is_taking = false;
-                self.step_raft(id, Input::SnapshotTaken { index });
-                self.compact(id, index);
-            }
-            Some(VoterSynced::Compaction { index }) => {
-                env.observer.consensus.compacted(id, index);
-                self.forget_executions();
-            }
-            None => {}
+        let Some(synced) = self.nodes[id].raft_disk.sync() else {
+            return;
+        };
+        if let Some(io) = synced.io {
+            let (consensus, ledger) = self.env.consensus();
+            consensus.synced(ledger, id, io);
         }
-    }
-
-    /// A snapshot is on disk: the log before it may go, but for what followers are likely to need.
-    fn compact(&mut self, id: NodeId, snapshot: u64) {
-        let keep = u64::from(self.env.scenario.raft.keep_entries);
-        let index = snapshot.saturating_sub(keep);
-        let raft = self.nodes[id].raft.as_ref();
-        if raft.is_some_and(|raft| index > raft.log().boundary().index) {
-            self.step_raft(id, Input::Compact { index });
-            self.nodes[id].write_log(&mut self.env, VoterWrite::Compaction { index });
+        if let Some(index) = synced.compacted {
+            self.env.observer.consensus.compacted(id, index);
+            self.forget_executions();
         }
+        let is_installed = self.nodes[id].install_state(&mut self.env, synced);
+        self.nodes[id].tell_host(&mut self.env, host::Input::Stored(synced.job));
+        if is_installed {
+            self.feed_replica(id);
+        }
+        self.drive(id);
     }
 
     /// No node starts from before its last snapshot, so none executes again what lies before all of
     /// them. Nothing is kept for one that is far behind.
     fn forget_executions(&mut self) {
-        let members = self.nodes.iter().filter(|node| node.raft.is_some());
-        let oldest = members.map(|node| node.raft_disk.durable().snapshot.position.index);
+        // A node's latest snapshot may not be in its journal yet, and then it restarts from an earlier one.
+        let members = self.nodes.iter().filter(|node| node.host.is_some());
+        let oldest = members.map(|node| node.raft_disk.durable().oldest_snapshot());
         let forgotten = self.env.observer.consensus.forgotten_index();
         let oldest = oldest.min().unwrap_or(0).max(forgotten);
         self.env.observer.clients.executions.forget(oldest);
@@ -221,11 +203,16 @@ impl World {
 
     /// Takes a step of a node's consensus, and does what follows from it.
     pub(super) fn step_raft(&mut self, id: NodeId, input: Input) {
-        let Some(step) = self.nodes[id].step_raft(&mut self.env, input) else {
-            return;
-        };
-        self.apply(id, step.committed.clone());
-        self.nodes[id].end_step(&mut self.env, &step);
+        if self.nodes[id].step_raft(&mut self.env, input) {
+            self.drive(id);
+        }
+    }
+
+    /// Carries out what a node's host asks for.
+    fn drive(&mut self, id: NodeId) {
+        while let Some(last_index) = self.nodes[id].drive(&mut self.env) {
+            self.apply(id, last_index);
+        }
     }
 
     /// Proposes a command at a node. If that does not know where to pass it on to, it is lost: the node
@@ -238,11 +225,17 @@ impl World {
     }
 
     /// Applies committed entries at a node, and does what they ask for.
-    fn apply(&mut self, id: NodeId, committed: Range<u64>) {
-        let index = committed.end - 1;
-        let commands = self.nodes[id].apply(&mut self.env, committed);
-        self.step_raft(id, Input::Applied { index });
-        self.nodes[id].take_snapshot(&mut self.env);
+    fn apply(&mut self, id: NodeId, last_index: u64) {
+        let (env, node) = (&mut self.env, &mut self.nodes[id]);
+        let commands = node.apply(env, node.machine.applied_index() + 1..last_index + 1);
+        let entries = Vec::new();
+        node.tell_host(
+            env,
+            host::Input::Report(Report::Applied {
+                last_index,
+                entries,
+            }),
+        );
         for (index, term, applied) in commands {
             self.follow_up(id, (index, term), applied);
         }
@@ -318,7 +311,7 @@ impl World {
             return;
         }
         let through = self.clients.draw_voter();
-        if through != id && node.raft.is_none() {
+        if through != id && node.host.is_none() {
             let parcel = Parcel::Admission(Box::new(entry));
             self.env.send(id, through, parcel);
         }

@@ -6,9 +6,9 @@ use super::test;
 
 /// What the first 60 seconds of [`fixed_run`] hash to. It changes whenever anything about a run
 /// changes: look for the reason before you write down another value.
-pub const DIGEST: u64 = 0x070c_1cbb_42ef_e37d;
+pub const DIGEST: u64 = 0x47c8_6a83_cd54_e0f6;
 /// How many events that is.
-pub const EVENTS: u64 = 17_289;
+pub const EVENTS: u64 = 17_292;
 
 /// The bad network, with loss, duplicates, crashes and set operations.
 pub fn fixed_run() -> World {

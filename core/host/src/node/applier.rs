@@ -27,6 +27,10 @@ pub(super) struct Applier {
 }
 
 impl Applier {
+    pub(super) fn is_idle(&self) -> bool {
+        self.applied == self.assigned
+    }
+
     pub(super) fn is_restoring(&self) -> bool {
         self.applied < self.restoring
     }
@@ -52,8 +56,7 @@ impl Node {
         self.propose_checkpoint();
         self.start_snapshot();
         let applier = &self.applier;
-        let is_idle = applier.applied == applier.assigned && !self.snapshots.is_due();
-        if !is_idle || applier.assigned >= applier.committed {
+        if !applier.is_idle() || self.snapshots.is_due() || applier.assigned >= applier.committed {
             return;
         }
         let (first, mut entries) = (applier.assigned + 1, Vec::new());

@@ -105,6 +105,11 @@ impl Commands {
         self.bytes = queued.chain(submitted).sum();
     }
 
+    /// Returns whether commands wait, and no call is in flight.
+    pub(super) fn can_call(&self) -> bool {
+        !self.is_calling && !self.queue.is_empty()
+    }
+
     fn take_call(&mut self) -> Vec<Proposal> {
         let (mut proposals, mut bytes) = (Vec::new(), 0);
         while let Some((_, command)) = self.queue.front()
@@ -129,7 +134,7 @@ impl Node {
     pub(super) fn propose_commands(&mut self) {
         let commands = &mut self.commands;
         // Without a leader, commands stay here, so that a timeout can report that they were not sent.
-        if commands.is_calling || commands.queue.is_empty() || self.raft.leader().is_none() {
+        if !commands.can_call() || self.raft.leader().is_none() {
             return;
         }
         (commands.is_calling, commands.has_skipped) = (true, false);

@@ -6,6 +6,7 @@
 mod applier;
 mod audits;
 mod commands;
+mod laboratory;
 mod members;
 mod outbox;
 mod pacer;
@@ -52,6 +53,7 @@ pub struct Node {
     phase: Phase,
     /// Whether something has happened since the last turn.
     needs_turn: bool,
+    has_stepped: bool,
     outputs: VecDeque<Output>,
     raft: Raft,
     roster: Roster,
@@ -175,11 +177,12 @@ impl Node {
             now,
             phase: Phase::Opening,
             needs_turn: false,
+            has_stepped: false,
             outputs: VecDeque::new(),
             raft,
             roster,
             storage: Storage::default(),
-            peers: Peers::default(),
+            peers: Peers::new(options.laboratory.is_some()),
             outbox: Outbox::default(),
             pacer: Pacer::default(),
             applier: Applier::default(),
@@ -337,21 +340,23 @@ impl Node {
     }
 
     fn collect(&mut self) {
-        self.needs_turn = true;
-        self.roster.observe(&self.raft);
-        let effects = self.raft.effects_mut();
-        for message in effects.send.drain(..) {
-            self.outbox.push(message);
+        (self.needs_turn, self.has_stepped) = (true, true);
+        if self.options.laboratory.is_none() {
+            self.roster.observe(&self.raft);
+        }
+        let effects = self.raft.effects();
+        for message in &effects.send {
+            self.outbox.push(message.clone());
         }
         for read in &effects.reads {
             self.reads.confirm(read.id);
         }
         self.applier.committed = effects.committed.end - 1;
-        let Some(persist) = effects.persist.take() else {
+        let Some(persist) = &effects.persist else {
             return;
         };
-        self.storage.add(&persist);
-        if let Some(snapshot) = persist.snapshot {
+        self.storage.add(persist);
+        if let Some(snapshot) = &persist.snapshot {
             self.restore(snapshot.position.index);
         }
     }

@@ -24,6 +24,10 @@ impl Outbox {
         self.messages.push(message);
     }
 
+    pub(super) fn is_empty(&self) -> bool {
+        self.messages.is_empty()
+    }
+
     pub(super) fn take(&mut self, hold_appends: bool) -> impl Iterator<Item = Message> {
         self.messages.extract_if(.., move |message| {
             !hold_appends || !matches!(message.body, Body::Append { .. })

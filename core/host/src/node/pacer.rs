@@ -54,7 +54,10 @@ impl Node {
         self.raft.stable_index() < self.pacer.last_index
     }
 
+    /// Returns the end of the round in flight, if anything waits for it.
     pub(super) fn round_deadline(&self) -> Option<Micros> {
-        self.pacer.until
+        let is_waiting =
+            || !self.outbox.is_empty() || self.commands.can_call() || self.storage.has_records();
+        self.pacer.until.filter(|_| is_waiting())
     }
 }

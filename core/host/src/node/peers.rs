@@ -23,6 +23,8 @@ pub(super) struct Peers {
     /// Oldest first. Two nodes that dial each other at the same time have two links.
     links: Vec<Link>,
     deferred: VecDeque<(Sender, Message)>,
+    /// Whether every peer has a link with its own ID, and is admitted. Only a laboratory is like that.
+    is_implicit: bool,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -41,7 +43,18 @@ pub(super) struct Sender {
 }
 
 impl Peers {
+    pub(super) fn new(is_implicit: bool) -> Self {
+        Self {
+            is_implicit,
+            ..Self::default()
+        }
+    }
+
     pub(super) fn sender(&self, link: LinkId) -> Option<Sender> {
+        if self.is_implicit {
+            let (id, disk) = (NodeId(link.0), DiskId(0));
+            return Some(Sender { link, id, disk });
+        }
         let mut senders = self.links.iter().map(|link| link.sender);
         senders.find(|sender| sender.link == link)
     }
@@ -69,6 +82,13 @@ impl Peers {
     }
 
     fn newest(&self, peer: NodeId) -> Option<Link> {
+        if self.is_implicit {
+            return self.sender(LinkId(peer.0)).map(|sender| Link {
+                sender,
+                batches: false,
+                is_congested: false,
+            });
+        }
         self.links
             .iter()
             .rfind(|link| link.sender.id == peer)
@@ -113,6 +133,9 @@ impl Node {
         let Some(sender) = self.peers.sender(link) else {
             return;
         };
+        if self.peers.is_implicit {
+            return;
+        }
         self.peers.links.retain(|other| other.sender.link != link);
         self.snapshot_failed(sender.id);
         self.tell(raft::Input::Unreachable { peer: sender.id });
@@ -134,30 +157,32 @@ impl Node {
     }
 
     pub(super) fn send_messages(&mut self, hold_appends: bool) {
-        let mut batches = BTreeMap::<NodeId, Vec<Message>>::new();
-        let mut unsent_snapshots = Vec::new();
+        let mut batches = BTreeMap::<LinkId, Vec<Message>>::new();
+        let mut failures = Vec::new();
         for message in self.outbox.take(hold_appends) {
-            let Some(index) = snapshot_index(&message) else {
-                batches.entry(message.to).or_default().push(message);
-                continue;
-            };
-            match self.peers.newest(message.to) {
-                Some(Link { sender, .. }) => self.outputs.push_back(Output::SendSnapshot {
-                    link: sender.link,
+            let (peer, outcome) = (message.to, SnapshotOutcome::Failed);
+            match (self.peers.newest(peer), snapshot_index(&message)) {
+                (None, Some(_)) => failures.push(raft::Input::SnapshotSent { to: peer, outcome }),
+                (Some(link), Some(index)) => self.outputs.push_back(Output::SendSnapshot {
+                    link: link.sender.link,
                     index,
                     message,
                 }),
-                None => unsent_snapshots.push(message.to),
+                (Some(link), None) if !link.is_congested && link.batches => {
+                    batches.entry(link.sender.link).or_default().push(message);
+                }
+                (Some(link), None) if !link.is_congested => self.outputs.push_back(Output::Send {
+                    link: link.sender.link,
+                    frame: Frame::Message(message),
+                }),
+                (_, None) => failures.push(raft::Input::Unreachable { peer }),
             }
         }
-        for peer in unsent_snapshots {
-            self.snapshot_failed(peer);
+        for (link, messages) in batches {
+            self.send_batch(link, messages);
         }
-        for (peer, messages) in batches {
-            match self.peers.newest(peer).filter(|link| !link.is_congested) {
-                Some(link) => self.send_batch(link, messages),
-                None => self.tell(raft::Input::Unreachable { peer }),
-            }
+        for failure in failures {
+            self.tell(failure);
         }
     }
 
@@ -200,7 +225,13 @@ impl Node {
             return;
         }
         let (raft, disk) = (&mut self.raft, sender.disk);
-        let Err(error) = self.roster.receive(raft, self.now, disk, message) else {
+        let result = if self.peers.is_implicit {
+            let stepped = raft.step(self.now, raft::Input::Receive(message));
+            stepped.map(drop).map_err(ReceiveError::Step)
+        } else {
+            self.roster.receive(raft, self.now, disk, message).map(drop)
+        };
+        let Err(error) = result else {
             return self.collect();
         };
         if self.peers.sender(sender.link).is_none() || !self.admit(sender) {
@@ -223,6 +254,9 @@ impl Node {
 
     /// Returns whether the roster admits a peer. If not, tells the peer why, and closes the link.
     pub(super) fn admit(&mut self, sender: Sender) -> bool {
+        if self.peers.is_implicit {
+            return true;
+        }
         let Err(reason) = self.roster.admit(&self.raft, sender.id, sender.disk) else {
             return true;
         };
@@ -254,13 +288,13 @@ impl Node {
         }
     }
 
-    fn send_batch(&mut self, link: Link, messages: Vec<Message>) {
+    fn send_batch(&mut self, link: LinkId, messages: Vec<Message>) {
         let bytes: usize = messages.iter().map(approximate_bytes).sum();
-        if link.batches && messages.len() > 1 && bytes <= BATCH_BYTES {
-            return self.send(link.sender.link, Frame::Batch(messages));
+        if messages.len() > 1 && bytes <= BATCH_BYTES {
+            return self.send(link, Frame::Batch(messages));
         }
         for message in messages {
-            self.send(link.sender.link, Frame::Message(message));
+            self.send(link, Frame::Message(message));
         }
     }
 

@@ -15,7 +15,7 @@ use crate::error::Warning;
 use crate::events::{LinkId, Output};
 use crate::files::{File, Operation};
 use crate::frame::AuditKind;
-use crate::options::Options;
+use crate::options::{Laboratory, Options};
 use crate::replicated::{FORCED_CHECKPOINT, ROUTINE_CHECKPOINT, decode_entry};
 use crate::request::RequestId;
 use crate::task::Task;
@@ -59,6 +59,7 @@ impl Snapshots {
     /// Accounts for an entry that is about to be applied, and returns whether a snapshot follows it.
     pub(super) fn count(&mut self, index: u64, entry: &[u8], options: &Options) -> bool {
         let is_due = match decode_entry(entry) {
+            _ if options.laboratory.is_some() => false,
             Some((_, FORCED_CHECKPOINT)) => true,
             // Several nodes propose a routine checkpoint at about the same time. Only the first finds enough growth.
             Some((_, ROUTINE_CHECKPOINT)) => {
@@ -107,6 +108,16 @@ impl Node {
 
     pub(super) fn start_snapshot(&mut self) {
         let snapshots = &mut self.snapshots;
+        if let Some(Laboratory {
+            snapshot_after: after @ 1..,
+            ..
+        }) = self.options.laboratory
+            && self.applier.applied >= self.raft.snapshot().position.index + after
+            && self.applier.is_idle()
+            && snapshots.saving.is_none()
+        {
+            snapshots.due = Some(self.applier.applied);
+        }
         if let Some(index) = snapshots.due.take_if(|_| snapshots.saving.is_none()) {
             let file = self.storage.temporary_file();
             snapshots.saving = Some((index, file));
@@ -132,7 +143,10 @@ impl Node {
             taken.expect("a snapshot is reported after the batch that it follows");
             let trailing = self.options.snapshot_bytes / LOG_SHARE;
             let catch_up = CATCH_UP_BYTES.max(self.snapshots.bytes);
-            let index = self.raft.compaction_index(trailing, catch_up);
+            let index = match self.options.laboratory {
+                Some(laboratory) => index.saturating_sub(laboratory.keep_entries),
+                None => self.raft.compaction_index(trailing, catch_up),
+            };
             self.tell(raft::Input::Compact { index });
         }
         self.storage.request_rewrite(index);

@@ -49,6 +49,11 @@ impl Storage {
         self.io = persist.io;
     }
 
+    /// Returns whether anything waits to be written to the journal.
+    pub(super) fn has_records(&self) -> bool {
+        !self.records.is_empty() || self.rewrite.is_some()
+    }
+
     /// Makes the next write replace the journal with one that starts at the latest snapshot.
     pub(super) fn request_rewrite(&mut self, snapshot: u64) {
         self.rewrite = self.rewrite.max(Some(snapshot));
@@ -81,7 +86,7 @@ impl Node {
     /// Starts to write the pending records, unless a write is in flight. Records that arrive meanwhile share the next.
     pub(super) fn flush_journal(&mut self) {
         let storage = &mut self.storage;
-        if storage.is_writing || (storage.records.is_empty() && storage.rewrite.is_none()) {
+        if storage.is_writing || !storage.has_records() {
             return;
         }
         storage.is_writing = true;

@@ -16,6 +16,14 @@ pub(in crate::gallery) const GROWTH: Scene = Scene {
     meddling: Meddling::None,
 };
 
+/// Elections while a membership change is in flight.
+pub(in crate::gallery) const RELAYS: Scene = Scene {
+    name: "relays",
+    about: "leadership passes from node to node while workers become voters",
+    draw: relays,
+    meddling: Meddling::None,
+};
+
 /// Members that begin with a snapshot.
 pub(in crate::gallery) const NEWCOMERS: Scene = Scene {
     name: "newcomers",
@@ -96,6 +104,19 @@ fn growth(seed: u64) -> Scenario {
 }
 
 /// The log before the snapshot is gone, and nothing is written any more, when a node joins.
+fn relays(seed: u64) -> Scenario {
+    let mut scenario = growth(seed);
+    // A change then stays uncommitted for long enough to meet an election.
+    scenario.disk.sync_max = Micros::from_millis(150);
+    for step in 0..60 {
+        let node = NodeId(1 + (step + seed % 3) % 3);
+        let moment = 6_100_000 + step * 400_000;
+        scenario.actions.push(at(moment, Action::Transfer { node }));
+    }
+    scenario.actions.sort_by_key(|timed| timed.at);
+    scenario
+}
+
 fn newcomers(seed: u64) -> Scenario {
     let random = &mut random(seed);
     let mut scenario = busy(3, random);

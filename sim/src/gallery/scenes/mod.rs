@@ -19,8 +19,8 @@ use crate::scenario::action::{Action, TimedAction};
 
 pub(super) use crowds::CROWDS;
 pub(super) use elections::{BEHIND, DEAF_LEADER, DUELS, HANDOVER, LEASES};
-pub(super) use groups::{GROWTH, NEWCOMERS};
-pub(super) use replicas::{CLOSINGS, FENCES, RETURNS};
+pub(super) use groups::{GROWTH, NEWCOMERS, RELAYS};
+pub(super) use replicas::{CLOSINGS, FENCES, RETURNS, STRAGGLERS};
 pub(super) use storage::{OVERTAKEN, SLOW_DISKS};
 
 /// A family of simulation scenarios, one per random seed, designed to expose certain injected bugs.

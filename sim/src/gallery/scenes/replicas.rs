@@ -22,6 +22,14 @@ pub(in crate::gallery) const CLOSINGS: Scene = Scene {
     meddling: Meddling::None,
 };
 
+/// An event that arrives just before its replica is fenced.
+pub(in crate::gallery) const STRAGGLERS: Scene = Scene {
+    name: "stragglers",
+    about: "a replica's last event reaches one peer just before the replica is fenced",
+    draw: stragglers,
+    meddling: Meddling::None,
+};
+
 /// Replicas that return one by one.
 pub(in crate::gallery) const RETURNS: Scene = Scene {
     name: "returns",
@@ -112,6 +120,28 @@ fn closings(seed: u64) -> Scenario {
             groups(&[&[1, 2, 3], &[1, 4], &[5]]),
         ),
         at(40 * SECOND, Action::Heal),
+    ];
+    scenario
+}
+
+fn stragglers(seed: u64) -> Scenario {
+    let random = &mut random(seed);
+    let mut scenario = busy(5, random);
+    scenario.until = Micros::from_secs(25);
+    fence_soon(&mut scenario);
+    scenario.workload.client_operations_per_second_milli = 1_000;
+    scenario.sets.sync_interval = Micros::from_millis(50);
+    scenario.sets.fanout = 4;
+    let add = Action::Add {
+        node: NodeId(5),
+        element: "figs".into(),
+    };
+    scenario.actions = vec![
+        at(5 * SECOND, Action::Transfer { node: NodeId(1) }),
+        at(10 * SECOND, groups(&[&[1, 2, 3, 4], &[4, 5]])),
+        // The leader fences n5 after two seconds. By then n4 has the event, but has not reported it.
+        at(12 * SECOND - 30_000 + random.below(50_000), add),
+        at(18 * SECOND, Action::Heal),
     ];
     scenario
 }

@@ -1,0 +1,143 @@
+//! A node with files in memory, and a state machine that echoes its commands.
+
+use std::collections::BTreeMap;
+
+use quorate_base::{Micros, NodeId};
+use quorate_host::{
+    Execution, File, Input, Node, OpenError, Operation, Options, Output, Replicated, Report,
+    Request, RequestId, Stored, Task,
+};
+
+pub(crate) type Files = BTreeMap<File, Vec<u8>>;
+
+pub(crate) const TIMEOUT: Micros = Micros::from_secs(5);
+
+pub(crate) struct Driver {
+    pub(crate) node: Node,
+    pub(crate) files: Files,
+    pub(crate) now: Micros,
+    pub(crate) executions: usize,
+    /// While it is set, tasks are not performed.
+    pub(crate) is_stuck: bool,
+    sessions: Replicated,
+    requests: u64,
+}
+
+pub(crate) fn options(id: u64) -> Options {
+    Options::new(NodeId(id), id)
+}
+
+pub(crate) fn read(files: &Files) -> Result<Stored, OpenError> {
+    let snapshots = files.keys().map(ToString::to_string);
+    let contents = |file| files.get(&file).map(Vec::as_slice);
+    let snapshots = snapshots.filter_map(|name| File::snapshot_index(&name));
+    Stored::read(contents(File::Journal), contents(File::Roster), snapshots)
+}
+
+impl Driver {
+    pub(crate) fn new(node: Node, files: Files) -> Self {
+        let mut driver = Self {
+            node,
+            files,
+            now: Micros::ZERO,
+            executions: 0,
+            is_stuck: false,
+            sessions: Replicated::default(),
+            requests: 0,
+        };
+        assert_eq!(driver.settle(), [Output::Ready]);
+        driver
+    }
+
+    pub(crate) fn create(options: Options, voters: &[u64]) -> Self {
+        let voters: Vec<_> = voters.iter().copied().map(NodeId).collect();
+        let node = Node::create(options, Stored::default(), &voters, Micros::ZERO);
+        Self::new(node.unwrap(), Files::new())
+    }
+
+    /// The leader of a group of one.
+    pub(crate) fn leader(options: Options) -> Self {
+        let mut driver = Self::create(options, &[1]);
+        driver.wait(Micros::from_secs(1));
+        assert_eq!(driver.node.status().leader, Some(NodeId(1)));
+        driver
+    }
+
+    /// Queues a request without running a turn. Requests are numbered from 1.
+    pub(crate) fn enqueue(&mut self, request: Request) -> RequestId {
+        self.requests += 1;
+        let (id, deadline) = (RequestId(self.requests), self.now + TIMEOUT);
+        let input = Input::Request {
+            id,
+            request,
+            deadline,
+        };
+        self.node.handle(self.now, input);
+        id
+    }
+
+    pub(crate) fn request(&mut self, request: Request) -> Vec<Output> {
+        self.enqueue(request);
+        self.settle()
+    }
+
+    pub(crate) fn handle(&mut self, input: Input) -> Vec<Output> {
+        self.node.handle(self.now, input);
+        self.settle()
+    }
+
+    pub(crate) fn wait(&mut self, duration: Micros) -> Vec<Output> {
+        let (end, mut outputs) = (self.now + duration, Vec::new());
+        while self.now < end {
+            self.now = self.node.deadline().min(end);
+            outputs.extend(self.settle());
+        }
+        outputs
+    }
+
+    /// Performs jobs and tasks, and returns the other outputs.
+    pub(crate) fn settle(&mut self) -> Vec<Output> {
+        let mut outputs = Vec::new();
+        while let Some(output) = self.node.poll(self.now) {
+            let input = match output {
+                Output::Store(job) => {
+                    job.operations.into_iter().for_each(|it| self.perform(it));
+                    Input::Stored(job.id)
+                }
+                Output::Task(_) if self.is_stuck => continue,
+                Output::Task(Task::Apply(batch)) => {
+                    let report = self.sessions.apply(&batch, |commands| {
+                        self.executions += 1;
+                        let (replies, digest) = (commands.to_vec(), None);
+                        Ok(Execution { replies, digest })
+                    });
+                    Input::Report(report.unwrap())
+                }
+                Output::Task(Task::Snapshot { file, .. }) => {
+                    self.files.insert(file, self.sessions.encode());
+                    let (bytes, digest) = (0, None);
+                    Input::Report(Report::SnapshotWritten { bytes, digest })
+                }
+                output => {
+                    outputs.push(output);
+                    continue;
+                }
+            };
+            self.node.handle(self.now, input);
+        }
+        outputs
+    }
+
+    fn perform(&mut self, operation: Operation) {
+        match operation {
+            Operation::Write { file, bytes } => drop(self.files.insert(file, bytes)),
+            Operation::Append { file, bytes } => self.files.get_mut(&file).unwrap().extend(bytes),
+            Operation::Rename { from, to } => {
+                let bytes = self.files.remove(&from).unwrap();
+                self.files.insert(to, bytes);
+            }
+            Operation::Remove(file) => drop(self.files.remove(&file)),
+            Operation::Sync(_) | Operation::SyncDirectory => {}
+        }
+    }
+}

@@ -1,0 +1,122 @@
+//! Which peers a node admits, and the frames on a link.
+
+use quorate_base::NodeId;
+use quorate_host::{AuditKind, Frame, Identity, Input, LinkId, Output, Warning};
+use quorate_raft::audit::Digest;
+use quorate_raft::roster::{Disk, DiskId, Exclusion};
+use quorate_raft::{Body, Message};
+
+use crate::driver::{Driver, options};
+
+const LINK: LinkId = LinkId(1);
+
+fn connect(driver: &mut Driver, peer: Identity) -> Vec<Output> {
+    driver.handle(Input::Connected { link: LINK, peer })
+}
+
+fn identity(id: u64, voters: &[u64]) -> Identity {
+    Driver::create(options(id), voters).node.identity()
+}
+
+fn message(from: u64) -> Message {
+    Message {
+        from: NodeId(from),
+        to: NodeId(1),
+        term: 1,
+        body: Body::Read { id: 7 },
+    }
+}
+
+#[test]
+fn a_node_of_another_group_is_refused_without_being_recorded() {
+    let mut driver = Driver::create(options(1), &[1, 2, 3]);
+    let rival = Identity {
+        disk: DiskId(0xbad),
+        ..identity(2, &[2])
+    };
+    let refusal = [
+        Output::Warning(Warning::OtherGroup(NodeId(2))),
+        Output::Disconnect(LINK),
+    ];
+    assert_eq!(connect(&mut driver, rival), refusal);
+    connect(&mut driver, identity(2, &[3, 2, 1]));
+    assert_eq!(driver.node.status().connected, [NodeId(2)]);
+}
+
+#[test]
+fn a_joining_node_adopts_the_group_of_its_first_peer() {
+    let (mut driver, founder) = (Driver::create(options(4), &[]), identity(1, &[1, 2, 3]));
+    assert_eq!(driver.node.identity().group, None);
+    connect(&mut driver, founder);
+    assert!(founder.group.is_some());
+    assert_eq!(driver.node.identity().group, founder.group);
+}
+
+#[test]
+fn a_peer_that_returns_with_another_disk_is_told_why_it_is_refused() {
+    let (mut driver, peer) = (Driver::create(options(1), &[1, 2]), identity(2, &[1, 2]));
+    connect(&mut driver, peer);
+    driver.handle(Input::Disconnected(LINK));
+    let reason = Exclusion::OtherDisk(NodeId(2));
+    let frame = Frame::Excluded(reason.to_string());
+    let expected = [
+        Output::Send { link: LINK, frame },
+        Output::Warning(Warning::Excluded(reason)),
+        Output::Disconnect(LINK),
+    ];
+    let disk = DiskId(0xbad);
+    assert_eq!(connect(&mut driver, Identity { disk, ..peer }), expected);
+}
+
+#[test]
+fn a_peer_cannot_speak_for_another() {
+    let mut driver = Driver::create(options(1), &[1, 2, 3]);
+    connect(&mut driver, identity(2, &[1, 2, 3]));
+    let frame = Frame::Message(message(3));
+    let refusal = [
+        Output::Warning(Warning::Protocol(NodeId(2))),
+        Output::Disconnect(LINK),
+    ];
+    assert_eq!(driver.handle(Input::Frame { link: LINK, frame }), refusal);
+}
+
+#[test]
+fn frames_have_the_bytes_of_earlier_releases() {
+    let one = message(2).encode();
+    let length = [0, 0, 0, u8::try_from(one.len()).unwrap()];
+    let disks = vec![
+        (NodeId(1), Disk::Known(DiskId(0xa1))),
+        (NodeId(2), Disk::Lost),
+    ];
+    let digests = vec![Digest {
+        index: 5,
+        hash: 128,
+    }];
+    let frames = [
+        (0, Frame::Message(message(2)), one.clone()),
+        (3, Frame::Excluded("why".into()), b"why".into()),
+        (
+            4,
+            Frame::Batch(vec![message(2); 2]),
+            [&length, &*one].concat().repeat(2),
+        ),
+        (
+            5,
+            Frame::Roster(disks),
+            br#"[[1,"00000000000000a1"],[2,"lost"]]"#.into(),
+        ),
+        (
+            6,
+            Frame::Digests(AuditKind::Snapshot, digests),
+            vec![1, 5, 128, 1],
+        ),
+    ];
+    for (kind, frame, expected) in frames {
+        let mut bytes = Vec::new();
+        frame.encode_into(&mut bytes);
+        assert_eq!((frame.kind(), &bytes), (kind, &expected));
+        assert_eq!(Frame::decode(kind, &bytes), Ok(Some(frame)));
+        assert!(kind == 3 || Frame::decode(kind, &bytes[..bytes.len() - 1]).is_err());
+    }
+    assert_eq!(Frame::decode(200, b"from a later release"), Ok(None));
+}

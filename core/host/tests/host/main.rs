@@ -1,0 +1,9 @@
+//! The node's rules for single situations. `quorate-simtest` tests whole groups under faults.
+#![expect(clippy::unwrap_used, reason = "the helpers of tests may panic too")]
+
+mod directories;
+mod driver;
+mod links;
+#[cfg(feature = "machine")]
+mod machines;
+mod requests;

@@ -1,0 +1,213 @@
+//! Drives a node's Raft host: its jobs go to the simulated disk, and its messages to the simulated network.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use quorate::raft::{Body, Message, Persist};
+use quorate::{Micros, NodeId};
+use quorate_host::{
+    self as host, File, Frame, Input, Job, Laboratory, LinkId, OpenError, Operation, Options,
+    Output, Report, Task, Warning,
+};
+
+use super::Node;
+use crate::disk::{VoterSynced, VoterWrite};
+use crate::environment::Environment;
+use crate::machine::StateMachine;
+use crate::network::Parcel;
+use crate::queue::NodeEvent;
+use crate::situation::Situation;
+
+/// What a process remembers about its host's files.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Driver {
+    /// The writes of the consensus that are in no job yet.
+    pub(super) persists: Vec<Persist>,
+    /// Operations that need no sync. They reach the disk with the next request.
+    unsynced: Vec<Operation>,
+    /// The contents of the snapshot files that may still be sent or loaded.
+    states: BTreeMap<u64, Arc<[u8]>>,
+    /// The write that installs a leader's snapshot, and the index of that snapshot.
+    pub(super) installing: Option<(u64, u64)>,
+}
+
+impl Node {
+    /// Opens the host from the disk, and loads its snapshot. That takes no simulated time.
+    pub(super) fn open_host(&mut self, env: &mut Environment) -> Result<(), OpenError> {
+        let (scenario, now) = (&env.scenario, self.clock.local(env.now));
+        let seed = scenario.seed ^ (u64::from(self.life) << 32) ^ self.id.0;
+        let mut options = Options::new(self.id, seed);
+        options.raft = scenario.raft_config(self.id, seed);
+        self.mutant.break_raft(&mut options.raft);
+        options.laboratory = Some(Laboratory {
+            snapshot_after: scenario.raft.snapshot_after.into(),
+            keep_entries: scenario.raft.keep_entries.into(),
+        });
+        self.machine = self.mutant.machine(scenario);
+        let image = self.raft_disk.flush();
+        image.remove_temporary_files();
+        let mut host = host::Node::open(options, image.recover()?, now)?;
+        let outputs: Vec<_> = std::iter::from_fn(|| host.poll(now)).collect();
+        for output in outputs {
+            let done = match output {
+                Output::Store(job) => {
+                    job.operations.into_iter().for_each(|it| image.perform(it));
+                    Input::Stored(job.id)
+                }
+                Output::Task(Task::Restore { index }) => {
+                    let state = image.read(File::Snapshot(index));
+                    let state = Arc::from(state.expect("recovery has found the snapshot"));
+                    env.situations.insert(Situation::RestartFromSnapshot);
+                    self.machine = StateMachine::restored(&state);
+                    self.driver.states.insert(index, state);
+                    Input::Report(Report::Restored { index, bytes: 0 })
+                }
+                other => unreachable!("a host that opens has no reason for {other:?}"),
+            };
+            host.handle(now, done);
+        }
+        self.host = Some(host);
+        Ok(())
+    }
+
+    /// Passes an event to the host, if the process runs.
+    pub(crate) fn tell_host(&mut self, env: &mut Environment, input: Input) {
+        if let Some(host) = &mut self.host {
+            host.handle(self.clock.local(env.now), input);
+            self.observe_step(env);
+        }
+    }
+
+    /// Carries out the host's outputs, until it has entries to apply. Returns the index of the last of them.
+    pub(crate) fn drive(&mut self, env: &mut Environment) -> Option<u64> {
+        let now = self.clock.local(env.now);
+        loop {
+            let host = self.host.as_mut().filter(|_| !self.pause.is_paused())?;
+            let output = host.poll(now);
+            self.observe_step(env);
+            let Some(output) = output else {
+                self.arm_raft_timer(env);
+                return None;
+            };
+            match output {
+                Output::Send {
+                    frame: Frame::Message(message),
+                    ..
+                } => env.send(self.id, message.to, Parcel::Raft(message)),
+                Output::Store(job) => self.store(env, job),
+                Output::Task(Task::Apply(batch)) => return Some(batch.last_index),
+                Output::Task(Task::Snapshot { index, file }) => {
+                    self.write_state(index, file, self.machine.encode());
+                    let (bytes, digest) = (0, None);
+                    self.tell_host(
+                        env,
+                        Input::Report(Report::SnapshotWritten { bytes, digest }),
+                    );
+                }
+                Output::SendSnapshot { index, message, .. } => self.ship(env, index, message),
+                Output::Warning(Warning::Rejected { error, .. }) => {
+                    env.accepted::<(), _>(self.id, Err(error));
+                }
+                // The state is restored when the journal names the snapshot, which the observer expects.
+                Output::Task(Task::Restore { .. }) | Output::Ready | Output::Disconnect(_) => {}
+                other => unreachable!("a laboratory gives its host no reason for {other:?}"),
+            }
+        }
+    }
+
+    /// A leader's snapshot arrives, with its state unless it stands at index 0.
+    pub(crate) fn receive_snapshot(
+        &mut self,
+        env: &mut Environment,
+        message: Message,
+        state: Arc<[u8]>,
+    ) {
+        let Body::Snapshot { snapshot, .. } = &message.body else {
+            return;
+        };
+        let index = snapshot.position.index;
+        let file = (index > 0).then_some(File::Incoming(env.events));
+        if let Some(file) = file {
+            self.write_state(index, file, state);
+        }
+        let link = LinkId(message.from.0);
+        self.tell_host(
+            env,
+            Input::SnapshotReceived {
+                link,
+                message,
+                file,
+            },
+        );
+    }
+
+    /// Loads a leader's snapshot if this request has made it durable. Returns whether the state has changed.
+    pub(crate) fn install_state(&mut self, env: &mut Environment, synced: VoterSynced) -> bool {
+        let installing = &mut self.driver.installing;
+        let Some((_, index @ 1..)) = installing.take_if(|(io, _)| Some(*io) <= synced.io) else {
+            return false;
+        };
+        self.machine = StateMachine::restored(&self.driver.states[&index]);
+        env.situations.insert(Situation::SnapshotInstalled);
+        let (consensus, ledger) = env.consensus();
+        consensus.state_installed(ledger, self.id, index, self.machine.digest());
+        self.tell_host(env, Input::Report(Report::Restored { index, bytes: 0 }));
+        true
+    }
+
+    fn write_state(&mut self, index: u64, file: File, state: Arc<[u8]>) {
+        let current = self.raft().map_or(0, |raft| raft.snapshot().position.index);
+        let driver = &mut self.driver;
+        let bytes = state.to_vec();
+        driver.unsynced.push(Operation::Write { file, bytes });
+        driver.states.retain(|other, _| *other >= current);
+        driver.states.insert(index, state);
+    }
+
+    fn store(&mut self, env: &mut Environment, job: Job) {
+        let has = |is_wanted: fn(&Operation) -> bool| job.operations.iter().any(is_wanted);
+        if !has(|it| matches!(it, Operation::Sync(_))) {
+            self.driver.unsynced.extend(job.operations);
+            return self.tell_host(env, Input::Stored(job.id));
+        }
+        let appends = has(|it| matches!(it, Operation::Append { .. }));
+        let rewrites = has(|it| {
+            matches!(
+                it,
+                Operation::Rename {
+                    to: File::Journal,
+                    ..
+                }
+            )
+        });
+        let mut write = VoterWrite {
+            job: job.id,
+            operations: job.operations,
+            persists: Vec::new(),
+            compacted: self
+                .raft()
+                .filter(|_| rewrites)
+                .map(|it| it.log().boundary().index),
+        };
+        if appends {
+            write.persists = std::mem::take(&mut self.driver.persists);
+        }
+        if !self.driver.unsynced.is_empty() {
+            write.operations.splice(..0, self.driver.unsynced.drain(..));
+        }
+        let (latency, mode) = env.draw_sync(&self.disk);
+        let done = self.raft_disk.submit(env.now, latency, write, mode);
+        self.schedule(env, done, NodeEvent::RaftSynced);
+    }
+
+    /// The network can lose a snapshot without notice, so the transfer counts as failed after a deadline.
+    fn ship(&self, env: &mut Environment, index: u64, message: Message) {
+        let NodeId(peer) = message.to;
+        let to = u16::try_from(peer).expect("there are few nodes");
+        let wait = Micros(env.scenario.raft.election_timeout.0 * 4);
+        self.schedule(env, env.now + wait, NodeEvent::SnapshotDeadline { to });
+        let state = self.driver.states.get(&index).cloned().unwrap_or_default();
+        let message = Box::new(message);
+        env.send(self.id, NodeId(peer), Parcel::Snapshot { message, state });
+    }
+}
