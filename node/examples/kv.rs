@@ -40,7 +40,7 @@ async fn main() -> Result<(), Box<dyn Error>> {
     loop {
         tokio::select! {
             client = clients.accept() => tokio::spawn(serve(node.clone(), client?.0)),
-            reason = node.closed() => return Err(reason.into()),
+            reason = node.closed() => return Err(reason.to_string().into()),
         };
     }
 }

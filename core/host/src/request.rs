@@ -133,7 +133,7 @@ pub enum Uncertainty {
         leader: Option<NodeId>,
     },
     /// The node stopped after the request was sent.
-    #[error("the node stopped, and {CHECK}")]
+    #[error("the node stopped during the request, and {CHECK}")]
     Stopped,
     /// The node lost leadership during a membership change.
     #[error(
@@ -151,8 +151,8 @@ pub enum Uncertainty {
     ReplyDiscarded(u64),
 }
 
-const CHECK: &str = "the request may have taken effect or may do so later: repeat a command only \
-                     with the same session and sequence number";
+const CHECK: &str = "it may have taken effect or may do so later: read the state to find out, or use \
+                     a session, in which you can safely repeat a command";
 
 fn list(nodes: &[NodeId]) -> String {
     let numbers: Vec<_> = nodes.iter().map(|node| node.0.to_string()).collect();

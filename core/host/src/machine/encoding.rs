@@ -1,5 +1,6 @@
 //! Encodes values with `postcard`, in memory and as streams.
 
+use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use std::io::{self, Read, Write};
@@ -46,7 +47,10 @@ pub fn encode_command<T: Serialize + DeserializeOwned>(
     value: &T,
 ) -> Result<Vec<u8>, EncodingError> {
     let bytes = encode(value)?;
-    decode::<T>(&bytes).map(|_| bytes)
+    match decode::<T>(&bytes) {
+        Ok(_) => Ok(bytes),
+        Err(error) => Err(EncodingError(format!("{error}{ATTRIBUTES}"))),
+    }
 }
 
 /// Decodes a command or a reply.
@@ -61,15 +65,25 @@ pub fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, EncodingError> {
     }
 }
 
-pub(super) fn write<T: Serialize>(value: &T, out: &mut dyn Write) -> io::Result<()> {
+/// Writes a state. A small one is decoded again, so that an unsuitable type fails while the log still exists.
+pub(super) fn write<T>(value: &T, out: &mut dyn Write) -> io::Result<()>
+where
+    T: Serialize + DeserializeOwned,
+{
     let mut failure = None;
-    let buffer = Vec::with_capacity(BUFFER_BYTES);
     let sink = Sink {
-        out,
-        buffer,
+        out: &mut *out,
+        buffer: Vec::new(),
+        has_drained: false,
         failure: &mut failure,
     };
-    postcard::serialize_with_flavor(value, sink).map_err(|error| cause(failure, error))
+    let written = postcard::serialize_with_flavor(value, sink);
+    let (rest, is_whole) = written.map_err(|error| cause(failure, error))?;
+    if is_whole && let Err(error) = decode::<T>(&rest) {
+        let message = format!("the state cannot be decoded again ({error}){ATTRIBUTES}");
+        return Err(io::Error::new(io::ErrorKind::InvalidData, message));
+    }
+    out.write_all(&rest)
 }
 
 pub(super) fn read<T: DeserializeOwned>(input: &mut dyn Read) -> io::Result<T> {
@@ -89,12 +103,15 @@ fn cause(failure: Option<io::Error>, error: postcard::Error) -> io::Error {
         .unwrap_or_else(|| io::Error::new(io::ErrorKind::InvalidData, EncodingError::from(error)))
 }
 
-const BUFFER_BYTES: usize = 64 << 10;
+const BUFFER_BYTES: usize = 1 << 20;
+const ATTRIBUTES: &str =
+    "; check its serde attributes, because `skip_serializing_if`, for example, is not supported";
 
 /// Unlike `postcard::to_io`, this keeps the I/O error, and needs no dynamic call for each byte.
 struct Sink<'a> {
     out: &'a mut dyn Write,
     buffer: Vec<u8>,
+    has_drained: bool,
     failure: &'a mut Option<io::Error>,
 }
 
@@ -102,6 +119,7 @@ impl Sink<'_> {
     fn drain(&mut self, tail: &[u8]) -> postcard::Result<()> {
         let written = self.out.write_all(&self.buffer);
         self.buffer.clear();
+        self.has_drained = true;
         *self.failure = written.and_then(|()| self.out.write_all(tail)).err();
         match self.failure {
             None => Ok(()),
@@ -111,7 +129,8 @@ impl Sink<'_> {
 }
 
 impl ser_flavors::Flavor for Sink<'_> {
-    type Output = ();
+    /// The bytes that are not written yet, and whether they are all.
+    type Output = (Vec<u8>, bool);
 
     #[inline]
     fn try_push(&mut self, byte: u8) -> postcard::Result<()> {
@@ -127,8 +146,8 @@ impl ser_flavors::Flavor for Sink<'_> {
         Ok(())
     }
 
-    fn finalize(mut self) -> postcard::Result<()> {
-        self.drain(&[])
+    fn finalize(self) -> postcard::Result<Self::Output> {
+        Ok((self.buffer, !self.has_drained))
     }
 }
 

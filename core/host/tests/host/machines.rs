@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::io::Cursor;
 use std::path::PathBuf;
 
-use quorate_host::machine::{Executor, StateMachine, encode, encode_command};
+use quorate_host::machine::{Executor, Snapshot, StateMachine, encode, encode_command};
 use quorate_host::{Batch, Framing, Report};
 use quorate_raft::sessions::{Call, Command};
 use serde::{Deserialize, Serialize};
@@ -56,7 +56,7 @@ fn snapshot(executor: &Executor<Store>) -> Cursor<Vec<u8>> {
 
 #[test]
 fn a_restore_replaces_the_whole_state() {
-    let (original, mut other) = (with("a", "x".repeat(200_000)), with("b", "y".into()));
+    let (original, mut other) = (with("a", "x".repeat(1_100_000)), with("b", "y".into()));
     let mut file = snapshot(&original);
     let (index, bytes) = (2, file.get_ref().len() as u64);
     assert_eq!(
@@ -101,4 +101,17 @@ fn a_command_that_no_node_could_decode_is_refused() {
     }
     let error = encode_command(&Loose::Number(1)).unwrap_err();
     assert!(error.to_string().contains("self-describing"), "{error}");
+}
+
+#[test]
+fn a_small_state_that_could_not_be_restored_is_not_written() {
+    #[derive(Serialize, Deserialize)]
+    struct Sparse {
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        note: Option<String>,
+    }
+    let error = Sparse { note: None }
+        .write_snapshot(&mut Vec::new())
+        .unwrap_err();
+    assert!(error.to_string().contains("skip_serializing_if"), "{error}");
 }

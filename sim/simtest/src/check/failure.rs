@@ -108,11 +108,11 @@ impl fmt::Display for Failure {
             ),
             Problem::Error => (
                 "the state machine failed",
-                "Every node would fail in the same way, also after a restart. To reject a command, return an error as \
-                 its reply.",
+                "Every node would fail in the same way, also after a restart. If `apply` failed, return an error as \
+                 the reply instead.",
             ),
             Problem::Command => (
-                "a command could not be generated",
+                "a generated command cannot be used",
                 "Check the generator, and that each command can be encoded and decoded.",
             ),
             Problem::Node => (
