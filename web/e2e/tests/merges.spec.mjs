@@ -25,7 +25,7 @@ test("the three carts show what merged, why milk survived, and why a tombstone w
   await expect(operand(/^Result/)).toContainText(/eggs.*milk.*tea.*n1:2 n2:2 n3:3/);
   await expect(inspector(page).getByRole("listitem").first()).toHaveText(/^milk survives\. n1 removed it .* n3's add/);
   // The run was fast, but the paused stage shows only this merge, not those before the network healed.
-  await expect(lab.node("n2")).toHaveAccessibleName(/just merged: \+milk \+tea from n3/);
+  await expect(lab.node("n1")).toHaveAccessibleName(/just merged: \+milk \+tea from n3/);
   await expect(lab.node("n3")).not.toHaveAccessibleName(/just merged/);
   await expect(page.getByRole("tabpanel")).toContainText("A tombstone is pruned when any one of these is true");
   await expect(inspector(page)).toBeInViewport({ ratio: 1 });
