@@ -1,4 +1,4 @@
-//! What a driver passes to a node, and what the node asks of the driver.
+//! The inputs and outputs of a node.
 
 use alloc::string::String;
 use alloc::sync::Arc;

@@ -1,4 +1,4 @@
-//! What an application can ask of its node, and how a request can fail.
+//! Requests from the application, and their errors.
 
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;

@@ -1,4 +1,4 @@
-//! What a simulated run leaves behind.
+//! The result of a simulated run: its steps, its coverage, or a violation.
 
 use std::fmt;
 

@@ -34,7 +34,7 @@ impl Client {
 pub(super) enum Caller {
     Client(usize),
     Operator,
-    Nobody,
+    Fault,
 }
 
 pub(super) enum Outcome {
@@ -122,7 +122,7 @@ impl World {
         match open.ok_or_else(|| format!("{} ended a request twice", life.node))? {
             (Caller::Client(client), _) => return self.finish_client(client, outcome),
             (Caller::Operator, _) => self.finish_change(matches!(outcome, Outcome::Done)),
-            (Caller::Nobody, _) => {}
+            (Caller::Fault, _) => {}
         }
         Ok(())
     }
@@ -136,7 +136,7 @@ impl World {
                 self.after(self.nemesis.think_time, Event::Client(number));
             }
             Caller::Operator => self.finish_change(false),
-            Caller::Nobody => {}
+            Caller::Fault => {}
         }
     }
 

@@ -134,9 +134,9 @@ impl World {
             (Fault::Replace, _) => self.replace(node),
             (Fault::Transfer, _) => {
                 let to = self.random.chance(500).then_some(other);
-                self.request(node, Request::TransferLeadership(to), Caller::Nobody);
+                self.request(node, Request::TransferLeadership(to), Caller::Fault);
             }
-            (Fault::Checkpoint, _) => self.request(node, Request::Checkpoint, Caller::Nobody),
+            (Fault::Checkpoint, _) => self.request(node, Request::Checkpoint, Caller::Fault),
         }
         self.after(self.nemesis.interval, Event::Fault);
     }

@@ -1,4 +1,4 @@
-//! What the modules of `Raft` and of `RaftNode` share.
+//! Conversions shared by the modules of `Raft` and `RaftNode`.
 
 pub mod exact;
 mod journal;
