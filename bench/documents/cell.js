@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 
 import { connected, editors } from "./editors.js";
-import { cpuTime, cpuTimeSince, median } from "./measure.js";
+import { cpuTime, cpuTimeSince, mean, median } from "./measure.js";
 import { workloads } from "./workloads.js";
 
 /**
@@ -107,9 +107,4 @@ function repeat(time, budget, most = repetitions) {
  */
 function read(doc) {
   return JSON.parse(JSON.stringify(editor.read(doc)));
-}
-
-/** @param {number[]} figures */
-function mean(figures) {
-  return figures.reduce((sum, figure) => sum + figure, 0) / figures.length;
 }

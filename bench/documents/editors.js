@@ -1,5 +1,6 @@
 // A document with one list and one map in every library. A process loads only the library that it measures.
 
+import { importQuorate } from "./package-under-test.js";
 import { shallowSnapshot } from "./shallow.js";
 
 /**
@@ -40,7 +41,7 @@ function capturing(subscribe) {
 
 /** @returns {Promise<Editor>} */
 async function quorate() {
-  const { Doc, init } = await import("quorate");
+  const { Doc, init } = await importQuorate();
   await init();
   const hold = (/** @type {any} */ doc) => ({ doc, list: doc.list("list"), map: doc.map("map") });
   const step = capturing((doc, listener) => doc.on("update", listener));
@@ -160,7 +161,7 @@ async function automerge() {
 }
 
 /** The time between two edits on a connection. Shorter times take fewer bytes there. */
-const PAUSE_MS = 200;
+export const PAUSE_MS = 200;
 
 /**
  * Quorate's editor, where each writer also has an `Exchange` with another replica. `sizes` receives the bytes that
@@ -171,7 +172,7 @@ const PAUSE_MS = 200;
  * @returns {Promise<Editor>}
  */
 export async function connected(editor, sizes) {
-  const { Exchange } = await import("quorate/exchange");
+  const { Exchange } = await importQuorate("quorate/exchange");
   let [now, sent] = [Date.now(), 0];
   Date.now = () => now;
   /** @type {(() => void)[]} */

@@ -18,6 +18,11 @@ export function cpuTimeSince(start) {
 }
 
 /** @param {number[]} figures */
+export function mean(figures) {
+  return figures.reduce((sum, figure) => sum + figure, 0) / figures.length;
+}
+
+/** @param {number[]} figures */
 export function median(figures) {
   return figures.toSorted((a, b) => a - b)[figures.length >> 1] ?? NaN;
 }

@@ -1,5 +1,6 @@
 // A document with one text in every library. A process loads only the library that it measures.
 
+import { importQuorate } from "./package-under-test.js";
 import { shallowSnapshot } from "./shallow.js";
 
 /**
@@ -17,7 +18,7 @@ import { shallowSnapshot } from "./shallow.js";
 /** @type {Record<string, () => Promise<TextEditor>>} */
 export const textEditors = {
   async quorate() {
-    const { Doc, init } = await import("quorate");
+    const { Doc, init } = await importQuorate();
     await init();
     return {
       open(bytes) {
