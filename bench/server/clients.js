@@ -14,7 +14,6 @@ import * as Y from "yjs";
  * @property {() => Promise<void>} [saved] Absent if the server does not say when an edit is durable.
  * @property {() => void} close
  */
-/** @typedef {Record<`${"saved" | "relayed"}${50 | 99}`, number>} Latencies Percentiles in milliseconds, or 0. */
 
 const CLIENTS = 1_000;
 const VALUE = "x".repeat(50);
@@ -68,34 +67,45 @@ export async function write(updates, rate, onWrite) {
 }
 
 /**
- * Like `write`, but measures how long each update takes to be acknowledged as durable, and to reach the first client
- * of its document.
+ * Like `write`, but asks for the acknowledgement of every update, and measures how long it takes.
  *
  * @param {number} updates
  * @param {number} rate
- * @returns {Promise<Latencies>}
  */
-export async function time(updates, rate) {
+export async function timeSaving(updates, rate) {
   /** @type {Promise<number>[]} */
   const saves = [];
+  if (!clients[0].saved) return percentiles([]);
+  await write(updates, rate, (index) => {
+    const start = performance.now();
+    saves.push(Promise.resolve(clients[index].saved?.()).then(() => performance.now() - start));
+  });
+  return percentiles(await Promise.all(saves));
+}
+
+/**
+ * Like `write`, but measures how long each update takes to reach the first client of its document.
+ *
+ * @param {number} updates
+ * @param {number} rate
+ */
+export async function timeRelaying(updates, rate) {
+  if (documents === CLIENTS) return percentiles([]);
   /** @type {number[]} */
   const relayed = [];
-  const awaited = clients.slice(0, documents < CLIENTS ? documents : 0).map(({ map, onChange }) => {
+  const awaited = clients.slice(0, documents).map(({ map, onChange }) => {
     /** @type {Map<string, number>} */
     const starts = new Map();
     onChange(() => {
-      for (const [key, start] of starts) if (map.has(key) && starts.delete(key)) relayed.push(performance.now() - start);
+      const now = performance.now();
+      for (const [key, start] of starts) if (map.has(key) && starts.delete(key)) relayed.push(now - start);
     });
     return starts;
   });
   await write(updates, rate, (index, key) => {
-    const [start, { saved }] = [performance.now(), clients[index]];
-    if (index >= documents) awaited[index % documents].set(key, start);
-    if (saved) saves.push(saved().then(() => performance.now() - start));
+    if (index >= documents) awaited[index % documents].set(key, performance.now());
   });
-  const [saved50, saved99] = percentiles(await Promise.all(saves));
-  const [relayed50, relayed99] = percentiles(relayed);
-  return { saved50, saved99, relayed50, relayed99 };
+  return percentiles(relayed);
 }
 
 /** Resolves when the server has acknowledged every edit. */
@@ -103,7 +113,11 @@ export async function saved() {
   await Promise.all(clients.map((client) => client.saved?.()));
 }
 
-/** @param {number[]} times */
+/**
+ * The median and the 99th percentile, or zeros.
+ *
+ * @param {number[]} times
+ */
 function percentiles(times) {
   times.sort((a, b) => a - b);
   return [0.5, 0.99].map((share) => times[Math.floor(times.length * share)] ?? 0);

@@ -33,7 +33,7 @@ const GROUPS = /** @type {const} */ ([
   { peer: "hocuspocus", title: "3 × Hocuspocus, Redis", own: "PostgreSQL", storage: "postgres", ...THREE },
 ]);
 
-const HEADINGS = ["Node", "PostgreSQL", "Redis", "total", "ratio", "to Yjs", "memory", "saved", "relayed"];
+const HEADINGS = ["Node", "PostgreSQL", "Redis", "total", "ratio", "to Yjs", "memory", "relay", "saved", "total then"];
 console.log(`| documents × clients | server | ${HEADINGS.join(" | ")} |`);
 console.log(`|---|---|${"---:|".repeat(HEADINGS.length)}`);
 for (const documents of [100, 1_000]) {
@@ -80,7 +80,8 @@ function cellsOf({ title, peer, processes }, samples) {
     ratio(peer),
     processes === 1 ? ratio(GROUPS[0].title) : "",
     amount("megabytes", "MB"),
-    times("saved50", "saved99"),
     times("relayed50", "relayed99"),
+    times("saved50", "saved99"),
+    amount("savingTotal", "µs"),
   ];
 }

@@ -9,8 +9,9 @@ import { startRedis } from "./redis.js";
 import { start } from "./start.js";
 
 /** @typedef {{ library: string, storage: "directory" | "postgres", processes: number, rate: number }} Subject */
-/** @typedef {Record<"node" | "postgres" | "redis" | "total", number>} Cpu In microseconds per update. */
-/** @typedef {Cpu & import("./clients.js").Latencies & { megabytes: number }} Sample */
+/** @typedef {Record<"node" | "postgres" | "redis" | "total" | "savingTotal", number>} Cpu Microseconds per update. */
+/** @typedef {Record<`${"saved" | "relayed"}${50 | 99}`, number>} Latencies Percentiles in milliseconds, or 0. */
+/** @typedef {Cpu & Latencies & { megabytes: number }} Sample */
 
 /** Hocuspocus saves a busy document every 10 seconds, so the CPU time of each round includes one save of each. */
 const SECONDS = { warmUp: 6, cpu: 10, latency: 4 };
@@ -38,17 +39,24 @@ export async function measure({ library, storage, processes, rate }, documents) 
 
   await clients.call("join", library, ports, 0, documents);
   await clients.call("write", SECONDS.warmUp * rate, rate);
-  const before = await used();
-  await clients.call("write", SECONDS.cpu * rate, rate);
-  const cpu = (await used()).map((micros, index) => (micros - before[index]) / (SECONDS.cpu * rate));
-  const latencies = await clients.call("time", SECONDS.latency * rate, rate);
+  const phase = async (/** @type {string} */ name, /** @type {number} */ seconds) => {
+    const before = await used();
+    const times = await clients.call(name, seconds * rate, rate);
+    return { times, cpu: (await used()).map((micros, index) => (micros - before[index]) / (seconds * rate)) };
+  };
+  const { cpu } = await phase("write", SECONDS.cpu);
+  const saving = await phase("timeSaving", SECONDS.latency);
+  const [relayed50, relayed99] = await clients.call("timeRelaying", SECONDS.latency * rate, rate);
   const memory = await Promise.all(servers.map((server) => server.call("memory")));
   const megabytes = sum(memory.map(({ rss }) => rss)) / 1e6;
 
   await Promise.all([clients, ...servers].map((child) => child.stop()));
   await Promise.all([database?.remove(), redis?.stop()]);
   await rm(dir, { recursive: true });
-  return { node: cpu[0], postgres: cpu[1], redis: cpu[2], total: sum(cpu), megabytes, ...latencies };
+  const [saved50, saved99] = saving.times;
+  const acknowledged = { saved50, saved99, savingTotal: saved50 && sum(saving.cpu) };
+  const totals = { node: cpu[0], postgres: cpu[1], redis: cpu[2], total: sum(cpu) };
+  return { ...totals, ...acknowledged, relayed50, relayed99, megabytes };
 }
 
 /**
