@@ -51,8 +51,9 @@ async function listenHocuspocus({ postgres, redis }) {
   ];
   if (redis) {
     const { Redis } = await import("@hocuspocus/extension-redis");
-    // It warns each time that it leaves a save to another process.
-    console.warn = () => {};
+    const { error } = console;
+    // It logs an error each time that it leaves a save to another process.
+    console.error = (...parts) => void (/already storing/.test(parts.join()) || error(...parts));
     extensions.unshift(new Redis({ host: "127.0.0.1", port: redis }));
   }
   const server = new Server({ address: "127.0.0.1", port: 0, quiet: true, extensions });

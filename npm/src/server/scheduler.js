@@ -19,7 +19,7 @@ const SHORT_LOAD_BYTES = 16 << 10;
 
 /** The queues that have tasks and are not suspended. @type {Set<TaskQueue>} */
 const waiting = new Set();
-/** @typedef {{ name: string, ms: number, isDropped: boolean }} Account The time that somebody has used lately. */
+/** @typedef {{ name: string, ms: number, isDropped: boolean }} Account Time that was used lately. */
 /** @type {Map<string, Account>} */
 const accounts = new Map();
 let forgottenAt = 0;

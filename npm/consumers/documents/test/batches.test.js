@@ -173,6 +173,6 @@ test("a server that hears no other announces its changes only once it does", asy
   ada.doc.presence.set("after the edit");
   await heard.find((kind) => kind === "presence");
   assert.equal(heard.all.filter((kind) => kind === "changed").length, 1);
-  await servers[1].disconnect({ user: "nobody" });
+  await servers[1].disconnect({ user: "absent" });
   await until(bob.doc, () => bob.doc.map("m").has("tent"));
 });

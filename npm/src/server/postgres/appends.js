@@ -1,6 +1,6 @@
 // Group commit: while the appends of several documents overlap, they share transactions. A lone writer never waits.
 //
-// A transaction costs far more than a small append in it, so a batch gathers longer while nobody awaits it.
+// A transaction costs far more than a small append in it, so a batch gathers longer unless it is awaited.
 
 /**
  * From `DocState.nextRequest`.

@@ -54,7 +54,7 @@ export class Bus {
   #hasEcho = false;
   /** When another process was last heard, or else when this one began to listen. */
   #heardAt = 0;
-  /** The changed documents that there was nobody to tell about. @type {Set<string>} */
+  /** The changed documents that were not announced, because this process was alone. @type {Set<string>} */
   #unannounced = new Set();
   #isClosed = false;
 

@@ -29,7 +29,7 @@ export class PostgresLog {
   /** Whether a request is in flight or waits for a retry. */
   #isBusy = false;
   #wantsRefresh = false;
-  /** The latest revision that somebody waits for. */
+  /** The latest revision that a caller waits for. */
   #awaited = 0;
   /** How many requests were started. */
   #requests = 0;
@@ -77,7 +77,7 @@ export class PostgresLog {
     return this.#wait(() => this.#requests > earlier && this.#session.state.currentStamp() >= 0);
   }
 
-  /** Notes that somebody waits for the edits so far. */
+  /** Notes that a caller waits for the edits so far. */
   hurry() {
     if (!this.#isBusy || this.#hasEnded()) return;
     this.#awaited = this.#session.state.revision;
