@@ -112,7 +112,6 @@ function storeOf(directory, log, deletions) {
     get saved() {
       return log.saved;
     },
-    hurry() {},
     async refresh() {},
     recordPrefix(prefix) {
       return (recorded ??= readOrWritePrefix(directory, prefix).catch((error) => {

@@ -23,6 +23,9 @@ import { Writer } from "./writer.js";
 /** @type {Scheduler} */
 const AT_ONCE = { scheduleLoad: async (_, load) => load(), scheduleWrite: async (encode) => encode() };
 
+/** A packed update unpacks to at most this many times its size. */
+const MOST_EXPANSION = 32;
+
 /** Collects the torn writes that were cut off the log. */
 const TORN_FILE = `${JOURNAL}.torn`;
 
@@ -107,7 +110,7 @@ export class DirectoryLog {
   /** @param {Uint8Array} bytes */
   async #load(bytes) {
     const load = () => loadJournal(this.#writer, this.#directory.path, bytes);
-    const intact = await this.#scheduler.scheduleLoad(bytes.length, load);
+    const intact = await this.#scheduler.scheduleLoad(bytes.length * MOST_EXPANSION, load);
     const torn = bytes.subarray(intact);
     if (torn.some((byte) => byte !== 0)) {
       const earlier = (await this.#directory.read(TORN_FILE)) ?? new Uint8Array();

@@ -57,6 +57,16 @@ pub fn compact(frame: Vec<u8>) -> Vec<u8> {
 /// If the compressed data is truncated, or has an invalid length or back-reference.
 #[doc(hidden)]
 pub fn expand(bytes: &[u8]) -> Result<Cow<'_, [u8]>, DecodeError> {
+    expand_within(bytes, usize::MAX)
+}
+
+/// Decompresses like [`expand`], but stops once back-references lead beyond `limit` bytes.
+///
+/// # Errors
+///
+/// If the compressed data is truncated, exceeds the limit, or has an invalid length or back-reference.
+#[doc(hidden)]
+pub fn expand_within(bytes: &[u8], limit: usize) -> Result<Cow<'_, [u8]>, DecodeError> {
     if !matches!(bytes, [b'Q', b'R', _, COMPACT, ..]) {
         return Ok(Cow::Borrowed(bytes));
     }
@@ -71,7 +81,7 @@ pub fn expand(bytes: &[u8]) -> Result<Cow<'_, [u8]>, DecodeError> {
         let offset = reader.offset();
         let len = usize::from(reader.byte()?);
         let back = usize::try_from(reader.varint()?).unwrap_or(usize::MAX);
-        if len > LONGEST || !(1..=frame.len()).contains(&back) {
+        if len > LONGEST || frame.len() > limit || !(1..=frame.len()).contains(&back) {
             return Err(Reader::bad_value(offset, "a reference to earlier bytes"));
         }
         // A reference may reach into what it adds.

@@ -53,7 +53,7 @@ use alloc::vec::Vec;
 use xxhash_rust::xxh3::xxh3_64_with_seed;
 
 #[doc(hidden)]
-pub use compact::{compact, expand};
+pub use compact::{compact, expand, expand_within};
 pub use error::DecodeError;
 pub use fragments::{Assembler, FragmentError, Fragments, Limits};
 pub use reader::Reader;
@@ -125,8 +125,8 @@ const MAGIC: [u8; 2] = *b"QR";
 const HEADER: usize = 4;
 /// Added to the version of a state, an image, a delta or a full state that holds text.
 const TEXT: u8 = 64;
-/// The header of a packed image.
-const PACKED: [u8; HEADER] = [MAGIC[0], MAGIC[1], Kind::Image as u8, 129];
+/// The version of a packed image or update.
+const PACKED: u8 = 129;
 #[doc(hidden)]
 pub const TRAILER: usize = 4;
 /// Room for one small change, so that its frame does not grow byte by byte.
@@ -177,7 +177,13 @@ pub fn has_text(frame: &[u8]) -> bool {
 /// Wraps the body of a packed replica image in a frame.
 #[doc(hidden)]
 pub fn frame_packed(body: &[u8]) -> Vec<u8> {
-    let mut frame = [&PACKED, body].concat();
+    frame_packed_as(Kind::Image as u8, body)
+}
+
+/// Wraps a packed body in a frame with this type tag.
+#[doc(hidden)]
+pub fn frame_packed_as(kind: u8, body: &[u8]) -> Vec<u8> {
+    let mut frame = [&[MAGIC[0], MAGIC[1], kind, PACKED], body].concat();
     frame.extend_from_slice(&trailer(hash(&frame)));
     frame
 }
@@ -189,11 +195,21 @@ pub fn frame_packed(body: &[u8]) -> Vec<u8> {
 /// If the header is that of a packed image but the checksum does not match.
 #[doc(hidden)]
 pub fn unframe_packed(bytes: &[u8]) -> Result<Option<Reader<'_>>, DecodeError> {
+    unframe_packed_as(Kind::Image as u8, bytes)
+}
+
+/// Checks a packed frame with this type tag and returns a reader for its body, or `None` for any other bytes.
+///
+/// # Errors
+///
+/// If the header is that of such a frame but the checksum does not match.
+#[doc(hidden)]
+pub fn unframe_packed_as(kind: u8, bytes: &[u8]) -> Result<Option<Reader<'_>>, DecodeError> {
     let (content, trailer) = bytes.split_at(bytes.len().saturating_sub(TRAILER));
-    if !content.starts_with(&PACKED) {
+    let version = PACKED;
+    if !content.starts_with(&[MAGIC[0], MAGIC[1], kind, version]) {
         return Ok(None);
     }
-    let version = PACKED[HEADER - 1];
     Ok(Some(
         Frame {
             version,

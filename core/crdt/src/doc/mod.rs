@@ -63,8 +63,10 @@ mod layout;
 mod merge;
 mod notes;
 mod order;
+mod overwrites;
 mod packed;
 mod packed_list;
+mod packed_update;
 mod place;
 mod position;
 mod preview;
@@ -90,6 +92,7 @@ pub use error::DocError;
 #[cfg(feature = "serde")]
 pub use handles::{CounterMut, Edit, FlagMut, ListMut, MapMut, SetMut, TextMut};
 pub use layout::Held;
+pub(crate) use packed_update::PackedUpdate;
 pub use place::{Key, Place};
 pub use preview::Preview;
 pub use read::Json;

@@ -20,9 +20,9 @@ use crate::version_vector::position;
 use crate::{EncodingError, Live, Path, ReplicaId, Store, VersionVector};
 
 /// Shorter lists do not repay the tables of their columns.
-const FEWEST_ITEMS: usize = 64;
+pub(super) const FEWEST_ITEMS: usize = 64;
 /// An image is padded so that it unpacks to at most this many times its size.
-const EXPANSION: usize = 32;
+pub(super) const EXPANSION: usize = 32;
 
 /// The parts of a packed image.
 pub(super) struct Packed<'a> {
@@ -40,6 +40,11 @@ impl Doc {
     /// [`encode_compact`](crate::Replicated::encode_compact). [`load`](Self::load) reads the result, and releases
     /// without this method reject it.
     pub fn encode_packed(&self) -> Vec<u8> {
+        self.encode_packed_above(self.store.floor())
+    }
+
+    /// The packed image without the tombstones within `horizon`.
+    pub(crate) fn encode_packed_above(&self, horizon: &VersionVector) -> Vec<u8> {
         let replicas = replicas_of(self.store.context());
         let (mut lists, mut count, mut spent, mut is_in_order, mut dots) =
             (Vec::new(), 0, 0, true, Vec::new());
@@ -61,14 +66,14 @@ impl Doc {
             }
         }
         let dots = Spans::new(&dots);
-        let rest = codec::compact(self.store.encode_without(&|dot| dots.has(dot)));
+        let rest = codec::compact(self.store.encode_without(&|dot| dots.has(dot), horizon));
         let mut body = Vec::from([u8::from(is_in_order)]);
         put_varint(&mut body, count);
         body.extend_from_slice(&lists);
         put_coded(&mut body, &rest);
         let padded = (spent + rest.len()).div_ceil(EXPANSION);
         if padded > body.len() {
-            let compact = self.store.encode_compact();
+            let compact = codec::compact(self.store.encode_above(horizon));
             if compact.len() < padded {
                 return compact;
             }
@@ -78,7 +83,7 @@ impl Doc {
     }
 }
 
-const MALFORMED: DecodeError = DecodeError::BadValue {
+pub(super) const MALFORMED: DecodeError = DecodeError::BadValue {
     offset: 4,
     expected: "a packed document",
 };
@@ -135,12 +140,16 @@ impl<'a> Packed<'a> {
     }
 }
 
-fn replicas_of(context: &VersionVector) -> Vec<ReplicaId> {
+pub(super) fn replicas_of(context: &VersionVector) -> Vec<ReplicaId> {
     context.iter().map(|(replica, _)| replica).collect()
 }
 
 /// The item that an event under a list is, if it holds JSON.
-fn plain_item<'a>(list: &Path, event: Live<'a>, replicas: &[ReplicaId]) -> Option<PlainItem<'a>> {
+pub(super) fn plain_item<'a>(
+    list: &Path,
+    event: Live<'a>,
+    replicas: &[ReplicaId],
+) -> Option<PlainItem<'a>> {
     let (id, rest) = event.path.relative_to(list.as_ref())?.split_escaped()?;
     let json = event.payload.strip_prefix(&[0, 0])?;
     let is_plain = id.first() == Some(&ITEM)

@@ -45,6 +45,12 @@ pub enum DocRule {
     TextUndoIsLocal,
     /// Reconciling after a reused replica ID keeps the characters of both sides.
     ReconciliationKeepsText,
+    /// An update that refers to a character that the receiver lacks is requested again, not merged without its text.
+    UnresolvedTextIsRequested,
+    /// A peer is sent only the encodings that it has offered to read.
+    EncodingsAreNegotiated,
+    /// A saved document leaves out only the tombstones of overwritten values, not those of removals.
+    SavingKeepsRemovals,
 }
 
 impl DocRule {
@@ -69,6 +75,9 @@ impl DocRule {
         Self::TextReturnsToItsPosition,
         Self::TextUndoIsLocal,
         Self::ReconciliationKeepsText,
+        Self::UnresolvedTextIsRequested,
+        Self::EncodingsAreNegotiated,
+        Self::SavingKeepsRemovals,
     ];
 }
 

@@ -52,11 +52,11 @@ impl Greeting {
 impl Answer {
     /// Encodes the sync response as bytes.
     pub fn encode(&self) -> Vec<u8> {
-        let news = match &self.news {
-            News::Delta(delta) => delta.encode(),
-            News::Full(full) => full.encode(),
-        };
-        put_answer(self.content, &news, self.follows.iter().copied())
+        put_answer(
+            self.content,
+            &self.news.encode(),
+            self.follows.iter().copied(),
+        )
     }
 
     /// Decodes a sync response that [`encode`](Self::encode) wrote.
@@ -92,6 +92,14 @@ impl Answer {
 }
 
 impl News {
+    /// Encodes the update, which is either a delta or a full state.
+    pub fn encode(&self) -> Vec<u8> {
+        match self {
+            Self::Delta(delta) => delta.encode(),
+            Self::Full(full) => full.encode(),
+        }
+    }
+
     /// Decodes an update, which is either a delta or a full state.
     ///
     /// # Errors

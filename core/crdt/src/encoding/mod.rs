@@ -92,18 +92,30 @@ impl Store {
     /// This includes the replica's ID and whether it is still usable, the membership table, the state, the pruning
     /// horizon and the tombstones.
     pub fn encode(&self) -> Vec<u8> {
-        self.encode_image(&LiveDots::of_store(self, &mut Vec::new()))
+        self.encode_above(self.floor())
+    }
+
+    /// The image that the store would have after pruning up to `horizon`, which lies between its own and its version.
+    pub(super) fn encode_above(&self, horizon: &VersionVector) -> Vec<u8> {
+        self.encode_image(&LiveDots::of_store(self, &mut Vec::new()), horizon)
     }
 
     /// The image without some live events, which have to be passed to [`decode_with`](Self::decode_with).
-    pub(super) fn encode_without(&self, is_omitted: &dyn Fn(Dot) -> bool) -> Vec<u8> {
+    pub(super) fn encode_without(
+        &self,
+        is_omitted: &dyn Fn(Dot) -> bool,
+        horizon: &VersionVector,
+    ) -> Vec<u8> {
         let events = self.live_events();
         let kept = events.iter().filter(|event| !is_omitted(event.dot));
-        self.encode_image(&LiveDots::Some(kept.map(Live::from).collect()))
+        self.encode_image(&LiveDots::Some(kept.map(Live::from).collect()), horizon)
     }
 
-    fn encode_image(&self, live: &LiveDots<'_>) -> Vec<u8> {
-        let records: Vec<&Record> = self.journal().collect();
+    fn encode_image(&self, live: &LiveDots<'_>, horizon: &VersionVector) -> Vec<u8> {
+        let mut records: Vec<&Record> = self.journal().collect();
+        if horizon != self.floor() {
+            records.retain(|record| !horizon.contains(record.dot));
+        }
         let table = table_of_state(&[self.context()], live);
         let frame = codec::frame(Kind::Image, |out| {
             put_replica(out, self.replica());
@@ -117,7 +129,7 @@ impl Store {
             } else {
                 SOUND
             }]);
-            put_remembered(out, table, self.context(), live, self.floor(), &records);
+            put_remembered(out, table, self.context(), live, horizon, &records);
         });
         codec::mark_text(frame, !self.texts.is_empty())
     }

@@ -2,7 +2,7 @@
 
 use super::link::Link;
 use super::message::{CHUNK, LAST_CHUNK, PRESENCE, Update};
-use super::{SyncError, SyncedDoc};
+use super::{Role, SyncError, SyncedDoc};
 use crate::Replicated;
 use crate::encoding::count_named_replicas;
 
@@ -20,6 +20,20 @@ impl Link {
             [PRESENCE, ..] => 0,
             _ => message.len(),
         };
+        self.check_size(length)
+    }
+
+    /// Decodes an update. A packed one has the limits that it would have as a plain message.
+    pub(super) fn decode_update(&self, bytes: &[u8], known: usize) -> Result<Update, SyncError> {
+        Update::decode_checked(bytes, &|size, plain| {
+            if self.options.role == Role::Server {
+                check_named_replicas(plain, known)?;
+            }
+            self.check_size(size)
+        })
+    }
+
+    fn check_size(&self, length: usize) -> Result<(), SyncError> {
         match self.options.document_bytes {
             // Tombstones come on top of the contents.
             Some(limit) if length > limit.saturating_add(limit / 4 + (1 << 20) + (64 << 10)) => {

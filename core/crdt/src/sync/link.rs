@@ -6,12 +6,12 @@ use alloc::vec::Vec;
 use super::error::SyncError;
 use super::event::{Event, LinkId, Origin, Source};
 use super::message::{
-    DECLINED, HELLO, OFFER, OFFER_WITHOUT_STREAM, PRESENCE, PROBE, STORED, UPDATE, weight,
+    DECLINED, EXTENDED, HELLO, OFFER, OFFER_WITHOUT_STREAM, PRESENCE, PROBE, STORED, UPDATE, weight,
 };
 use super::outbox::{CHUNK_BYTES, Outbox};
-use super::stream::Stream;
+use super::stream::{Outgoing, Stream};
 use crate::doc::{Doc, DocRule};
-use crate::{Delta, Greeting, Replicated, VersionVector};
+use crate::{Greeting, Replicated, VersionVector};
 
 /// After this many sync requests in a row that changed nothing, a link gives up.
 const MOST_REQUESTS: u8 = 32;
@@ -174,11 +174,13 @@ impl Link {
     }
 
     /// Notes what the other side understands.
-    pub(super) fn meet(&mut self, peer: Peer, wants_stream: bool) {
+    pub(super) fn meet(&mut self, peer: Peer, wants_stream: bool, is_extended: bool) {
         // Programs use one link for a whole channel, too. One old member keeps it old until the next start.
         if self.peer == Peer::Old && peer == Peer::Current {
             return;
         }
+        self.outbox.is_extended =
+            is_extended && (self.peer == Peer::Unknown || self.outbox.is_extended);
         self.peer = peer;
         self.outbox.uses_stream = wants_stream;
         // Where messages get lost, a long series of chunks would hardly ever arrive whole.
@@ -199,12 +201,12 @@ impl Link {
     /// Passes on what happened since the version `earlier`.
     pub(super) fn relay(
         &mut self,
-        delta: Option<&Arc<Delta>>,
+        delta: Option<&Arc<Outgoing>>,
         earlier: &VersionVector,
         revision: u64,
     ) {
         // The handshake will carry it, and by then it is known whether it can travel in chunks.
-        let is_large = || delta.is_none_or(|delta| weight(delta) > CHUNK_BYTES);
+        let is_large = || delta.is_none_or(|outgoing| weight(&outgoing.delta) > CHUNK_BYTES);
         let role = self.options.role;
         if self.peer == Peer::Unknown
             && (role == Role::Server || role == Role::Client && is_large())
@@ -223,7 +225,7 @@ impl Link {
             } else {
                 OFFER
             };
-            self.outbox.push(doc, PRESENCE, offer.to_vec());
+            self.outbox.push(doc, PRESENCE, [offer, EXTENDED].concat());
         }
     }
 
@@ -276,7 +278,7 @@ impl Link {
     pub(super) fn answer(&mut self, doc: &Doc, theirs: &Greeting) {
         if let Some(answer) = doc.store().answer_bytes(theirs) {
             self.is_unverified = true;
-            self.outbox.push(doc, UPDATE, answer.bytes);
+            self.outbox.push_encoded(doc, UPDATE, answer.bytes);
         }
     }
 

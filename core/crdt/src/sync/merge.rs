@@ -165,12 +165,19 @@ impl SyncedDoc {
         self.give_way(update.news().context());
         match update {
             Update::Answer(answer) => self.doc.check_answer(answer)?,
+            // None of its dots is known here.
+            Update::Plain(News::Delta(delta)) if self.is_all_new(delta) => {}
             Update::Plain(_) => self.doc.check_clash(update.live())?,
             Update::Stored(news) => return Ok(self.doc.join_stored(news).map(drop)?),
         }
         // The end of the step repairs, after the update was passed on.
         self.doc.join_unrepaired(update.news())?;
         Ok(())
+    }
+
+    fn is_all_new(&self, delta: &Delta) -> bool {
+        let (seen, mut authors) = (self.doc.context(), delta.upto.beyond(&delta.since));
+        authors.all(|(replica, since)| seen.get(replica) <= since)
     }
 
     /// Refuses a full state that would remove an event without a new tombstone for it, which only a reused replica

@@ -1,10 +1,12 @@
 //! The messages of the sync protocol. Each is one byte for its kind, followed by its content.
 //!
 //! Version 0.1.0 knows the kinds up to [`PRESENCE`] and fails on others. A newer peer therefore announces itself with
-//! an [`OFFER`] just before each version, and sends the other kinds only to a peer that did the same.
+//! an [`OFFER`] just before each version, and sends the other kinds only to a peer that did the same. The offer
+//! also says whether the peer reads the *extended* encodings, which version 0.1.1 lacks: packed updates, and references
+//! to characters in a stream.
 
-use alloc::vec::Vec;
-
+use crate::codec::Kind;
+use crate::doc::PackedUpdate;
 use crate::{Answer, Delta, EncodingError, Live, LiveEvent, News};
 
 /// A sync request, with a version. The receiver replies with what is missing and with [`VERSION`].
@@ -40,6 +42,8 @@ pub(super) const PRESENCE_BYTES: usize = 1 << 20;
 pub(super) const OFFER: &[u8] = b"[] ";
 /// The same from a side that does not want the stream encoding.
 pub(super) const OFFER_WITHOUT_STREAM: &[u8] = b"[]\t";
+/// Follows either offer if the side reads the extended encodings. Version 0.1.1 ignores it.
+pub(super) const EXTENDED: &[u8] = b" ";
 
 /// An update as it arrives.
 #[derive(Debug)]
@@ -51,8 +55,37 @@ pub(super) enum Update {
     Stored(News),
 }
 
+type Check<'a, E> = &'a dyn Fn(usize, &[u8]) -> Result<(), E>;
+
 impl Update {
     pub(super) fn decode(bytes: &[u8]) -> Result<Self, EncodingError> {
+        Self::decode_checked(bytes, &|_, _| Ok(()))
+    }
+
+    /// Decodes an update. If it is packed, `check` can refuse its unpacked size, and then its plain part.
+    pub(super) fn decode_checked<E: From<EncodingError>>(
+        bytes: &[u8],
+        check: Check<'_, E>,
+    ) -> Result<Self, E> {
+        let Some(packed) = PackedUpdate::open(bytes).map_err(EncodingError::from)? else {
+            return Ok(Self::decode_plain(bytes)?);
+        };
+        check(packed.size, &[])?;
+        let (rest, items) = packed.unpack().map_err(EncodingError::from)?;
+        check(0, &rest)?;
+        let mut update = Self::decode_plain(&rest)?;
+        let (Self::Answer(Answer { news, .. }) | Self::Plain(news) | Self::Stored(news)) =
+            &mut update;
+        items.add_to(news)?;
+        Ok(update)
+    }
+
+    /// Whether an encoded update, plain or packed, is a sync response.
+    pub(super) fn is_answer(bytes: &[u8]) -> bool {
+        bytes.get(2) == Some(&(Kind::Sync as u8))
+    }
+
+    fn decode_plain(bytes: &[u8]) -> Result<Self, EncodingError> {
         if Answer::is_answer(bytes) {
             Answer::decode(bytes).map(Self::Answer)
         } else {
@@ -80,13 +113,6 @@ impl Update {
     }
 }
 
-pub(super) fn encode_update(update: &News) -> Vec<u8> {
-    match update {
-        News::Delta(delta) => delta.encode(),
-        News::Full(full) => full.encode(),
-    }
-}
-
 /// About how much memory a delta takes.
 pub(super) fn weight(delta: &Delta) -> usize {
     let live = delta.live.iter().map(|event| event_weight(event.into()));
@@ -102,6 +128,8 @@ pub(super) fn event_weight(live: Live<'_>) -> usize {
 
 #[cfg(test)]
 mod tests {
+    use alloc::vec::Vec;
+
     use super::*;
     use crate::{Dot, Micros, Path, Record, ReplicaId};
 

@@ -78,6 +78,7 @@ use link::Link;
 use pending::Pending;
 use presence::Presence;
 use storage::Writer;
+use stream::Outgoing;
 
 use super::doc::Doc;
 use super::{LoadError, News, PruneOptions, PruneTrigger, ReplicaId, Replicated, VersionVector};
@@ -152,7 +153,7 @@ impl SyncedDoc {
         Self::with_fresh_id(Doc::new(ReplicaId::first(node)), seed)
     }
 
-    /// Loads a state that [`encode`](Replicated::encode) saved, and continues under a new replica ID.
+    /// Loads a state that [`encode`](Self::encode) saved, and continues under a new replica ID.
     ///
     /// `seed` must be random.
     ///
@@ -201,6 +202,20 @@ impl SyncedDoc {
     /// Returns the document for reading.
     pub fn doc(&self) -> &Doc {
         &self.doc
+    }
+
+    /// Encodes the document for [`load`](Self::load).
+    ///
+    /// Unlike [`Replicated::encode`], it leaves out the tombstones of overwritten values once they outweigh the
+    /// contents. The loaded document then sends its full state to a replica that lacks those overwrites.
+    pub fn encode(&self) -> Vec<u8> {
+        let horizon = self.doc.horizon_for_saving();
+        self.doc.store().encode_above(&horizon)
+    }
+
+    /// Encodes the document like [`encode`](Self::encode), in the smallest format. See [`Doc::encode_packed`].
+    pub fn encode_packed(&self) -> Vec<u8> {
+        self.doc.encode_packed_above(&self.doc.horizon_for_saving())
     }
 
     /// Runs `edits` as one step (transaction), which produces one update, one change event and one undo entry.
@@ -383,11 +398,17 @@ impl SyncedDoc {
         if self.reports.updates || self.links.iter().any(is_target) {
             let update = self.doc.update_since(earlier);
             if self.reports.updates {
-                let (bytes, origin) = (message::encode_update(&update), source.origin);
+                let (bytes, origin) = (update.encode(), source.origin);
                 self.events.push_back(Event::Update { bytes, origin });
             }
+            let mut targets = self.links.iter().filter(|link| is_target(link));
+            let texts = targets
+                .any(|link| link.outbox.is_extended)
+                .then_some(&self.doc.store().texts);
             let delta = match update {
-                News::Delta(delta) if !self.links.is_empty() => Some(Arc::new(delta)),
+                News::Delta(delta) if !self.links.is_empty() => {
+                    Some(Arc::new(Outgoing::new(delta, texts, earlier)))
+                }
                 _ => None,
             };
             for link in self.links.iter_mut().filter(|link| is_target(link)) {

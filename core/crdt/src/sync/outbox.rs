@@ -7,12 +7,10 @@ use alloc::collections::VecDeque;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use super::message::{
-    CHUNK, LAST_CHUNK, PRESENCE, PRESENCE_BYTES, UPDATE, VERSION, encode_update, weight,
-};
-use super::stream::Stream;
+use super::message::{CHUNK, LAST_CHUNK, PRESENCE, PRESENCE_BYTES, UPDATE, VERSION, weight};
+use super::stream::{Outgoing, Stream};
+use crate::VersionVector;
 use crate::doc::Doc;
-use crate::{Delta, VersionVector};
 
 /// The most content of one message, where the other side takes chunks.
 pub(super) const CHUNK_BYTES: usize = 32 << 10;
@@ -36,6 +34,7 @@ pub(super) struct Outbox {
     /// What the other side understands.
     pub(super) uses_stream: bool,
     pub(super) uses_chunks: bool,
+    pub(super) is_extended: bool,
 }
 
 #[derive(Debug)]
@@ -46,7 +45,7 @@ struct Entry {
     /// Presence is shared with other links.
     content: Arc<Vec<u8>>,
     /// In place of `content`, until it is encoded.
-    delta: Option<Arc<Delta>>,
+    delta: Option<Arc<Outgoing>>,
 }
 
 impl Outbox {
@@ -73,6 +72,11 @@ impl Outbox {
         self.push_at(doc.revision(), kind, content.into(), None);
     }
 
+    /// The same for an update or a full state, which is packed if the other side can read that.
+    pub(super) fn push_encoded(&mut self, doc: &Doc, kind: u8, update: Vec<u8>) {
+        self.push(doc, kind, pack(doc, update, self.is_extended));
+    }
+
     pub(super) fn takes_presence(&self) -> bool {
         self.queue.len() < MOST_MESSAGES && self.presence_bytes < PRESENCE_BYTES
     }
@@ -86,14 +90,15 @@ impl Outbox {
     /// Adds what happened since the version `earlier`. Without a delta, that is worked out when it is sent.
     pub(super) fn push_update(
         &mut self,
-        delta: Option<&Arc<Delta>>,
+        delta: Option<&Arc<Outgoing>>,
         earlier: &VersionVector,
         revision: u64,
     ) {
         if self.lag.is_some() {
             return;
         }
-        match delta.filter(|delta| self.queue.len() < MOST_UPDATES && weight(delta) <= CHUNK_BYTES)
+        match delta
+            .filter(|delta| self.queue.len() < MOST_UPDATES && weight(&delta.delta) <= CHUNK_BYTES)
         {
             Some(delta) => self.push_at(revision, UPDATE, Arc::default(), Some(Arc::clone(delta))),
             None => self.lag = Some(earlier.clone()),
@@ -123,12 +128,12 @@ impl Outbox {
             .queue
             .front_mut()
             .filter(|first| first.revision <= limit)?;
-        if let Some(delta) = first.delta.take() {
-            if self.uses_stream && Stream::fits(&delta) {
+        if let Some(outgoing) = first.delta.take() {
+            if self.uses_stream && Stream::fits(&outgoing.delta, self.is_extended) {
                 self.queue.pop_front();
-                return Some(self.stream.encode(&delta));
+                return Some(self.stream.encode(&outgoing, self.is_extended));
             }
-            first.content = delta.encode().into();
+            first.content = pack(doc, outgoing.delta.encode(), self.is_extended).into();
         }
         let rest = &first.content[self.sent..];
         let message = if self.sent == 0 && (rest.len() <= CHUNK_BYTES || !self.uses_chunks) {
@@ -179,7 +184,7 @@ impl Outbox {
 
     fn catch_up(&mut self, doc: &Doc) {
         if let Some(earlier) = self.lag.take() {
-            let update = encode_update(&doc.update_since(&earlier));
+            let update = pack(doc, doc.update_since(&earlier).encode(), self.is_extended);
             self.push_at(doc.revision(), UPDATE, update.into(), None);
         }
     }
@@ -189,7 +194,7 @@ impl Outbox {
         revision: u64,
         kind: u8,
         content: Arc<Vec<u8>>,
-        delta: Option<Arc<Delta>>,
+        delta: Option<Arc<Outgoing>>,
     ) {
         if kind == PRESENCE {
             self.presence_bytes += content.len();
@@ -200,5 +205,13 @@ impl Outbox {
             content,
             delta,
         });
+    }
+}
+
+fn pack(doc: &Doc, update: Vec<u8>, is_readable: bool) -> Vec<u8> {
+    if is_readable {
+        doc.pack_update(update)
+    } else {
+        update
     }
 }

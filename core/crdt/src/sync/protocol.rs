@@ -9,15 +9,16 @@ use core::mem;
 use super::limits::check_named_replicas;
 use super::link::{Awaits, Link, Peer};
 use super::message::{
-    ALL, ASK_ALL, CHUNK, DECLINED, HELLO, LAST_CHUNK, LAST_STREAM, OFFER, OFFER_WITHOUT_STREAM,
-    PRESENCE, PROBE, REPORT, STORED, STREAM, UPDATE, Update, VERSION,
+    ALL, ASK_ALL, CHUNK, DECLINED, EXTENDED, HELLO, LAST_CHUNK, LAST_STREAM, OFFER,
+    OFFER_WITHOUT_STREAM, PRESENCE, PROBE, REPORT, STORED, STREAM, UPDATE, Update, VERSION,
 };
+use super::stream::Incoming;
 use super::{Event, LinkId, LinkOptions, Role, SyncError, SyncedDoc};
 use crate::Micros;
 use crate::codec::DecodeError;
 use crate::codec::hash;
 use crate::doc::DocRule;
-use crate::{Answer, Greeting, News, Replicated};
+use crate::{Greeting, News, Replicated};
 
 impl SyncedDoc {
     /// Adds a connection to another replica. Call [`start`](Self::start) when it is open.
@@ -48,7 +49,7 @@ impl SyncedDoc {
         }
         // The other side of an interrupted connection may be another program now.
         if !link.options.role.is_reliable() {
-            link.meet(Peer::Unknown, false);
+            link.meet(Peer::Unknown, false, false);
         }
         link.has_left = false;
         link.request(&self.doc);
@@ -165,22 +166,18 @@ impl SyncedDoc {
             check_named_replicas(content, doc.context().len())?;
         }
         if matches!(kind, HELLO | VERSION) && !was_offered {
-            link.meet(Peer::Old, false);
+            link.meet(Peer::Old, false, false);
         }
         match kind {
             HELLO => self.on_request(index, content)?,
             VERSION => self.on_version(index, content)?,
             // It is not even decoded, so its size costs nothing.
-            UPDATE if link.ignores_updates(doc) => link.note_update(Answer::is_answer(content)),
-            UPDATE => self.on_update(now, index, Update::decode(content)?)?,
-            STREAM..=LAST_STREAM => {
-                if let Some(delta) = link.stream.decode(message)? {
-                    delta.validate_shape()?;
-                    return self.on_update(now, index, Update::Plain(News::Delta(delta)));
-                }
-                link.stream_failures = link.stream_failures.saturating_add(1);
-                link.request_missing(doc)?;
+            UPDATE if link.ignores_updates(doc) => link.note_update(Update::is_answer(content)),
+            UPDATE => {
+                let update = link.decode_update(content, doc.context().len())?;
+                self.on_update(now, index, update)?;
             }
+            STREAM..=LAST_STREAM => self.on_stream(now, index, message)?,
             ASK_ALL => {
                 let theirs = content
                     .first_chunk()
@@ -205,7 +202,9 @@ impl SyncedDoc {
             }
             PRESENCE if content.starts_with(OFFER) || content.starts_with(OFFER_WITHOUT_STREAM) => {
                 if role != Role::Broadcast {
-                    link.meet(Peer::Current, content.starts_with(OFFER));
+                    let is_extended = content[OFFER.len()..].starts_with(EXTENDED)
+                        || !doc.keeps(DocRule::EncodingsAreNegotiated);
+                    link.meet(Peer::Current, content.starts_with(OFFER), is_extended);
                     link.is_offered = true;
                 }
             }
@@ -287,6 +286,27 @@ impl SyncedDoc {
         Ok(())
     }
 
+    fn on_stream(&mut self, now: Micros, index: usize, message: &[u8]) -> Result<(), SyncError> {
+        let (doc, link) = (&self.doc, &mut self.links[index]);
+        let Some(Incoming { delta, lacks_text }) =
+            link.stream.decode(message, &doc.store().texts)?
+        else {
+            link.stream_failures = link.stream_failures.saturating_add(1);
+            return link.request_missing(doc);
+        };
+        if lacks_text && doc.keeps(DocRule::UnresolvedTextIsRequested) {
+            let is_needed = !link.ignores_updates(doc) && !doc.context().covers(&delta.upto);
+            // A sync response has whole positions.
+            return if is_needed {
+                link.request_missing(doc)
+            } else {
+                Ok(())
+            };
+        }
+        delta.validate_shape()?;
+        self.on_update(now, index, Update::Plain(News::Delta(delta)))
+    }
+
     fn on_update(&mut self, now: Micros, index: usize, update: Update) -> Result<(), SyncError> {
         let link = &mut self.links[index];
         link.note_update(matches!(update, Update::Answer(_)));
@@ -348,7 +368,7 @@ impl SyncedDoc {
             return;
         }
         let everything = self.doc.store().news_since(None).bytes;
-        link.outbox.push(&self.doc, ALL, everything);
+        link.outbox.push_encoded(&self.doc, ALL, everything);
         // Version 0.1.0 does not send what it made again until it is asked.
         link.awaits = Awaits::VersionAfterReconcile;
         link.request(&self.doc);

@@ -57,6 +57,6 @@ pub fn compact(records: &[&[u8]]) -> Result<Vec<Vec<u8>>, SyncError> {
         }
     }
     merged.prune();
-    rest.insert(0, merged.full_update());
+    rest.insert(0, merged.doc.pack_update(merged.full_update()));
     Ok(rest)
 }

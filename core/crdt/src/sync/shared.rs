@@ -17,7 +17,7 @@
 use alloc::vec::Vec;
 use core::mem;
 
-use super::message::{Update, encode_update};
+use super::message::Update;
 use super::{Origin, StoreId, StoreLayout, SyncError, SyncedDoc};
 use crate::Micros;
 use crate::doc::DocRule;
@@ -262,7 +262,7 @@ impl SharedLog {
 
     fn start_append(&mut self, synced: &mut SyncedDoc) -> Append {
         let SyncedDoc { doc, random, .. } = synced;
-        let bytes = encode_update(&doc.update_since(&self.version));
+        let bytes = doc.update_since(&self.version).encode();
         let mut authors = Vec::new();
         if doc.keeps(DocRule::AuthorsConflict) {
             let new = doc.context().beyond(&self.version);
@@ -309,7 +309,7 @@ impl SharedLog {
     }
 
     fn merge(&mut self, doc: &mut SyncedDoc, row: &Row) -> Result<(), SyncError> {
-        let news = News::decode(&row.bytes)?;
+        let news = Update::decode(&row.bytes)?.into_news();
         let is_next = self.cursor.number == 0 || row.cursor.number == self.cursor.number + 1;
         if !is_next || matches!(&news, News::Delta(delta) if !self.version.covers(&delta.since)) {
             return Err(SyncError::MissingRow);

@@ -184,7 +184,7 @@ impl From<(Run, &[u8])> for Piece {
 }
 
 /// Whether a character starts at this byte, or the text ends before it.
-pub(super) fn is_boundary(text: &[u8], index: usize) -> bool {
+pub(crate) fn is_boundary(text: &[u8], index: usize) -> bool {
     index >= text.len() || !is_continuation(text[index])
 }
 

@@ -10,6 +10,7 @@ use super::chunk::{Chunk, Query};
 use super::position::{At, Branch, Position};
 use super::run::{Piece, Run, first_char_len};
 use super::spans::{Span, Spans};
+use crate::{Dot, VersionVector};
 
 /// The most runs in a chunk.
 const CHUNK: usize = 62;
@@ -258,6 +259,25 @@ impl Sequence {
 
     pub(crate) fn after(&self, gap: Gap) -> Option<At<'_>> {
         Some(self.chunks.get(gap.chunk)?.runs[gap.run].at(gap.offset))
+    }
+
+    /// Of the two characters around a run of this sequence, the one in `version` that shares more of its path.
+    pub(super) fn closest_neighbour(
+        &self,
+        run: &Run,
+        version: &VersionVector,
+    ) -> Option<(Dot, Position)> {
+        let start = self.find(run.at(0));
+        let (mut closest, mut depth) = (None, 0);
+        for position in [self.before(start), self.after(self.skip(start, run.chars))] {
+            let Some(position) = position else { continue };
+            let (gap, shared) = (self.find(position), position.fork(run.at(0)).0.depth());
+            let dot = self.chunks[gap.chunk].runs[gap.run].dot_at(gap.offset);
+            if shared > depth && version.contains(dot) {
+                (closest, depth) = (Some((dot, position.into())), shared);
+            }
+        }
+        closest
     }
 
     /// The gap after a number of characters of the run at a gap.

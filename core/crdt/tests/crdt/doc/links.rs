@@ -5,6 +5,7 @@ use quorate::crdt::sync::{
 };
 use serde_json::json;
 
+use super::messages::fill;
 use super::peers::{Steps, Wire, at, events, shown};
 use super::test;
 
@@ -122,11 +123,11 @@ fn a_server_relays_and_confirms_an_edit_only_when_it_is_durable() {
 #[test]
 fn large_updates_travel_in_bounded_chunks() {
     let (mut client, mut server) = (SyncedDoc::new(1), SyncedDoc::new(2));
-    server.set(1, "down", &text(100_000));
+    fill(&mut server, "down", 100_000);
     let wire = Wire::to_server(&mut client, &mut server);
-    client.set(1, "up", &text(100_000));
+    fill(&mut client, "up", 100_000);
     let mut messages = wire.run(&mut client, &mut server).unwrap();
-    client.set(2, "later", &text(100_000));
+    fill(&mut client, "later", 100_000);
     messages.extend(wire.run(&mut client, &mut server).unwrap());
 
     assert_eq!(

@@ -5,6 +5,7 @@ use quorate::crdt::sync::{
 };
 use serde_json::json;
 
+use super::messages::fill;
 use super::peers::{Steps, at, shown, sync, updates};
 use super::{Value, test};
 
@@ -326,8 +327,8 @@ fn recovery_does_not_revive_a_deleted_container() {
 fn a_log_that_has_grown_is_replaced_by_a_snapshot() {
     let (mut doc, store, _) = open(&[]).unwrap();
     let (mut file, mut replacements) = (Vec::new(), 0);
-    for time in 0..60 {
-        doc.set(time, "a", &format!("\"{time}{}\"", "x".repeat(10_000)));
+    for _ in 0..60 {
+        fill(&mut doc, "a", 10_000);
         let write = write(&mut doc, store);
         if write.replaces {
             file.clear();

@@ -32,7 +32,7 @@ impl End {
         Self { doc, link }
     }
 
-    /// A link on which an empty replica of the current version has sent its version.
+    /// A link on which an empty replica of version 0.1.1 has sent its version.
     pub(super) fn met(role: Role) -> Self {
         let mut end = Self::new(role);
         end.hear(VERSION, &SyncedDoc::new(0).version());
@@ -44,7 +44,7 @@ impl End {
             .receive(at(0), self.link, &[&[kind], content].concat())
     }
 
-    /// Receives a message as the current version sends it, and returns the kinds of the replies.
+    /// Receives a message as version 0.1.1 sends it, and returns the kinds of the replies.
     pub(super) fn hear(&mut self, kind: u8, content: &[u8]) -> String {
         if matches!(kind, HELLO | VERSION) {
             self.receive(PRESENCE, b"[] ").unwrap();
@@ -80,8 +80,8 @@ pub(super) fn kinds(messages: &[Vec<u8>]) -> String {
         [UPDATE, ..] => "update",
         [ASK_ALL, ..] => "ask-all",
         [ALL, ..] => "all",
-        [PRESENCE, b'[', b']', b' '] => "offer",
-        [PRESENCE, b'[', b']', b'\t'] => "offer-without-stream",
+        [PRESENCE, b'[', b']', b' ', b' '] => "offer",
+        [PRESENCE, b'[', b']', b'\t', b' '] => "offer-without-stream",
         [PRESENCE, ..] => "presence",
         [CHUNK, ..] => "chunk",
         [LAST_CHUNK, ..] => "last-chunk",
@@ -118,9 +118,11 @@ pub(super) fn copy(doc: &SyncedDoc, seed: u64) -> SyncedDoc {
     copy
 }
 
-/// Writes a binary value of this length to the top-level map `map`.
+/// Writes this many random bytes, which cannot be packed, to the top-level map `map`.
 pub(super) fn fill(doc: &mut SyncedDoc, key: &str, len: usize) {
-    let (map, bytes) = (place("map", Shape::Map), vec![7; len]);
+    let (map, mut random) = (place("map", Shape::Map), Random::new(1));
+    let byte = |_| random.next_u64().to_le_bytes()[0];
+    let bytes: Vec<u8> = (0..len).map(byte).collect();
     doc.step(1, |doc, now| {
         doc.put(now, &map, Key::Name(key), Held::Bytes(&bytes))
     });

@@ -109,9 +109,10 @@ fn seal(entry: Entry, part: &[u8], stream: &mut u64) -> Vec<u8> {
     if let Some((body, checksum)) = part.split_last_chunk_mut::<4>() {
         let hash = match (entry, &*body) {
             (Entry::RawLog, _) => None,
-            // An odd kind starts a new stream.
+            // An odd kind starts a new stream, which is extended unless it has the checksum of a plain one.
             (Entry::Receive(_), [kind @ 12..=15, ..]) => {
-                *stream = xxh3_64_with_seed(body, if kind % 2 == 1 { 0 } else { *stream });
+                let first = u64::from(xxh3_64(body).to_le_bytes()[..4] != *checksum);
+                *stream = xxh3_64_with_seed(body, if kind % 2 == 1 { first } else { *stream });
                 Some(*stream)
             }
             (Entry::Receive(_), [_, frame @ ..]) | (_, frame) => {

@@ -16,7 +16,7 @@ mod stores;
 mod text;
 
 use js_sys::Uint8Array;
-use quorate_base::codec::{Frame, Kind};
+use quorate_base::codec::{Frame, Kind, compact};
 use quorate_base::{Micros, NodeId};
 use quorate_crdt::doc::{Doc, Place};
 use quorate_crdt::sync::shared::SharedLog;
@@ -214,19 +214,19 @@ impl DocState {
     /// Everything, to be stored.
     pub fn encode(&self) -> Vec<u8> {
         let loaded = self.loaded.as_ref().filter(|_| self.doc().revision() == 1);
-        loaded.map_or_else(|| self.doc().encode(), Clone::clone)
+        loaded.map_or_else(|| self.synced.encode(), Clone::clone)
     }
 
     /// The same in fewer bytes, which versions without this method cannot read.
     #[wasm_bindgen(js_name = encodeCompact)]
     pub fn encode_compact(&self) -> Vec<u8> {
-        self.doc().encode_compact()
+        compact(self.synced.encode())
     }
 
     /// The same in the fewest bytes.
     #[wasm_bindgen(js_name = encodePacked)]
     pub fn encode_packed(&self) -> Vec<u8> {
-        self.doc().encode_packed()
+        self.synced.encode_packed()
     }
 }
 

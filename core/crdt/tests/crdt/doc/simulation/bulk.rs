@@ -28,6 +28,8 @@ pub(super) enum Bulk {
     Scatter,
     /// Each insertion inside the one before, for deep positions.
     Nest,
+    /// Insertions in the exact middle, whose positions stay short.
+    Middle,
     /// More deletions than a writer remembers.
     Deletions,
     /// A value that travels in more chunks than a socket buffers.
@@ -62,6 +64,7 @@ impl Theme {
         match self {
             Self::Text => vec![
                 Bulk::Deletions,
+                Bulk::Middle,
                 Bulk::Nest,
                 Bulk::Scatter,
                 Bulk::Deletions,
@@ -95,7 +98,12 @@ impl Users {
         let (list, map) = (top("list", Shape::List), top("map", Shape::Map));
         let (mut tokens, random) = (Vec::new(), &mut self.random);
         let target = match bulk {
-            Bulk::Paste | Bulk::Keystrokes | Bulk::Scatter | Bulk::Nest | Bulk::Deletions => {
+            Bulk::Paste
+            | Bulk::Keystrokes
+            | Bulk::Scatter
+            | Bulk::Nest
+            | Bulk::Middle
+            | Bulk::Deletions => {
                 return self.edit_long_text(doc, now, bulk);
             }
             Bulk::LongValue => {
@@ -166,7 +174,8 @@ impl Users {
             let (index, count) = match bulk {
                 Bulk::Paste => (start, 1_100 / width),
                 Bulk::Keystrokes => (start + turn, 1),
-                Bulk::Nest => (start + turn, 2),
+                Bulk::Nest => (start + turn, 3),
+                Bulk::Middle => (length(doc) / 2, 1 + self.random.index(3)),
                 _ => (anywhere, 1),
             };
             if bulk != Bulk::Deletions {

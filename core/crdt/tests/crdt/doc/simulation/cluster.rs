@@ -15,6 +15,7 @@ use quorate::{Micros, Random};
 use super::bulk::{Bulk, Theme};
 use super::database::Database;
 use super::oracle::{Call, Losses, Oracle, Property, Verdict, View};
+use super::release::Release;
 use super::session::Session;
 use super::users::Users;
 
@@ -251,12 +252,13 @@ impl Cluster {
     }
 
     fn new_session(&mut self) -> Session {
-        Session::new(
-            &mut self.oracle,
-            self.random.next_u64(),
-            self.mutant,
-            self.prunes,
-        )
+        let seed = self.random.next_u64();
+        let mut session = Session::new(&mut self.oracle, seed, self.mutant, self.prunes);
+        // The first release has neither a shared database nor read-only clients.
+        if session.release == Release::First {
+            session.release = Release::Second;
+        }
+        session
     }
 
     fn new_server(&mut self) -> Server {
@@ -438,7 +440,7 @@ impl Cluster {
         else {
             return Ok(false);
         };
-        while let Some(message) = session.doc.next_message(socket.client_link) {
+        while let Some(message) = session.next_message(socket.client_link) {
             socket.to_server.push_back(message);
         }
         let Server {
@@ -453,7 +455,7 @@ impl Cluster {
         if let Some(message) = socket.to_server.pop_front() {
             outcomes.push(server.receive(oracle, self.now, socket.server_link, &message)?);
         }
-        if let Some(message) = server.doc.next_message(socket.server_link) {
+        if let Some(message) = server.next_message(socket.server_link) {
             outcomes.push(session.receive(oracle, self.now, socket.client_link, &message)?);
         }
         self.observe(index)?;

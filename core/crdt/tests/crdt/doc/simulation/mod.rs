@@ -2,7 +2,8 @@
 //!
 //! It drives [`SyncedDoc`](quorate::crdt::sync::SyncedDoc), the code that the npm package runs. Users edit, move,
 //! delete, undo, redo and reload. Messages are lost, repeated and reordered, connections stall and break, clocks are
-//! wrong, processes crash between any two steps, and disks fill up, tear writes and flip bits. Then the faults stop.
+//! wrong, processes crash between any two steps, and disks fill up, tear writes and flip bits. Some sessions run
+//! an older [`release`]. Then the faults stop.
 //! A second topology, in [`cluster`], has several servers on one database. The seed chooses what is large in a run.
 //!
 //! `DOCUMENT_SEEDS=0..100000` selects other seeds. With a single seed, a violation comes with the oracle's ledger.
@@ -13,6 +14,7 @@ mod database;
 mod mirror;
 mod network;
 mod oracle;
+mod release;
 mod session;
 mod storage;
 mod users;
@@ -170,11 +172,14 @@ fn every_mutant_violates_its_property() {
     for &rule in DocRule::ALL {
         let property = match rule {
             DocRule::OrderFollowsMerges => Property::Convergence,
-            DocRule::FullStateDeletesText | DocRule::LaterWriteWins => Property::Merge,
+            DocRule::FullStateDeletesText
+            | DocRule::LaterWriteWins
+            | DocRule::UnresolvedTextIsRequested => Property::Merge,
+            DocRule::EncodingsAreNegotiated => Property::Compatibility,
             DocRule::UndoIsLocal | DocRule::TextUndoIsLocal | DocRule::UndoKeepsOthersEdits => {
                 Property::OwnUndo
             }
-            DocRule::UndoneContainerReturns => Property::Conflicts,
+            DocRule::UndoneContainerReturns | DocRule::SavingKeepsRemovals => Property::Conflicts,
             DocRule::TextReturnsToItsPosition => Property::TextOrder,
             DocRule::IndicesAreSequential => Property::ChangeEvents,
             DocRule::LinksRetry => Property::Liveness,
@@ -194,8 +199,13 @@ fn every_mutant_violates_its_property() {
                 .0
                 .is_err_and(|found| found.property == property)
         };
-        let is_quick = |&seed: &u64| bulk::Theme::of(seed) == bulk::Theme::Small;
-        match (0..SEEDS).filter(is_quick).find(kills) {
+        let theme = match rule {
+            DocRule::UnresolvedTextIsRequested => bulk::Theme::Text,
+            DocRule::SavingKeepsRemovals => bulk::Theme::Bursts,
+            _ => bulk::Theme::Small,
+        };
+        let has_theme = |&seed: &u64| bulk::Theme::of(seed) == theme;
+        match (0..4 * SEEDS).filter(has_theme).find(kills) {
             Some(seed) => println!("{rule:?} violates {property:?} with seed {seed}"),
             None => survivors.push(rule),
         }

@@ -13,12 +13,16 @@ use super::bulk::{self, Bulk};
 use super::mirror;
 use super::network::{ALL, CHUNK, LAST_CHUNK};
 use super::oracle::{Call, Oracle, Property, Verdict, Witness};
+use super::release::{self, Release};
 use super::users::Users;
 
 pub(super) struct Session {
     pub(super) doc: SyncedDoc,
     pub(super) witness: Witness,
     pub(super) is_in_step: bool,
+    pub(super) release: Release,
+    /// A link on which messages for an earlier session, of another release, can still arrive.
+    pub(super) lossy: Option<LinkId>,
     history: Option<HistoryId>,
     /// What an application and its editors would show that follow the change events, if it has subscribed.
     copy: Option<Value>,
@@ -50,6 +54,8 @@ impl Session {
             doc,
             witness: oracle.new_witness(),
             is_in_step: false,
+            release: Release::of(seed),
+            lossy: None,
             history: None,
             copy: None,
             editors: BTreeMap::new(),
@@ -122,8 +128,10 @@ impl Session {
             }
         }
         check_encoding(self.doc.doc(), 2, oracle)?;
+        check_saving(&self.doc, oracle)?;
         oracle.reached.extend(match bulk {
             Bulk::Keystrokes => Some("full run typed"),
+            Bulk::Middle => Some("insertions in the middle"),
             Bulk::Fields => Some("more than 256 nested values"),
             Bulk::Sums => Some("more than 2,048 sums"),
             Bulk::Steps => Some("more than 128 queued updates"),
@@ -151,6 +159,11 @@ impl Session {
         self.observe(oracle, Call::UndoOrRedo)
     }
 
+    pub(super) fn next_message(&mut self, link: LinkId) -> Option<Vec<u8>> {
+        let mut messages = std::iter::from_fn(|| self.doc.next_message(link));
+        messages.find_map(|message| self.release.translate(&message).map(Vec::from))
+    }
+
     pub(super) fn receive(
         &mut self,
         oracle: &mut Oracle,
@@ -158,6 +171,13 @@ impl Session {
         link: LinkId,
         message: &[u8],
     ) -> Verdict<Result<(), SyncError>> {
+        let is_readable = self.release.reads(message);
+        Property::Compatibility.require(is_readable || self.lossy == Some(link), || {
+            format!("{:?} is sent {:.60}", self.release, format!("{message:?}"))
+        })?;
+        let Some(message) = self.release.translate(message).filter(|_| is_readable) else {
+            return Ok(Ok(()));
+        };
         let kind = match message[0] {
             CHUNK => {
                 self.chunked.entry(link).or_insert(message[1]);
@@ -172,6 +192,9 @@ impl Session {
         oracle.reached.extend(match kind {
             ALL if has_reconciled => Some("reconciliation"),
             CHUNK => Some("chunk"),
+            _ if release::is_packed(message) => Some("packed update"),
+            _ if release::starts_extended_stream(message) => Some("extended stream"),
+            12..=15 if self.release == Release::Second => Some("stream to an older release"),
             12..=15 => Some("stream update"),
             _ => None,
         });
@@ -225,6 +248,7 @@ impl Session {
         oracle.check_contents(&self.witness.view, &json, &parsed)?;
         if is_final || self.random.chance(100) {
             check_encoding(doc, self.random.index(3), oracle)?;
+            check_saving(&self.doc, oracle)?;
         }
         if is_final || self.random.chance(300) {
             self.doc.check_invariants();
@@ -276,4 +300,20 @@ fn check_encoding(doc: &Doc, image: usize, oracle: &mut Oracle) -> Verdict {
             reloaded.to_json().text
         )
     })
+}
+
+/// Checks that a saved document has the same contents, and every tombstone that is not of an overwrite.
+fn check_saving(synced: &SyncedDoc, oracle: &mut Oracle) -> Verdict {
+    let (doc, saved) = (synced.doc(), Doc::decode(&synced.encode()));
+    let saved = saved.expect("its own bytes");
+    if saved.store().floor() == doc.store().floor() {
+        return Ok(());
+    }
+    oracle.reached.insert("overwrites left out of an image");
+    let mut pruned = doc.store().clone();
+    pruned.raise_floor(saved.store().floor());
+    let is_same =
+        *saved.store() == pruned && Doc::decode(&synced.encode_packed()) == Ok(saved.clone());
+    Property::Convergence.require(is_same, || "saving is more than pruning".into())?;
+    oracle.check_saved_tombstones(doc, &saved)
 }

@@ -333,7 +333,14 @@ impl Users {
     fn value(&mut self) -> (Token, String) {
         self.values += 1;
         let padding = std::mem::take(&mut self.padding);
-        let string = format!("\"#{}{}\"", self.values, " ".repeat(padding));
+        // Spaces would be packed into a message that needs no chunks.
+        let mut letters = Random::new(self.values.into());
+        let letter = |index| match b'$' + letters.next_u64().to_le_bytes()[0] % 91 {
+            byte if byte == b'\\' || index == 0 => ' ',
+            byte => byte.into(),
+        };
+        let padding: String = (0..padding).map(letter).collect();
+        let string = format!("\"#{}{padding}\"", self.values);
         let json = if self.random.chance(100) {
             format!("{{\"v\":[{string},null]}}")
         } else {

@@ -196,6 +196,17 @@ impl Ledger {
         })
     }
 
+    /// Whether the event of a tombstone wrote a value. The ledger lacks sums and moves that their own call replaced.
+    pub(super) fn may_be_write(&self, tombstone: &quorate::crdt::Record) -> bool {
+        let is_replaced = |change: &Change| {
+            let mut added = change.added.iter().map(|&id| self.write(id));
+            change.has(tombstone.dot)
+                && (change.kind != Kind::Edit && change.counters.clone().count() > 1
+                    || added.any(|later| later.path == tombstone.path && later.dot > tombstone.dot))
+        };
+        self.by_dot.contains_key(&tombstone.dot) || self.changes.iter().any(is_replaced)
+    }
+
     /// A write, its copies and the other writes with its dot, each with what a view has of it.
     pub(super) fn describe(&self, view: &View, id: WriteId) -> String {
         let state = |&other: &WriteId| {

@@ -47,6 +47,8 @@ pub(super) enum Property {
     Liveness,
     /// Only the edits of a read-only client are declined, and none of them is stored.
     Access,
+    /// A session of an older release is sent nothing that it cannot read.
+    Compatibility,
     /// No assertion fails.
     Invariants,
 }
@@ -170,6 +172,14 @@ impl Oracle {
     pub(super) fn check_repaired(&self, witness: &Witness, doc: &Doc) -> Verdict {
         self.ledger
             .check_repaired(&witness.view, witness.session, doc.store().replica())
+    }
+
+    /// Checks that saving a document has dropped only tombstones of events that wrote a value.
+    pub(super) fn check_saved_tombstones(&self, doc: &Doc, saved: &Doc) -> Verdict {
+        let mut dropped =
+            (doc.store().journal()).filter(|it| saved.store().floor().contains(it.dot));
+        let removal = dropped.find(|record| !self.ledger.may_be_write(record));
+        Property::Conflicts.require(removal.is_none(), || format!("saving drops {removal:?}"))
     }
 
     /// Whether two different events have had one dot.

@@ -46,6 +46,9 @@ impl World {
         let doc = &mut self.session(process).doc;
         let link = doc.connect(options);
         doc.start(link);
+        if role == Role::Peer {
+            self.session(process).lossy = Some(link);
+        }
         let (own, mut witness) = (self.session(process).witness.session, None);
         for other in &mut self.channels[channel].members {
             other.witness.get_or_insert(own);
@@ -148,7 +151,7 @@ impl World {
     }
 
     pub(super) fn send_messages(&mut self, index: usize) {
-        let doc = &mut self.processes[index].as_mut().expect("it runs").session.doc;
+        let session = &mut self.processes[index].as_mut().expect("it runs").session;
         for channel in &mut self.channels {
             let member = channel
                 .members
@@ -159,7 +162,7 @@ impl World {
             };
             while let Some(message) = channel
                 .has_room(index)
-                .then(|| doc.next_message(link))
+                .then(|| session.next_message(link))
                 .flatten()
             {
                 channel.send(index, &message);

@@ -1,0 +1,173 @@
+//! Packed updates: the encoding in which stores and connections carry large updates.
+//!
+//! ```text
+//! body = unpacked size, number of lists, list…, rest, padding
+//! ```
+//!
+//! `rest` is the update without the packed items, compressed and entropy-coded. The frame has the kind of that update.
+
+use alloc::vec::Vec;
+
+use super::Doc;
+use super::packed::{EXPANSION, FEWEST_ITEMS, MALFORMED, plain_item, replicas_of};
+use super::packed_list::{Allowance, PackedList, put_list};
+use crate::codec::entropy::{Coded, put_coded};
+use crate::codec::{self, DecodeError, Reader, put_varint};
+use crate::live_list::LiveBuffer;
+use crate::path_order::order_of;
+use crate::text::{self, Span, Spans};
+use crate::{Answer, Delta, EncodingError, FullState, Live, LiveEvent, News, Path};
+
+/// A shorter update does not repay the table of the entropy coder.
+const FEWEST_BYTES: usize = 1_024;
+
+/// A packed update whose checksum was verified.
+pub(crate) struct PackedUpdate<'a> {
+    /// The most bytes that unpacking produces.
+    pub(crate) size: usize,
+    body: Reader<'a>,
+}
+
+/// The lists of a packed update, which belong into the rest of it.
+pub(crate) struct PackedItems<'a> {
+    lists: Vec<PackedList<'a>>,
+    allowance: Allowance,
+}
+
+impl Doc {
+    /// Packs an encoded update or sync response of this document, if that makes it shorter.
+    pub(crate) fn pack_update(&self, update: Vec<u8>) -> Vec<u8> {
+        if update.len() < FEWEST_BYTES {
+            return update;
+        }
+        let (mut lists, mut count, mut size) = (Vec::new(), 0, 0);
+        let mut take = |news: &mut News| {
+            (count, size) = take_items(news, &mut lists);
+        };
+        let rest = match self.has_plain_list() {
+            true if Answer::is_answer(&update) => Answer::decode(&update).ok().map(|mut answer| {
+                take(&mut answer.news);
+                answer.encode()
+            }),
+            true => News::decode(&update).ok().map(|mut news| {
+                take(&mut news);
+                news.encode()
+            }),
+            false => None,
+        };
+        let (rest, mut body) = (rest.unwrap_or_else(|| update.clone()), Vec::new());
+        size += rest.len();
+        put_varint(&mut body, size as u64);
+        put_varint(&mut body, count);
+        body.extend_from_slice(&lists);
+        put_coded(&mut body, &codec::compact(rest));
+        body.resize(body.len().max(size.div_ceil(EXPANSION)), 0);
+        let packed = codec::frame_packed_as(update[2], &body);
+        if packed.len() < update.len() {
+            packed
+        } else {
+            update
+        }
+    }
+
+    /// Whether an update may have items to pack. Finding them takes as long as encoding it, so this looks at a sample.
+    fn has_plain_list(&self) -> bool {
+        self.lists.under(&Path::root()).any(|(path, items)| {
+            let mut sample = self.store.live_under(path).take(FEWEST_ITEMS / 8);
+            items.len() >= FEWEST_ITEMS
+                && sample.any(|event| plain_item(path, event, &[event.dot.replica]).is_some())
+        })
+    }
+}
+
+impl<'a> PackedUpdate<'a> {
+    /// Returns `None` for bytes in any other encoding.
+    pub(crate) fn open(bytes: &'a [u8]) -> Result<Option<Self>, DecodeError> {
+        let is_update = |kind: &&u8| **kind != codec::Kind::Image as u8;
+        let kind = bytes.get(2).filter(is_update);
+        let Some(mut body) =
+            kind.map_or(Ok(None), |&kind| codec::unframe_packed_as(kind, bytes))?
+        else {
+            return Ok(None);
+        };
+        let most = body.rest().saturating_mul(EXPANSION);
+        let size = usize::try_from(body.varint()?).ok();
+        let size = size.filter(|&size| size <= most).ok_or(MALFORMED)?;
+        Ok(Some(Self { size, body }))
+    }
+
+    /// Returns the encoded update without its packed items, and those.
+    pub(crate) fn unpack(mut self) -> Result<(Vec<u8>, PackedItems<'a>), DecodeError> {
+        let (mut allowance, mut lists) = (Allowance(self.size), Vec::new());
+        for _ in 0..self.body.varint()? {
+            lists.push(PackedList::read(&mut self.body, &mut allowance).ok_or(MALFORMED)?);
+        }
+        let rest = Coded::read(&mut self.body).filter(|rest| rest.len <= allowance.0);
+        let rest = rest.and_then(Coded::decode).ok_or(MALFORMED)?;
+        let rest = codec::expand_within(&rest, allowance.0)?.into_owned();
+        allowance.spend(rest.len()).ok_or(MALFORMED)?;
+        Ok((rest, PackedItems { lists, allowance }))
+    }
+}
+
+impl PackedItems<'_> {
+    /// Adds the items to the rest of their update, and validates the result.
+    pub(crate) fn add_to(mut self, news: &mut News) -> Result<(), EncodingError> {
+        if self.lists.is_empty() {
+            return Ok(());
+        }
+        let (replicas, mut items) = (replicas_of(news.context()), LiveBuffer::default());
+        for list in &self.lists {
+            list.unpack(&replicas, &mut self.allowance, &mut items)
+                .ok_or(MALFORMED)?;
+        }
+        let (News::Delta(Delta { live, .. }) | News::Full(FullState { live, .. })) = news;
+        let (mut others, mut unpacked, mut dots) = (core::mem::take(live), Vec::new(), Vec::new());
+        items.append_to(&mut unpacked);
+        for event in unpacked {
+            others.push(event.into());
+        }
+        for event in &others {
+            dots.push(Span::of(event.dot));
+        }
+        for index in text::order_of(&dots) {
+            let payload = core::mem::take(&mut others[index].payload);
+            live.push(LiveEvent {
+                payload,
+                ..others[index].clone()
+            });
+        }
+        Ok(match news {
+            News::Delta(delta) => delta.validate_shape(),
+            News::Full(full) => full.validate_shape(),
+        }?)
+    }
+}
+
+/// Moves the plain items of long lists from an update to `out`. Returns the number of lists, and their unpacked size.
+fn take_items(news: &mut News, out: &mut Vec<u8>) -> (u64, usize) {
+    let replicas = replicas_of(news.context());
+    let (News::Delta(Delta { live, .. }) | News::Full(FullState { live, .. })) = news;
+    let paths: Vec<&[u8]> = live.iter().map(|event| event.path.as_bytes()).collect();
+    let (mut lists, mut items) = (Vec::new(), Vec::new());
+    for index in order_of(&paths) {
+        let event = Live::from(&live[index]);
+        let list = event.path.above(2).to_path();
+        if let Some(item) = plain_item(&list, event, &replicas) {
+            lists.push(list);
+            items.push(item);
+        }
+    }
+    let (mut count, mut size, mut rest, mut dots) = (0, 0, &items[..], Vec::new());
+    for list in lists.chunk_by(Path::eq) {
+        let items;
+        (items, rest) = rest.split_at(list.len());
+        if items.len() >= FEWEST_ITEMS {
+            (count, size) = (count + 1, size + put_list(out, &list[0], items));
+            dots.extend(items.iter().map(|item| Span::of(item.dot)));
+        }
+    }
+    let dots = Spans::new(&dots);
+    live.retain(|event| !dots.has(event.dot));
+    (count, size)
+}

@@ -1,0 +1,93 @@
+//! A text event that refers to a neighbouring character instead of repeating its position.
+//!
+//! A position is a whole path, and most of its steps are also those of a neighbour. A receiver that has the neighbour
+//! can copy their bytes.
+//!
+//! ```text
+//! payload   = front, steps shared with the neighbour, rest     front = text, head of the first position
+//! reference = front, number of the neighbour's bytes that are not shared, rest as a string, check (2 bytes)
+//! ```
+
+use alloc::vec::Vec;
+
+use super::Texts;
+use super::position::Position;
+use super::spans::{Span, Spans};
+use crate::codec::{DecodeError, Reader, hash, put_bytes, put_varint};
+use crate::path_order::common_prefix;
+use crate::{Dot, LiveEvent, Path, VersionVector};
+
+/// With fewer shared bytes, a reference is no shorter than the payload.
+const FEWEST_SHARED: usize = 8;
+
+/// The payload of a text event, encoded against a character that is older than the event.
+#[derive(Debug)]
+pub(crate) struct Reference {
+    pub(crate) event: Dot,
+    pub(crate) neighbour: Dot,
+    pub(crate) bytes: Vec<u8>,
+}
+
+impl Texts {
+    /// Encodes a text event that holds the characters beyond `since`. Returns `None` if that saves nothing.
+    pub(crate) fn refer(&self, event: &LiveEvent, since: &VersionVector) -> Option<Reference> {
+        let mut reader = Reader::new(&event.payload);
+        let front = read_front(&mut reader).ok()?;
+        let own = Some(reader.ahead()).filter(|own| own.len() > FEWEST_SHARED + 2)?;
+        let text = self.visible(&event.path);
+        let first = text.select(&self.beyond(since)).into_iter().next()?.run;
+        let (neighbour, position) = text.closest_neighbour(&first, since)?;
+        let steps = steps_of(&position);
+        let shared = Some(common_prefix(&steps, own)).filter(|&shared| shared >= FEWEST_SHARED)?;
+        let mut bytes = front.to_vec();
+        put_varint(&mut bytes, (steps.len() - shared) as u64);
+        put_bytes(&mut bytes, &own[shared..]);
+        bytes.extend_from_slice(&check(&own[..shared]));
+        Some(Reference {
+            event: event.dot,
+            neighbour,
+            bytes,
+        })
+    }
+
+    /// Reads a reference, and returns the payload. Returns `None` if the neighbour is not here, or if its dot belongs
+    /// to a character at another position because a replica ID was reused.
+    pub(crate) fn resolve(
+        &self,
+        path: &Path,
+        neighbour: Dot,
+        reader: &mut Reader<'_>,
+    ) -> Result<Option<Vec<u8>>, DecodeError> {
+        let (front, unshared) = (read_front(reader)?, reader.varint()?);
+        let (rest, expected) = (reader.bytes()?, reader.take(2)?);
+        let found = self.select(path, &Spans::new(&[Span::of(neighbour)]));
+        Ok(found.first().and_then(|piece| {
+            let steps = steps_of(&piece.run.at(0).into());
+            let shared = &steps[..steps.len().checked_sub(usize::try_from(unshared).ok()?)?];
+            (check(shared) == expected).then(|| [front, shared, rest].concat())
+        }))
+    }
+}
+
+/// The encoded steps of a position, without the head that counts them.
+fn steps_of(position: &Position) -> Vec<u8> {
+    // An empty text makes it the start of a payload.
+    let mut bytes = Vec::from([0]);
+    position.put(&mut bytes);
+    let front = read_front(&mut Reader::new(&bytes)).map_or(0, <[u8]>::len);
+    bytes.split_off(front)
+}
+
+fn read_front<'a>(reader: &mut Reader<'a>) -> Result<&'a [u8], DecodeError> {
+    let start = reader.ahead();
+    reader.bytes()?;
+    if reader.varint()? % 4 == 3 {
+        reader.varint()?;
+    }
+    Ok(&start[..start.len() - reader.rest()])
+}
+
+fn check(steps: &[u8]) -> [u8; 2] {
+    let [low, high, ..] = hash(steps).to_le_bytes();
+    [low, high]
+}

@@ -1,0 +1,141 @@
+//! Large updates in stores and on connections.
+
+use quorate::codec::hash;
+use quorate::crdt::sync::{LinkOptions, Origin, Role, StoreLayout, SyncError, SyncedDoc, records};
+
+use super::messages::{End, HELLO, PRESENCE, UPDATE, copy};
+use super::peers::{Steps, Wire, at, shown};
+use super::{test, *};
+
+/// A plain list with moved and concurrent items, and a list of maps.
+fn lists() -> SyncedDoc {
+    let (mut doc, todos) = (SyncedDoc::new(1), place("todos", Shape::List));
+    (0..600).for_each(|time| doc.push(time, &format!("\"item {time}\"")));
+    let mut other = copy(&doc, 2);
+    for (time, doc) in [(700, &mut doc), (701, &mut other)] {
+        doc.step(time, |doc, now| {
+            let list = place("list", Shape::List);
+            let item = doc.item(&list, 5).unwrap().to_vec();
+            doc.put(now, &list, Key::Item(&item), Held::Json("null"))?;
+            doc.shift(now, &list, 9, 300)
+        });
+    }
+    doc.apply(at(0), &other.full_update(), Origin::REMOTE)
+        .unwrap();
+    for time in 0..100 {
+        doc.step(800 + time, |doc, now| {
+            let item = doc.insert(now, &todos, 0, Held::Container(Shape::Map))?;
+            let map = todos.within(Key::Item(&item), Shape::Map).unwrap();
+            doc.put(now, &map, Key::Name("done"), Held::Json("false"))
+        });
+    }
+    doc
+}
+
+/// The sync response of a document to an empty peer that makes this offer.
+fn response(doc: SyncedDoc, offer: &[u8]) -> Vec<u8> {
+    let mut end = End::with(doc, LinkOptions::new(Role::Peer));
+    end.receive(PRESENCE, offer).unwrap();
+    end.receive(HELLO, &SyncedDoc::new(0).version()).unwrap();
+    let message = end.drain().swap_remove(0);
+    assert_eq!(message[0], UPDATE);
+    message[1..].to_vec()
+}
+
+fn is_as_small_as_packed(bytes: usize, doc: &SyncedDoc) -> bool {
+    bytes <= doc.encode_packed().len() * 21 / 20 && bytes < doc.full_update().len() / 3
+}
+
+#[test]
+fn a_current_peer_gets_a_packed_response_and_an_older_one_a_plain_one() {
+    let (doc, packed) = (lists(), response(lists(), b"[]  "));
+    assert!(
+        is_as_small_as_packed(packed.len(), &doc),
+        "{}",
+        packed.len()
+    );
+    let mut peer = SyncedDoc::new(3);
+    assert_eq!(peer.apply(at(0), &packed, Origin::REMOTE), Ok(true));
+    assert_eq!(peer.version(), doc.version());
+    assert!(peer.doc().store().journal().eq(doc.doc().store().journal()));
+    let plain = doc.update_for(&SyncedDoc::new(0).version()).unwrap();
+    assert_eq!(Some(response(lists(), b"[] ")), plain);
+}
+
+#[test]
+fn one_older_member_of_a_channel_keeps_its_updates_plain() {
+    let mut end = End::with(lists(), LinkOptions::new(Role::Peer));
+    for offer in [&b"[] "[..], b"[]  "] {
+        end.receive(PRESENCE, offer).unwrap();
+        end.receive(HELLO, &SyncedDoc::new(0).version()).unwrap();
+        assert_eq!(end.drain()[0][4], 1, "the version of a plain sync response");
+    }
+}
+
+#[test]
+fn both_kinds_of_store_hold_a_packed_document() {
+    for layout in [StoreLayout::Log, StoreLayout::Records] {
+        let open = |doc: &mut SyncedDoc, stored: &[&[u8]]| {
+            let store = doc.attach_store(layout);
+            match layout {
+                StoreLayout::Log => doc
+                    .load_log(at(0), store, &stored.concat(), Origin::NONE)
+                    .map(drop),
+                _ => doc.load_records(at(0), store, stored, Origin::NONE),
+            }
+            .map(|()| store)
+        };
+        let (mut doc, mut loaded) = (lists(), SyncedDoc::new(3));
+        let store = open(&mut doc, &[]).unwrap();
+        let bytes = doc.next_write(store).unwrap().bytes;
+        assert!(is_as_small_as_packed(bytes.len(), &doc));
+        open(&mut loaded, &[&bytes]).unwrap();
+        assert_eq!(
+            (loaded.version(), shown(&loaded)),
+            (doc.version(), shown(&doc))
+        );
+    }
+    let compacted = records::compact(&[&lists().full_update()]).unwrap();
+    assert!(is_as_small_as_packed(compacted.concat().len(), &lists()));
+}
+
+#[test]
+fn a_server_limits_a_packed_update_by_its_unpacked_size() {
+    let (mut client, mut server) = (SyncedDoc::new(1), SyncedDoc::new(2));
+    // Overwritten values leave only tombstones, so the contents are within the limit.
+    client.keep_tombstones(usize::MAX);
+    for key in 0..60 {
+        let key = format!("{key}{}", "k".repeat(25_000));
+        client.set(1, &key, "1");
+        client.delete(2, &key);
+    }
+    let mut options = [Role::Client, Role::Server].map(LinkOptions::new);
+    options[1].document_bytes = Some(1_000);
+    let wire = Wire::new(&mut client, &mut server, options);
+    assert_eq!(
+        wire.run(&mut client, &mut server),
+        Err(SyncError::TooLarge(1_000))
+    );
+}
+
+#[test]
+fn a_changed_byte_never_panics_or_leaves_an_invalid_document() {
+    let (packed, mut random, mut refused) = (response(lists(), b"[]  "), Random::new(1), 0);
+    for turn in 0..300 {
+        let mut bytes = packed[..packed.len() - 4].to_vec();
+        let index = 4 + if turn < 40 {
+            turn
+        } else {
+            random.index(bytes.len() - 4)
+        };
+        bytes[index] ^= 1 << random.below(8);
+        bytes.extend_from_slice(&hash(&bytes).to_le_bytes()[..4]);
+        let mut peer = SyncedDoc::new(3);
+        if peer.apply(at(0), &bytes, Origin::REMOTE).is_err() {
+            refused += 1;
+            assert_eq!(peer.doc().revision(), 1);
+        }
+        peer.check_invariants();
+    }
+    assert!(refused > 200, "{refused}");
+}
