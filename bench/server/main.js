@@ -1,93 +1,87 @@
-// Compares the document server with `@y/websocket-server`, and prints the table of docs/benchmarks/server.md.
-// The argument is the number of rounds.
+// Compares the whole cost of the document server with that of Hocuspocus and of `@y/websocket-server`, and prints the
+// first table of docs/benchmarks/server.md. It reads CPU times from /proc, so it needs Linux.
 
-import { mkdtemp, readFile, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { parseArgs } from "node:util";
 
-import { Postgres } from "../../npm/consumers/documents/postgres.js";
 import { median } from "../documents/measure.js";
-import { start } from "./start.js";
+import { measure } from "./measure.js";
+import { installBaseline } from "./start.js";
 
-/** @typedef {{ cpu: number, databaseCpu: number, megabytes: number, laterMegabytes: number }} Sample */
+/** @typedef {import("./measure.js").Sample} Sample */
+/** @typedef {import("./measure.js").Subject & { title: string, peer: string }} Row */
 
-const ROUNDS = Number(process.argv[2] ?? 3);
-const UPDATES = 4_000;
-/** After the measurement, the clients move on to new documents until this many have been open. */
-const LATER_DOCUMENTS = 10_000;
-const SUBJECTS = { yjs: "Yjs, LevelDB", directory: "Quorate, directory", postgres: "Quorate, PostgreSQL" };
+const { values: options } = parseArgs({
+  options: {
+    rounds: { type: "string", default: "3" },
+    /** Measures only the rows whose first two cells match this regular expression. */
+    only: { type: "string", default: "" },
+    /** The tarball of another build, to measure beside this one. */
+    baseline: { type: "string" },
+  },
+});
 
-const database = await Postgres.create();
-console.log("| documents × clients | server | CPU per update | ratio to Yjs | database CPU | memory | later |");
-console.log("|---|---|---:|---:|---:|---:|---:|");
+const libraries = [["quorate", "Quorate"]];
+if (options.baseline) libraries.push([await installBaseline(options.baseline), "Baseline"]);
+
+const ONE = { processes: 1, rate: 1_000 };
+/** The full rate would overload two cores, and a server that lags saves time by merging updates. */
+const THREE = { processes: 3, rate: 500 };
+/** Each group starts with the server that the others are compared with. */
+const GROUPS = /** @type {const} */ ([
+  { peer: "yjs", title: "Yjs, LevelDB", own: "directory", storage: "directory", ...ONE },
+  { peer: "hocuspocus", title: "Hocuspocus, PostgreSQL", own: "PostgreSQL", storage: "postgres", ...ONE },
+  { peer: "hocuspocus", title: "3 × Hocuspocus, Redis", own: "PostgreSQL", storage: "postgres", ...THREE },
+]);
+
+const HEADINGS = ["Node", "PostgreSQL", "Redis", "total", "ratio", "to Yjs", "memory", "relay", "saved", "total then"];
+console.log(`| documents × clients | server | ${HEADINGS.join(" | ")} |`);
+console.log(`|---|---|${"---:|".repeat(HEADINGS.length)}`);
 for (const documents of [100, 1_000]) {
-  /** @type {Record<string, Sample[]>} */
-  const samples = { yjs: [], directory: [], postgres: [] };
-  for (let round = 0; round < ROUNDS; round++) {
-    for (const subject in SUBJECTS) samples[subject].push(await measure(subject, documents, round === 0));
+  const layout = `${documents.toLocaleString("en")} × ${1_000 / documents}`;
+  const rows = GROUPS.flatMap(rowsOf).filter(({ title }) => new RegExp(options.only).test(`${layout} | ${title}`));
+  /** @type {Map<string, Sample[]>} */
+  const samples = new Map(rows.map(({ title }) => [title, []]));
+  for (let round = 0; round < Number(options.rounds); round++) {
+    for (const row of rows) {
+      const sample = await measure(row, documents);
+      samples.get(row.title)?.push(sample);
+      console.error(layout, row.title, JSON.stringify(sample, (_, it) => (it.toFixed ? Math.round(it) : it)));
+    }
   }
-  const of = (/** @type {string} */ subject, /** @type {keyof Sample} */ field) =>
-    Math.round(median(samples[subject].map((sample) => sample[field]).filter(Boolean)));
-  for (const [subject, title] of Object.entries(SUBJECTS)) {
-    const cells = [
-      `${documents.toLocaleString("en")} × ${1_000 / documents}`,
-      title,
-      `${of(subject, "cpu")} µs`,
-      (of(subject, "cpu") / of("yjs", "cpu")).toFixed(2),
-      subject === "postgres" ? `${of(subject, "databaseCpu")} µs` : "",
-      `${of(subject, "megabytes")} MB`,
-      of(subject, "laterMegabytes") ? `${of(subject, "laterMegabytes")} MB` : "",
-    ];
-    console.log(`| ${cells.join(" | ")} |`);
-  }
+  for (const row of rows) console.log(`| ${[layout, row.title, ...cellsOf(row, samples)].join(" | ")} |`);
 }
-await database.remove();
 
 /**
- * @param {string} subject
- * @param {number} documents
- * @param {boolean} isFirstRound
- * @returns {Promise<Sample>}
+ * @param {(typeof GROUPS)[number]} group
+ * @returns {Row[]}
  */
-async function measure(subject, documents, isFirstRound) {
-  const dir = await mkdtemp(join(tmpdir(), "quorate-bench-"));
-  const [server, clients] = [start("server.js"), start("clients.js")];
-  const port = await server.call(
-    "listen",
-    subject,
-    subject === "postgres" ? { postgres: database.newSchema() } : { dir },
-  );
-  await clients.call("join", subject, port, 0, documents);
-  // Warms up the compiler.
-  await clients.call("write", UPDATES / 2);
-  const [before, databaseBefore] = [await server.call("cpu"), await databaseCpu()];
-  await clients.call("write", UPDATES);
-  const sample = {
-    cpu: ((await server.call("cpu")) - before) / UPDATES,
-    databaseCpu: ((await databaseCpu()) - databaseBefore) / UPDATES,
-    megabytes: await server.call("megabytes"),
-    laterMegabytes: 0,
-  };
-  if (isFirstRound && documents === 1_000) {
-    for (let first = documents; first < LATER_DOCUMENTS; first += documents) {
-      await clients.call("join", subject, port, first, documents);
-      await clients.call("write", documents);
-    }
-    sample.laterMegabytes = await server.call("megabytes");
-  }
-  await Promise.all([server.stop(), clients.stop()]);
-  await rm(dir, { recursive: true });
-  return sample;
+function rowsOf({ peer, title, own, ...setup }) {
+  const count = setup.processes > 1 ? `${setup.processes} × ` : "";
+  return [
+    { ...setup, library: peer, title, peer: title },
+    ...libraries.map(([library, name]) => ({ ...setup, library, title: `${count}${name}, ${own}`, peer: title })),
+  ];
 }
 
-/** The CPU time of all of PostgreSQL's processes in microseconds, including those that have ended. */
-async function databaseCpu() {
-  const pid = await database.sql("SELECT split_part(pg_read_file('postmaster.pid'), chr(10), 1)");
-  const others = await database.sql("SELECT pid FROM pg_stat_activity");
-  let ticks = 0;
-  for (const each of [pid, ...others.split("\n")]) {
-    const fields = (await readFile(`/proc/${each}/stat`, "utf8").catch(() => "")).split(" ");
-    for (const field of fields.slice(13, 17)) ticks += Number(field);
-  }
-  return ticks * 10_000;
+/**
+ * @param {Row} row
+ * @param {Map<string, Sample[]>} samples By title.
+ */
+function cellsOf({ title, peer, processes }, samples) {
+  /** @type {(field: keyof Sample, row?: string) => number} */
+  const of = (field, row = title) => median(samples.get(row)?.map((sample) => sample[field]) ?? [0]);
+  /** @type {(field: keyof Sample, unit: string) => string} */
+  const amount = (field, unit) => (of(field) ? `${Math.round(of(field)).toLocaleString("en")} ${unit}` : "");
+  const ratio = (/** @type {string} */ row) => (samples.has(row) ? (of("total") / of("total", row)).toFixed(2) : "");
+  /** @type {(half: keyof Sample, most: keyof Sample) => string} */
+  const times = (half, most) => (of(half) ? `${Math.round(of(half))} / ${amount(most, "ms")}` : "");
+  return [
+    .../** @type {const} */ (["node", "postgres", "redis", "total"]).map((field) => amount(field, "µs")),
+    ratio(peer),
+    processes === 1 ? ratio(GROUPS[0].title) : "",
+    amount("megabytes", "MB"),
+    times("relayed50", "relayed99"),
+    times("saved50", "saved99"),
+    amount("savingTotal", "µs"),
+  ];
 }

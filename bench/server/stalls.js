@@ -107,7 +107,7 @@ function deletionOf(values) {
 async function measure({ send, senders = 1, listeners = 0, mebibytes = 1, isSpread = false }) {
   const dir = await mkdtemp(join(tmpdir(), "quorate-bench-"));
   const server = start("server.js");
-  const port = await server.call("listen", "directory", { dir });
+  const port = await server.call("listen", "quorate", { dir });
   const names = Array.from({ length: senders }, (_, index) => `${isSpread ? index : 0}`);
   for (const name of mebibytes > 0 ? new Set(names) : []) {
     const socket = await dial(port, name);

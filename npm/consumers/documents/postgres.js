@@ -116,7 +116,7 @@ export class Postgres {
 }
 
 /** A port below the ephemeral range, so that no connection takes it during a restart. */
-async function freePort() {
+export async function freePort() {
   const port = randomInt(12_000, 32_000);
   const probe = createServer().listen(port, "127.0.0.1");
   const isFree = await once(probe, "listening").catch(() => false);

@@ -3,13 +3,13 @@
 import { randomUUID } from "node:crypto";
 
 import { messageOf } from "../sync/failures.js";
-import { Link } from "../sync/link.js";
 import { CLOSE, IDS, READ_ONLY, REFUSED, RENEW, TOKEN } from "../sync/wire.js";
 import { selects } from "./access.js";
 import { STORAGE_FAILED, closeForProtocol, closeForStorage } from "./closes.js";
 import { NO_COPY, NotCreated, isRequest } from "./creation.js";
 import { IdLoans } from "./id-loans.js";
 import { Permit } from "./permit.js";
+import { ServerLink } from "./server-link.js";
 
 /**
  * What all clients of a server share.
@@ -34,6 +34,8 @@ const TOKEN_MS = 15_000;
 const MOST_EARLY = 8;
 /** A longer text cannot be a token, and is ignored without being decoded. */
 const LONGEST_TEXT = 512 << 10;
+/** The kinds of message whose replies wait for the store: a sync request, a full state request and a probe. */
+const QUESTIONS = [1, 4, 9];
 
 export class Client {
   #socket;
@@ -55,7 +57,7 @@ export class Client {
   #revocations = [];
   /** @type {import("./rooms.js").Lease | undefined} */
   #lease;
-  /** @type {Link | undefined} */
+  /** @type {ServerLink | undefined} */
   #link;
   /** @type {ReturnType<import("./budget.js").Budget["add"]> | undefined} */
   #memory;
@@ -149,6 +151,7 @@ export class Client {
       if (!isBinary) return void (message.length <= LONGEST_TEXT && this.#receiveText(`${message}`));
       this.#context.metrics?.received(message.length);
       this.#guard(() => this.#link?.receive(message));
+      if (QUESTIONS.includes(message[0] ?? 0)) this.#lease?.store.hurry();
     } else if (this.#hasToken) {
       this.#guard(() => {
         const canUpload = this.#info.access === "write";
@@ -227,7 +230,7 @@ export class Client {
   #setOwner() {
     const { owner } = this.#permit;
     this.#link?.setOwner(owner.readUInt32BE(0), owner.readUInt32BE(4));
-    this.#socket.tasks.accounts = [this.#info.id, owner.toString("hex"), this.#name];
+    this.#socket.tasks.chargeTo([this.#info.id, owner.toString("hex"), this.#name]);
   }
 
   /**
@@ -256,8 +259,7 @@ export class Client {
   #start({ doc, store }) {
     const { limits, budget, metrics, report } = this.#context;
     const isReadOnly = this.#info.access !== "write";
-    const link = new Link(doc, {
-      role: "server",
+    const link = new ServerLink(doc, {
       origin: this.#info,
       isReadOnly,
       documentBytes: Math.floor(limits.documentBytes),

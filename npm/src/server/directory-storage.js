@@ -112,6 +112,7 @@ function storeOf(directory, log, deletions) {
     get saved() {
       return log.saved;
     },
+    hurry() {},
     async refresh() {},
     recordPrefix(prefix) {
       return (recorded ??= readOrWritePrefix(directory, prefix).catch((error) => {

@@ -98,6 +98,7 @@ export class Rooms {
     const leave = async () => {
       try {
         signal.throwIfAborted();
+        store.hurry();
         await store.saved;
       } finally {
         room.users.delete(user);

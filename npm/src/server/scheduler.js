@@ -9,19 +9,23 @@ import { setImmediate } from "node:timers";
 const TURN_MS = 10;
 /** A turn that has run over by this much stops reading from all connections. */
 const OVERDUE_MS = 30;
+/** A turn that has read less is late for another reason, so stopping every connection would only add work. */
+const OVERDUE_BYTES = 32 << 10;
 /** How quickly used time is forgotten. */
 const HALF_LIFE_MS = 1_000;
 /** An account with less is dropped. */
-const NEGLIGIBLE_MS = 0.1;
+const NEGLIGIBLE_MS = 0.01;
 const SHORT_LOAD_BYTES = 16 << 10;
 
 /** The queues that have tasks and are not suspended. @type {Set<TaskQueue>} */
 const waiting = new Set();
-/** The milliseconds that each account has used. @type {Map<string, number>} */
-const used = new Map();
+/** @typedef {{ name: string, ms: number, isDropped: boolean }} Account Time that was used lately. */
+/** @type {Map<string, Account>} */
+const accounts = new Map();
 let forgottenAt = 0;
 /** @type {number | undefined} */
 let turnEndsAt;
+let turnBytes = 0;
 
 /** Whether this turn of the event loop can take more work. The first call starts the turn. */
 export function hasTime() {
@@ -33,15 +37,20 @@ export function hasTime() {
   return now < turnEndsAt;
 }
 
-/** Whether this turn should have ended long ago. */
-export function isOverdue() {
-  return turnEndsAt !== undefined && performance.now() > turnEndsAt + OVERDUE_MS;
+/**
+ * Counts a read, and returns whether this turn has read much and should have ended long ago.
+ *
+ * @param {number} bytes
+ */
+export function isOverdueAfter(bytes) {
+  turnBytes += bytes;
+  return turnBytes >= OVERDUE_BYTES && turnEndsAt !== undefined && performance.now() > turnEndsAt + OVERDUE_MS;
 }
 
 /** The tasks of one connection. They run in order, and must not throw. */
 export class TaskQueue {
-  /** Who is charged for the time, such as the connection, its user and its document. @type {string[]} */
-  accounts = [];
+  /** @type {Account[]} */
+  #accounts = [];
   /** @type {((() => void) | undefined)[]} */
   #tasks = [];
   #next = 0;
@@ -51,6 +60,17 @@ export class TaskQueue {
 
   get isEmpty() {
     return this.#next === this.#tasks.length && !this.#urgent;
+  }
+
+  /** The milliseconds that its accounts have used lately. */
+  get usedMs() {
+    return this.#currentAccounts().reduce((sum, { ms }) => sum + ms, 0);
+  }
+
+  /** @param {string[]} names Who pays for the time, such as the connection, its user and its document. */
+  chargeTo(names) {
+    this.#accounts = names.map(accountOf);
+    return this;
   }
 
   /** @param {() => void} task */
@@ -114,12 +134,17 @@ export class TaskQueue {
     const start = performance.now();
     task();
     const ms = performance.now() - start;
-    for (const account of this.accounts) used.set(account, (used.get(account) ?? 0) + ms);
+    for (const account of this.#currentAccounts()) account.ms += ms;
+  }
+
+  #currentAccounts() {
+    if (this.#accounts.some(({ isDropped }) => isDropped)) this.chargeTo(this.#accounts.map(({ name }) => name));
+    return this.#accounts;
   }
 }
 
 /** All documents share it, so that opening many at once takes no more than one client's share. */
-const loads = Object.assign(new TaskQueue(), { accounts: ["loading"] });
+const loads = new TaskQueue().chargeTo(["loading"]);
 
 /**
  * Merges stored data into a document: at once if it is short, and otherwise in its turn.
@@ -151,9 +176,10 @@ export function scheduleWrite(encode) {
 
 function nextTurn() {
   turnEndsAt = undefined;
+  turnBytes = 0;
   forget();
-  const usedBy = (/** @type {TaskQueue} */ { accounts }) => accounts.reduce((ms, it) => ms + (used.get(it) ?? 0), 0);
-  const queues = [...waiting].map((queue) => ({ queue, ms: usedBy(queue) })).sort((a, b) => a.ms - b.ms);
+  if (waiting.size === 0) return;
+  const queues = [...waiting].map((queue) => ({ queue, ms: queue.usedMs })).sort((a, b) => a.ms - b.ms);
   for (const { queue } of queues) {
     if (!hasTime()) break;
     queue.takeTurn();
@@ -164,9 +190,16 @@ function forget() {
   const halvings = (performance.now() - forgottenAt) / HALF_LIFE_MS;
   if (halvings < 1) return;
   forgottenAt = performance.now();
-  for (const [account, ms] of used) {
-    const left = ms / 2 ** halvings;
-    if (left < NEGLIGIBLE_MS) used.delete(account);
-    else used.set(account, left);
+  for (const account of accounts.values()) {
+    account.ms /= 2 ** halvings;
+    account.isDropped = account.ms < NEGLIGIBLE_MS;
+    if (account.isDropped) accounts.delete(account.name);
   }
+}
+
+/** @param {string} name */
+function accountOf(name) {
+  const account = accounts.get(name) ?? { name, ms: 0, isDropped: false };
+  accounts.set(name, account);
+  return account;
 }

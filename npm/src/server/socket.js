@@ -4,7 +4,7 @@
 import { once } from "node:events";
 
 import { CHUNK_BYTES } from "../sync/wire.js";
-import { TaskQueue, hasTime, isOverdue } from "./scheduler.js";
+import { TaskQueue, hasTime, isOverdueAfter } from "./scheduler.js";
 
 /**
  * @typedef {object} SocketEvents
@@ -60,7 +60,8 @@ export class Socket {
   #messagesThisSecond = 0;
   /** How many seconds in a row have exceeded the rate limit. */
   #floodSeconds = 0;
-  /** @type {ReturnType<typeof setTimeout> | undefined} */
+  #secondEndsAt = 0;
+  /** Set only for a client that has reached the limit. @type {ReturnType<typeof setTimeout> | undefined} */
   #second;
 
   /**
@@ -79,7 +80,7 @@ export class Socket {
       // `ws` has parsed these bytes already. No more are read until their messages have been handled.
       if (!this.tasks.isEmpty || !hasTime()) this.#waitForTurn();
       // Parsing tiny frames takes milliseconds for each connection that has sent some.
-      if (isOverdue()) for (const other of [...reading]) other.#waitForTurn();
+      if (isOverdueAfter(bytes.length)) for (const other of [...reading]) other.#waitForTurn();
     });
     stream.on("drain", () => {
       if (!this.#isBlocked) return;
@@ -242,13 +243,16 @@ export class Socket {
     if (!this.#isAdmitted) return;
     // A large upload would start over after a disconnect, so its chunks only wait.
     if (message.length >= CHUNK_BYTES) this.#floodSeconds = 0;
-    this.#second ??= setTimeout(this.#endSecond, 1_000);
-    if (++this.#messagesThisSecond >= this.#messagesPerSecond && this.isOpen) this.#pause("too fast");
+    const now = performance.now();
+    if (!this.#second && now >= this.#secondEndsAt) [this.#secondEndsAt, this.#messagesThisSecond] = [now + 1_000, 0];
+    if (++this.#messagesThisSecond < this.#messagesPerSecond) return;
+    this.#second ??= setTimeout(this.#endSecond, this.#secondEndsAt - now);
+    if (this.isOpen) this.#pause("too fast");
   }
 
   #endSecond = () => {
     this.#floodSeconds = this.#messagesThisSecond > this.#messagesPerSecond ? this.#floodSeconds + 1 : 0;
-    this.#messagesThisSecond = 0;
+    this.#messagesThisSecond = this.#secondEndsAt = 0;
     this.#second = this.#floodSeconds > 0 ? setTimeout(this.#endSecond, 1_000) : undefined;
     if (this.#floodSeconds >= FLOOD_SECONDS) this.#events?.flooded();
     this.#resume("too fast");

@@ -49,6 +49,8 @@
  * @typedef {object} Store
  * @property {Uint8Array[]} deletions The name's deletion records at the moment when this document was found or created.
  * @property {Promise<void>} saved Resolves when every edit so far is durable, and rejects if a write fails first.
+ * @property {() => void} hurry Says that a caller waits for the edits so far. Without it, a write may wait a little
+ *   longer for others to join it.
  * @property {() => Promise<void>} refresh Resolves when the document has everything that was durable at the call.
  * @property {{ take(): Promise<string | undefined>, give(last: string): Promise<void> }} ids The replica IDs of ended
  *   sessions. Each is lent at most once. Neither method rejects.

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { after, test } from "node:test";
+import { setImmediate } from "node:timers/promises";
 
 import { Doc, init } from "quorate";
 import { connectTabs } from "quorate/tabs";
@@ -94,6 +95,20 @@ test("a burst of messages waits for the client of another document", async (t) =
   await once(bob, "pong");
   assert.ok(doc.presence.all.get("eve") < 40, `${doc.presence.all.get("eve")} messages went first`);
   await sees({ doc }, "eve", 400);
+});
+
+test("queues that share an account wait for others, also after that account was forgotten", async (t) => {
+  const { TaskQueue } = await import(new URL("scheduler.js", import.meta.resolve("quorate/server")));
+  const [busy, sibling, other] = ["eve", "eve", "bob"].map((name) => new TaskQueue().chargeTo([name]));
+  let now = performance.now() + 2_000;
+  t.mock.method(performance, "now", () => now);
+  await other.settled();
+  await setImmediate();
+  const order = [];
+  busy.run(() => (now += 20));
+  for (const [name, queue] of Object.entries({ sibling, other })) queue.run(() => order.push(name));
+  await Promise.all([sibling.settled(), other.settled()]);
+  assert.deepEqual(order, ["other", "sibling"]);
 });
 
 test("edits that wait for their turn are stored although their client has left and the server closes", async (t) => {

@@ -1,4 +1,6 @@
 // Group commit: while the appends of several documents overlap, they share transactions. A lone writer never waits.
+//
+// A transaction costs far more than a small append in it, so a batch gathers longer unless it is awaited.
 
 /**
  * From `DocState.nextRequest`.
@@ -12,7 +14,7 @@
 /** @typedef {number | null} Outcome The number of the new row, or `null` after a conflict. */
 
 /** The time between batches. A batch does not wait for the last one, so a slow connection delays no other. */
-const GATHER_MS = 5;
+const [AWAITED_MS, UNAWAITED_MS] = [5, 20];
 const MOST_APPENDS = 64;
 /** A larger update, or a compaction, has a transaction of its own. */
 const MOST_BYTES = 4 << 10;
@@ -23,6 +25,10 @@ export class Appends {
   #queue = [];
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   #gathering;
+  /** Whether `AWAITED_MS` have passed since the last batch. */
+  #isDue = false;
+  #isAwaited = false;
+  #batches = 0;
 
   /** @param {import("./tables.js").Tables} tables */
   constructor(tables) {
@@ -45,22 +51,42 @@ export class Appends {
     });
   }
 
+  /**
+   * Shortens the wait of a document's append, if it has one in the queue.
+   *
+   * @param {string} id
+   */
+  hurry(id) {
+    this.#isAwaited ||= this.#queue.some((append) => append.id === id);
+    if (this.#isAwaited && this.#isDue) void this.#send();
+  }
+
+  #gather() {
+    this.#gathering = setTimeout(() => {
+      this.#isDue = true;
+      if (this.#isAwaited || this.#queue.length === 0) void this.#send();
+      else this.#gathering = setTimeout(() => this.#send(), UNAWAITED_MS - AWAITED_MS);
+    }, AWAITED_MS);
+  }
+
   #stopGathering() {
     clearTimeout(this.#gathering);
     this.#gathering = undefined;
+    this.#isDue = this.#isAwaited = false;
   }
 
   async #send() {
     this.#stopGathering();
     const batch = this.#queue.splice(0);
     if (batch.length === 0) return;
-    const timer = (this.#gathering = setTimeout(() => this.#send(), GATHER_MS));
+    const number = ++this.#batches;
+    this.#gather();
     try {
       const outcomes = await this.#tables.appendUnlocked(batch);
-      if (this.#gathering === timer && batch.length + this.#queue.length === 1) this.#stopGathering();
+      if (this.#batches === number && batch.length + this.#queue.length === 1) this.#stopGathering();
       batch.forEach(({ id, fields, resolve }, at) => {
-        const outcome = outcomes.get(at);
-        resolve(outcome === undefined ? this.#tables.append(id, fields) : outcome);
+        const outcome = outcomes[at] ?? null;
+        resolve(outcome === 0 ? this.#tables.append(id, fields) : outcome);
       });
     } catch (error) {
       for (const { reject } of batch) reject(error);

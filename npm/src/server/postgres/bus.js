@@ -22,6 +22,8 @@ import { databaseError } from "./database.js";
 const GATHER_MS = 20;
 /** A connection that only listens would never notice that it is dead, or that a pooler keeps messages from it. */
 const PROBE_MS = 5_000;
+/** Every process sends probes, so one that hears nothing for this long is alone. */
+const SILENCE_MS = PROBE_MS + 500;
 /** A payload must be shorter than 8,000 bytes. */
 const PART_LENGTH = 7_900;
 /** Messages are dropped while this much is waiting. */
@@ -50,6 +52,10 @@ export class Bus {
   /** @type {"idle" | "sending" | "sent"} */
   #probeState = "idle";
   #hasEcho = false;
+  /** When another process was last heard, or else when this one began to listen. */
+  #heardAt = 0;
+  /** The changed documents that were not announced, because this process was alone. @type {Set<string>} */
+  #unannounced = new Set();
   #isClosed = false;
 
   /**
@@ -83,6 +89,7 @@ export class Bus {
       throw error;
     }
     this.#listener = client;
+    this.#expectOthers();
     this.#probeState = "idle";
     this.#probe = setInterval(() => this.#sendProbe(client).catch(lose), PROBE_MS);
     if (this.#isClosed) this.#hangUp();
@@ -99,6 +106,17 @@ export class Bus {
     this.#queue.push(message);
     this.#queuedLength += length;
     this.#sending ??= this.#sendQueue();
+  }
+
+  /**
+   * Announces that a document has changed. A process that is alone waits with that until it hears another.
+   *
+   * @param {string} id
+   */
+  announce(id) {
+    const isAlone = this.#listener && performance.now() - this.#heardAt > SILENCE_MS;
+    if (isAlone) this.#unannounced.add(id);
+    else this.post("changed", id);
   }
 
   /**
@@ -135,6 +153,8 @@ export class Bus {
     await listener.query("SELECT");
     if (wasSent && !this.#hasEcho) this.#events.deaf();
     this.#hasEcho = false;
+    // Polling has found these by now.
+    this.#unannounced.clear();
     this.#probeState = await this.send([]).then(
       () => /** @type {const} */ ("sent"),
       () => /** @type {const} */ ("idle"),
@@ -155,6 +175,7 @@ export class Bus {
   #receive(payload) {
     const [sender, index, count, part = ""] = payload.split(" ");
     if (sender === this.#sender) return void (this.#hasEcho = true);
+    this.#expectOthers();
     this.#arriving = index === "0" ? part : this.#arriving + part;
     if (Number(index) + 1 !== Number(count)) return;
     try {
@@ -162,6 +183,12 @@ export class Bus {
     } catch {
       // Any user of the database can notify on this channel.
     }
+  }
+
+  #expectOthers() {
+    this.#heardAt = performance.now();
+    for (const id of this.#unannounced) this.post("changed", id);
+    this.#unannounced.clear();
   }
 
   #reconnect() {

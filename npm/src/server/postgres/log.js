@@ -29,6 +29,8 @@ export class PostgresLog {
   /** Whether a request is in flight or waits for a retry. */
   #isBusy = false;
   #wantsRefresh = false;
+  /** The latest revision that a caller waits for. */
+  #awaited = 0;
   /** How many requests were started. */
   #requests = 0;
   /** @type {number | undefined} */
@@ -70,8 +72,16 @@ export class PostgresLog {
   refresh() {
     const earlier = this.#requests;
     this.#wantsRefresh = true;
+    this.hurry();
     this.#schedule();
     return this.#wait(() => this.#requests > earlier && this.#session.state.currentStamp() >= 0);
+  }
+
+  /** Notes that a caller waits for the edits so far. */
+  hurry() {
+    if (!this.#isBusy || this.#hasEnded()) return;
+    this.#awaited = this.#session.state.revision;
+    this.#tables.appends.hurry(this.#id);
   }
 
   /**
@@ -144,15 +154,18 @@ export class PostgresLog {
 
   /** @param {any[]} request */
   async #perform(request) {
+    // A retry goes alone, so that a document that keeps failing does not fail others.
+    const isRetry = this.#failingSince !== undefined;
     if (request.length > 2) {
-      // A retry goes alone, so that a document that keeps failing does not fail others.
-      const target = this.#failingSince === undefined ? this.#tables.batched : this.#tables;
-      const number = await target.append(this.#id, /** @type {import("./appends.js").Fields} */ (request));
+      const target = isRetry ? this.#tables : this.#tables.appends;
+      const appended = target.append(this.#id, /** @type {import("./appends.js").Fields} */ (request));
+      if (!this.#hasEnded() && !this.#isStored(this.#awaited)) this.#tables.appends.hurry(this.#id);
+      const number = await appended;
       this.#finish(number, false);
       if (number === null) return;
       this.#events.onAppend();
     } else {
-      const found = await this.#tables.read(this.#id, request);
+      const found = await (isRetry ? this.#tables : this.#tables.reads).read(this.#id, request);
       if (typeof found === "string") return this.#end(missing(found));
       const bytes = found.rows.reduce((sum, row) => sum + row[2].length, 0);
       await scheduleLoad(bytes, () => this.#finish(found.rows, found.isWhole));

@@ -86,6 +86,25 @@ export const REVISIONS = [
         );
       END LOOP;
     END $$;`,
+
+  (schema) => `
+    ${FUNCTIONS_2.map((definition) => boundTo(schema, definition)).join("\n")}
+
+    -- The roles that may append may also call the new functions.
+    DO $$
+    DECLARE
+      who text;
+    BEGIN
+      FOR who IN
+        SELECT DISTINCT CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END
+        FROM pg_proc, aclexplode(coalesce(proacl, acldefault('f', proowner)))
+        WHERE pronamespace = '${schema}'::regnamespace AND proname = 'append_update'
+      LOOP
+        EXECUTE format(
+          'GRANT EXECUTE ON FUNCTION ${FUNCTIONS_2.map(({ name }) => `${schema}.${name}`).join(", ")} TO %s', who
+        );
+      END LOOP;
+    END $$;`,
 ];
 
 /**
@@ -173,6 +192,79 @@ const FUNCTIONS_1 = [
       INSERT INTO updates VALUES (doc, 1, 0, '{}', '');
       result := append_update(doc, 1, 0, 0, '{}', '', NULL, true, home);
       DELETE FROM documents WHERE id = doc;`,
+  },
+];
+
+/** Planning costs more than these statements do. One plan, by index, suits every batch and every size of table. */
+const FIXED_PLAN = `
+  SET plan_cache_mode = force_generic_plan SET enable_seqscan = off SET enable_hashjoin = off
+  SET enable_mergejoin = off SET jit = off`;
+
+/** @type {Definition[]} */
+const FUNCTIONS_2 = [
+  {
+    // Returns what `append_update` would for each element, or 0 if the document is locked or gone. An append that
+    // follows the last row cannot conflict, so one statement makes all of those. It sees a concurrent append or
+    // deletion only in `head` and `name`. The updates are concatenated in `all_bytes`.
+    name: "append_updates",
+    parameters: [
+      "docs uuid[], after_numbers bigint[], after_stamps bigint[]",
+      "new_stamps bigint[], new_authors text[], starts integer[], all_bytes bytea",
+    ],
+    returns: "bigint[]",
+    settings: `SET lock_timeout = '10s' ${FIXED_PLAN}`,
+    variables: "appended integer[];",
+    body: `
+      WITH moved AS (
+        UPDATE documents d SET head = head + 1, stamp = new_stamps[i], changed_at = now()
+        FROM generate_subscripts(docs, 1) AS i
+        WHERE id = docs[i] AND head = after_numbers[i] AND name IS NOT NULL AND EXISTS (
+          SELECT FROM documents, updates u
+          WHERE id = docs[i] AND document = docs[i] AND number = after_numbers[i] AND u.stamp = after_stamps[i]
+          FOR NO KEY UPDATE OF documents SKIP LOCKED
+        )
+        RETURNING i, id, head, stamp
+      ), inserted AS (
+        INSERT INTO updates
+        SELECT id, head, stamp, new_authors[i]::integer[], substr(all_bytes, starts[i], starts[i + 1] - starts[i])
+        FROM moved
+      )
+      SELECT array_agg(i) INTO appended FROM moved;
+      FOR i IN 1 .. cardinality(docs) LOOP
+        IF i = ANY (appended) THEN
+          result[i] := after_numbers[i] + 1;
+        ELSIF EXISTS (SELECT FROM documents WHERE id = docs[i] FOR NO KEY UPDATE SKIP LOCKED) THEN
+          result[i] := append_update(
+            docs[i], after_numbers[i], after_stamps[i], new_stamps[i], new_authors[i]::integer[],
+            substr(all_bytes, starts[i], starts[i + 1] - starts[i]), NULL, true, home
+          );
+        ELSE
+          result[i] := 0;
+        END IF;
+      END LOOP;`,
+  },
+  {
+    // Returns the rows after each cursor as [number, stamp, bytes in Base64]. An element is null unless the cursor's
+    // row and all later ones exist, and those are few and short.
+    name: "read_updates",
+    parameters: ["docs uuid[], after_numbers bigint[], after_stamps bigint[], most_rows integer, most_bytes integer"],
+    returns: "json",
+    settings: FIXED_PLAN,
+    variables: "has_rows boolean;",
+    body: `
+      SELECT json_agg(CASE WHEN is_whole THEN coalesce(tail, '[]') END ORDER BY i), bool_or(tail IS NOT NULL)
+      INTO result, has_rows
+      FROM generate_subscripts(docs, 1) AS i, LATERAL (
+        SELECT count(*) = max(head) - after_numbers[i] + 1 AND min(number) = after_numbers[i] AS is_whole,
+          json_agg(
+            json_build_array(number, u.stamp, encode(bytes, 'base64')) ORDER BY number
+          ) FILTER (WHERE number > after_numbers[i]) AS tail
+        FROM documents, updates u
+        WHERE id = docs[i] AND head <= after_numbers[i] + most_rows
+          AND document = docs[i] AND number BETWEEN after_numbers[i] AND after_numbers[i] + most_rows
+          AND CASE number WHEN after_numbers[i] THEN u.stamp = after_stamps[i] ELSE length(bytes) <= most_bytes END
+      ) AS tails;
+      IF has_rows THEN PERFORM await_standby(home); END IF;`,
   },
 ];
 

@@ -32,7 +32,7 @@ export class PostgresStore {
     this.#bus = bus;
     this.#onClose = onClose;
     this.#log = new PostgresLog(doc, tables, entry.id, {
-      onAppend: () => bus.post("changed", entry.id),
+      onAppend: () => bus.announce(entry.id),
       onError: (error) => this.#state === "open" && onError(error),
       onEnd: (error) => {
         const wasOpen = this.#state === "open";
@@ -71,6 +71,10 @@ export class PostgresStore {
 
   refresh() {
     return this.#log.refresh();
+  }
+
+  hurry() {
+    this.#log.hurry();
   }
 
   /** A lost ID only costs a few bytes in the document, so errors are not reported. */

@@ -5,6 +5,7 @@ import { randomInt } from "node:crypto";
 
 import { MOST_IDS } from "../../sync/ids.js";
 import { Appends } from "./appends.js";
+import { Reads } from "./reads.js";
 import { SEEN_DELETIONS, UNSEEN_DELETION } from "./revisions.js";
 
 /** @typedef {{ id: string, prefix: string | null, deletions: Uint8Array[] }} Entry */
@@ -13,6 +14,8 @@ import { SEEN_DELETIONS, UNSEEN_DELETION } from "./revisions.js";
 /** After this long, a process that claimed a new document is presumed dead. */
 const CLAIM_SECONDS = 10;
 const PAGE_NAMES = 1_000;
+/** A document with more or longer new rows is read alone, so that it does not delay others. */
+const [TAIL_ROWS, TAIL_ROW_BYTES] = [32, 8 << 10];
 
 export class Tables {
   #database;
@@ -20,7 +23,9 @@ export class Tables {
   /** The last argument of each function. Its default is for older servers, and an edited dump may leave it wrong. */
   #home;
   /** Appends that share transactions. @type {Appends} */
-  batched = new Appends(this);
+  appends = new Appends(this);
+  /** Reads that share transactions. @type {Reads} */
+  reads = new Reads(this);
 
   /**
    * @param {import("./database.js").Queryable} database
@@ -125,6 +130,21 @@ export class Tables {
   }
 
   /**
+   * The rows after the cursors of several documents. It waits for the standby as `read` does.
+   *
+   * @param {import("./reads.js").Read[]} reads
+   * @returns {Promise<(Row[] | undefined)[]>} Nothing for a document that needs `read`.
+   */
+  async readTails(reads) {
+    const text = `
+      SELECT ${this.#schema}.read_updates($1, $2, $3, ${TAIL_ROWS}, ${TAIL_ROW_BYTES}, ${this.#home}) AS tails`;
+    const arrays = [reads.map(({ id }) => id), ...[0, 1].map((field) => reads.map(({ cursor }) => cursor[field]))];
+    /** @type {([number, number, string][] | null)[]} */
+    const tails = (await this.#query(text, arrays.map(arrayOf)))[0].tails;
+    return tails.map((rows) => rows?.map(([number, stamp, bytes]) => [number, stamp, Buffer.from(bytes, "base64")]));
+  }
+
+  /**
    * @param {string} id
    * @param {import("./appends.js").Fields} fields
    * @returns {Promise<number | null>} The number of the new row, or `null` after a conflict.
@@ -140,22 +160,20 @@ export class Tables {
    * cannot deadlock, and no document waits for the lock of another.
    *
    * @param {import("./appends.js").Append[]} appends
-   * @returns {Promise<Map<number, number | null>>} What `append` returns, by position in `appends`.
+   * @returns {Promise<(number | null)[]>} What `append` returns for each, or 0 if it was skipped.
    */
   async appendUnlocked(appends) {
-    const text = `
-      SELECT at, ${this.#schema}.append_update(
-        id, after_number, after_stamp, stamp, authors, decode(bytes, 'base64'), NULL, true, ${this.#home}
-      ) AS number
-      FROM json_to_recordset($1) AS a (
-        at integer, id uuid, after_number bigint, after_stamp bigint, stamp bigint, authors integer[], bytes text
-      )
-      WHERE EXISTS (SELECT FROM ${this.#schema}.documents d WHERE d.id = a.id FOR NO KEY UPDATE SKIP LOCKED)`;
-    const records = appends.map(({ id, fields: [after_number, after_stamp, stamp, authors, bytes] }, at) => {
-      return { at, id, after_number, after_stamp, stamp, authors, bytes: Buffer.from(bytes).toString("base64") };
-    });
-    const rows = await this.#query(text, [JSON.stringify(records)]);
-    return new Map(rows.map(({ at, number }) => [at, number === null ? null : Number(number)]));
+    const text = `SELECT to_json(${this.#schema}.append_updates($1, $2, $3, $4, $5, $6, $7, ${this.#home})) AS numbers`;
+    const updates = appends.map(({ fields }) => fields[4]);
+    let end = 1;
+    const starts = [end, ...updates.map(({ length }) => (end += length))];
+    const arrays = [
+      appends.map(({ id }) => id),
+      ...[0, 1, 2].map((field) => appends.map(({ fields }) => fields[field])),
+      appends.map(({ fields }) => `"{${fields[3]}}"`),
+      starts,
+    ];
+    return (await this.#query(text, [...arrays.map(arrayOf), Buffer.concat(updates)]))[0].numbers;
   }
 
   /**
@@ -169,7 +187,7 @@ export class Tables {
     const text = `
       SELECT o.id FROM unnest($1::uuid[], $2::bigint[]) AS o (id, stamp)
       LEFT JOIN ${this.#schema}.documents d USING (id) WHERE d.name IS NULL OR d.stamp <> o.stamp`;
-    return (await this.#query(text, [`{${ids}}`, `{${stamps}}`])).map((row) => row.id);
+    return (await this.#query(text, [ids, stamps].map(arrayOf))).map((row) => row.id);
   }
 
   /**
@@ -258,4 +276,13 @@ export class Tables {
   #query(text, values) {
     return this.#database.query(text, values);
   }
+}
+
+/**
+ * An array literal. `pg` would escape each element, which numbers and UUIDs do not need.
+ *
+ * @param {unknown[]} elements
+ */
+function arrayOf(elements) {
+  return `{${elements}}`;
 }
