@@ -5,12 +5,15 @@ use core::cmp::Ordering;
 
 use crate::numbers::{narrow, sort};
 
-/// The places of paths in their order; equal ones stay in the order in which they came.
+/// The places of byte strings, such as paths, in their order. Equal ones stay in the order in which they came.
 ///
 /// To compare two paths is to wait for two far pieces of memory. So eight bytes of each, those
 /// behind what all share, are sorted with the place in one number. Where these are the same, the
 /// next eight decide.
 pub(crate) fn order_of(paths: &[&[u8]]) -> Vec<usize> {
+    if paths.len() <= FEW {
+        return order_of_few(paths);
+    }
     let place = |rank: &u128| narrow::<_, usize>(rank & LOW);
     let mut ranks: Vec<u128> = (0..paths.len()).map(|place| place as u128).collect();
     // Ranges still to be sorted, and how many bytes all paths in each share at least.
@@ -26,14 +29,15 @@ pub(crate) fn order_of(paths: &[&[u8]]) -> Vec<usize> {
             common_prefix(&first[..shared], rest(rank))
         });
         for rank in &mut *ranks {
-            *rank = u128::from(head(&rest(rank)[shared..])) << 64 | *rank & LOW;
+            let rest = &rest(rank)[shared..];
+            let len = rest.len().min(LONGER) as u128;
+            *rank = u128::from(head(rest)) << 64 | len << PLACE_BITS | *rank & LOW;
         }
         sort(ranks);
-        for same in ranks.chunk_by(|a, b| a >> 64 == b >> 64) {
+        for same in ranks.chunk_by(|a, b| a >> PLACE_BITS == b >> PLACE_BITS) {
             let end = at + same.len();
-            // No path has two zeros in a row: these have ended, and are equal.
-            if same.len() > 1 && same[0] >> 64 & 0xffff != 0 {
-                unsorted.push((at..end, known + shared));
+            if same.len() > 1 && same[0] >> PLACE_BITS & 0xff == LONGER as u128 {
+                unsorted.push((at..end, known + shared + size_of::<u64>()));
             }
             at = end;
         }
@@ -41,8 +45,25 @@ pub(crate) fn order_of(paths: &[&[u8]]) -> Vec<usize> {
     ranks.iter().map(place).collect()
 }
 
-/// The low half of a rank.
-const LOW: u128 = u64::MAX as u128;
+/// Up to this many paths, as in the update of one edit, an insertion sort is faster.
+const FEW: usize = 8;
+/// A rank is eight bytes of a path, one byte for how many of them it has, and its place.
+const PLACE_BITS: u32 = 56;
+const LOW: u128 = (1 << PLACE_BITS) - 1;
+/// The length in the rank of a path that goes on after the eight bytes.
+const LONGER: usize = 9;
+
+fn order_of_few(paths: &[&[u8]]) -> Vec<usize> {
+    let mut order = Vec::<usize>::with_capacity(FEW);
+    for (next, path) in paths.iter().enumerate() {
+        let mut index = next;
+        while index > 0 && compare(paths[order[index - 1]], path).is_gt() {
+            index -= 1;
+        }
+        order.insert(index, next);
+    }
+    order
+}
 
 /// The first eight bytes, zeros behind the end, as a number that does not fall where paths rise.
 fn head(path: &[u8]) -> u64 {
@@ -92,6 +113,22 @@ mod tests {
     use super::*;
     use crate::Path;
     use crate::Random;
+
+    #[test]
+    fn strings_that_differ_only_in_trailing_zeros_are_ordered_by_length() {
+        let mut random = Random::new(1);
+        for count in (0..20).chain([300]) {
+            let mut string = |_| {
+                let len = random.index(20);
+                (0..len).map(|_| u8::from(random.chance(100))).collect()
+            };
+            let strings: Vec<Vec<u8>> = (0..count).map(&mut string).collect();
+            let strings: Vec<&[u8]> = strings.iter().map(Vec::as_slice).collect();
+            let mut expected: Vec<usize> = (0..count).collect();
+            expected.sort_by_key(|&place| strings[place]);
+            assert_eq!(order_of(&strings), expected);
+        }
+    }
 
     #[test]
     fn the_order_of_paths_is_that_of_a_stable_sort() {

@@ -77,6 +77,16 @@ impl<T> Sorted<T> {
         self.slots[number].insert(element)
     }
 
+    /// Adds an element that belongs after all others.
+    pub(super) fn push(&mut self, element: T) {
+        let pages = &self.index.pages;
+        let end = Spot {
+            page: pages.len().saturating_sub(1),
+            offset: pages.last().map_or(0, Vec::len),
+        };
+        self.insert(end, element);
+    }
+
     /// Removes the element that a search found.
     pub(super) fn remove(&mut self, spot: Spot) -> Option<T> {
         self.slots[self.index.remove(spot)].take()

@@ -50,24 +50,31 @@ export class Container {
 
   /** @type {Session} */
   #session;
-  #address;
+  /** The address; or the shape, until the address is needed. */
+  #place;
   #key;
   #parent;
 
   /**
    * @param {Session} session
-   * @param {Uint8Array} address
+   * @param {Uint8Array | number} address Or the shape of a nested container.
    * @param {string} key Its name, or its key or item ID in the parent.
    * @param {Container} [parent]
    */
   constructor(session, address, key, parent) {
     this.#session = session;
-    this.#address = address;
+    this.#place = address;
     this.#key = key;
     this.#parent = parent;
     // A property that can be neither cloned nor forgotten by `JSON.stringify`: a handle is no data.
     /** Returns the contents as plain data. @type {() => Data} */
-    this.toJSON = () => session.json(address);
+    this.toJSON = () => session.json(this.#address);
+  }
+
+  /** @returns {Uint8Array} */
+  get #address() {
+    if (typeof this.#place !== "number") return this.#place;
+    return (this.#place = DocState.within(locate(this.#parent).address, this.#key, this.#place));
   }
 
   /**
@@ -108,13 +115,15 @@ export class Container {
   /**
    * @protected
    * @template C
-   * @param {new (session: Session, address: Uint8Array, key: string, parent: Container) => C} kind
+   * @param {new (session: Session, address: any, key: string, parent: Container) => C} kind
    * @param {number} shape
    * @param {string} key A key of this map, or an item ID of this list.
+   * @param {boolean} [isNew] Whether the container was just written. Its address is then known to be valid, and is
+   *   computed only if the handle is used.
    * @returns {C}
    */
-  open(kind, shape, key) {
-    return new kind(this.#session, DocState.within(this.#address, key, shape), key, this);
+  open(kind, shape, key, isNew) {
+    return new kind(this.#session, isNew ? shape : DocState.within(this.#address, key, shape), key, this);
   }
 
   /**

@@ -12,6 +12,7 @@ import {
   checkFlag,
   checkText,
   depthOf,
+  joinFields,
   pack,
   packFields,
   shownType,
@@ -35,7 +36,7 @@ const LEVELS_MAX = 30;
 export class SharedMap extends Container {
   /**
    * @param {Session} session
-   * @param {Uint8Array} address
+   * @param {Uint8Array | number} address
    * @param {string} key
    * @param {Container} [parent]
    */
@@ -264,11 +265,12 @@ export class SharedList extends Container {
   insertMap(index, fields = {}) {
     const at = this.#place(index);
     const packed = packFields(fields);
-    checkDepth(this, Object.values(fields), 1);
+    const joined = joinFields(packed);
+    checkDepth(this, joined === undefined ? Object.values(fields) : [], 1);
     return this.write((state, address) => {
-      const id = /** @type {string} */ (state.insert(address, at, SHAPES.map));
-      putAll(state, DocState.within(address, id, SHAPES.map), packed);
-      return this.#openMap(id);
+      const id = state.insertMap(address, at, joined ?? "");
+      if (joined === undefined) putAll(state, DocState.within(address, id, SHAPES.map), packed);
+      return /** @type {any} */ (this.open(SharedMap, SHAPES.map, id, true));
     });
   }
 
@@ -288,7 +290,7 @@ export class SharedList extends Container {
    * @returns {SharedMap<Extract<T, object>> & { id: string }}
    */
   map(item) {
-    return this.#openMap(this.#expect(item));
+    return /** @type {any} */ (this.open(SharedMap, SHAPES.map, this.#expect(item)));
   }
 
   /**
@@ -403,11 +405,6 @@ export class SharedList extends Container {
   /** @returns {IterableIterator<T>} */
   [Symbol.iterator]() {
     return this.toJSON().values();
-  }
-
-  /** @param {string} id @returns {any} */
-  #openMap(id) {
-    return this.open(SharedMap, SHAPES.map, id);
   }
 
   /** @param {number | string} item */

@@ -50,6 +50,8 @@ export function depthOf(values) {
  * @returns {Packed}
  */
 export function pack(value) {
+  if (typeof value === "boolean" || Number.isFinite(value)) return `${value}`;
+  if (typeof value === "string") return JSON.stringify(value);
   if (value instanceof NewContainer) return value;
   if (ArrayBuffer.isView(value)) {
     // Any other typed array would come back with other elements.
@@ -68,10 +70,26 @@ export function pack(value) {
  */
 export function packFields(fields) {
   checkRecord(fields, "the fields");
-  return Object.entries(fields).map(([name, value]) => [
-    checkText(name, "the key"),
-    value === undefined ? value : pack(value),
-  ]);
+  // `Object.entries` is several times as slow.
+  return Object.keys(fields).map((name) => {
+    const value = /** @type {Record<string, unknown>} */ (fields)[name];
+    return [checkText(name, "the key"), value === undefined ? value : pack(value)];
+  });
+}
+
+/**
+ * Fields as one string, which crosses into WebAssembly in one call: each key and each value, followed by a zero
+ * character. Returns `undefined` if a value is not JSON, or a key contains that character.
+ *
+ * @param {ReturnType<typeof packFields>} fields
+ */
+export function joinFields(fields) {
+  let joined = "";
+  for (const [name, value] of fields) {
+    if (typeof value !== "string" || name.includes("\0")) return undefined;
+    joined += `${name}\0${value}\0`;
+  }
+  return joined;
 }
 
 /**

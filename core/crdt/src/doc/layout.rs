@@ -42,13 +42,16 @@ pub(super) const ROW: u8 = 0xfe;
 /// The name of the position that an item was moved to.
 const MOVED: [u8; 1] = [0xfd];
 
+/// What follows an item in the path of its move.
+pub(super) const MOVE: [u8; 9] = *b"M\0\x01\xfd\0\x01R\0\x01";
+
 /// The first byte of a register that holds bytes.
 const BYTES: u8 = 0;
 /// The first byte of a register that names a container. JSON begins with neither.
 const CONTAINER: u8 = 1;
 
 /// How the path of a row ends.
-const ROW_END: [u8; 3] = [Kind::Counter as u8, 0, 1];
+pub(super) const ROW_END: [u8; 3] = [Kind::Counter as u8, 0, 1];
 
 /// What an event of a document is about.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -272,6 +275,11 @@ pub(super) fn is_container(live: Live<'_>) -> bool {
     value.first() == Some(&CONTAINER) && is_register(live.path)
 }
 
+/// Whether the value of a register is JSON, as opposed to bytes or a container.
+pub(super) fn is_json_value(value: &[u8]) -> bool {
+    !matches!(value, [] | [BYTES | CONTAINER, ..])
+}
+
 /// The segment of an item by its name.
 pub(super) fn item_segment(name: &[u8]) -> Vec<u8> {
     [&[ITEM], name].concat()
@@ -287,10 +295,7 @@ pub(super) fn item_of(segment: &[u8]) -> Option<&[u8]> {
 
 /// Where it is said which position an item was moved to.
 pub(super) fn moved_path(entry: &Path) -> Path {
-    entry
-        .child(&[Kind::Map as u8])
-        .child(&MOVED)
-        .child(&[Kind::Register as u8])
+    PathRef::trusted(&[entry.as_bytes(), &MOVE].concat()).to_path()
 }
 
 /// Where the row of a replica lies in the counter at `counter`.

@@ -70,6 +70,7 @@ mod packed_update;
 mod place;
 mod position;
 mod preview;
+mod preview_lists;
 mod read;
 mod register;
 mod repair;

@@ -4,12 +4,14 @@ use alloc::vec;
 use alloc::vec::Vec;
 
 use super::layout::{is_container, item_entry};
+use super::register::{REGISTER, UNSTAMPED};
 use super::{Doc, DocError, DocRule};
 use crate::Micros;
 use crate::path_order::order_of;
 use crate::stepwise::stepwise;
+use crate::store::Vacancy;
 use crate::text::{self, Run, Span, placeholder};
-use crate::{Dot, Live, LiveEvent, Path};
+use crate::{Dot, Live, LiveEvent, Path, PathRef};
 
 /// An event that became live, or stopped being live.
 #[derive(Clone, Debug)]
@@ -40,7 +42,8 @@ impl Doc {
     }
 
     /// Makes one event, which removes the selected events under `path` and leaves `payload` at it. Every local
-    /// event outside texts is made here. Without a payload and anything to remove, nothing happens.
+    /// event outside texts is made here or in `record_if_vacant`. Without a payload and anything to remove,
+    /// nothing happens.
     pub(super) fn record(
         &mut self,
         at: Micros,
@@ -81,6 +84,34 @@ impl Doc {
             self.note(added, true, true);
         }
         Ok(())
+    }
+
+    /// Writes to the register of an entry if the entry is vacant. Returns what it found.
+    pub(super) fn record_if_vacant(
+        &mut self,
+        at: Micros,
+        entry: &Path,
+        value: &[u8],
+    ) -> Result<Vacancy, DocError> {
+        if self.store.texts.under(entry).next().is_some() || !self.keeps(DocRule::LaterWriteWins) {
+            return Ok(Vacancy::Occupied);
+        }
+        let bytes = [entry.as_bytes(), &UNSTAMPED, value].concat();
+        let (path, payload) = bytes.split_at(entry.as_bytes().len() + REGISTER.len());
+        let (path, entry) = (PathRef::trusted(path), entry.as_ref());
+        let found = self.store.record_if_vacant(at, entry, path, payload)?;
+        if let Vacancy::Filled(dot) = found {
+            self.revision += 1;
+            self.settle_new(entry);
+            let added = Live {
+                dot,
+                at,
+                path,
+                payload,
+            };
+            self.note(added, true, true);
+        }
+        Ok(found)
     }
 
     /// The live events under a path, followed by a placeholder for each text there.

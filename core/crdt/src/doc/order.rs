@@ -1,17 +1,16 @@
 //! Keeps the order of lists in step with the store.
 
-use alloc::boxed::Box;
 use alloc::vec::Vec;
 
 use super::Doc;
-use super::layout::{self, item_of, moved_path};
+use super::layout::{self, ITEM, item_of, moved_path};
 use super::read::held_at;
-use super::register::{REGISTER, value_at};
-use super::sequence::Sequence;
+use super::register::{REGISTER, Written, value_at};
+use super::sequence::{Item, Sequence};
 use crate::by_path::ByPath;
 use crate::path_order::compare;
 use crate::text::distinct;
-use crate::{Path, PathRef};
+use crate::{Live, Path, PathRef};
 
 impl Doc {
     /// Updates the position of an item after an event at this path was added or removed. Other paths are ignored.
@@ -46,6 +45,17 @@ impl Doc {
         }
     }
 
+    /// Adds an entry that was vacant, and now has a value, to its list. Keys of maps are ignored.
+    pub(super) fn settle_new(&mut self, entry: PathRef<'_>) {
+        let list = entry.above(1);
+        let key = entry.after(list);
+        if key.as_bytes().first() == Some(&ITEM)
+            && let Some(name) = key.only().as_deref().and_then(item_of)
+        {
+            self.lists.make(list).place(name, Some(name));
+        }
+    }
+
     /// Settles each path once. Settling reads all concurrent values of an item, and each of them may have changed.
     pub(super) fn settle_all(&mut self, paths: Vec<Path>) {
         for path in distinct(paths) {
@@ -57,36 +67,69 @@ impl Doc {
     pub(super) fn find_lists(&mut self) {
         self.lists = ByPath::default();
         // The store is sorted, so a list ends before the lists around it go on.
-        let (mut open, mut moved) = (Vec::<(PathRef<'_>, Vec<Box<[u8]>>)>::new(), Vec::new());
-        let mut close = |(list, names)| *self.lists.make(list) = Sequence::of(names);
+        let mut open = Vec::<OpenList<'_>>::new();
+        let mut close = |list: OpenList<'_>| {
+            if !list.items.is_empty() {
+                *self.lists.make(list.path) = Sequence::of(list.items);
+            }
+        };
         self.store.each(&mut |events| {
-            for event in events {
-                let Some((list, entry)) = layout::list_and_entry(event.path) else {
+            for &event in events {
+                let Some((path, entry)) = layout::list_and_entry(event.path) else {
                     continue;
                 };
-                if entry.as_bytes().len() + REGISTER.len() < event.path.as_bytes().len() {
-                    moved.push(event.path.to_path());
-                    continue;
-                }
-                while open.last().is_none_or(|(open, _)| *open != list) {
-                    match open.pop_if(|(open, _)| !list.is_under(*open)) {
+                while open.last().is_none_or(|open| open.path != path) {
+                    match open.pop_if(|open| !path.is_under(open.path)) {
                         Some(ended) => close(ended),
-                        None => open.push((list, Vec::new())),
+                        None => open.push(OpenList::new(path)),
                     }
                 }
-                if let (Some((_, names)), Some(segment)) =
-                    (open.last_mut(), entry.after(list).only())
-                    && names
-                        .last()
-                        .is_none_or(|last| compare(last, &segment[1..]).is_ne())
-                {
-                    names.push(segment[1..].into());
+                if let Some(list) = open.last_mut() {
+                    list.add(entry.after(path), event);
                 }
             }
         });
         while let Some(ended) = open.pop() {
             close(ended);
         }
-        self.settle_all(moved);
+    }
+}
+
+/// A list whose values and moves are being read in the order of the store.
+struct OpenList<'a> {
+    path: PathRef<'a>,
+    items: Vec<Item>,
+    /// The key of the item that is being read, its winning move so far, and whether it is in `items`.
+    key: &'a [u8],
+    moved: Option<Written<'a>>,
+    is_added: bool,
+}
+
+impl<'a> OpenList<'a> {
+    fn new(path: PathRef<'a>) -> Self {
+        Self {
+            path,
+            items: Vec::new(),
+            key: &[],
+            moved: None,
+            is_added: false,
+        }
+    }
+
+    /// Takes a move or a value of the item with this key. The moves of an item come before its values.
+    fn add(&mut self, key: PathRef<'a>, event: Live<'a>) {
+        if compare(self.key, key.as_bytes()).is_ne() {
+            (self.key, self.moved, self.is_added) = (key.as_bytes(), None, false);
+        }
+        let value_len = self.path.as_bytes().len() + self.key.len() + REGISTER.len();
+        if event.path.as_bytes().len() > value_len {
+            self.moved = self.moved.max(Written::of(event));
+        } else if !self.is_added
+            && let Some(name) = key.only().as_deref().and_then(item_of)
+        {
+            let position = self.moved.map_or(name, |moved| moved.value);
+            self.items.push(Item::new(name, position));
+            self.is_added = true;
+        }
     }
 }

@@ -90,21 +90,14 @@ pub(super) const MALFORMED: DecodeError = DecodeError::BadValue {
 
 /// Decodes the store of a document from any kind of image.
 pub(super) fn decode_store(bytes: &[u8]) -> Result<Store, EncodingError> {
-    let Some(mut packed) = Packed::open(bytes)? else {
+    let Some(packed) = Packed::open(bytes)? else {
         return Store::decode_with(
             bytes,
             &mut |_| Ok(LiveBuffer::default()),
             Store::extract_text,
         );
     };
-    let mut unpack = |context: &VersionVector| {
-        let (replicas, mut events) = (replicas_of(context), LiveBuffer::default());
-        for list in &packed.lists {
-            list.unpack(&replicas, &mut packed.allowance, &mut events)
-                .ok_or(MALFORMED)?;
-        }
-        Ok(events)
-    };
+    let mut unpack = |context: &VersionVector| packed.unpack(context).ok_or(MALFORMED);
     Store::decode_with(&packed.rest, &mut unpack, Store::extract_text)
 }
 
@@ -113,6 +106,16 @@ impl<'a> Packed<'a> {
         codec::unframe_packed(bytes)?
             .map(|reader| Self::read(reader).ok_or(MALFORMED))
             .transpose()
+    }
+
+    /// The packed items as events, given the version vector of the rest.
+    pub(super) fn unpack(&self, context: &VersionVector) -> Option<LiveBuffer> {
+        let (replicas, mut events) = (replicas_of(context), LiveBuffer::default());
+        let mut allowance = Allowance(self.allowance.0);
+        for list in &self.lists {
+            list.unpack(&replicas, &mut allowance, &mut events)?;
+        }
+        Some(events)
     }
 
     fn read(mut reader: Reader<'a>) -> Option<Self> {

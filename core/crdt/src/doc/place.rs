@@ -35,9 +35,13 @@ impl Place {
 
     /// Returns the address of the container nested under `key`, or `None` if it would be more than 30 levels deep.
     pub fn within(&self, key: Key<'_>, shape: Shape) -> Option<Self> {
-        let path = self.entry(key).child(shape.segment());
-        let depth = path.segments().count() / 2;
-        (depth < DEPTH_MAX).then_some(Self { path, shape })
+        self.can_nest()
+            .then(|| Self::in_entry(&self.entry(key), shape))
+    }
+
+    /// Whether this container may hold others.
+    pub(super) fn can_nest(&self) -> bool {
+        self.path.as_ref().below(2 * (DEPTH_MAX - 1)).is_none()
     }
 
     /// Parses the output of [`as_bytes`](Self::as_bytes). Returns `None` unless it is the address of such a container.

@@ -4,7 +4,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::packed::Packed;
-use super::{Doc, Json, Place, Shape};
+use super::{Doc, Json, Place, Shape, preview_lists};
 use crate::text::{Sequence, is_text_path, visible_text};
 use crate::{Path, Store};
 
@@ -14,8 +14,8 @@ const BYTES_PER_EVENT: usize = 32;
 
 /// A read-only view of a saved document, which opens faster than a [`Doc`].
 ///
-/// It skips the positions in texts and [packed](Doc::encode_packed) lists, and the tombstones. Only editing and
-/// merging need those, and they take most of the time of [`Doc::load`].
+/// It skips the tombstones, and does not index texts and lists of plain values. Only editing and merging need that
+/// work, which takes most of the time of [`Doc::load`].
 #[derive(Clone, Debug)]
 pub struct Preview(Doc);
 
@@ -26,34 +26,9 @@ impl Preview {
     ///
     /// The checksum covers all bytes, but what is skipped is not validated further.
     pub fn open(bytes: &[u8]) -> Option<Self> {
-        let (packed, mut previewed) = (Packed::open(bytes).ok()?, Vec::new());
-        if let Some(packed) = &packed {
-            packed.is_in_order.then_some(())?;
-            for list in &packed.lists {
-                previewed.push((list.path.clone(), list.json()?));
-            }
-        }
-        let image = packed.as_ref().map_or(bytes, |packed| &packed.rest);
-        let mut store = Store::skim(image, previewed.is_empty(), &mut |live| {
-            let mut others = Vec::new();
-            for &event in live {
-                if event.is_text() {
-                    let (path, text) = (event.path.to_path(), visible_text(event.payload)?);
-                    previewed.insert(find(&previewed, &path).err()?, (path, text.into()));
-                } else {
-                    others.push(event);
-                }
-            }
-            let skipped: usize = previewed.iter().map(|(_, contents)| contents.len()).sum();
-            (skipped >= FEWEST_BYTES && skipped / BYTES_PER_EVENT >= live.len())
-                .then(|| Store::showing(&others))
-        })?;
-        for (path, _) in previewed
-            .iter()
-            .filter(|(path, _)| is_text_path(path.as_ref()))
-        {
-            store.texts.show(path, Sequence::default());
-        }
+        let packed = Packed::open(bytes).ok()?;
+        let (store, previewed) =
+            skim(bytes, packed.as_ref()).or_else(|| preview_lists::read(bytes, packed.as_ref()))?;
         let mut doc = Doc::checked(Ok(store)).ok()?;
         doc.previewed = previewed;
         Some(Self(doc))
@@ -82,6 +57,39 @@ impl Doc {
     pub(super) fn previewed(&self, path: &Path) -> Option<&str> {
         Some(&self.previewed[find(&self.previewed, path).ok()?].1)
     }
+}
+
+/// Returns a store without the texts and the packed items, and their contents by path.
+fn skim(bytes: &[u8], packed: Option<&Packed<'_>>) -> Option<(Store, Vec<(Path, String)>)> {
+    let mut previewed = Vec::new();
+    if let Some(packed) = packed {
+        packed.is_in_order.then_some(())?;
+        for list in &packed.lists {
+            previewed.push((list.path.clone(), list.json()?));
+        }
+    }
+    let image = packed.map_or(bytes, |packed| &packed.rest);
+    let mut store = Store::skim(image, previewed.is_empty(), &mut |live| {
+        let mut others = Vec::new();
+        for &event in live {
+            if event.is_text() {
+                let (path, text) = (event.path.to_path(), visible_text(event.payload)?);
+                previewed.insert(find(&previewed, &path).err()?, (path, text.into()));
+            } else {
+                others.push(event);
+            }
+        }
+        let skipped: usize = previewed.iter().map(|(_, contents)| contents.len()).sum();
+        (skipped >= FEWEST_BYTES && skipped / BYTES_PER_EVENT >= live.len())
+            .then(|| Store::showing(&others))
+    })?;
+    for (path, _) in previewed
+        .iter()
+        .filter(|(path, _)| is_text_path(path.as_ref()))
+    {
+        store.texts.show(path, Sequence::default());
+    }
+    Some((store, previewed))
 }
 
 fn find(previewed: &[(Path, String)], path: &Path) -> Result<usize, usize> {

@@ -2,16 +2,18 @@
 
 use alloc::borrow::Cow;
 use alloc::string::String;
+use alloc::vec;
 use alloc::vec::Vec;
 
 use super::counter::total;
 use super::json::put_string;
-use super::layout::{Held, shape_of_key};
+use super::layout::{Held, item_of, shape_of_key};
 use super::register::{REGISTER, Written, value_at};
-use super::sequence::{Item, Sequence};
+use super::sequence::Sequence;
 use super::{Doc, Key, Place, Shape};
 use crate::numbers::decimal;
 use crate::path::END;
+use crate::path_order::order_of;
 use crate::types::ew_flag;
 use crate::{Kind, Path, PathRef, Store};
 
@@ -229,23 +231,7 @@ impl Doc {
             }
             Shape::List => {
                 json.text.push('[');
-                match self.lists.get(&place.path) {
-                    Some(list) if list.has_moved() => {
-                        for (index, name) in list.iter().map(Item::name).enumerate() {
-                            json.separate(index);
-                            let path = place.entry(Key::Item(name));
-                            if let Some(held) = held_at(&self.store, &path) {
-                                self.put_held(json, path.as_ref(), held);
-                            }
-                        }
-                    }
-                    _ => {
-                        for (index, entry) in self.entries(place).enumerate() {
-                            json.separate(index);
-                            self.put_held(json, entry.path, entry.held);
-                        }
-                    }
-                }
+                self.put_items(json, place);
                 json.text
                     .push_str(self.previewed(&place.path).unwrap_or_default());
                 json.text.push(']');
@@ -270,6 +256,33 @@ impl Doc {
                 json.text.push_str("true");
             }
             Shape::Flag => json.text.push_str("false"),
+        }
+    }
+
+    /// Writes the items of a list, separated by commas.
+    fn put_items(&self, json: &mut Json, list: &Place) {
+        let mut names = Vec::new();
+        if let Some(items) = self.lists.get(&list.path).filter(|list| list.has_moved()) {
+            for item in items.iter() {
+                names.push(item.name());
+            }
+        }
+        // The store has the items in the order of their names.
+        let (order, mut moved) = (order_of(&names), vec![None; names.len()]);
+        for (index, entry) in self.entries(list).enumerate() {
+            if let Some(&index) = order.get(index) {
+                debug_assert_eq!(item_of(&entry.key), Some(names[index]));
+                moved[index] = Some((entry.path, entry.held));
+            } else {
+                json.separate(index);
+                self.put_held(json, entry.path, entry.held);
+            }
+        }
+        for (index, &item) in moved.iter().enumerate() {
+            if let Some((path, held)) = item {
+                json.separate(index);
+                self.put_held(json, path, held);
+            }
         }
     }
 

@@ -15,6 +15,9 @@ use crate::{ForeignEvent, Kind, Live, LiveEvent, Path, PathRef, ReplicaId, Stamp
 /// How the path of a register ends.
 pub(super) const REGISTER: [u8; 3] = [Kind::Register as u8, 0, 1];
 
+/// The same, followed by the start of a payload whose offset and counter are zero.
+pub(super) const UNSTAMPED: [u8; 5] = [REGISTER[0], REGISTER[1], REGISTER[2], 0, 0];
+
 /// A write to a register. Of concurrent ones the greatest shows.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Written<'a> {

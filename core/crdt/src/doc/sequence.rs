@@ -9,14 +9,14 @@ use alloc::boxed::Box;
 use alloc::vec::Vec;
 use core::cmp::Ordering;
 
-use crate::path_order::compare;
+use crate::path_order::{compare, order_of};
 use crate::sorted::{Sorted, Spot};
 
 /// The most items in a run.
 const RUN: usize = 256;
 
 /// Where an item stands in its list, and its name, which stays when it is moved.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Item {
     /// The list is in the order of these. Only faulty replicas give two items one position; then the name decides.
     pub(super) position: Box<[u8]>,
@@ -118,22 +118,31 @@ impl Sequence {
         has_left
     }
 
-    /// A list of items that were never moved, from their names in ascending order.
-    pub(super) fn of(names: Vec<Box<[u8]>>) -> Self {
-        debug_assert!(names.is_sorted_by(|one, next| one < next));
+    /// A list of items that are in the ascending order of their names.
+    pub(super) fn of(mut items: Vec<Item>) -> Self {
+        debug_assert!(items.is_sorted_by(|one, next| one.name() < next.name()));
         let mut list = Self {
-            len: names.len(),
+            len: items.len(),
             ..Self::default()
         };
-        for (index, position) in names.into_iter().enumerate() {
+        for item in items.iter().filter(|item| item.name.is_some()) {
+            list.moved.push(item.clone());
+        }
+        let mut order = Vec::new();
+        if list.has_moved() {
+            let mut positions = Vec::new();
+            for item in &items {
+                positions.push(&*item.position);
+            }
+            order = order_of(&positions);
+        }
+        for index in 0..list.len {
             if index % RUN == 0 {
                 list.runs
                     .push(Vec::with_capacity(RUN.min(list.len - index)));
             }
-            list.runs[index / RUN].push(Item {
-                position,
-                name: None,
-            });
+            let item = &mut items[order.get(index).copied().unwrap_or(index)];
+            list.runs[index / RUN].push(core::mem::take(item));
         }
         list.sum_up();
         list
@@ -266,6 +275,10 @@ impl Sequence {
 }
 
 fn search(items: &[Item], key: Key<'_>) -> Result<usize, usize> {
+    // Most items are appended.
+    if items.last().is_none_or(|last| last.compare(key).is_lt()) {
+        return Err(items.len());
+    }
     items.binary_search_by(|item| item.compare(key))
 }
 
@@ -358,7 +371,7 @@ mod tests {
     fn of_numbers(count: u16) -> Sequence {
         Sequence::of(
             (0..count)
-                .map(|number| number.to_be_bytes().into())
+                .map(|number| Item::new(&number.to_be_bytes(), &number.to_be_bytes()))
                 .collect(),
         )
     }

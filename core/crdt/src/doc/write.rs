@@ -14,6 +14,7 @@ use super::register::{latest_time, payload};
 use super::{Doc, DocError, DocRule, Key, Place, Shape};
 use crate::Micros;
 use crate::codec::hash;
+use crate::store::Vacancy;
 use crate::{Live, Path, ReplicaId};
 
 /// If a new position would be longer than this, the items around it are spread out. That takes hundreds of insertions,
@@ -87,15 +88,32 @@ impl Doc {
         index: usize,
         value: Held<'_>,
     ) -> Result<Vec<u8>, DocError> {
-        list.expect(Shape::List)?;
-        check(value)?;
-        let len = self.length(list);
-        if index > len {
-            return Err(DocError::OutOfRange { index, len });
+        Ok(self.insert_entry(now, list, index, value)?.0)
+    }
+
+    /// Inserts a map with these fields into a list, and returns the new item's ID.
+    ///
+    /// This has the same effect as [`insert`](Self::insert) and a [`put`](Self::put) for each field, but is faster.
+    ///
+    /// # Errors
+    ///
+    /// Fails if a value is invalid JSON, if the map would be nested too deeply, or if [`insert`](Self::insert) fails.
+    pub fn insert_map(
+        &mut self,
+        now: Micros,
+        list: &Place,
+        index: usize,
+        fields: &[(&str, Held<'_>)],
+    ) -> Result<Vec<u8>, DocError> {
+        for &(_, value) in fields {
+            check(value)?;
         }
-        self.ensure(now, list)?;
-        let name = self.position_at(now, list, index)?;
-        self.hold(now, &list.entry(Key::Item(&name)), value)?;
+        list.can_nest().then_some(()).ok_or(DocError::TooDeep)?;
+        let (name, entry) = self.insert_entry(now, list, index, Held::Container(Shape::Map))?;
+        let map = entry.child(Shape::Map.segment());
+        for &(key, value) in fields {
+            self.hold(now, &map.child(key.as_bytes()), value)?;
+        }
         Ok(name)
     }
 
@@ -182,14 +200,41 @@ impl Doc {
         Ok(())
     }
 
+    /// Inserts an item, and returns its ID and its entry.
+    fn insert_entry(
+        &mut self,
+        now: Micros,
+        list: &Place,
+        index: usize,
+        value: Held<'_>,
+    ) -> Result<(Vec<u8>, Path), DocError> {
+        list.expect(Shape::List)?;
+        check(value)?;
+        let len = self.length(list);
+        if index > len {
+            return Err(DocError::OutOfRange { index, len });
+        }
+        self.ensure(now, list)?;
+        let name = self.position_at(now, list, index)?;
+        let entry = list.entry(Key::Item(&name));
+        self.hold(now, &entry, value)?;
+        Ok((name, entry))
+    }
+
     /// Makes an entry hold this, and nothing of what was there.
     fn hold(&mut self, now: Micros, entry: &Path, value: Held<'_>) -> Result<(), DocError> {
+        let value = value.to_value();
+        let may_have_contents = match self.record_if_vacant(now, entry, &value)? {
+            Vacancy::Filled(_) => return Ok(()),
+            Vacancy::OnlyValue => false,
+            Vacancy::Occupied => true,
+        };
         let register = register_path(entry.as_ref());
         let is_content = |live: Live<'_>| {
             // An item keeps its position.
             live.path != register.as_ref() && live.path != moved_path(entry).as_ref()
         };
-        if self.contents(entry).any(is_content) {
+        if may_have_contents && self.contents(entry).any(is_content) {
             if self.store.is_live_under(&register) {
                 self.record(now, entry, None, &is_content)?;
             } else {
@@ -197,7 +242,7 @@ impl Doc {
                 self.untracked(|doc| doc.record(now, entry, None, &is_content))?;
             }
         }
-        self.write(now, &register, &value.to_value())
+        self.write(now, &register, &value)
     }
 
     /// Writes to the register at a path, in place of all values that were seen.

@@ -16,7 +16,7 @@ pub(crate) use crate::codec::{unzigzag, zigzag};
 use crate::numbers::narrow;
 
 const BLOCK: usize = 64;
-const FEW: usize = 8;
+pub(super) const FEW: usize = 8;
 
 const BLOCK_FORM: &str = "a block of minimal width";
 
@@ -274,7 +274,7 @@ impl Iterator for Block<'_> {
         if self.mask == 0 {
             return Some(0);
         }
-        let (rest, skipped) = (&self.bytes[self.at / 8..], self.at % 8);
+        let ((_, rest), skipped) = (self.bytes.split_at_checked(self.at / 8)?, self.at % 8);
         self.at += self.width;
         let bits = match rest.first_chunk() {
             Some(eight) if self.width <= 57 => u64::from_le_bytes(*eight) >> skipped,

@@ -9,6 +9,7 @@
 //! remembers, its floor and its journal, follows apart.
 
 mod columns;
+mod few_events;
 mod follow_up;
 mod greeting;
 mod interval;
@@ -20,6 +21,7 @@ mod outgoing;
 mod paths;
 mod records;
 mod replicas;
+mod scan;
 mod session;
 mod single;
 mod sync;
@@ -37,6 +39,7 @@ pub(super) use replicas::{put_replica, put_vector, read_replica, read_vector};
 
 pub(super) use columns::{unzigzag, zigzag};
 pub(super) use replicas::sorted;
+pub(super) use scan::Scan;
 
 use interval::Interval;
 use live::{LiveDots, put_live, read_live};
@@ -196,12 +199,8 @@ impl Store {
     ) -> Option<Self> {
         (!needs_text || codec::has_text(bytes)).then_some(())?;
         let bytes = codec::expand(bytes).ok()?;
-        let reader = &mut codec::unframe(Kind::Image, &bytes).ok()?;
-        read_replica(reader).ok()?;
-        read_table(reader).ok()?;
-        reader.varint().and_then(|_| read_standing(reader)).ok()?;
-        let (mut table, nothing) = (NamedReplicas::read(reader).ok()?, VersionVector::new());
-        table.read_vector(reader, &nothing).ok()?;
+        let (mut reader, mut table, _) = open_image(&bytes)?;
+        let (reader, nothing) = (&mut reader, VersionVector::new());
         let (mut paths, mut clock) = (PathBytes::default(), Clock::default());
         read(
             &read_live(reader, &mut paths, &mut table, &nothing, &mut clock)
@@ -283,7 +282,7 @@ impl Delta {
     }
 
     fn put(&self, out: &mut Vec<u8>) {
-        if one_event::put(out, self).is_none() {
+        if one_event::put(out, self).is_none() && few_events::put(out, self).is_none() {
             put_interval(out, &Interval::of(self));
         }
     }
@@ -362,6 +361,18 @@ impl FullState {
 
 const SOUND: u8 = 0;
 const SUPERSEDED: u8 = 1;
+
+/// Reads a current image up to its live events. Returns the rest, its replicas and its version vector.
+fn open_image(bytes: &[u8]) -> Option<(Reader<'_>, NamedReplicas, VersionVector)> {
+    let mut reader = codec::unframe(Kind::Image, bytes).ok()?;
+    read_replica(&mut reader).ok()?;
+    read_table(&mut reader).ok()?;
+    reader.varint().ok()?;
+    read_standing(&mut reader).ok()?;
+    let mut table = NamedReplicas::read(&mut reader).ok()?;
+    let context = table.read_vector(&mut reader, &VersionVector::new()).ok()?;
+    Some((reader, table, context))
+}
 
 /// Whether the id of an image's replica is used up. Version 2 did not say so.
 fn read_standing(reader: &mut Reader<'_>) -> Result<bool, DecodeError> {

@@ -10,10 +10,10 @@ use super::replicas::{put_replica, read_replica};
 use super::single::{Single, is_single, put_single};
 use super::times::Clock;
 use crate::codec::{Reader, put_varint};
-use crate::{Delta, Dot, Epoch, Record};
+use crate::{Delta, Dot, Epoch, Record, ReplicaId};
 
 /// Follows the event: no further replicas, and no records.
-const NO_RECORD: [u8; 2] = [0, 0];
+pub(super) const NO_RECORD: [u8; 2] = [0, 0];
 /// No further replicas; one record, with the path, the dot and the time of the event, which kills one event.
 const ONE_RECORD: [u8; 6] = [0, 1, 0, 0, 0, 0];
 
@@ -42,11 +42,7 @@ pub(super) fn put(out: &mut Vec<u8>, delta: &Delta) -> Option<()> {
         }
         _ => return None,
     };
-    put_replica(out, delta.sender);
-    put_varint(out, delta.epoch.0);
-    out.push(1);
-    put_replica(out, replica);
-    put_varint(out, known);
+    put_header(out, delta, replica, known);
     out.push(1);
     put_single(out, None, 0, &event.into(), &mut Clock::default());
     match killed {
@@ -57,6 +53,15 @@ pub(super) fn put(out: &mut Vec<u8>, delta: &Delta) -> Option<()> {
         }
     }
     Some(())
+}
+
+/// Writes the start of a delta that names one replica, up to its counter in `since`.
+pub(super) fn put_header(out: &mut Vec<u8>, delta: &Delta, replica: ReplicaId, known: u64) {
+    put_replica(out, delta.sender);
+    put_varint(out, delta.epoch.0);
+    out.push(1);
+    put_replica(out, replica);
+    put_varint(out, known);
 }
 
 /// Reads a whole body if it has this form and is valid. The general decoder says what is wrong with any other.
@@ -98,7 +103,7 @@ mod tests {
     use super::super::{Interval, put_interval};
     use super::*;
     use crate::{Micros, NodeId, Random};
-    use crate::{Path, ReplicaId, Store, Write};
+    use crate::{Path, Store, Write};
 
     #[test]
     fn it_writes_and_reads_what_the_columns_do() {

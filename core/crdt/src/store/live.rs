@@ -48,9 +48,9 @@ pub(super) enum Removal {
 pub(super) struct Under {
     /// The names of all dots there.
     pub(super) kills: Kills,
-    start: Start,
+    pub(super) start: Start,
     /// The slot of the only one.
-    only: Option<Slot>,
+    pub(super) only: Option<Slot>,
 }
 
 impl LiveSet {

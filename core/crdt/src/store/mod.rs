@@ -33,6 +33,7 @@ mod run;
 mod size;
 mod text;
 mod text_checks;
+mod vacant;
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -42,6 +43,7 @@ pub use prune::{Compaction, PruneOptions, PruneReport, PruneTrigger};
 pub(crate) use reconcile::Amounts;
 pub use retirement::{EnterError, Entered, ReadmitError};
 pub use size::SizeReport;
+pub(crate) use vacant::Vacancy;
 
 use journal::Journal;
 use live::{LiveSet, Under};

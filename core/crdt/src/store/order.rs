@@ -11,6 +11,7 @@ use core::cell::Cell;
 
 use super::run::{Entry, Key, Keys, Place, Run, Slot};
 use crate::numbers::narrow;
+use crate::path_order::compare;
 use crate::stepwise::stepwise;
 
 /// The slots, sorted by path and dot.
@@ -27,6 +28,13 @@ pub(super) struct Order {
 pub(super) struct Start {
     leaf: usize,
     place: Place,
+}
+
+impl Start {
+    /// Makes it valid for another path that belongs at the same place.
+    pub(super) fn forget_head(&mut self) {
+        self.place.head = None;
+    }
 }
 
 /// The most slots of a leaf, and of one among many: an insertion moves a half of its leaf, and a split a half of the
@@ -54,7 +62,7 @@ impl Order {
 
     /// Where the first slot is whose path is not less.
     pub(super) fn start(&self, keys: &impl Keys, path: &[u8]) -> Start {
-        let is_less = |slot: Slot| keys.path(slot) < path;
+        let is_less = |slot: Slot| compare(keys.path(slot), path).is_lt();
         let leaf = self.leaf(path, is_less);
         let place = match self.leaves.get(leaf) {
             Some(run) => run.place(path, is_less),

@@ -78,3 +78,14 @@ test("a listener hears of its container and of those around it, but not of neigh
   ]);
   assert.throws(() => notes.on("change"), { code: "bad-argument" });
 });
+
+test("an inserted map keeps every kind of key and value, and its handle edits it", () => {
+  const list = new Doc().map("outer").list("list");
+  const plain = { "": "", "é😀": "\0\n\ud800", large: 1e21, no: false, nothing: null, nested: { list: [0.5] } };
+  for (const fields of [{}, plain, { ...plain, "a\0b": 1 }, { ...plain, bytes: Uint8Array.of(0) }]) {
+    const map = list.pushMap({ ...fields, absent: undefined });
+    assert.deepEqual([map.toJSON(), list.pushMap(fields).toJSON()], [fields, fields]);
+    map.map("inner").set("zero", -0);
+    assert.deepEqual(list.get(map.id), { ...fields, inner: { zero: 0 } });
+  }
+});

@@ -49,3 +49,22 @@ for (const encode of ["encode", "encodeCompact", "encodePacked"]) {
     assert.throws(() => Doc.load(bytes), { code: "bad-bytes" });
   });
 }
+
+test("a list of moved items reads, edits and syncs like the original after every encoding", () => {
+  const saved = new Doc();
+  const items = Array.from({ length: 300 }, (_, index) => (index % 3 ? `item ${index}` : index));
+  saved.list("list").push(...items);
+  for (let from = 0; from < 300; from += 2) {
+    const to = (from * 7) % 300;
+    items.splice(to, 0, ...items.splice(from, 1));
+    saved.list("list").move(from, to);
+  }
+  for (const encode of ["encode", "encodeCompact", "encodePacked"]) {
+    const [doc, other] = [Doc.load(saved[encode]()), Doc.load(saved[encode]())];
+    assert.deepEqual(doc.toJSON(), { list: items });
+    assert.deepEqual(doc.list("list").ids(), saved.list("list").ids());
+    doc.list("list").delete(0);
+    other.apply(doc.deltaSince(saved.version()));
+    assert.deepEqual(other.list("list").toJSON(), items.slice(1));
+  }
+});

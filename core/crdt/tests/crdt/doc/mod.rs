@@ -16,6 +16,7 @@ mod logs;
 mod merging;
 mod messages;
 mod middle;
+mod moved_lists;
 mod overwrites;
 mod packed;
 mod packed_format;

@@ -61,10 +61,11 @@ impl<'a> Name<'a> {
 
 /// The name of an item, as text.
 pub(super) fn id(name: &[u8]) -> String {
-    let digits = name.iter().flat_map(|byte| [byte >> 4, byte & 15]);
-    digits
-        .filter_map(|digit| char::from_digit(digit.into(), 16))
-        .collect()
+    let mut digits = vec![0; 2 * name.len()];
+    for (pair, byte) in digits.as_chunks_mut().0.iter_mut().zip(name) {
+        *pair = [byte >> 4, byte & 15].map(|digit| b"0123456789abcdef"[usize::from(digit)]);
+    }
+    String::from_utf8(digits).unwrap_or_default()
 }
 
 pub(super) fn read_id(id: &str) -> Result<Vec<u8>, QuorateError> {

@@ -126,6 +126,23 @@ impl DocState {
         Ok(doc.put(now, place, key.key(), value.held())?)
     }
 
+    /// Inserts a map with its fields into a list, and returns the ID of the item. See [`split_fields`].
+    #[wasm_bindgen(js_name = insertMap)]
+    pub fn insert_map(
+        &mut self,
+        list: &[u8],
+        index: usize,
+        fields: &str,
+    ) -> Result<String, QuorateError> {
+        let (doc, now, list) = self.edit(list)?;
+        Ok(id(&doc.insert_map(
+            now,
+            list,
+            index,
+            &split_fields(fields),
+        )?))
+    }
+
     /// Inserts a value into a list. Returns the ID of the item if it is a container.
     pub fn insert(
         &mut self,
@@ -183,6 +200,22 @@ impl DocState {
         let (doc, now, flag) = self.edit(flag)?;
         Ok(doc.raise(now, flag, up)?)
     }
+}
+
+/// Splits keys and JSON values that alternate, each followed by a zero character.
+fn split_fields(text: &str) -> Vec<(&str, Held<'_>)> {
+    let (mut fields, mut key, mut start) = (Vec::new(), None, 0);
+    for (end, byte) in text.bytes().enumerate() {
+        if byte == 0 {
+            let part = text.get(start..end).unwrap_or_default();
+            match key.take() {
+                None => key = Some(part),
+                Some(key) => fields.push((key, Held::Json(part))),
+            }
+            start = end + 1;
+        }
+    }
+    fields
 }
 
 /// A value that comes in: JSON text, bytes, or the letter of a container to be made.

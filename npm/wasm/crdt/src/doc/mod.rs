@@ -53,16 +53,18 @@ impl DocState {
     /// An empty document. Without options it is on a node of its own.
     #[wasm_bindgen(constructor)]
     pub fn new(options: &JsValue) -> Result<DocState, QuorateError> {
-        let seed = Draw::new().seed();
+        let draw = Draw::new();
+        let seed = draw.seed();
         if options.is_undefined() {
-            return Ok(Self::of(SyncedDoc::new(seed)));
+            return Ok(Self::of(SyncedDoc::new(seed), &draw));
         }
-        Ok(Self::of(match chosen(options, &IDENTITY)? {
+        let synced = match chosen(options, &IDENTITY)? {
             (node, Some(incarnation)) => {
                 SyncedDoc::with_doc(Doc::new(ReplicaId { node, incarnation }), seed)
             }
             (node, None) => SyncedDoc::with_fresh_id(Doc::new(ReplicaId::first(node)), seed),
-        }))
+        };
+        Ok(Self::of(synced, &draw))
     }
 
     /// Reads what `encode` returned. A saved set or counter becomes the container `name`.
@@ -74,13 +76,13 @@ impl DocState {
                 let loaded = Frame::open(Kind::Image, &bytes).is_ok().then_some(bytes);
                 Ok(Self {
                     loaded,
-                    ..Self::of(synced)
+                    ..Self::of(synced, &draw)
                 })
             }
             Err(refused) => {
                 let adopted = Doc::adopt(&bytes, draw.replica(NodeId(draw.node()), 0), name);
                 let doc = adopted.unwrap_or(Err(refused))?;
-                Ok(Self::of(SyncedDoc::with_fresh_id(doc, draw.seed())))
+                Ok(Self::of(SyncedDoc::with_fresh_id(doc, draw.seed()), &draw))
             }
         }
     }
@@ -231,8 +233,8 @@ impl DocState {
 }
 
 impl DocState {
-    fn of(synced: SyncedDoc) -> Self {
-        let offset = Draw::new().offset();
+    fn of(synced: SyncedDoc, draw: &Draw) -> Self {
+        let offset = draw.offset();
         Self {
             synced,
             shared: None,

@@ -10,7 +10,8 @@ use quorate_wasm::error::QuorateError;
 impl DocState {
     /// An empty document for `onCreate` to fill.
     pub fn template(key: &[u8]) -> DocState {
-        Self::of(SyncedDoc::template(key, Draw::new().seed()))
+        let draw = Draw::new();
+        Self::of(SyncedDoc::template(key, draw.seed()), &draw)
     }
 
     /// Gives the events of a template their final IDs.

@@ -1,0 +1,124 @@
+//! The delta of a small transaction that replaces nothing, such as the insertion of a map.
+//!
+//! Its bytes are those that the columns would have: a column this short consists of plain integers. Setting the columns
+//! up takes longer than writing the events.
+
+use alloc::vec::Vec;
+
+use super::columns::{FEW, zigzag};
+use super::one_event::{NO_RECORD, put_header};
+use crate::Delta;
+use crate::codec::put_varint;
+use crate::path::END;
+use crate::path_order::{common_prefix, order_of};
+
+/// Paths up to this long cannot use up the allowance for shared prefixes.
+const LONGEST_PATH: usize = 1_024;
+
+/// Writes a delta if it has only a few events, of one replica and at different paths.
+pub(super) fn put(out: &mut Vec<u8>, delta: &Delta) -> Option<()> {
+    let (events, len) = (&delta.live[..], delta.live.len());
+    let replica = events.first()?.dot.replica;
+    let (known, upto) = (delta.since.get(replica), delta.upto.get(replica));
+    let is_small = len < FEW
+        && delta.records.is_empty()
+        && (delta.upto.len(), delta.since.len()) == (1, usize::from(known > 0))
+        && known < upto;
+    is_small.then_some(())?;
+    let mut paths = [&[][..]; FEW];
+    for (path, event) in paths.iter_mut().zip(events) {
+        *path = event.path.as_bytes();
+        (event.dot.replica == replica && path.len() <= LONGEST_PATH).then_some(())?;
+    }
+    // By path: the bytes dropped from the previous path, the length of the suffix, the counter, the payload's length.
+    let (mut rows, mut suffixes) = ([[0; 4]; FEW], [&[][..]; FEW]);
+    let (order, mut previous) = (order_of(&paths[..len]), &[][..]);
+    for (row, &index) in order.iter().enumerate() {
+        let ((path, _), event) = (
+            paths[index].split_last_chunk::<{ END.len() }>()?,
+            &events[index],
+        );
+        let shared = common_prefix(previous, path);
+        (shared < path.len()).then_some(())?;
+        suffixes[row] = &path[shared..];
+        rows[row] = [
+            (previous.len() - shared) as u64,
+            (path.len() - shared + usize::from(row == 0)) as u64,
+            event.dot.counter.wrapping_sub(known).wrapping_sub(1),
+            event.payload.len() as u64,
+        ];
+        previous = path;
+    }
+    let put_column = |out: &mut Vec<u8>, column: usize| {
+        for row in &rows[usize::from(column == 0)..len] {
+            put_varint(out, row[column]);
+        }
+    };
+    put_header(out, delta, replica, known);
+    put_varint(out, upto - known);
+    put_varint(out, len as u64);
+    // Every event takes a byte at least, so there is no padding.
+    put_column(out, 0);
+    put_column(out, 1);
+    for suffix in &suffixes[..len] {
+        out.extend_from_slice(suffix);
+    }
+    put_column(out, 2);
+    put_column(out, 3);
+    for &index in &order {
+        out.extend_from_slice(&events[index].payload);
+    }
+    let mut time = 0;
+    for event in events {
+        put_varint(out, zigzag(event.at.0.wrapping_sub(time)));
+        time = event.at.0;
+    }
+    out.extend_from_slice(&NO_RECORD);
+    Some(())
+}
+
+#[cfg(test)]
+mod tests {
+    use alloc::vec;
+
+    use super::super::{Interval, put_interval};
+    use super::*;
+    use crate::{Micros, NodeId, Path, Random, ReplicaId, Store, Write};
+
+    #[test]
+    fn it_writes_what_the_columns_do() {
+        let (mut random, mut written) = (Random::new(1), 0);
+        let long = "x".repeat(20_000);
+        let segments = ["", "a", "a\0", "b", "a longer segment", &long[..900], &long];
+        for _ in 0..2_000 {
+            let mut store = Store::new(ReplicaId::fresh(NodeId(700), [9; 8]));
+            let (earlier, mut before) = (random.below(3), store.context().clone());
+            for count in 1..=earlier + random.below(10) {
+                let depth = random.index(3) + usize::from(random.chance(950));
+                let path = Path::of((0..depth).map(|_| {
+                    let choices = segments.len() - usize::from(random.chance(900));
+                    segments[random.index(choices)]
+                }));
+                let payload = vec![7; random.index(200)].into();
+                let write = if random.chance(100) {
+                    Write::Put
+                } else {
+                    Write::Append
+                };
+                let at = Micros(random.next_u64() >> random.below(64));
+                store.record(at, &path, write(payload)).expect("a new ID");
+                if count == earlier {
+                    before = store.context().clone();
+                }
+            }
+            let delta = store.delta_since(&before).expect("nothing is pruned");
+            let (mut quick, mut general) = (Vec::new(), Vec::new());
+            if put(&mut quick, &delta).is_some() {
+                put_interval(&mut general, &Interval::of(&delta));
+                written += 1;
+            }
+            assert_eq!(quick, general);
+        }
+        assert!(written > 500, "{written}");
+    }
+}
