@@ -6,6 +6,7 @@ use alloc::vec::Vec;
 use super::position::At;
 use super::run::{Piece, Run};
 use super::spans::{Span, Spans};
+use crate::Dot;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Chunk {
@@ -96,6 +97,18 @@ impl Chunk {
                 && offset < run.chars
             {
                 return Some((index, offset));
+            }
+        }
+        None
+    }
+
+    pub(super) fn find_dot(&self, dot: Dot) -> Option<At<'_>> {
+        for run in &self.runs {
+            if let Ok(offset) = u8::try_from(dot.counter.abs_diff(run.dot.counter))
+                && offset < run.chars
+                && run.dot_at(offset) == dot
+            {
+                return Some(run.at(offset));
             }
         }
         None

@@ -9,8 +9,8 @@ use alloc::sync::Arc;
 use super::position::{At, Group, Position};
 use super::run::first_char_len;
 
-/// So many insertions in a row must follow the pattern. Ordinary typing does not reach this.
-const STREAK: usize = 8;
+/// So many insertions in a row must follow the pattern. Ordinary typing seldom reaches this.
+const STREAK: usize = 6;
 /// A longer string is not split: its step costs little beside its characters.
 const LONGEST: usize = 64;
 

@@ -84,7 +84,10 @@ impl Group {
 
     /// The groups on the path to this one that are deeper than `depth`, from the deepest.
     pub(super) fn below(&self, depth: usize) -> Vec<&Self> {
-        let (mut groups, mut next) = (Vec::new(), Some(self));
+        let (mut groups, mut next) = (
+            Vec::with_capacity(self.depth.saturating_sub(depth)),
+            Some(self),
+        );
         while let Some(group) = next.filter(|group| group.depth > depth) {
             groups.push(group);
             next = group.parent.as_deref();

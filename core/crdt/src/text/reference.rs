@@ -60,9 +60,14 @@ impl Texts {
     ) -> Result<Option<Vec<u8>>, DecodeError> {
         let (front, unshared) = (read_front(reader)?, reader.varint()?);
         let (rest, expected) = (reader.bytes()?, reader.take(2)?);
-        let found = self.select(path, &Spans::new(&[Span::of(neighbour)]));
-        Ok(found.first().and_then(|piece| {
-            let steps = steps_of(&piece.run.at(0).into());
+        // Most keystrokes follow the one before.
+        let recent = self.visible(path).find_recent(neighbour);
+        let position = recent.map(Position::from).or_else(|| {
+            let found = self.select(path, &Spans::new(&[Span::of(neighbour)]));
+            Some(found.first()?.run.at(0).into())
+        });
+        Ok(position.and_then(|position| {
+            let steps = steps_of(&position);
             let shared = &steps[..steps.len().checked_sub(usize::try_from(unshared).ok()?)?];
             (check(shared) == expected).then(|| [front, shared, rest].concat())
         }))
@@ -72,10 +77,13 @@ impl Texts {
 /// The encoded steps of a position, without the head that counts them.
 fn steps_of(position: &Position) -> Vec<u8> {
     // An empty text makes it the start of a payload.
-    let mut bytes = Vec::from([0]);
+    let mut bytes = Vec::with_capacity(64);
+    bytes.push(0);
     position.put(&mut bytes);
     let front = read_front(&mut Reader::new(&bytes)).map_or(0, <[u8]>::len);
-    bytes.split_off(front)
+    bytes.copy_within(front.., 0);
+    bytes.truncate(bytes.len() - front);
+    bytes
 }
 
 fn read_front<'a>(reader: &mut Reader<'a>) -> Result<&'a [u8], DecodeError> {

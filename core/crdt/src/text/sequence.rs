@@ -144,6 +144,12 @@ impl Sequence {
         found
     }
 
+    /// The position of the character with this dot, if it is in the chunk of the last edit or in the next.
+    pub(super) fn find_recent(&self, dot: Dot) -> Option<At<'_>> {
+        let mut chunks = self.chunks.iter().skip(self.recent.0).take(2);
+        chunks.find_map(|chunk| chunk.find_dot(dot))
+    }
+
     /// The gap at an index; `None` if that is beyond the end or inside a surrogate pair.
     pub(crate) fn seek(&self, mut index: usize) -> Option<Gap> {
         let mut gap = Gap::default();

@@ -38,7 +38,7 @@ fn positions_stop_growing_for_any_length_of_word_and_any_rounding() {
             }
             assert_eq!(read(&doc), String::from_iter(&model));
             assert!(
-                depth(&doc) <= 20,
+                depth(&doc) <= 16,
                 "case {case}, offset {offset}: {}",
                 depth(&doc)
             );

@@ -1,6 +1,6 @@
 //! Large updates in stores and on connections.
 
-use quorate::codec::hash;
+use quorate::codec::{hash, put_varint};
 use quorate::crdt::sync::{LinkOptions, Origin, Role, StoreLayout, SyncError, SyncedDoc, records};
 
 use super::messages::{End, HELLO, PRESENCE, UPDATE, copy};
@@ -138,4 +138,34 @@ fn a_changed_byte_never_panics_or_leaves_an_invalid_document() {
         peer.check_invariants();
     }
     assert!(refused > 200, "{refused}");
+}
+
+/// A packed full state without lists, written from the format's description. Its column is stored as it is.
+fn by_hand(plain: &[u8], size: usize) -> Vec<u8> {
+    let mut bytes = Vec::from(*b"QR\x04\x81");
+    for number in [size, 0, plain.len(), plain.len()] {
+        put_varint(&mut bytes, number as u64);
+    }
+    bytes.extend_from_slice(plain);
+    bytes.extend_from_slice(&hash(&bytes).to_le_bytes()[..4]);
+    bytes
+}
+
+#[test]
+fn the_stated_size_must_cover_the_update_and_be_at_most_32_times_the_body() {
+    let mut doc = SyncedDoc::new(1);
+    doc.set(1, "key", "1");
+    let (plain, len) = (doc.full_update(), doc.full_update().len());
+    let most = 32 * (len + 5);
+    for (size, is_valid) in [
+        (len - 1, false),
+        (len, true),
+        (most, true),
+        (most + 1, false),
+    ] {
+        let mut peer = SyncedDoc::new(2);
+        let outcome = peer.apply(at(0), &by_hand(&plain, size), Origin::REMOTE);
+        assert_eq!(outcome.is_ok(), is_valid, "{size}");
+        assert_eq!(shown(&peer) == shown(&doc), is_valid);
+    }
 }

@@ -27,12 +27,16 @@ const PEERS: [LinkOptions; 2] = [LinkOptions::new(Role::Peer); 2];
 fn a_keystroke_is_short_however_deep_its_position() {
     let (mut writer, mut reader, mut random) = (nested(), SyncedDoc::new(2), Random::new(1));
     let wire = connect(&mut writer, &mut reader, PEERS);
+    let mut bytes = Vec::new();
     for turn in 0..300 {
         writer.splice(35 + random.index(10), 0, "x");
         let messages = wire.run(&mut writer, &mut reader).unwrap();
         assert_eq!(kinds(&messages), "stream");
         assert!(turn == 0 || messages[0].len() <= 23, "{messages:?}");
+        bytes.extend(messages.concat());
     }
+    // Change this only for a shorter encoding that released versions can decode.
+    assert_eq!(quorate::codec::hash(&bytes), 0);
     assert_eq!(read(&reader), read(&writer));
     assert_eq!(reader.version(), writer.version());
 }
