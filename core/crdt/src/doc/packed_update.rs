@@ -35,7 +35,7 @@ pub(crate) struct PackedItems<'a> {
 }
 
 impl Doc {
-    /// Packs an encoded update or sync response of this document, if that makes it shorter.
+    /// Packs an encoded update or sync response of this document, if that saves a quarter of it.
     pub(crate) fn pack_update(&self, update: Vec<u8>) -> Vec<u8> {
         if update.len() < FEWEST_BYTES {
             return update;
@@ -63,7 +63,8 @@ impl Doc {
         put_coded(&mut body, &codec::compact(rest));
         body.resize(body.len().max(size.div_ceil(EXPANSION)), 0);
         let packed = codec::frame_packed_as(update[2], &body);
-        if packed.len() < update.len() {
+        // A smaller gain is not worth the time to unpack it.
+        if packed.len() <= update.len() - update.len() / 4 {
             packed
         } else {
             update

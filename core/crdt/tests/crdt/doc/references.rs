@@ -36,7 +36,7 @@ fn a_keystroke_is_short_however_deep_its_position() {
         bytes.extend(messages.concat());
     }
     // Change this only for a shorter encoding that released versions can decode.
-    assert_eq!(quorate::codec::hash(&bytes), 0);
+    assert_eq!(quorate::codec::hash(&bytes), 3_727_412_833_455_166_701);
     assert_eq!(read(&reader), read(&writer));
     assert_eq!(reader.version(), writer.version());
 }

@@ -333,9 +333,14 @@ impl Users {
     fn value(&mut self) -> (Token, String) {
         self.values += 1;
         let padding = std::mem::take(&mut self.padding);
-        // Spaces would be packed into a message that needs no chunks.
+        // A value of few letters is packed, but still needs chunks.
+        let alphabet = if self.values.is_multiple_of(4) {
+            26
+        } else {
+            91
+        };
         let mut letters = Random::new(self.values.into());
-        let letter = |index| match b'$' + letters.next_u64().to_le_bytes()[0] % 91 {
+        let letter = |index| match b'$' + letters.next_u64().to_le_bytes()[0] % alphabet {
             byte if byte == b'\\' || index == 0 => ' ',
             byte => byte.into(),
         };
