@@ -118,6 +118,21 @@ impl Outbox {
         self.drop_unsent(VERSION);
     }
 
+    /// For a side that counts on one reply to each request: moves those versions behind the newest update instead.
+    pub(super) fn defer_versions(&mut self, revision: u64) {
+        let mut has_started = self.sent > 0;
+        let mut versions = Vec::new();
+        for entry in &self.queue {
+            if !core::mem::take(&mut has_started) && entry.kind == VERSION {
+                versions.push(Arc::clone(&entry.content));
+            }
+        }
+        self.drop_versions();
+        for version in versions {
+            self.push_at(revision, VERSION, version, None);
+        }
+    }
+
     /// The next message, if it reveals no more than the revision `limit`.
     pub(super) fn next(&mut self, doc: &Doc, limit: u64) -> Option<Vec<u8>> {
         debug_assert!(self.is_sent_valid());

@@ -231,12 +231,14 @@ impl SyncedDoc {
         // On a shared channel, the updates that wait are for the other members too.
         if link.options.role != Role::Broadcast {
             link.outbox.drop_updates();
-            // Version 0.1.0 may count on one reply for each request.
             if link.peer == Peer::Current {
                 link.outbox.drop_versions();
             }
         }
         link.answer(doc, &theirs);
+        if link.peer == Peer::Old && link.options.role != Role::Broadcast {
+            link.outbox.defer_versions(doc.revision());
+        }
         link.answered = Some(hash(version));
         link.offer(doc);
         link.outbox.push(doc, VERSION, doc.greeting().encode());

@@ -317,3 +317,13 @@ fn after_a_reconciliation_a_peer_asks_for_nothing_until_the_third_tick() {
         assert_eq!([end.tick(), end.tick(), end.tick()], ticks);
     }
 }
+
+#[test]
+fn an_old_client_gets_no_version_before_the_update_that_it_lacks() {
+    let (mut server, version) = (End::new(Server), SyncedDoc::new(1).version());
+    server.doc.set(1, "a", "1");
+    for _ in 0..3 {
+        server.receive(HELLO, &version).unwrap();
+    }
+    assert_eq!(server.sent(), "update version version version");
+}
