@@ -26,7 +26,9 @@ impl Doc {
         }
         let mut removed = Vec::new();
         for record in store.journal() {
-            removed.extend(record.kills.iter().map(|&dot| Span::of(dot)));
+            for &dot in record.kills.iter() {
+                removed.push(Span::of(dot));
+            }
         }
         let removed = Spans::new(&removed);
         // Only an event that wrote a value can be live, or be removed in turn.

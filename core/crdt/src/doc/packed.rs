@@ -17,7 +17,7 @@ use crate::codec::{self, DecodeError, Reader, put_varint};
 use crate::live_list::LiveBuffer;
 use crate::text::{Span, Spans};
 use crate::version_vector::position;
-use crate::{EncodingError, Live, Path, ReplicaId, Store, VersionVector};
+use crate::{EncodingError, Live, Path, PathRef, ReplicaId, Store, VersionVector};
 
 /// Shorter lists do not repay the tables of their columns.
 pub(super) const FEWEST_ITEMS: usize = 64;
@@ -51,7 +51,7 @@ impl Doc {
         for (path, sequence) in self.lists.under(&Path::root()) {
             let (mut items, mut events) = (Vec::new(), 0);
             for event in self.store.live_under(path) {
-                let item = plain_item(path, event, &replicas).filter(|_| events > 0);
+                let item = plain_item(path.as_ref(), event, &replicas).filter(|_| events > 0);
                 events += 1;
                 if let Some(item) = item {
                     items.push(item);
@@ -59,7 +59,10 @@ impl Doc {
             }
             if items.len() >= FEWEST_ITEMS {
                 is_in_order &= events == sequence.len() && events == items.len() + 1;
-                (count, spent) = (count + 1, spent + put_list(&mut lists, path, &items));
+                (count, spent) = (
+                    count + 1,
+                    spent + put_list(&mut lists, path.as_ref(), &items),
+                );
                 for item in &items {
                     dots.push(Span::of(item.dot));
                 }
@@ -149,11 +152,11 @@ pub(super) fn replicas_of(context: &VersionVector) -> Vec<ReplicaId> {
 
 /// The item that an event under a list is, if it holds JSON.
 pub(super) fn plain_item<'a>(
-    list: &Path,
+    list: PathRef<'_>,
     event: Live<'a>,
     replicas: &[ReplicaId],
 ) -> Option<PlainItem<'a>> {
-    let (id, rest) = event.path.relative_to(list.as_ref())?.split_escaped()?;
+    let (id, rest) = event.path.relative_to(list)?.split_escaped()?;
     let json = event.payload.strip_prefix(&[0, 0])?;
     let is_plain = id.first() == Some(&ITEM)
         && rest.as_bytes() == REGISTER

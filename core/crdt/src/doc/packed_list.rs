@@ -11,7 +11,7 @@ use crate::live_list::{BufferedEvent, LiveBuffer};
 use crate::path::{END, check_segments};
 use crate::path_order::common_prefix;
 use crate::text::{Span, order_of};
-use crate::{Dot, Path, ReplicaId};
+use crate::{Dot, Path, PathRef, ReplicaId};
 
 /// The JSON of each item, preceded by [`NEXT`].
 const VALUES: usize = 0;
@@ -67,7 +67,7 @@ impl Allowance {
 }
 
 /// Writes the items of a list, and returns what unpacking them will spend of the [`Allowance`].
-pub(super) fn put_list(out: &mut Vec<u8>, list: &Path, items: &[PlainItem<'_>]) -> usize {
+pub(super) fn put_list(out: &mut Vec<u8>, list: PathRef<'_>, items: &[PlainItem<'_>]) -> usize {
     let (mut columns, mut dots, mut spent) = ([const { Vec::new() }; COLUMNS], Vec::new(), 0);
     let (mut previous, mut numbers) = (&[][..], [0_u64; COLUMNS]);
     let mut difference = |column: usize, number: u64| {

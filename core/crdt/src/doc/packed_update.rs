@@ -10,13 +10,13 @@ use alloc::vec::Vec;
 
 use super::Doc;
 use super::packed::{EXPANSION, FEWEST_ITEMS, MALFORMED, plain_item, replicas_of};
-use super::packed_list::{Allowance, PackedList, put_list};
+use super::packed_list::{Allowance, PackedList, PlainItem, put_list};
 use crate::codec::entropy::{Coded, put_coded};
 use crate::codec::{self, DecodeError, Reader, put_varint};
 use crate::live_list::LiveBuffer;
 use crate::path_order::order_of;
-use crate::text::{self, Span, Spans};
-use crate::{Answer, Delta, EncodingError, FullState, Live, LiveEvent, News, Path};
+use crate::text::{Span, Spans, sort_by_dot};
+use crate::{Answer, Delta, EncodingError, FullState, Live, News, Path, PathRef};
 
 /// A shorter update does not repay the table of the entropy coder.
 const FEWEST_BYTES: usize = 1_024;
@@ -76,7 +76,8 @@ impl Doc {
         self.lists.under(&Path::root()).any(|(path, items)| {
             let mut sample = self.store.live_under(path).take(FEWEST_ITEMS / 8);
             items.len() >= FEWEST_ITEMS
-                && sample.any(|event| plain_item(path, event, &[event.dot.replica]).is_some())
+                && sample
+                    .any(|event| plain_item(path.as_ref(), event, &[event.dot.replica]).is_some())
         })
     }
 }
@@ -123,21 +124,12 @@ impl PackedItems<'_> {
                 .ok_or(MALFORMED)?;
         }
         let (News::Delta(Delta { live, .. }) | News::Full(FullState { live, .. })) = news;
-        let (mut others, mut unpacked, mut dots) = (core::mem::take(live), Vec::new(), Vec::new());
+        let mut unpacked = Vec::new();
         items.append_to(&mut unpacked);
-        for event in unpacked {
-            others.push(event.into());
+        for &event in &unpacked {
+            live.push(event.into());
         }
-        for event in &others {
-            dots.push(Span::of(event.dot));
-        }
-        for index in text::order_of(&dots) {
-            let payload = core::mem::take(&mut others[index].payload);
-            live.push(LiveEvent {
-                payload,
-                ..others[index].clone()
-            });
-        }
+        sort_by_dot(live);
         Ok(match news {
             News::Delta(delta) => delta.validate_shape(),
             News::Full(full) => full.validate_shape(),
@@ -149,23 +141,30 @@ impl PackedItems<'_> {
 fn take_items(news: &mut News, out: &mut Vec<u8>) -> (u64, usize) {
     let replicas = replicas_of(news.context());
     let (News::Delta(Delta { live, .. }) | News::Full(FullState { live, .. })) = news;
-    let paths: Vec<&[u8]> = live.iter().map(|event| event.path.as_bytes()).collect();
-    let (mut lists, mut items) = (Vec::new(), Vec::new());
-    for index in order_of(&paths) {
-        let event = Live::from(&live[index]);
-        let list = event.path.above(2).to_path();
-        if let Some(item) = plain_item(&list, event, &replicas) {
-            lists.push(list);
-            items.push(item);
-        }
+    let mut paths = Vec::new();
+    for event in &*live {
+        paths.push(event.path.as_bytes());
     }
-    let (mut count, mut size, mut rest, mut dots) = (0, 0, &items[..], Vec::new());
-    for list in lists.chunk_by(Path::eq) {
-        let items;
-        (items, rest) = rest.split_at(list.len());
-        if items.len() >= FEWEST_ITEMS {
-            (count, size) = (count + 1, size + put_list(out, &list[0], items));
-            dots.extend(items.iter().map(|item| Span::of(item.dot)));
+    let (mut count, mut size, mut dots) = (0, 0, Vec::new());
+    let (mut list, mut items) = (PathRef::trusted(&[]), Vec::<PlainItem<'_>>::new());
+    let order = order_of(&paths);
+    // The turn after the last event writes the last list.
+    for turn in 0..=order.len() {
+        let event = order.get(turn).map(|&index| Live::from(&live[index]));
+        let next = event.map_or(list, |event| event.path.above(2));
+        let item = event.and_then(|event| plain_item(next, event, &replicas));
+        if event.is_none() || item.is_some() && next != list {
+            if items.len() >= FEWEST_ITEMS {
+                (count, size) = (count + 1, size + put_list(out, list, &items));
+                for item in &items {
+                    dots.push(Span::of(item.dot));
+                }
+            }
+            items.clear();
+            list = next;
+        }
+        if let Some(item) = item {
+            items.push(item);
         }
     }
     let dots = Spans::new(&dots);

@@ -43,7 +43,7 @@ impl Middle {
         string: &[u8],
     ) -> Option<(usize, usize)> {
         if string.len() > LONGEST {
-            *self = Self::default();
+            self.interrupt();
             return None;
         }
         let lowest = index.cast_signed() - (length - index).cast_signed();
@@ -55,6 +55,11 @@ impl Middle {
         self.length = length + prefix(string, usize::MAX).1;
         let next = self.length.saturating_add_signed(self.offsets.0) / 2;
         (self.streak == STREAK).then(|| prefix(string, next.saturating_sub(index)))
+    }
+
+    /// Ends the pattern.
+    pub(super) fn interrupt(&mut self) {
+        self.length = usize::MAX;
     }
 
     /// The group for a new character on one side of the gap, if the groups are open. The caller checks its place.

@@ -294,15 +294,7 @@ impl Texts {
             }
         }
         if events.len() > others.max(1) {
-            let dots: Vec<Span> = events.iter().map(|event| Span::of(event.dot)).collect();
-            let mut unsorted = core::mem::take(events);
-            for index in order_of(&dots) {
-                let payload = core::mem::take(&mut unsorted[index].payload);
-                events.push(LiveEvent {
-                    payload,
-                    ..unsorted[index].clone()
-                });
-            }
+            sort_by_dot(events);
         }
     }
 
@@ -328,6 +320,18 @@ impl Texts {
 
     fn find(&self, dot: Dot) -> Result<Spot, Spot> {
         self.by_dot.search(|entry| entry.0.cmp(&dot))
+    }
+}
+
+pub(super) fn sort_by_dot(events: &mut Vec<LiveEvent>) {
+    let dots: Vec<Span> = events.iter().map(|event| Span::of(event.dot)).collect();
+    let mut unsorted = core::mem::take(events);
+    for index in order_of(&dots) {
+        let payload = core::mem::take(&mut unsorted[index].payload);
+        events.push(LiveEvent {
+            payload,
+            ..unsorted[index].clone()
+        });
     }
 }
 

@@ -111,7 +111,7 @@ impl Writer {
     /// typo would lengthen the path.
     pub(crate) fn note_deletion(&mut self, path: &Path, deleted: &[Piece], right: Option<At<'_>>) {
         let first = deleted[0].run.at(0);
-        self.middle = Middle::default();
+        self.middle.interrupt();
         if deleted
             .iter()
             .all(|piece| self.is_in_passage(piece.run.at(0)))
