@@ -109,18 +109,18 @@ impl Users {
         is_card: bool,
     ) -> Done {
         let (token, json) = self.value();
-        let value = if is_card {
-            Held::Container(Shape::Map)
-        } else {
-            Held::Json(&json)
-        };
-        let item = doc.insert(now, list, index, value)?;
+        let is_empty = is_card && token.is_multiple_of(2);
+        let item = match (is_card, Held::Json(&json)) {
+            _ if is_empty => doc.insert(now, list, index, Held::Container(Shape::Map)),
+            (true, title) => doc.insert_map(now, list, index, &[("title", title)]),
+            (false, value) => doc.insert(now, list, index, value),
+        }?;
         assert_eq!(doc.item(list, index), Some(&item[..]));
         Ok(edit(
             now,
             path_of(list),
             Removes::Nothing,
-            (!is_card).then_some(token),
+            (!is_empty).then_some(token),
         ))
     }
 
