@@ -249,7 +249,20 @@ impl Store {
 impl Delta {
     /// Encodes the delta as a self-contained message. A [`Session`] encodes a stream of deltas in fewer bytes.
     pub fn encode(&self) -> Vec<u8> {
-        let frame = codec::frame(Kind::Delta, |out| self.put(out));
+        self.encode_trying(|_, _| None)
+    }
+
+    /// The same bytes, written faster if the delta is small. Only documents call this, so other programs lack its code.
+    pub(super) fn encode_step(&self) -> Vec<u8> {
+        self.encode_trying(few_events::put)
+    }
+
+    fn encode_trying(&self, shortcut: fn(&mut Vec<u8>, &Self) -> Option<()>) -> Vec<u8> {
+        let frame = codec::frame(Kind::Delta, |out| {
+            if self.live.len() < 2 || shortcut(out, self).is_none() {
+                self.put(out);
+            }
+        });
         codec::mark_text(frame, self.live.iter().any(LiveEvent::is_text))
     }
 
@@ -282,7 +295,7 @@ impl Delta {
     }
 
     fn put(&self, out: &mut Vec<u8>) {
-        if one_event::put(out, self).is_none() && few_events::put(out, self).is_none() {
+        if one_event::put(out, self).is_none() {
             put_interval(out, &Interval::of(self));
         }
     }

@@ -5,6 +5,8 @@
 //! also says whether the peer reads the *extended* encodings, which version 0.1.1 lacks: packed updates, and references
 //! to characters in a stream.
 
+use alloc::vec::Vec;
+
 use crate::codec::Kind;
 use crate::doc::PackedUpdate;
 use crate::{Answer, Delta, EncodingError, Live, LiveEvent, News};
@@ -113,6 +115,14 @@ impl Update {
     }
 }
 
+/// Encodes the update of one step, or of a few.
+pub(super) fn encode_update(update: &News) -> Vec<u8> {
+    match update {
+        News::Delta(delta) => delta.encode_step(),
+        News::Full(full) => full.encode(),
+    }
+}
+
 /// About how much memory a delta takes.
 pub(super) fn weight(delta: &Delta) -> usize {
     let live = delta.live.iter().map(|event| event_weight(event.into()));
@@ -128,8 +138,6 @@ pub(super) fn event_weight(live: Live<'_>) -> usize {
 
 #[cfg(test)]
 mod tests {
-    use alloc::vec::Vec;
-
     use super::*;
     use crate::{Dot, Micros, Path, Record, ReplicaId};
 

@@ -398,7 +398,7 @@ impl SyncedDoc {
         if self.reports.updates || self.links.iter().any(is_target) {
             let update = self.doc.update_since(earlier);
             if self.reports.updates {
-                let (bytes, origin) = (update.encode(), source.origin);
+                let (bytes, origin) = (message::encode_update(&update), source.origin);
                 self.events.push_back(Event::Update { bytes, origin });
             }
             let mut targets = self.links.iter().filter(|link| is_target(link));

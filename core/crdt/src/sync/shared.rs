@@ -17,7 +17,7 @@
 use alloc::vec::Vec;
 use core::mem;
 
-use super::message::Update;
+use super::message::{Update, encode_update};
 use super::{Origin, StoreId, StoreLayout, SyncError, SyncedDoc};
 use crate::Micros;
 use crate::doc::DocRule;
@@ -262,7 +262,7 @@ impl SharedLog {
 
     fn start_append(&mut self, synced: &mut SyncedDoc) -> Append {
         let SyncedDoc { doc, random, .. } = synced;
-        let bytes = doc.update_since(&self.version).encode();
+        let bytes = encode_update(&doc.update_since(&self.version));
         let mut authors = Vec::new();
         if doc.keeps(DocRule::AuthorsConflict) {
             let new = doc.context().beyond(&self.version);

@@ -6,7 +6,7 @@
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 
-use super::message::Update;
+use super::message::{Update, encode_update};
 use super::{Origin, StoreId, SyncError, SyncedDoc, log};
 use crate::Micros;
 use crate::doc::{Doc, DocRule};
@@ -189,7 +189,7 @@ impl SyncedDoc {
             .map(|version| doc.update_since(version));
         let update = update.filter(|update| !is_log || matches!(update, News::Delta(_)));
         let room = writer.snapshot_size.saturating_mul(GROWTH).max(SMALL_LOG);
-        let update = update.map(|update| doc.pack_update(update.encode()));
+        let update = update.map(|update| doc.pack_update(encode_update(&update)));
         let update = update.filter(|update| !is_log || writer.size + update.len() <= room);
         let replaces = update.is_none();
         let mut bytes =
