@@ -126,7 +126,8 @@ impl DocState {
         Ok(doc.put(now, place, key.key(), value.held())?)
     }
 
-    /// Inserts a map with its fields into a list, and returns the ID of the item. See [`split_fields`].
+    /// Inserts a map with its fields into a list, and returns the ID of the item. In `fields`, keys and JSON values
+    /// alternate, each followed by a zero character.
     #[wasm_bindgen(js_name = insertMap)]
     pub fn insert_map(
         &mut self,
