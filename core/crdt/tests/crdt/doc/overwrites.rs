@@ -60,3 +60,21 @@ fn an_undone_container_still_returns_after_saving() {
     sync(&mut loaded, &mut other);
     assert_eq!(shown(&loaded)["map"]["inner"], json!({"theirs": 2}));
 }
+
+#[test]
+fn an_overwritten_container_returns_only_if_the_later_deletion_is_pruned_first() {
+    for (kept, expected) in [(10, json!(null)), (2, json!({"b": 2}))] {
+        let mut deleter = SyncedDoc::new(1);
+        deleter.set_in(1, "x", "a", "1");
+        let [mut editor, mut ahead] = [2, 3].map(|seed| copy(&deleter, seed));
+        editor.set_in(2, "x", "b", "2");
+        ahead.set(1_000, "x", "3");
+        sync(&mut deleter, &mut ahead);
+        deleter.keep_tombstones(kept);
+        deleter.set(3, "other", "1");
+        deleter.set(4, "other", "2");
+        deleter.delete(5, "x");
+        sync(&mut deleter, &mut editor);
+        assert_eq!(shown(&editor)["map"]["x"], expected, "{kept}");
+    }
+}
