@@ -66,7 +66,11 @@ test("a document counts the tombstones that `prune` discards", () => {
   assert.equal(doc.tombstoneCount, 0);
   doc.map("map").set("key", 2);
   doc.map("map").delete("key");
-  assert.deepEqual([Doc.load(doc.encode()).tombstoneCount, doc.tombstoneCount], [2, 2]);
+  const counts = () => [Doc.load(doc.encode()).tombstoneCount, doc.tombstoneCount];
+  // The overwrite's tombstone outweighs this empty document, so `encode()` leaves it out.
+  assert.deepEqual(counts(), [1, 2]);
+  doc.map("map").set("other", "x".repeat(1_000));
+  assert.deepEqual(counts(), [2, 2]);
   assert.deepEqual([doc.prune(), doc.tombstoneCount], [2, 0]);
   doc.free();
   assert.throws(() => doc.tombstoneCount, { code: "freed" });
