@@ -107,7 +107,12 @@ fn lint_scripts(workspace: &Workspace, tools: &Toolbox) -> Result<(), Error> {
 fn documentation(workspace: &Workspace) -> Result<(), Error> {
     // With an example among the targets, Cargo resolves features as it does for the lints, and does not check the
     // dependencies again.
-    let programs = ["--bin=quorate", "--bin=quorate-split", "--bin=xtask"];
+    let programs = [
+        "--bin=quorate",
+        "--bin=quorate-manual",
+        "--bin=quorate-split",
+        "--bin=xtask",
+    ];
     for targets in [&programs[..], &["--lib"]] {
         process::run(
             cargo::command(workspace)

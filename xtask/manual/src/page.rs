@@ -1,0 +1,180 @@
+//! Renders one Markdown file as a page of the site.
+
+use std::collections::BTreeMap;
+use std::fmt::Write;
+use std::path::Path;
+
+use pulldown_cmark::{Event, HeadingLevel, Options, Parser, Tag, TagEnd, html};
+
+use crate::paths::{is_markdown, relative, resolve, served_at};
+
+/// Where the joined stylesheet is served.
+pub(crate) const STYLESHEET: &str = "manual/manual.css";
+
+const TEMPLATE: &str = include_str!("page.html");
+
+/// A rendered page.
+pub(crate) struct Page {
+    pub(crate) html: String,
+    /// The files of the checkout that the page links to or shows, and that must therefore be served.
+    pub(crate) needs: Vec<String>,
+}
+
+/// Renders `markdown`, which is the content of the file `source` of the checkout.
+pub(crate) fn render(checkout: &Path, source: &str, markdown: &str) -> Page {
+    let options = Options::ENABLE_TABLES | Options::ENABLE_STRIKETHROUGH;
+    let events: Vec<Event> = Parser::new_ext(markdown, options).collect();
+    let mut writer = Writer {
+        checkout,
+        source,
+        needs: Vec::new(),
+        headings: Vec::new(),
+        anchors: BTreeMap::new(),
+        link_end: None,
+    };
+    let mut body = String::new();
+    let rewritten = (0..events.len()).map(|index| writer.rewrite(&events[index..]));
+    html::push_html(&mut body, rewritten);
+    // A wide table scrolls by itself, and the keyboard must be able to reach whatever scrolls.
+    let body = body
+        .replace("<table>", "<div class=\"table\" tabindex=\"0\"><table>")
+        .replace("</table>", "</table></div>")
+        .replace("<pre>", "<pre tabindex=\"0\">");
+    let address = served_at(source);
+    let title = writer.headings.first().map_or(source, |it| &it.text);
+    let html = TEMPLATE
+        .replace("{root}", &relative(&address, ""))
+        .replace("{stylesheet}", &relative(&address, STYLESHEET))
+        .replace("{title}", &escape(title))
+        .replace("{contents}", &contents(&writer.headings))
+        .replace("{body}", &body);
+    Page {
+        html,
+        needs: writer.needs,
+    }
+}
+
+struct Heading {
+    level: HeadingLevel,
+    text: String,
+    anchor: String,
+}
+
+/// Rewrites the links and headings of one page.
+struct Writer<'a> {
+    checkout: &'a Path,
+    source: &'a str,
+    needs: Vec<String>,
+    headings: Vec<Heading>,
+    /// How often each anchor has occurred.
+    anchors: BTreeMap<String, usize>,
+    /// The markup that ends the current link, if that is shown as text.
+    link_end: Option<String>,
+}
+
+impl Writer<'_> {
+    /// The replacement for the first of `events`.
+    fn rewrite<'e>(&mut self, events: &[Event<'e>]) -> Event<'e> {
+        let mut event = events[0].clone();
+        match &mut event {
+            Event::Start(Tag::Heading { level, id, .. }) => {
+                let text = text_until(events, TagEnd::Heading(*level));
+                *id = Some(self.add_heading(*level, text).into());
+            }
+            Event::Start(Tag::Image { dest_url, .. }) if is_relative(dest_url) => {
+                *dest_url = self.serve(resolve(self.source, dest_url)).into();
+            }
+            Event::Start(Tag::Link { dest_url, .. }) if is_relative(dest_url) => {
+                let (path, anchor) =
+                    dest_url.split_at(dest_url.find('#').unwrap_or(dest_url.len()));
+                let target = resolve(self.source, path);
+                let Some(file) = self.served_file(&target) else {
+                    self.link_end = Some(location(&target, &text_until(events, TagEnd::Link)));
+                    return Event::InlineHtml("".into());
+                };
+                *dest_url = (self.serve(file) + anchor).into();
+            }
+            Event::End(TagEnd::Link) => {
+                if let Some(end) = self.link_end.take() {
+                    return Event::InlineHtml(end.into());
+                }
+            }
+            _ => {}
+        }
+        event
+    }
+
+    /// Records a heading and returns its anchor, spelled and numbered as GitHub does.
+    fn add_heading(&mut self, level: HeadingLevel, text: String) -> String {
+        let mut anchor = text.to_lowercase().replace(' ', "-");
+        anchor.retain(|c| c.is_alphanumeric() || matches!(c, '-' | '_'));
+        let earlier = self.anchors.entry(anchor.clone()).or_default();
+        if *earlier > 0 {
+            anchor = format!("{anchor}-{earlier}");
+        }
+        *earlier += 1;
+        self.headings.push(Heading {
+            level,
+            text,
+            anchor: anchor.clone(),
+        });
+        anchor
+    }
+
+    /// The file to serve for a link to `target`. Source code is not served.
+    fn served_file(&self, target: &str) -> Option<String> {
+        [target.to_owned(), format!("{target}/README.md")]
+            .into_iter()
+            .filter(|path| !path.starts_with("..") && self.checkout.join(path).is_file())
+            .find(|path| is_markdown(path) || path.starts_with("docs/"))
+    }
+
+    /// Records that `file` must be served, and returns the link to it.
+    fn serve(&mut self, file: String) -> String {
+        let link = relative(&served_at(self.source), &served_at(&file));
+        self.needs.push(file);
+        link
+    }
+}
+
+fn is_relative(link: &str) -> bool {
+    !link.starts_with('#') && !link.contains(':')
+}
+
+/// The plain text of the events before `end`.
+fn text_until(events: &[Event], end: TagEnd) -> String {
+    (events.iter())
+        .take_while(|event| **event != Event::End(end))
+        .filter_map(|event| match event {
+            Event::Text(text) | Event::Code(text) => Some(&**text),
+            _ => None,
+        })
+        .collect()
+}
+
+/// Says where to find a file that is not served, unless the link's text is its path already.
+fn location(path: &str, text: &str) -> String {
+    if text.trim_end_matches('/') == path {
+        return String::new();
+    }
+    let path = escape(path);
+    format!(" <span class=\"source\">(<code>{path}</code> in the repository)</span>")
+}
+
+/// The list of a page's sections, if it has enough to need one.
+fn contents(headings: &[Heading]) -> String {
+    let sections = || headings.iter().filter(|it| it.level == HeadingLevel::H2);
+    if sections().count() < 3 {
+        return String::new();
+    }
+    let mut list = String::from("<nav class=\"contents\" aria-label=\"On this page\"><ul>\n");
+    for Heading { text, anchor, .. } in sections() {
+        writeln!(list, "<li><a href=\"#{anchor}\">{}</a></li>", escape(text))
+            .expect("writing to a string cannot fail");
+    }
+    list + "</ul></nav>"
+}
+
+fn escape(text: &str) -> String {
+    text.replace('&', "&amp;").replace('<', "&lt;")
+}

@@ -1,0 +1,127 @@
+//! Tests on the real manual, and on small pages for the cases that it may not contain.
+
+use std::collections::BTreeMap;
+
+use crate::paths::{relative, resolve};
+use crate::{checkout, page, site};
+
+/// The addresses outside the manual that the masthead links to. The empty one is the site's root.
+const OTHER_PAGES: [&str; 3] = ["", "lab.html", "workbench.html"];
+
+fn manual() -> BTreeMap<String, String> {
+    let files = site::build(&checkout()).expect("the manual builds");
+    let as_text = |(name, bytes): (_, Vec<u8>)| (name, String::from_utf8_lossy(&bytes).into());
+    files.into_iter().map(as_text).collect()
+}
+
+fn guide(markdown: &str) -> String {
+    page::render(&checkout(), "docs/guides/raft.md", markdown).html
+}
+
+/// The values of an attribute in the tags of a page. Text and code samples have no unescaped `<`.
+fn attributes<'a>(html: &'a str, name: &str) -> Vec<&'a str> {
+    let start = format!(" {name}=\"");
+    (html.split('<'))
+        .filter_map(|tag| {
+            tag.split('>')
+                .next()?
+                .split_once(&start)?
+                .1
+                .split('"')
+                .next()
+        })
+        .collect()
+}
+
+#[test]
+fn every_link_image_and_anchor_resolves() {
+    let files = manual();
+    let mut anchors = 0;
+    for (name, html) in files.iter().filter(|it| it.1.starts_with("<!doctype")) {
+        let links = [attributes(html, "href"), attributes(html, "src")].concat();
+        for link in links.into_iter().filter(|link| !link.contains(':')) {
+            assert!(
+                !link.starts_with('/'),
+                "{name}: {link} ignores the base path"
+            );
+            let (path, anchor) = link.split_once('#').unwrap_or((link, ""));
+            let target = match path {
+                "" => name.clone(),
+                path => resolve(name, path),
+            };
+            if OTHER_PAGES.contains(&target.as_str()) {
+                continue;
+            }
+            assert!(files.contains_key(&target), "{name}: {link} is not served");
+            if !anchor.is_empty() {
+                anchors += 1;
+                let ids = attributes(&files[&target], "id");
+                assert!(ids.contains(&anchor), "{name}: {link} has no heading");
+            }
+        }
+    }
+    assert!(anchors > 100, "only {anchors} anchors were checked");
+}
+
+#[test]
+fn the_list_of_files_names_every_other_file() {
+    let mut files = manual();
+    let list = files.remove("manual/files.json").expect("it is written");
+    let listed: Vec<&str> = list.split('"').skip(1).step_by(2).collect();
+    assert_eq!(listed, files.keys().collect::<Vec<_>>());
+    for name in [
+        "index.html",
+        "install.html",
+        "guides/raft.html",
+        "manual.css",
+    ] {
+        assert!(files.contains_key(&format!("manual/{name}")), "{name}");
+    }
+}
+
+#[test]
+fn a_link_to_source_code_becomes_its_path() {
+    let html = guide("[the host](../../core/host/src/lib.rs), [`core/host`](../../core/host)");
+    let expected = "<p>the host <span class=\"source\">(<code>core/host/src/lib.rs</code> in the repository)</span>, \
+                    <code>core/host</code></p>";
+    assert!(html.contains(expected), "{html}");
+}
+
+#[test]
+fn links_to_pages_keep_their_anchors() {
+    let html =
+        guide("[a](../README.md#guides) [b](../../CONTRIBUTING.md) [c](https://example.org/a.md)");
+    let links = attributes(&html, "href");
+    let expected = [
+        "../index.html#guides",
+        "../project/CONTRIBUTING.html",
+        "https://example.org/a.md",
+    ];
+    assert!(links.ends_with(&expected), "{links:?}");
+    assert_eq!(relative("manual/guides/a.html", ""), "../../");
+}
+
+#[test]
+fn anchors_are_those_of_github() {
+    let html = guide("# A <b\n## `Doc.text()`, and *more*?\n## Limits\n### Limits");
+    let ids = attributes(&html, "id");
+    assert!(
+        ids.ends_with(&["a-b", "doctext-and-more", "limits", "limits-1"]),
+        "{ids:?}"
+    );
+    assert!(html.contains("<title>A &lt;b"), "{html}");
+}
+
+#[test]
+fn annotations_for_tests_and_generators_stay_hidden() {
+    let html =
+        guide("<!-- begin -->\n\n```json file=policy.json\n{}\n```\n```js continued\n<p>\n```");
+    assert!(
+        html.contains("<!-- begin -->") && html.contains("&lt;p&gt;"),
+        "{html}"
+    );
+    assert!(
+        !html.contains("policy.json") && !html.contains("continued"),
+        "{html}"
+    );
+}
