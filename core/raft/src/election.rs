@@ -20,7 +20,7 @@ use super::config::ReadPolicy;
 use super::effects::{Role, RoleChangeReason};
 use super::error::StepError;
 use super::membership::Standing;
-use super::message::{Body, Cause, Verdict};
+use super::message::{Body, Cause, Message, Verdict};
 use super::quorum::Tally;
 use super::role::{RoleState, Votes};
 use super::rules::Rule;
@@ -174,22 +174,22 @@ impl Raft {
         }
     }
 
-    /// A node asks whether to call an election in the term after its own.
-    pub(super) fn receive_pre_vote(
-        &mut self,
-        from: NodeId,
-        term: u64,
-        (last_index, last_term): (u64, u64),
-    ) {
-        let is_covered = self.log.is_covered_by(last_index, last_term);
-        let granted = term >= self.term && (is_covered || !self.keeps(Rule::PreVoteChecksLog));
-        self.reply(
-            from,
+    /// Answers a vote or pre-vote request with the verdict of [`Raft::vote_decision`].
+    pub(super) fn answer_candidate(&mut self, request: &Message, verdict: Verdict) {
+        let reply = if let Body::PreVote { .. } = request.body {
             Body::PreVoteReply {
-                verdict: granted.into(),
-                proposed_term: term + 1,
-            },
-        );
+                verdict,
+                proposed_term: request.term + 1,
+            }
+        } else {
+            if verdict == Verdict::Granted {
+                self.vote = Some(request.from);
+                self.storage.ballot_changed();
+                self.election_timer.started = self.now;
+            }
+            Body::VoteReply { verdict }
+        };
+        self.reply(request.from, reply);
     }
 
     /// A node answers a pre-vote. A refusal may come from a lower term.
@@ -207,20 +207,6 @@ impl Raft {
         }
     }
 
-    /// A candidate asks for the vote of the current term.
-    pub(super) fn receive_vote(&mut self, from: NodeId, (last_index, last_term): (u64, u64)) {
-        let is_free = self.vote.is_none() && self.term_leader.is_none();
-        let is_covered = self.log.is_covered_by(last_index, last_term);
-        let granted = (is_free || self.vote == Some(from)) && is_covered;
-        if granted {
-            self.vote = Some(from);
-            self.storage.ballot_changed();
-            self.election_timer.started = self.now;
-        }
-        let verdict = granted.into();
-        self.reply(from, Body::VoteReply { verdict });
-    }
-
     /// A node answers a request for a vote of the current term.
     pub(super) fn receive_vote_reply(&mut self, from: NodeId, verdict: Verdict) {
         if let RoleState::Candidate(votes) = &mut self.role_state {
@@ -229,16 +215,9 @@ impl Raft {
         }
     }
 
-    /// Whether requests for votes are not even looked at: with check-quorum, while a leader is
-    /// heard, or may have been before a restart.
-    pub(super) fn keeps_quiet(&self) -> bool {
-        self.config.check_quorum
-            && (self.now < self.promised_until || self.hears_leader_until(self.now).is_some())
-    }
-
     /// Until when this node takes its leader to be there, if it was heard within the election
     /// timeout. A leader hears itself.
-    fn hears_leader_until(&self, now: Micros) -> Option<Micros> {
+    pub(super) fn hears_leader_until(&self, now: Micros) -> Option<Micros> {
         let leader = self.leader?;
         let since = if leader == self.config.id {
             now

@@ -135,8 +135,8 @@
 extern crate alloc;
 
 // Layout. Data structures: `quorum`, `membership`, `progress`, `entry`, `log`. The state machine: `door`
-// (all input validation, before the first change), `receive`, `role`, `election`, `follower`, `applied`,
-// `storage`, `compaction`, `reads`, `quiesce` and `leader`. Inputs and outputs: `config`, `limits`,
+// (all input validation, before the first change), `receive`, `role`, `election`, `voting`, `follower`,
+// `applied`, `storage`, `compaction`, `reads`, `quiesce` and `leader`. Inputs and outputs: `config`, `limits`,
 // `effects`, `message`, `snapshot`, `error` and `encoding`.
 //
 // Each entry takes about a dozen very short steps in a group of three. So the common path of each
@@ -170,6 +170,7 @@ mod rules;
 pub mod sessions;
 mod snapshot;
 mod storage;
+mod voting;
 
 use quorate_base::{Micros, NodeId, Random, codec};
 
@@ -193,6 +194,7 @@ pub use message::{Body, Cause, Message, Verdict};
 pub use progress::{Inflight, Progress, ProgressState};
 pub use rules::Rule;
 pub use snapshot::{Snapshot, SnapshotContent, SnapshotOutcome};
+pub use voting::VoteDecision;
 
 use self::election::ElectionTimer;
 use self::limits::COUNT_LIMIT;

@@ -12,7 +12,8 @@ use core::mem;
 use super::Raft;
 use super::effects::{Role, RoleChangeReason};
 use super::error::StepError;
-use super::message::{Body, Cause, Message, Verdict};
+use super::message::{Body, Message};
+use super::voting::VoteDecision;
 use crate::{Micros, NodeId};
 
 impl Raft {
@@ -147,47 +148,37 @@ impl Raft {
             ref body,
             ..
         } = *message;
-        if self.is_unwelcome(term, body) {
-            return;
-        }
+        let verdict = match self
+            .vote_decision(self.now, message)
+            .map(VoteDecision::verdict)
+        {
+            // An ignored request does not even raise the term.
+            Some(None) => return,
+            verdict => verdict.flatten(),
+        };
         if term > self.term && !matches!(body, Body::PreVote { .. }) {
             self.enter_term(term);
             if !body.is_from_leader() {
                 self.step_down(RoleChangeReason::HigherTermSeen);
             }
         }
-        if term < self.term {
-            self.receive_stale(from, term, body);
+        if let Some(verdict) = verdict {
+            self.answer_candidate(message, verdict);
+        } else if term < self.term {
+            self.receive_stale(from, body);
         } else {
-            self.receive_current(from, term, body);
+            self.receive_current(from, body);
         }
     }
 
-    /// Whether a request for a vote is not looked at, because a leader is heard.
-    fn is_unwelcome(&self, term: u64, body: &Body) -> bool {
-        match body {
-            Body::PreVote { .. } => term >= self.term && self.keeps_quiet(),
-            Body::Vote {
-                cause: Cause::Election,
-                ..
-            } => term > self.term && self.keeps_quiet(),
-            _ => false,
-        }
-    }
-
-    /// Acts on a message of the current term, or on a pre-vote for a higher one.
-    fn receive_current(&mut self, from: NodeId, term: u64, body: &Body) {
+    /// Acts on a message of the current term.
+    fn receive_current(&mut self, from: NodeId, body: &Body) {
         match *body {
             Body::AppendRejected {
                 rejected_index,
                 hint_index,
                 hint_term,
             } => self.receive_rejected(from, rejected_index, (hint_index, hint_term)),
-            Body::Vote {
-                last_index,
-                last_term,
-                ..
-            } => self.receive_vote(from, (last_index, last_term)),
             Body::VoteReply { verdict } => self.receive_vote_reply(from, verdict),
             Body::Snapshot { ref snapshot, .. } => {
                 self.follow(from);
@@ -196,19 +187,15 @@ impl Raft {
             Body::ReadReply { id, index } => self.receive_read_reply(id, index),
             Body::TimeoutNow => self.receive_timeout_now(),
             Body::Quiesce { commit_index } => self.receive_quiesce(from, commit_index),
-            _ => self.receive_whenever(from, term, body),
+            _ => self.receive_whenever(from, body),
         }
     }
 
-    /// Acts on what means the same in every term: questions and answers about the next one, and
+    /// Acts on what means the same in every term: answers about the next one, and
     /// wishes that others pass on. Those are not passed on again: two nodes that each take the
     /// other for the leader would never stop. The client tries again.
-    fn receive_whenever(&mut self, from: NodeId, term: u64, body: &Body) {
+    fn receive_whenever(&mut self, from: NodeId, body: &Body) {
         match *body {
-            Body::PreVote {
-                last_index,
-                last_term,
-            } => self.receive_pre_vote(from, term, (last_index, last_term)),
             Body::PreVoteReply {
                 verdict,
                 proposed_term,
@@ -224,16 +211,12 @@ impl Raft {
         }
     }
 
-    /// Tells the sender of a request of a lower term what the term is: a leader or candidate whom
+    /// Tells the sender of a request of a lower term what the term is: a leader whom
     /// no node contradicts would go on for ever. Answers of lower terms are void.
-    fn receive_stale(&mut self, from: NodeId, term: u64, body: &Body) {
+    fn receive_stale(&mut self, from: NodeId, body: &Body) {
         match body {
-            Body::Vote { .. } => {
-                let verdict = Verdict::Refused;
-                self.reply(from, Body::VoteReply { verdict });
-            }
             Body::Snapshot { .. } => self.tell_term(from),
-            _ => self.receive_whenever(from, term, body),
+            _ => self.receive_whenever(from, body),
         }
     }
 

@@ -22,6 +22,13 @@ impl Node {
         self.step(input)
     }
 
+    /// Returns the time that Raft is told if it is stepped at `now`. The node's time never goes back.
+    #[doc(hidden)]
+    #[inline]
+    pub fn step_time(&self, now: Micros) -> Micros {
+        self.now.max(now)
+    }
+
     /// Returns whether Raft was stepped since the last call.
     ///
     /// In a laboratory, each call of `handle`, `poll` or `step_raft` makes at most one step that has effects.

@@ -1,10 +1,10 @@
 //! Which nodes may lead, and when, as far as no script shows it.
 
 use quorate::Micros;
-use quorate::raft::{Body, Input, Role, RoleChangeReason, Verdict};
+use quorate::raft::{Body, Input, Message, Role, RoleChangeReason, Verdict, VoteDecision};
 use quorate_testkit::{Cluster, ELECTION, n};
 
-use super::messages::{disk, vote};
+use super::messages::{disk, heartbeat, vote};
 
 #[test]
 fn the_first_deadline_leads_to_a_leader_that_stays() {
@@ -112,4 +112,73 @@ fn a_leader_ignores_a_call_to_campaign() {
     let effects = cluster.input(n(1), Input::Campaign).unwrap();
     assert!(effects.send.is_empty() && effects.role.is_none());
     assert_eq!(cluster.leaders(), [n(1)]);
+}
+
+/// Asks n1 how it would answer a request of n3, delivers the request, and checks that the reply agrees.
+fn decision(cluster: &Cluster, term: u64, body: Body) -> VoteDecision {
+    let mut cluster = cluster.clone();
+    cluster.wire.clear();
+    let (from, to) = (n(3), n(1));
+    let request = Message {
+        from,
+        to,
+        term,
+        body,
+    };
+    let decision = cluster.raft(to).vote_decision(cluster.now, &request);
+    let decision = decision.unwrap();
+    cluster.forge(from, to, term, request.body);
+    let sent = cluster.wire.iter().find_map(|reply| match reply.body {
+        Body::VoteReply { verdict } | Body::PreVoteReply { verdict, .. } => Some(verdict),
+        _ => None,
+    });
+    assert_eq!(decision.verdict(), sent, "{decision:?}");
+    decision
+}
+
+fn pre_vote(last_index: u64, last_term: u64) -> Body {
+    Body::PreVote {
+        last_index,
+        last_term,
+    }
+}
+
+#[test]
+fn a_vote_decision_names_the_reason_for_the_reply() {
+    let fresh = Cluster::with_disks(vec![disk(3, &[1, 2]); 3]);
+    for request in [vote, pre_vote] {
+        let ask = |term, last_index| decision(&fresh, term, request(last_index, 2));
+        assert_eq!(ask(3, 2), VoteDecision::Granted);
+        assert_eq!(ask(4, 1), VoteDecision::NewerLog);
+        let stale = decision(&fresh, 2, request(1, 1));
+        assert_eq!(stale, VoteDecision::HigherTerm { term: 3 });
+    }
+
+    let mut voted = fresh.clone();
+    voted.forge(n(2), n(1), 3, vote(2, 2));
+    let refusal = VoteDecision::AlreadyVoted { candidate: n(2) };
+    assert_eq!(decision(&voted, 3, vote(2, 2)), refusal);
+    assert_eq!(decision(&voted, 3, pre_vote(2, 2)), VoteDecision::Granted);
+
+    let (mut led, leader) = (fresh, n(2));
+    led.forge(leader, n(1), 3, heartbeat());
+    let refusal = VoteDecision::TermHasLeader { leader };
+    assert_eq!(decision(&led, 3, vote(2, 2)), refusal);
+    let silence = VoteDecision::HearsLeader { leader };
+    assert_eq!(decision(&led, 4, vote(2, 2)), silence);
+    assert_eq!(decision(&led, 3, pre_vote(2, 2)), silence);
+    led.now = led.now + ELECTION;
+    assert_eq!(decision(&led, 4, vote(2, 2)), VoteDecision::Granted);
+}
+
+#[test]
+fn a_quiesced_node_still_hears_its_leader() {
+    let (mut cluster, leader) = (Cluster::new(3), n(2));
+    cluster.elect(leader);
+    cluster.input(leader, Input::Quiesce).unwrap();
+    cluster.settle();
+    assert!(cluster.raft(n(1)).is_quiesced());
+    cluster.now = cluster.now + ELECTION + ELECTION;
+    let silence = VoteDecision::HearsLeader { leader };
+    assert_eq!(decision(&cluster, 1, pre_vote(1, 1)), silence);
 }

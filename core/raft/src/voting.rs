@@ -1,0 +1,133 @@
+//! How a node answers a request for its vote or pre-vote, and why.
+
+use super::Raft;
+use super::message::{Body, Cause, Message, Verdict};
+use super::rules::Rule;
+use crate::{Micros, NodeId};
+
+/// A node's answer to a vote or pre-vote request, with the reason. [`Raft::vote_decision`] returns it.
+///
+/// If several reasons apply, the decision is the first of them in this list.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum VoteDecision {
+    /// The node refuses, because its term is higher than the sender's.
+    HigherTerm {
+        /// The node's current term.
+        term: u64,
+    },
+    /// The node ignores the request, because it has heard from a leader within the election timeout. This requires
+    /// [`Config::check_quorum`](crate::Config::check_quorum).
+    HearsLeader {
+        /// The leader, which may be the node itself.
+        leader: NodeId,
+    },
+    /// The node ignores the request, because it restarted less than an election timeout ago and a leader's lease may
+    /// still depend on it. This requires [`ReadPolicy::Lease`](crate::ReadPolicy::Lease).
+    RecentlyRestarted,
+    /// The node refuses, because it has voted for another candidate in this term.
+    AlreadyVoted {
+        /// The candidate that has its vote, which may be the node itself.
+        candidate: NodeId,
+    },
+    /// The node refuses, because it knows that this term already has a leader.
+    TermHasLeader {
+        /// The node that won the term.
+        leader: NodeId,
+    },
+    /// The node refuses, because its last log entry has a higher term than the candidate's, or the same term and a
+    /// higher index.
+    NewerLog,
+    /// The node grants the request.
+    Granted,
+}
+
+impl VoteDecision {
+    /// Returns the verdict that the node sends in its reply, or `None` if it sends no reply.
+    pub fn verdict(self) -> Option<Verdict> {
+        match self {
+            Self::HearsLeader { .. } | Self::RecentlyRestarted => None,
+            _ => Some((self == Self::Granted).into()),
+        }
+    }
+}
+
+impl Raft {
+    /// Returns how this node would answer `request` at time `now`, and why. Returns `None` if the message is neither a
+    /// vote request nor a pre-vote request.
+    ///
+    /// This changes nothing. [`Raft::step`] decides with this function, so you can call it just before that step to
+    /// log the reason. Unlike `step`, it does not validate the message.
+    ///
+    /// ```
+    /// use quorate::raft::{Body, Cause, Config, Input, Membership, Message, Raft, Restored, VoteDecision};
+    /// use quorate::{Micros, NodeId};
+    ///
+    /// let group = Membership::of_voters([1, 2, 3].map(NodeId))?;
+    /// let now = Micros::ZERO;
+    /// let mut raft = Raft::new(Config::new(NodeId(1)), Restored::fresh(group), now)?;
+    /// let body = Body::Vote { last_index: 0, last_term: 0, cause: Cause::Election };
+    /// let request = |from| Message { from: NodeId(from), to: NodeId(1), term: 1, body: body.clone() };
+    ///
+    /// assert_eq!(raft.vote_decision(now, &request(2)), Some(VoteDecision::Granted));
+    /// raft.step(now, Input::Receive(request(2)))?;
+    /// let refusal = VoteDecision::AlreadyVoted { candidate: NodeId(2) };
+    /// assert_eq!(raft.vote_decision(now, &request(3)), Some(refusal));
+    /// # Ok::<(), Box<dyn std::error::Error>>(())
+    /// ```
+    // Inlined into the step, which needs only the verdict.
+    #[inline]
+    pub fn vote_decision(&self, now: Micros, request: &Message) -> Option<VoteDecision> {
+        let (last_index, last_term, cause) = match request.body {
+            Body::PreVote {
+                last_index,
+                last_term,
+            } => (last_index, last_term, None),
+            Body::Vote {
+                last_index,
+                last_term,
+                cause,
+            } => (last_index, last_term, Some(cause)),
+            _ => return None,
+        };
+        if request.term < self.term {
+            return Some(VoteDecision::HigherTerm { term: self.term });
+        }
+        // A pre-vote asks about the term after the sender's.
+        let is_pre_vote = cause.is_none();
+        let obstacle = if !is_pre_vote && request.term == self.term {
+            self.commitment_against(request.from)
+        } else if self.config.check_quorum && cause != Some(Cause::Transfer) {
+            self.reason_to_ignore(self.now.max(now))
+        } else {
+            None
+        };
+        let is_up_to_date = self.log.is_covered_by(last_index, last_term)
+            || is_pre_vote && !self.keeps(Rule::PreVoteChecksLog);
+        obstacle.or(Some(if is_up_to_date {
+            VoteDecision::Granted
+        } else {
+            VoteDecision::NewerLog
+        }))
+    }
+
+    /// Why this node's vote in the current term cannot go to `sender`.
+    fn commitment_against(&self, sender: NodeId) -> Option<VoteDecision> {
+        match self.vote {
+            Some(candidate) => {
+                (candidate != sender).then_some(VoteDecision::AlreadyVoted { candidate })
+            }
+            None => (self.term_leader).map(|leader| VoteDecision::TermHasLeader { leader }),
+        }
+    }
+
+    /// Why this node ignores candidates for a later term, if it checks quorums.
+    fn reason_to_ignore(&self, now: Micros) -> Option<VoteDecision> {
+        // Any message wakes a quiesced node, and restarts its election timer.
+        let is_heard = self.is_quiesced || self.hears_leader_until(now).is_some();
+        match self.leader {
+            Some(leader) if is_heard => Some(VoteDecision::HearsLeader { leader }),
+            _ => (now < self.promised_until).then_some(VoteDecision::RecentlyRestarted),
+        }
+    }
+}
