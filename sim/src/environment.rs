@@ -18,6 +18,7 @@ use crate::queue::{Event, Queue};
 use crate::scenario::{DiskSpec, Scenario};
 use crate::sets::SetActivity;
 use crate::situation::Situations;
+use crate::votes::{ElectionWatcher, Obstacle, RaftEvent};
 
 /// How often the service works and is measured.
 pub(crate) const SERVE_INTERVAL: Micros = Micros::from_secs(1);
@@ -40,6 +41,7 @@ pub(crate) struct Environment {
     pub(crate) recording: Recording,
     pub(crate) notices: Vec<Notice>,
     pub(crate) watcher: Option<Box<dyn Listener>>,
+    pub(crate) election_watcher: Option<Box<dyn ElectionWatcher>>,
     /// Present in a run that was created with recording on. It is also kept up to date while such a run is replayed.
     pub(crate) set_activity: Option<SetActivity>,
 }
@@ -60,6 +62,7 @@ impl Environment {
             recording,
             notices: Vec::new(),
             watcher: None,
+            election_watcher: None,
             set_activity: (recording == Recording::On).then(SetActivity::default),
             scenario: Arc::clone(scenario),
         }
@@ -85,6 +88,38 @@ impl Environment {
         self.queue.schedule(arrives, Event::Deliver { slot });
         if self.is_recorded() {
             self.notice_sent(slot);
+        }
+        if self.election_watcher.is_some() {
+            self.report_sent(slot);
+        }
+    }
+
+    #[cold]
+    fn report_sent(&mut self, slot: u32) {
+        if let Some(watcher) = &mut self.election_watcher
+            && let Some((flight, Parcel::Raft(message))) = self.network.peek(slot)
+        {
+            let obstacle = if self.network.is_cut(flight.from, flight.to) {
+                Some(Obstacle::Cut)
+            } else {
+                flight.lost.then_some(Obstacle::Lost)
+            };
+            watcher.observe(self.now, RaftEvent::Sent { message, obstacle });
+        }
+    }
+
+    /// Reports an event to the watcher of elections, if there is one.
+    #[inline]
+    pub(crate) fn report(&mut self, event: RaftEvent<'_>) {
+        if let Some(watcher) = &mut self.election_watcher {
+            watcher.observe(self.now, event);
+        }
+    }
+
+    /// Reports that a message has reached its destination and is not processed.
+    pub(crate) fn report_blocked(&mut self, parcel: &Parcel, obstacle: Obstacle) {
+        if let Parcel::Raft(message) = parcel {
+            self.report(RaftEvent::Blocked { message, obstacle });
         }
     }
 

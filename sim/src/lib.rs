@@ -65,6 +65,7 @@ mod situation;
 mod snapshot;
 mod values;
 mod view;
+mod votes;
 mod world;
 
 pub use quorate_json as json;

@@ -35,6 +35,12 @@ pub fn all() -> Vec<Preset> {
             leader_cut_off(),
         ),
         preset(
+            "refused-vote",
+            "A split vote and a refusal",
+            about::REFUSAL,
+            refused_vote(),
+        ),
+        preset(
             "three-carts",
             "A partition and three carts",
             about::CARTS,
@@ -68,6 +74,8 @@ mod about {
         "Five nodes elect a leader, replicate a log, merge sets and scale with the load.";
     pub(super) const CUT: &str =
         "A partition cuts off the leader and one follower. The other three elect a new leader.";
+    pub(super) const REFUSAL: &str =
+        "The leader crashes. After a split vote n2 wins, although n4 has a newer log and refuses.";
     pub(super) const CARTS: &str =
         "Both sides of a partition edit a shopping cart. The copies merge when it heals.";
     pub(super) const TOMBSTONES: &str =
@@ -134,6 +142,22 @@ fn leader_cut_off() -> Scenario {
         at(36_000, Action::Restart { node: NodeId(4) }),
     ];
     scenario
+}
+
+fn refused_vote() -> Scenario {
+    // With this seed n1 leads first. Its last entry reaches only n4.
+    let (node, key, value) = (NodeId(1), 0, 1);
+    Scenario {
+        seed: 590,
+        until: Micros::from_secs(50),
+        actions: vec![
+            at(1_500, partition(&[&[2, 3, 5], &[1, 4]])),
+            at(1_510, Action::Put { node, key, value }),
+            at(1_600, Action::Crash { node }),
+            at(1_610, Action::Heal),
+        ],
+        ..Scenario::quiet("", 5)
+    }
 }
 
 fn three_carts() -> Scenario {

@@ -1,4 +1,4 @@
-//! Lets a viewer keep its own state about the replicated sets inside a run.
+//! Lets a viewer keep its own state about the replicated sets or the elections inside a run.
 //!
 //! The watcher is copied with every checkpoint, so its state is right after a seek or an undo. It only reads, so it
 //! cannot change the run.
@@ -12,6 +12,7 @@ use quorate::{Micros, NodeId};
 
 pub use crate::change::Change;
 use crate::change::Listener;
+pub use crate::votes::{ElectionWatcher, Obstacle, RaftEvent};
 use crate::world::World;
 
 /// A callback interface through which you observe the replicas of the replicated set as they write, merge and prune
@@ -77,6 +78,12 @@ impl<'a> Cluster<'a> {
     pub fn watcher<T: SetWatcher>(self) -> Option<&'a T> {
         let listener: &dyn Any = self.0.env.watcher.as_deref()?;
         let watcher: &dyn Any = &**listener.downcast_ref::<Box<dyn SetWatcher>>()?;
+        watcher.downcast_ref()
+    }
+
+    /// Returns the `ElectionWatcher` that is installed in the simulation, or `None` if there is none of type `T`.
+    pub fn election_watcher<T: ElectionWatcher>(self) -> Option<&'a T> {
+        let watcher: &dyn Any = self.0.env.election_watcher.as_deref()?;
         watcher.downcast_ref()
     }
 }

@@ -28,7 +28,7 @@ use crate::scenario::action::Action;
 use crate::scenario::{Scenario, ScenarioError};
 use crate::snapshot::Snapshot;
 use crate::view::{self, Focus};
-use crate::watch::SetWatcher;
+use crate::watch::{ElectionWatcher, SetWatcher};
 use crate::world::World;
 
 /// An interactive simulation run that you can step, rewind, edit and fork.
@@ -141,7 +141,17 @@ impl Lab {
     /// Installs a watcher of the replicated sets. A run that has begun is replayed, so that the watcher sees all of it.
     #[doc(hidden)]
     pub fn watch_sets(&mut self, watcher: fn() -> Box<dyn SetWatcher>) {
-        let install = |world: &mut World| world.env.watcher = Some(Box::new(watcher()));
+        self.install(&|world| world.env.watcher = Some(Box::new(watcher())));
+    }
+
+    /// Installs a watcher of the elections. A run that has begun is replayed, so that the watcher sees all of it.
+    #[doc(hidden)]
+    pub fn watch_elections(&mut self, watcher: fn() -> Box<dyn ElectionWatcher>) {
+        self.install(&|world| world.env.election_watcher = Some(watcher()));
+    }
+
+    /// Changes the world at time zero, and replays the run up to now.
+    fn install(&mut self, install: &dyn Fn(&mut World)) {
         let (now, events) = (self.now(), self.events());
         self.checkpoints.truncate(0);
         self.checkpoints.change(install);

@@ -10,6 +10,7 @@ use crate::machine::{Applied, Command};
 use crate::notice::NoticeKind;
 use crate::queue::NodeEvent;
 use crate::situation::Situation;
+use crate::votes::RaftEvent;
 
 impl Node {
     /// Steps the consensus, and returns whether it has accepted the input. The host must then be [driven](Self::drive).
@@ -18,6 +19,15 @@ impl Node {
         let Some(host) = self.host.as_mut().filter(|_| !self.pause.is_paused()) else {
             return false;
         };
+        if env.election_watcher.is_some()
+            && let Input::Receive(message) = &input
+        {
+            env.report(RaftEvent::Receiving {
+                raft: host.raft(),
+                clock: host.step_time(now),
+                message,
+            });
+        }
         let is_accepted = env.accepted(self.id, host.step_raft(now, input)).is_some();
         self.observe_step(env);
         is_accepted
@@ -33,6 +43,7 @@ impl Node {
         let (raft, effects) = (host.raft(), host.raft().effects());
         let (consensus, ledger) = env.consensus();
         consensus.stepped(ledger, raft, effects);
+        env.report(RaftEvent::Stepped(raft));
         if let Some(persist) = &effects.persist {
             if persist.truncate_from.is_some() {
                 env.situations.insert(Situation::LogTruncated);

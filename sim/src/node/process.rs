@@ -20,6 +20,7 @@ use crate::reports::Reports;
 use crate::service::Service;
 use crate::situation::Situation;
 use crate::values;
+use crate::votes::RaftEvent;
 
 impl Node {
     /// The process starts from what is on its disks. If they are in a state that no node can start from,
@@ -118,6 +119,7 @@ impl Node {
     /// The worker has left the cluster and is switched off. It keeps its disks.
     pub(crate) fn scale_in(&mut self, env: &mut Environment) {
         self.halt(Process::Absent);
+        env.report(RaftEvent::Stopped(self.id));
         self.has_left_group = !self.raft_disk.durable().is_blank();
         // Its next term is then reported as new, which tells the history that it has joined the group.
         self.last = super::LastSeen::default();
@@ -143,6 +145,7 @@ impl Node {
         let log = self.raft_disk.crash(tearing, random);
         let sets = self.replica_disk.crash(tearing, random);
         self.halt(self.process.crashed());
+        env.report(RaftEvent::Stopped(self.id));
         self.observe_crash(env, &log);
         for (writes, loss) in [(log.lost, Loss::Log), (sets.lost, Loss::Replica)] {
             if writes > 0 {

@@ -158,6 +158,7 @@ impl World {
             + nodes
             + self.env.network.footprint()
             + self.env.watcher.as_ref().map_or(0, |it| it.bytes())
+            + (self.env.election_watcher.as_ref()).map_or(0, |it| it.footprint())
             + self.env.queue.len() * size_of::<(Micros, u64, Event)>()
     }
 

@@ -21,6 +21,7 @@ use crate::pause::Waiting;
 use crate::queue::NodeEvent;
 use crate::scenario::action::Action;
 use crate::situation::Situation;
+use crate::votes::{Obstacle, RaftEvent};
 
 impl World {
     /// A message arrives, unless it was lost, or caught by a cut, or no node is there: its node takes
@@ -37,17 +38,21 @@ impl World {
         if env.network.is_cut(from, to) {
             let kind = parcel.kind();
             env.notice(to_node, NoticeKind::Caught { from, kind });
+            env.report_blocked(&parcel, Obstacle::Cut);
         } else if to_node.is_none() {
             if let Parcel::Answer { request, answer } = parcel {
                 self.clients.take_answer(env, (from, to), request, answer);
             }
         } else if self.nodes[to].pause.holds_back() {
             // Taken when it goes on.
+            env.report_blocked(&parcel, Obstacle::Paused);
             let parcel = Box::new(parcel);
             let message = Waiting::Message { from, sent, parcel };
             self.nodes[to].pause.hold(message);
         } else if self.nodes[to].is_up() {
             self.receive(to, (from, sent), parcel);
+        } else {
+            env.report_blocked(&parcel, Obstacle::Down);
         }
         to_node
     }
@@ -102,10 +107,14 @@ impl World {
     /// A message of the group. A worker that the leader has just taken in starts to take part.
     #[inline]
     fn receive_raft(&mut self, id: NodeId, message: Message) {
-        let takes_part = self.nodes[id].host.is_some() || !message.body.is_from_leader();
-        if takes_part || self.join_group(id) {
-            self.step_raft(id, Input::Receive(message));
+        if self.nodes[id].host.is_none() && !(message.body.is_from_leader() && self.join_group(id))
+        {
+            return self.env.report(RaftEvent::Blocked {
+                message: &message,
+                obstacle: Obstacle::NotJoined,
+            });
         }
+        self.step_raft(id, Input::Receive(message));
     }
 
     /// A worker starts to take part in the group, if it can.

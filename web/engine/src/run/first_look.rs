@@ -21,6 +21,7 @@ impl Opening {
     pub(super) fn of(slug: &str) -> Self {
         let (stop, tab, at_ms) = match slug {
             "leader-cut-off" => (1, Tab::Raft, 5_800),
+            "refused-vote" => (1, Tab::Raft, 1_400),
             "three-carts" => (5, Tab::Sets, 5_500),
             "tombstones" => (4, Tab::Tombstones, 2_000),
             "flash-crowd" => (7, Tab::Scaling, 50_000),
