@@ -65,6 +65,7 @@
 //! # Supporting types
 //!
 //! - [`Greeting`] and [`Answer`] are a sync request and its response. They detect a replica ID that was used twice.
+//! - [`inspect`] explains a saved document: its size, its writers, and its conflicts with another copy.
 //! - [`HybridClock`] supplies the timestamps for last-writer-wins values.
 //! - [`ChangeLog`] stores a [`Replica`] in one file, and an [`Alarm`] reports a problem that needs an operator.
 //! - [`Table`] and [`Entry`] describe cluster membership. [`Acks`] and [`PruneCertificate`] record which events
@@ -84,6 +85,7 @@
 extern crate alloc;
 
 pub mod doc;
+pub mod inspect;
 pub mod keyspace;
 pub mod seed;
 pub mod sync;

@@ -325,7 +325,7 @@ pub(super) fn row_under(path: PathRef<'_>, replica: ReplicaId) -> Path {
 }
 
 /// The path of the register that says what an entry holds.
-pub(super) fn register_path(entry: PathRef<'_>) -> Path {
+pub(crate) fn register_path(entry: PathRef<'_>) -> Path {
     entry.child(&[Kind::Register as u8])
 }
 

@@ -60,6 +60,7 @@ mod fraction;
 mod handles;
 pub(super) mod json;
 mod layout;
+mod levels;
 mod merge;
 mod notes;
 mod order;
@@ -93,6 +94,8 @@ pub use error::DocError;
 #[cfg(feature = "serde")]
 pub use handles::{CounterMut, Edit, FlagMut, ListMut, MapMut, SetMut, TextMut};
 pub use layout::Held;
+pub(crate) use layout::register_path;
+pub(crate) use levels::{Level, Register};
 pub(crate) use packed_update::PackedUpdate;
 pub use place::{Key, Place};
 pub use preview::Preview;

@@ -56,7 +56,7 @@ impl Place {
     }
 
     /// The container that an entry holds.
-    pub(super) fn in_entry(entry: &Path, shape: Shape) -> Self {
+    pub(crate) fn in_entry(entry: &Path, shape: Shape) -> Self {
         let path = entry.child(shape.segment());
         Self { path, shape }
     }
@@ -129,7 +129,7 @@ impl Place {
     }
 
     /// Where everything lies that belongs to a key.
-    pub(super) fn entry(&self, key: Key<'_>) -> Path {
+    pub(crate) fn entry(&self, key: Key<'_>) -> Path {
         match key {
             Key::Name(name) => self.path.child(name.as_bytes()),
             Key::Item(name) => self.path.child(&item_segment(name)),

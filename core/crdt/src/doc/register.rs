@@ -21,7 +21,7 @@ pub(super) const UNSTAMPED: [u8; 5] = [REGISTER[0], REGISTER[1], REGISTER[2], 0,
 /// A write to a register. Of concurrent ones the greatest shows.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Written<'a> {
-    stamp: Stamp,
+    pub(super) stamp: Stamp,
     replica: ReplicaId,
     pub(super) value: &'a [u8],
 }

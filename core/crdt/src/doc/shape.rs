@@ -49,7 +49,7 @@ impl Shape {
     }
 
     /// What it is called in a message.
-    pub(super) fn name(self) -> &'static str {
+    pub(crate) fn name(self) -> &'static str {
         match self {
             Self::Map => "map",
             Self::List => "list",

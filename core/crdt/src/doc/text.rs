@@ -160,7 +160,7 @@ impl Doc {
     }
 
     /// The characters of a text; none if its container does not exist.
-    pub(super) fn characters(&self, text: &Place) -> &Sequence {
+    pub(crate) fn characters(&self, text: &Place) -> &Sequence {
         if self.exists(text) {
             self.store.texts.visible(&text.path)
         } else {

@@ -362,6 +362,29 @@ impl FullState {
         Ok(full)
     }
 
+    /// Decodes the output of [`Store::encode_state`], as the state of a replica that has pruned every tombstone.
+    pub(crate) fn decode_state(bytes: &[u8]) -> Result<Self, EncodingError> {
+        let (_, mut reader) = codec::unframe_any(Kind::State, bytes)?;
+        let (reader, nothing) = (&mut reader, VersionVector::new());
+        let epoch = Epoch(reader.varint()?);
+        let mut table = NamedReplicas::read(reader)?;
+        let context = table.read_vector(reader, &nothing)?;
+        let (mut paths, mut clock) = (PathBytes::default(), Clock::default());
+        let live = read_live(reader, &mut paths, &mut table, &nothing, &mut clock)?.to_events();
+        table.finish()?;
+        reader.clone().finish()?;
+        let full = Self {
+            sender: ReplicaId::default(),
+            epoch,
+            floor: context.clone(),
+            context,
+            live,
+            records: Vec::new(),
+        };
+        full.validate_shape()?;
+        Ok(full)
+    }
+
     fn put(&self, out: &mut Vec<u8>) {
         put_replica(out, self.sender);
         put_varint(out, self.epoch.0);

@@ -474,6 +474,11 @@ impl Store {
         self.journal.get(dot).is_some()
     }
 
+    /// The tombstone of an event, if it is kept.
+    pub(super) fn tombstone(&self, dot: Dot) -> Option<&Record> {
+        self.journal.get(dot)
+    }
+
     /// Returns the number of tombstones that have not been pruned.
     pub fn journal_len(&self) -> usize {
         self.journal.len()

@@ -31,11 +31,11 @@ const HEADER: usize = LENGTH + 1 + 4;
 const END: u8 = 0xff;
 
 /// What a log holds.
-pub(super) struct Contents {
+pub(crate) struct Contents {
     /// Each with the offset of its record.
-    pub(super) updates: Vec<(usize, News)>,
+    pub(crate) updates: Vec<(usize, News)>,
     /// Where the torn write starts, or the length of the log.
-    pub(super) intact: usize,
+    pub(crate) intact: usize,
     pub(super) snapshot_size: usize,
     /// Whether the log is in the current format and has its first two records.
     pub(super) can_append: bool,
@@ -106,8 +106,17 @@ pub(super) fn frame(update: &[u8], is_snapshot: bool) -> Vec<u8> {
     out
 }
 
+/// The format of the log that starts with these bytes, or `None` if they are not the start of a log.
+pub(crate) fn format_of(bytes: &[u8]) -> Option<u8> {
+    if checked_length(bytes).is_some() {
+        return Some(bytes[LENGTH]);
+    }
+    let kinds = [Kind::Delta, Kind::FullState, Kind::Sync].map(|kind| kind as u8);
+    (starts_old_record(bytes) && kinds.contains(bytes.get(LENGTH + 2)?)).then_some(1)
+}
+
 /// Reads a log. Without `reports_damage`, which only a mutant leaves out, damage counts as a torn write.
-pub(super) fn read(bytes: &[u8], reports_damage: bool) -> Result<Contents, SyncError> {
+pub(crate) fn read(bytes: &[u8], reports_damage: bool) -> Result<Contents, SyncError> {
     let is_old = checked_length(bytes).is_none()
         && (matches!(without_zeros(bytes).get(LENGTH..), None | Some(b"" | b"Q"))
             || starts_old_record(bytes));
@@ -169,7 +178,7 @@ fn record(bytes: &[u8], is_old: bool) -> Result<(Option<News>, usize), EncodingE
 }
 
 /// Version 0.1.0 stored what a document had before it got its log as a sync response.
-fn decode(update: &[u8]) -> Result<News, EncodingError> {
+pub(crate) fn decode(update: &[u8]) -> Result<News, EncodingError> {
     Update::decode(update).map(Update::into_news)
 }
 

@@ -17,7 +17,7 @@ pub(crate) struct Run {
     /// The rank of the first character.
     pub(super) rank: i64,
     /// The dot of the first character. Counters rise along the run, or fall if it is in a left lane.
-    pub(super) dot: Dot,
+    pub(crate) dot: Dot,
     /// The length in code points, in UTF-16 code units and in bytes.
     pub(super) chars: u8,
     pub(super) units: u8,

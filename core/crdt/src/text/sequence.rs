@@ -136,7 +136,7 @@ impl Sequence {
     }
 
     /// The characters that have one of these dots, in order.
-    pub(super) fn select(&self, spans: &Spans) -> Vec<Piece> {
+    pub(crate) fn select(&self, spans: &Spans) -> Vec<Piece> {
         let (query, mut found) = (Query::new(spans, self.chunks.len()), Vec::new());
         for chunk in &self.chunks {
             chunk.select(&query, &mut found);
