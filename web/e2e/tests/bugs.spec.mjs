@@ -29,6 +29,11 @@ test("a deleted row comes back with the bug, and stays deleted without it", BOTH
   await page.reload();
   await expect(outcome(page)).toContainText(harm);
 
+  await expect(page.getByRole("term")).toHaveText([/acts at 0:04.500/, "The correct rule", "What a user loses"]);
+  await expect(page.getByRole("definition")).toContainText(["n1 prunes", "pruning horizon", "Deleted data"]);
+  await page.getByRole("button", { name: "Go to the cause" }).click();
+  await expect(page).toHaveURL(/&t=4\.5/);
+
   const step = page.getByRole("listitem").filter({ hasText: "remove milk at n1" });
   await step.getByRole("button").click();
   await expect(cells(page, "n3")).toHaveText(["down", "down"]);
@@ -58,6 +63,7 @@ test("Figure 8 loses a confirmed write, and the gallery lists every other bug", 
   await caught.getByRole("button", { name: /forgets its vote/ }).click();
   await page.getByRole("button", { name: "Skip to it" }).click();
   await expect(outcome(page)).toContainText("The invariant “Monotonicity” caught it");
+  await expect(page.getByRole("definition")).toContainText(["erases its vote", "keeps its vote", "conflicting writes"]);
   await lab.tab("Invariants");
   await expect(page.getByRole("tabpanel")).toContainText("Injected bug: a candidate that steps down");
 });

@@ -32,8 +32,23 @@ pub struct Comparison {
     pub harm_at: Option<Micros>,
     /// The harm in one sentence, once it has occurred.
     pub harm: Option<String>,
+    /// Why the harm occurs. It is known from the start of the run.
+    pub cause: Option<Cause>,
     /// The steps towards the harm so far.
     pub steps: Vec<Step>,
+}
+
+/// The step at which the broken rule acted.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Cause {
+    /// The time of the step.
+    pub at: Micros,
+    /// What a node did wrong.
+    pub mistake: String,
+    /// What the correct rule does there.
+    pub correct: String,
+    /// What a user loses through this bug.
+    pub loss: String,
 }
 
 /// One thing that a user can see.
@@ -59,7 +74,14 @@ wire_struct!(Comparison {
     rows,
     harm_at,
     harm,
+    cause,
     steps
+});
+wire_struct!(Cause {
+    at,
+    mistake,
+    correct,
+    loss
 });
 wire_struct!(Row {
     label,

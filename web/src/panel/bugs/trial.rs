@@ -1,4 +1,4 @@
-//! The open card: its harm, what a user sees with and without the bug, and the steps that led there.
+//! The open card: its harm and cause, what a user sees with and without the bug, and the steps that led there.
 
 use leptos::prelude::*;
 
@@ -6,7 +6,7 @@ use crate::format;
 use crate::icon::{Icon, IconName};
 use crate::panel::broken::steps;
 use crate::panel::injected::request_button;
-use crate::protocol::bugs::{Bug, Comparison, Row};
+use crate::protocol::bugs::{Bug, Cause, Comparison, Row};
 use crate::protocol::{Request, RunSource};
 use crate::state::LabState;
 
@@ -41,6 +41,14 @@ pub(super) fn view(state: LabState, bug: &Bug, leave: Callback<()>) -> AnyView {
             callout("callout accent", text.into(), Some(replay))
         }
     };
+    let cause = part(state, |it| it.cause.clone());
+    // A bug without a title is caught before a user has lost anything.
+    let loss = if bug.title.is_some() {
+        "What a user loses"
+    } else {
+        "What a user could lose"
+    };
+    let cause = move || cause.get().map(|cause| explanation(state, cause, loss));
     let rows = part(state, |it| it.rows.clone());
     let story = part(state, |it| it.steps.clone());
     let precedent = bug.precedent.unwrap_or_default().1;
@@ -57,6 +65,7 @@ pub(super) fn view(state: LabState, bug: &Bug, leave: Callback<()>) -> AnyView {
         </header>
         <p class="sub"><b>"The bug: "</b>{format!("{}. {precedent}", bug.mistake)}</p>
         <div role="status" aria-label="Outcome">{outcome}</div>
+        {cause}
         <table class="table tight" aria-label="What a user sees">
             <thead>
                 <tr>
@@ -82,6 +91,21 @@ where
         let notes = state.notes.read_untracked();
         notes.comparison.as_ref().map(pick).unwrap_or_default()
     })
+}
+
+fn explanation(state: LabState, cause: Cause, loss: &'static str) -> AnyView {
+    let time = format::moment(cause.at, state.run.read_untracked().end);
+    view! {
+        <dl class="cause">
+            <dt>{format!("The bug acts at {time}")}</dt>
+            <dd>{cause.mistake + " "}{request_button(state, "Go to the cause", Request::Visit(cause.at))}</dd>
+            <dt>"The correct rule"</dt>
+            <dd>{cause.correct}</dd>
+            <dt>{loss}</dt>
+            <dd>{cause.loss}</dd>
+        </dl>
+    }
+    .into_any()
 }
 
 fn callout(class: &'static str, text: String, button: Option<AnyView>) -> AnyView {

@@ -297,35 +297,34 @@ mod tests {
 
     use quorate_sim::Lab;
 
-    use super::super::Trial;
+    use super::super::{Trial, cause};
     use super::*;
+    use crate::protocol::bugs::Comparison;
 
-    /// Whether the harm occurs with the bug and shows in the comparison, while the run without the bug stays correct.
-    fn shows_harm(card: &Card, seed: u64) -> bool {
+    /// The comparison at the harm, if that occurs with the bug and shows, while the run without the bug stays correct.
+    fn shown_harm(card: &Card, seed: u64) -> Option<Comparison> {
         let scenario = card.scenario(seed);
         let mut trial = Trial::new(&scenario, Mutant::NONE).expect("the run of a card");
-        let Some(at) = trial.harm_at() else {
-            return false;
-        };
+        let at = trial.harm_at()?;
         let mut correct = Lab::new(scenario, None).unwrap();
         let is_harmless = card.harm.find(&mut correct, at).is_none();
         let comparison = trial.compare(&correct, &mut String::new());
         let differs = comparison.rows.iter().any(|row| row.with != row.without);
-        is_harmless
+        let shows = is_harmless
             && !correct.world().is_violated()
             && !comparison.steps.is_empty()
-            && (differs || card.harm == Harm::Caught)
+            && (differs || card.harm == Harm::Caught);
+        shows.then_some(comparison)
     }
 
     #[test]
-    fn every_card_shows_its_harm_with_the_bug_and_not_without_it() {
+    fn every_card_shows_its_harm_and_cause_with_the_bug_and_no_harm_without_it() {
         for card in CARDS {
-            assert!(
-                shows_harm(card, card.seed),
-                "{} needs another seed, such as {:?}",
-                card.bug,
-                (0..100).find(|seed| shows_harm(card, *seed))
-            );
+            let Some(comparison) = shown_harm(card, card.seed) else {
+                let other = (0..100).find(|seed| shown_harm(card, *seed).is_some());
+                panic!("{} needs another seed, such as {other:?}", card.bug);
+            };
+            cause::tests::check(&comparison);
         }
     }
 

@@ -2,9 +2,12 @@
 //!
 //! - `cards`: each bug with its title, its run and the harm to expect. `scripts` has the runs written by hand.
 //! - `harm`: finds the harm in the state of a run.
+//! - `cause`: finds the step at which the broken rule acted. `explanations` has the text for each bug.
 //! - `trial`: keeps the same run without the bug beside the visible one. `table` compares the two.
 
 mod cards;
+mod cause;
+mod explanations;
 mod harm;
 mod scripts;
 mod table;
@@ -138,12 +141,26 @@ mod tests {
     }
 
     #[test]
+    fn at_the_cause_the_caption_names_it_and_the_harm_is_still_to_come() {
+        let mut engine = Engine::default();
+        let first = settle(&mut engine, Request::Open(RunSource::Bug(CASSANDRA.into())));
+        let cause = first.cause.expect("the harm has a cause");
+        assert_eq!(settle(&mut engine, Request::Visit(cause.at)).harm, None);
+        assert_eq!(engine.picture().snapshot.status, cause.mistake);
+
+        settle(&mut engine, Request::RemoveBug);
+        settle(&mut engine, Request::Visit(cause.at));
+        assert_ne!(engine.picture().snapshot.status, cause.mistake);
+    }
+
+    #[test]
     fn an_action_changes_both_runs_and_can_prevent_the_harm() {
         let mut engine = Engine::default();
         let first = settle(&mut engine, Request::Open(RunSource::Bug(CASSANDRA.into())));
         settle(&mut engine, Request::Seek(Micros::from_millis(2_500)));
         let restart = Action::Restart { node: NodeId(3) };
-        assert_eq!(settle(&mut engine, Request::Act(restart)).harm_at, None);
+        let changed = settle(&mut engine, Request::Act(restart));
+        assert_eq!((changed.harm_at, changed.cause), (None, None));
         assert_eq!(settle(&mut engine, Request::Undo).harm_at, first.harm_at);
     }
 }

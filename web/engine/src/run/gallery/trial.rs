@@ -8,8 +8,8 @@ use quorate_sim::{Focus, Lab, Mutant, Scenario};
 
 use super::cards::Card;
 use super::harm::{Finding, Harm};
-use super::table;
-use crate::protocol::bugs::Comparison;
+use super::{cause, table};
+use crate::protocol::bugs::{Cause, Comparison};
 use crate::run::driver::COPIES;
 use crate::story::{self, Step};
 use crate::subject::Subject;
@@ -26,6 +26,7 @@ pub(in crate::run) struct Trial {
     twin: Lab,
     is_bug_visible: bool,
     finding: Option<Finding>,
+    cause: Option<Cause>,
     steps: Vec<Step>,
 }
 
@@ -46,11 +47,15 @@ impl Trial {
         let steps = finding
             .as_ref()
             .map(|found| story::before(with.history(), found.at, card.subject));
+        let cause = finding
+            .as_ref()
+            .and_then(|found| cause::find(card.bug, card.mutant(), [&with, &without], found.at));
         Some(Self {
             card,
             twin: if is_bug_visible { without } else { with },
             is_bug_visible,
             finding,
+            cause,
             steps: steps.unwrap_or_default(),
         })
     }
@@ -80,8 +85,8 @@ impl Trial {
         self.harm_at().map(|at| (at.since(length), at))
     }
 
-    /// Brings the twin to the time of the visible run, and compares the two. At the moment of the harm, the harm
-    /// replaces the caption.
+    /// Brings the twin to the time of the visible run, and compares the two. At the moment of the cause and of
+    /// the harm, their sentences replace the caption.
     #[inline(never)]
     pub(in crate::run) fn compare(&mut self, visible: &Lab, caption: &mut String) -> Comparison {
         let now = visible.now();
@@ -95,6 +100,13 @@ impl Trial {
             let snapshot = lab.snapshot(&Focus::default());
             table::column(self.card, lab, &snapshot)
         });
+        if let Some(cause) = self
+            .cause
+            .as_ref()
+            .filter(|it| it.at == now && self.is_bug_visible)
+        {
+            caption.clone_from(&cause.mistake);
+        }
         let reached = self.finding.as_ref().filter(|found| found.at <= now);
         if let Some(found) = reached.filter(|found| found.at == now && self.is_bug_visible) {
             caption.clone_from(&found.sentence);
@@ -105,6 +117,7 @@ impl Trial {
             rows: table::rows(&with, &without),
             harm_at: self.harm_at(),
             harm: reached.map(|found| found.sentence.clone()),
+            cause: self.cause.clone(),
             steps: steps.cloned().collect(),
         }
     }

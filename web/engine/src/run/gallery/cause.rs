@@ -1,0 +1,288 @@
+//! Finds the step of a run at which the broken rule acted.
+//!
+//! The first difference between the runs with and without a bug is often harmless. A node that acknowledges entries
+//! before it has stored them does so from the first election on, but only the last such entry is lost in a crash. So
+//! each bug has a [`Sign`] that says what to look for.
+
+use quorate::Micros;
+use quorate_sim::{Action, Lab, Mutant, Notice, NoticeKind, Recording, Scenario, World};
+
+use super::explanations::Explanation;
+use crate::protocol::bugs::Cause;
+
+/// How to recognize the step at which a broken rule acted. Each text is a part of an invariant's witness.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Sign {
+    /// The first violation with this text.
+    Violation(&'static str),
+    /// The last violation with this text before the first crash. The rule is broken all the time, without harm.
+    LastViolation(&'static str),
+    /// The last matching notice before the first violation with this text, at the node that the witness begins with.
+    /// The function also receives the witness.
+    Before(&'static str, fn(&NoticeKind, &str) -> bool),
+    /// The first matching notice that only one of the two runs has.
+    Differs(fn(&NoticeKind) -> bool),
+    /// The first event after which a node's state differs. For a rule that acts without any notice.
+    StateDiffers,
+}
+
+/// Where a sign was found.
+struct Sighting {
+    at: Micros,
+    node: String,
+    /// The witness, the sizes of a scaling decision, or the sender of an update.
+    detail: String,
+}
+
+/// Explains the harm that occurred at `harm_at`. Both runs must have reached that time.
+pub(super) fn find(bug: &str, mutant: Mutant, runs: [&Lab; 2], harm_at: Micros) -> Option<Cause> {
+    let explanation = Explanation::of(bug);
+    let (sighting, mistake) = match explanation.sign.find(mutant, runs, harm_at) {
+        Some(sighting) => (sighting, explanation.mistake),
+        // The user's actions have led to the harm in another way.
+        None => (
+            first_difference(runs)?,
+            "The runs with and without the bug first differ here ({detail}). The harm may have a later cause.",
+        ),
+    };
+    let fill = |text: &str| {
+        let text = text.replace("{node}", &sighting.node);
+        text.replace("{detail}", &sighting.detail)
+    };
+    Some(Cause {
+        at: sighting.at,
+        mistake: fill(mistake),
+        correct: fill(explanation.correct),
+        loss: explanation.loss.into(),
+    })
+}
+
+impl Sign {
+    fn find(self, mutant: Mutant, runs: [&Lab; 2], until: Micros) -> Option<Sighting> {
+        let notices = |mutant, keep: &dyn Fn(&NoticeKind) -> bool| {
+            notices(runs[0].scenario(), mutant, until, keep)
+        };
+        let notice = match self {
+            Self::Violation(text) => {
+                let violations = notices(mutant, &|kind| witness(kind, text).is_some());
+                violations.into_iter().next()
+            }
+            Self::LastViolation(text) => {
+                let all = notices(mutant, &|kind| {
+                    is_crash(kind) || witness(kind, text).is_some()
+                });
+                all.into_iter().take_while(|it| !is_crash(&it.kind)).last()
+            }
+            Self::Before(text, matches) => {
+                let violations = notices(mutant, &|kind| witness(kind, text).is_some());
+                let violation = violations.first()?;
+                let witness = witness(&violation.kind, text)?;
+                let mut candidates = notices(mutant, &|kind| matches(kind, witness)).into_iter();
+                candidates.rfind(|it| {
+                    let is_at = |node| it.node.is_some_and(|id| id.to_string() == node);
+                    it.event <= violation.event && first_node(witness).is_none_or(is_at)
+                })
+            }
+            Self::Differs(matches) => {
+                first_unmatched(&notices(mutant, &matches), &notices(Mutant::NONE, &matches))
+            }
+            Self::StateDiffers => return first_difference(runs),
+        };
+        Sighting::of(notice?)
+    }
+}
+
+impl Sighting {
+    fn of(notice: Notice) -> Option<Self> {
+        let detail = match notice.kind {
+            NoticeKind::Violated { witness, .. } => witness,
+            NoticeKind::Decided {
+                current, target, ..
+            } => format!("from {current} to {target} nodes"),
+            NoticeKind::Merged { from, .. } => from.to_string(),
+            _ => String::new(),
+        };
+        let node = match notice.node {
+            Some(node) => node.to_string(),
+            None => first_node(&detail)?.into(),
+        };
+        let at = notice.at;
+        Some(Self { at, node, detail })
+    }
+}
+
+/// Whether a notice reports that a node was crashed.
+pub(super) fn is_crash(kind: &NoticeKind) -> bool {
+    matches!(
+        kind,
+        NoticeKind::Acted {
+            action: Action::Crash { .. }
+        }
+    )
+}
+
+/// Replays a run, and returns the notices to keep. A run's history does not serve here, because it drops old rows.
+fn notices(
+    scenario: &Scenario,
+    mutant: Mutant,
+    until: Micros,
+    keep: &dyn Fn(&NoticeKind) -> bool,
+) -> Vec<Notice> {
+    let world = World::with_mutant(scenario.clone(), None, Recording::On, mutant);
+    let mut world = world.expect("this scenario has been run before");
+    let mut kept = Vec::new();
+    while world.step() && world.now() <= until {
+        kept.extend(world.take_notices().into_iter().filter(|it| keep(&it.kind)));
+    }
+    kept
+}
+
+/// The witness of a violation, if it contains `text`.
+fn witness<'a>(kind: &'a NoticeKind, text: &str) -> Option<&'a str> {
+    match kind {
+        NoticeKind::Violated { witness, .. } if witness.contains(text) => Some(witness),
+        _ => None,
+    }
+}
+
+/// The node whose name begins a text.
+fn first_node(text: &str) -> Option<&str> {
+    let word = text.split(|c: char| !c.is_ascii_alphanumeric()).next()?;
+    let number = word.strip_prefix('n')?;
+    number.parse::<u64>().is_ok().then_some(word)
+}
+
+/// The earliest notice that the other list lacks. Event numbers are ignored, because one more timer shifts them all.
+fn first_unmatched(with: &[Notice], without: &[Notice]) -> Option<Notice> {
+    let is_same =
+        |(a, b): &(&Notice, &Notice)| a.at == b.at && a.node == b.node && a.kind == b.kind;
+    let common = with.iter().zip(without).take_while(is_same).count();
+    let next = with.get(common).into_iter().chain(without.get(common));
+    next.min_by_key(|notice| notice.at).cloned()
+}
+
+fn first_difference([with, without]: [&Lab; 2]) -> Option<Sighting> {
+    let [event, _] = with.compare(without).divergence?.sides;
+    let event = event?;
+    // A message is described as `n1 to n2: …`, and is the receiver's event.
+    let receiver = event
+        .text
+        .split_once(" to ")
+        .and_then(|it| first_node(it.1));
+    let node = receiver.or(first_node(&event.text));
+    Some(Sighting {
+        at: event.at,
+        node: node.unwrap_or("A node").into(),
+        detail: event.text,
+    })
+}
+
+#[cfg(test)]
+pub(super) mod tests {
+    use quorate::NodeId;
+
+    use super::super::Trial;
+    use super::super::cards::Card;
+    use super::*;
+    use crate::protocol::bugs::Comparison;
+
+    /// The node and the millisecond at which each rule acts, read from the event logs of both runs.
+    const EXPECTED: [(&str, &str, u64); 38] = [
+        ("delta_attaches", "n3", 4_023),
+        ("full_state_is_joined", "n3", 6_247),
+        ("durable_before_shown", "n1", 2_500),
+        ("counter_outlives_events", "n1", 3_400),
+        ("close_needs_equality", "n1", 17_255),
+        ("forgetting_raises_floor", "n1", 4_500),
+        ("delta_stays_above_floor", "n3", 6_380),
+        ("floor_comes_with_full_state", "n2", 4_344),
+        ("superseding_add_is_journalled", "n1", 3_000),
+        ("readmitted_keeps_dots", "n6", 30_301),
+        ("commits_own_term_only", "n1", 4_466),
+        ("vote_is_durable", "n2", 360),
+        ("ack_is_durable", "n3", 2_250),
+        ("commit_needs_quorum", "n1", 2_322),
+        ("leader_checks_quorum", "n1", 2_924),
+        ("pre_vote_checks_log", "n2", 14_029),
+        ("entries_before_hard_state", "n3", 2_800),
+        ("transfer_skips_pre_vote", "n2", 2_020),
+        ("lease_allows_for_drift", "n1", 7_120),
+        ("sessions_apply_once", "n1", 4_662),
+        ("cut_only_conflicts", "n1", 2_664),
+        ("bounds_hold", "n3", 45_000),
+        ("cooldown_holds_both_directions", "n3", 48_000),
+        ("budget_window_slides", "n2", 60_000),
+        ("budget_share_is_of_the_start", "n2", 48_000),
+        ("returning_worker_rejoins", "n4", 276_062),
+        ("old_log_is_not_membership", "n4", 272_042),
+        ("successor_finishes_removals", "n2", 187_564),
+        ("one_order_at_a_time", "n3", 66_000),
+        ("cut_keeps_killers", "n4", 6_873),
+        ("stamps_are_hybrid", "n1", 46_737),
+        ("reports_end_with_epoch", "n1", 12_034),
+        ("freeze_is_durable", "n1", 5_308),
+        ("fenced_is_not_heard", "n3", 18_018),
+        ("vote_outlives_role", "n2", 2_894),
+        ("change_after_own_commit", "n2", 12_000),
+        ("campaign_after_change", "n1", 12_329),
+        ("stale_write_proves_nothing", "n2", 15_229),
+    ];
+
+    fn cause_in(scenario: Scenario) -> Cause {
+        let mut trial = Trial::new(&scenario, Mutant::NONE).expect("the run of a card");
+        let comparison = trial.compare(&Lab::new(scenario, None).unwrap(), &mut String::new());
+        comparison.cause.expect("the harm has a cause")
+    }
+
+    /// Checks the cause of a card's harm. The test of the cards calls it, so that each card runs only once.
+    pub(in super::super) fn check(comparison: &Comparison) {
+        let (bug, cause) = (comparison.bug, comparison.cause.as_ref());
+        let cause = cause.expect("the harm has a cause");
+        let node = first_node(&cause.mistake).unwrap_or_default();
+        let found = (bug, node, cause.at.as_millis());
+        assert!(EXPECTED.contains(&found), "{bug}: {cause:?}");
+        assert!(Some(cause.at) <= comparison.harm_at, "{bug}");
+        assert!(cause.correct.contains(node), "{cause:?}");
+        assert!(
+            !format!("{}{}", cause.mistake, cause.correct).contains('{'),
+            "{cause:?}"
+        );
+    }
+
+    #[test]
+    fn the_cause_follows_a_changed_run() {
+        let card = Card::of_bug("commit_needs_quorum").unwrap();
+        let mut scenario = card.scenario(card.seed);
+        let before = cause_in(scenario.clone());
+        let delay = Micros::from_millis(100);
+        let is_lost_write = |action: &Action| matches!(action, Action::Put { value: 2, .. });
+        let write = scenario
+            .actions
+            .iter_mut()
+            .find(|it| is_lost_write(&it.action))
+            .unwrap();
+        write.at = write.at + delay;
+        assert_eq!(cause_in(scenario).at, before.at + delay);
+    }
+
+    #[test]
+    fn without_its_sign_the_cause_claims_only_the_first_difference() {
+        let card = Card::of_bug("commit_needs_quorum").unwrap();
+        let mut scenario = card.scenario(card.seed);
+        // An early crash hides the later commits from the sign.
+        let node = NodeId(3);
+        let early = [(10, Action::Crash { node }), (20, Action::Restart { node })];
+        let timed = |(ms, action)| quorate_sim::TimedAction {
+            at: Micros::from_millis(ms),
+            action,
+        };
+        scenario.actions.splice(..0, early.map(timed));
+        let cause = cause_in(scenario);
+        assert!(
+            cause
+                .mistake
+                .contains("first differ here (n1: log is on disk)"),
+            "{cause:?}"
+        );
+    }
+}
