@@ -67,8 +67,16 @@ test("a sweep links to the worst moment without a leader, and to an expected los
   await form.field("Seeds").fill("2");
   await form.press("Try 2 seeds");
   await expect(form.progress).toContainText("Finished 2 seeds");
+  await expect(form.result("")).toContainText(/^Data was lost in 2 of 2 runs\s*A disk lost writes/);
+  await expect(form.dialog).not.toContainText("No violations");
   await form.result("Expected loss").getByRole("link").click();
   await expect(page.getByRole("tabpanel")).toContainText("synced writes survive a crash");
+
+  // Before the loss, every invariant holds, so its card must not speak of the present.
+  const violation = page.getByRole("group", { name: "Violation" }).first();
+  await expect(violation).not.toContainText("Later in this run");
+  await violation.getByRole("listitem").first().getByRole("button").click();
+  await expect(violation).toContainText("Later in this run");
 });
 
 test("Stop keeps the results so far and ends the workers", async ({ lab, page }) => {

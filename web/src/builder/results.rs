@@ -1,25 +1,11 @@
 //! The progress and the results of a seed sweep, each with a link to its worst moment.
 
 use leptos::prelude::*;
-use quorate::Micros;
-use quorate_sim::observer::Invariant;
-use quorate_sim::seeds::{Failures, Statistic};
+use quorate_engine::builder::report::{self, Link, Row};
 
-use super::sweep::{Results, Sweep};
+use super::sweep::Sweep;
 use crate::format;
 use crate::state::LabState;
-use crate::tab::Tab;
-
-/// One result.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-struct Row {
-    class: &'static str,
-    title: String,
-    text: String,
-    note: String,
-    /// The text and the target of the link.
-    link: Option<(String, String)>,
-}
 
 /// Not inlined, because `web/later.txt` defers it.
 #[inline(never)]
@@ -30,7 +16,13 @@ pub(super) fn view(state: LabState, sweep: Sweep) -> AnyView {
         let (finished, seeds) = (results.finished(), results.seeds);
         let (done, all) = (format::thousands(finished), format::thousands(seeds));
         let noun = if seeds == 1 { "seed" } else { "seeds" };
-        let each = format!("{all} {noun}, {} each.", format::setting(results.duration));
+        let mut runs = results.summary.measurements().iter();
+        let is_cut_short = !sweep.is_running() && runs.any(|run| run.finding.is_some());
+        let limit = if is_cut_short { "up to " } else { "" };
+        let each = format!(
+            "{all} {noun}, {limit}{} each.",
+            format::setting(results.duration)
+        );
         match &results.error {
             Some(error) => error.clone(),
             None if seeds == 0 => String::from(
@@ -46,11 +38,17 @@ pub(super) fn view(state: LabState, sweep: Sweep) -> AnyView {
         }
     };
     let status = Memo::new(move |_| status());
-    let rows = Memo::new(move |_| rows(&results.read()));
+    let rows = Memo::new(move |_| {
+        let results = results.read();
+        report::rows(&results.summary, results.error.is_some())
+    });
     let row = move |row: Row| {
         let close = move |_| state.is_building.set(false);
-        let link =
-            |(text, href): (String, String)| view! { <a href=href on:click=close>{text}</a> };
+        let link = |link: Link| {
+            let text = format!("Open seed {} at {} s", link.seed, link.at);
+            let href = results.read_untracked().href(link);
+            view! { <a href=href on:click=close>{text}</a> }
+        };
         view! {
             <li>
                 <b class=row.class>{row.title}</b>
@@ -72,94 +70,4 @@ pub(super) fn view(state: LabState, sweep: Sweep) -> AnyView {
         <ul aria-label="Results">{move || rows.get().into_iter().map(row).collect_view()}</ul>
     }
     .into_any()
-}
-
-fn rows(results: &Results) -> Vec<Row> {
-    let summary = &results.summary;
-    let (Some(leaderless), Some(convergence)) =
-        (summary.time_without_leader(), summary.time_to_converge())
-    else {
-        return Vec::new();
-    };
-    let failure = |failures| failure(results, failures);
-    let mut rows: Vec<Row> = summary.violations().into_iter().map(failure).collect();
-    if rows.is_empty() {
-        rows.push(Row {
-            class: "u-ok",
-            title: "No violations".into(),
-            ..Row::default()
-        });
-    }
-    rows.extend(summary.expected_losses().into_iter().map(failure));
-    rows.push(Row {
-        title: "Time without a leader".into(),
-        note: "The total in each run, including the first election.".into(),
-        ..statistic(results, leaderless, Tab::Raft, "without a leader")
-    });
-    rows.push(Row {
-        title: "Time for the sets to converge".into(),
-        note: "The longest period in each run in which replicas differed.".into(),
-        ..statistic(
-            results,
-            convergence,
-            Tab::Sets,
-            "in which the replicas differed",
-        )
-    });
-    rows
-}
-
-fn failure(results: &Results, failures: Failures) -> Row {
-    let (seed, finding) = (failures.seed, failures.finding);
-    let invariant = Invariant::title_of(finding.invariant);
-    let (class, kind, note) = match finding.cause {
-        None => ("u-bad", "Violation", finding.witness),
-        Some(cause) => ("u-warn", "Expected loss", format!("not a bug: {cause}")),
-    };
-    let text = format!("Open seed {seed} at {} s", finding.at);
-    let href = results.link(seed, finding.at, Tab::Invariants, String::new());
-    let seeds = format::count(failures.count, "seed", "seeds");
-    Row {
-        class,
-        title: format!("{kind} in {seeds}: {invariant}"),
-        text: String::new(),
-        note: format::sentence(&note) + ".",
-        link: Some((text, href)),
-    }
-}
-
-fn statistic(results: &Results, statistic: Statistic, tab: Tab, problem: &str) -> Row {
-    let Statistic { seed, period, .. } = statistic;
-    if statistic.worst == Micros::ZERO {
-        let text = "0 ms in every run.".into();
-        return Row {
-            text,
-            ..Row::default()
-        };
-    }
-    let (median, worst) = (duration(statistic.median), duration(statistic.worst));
-    let unfinished = if period.is_unfinished {
-        " when the run ended"
-    } else {
-        ""
-    };
-    let at = period.last_event;
-    let caption = format!(
-        "Seed {seed}: the end of the longest period {problem} ({}).",
-        duration(period.length())
-    );
-    let href = results.link(seed, at, tab, caption);
-    Row {
-        text: format!("Median {median}, worst {worst}{unfinished}."),
-        link: Some((format!("Open seed {seed} at {at} s"), href)),
-        ..Row::default()
-    }
-}
-
-/// `356 ms`, `12.4 s`.
-fn duration(time: Micros) -> String {
-    match time.as_millis() {
-        millis @ 0..1_000 => format!("{millis} ms"),
-        millis => format!("{}.{} s", millis / 1_000, millis / 100 % 10),
-    }
 }

@@ -4,13 +4,13 @@ use std::rc::Rc;
 
 use leptos::prelude::*;
 use quorate::Micros;
+use quorate_engine::builder::report::Link;
 use quorate_sim::seeds::Summary;
 
 use super::workers::{self, Report, SeedWorker};
 use crate::moment::Moment;
 use crate::protocol::Run;
 use crate::protocol::builder::{Form, Trial};
-use crate::tab::Tab;
 
 /// A handle to the current or the last sweep.
 #[derive(Clone, Copy, Debug)]
@@ -95,12 +95,12 @@ impl Results {
     }
 
     /// A link that opens a finished seed in the laboratory, paused at a moment.
-    pub(super) fn link(&self, seed: u64, at: Micros, tab: Tab, caption: String) -> String {
-        let address = self.addresses.iter().find(|address| address.0 == seed);
+    pub(super) fn href(&self, link: Link) -> String {
+        let address = self.addresses.iter().find(|address| address.0 == link.seed);
         let moment = Moment {
-            at: Some(at),
-            tab: Some(tab),
-            caption,
+            at: Some(link.at),
+            tab: Some(link.tab),
+            caption: link.caption,
             ..self.shared.clone()
         };
         format!("#{}{}", address.map_or("", |it| &it.1), moment.write())

@@ -31,16 +31,24 @@ pub(super) fn Broken() -> impl IntoView {
         Some(view! { <p>{format!("This is an expected loss: {excuse}.")}</p> })
     };
     let card = move |((at, text), story): (Step, Vec<Step>)| {
-        let class = move || {
-            if state.notes.read().excuse.is_some() {
-                "callout warn"
+        // After a rewind the card stays, for its links. The invariant then holds, and no verdict is known yet.
+        let is_ahead = move || state.reading.read().now < at;
+        let class = move || match (is_ahead(), state.notes.read().excuse.is_some()) {
+            (true, _) => "callout accent",
+            (false, true) => "callout warn",
+            (false, false) => "callout bad",
+        };
+        let text = move || {
+            let when = if is_ahead() {
+                "later in this run: "
             } else {
-                "callout bad"
-            }
+                ""
+            };
+            format::sentence(&format!("{when}{text}."))
         };
         view! {
             <div class=class role="group" aria-label="Violation">
-                <p>{format::sentence(&text)}"."</p>
+                <p>{text}</p>
                 <button class="btn small" type="button" on:click=move |_| state.visit(at)>
                     "Go to it"
                 </button>

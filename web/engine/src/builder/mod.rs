@@ -5,6 +5,7 @@
 //! contradict each other are an error.
 
 mod draft;
+pub mod report;
 mod settings;
 pub mod sweep;
 #[cfg(test)]

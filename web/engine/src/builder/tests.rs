@@ -1,13 +1,16 @@
 //! Tests of the settings form and of the seed sweep.
 
 use quorate::autoscale::Strategy;
-use quorate::{Micros, Random};
+use quorate::{Micros, NodeId, Random};
 use quorate_sim::load::{LoadSpec, Trace, TraceSpec};
 use quorate_sim::seeds::{Period, Summary};
-use quorate_sim::{Lab, Mutant, Recording, Scenario, World, presets};
+use quorate_sim::{
+    Action, Assumption, Lab, Loss, Mutant, ReadSpec, Recording, Scenario, TimedAction, Verdict,
+    World, presets,
+};
 
 use super::draft::Draft;
-use super::{Built, build, settings, sweep};
+use super::{Built, build, report, settings, sweep};
 use crate::protocol::builder::{Plan, Trial};
 
 fn preset(slug: &str) -> Scenario {
@@ -244,6 +247,106 @@ fn an_injected_bug_is_a_violation() {
     summary.add(sweep::run(&plan, 1).measurement);
     assert_eq!(summary.violations().len(), 1);
     assert_eq!(summary.expected_losses(), []);
+}
+
+/// The leader is cut off and its clock jumps back, so it serves a read with an expired lease.
+fn stale_lease() -> Plan {
+    let mut scenario = Scenario::quiet("Stale lease", 3);
+    scenario.raft.reads = ReadSpec::Lease;
+    scenario.workload.client_operations_per_second_milli = 0;
+    let (node, key) = (NodeId(1), 1);
+    let actions = [
+        (1_500, Action::Transfer { node }),
+        (2_500, Action::Isolate { node }),
+        (
+            2_500,
+            Action::Jump {
+                node,
+                by: -5_000_000,
+            },
+        ),
+        (4_500, Action::Get { node, key }),
+    ];
+    let timed = |(ms, action)| TimedAction {
+        at: Micros::from_millis(ms),
+        action,
+    };
+    scenario.actions = actions.map(timed).into();
+    sweep::plan(&scenario, None, Mutant::NONE, scenario.until)
+}
+
+/// Counts the runs that lost data, that have a bug, and that a clock broke, by replaying each.
+fn endings(plan: &Plan, seeds: u64) -> [usize; 3] {
+    let mut counts = [0; 3];
+    let mutant = plan.rule.as_deref().and_then(Mutant::find);
+    for seed in 1..=seeds {
+        let mut scenario = Scenario::from_fragment(&plan.scenario).unwrap();
+        (scenario.seed, scenario.until) = (seed, plan.duration);
+        let world = World::with_mutant(scenario, None, Recording::Off, mutant.unwrap_or_default());
+        let mut world = world.unwrap();
+        while !world.is_violated() && world.step() {}
+        // The badge of a single run reads these rows, and its excuse is the verdict's.
+        let has_red_row = world.invariants().iter().any(|row| row.witness.is_some());
+        assert_eq!(has_red_row, world.verdict() != Verdict::Clean);
+        match world.verdict() {
+            Verdict::Clean => {}
+            Verdict::Violated { .. } => counts[1] += 1,
+            Verdict::ExpectedLoss { breach, .. } if breach.loss == Loss::Time => counts[2] += 1,
+            Verdict::ExpectedLoss { breach, .. } => {
+                assert_eq!(breach.assumption, Assumption::SyncedIsDurable);
+                counts[0] += 1;
+            }
+        }
+    }
+    counts
+}
+
+#[test]
+fn the_first_line_of_a_sweep_agrees_with_its_runs() {
+    const SEEDS: u64 = 12;
+    const WORDS: [&str; 3] = [
+        "data was lost",
+        "a bug violated an invariant",
+        "a faulty clock broke a guarantee",
+    ];
+    let crashes = [("Crash interval", "1"), ("Crash length", "0.5")];
+    let skipping = |percent| plan(&[crashes[0], crashes[1], ("Skipped fsyncs", percent)]);
+    let mut plans = vec![
+        plan(&crashes),
+        skipping("100"),
+        skipping("15"),
+        stale_lease(),
+    ];
+    if cfg!(feature = "mutants") {
+        let rule = Some("commit_needs_quorum".into());
+        plans.push(Plan { rule, ..plan(&[]) });
+    }
+    let mut seen = Vec::new();
+    for mut plan in plans {
+        plan.duration = Micros::from_secs(6);
+        let mut summary = Summary::default();
+        (1..=SEEDS).for_each(|seed| summary.add(sweep::run(&plan, seed).measurement));
+        let (rows, counts) = (report::rows(&summary, false), endings(&plan, SEEDS));
+        let title = rows[0].title.to_lowercase();
+        for (words, count) in WORDS.into_iter().zip(counts) {
+            let is_said = title.contains(&format!("{words} in {count} of {SEEDS} runs"));
+            assert_eq!([is_said, title.contains(words)], [count > 0; 2], "{title}");
+        }
+        let is_clean = counts == [0; 3];
+        assert_eq!(title.starts_with(WORDS[0]), counts[0] > 0, "{title}");
+        assert_eq!(rows[0].text.starts_with("A disk lost"), counts[0] > 0);
+        assert_eq!(title.contains("no violations"), is_clean, "{title}");
+        assert_eq!(rows.iter().any(|row| row.class == "u-ok"), is_clean);
+        assert_eq!(rows.last().unwrap().note.contains("not counted"), !is_clean);
+        assert_eq!(report::rows(&summary, true)[0].class, "u-bad");
+        seen.push(counts);
+    }
+    let some_lost_data = |counts: &[usize; 3]| (1..12).contains(&counts[0]);
+    assert!(
+        seen.contains(&[0; 3]) && seen.iter().any(some_lost_data),
+        "{seen:?}"
+    );
+    assert!(seen.iter().any(|counts| counts[2] > 0), "{seen:?}");
 }
 
 #[test]
