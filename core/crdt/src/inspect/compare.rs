@@ -245,7 +245,7 @@ impl<'a> Side<'a> {
     pub(super) fn describe_deletion(&self, record: Option<&Record>, path: PathRef<'_>) -> Edit {
         match record {
             Some(record) => Edit::of_tombstone(&[self.other, self.doc], record, false),
-            None => Edit::of_pruned(&[self.other, self.doc], path, 1),
+            None => Edit::of_pruned(&[self.other, self.doc], path, 0),
         }
     }
 

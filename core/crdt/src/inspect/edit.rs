@@ -37,7 +37,8 @@ pub struct Edit {
     /// The start of the written value, as in [`Node::preview`](super::Node::preview). For a new container it is the
     /// container's type, such as `map`. Empty for a deletion and a move.
     pub preview: String,
-    /// The number of characters typed, or of events removed, where each character is one event. Otherwise 1.
+    /// The number of characters typed, or of events removed, where each character is one event. It is 1 for other
+    /// writes, and 0 if a pruned tombstone leaves it unknown.
     pub events: u64,
 }
 

@@ -139,9 +139,9 @@ const ADVICE: &str =
 pub fn open(bytes: &[u8], replica: ReplicaId) -> Result<Opened, OpenError> {
     match (log::format_of(bytes), bytes) {
         (_, []) => Err(OpenError::Empty),
-        // A log of format 1 has no checksum in its header, so its first bytes can be those of a frame.
-        (Some(1), &[b'Q', b'R', kind, version, ..]) => {
-            open_log(bytes, 1, replica).or_else(|_| open_frame(bytes, kind, version, replica))
+        // The length of a log's first record can look like the start of a frame, and the reverse.
+        (Some(format), &[b'Q', b'R', kind, version, ..]) => {
+            open_log(bytes, format, replica).or_else(|_| open_frame(bytes, kind, version, replica))
         }
         (Some(format), _) => open_log(bytes, format, replica),
         (None, &[b'Q', b'R', kind, version, ..]) => open_frame(bytes, kind, version, replica),

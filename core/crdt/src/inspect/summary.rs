@@ -147,7 +147,9 @@ impl Inspection {
             let (mut outer, bytes) = (rows[row].0, slots[rows[row].0].bytes);
             loop {
                 outer = slots[outer].parent;
-                if let Some(outer) = rows.iter_mut().find(|row| row.0 == outer) {
+                // The last row is that of the whole document.
+                let start = if outer == 0 { ranks.len() } else { 0 };
+                if let Some(outer) = rows[start..].iter_mut().find(|row| row.0 == outer) {
                     outer.1 -= bytes;
                     break;
                 }

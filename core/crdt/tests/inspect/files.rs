@@ -108,11 +108,28 @@ fn a_log_opens_with_warnings_about_what_it_leaves_out() {
 }
 
 #[test]
+fn a_packed_update_opens_if_it_holds_the_whole_document() {
+    // The first write has a record with the snapshot, and an empty one.
+    let start = log(&[300]).remove(0);
+    let opened = open(&start[9..start.len() - 11], id(1)).unwrap();
+    assert_eq!(opened.encoding, Encoding::PackedUpdate);
+    assert_eq!(opened.doc.len(&place("l", Shape::List)), 300);
+}
+
+#[test]
 fn an_error_says_what_the_file_is() {
     let (doc, mut set) = (sample(1), OrSet::<String>::new(id(1)));
     set.add(Micros(1), "milk").unwrap();
     let mut newer = doc.encode();
     newer[3] = 9;
+    // The header of a keyspace's change log has a checksum in the same place as that of a document's log.
+    let header = b"QR\x11\x01\x02";
+    let change_log = [
+        &header[..],
+        &codec::hash(header).to_le_bytes()[..4],
+        &[0; 6],
+    ]
+    .concat();
     let delta = doc
         .delta_since(&[(id(1), 1)].into_iter().collect())
         .unwrap();
@@ -121,6 +138,7 @@ fn an_error_says_what_the_file_is() {
         (b" {\"todos\": []}".to_vec(), "is JSON"),
         (b"\x89PNG\r\n".to_vec(), "unknown format,"),
         (codec::frame(Kind::RaftRecord, |_| {}), "Raft data"),
+        (change_log, "replicated keyspace"),
         (set.encode(), "another type of CRDT"),
         (set.full_state().encode(), "another type of CRDT"),
         (doc.greeting().encode(), "a version"),

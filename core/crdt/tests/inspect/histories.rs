@@ -279,10 +279,11 @@ fn check_losses(docs: &[Doc; 2], comparison: &Comparison) {
     }
 }
 
+/// Set `QUORATE_HISTORIES` to run more of them.
 #[test]
 fn comparisons_and_inspections_agree_with_the_json_of_random_histories() {
     let mut rules = BTreeSet::<ConflictRule>::new();
-    let seeds = std::env::var("QUORATE_INSPECT_SEEDS").map_or(400, |it| it.parse().unwrap());
+    let seeds = std::env::var("QUORATE_HISTORIES").map_or(400, |it| it.parse().unwrap());
     for seed in 0..seeds {
         println!("seed {seed}");
         let docs = copies(seed);
