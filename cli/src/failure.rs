@@ -3,6 +3,7 @@
 use std::path::PathBuf;
 
 use quorate::autoscale::Strategy;
+use quorate::crdt::inspect;
 use quorate_lincheck::format::ReadError;
 use quorate_replay::cloud::CloudError;
 use quorate_replay::comparison::ComparisonError;
@@ -29,6 +30,12 @@ pub(crate) enum Failure {
     /// A history of client operations that is none.
     #[error("{0}: {1}")]
     History(String, ReadError),
+    /// A file that is not a readable document.
+    #[error("{path}: {1}", path = .0.display())]
+    Document(PathBuf, inspect::OpenError),
+    /// Two copies of a document cannot be merged.
+    #[error("{0}")]
+    Copies(inspect::CompareError),
     /// A file could not be written.
     #[error("{path}: {1}", path = .0.display())]
     Unwritable(PathBuf, std::io::Error),

@@ -1,5 +1,5 @@
 //! The `quorate` command: simulates and fuzzes clusters, replays recorded load against autoscaling
-//! policies, makes scaling decisions, and checks histories for linearizability.
+//! policies, makes scaling decisions, checks histories for linearizability, and inspects documents.
 //!
 //! Exit codes: 0 success, 1 a check failed, 2 invalid input or no verdict.
 
@@ -13,6 +13,7 @@ mod export;
 mod failure;
 mod fuzz;
 mod input;
+mod inspect;
 mod interrupt;
 mod lincheck;
 mod load;
@@ -32,7 +33,8 @@ use clap::{Parser, Subcommand};
 
 use failure::Failure;
 
-/// Simulate and fuzz Raft and CRDT clusters, evaluate autoscaling policies, and check linearizability.
+/// Simulate and fuzz Raft and CRDT clusters, evaluate autoscaling policies, check linearizability, and inspect
+/// documents.
 #[derive(Debug, Parser)]
 #[command(name = "quorate", version)]
 #[command(
@@ -102,6 +104,12 @@ enum Command {
     /// Check whether a history of client operations is linearizable.
     #[command(after_help = "Example:\n  quorate lincheck history.edn")]
     Lincheck(lincheck::LincheckArguments),
+    /// Show a saved document's size, writers and deleted or hidden edits, or compare two copies.
+    #[command(after_help = "Examples:\n  \
+        quorate inspect trip.doc\n  \
+        quorate inspect data/trip --path /todos\n  \
+        quorate inspect phone.doc laptop.doc")]
+    Inspect(inspect::InspectArguments),
 }
 
 fn main() -> ExitCode {
@@ -117,6 +125,7 @@ fn main() -> ExitCode {
         Command::Export(arguments) => export::export(&arguments),
         Command::Import(arguments) => export::import(&arguments),
         Command::Lincheck(arguments) => lincheck::run(&arguments),
+        Command::Inspect(arguments) => inspect::run(&arguments),
         Command::Scenarios => {
             list_scenarios();
             Ok(ExitCode::SUCCESS)

@@ -12,6 +12,7 @@ mod decide;
 mod export;
 mod fuzz;
 mod fuzz_merge;
+mod inspect;
 mod lincheck;
 mod manual;
 mod package;
