@@ -5,6 +5,7 @@ import { chromium, expect } from "@playwright/test";
 import { atRest, LAUNCH } from "./browser.mjs";
 import { scenario } from "./fleet.mjs";
 import { DIST, serve, serveSlowly } from "./serve.mjs";
+import { Lab, PATH } from "./tests/lab.mjs";
 
 const PORT = 4174;
 const SLOW_PORT = 4175;
@@ -22,7 +23,7 @@ const percentile = (sorted, share) => sorted[Math.min(sorted.length - 1, Math.fl
 async function open(width, height, colorScheme) {
   const page = await browser.newPage({ viewport: { width, height }, colorScheme });
   await page.addInitScript(noteLongTasks);
-  await page.goto(`http://127.0.0.1:${PORT}/`);
+  await page.goto(`http://127.0.0.1:${PORT}${PATH}`);
   await page.getByRole("button", { name: /^n\d+, leader,/i }).first().waitFor({ timeout: 60_000 });
   return page;
 }
@@ -53,7 +54,10 @@ async function simulated(page) {
 /** A row of the table of frames. */
 async function frames(nodes, speed, panel = "Raft", section = undefined) {
   const page = await run(scenario(Math.min(nodes, 7), nodes, { until: 3_000e6 }), 10);
-  await page.getByRole("tab", { name: panel }).click();
+  const lab = new Lab(page);
+  await lab.tab(panel);
+  // The most that the page draws at once.
+  await lab.diagram();
   // By then all nodes have started.
   await expect.poll(() => simulated(page), { timeout: 60_000 }).toBeGreaterThan(60);
   await expect(page.getByRole("group", { name: "Nodes" }).getByRole("button")).toHaveCount(nodes);
@@ -106,7 +110,7 @@ async function firstPicture(megabits, slowdown) {
     await atRest(browser);
     const session = await context.newCDPSession(page);
     await session.send("Emulation.setCPUThrottlingRate", { rate: slowdown });
-    await page.goto(`http://127.0.0.1:${SLOW_PORT}/`, { waitUntil: "commit" });
+    await page.goto(`http://127.0.0.1:${SLOW_PORT}${PATH}`, { waitUntil: "commit" });
     waits.push((await page.evaluate(() => window.firstPicture)) / 1_000);
     longest.push(await page.evaluate(longestTaskOfStart));
     await context.close();
@@ -123,7 +127,7 @@ async function firstPicture(megabits, slowdown) {
 await firstPicture(20, 1);
 await firstPicture(9, 4);
 
-console.log("\n| nodes, speed, tab | frame, p50/p95 | tasks over 50 ms | frames/s | speed reached |");
+console.log("\n| nodes, speed, panel | frame, p50/p95 | tasks over 50 ms | frames/s | speed reached |");
 console.log("|---|---:|---:|---:|---:|");
 for (const nodes of [5, 50]) {
   for (const speed of [1, 10, 100]) await frames(nodes, speed);

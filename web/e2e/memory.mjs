@@ -1,7 +1,6 @@
 // The memory of the page's two programs while a run grows to a hundred million events. It takes a quarter of an hour.
 //
 //   cargo xtask build && cd web/e2e && npm ci && npm run memory [-- faults]
-import { readFile } from "node:fs/promises";
 import { chromium, expect } from "@playwright/test";
 import { LAUNCH } from "./browser.mjs";
 import { DIST, serve } from "./serve.mjs";
@@ -23,13 +22,6 @@ async function megabytes(script) {
   return (memory.buffer.byteLength / 1e6).toFixed(0);
 }
 
-/** The scenario that is open, as it is saved. */
-async function saved(page) {
-  const download = page.waitForEvent("download");
-  await page.getByRole("combobox", { name: "Save" }).selectOption("scenario");
-  return JSON.parse(await readFile(await (await download).path(), "utf8"));
-}
-
 const server = await serve(DIST, PORT);
 const browser = await chromium.launch(LAUNCH);
 const page = await browser.newPage({ viewport: { width: 1440, height: 900 }, baseURL: `http://127.0.0.1:${PORT}` });
@@ -40,7 +32,7 @@ if (!hasFaults) {
   await lab.choose("long-day");
   await lab.node("n6").waitFor();
 }
-const first = await saved(page);
+const first = JSON.parse(await lab.save("Scenario (JSON)", "scenario.json"));
 const changes = hasFaults ? FAULTS : { until: first.until * DAYS };
 await lab.give("days.json", JSON.stringify({ ...first, name: "Many days", ...changes }));
 await expect(page).toHaveTitle(/^Many days/);

@@ -6,6 +6,7 @@ import { writeFile } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
 import { atRest, LAUNCH } from "./browser.mjs";
 import { DIST, serve } from "./serve.mjs";
+import { Lab } from "./tests/lab.mjs";
 
 const PORT = 4175;
 const PICTURE = fileURLToPath(new URL("../../docs/laboratory.webp", import.meta.url));
@@ -13,10 +14,9 @@ const PICTURE = fileURLToPath(new URL("../../docs/laboratory.webp", import.meta.
 const server = await serve(DIST, PORT);
 const browser = await chromium.launch(LAUNCH);
 const page = await browser.newPage({ viewport: { width: 1366, height: 820 }, colorScheme: "light" });
-await page.goto(`http://127.0.0.1:${PORT}/`);
-await page.getByRole("combobox", { name: "Scenario" }).selectOption("three-carts");
-// The scenario pauses at that merge by itself.
-await expect(page.getByRole("region", { name: "Stage" })).toContainText("Paused at a merge", { timeout: 60_000 });
+const lab = new Lab(page);
+await lab.open("#merges", { origin: `http://127.0.0.1:${PORT}` });
+await expect(lab.headline).toContainText("“milk” survives", { timeout: 60_000 });
 await expect(page.getByRole("region", { name: "Merge", exact: true })).toContainText("milk survives");
 await atRest(browser);
 // Playwright writes PNG and JPEG only; this is a third of the one, and sharper than the other.

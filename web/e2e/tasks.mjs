@@ -7,9 +7,10 @@ import { chromium, expect } from "@playwright/test";
 import { atRest, LAUNCH } from "./browser.mjs";
 import { scenario } from "./fleet.mjs";
 import { DIST, serveSlowly } from "./serve.mjs";
+import { Lab, PATH } from "./tests/lab.mjs";
 
 const PORT = 4177;
-const ADDRESS = `http://127.0.0.1:${PORT}/`;
+const ADDRESS = `http://127.0.0.1:${PORT}${PATH}`;
 const ROUNDS = 3;
 /** For how many frames the page is watched after an action. */
 const FRAMES = 80;
@@ -45,13 +46,20 @@ async function open(run, text) {
   await page.getByLabel("Load trace or scenario file").setInputFiles(file);
   await expect(page).toHaveTitle(new RegExp(`^${JSON.parse(text).name}`));
   const click = async (role, name) => {
-    // Looking for it is work on that thread, too.
-    const box = await page.getByRole(role, { name: new RegExp(`^${name}\\b`) }).first().boundingBox();
+    // Looking for it is work on that thread, too. A suggestion such as "Partition n1…" is not meant.
+    const target = page.getByRole(role, { name: new RegExp(`^${name}\\b(?! n\\d| the)`) }).first();
+    await target.scrollIntoViewIfNeeded();
+    const box = await target.boundingBox();
     await watch(page, run, name, () => page.mouse.click(box.x + box.width / 2, box.y + box.height / 2));
   };
   const press = (key) => watch(page, run, `key ${key}`, () => page.keyboard.press(key));
-  const save = (name) => watch(page, run, name, () => page.evaluate(chooseToSave, name));
-  return { page, click, press, save, time: page.getByRole("status", { name: "Simulated time" }) };
+  const lab = new Lab(page);
+  const save = async (name) => {
+    await lab.tab("Scenario");
+    await watch(page, run, name, () => page.evaluate(chooseToSave, name));
+  };
+  await click("button", "Diagram");
+  return { page, lab, click, press, save, time: page.getByRole("status", { name: "Simulated time" }) };
 }
 
 function chooseToSave(name) {
@@ -61,11 +69,16 @@ function chooseToSave(name) {
 }
 
 async function fiftyNodes() {
-  const { page, click, press, save } = await open("50 nodes at 10 ×", scenario(7, 50, { until: 3_000e6 }));
+  const { page, lab, click, press, save } = await open("50 nodes at 10 ×", scenario(7, 50, { until: 3_000e6 }));
   await page.getByRole("slider", { name: "Speed" }).fill(TEN_TIMES);
   await expect(page.getByRole("group", { name: "Nodes" }).getByRole("button")).toHaveCount(50, { timeout: 60_000 });
-  for (const tab of ["Sets", "Tombstones", "Scaling", "Invariants", "Events", "Lessons", "Bugs", "Raft"]) {
-    await click("tab", tab);
+  const panels = [
+    ["Merges", "Replicas"], ["Tombstones", "Pruning"], ["Scaling", "Load and"], ["Scaling", "Invariants"],
+    ["Scaling", "Events"], ["Scaling", "Lessons"], ["Scaling", "Injected bugs"], ["Elections", "Logs"],
+  ];
+  for (const [subject, panel] of panels) {
+    await lab.explain(subject);
+    await click("button", panel);
     await press("t");
   }
   for (const name of ["stage.svg", "stage.png", "timeline.svg", "timeline.png"]) await save(name);

@@ -1,21 +1,20 @@
 //! The page as a whole.
 
 use leptos::ev;
-use leptos::html::Dialog;
 use leptos::prelude::*;
 
 use crate::deferred::{self, Step};
 use crate::embed::EmbedBar;
 use crate::files::FileDoor;
 use crate::help::HelpDialog;
+use crate::lead::Lead;
 use crate::live::LiveRegion;
 use crate::loaded::with_rest;
-use crate::masthead::Masthead;
+use crate::masthead::masthead;
 use crate::moment::{self, Moment};
 use crate::notice_bar::NoticeBar;
-use crate::panel::{Completed, Inspector, Lesson};
+use crate::panel::{Completed, Lesson, Side};
 use crate::protocol::RunSource;
-use crate::runbar::RunBar;
 use crate::share::{Caption, Writing};
 use crate::stage::Stage;
 use crate::state::LabState;
@@ -51,49 +50,39 @@ pub fn App() -> impl IntoView {
         }
     });
 
-    let help = NodeRef::<Dialog>::new();
-    let open_help = move || {
-        if let Some(dialog) = help.get_untracked().filter(|dialog| !dialog.open()) {
-            // It fails only for a dialog that is open already or not in the document.
-            let _ = dialog.show_modal();
-        }
-    };
-    keys::listen(state, open_help);
+    keys::listen(state);
 
     let is_embedded = url::is_embedded();
     let top = if is_embedded {
         with_rest(EmbedBar)
     } else {
-        Step::Masthead.makes(move || view! { <Masthead on_help=open_help /> })
+        Step::Masthead.makes(move || masthead(Some(state)))
     };
     view! {
         <SkipLink />
         <div class="app" class:embed=is_embedded>
             {top}
-            {(!is_embedded).then(|| Step::RunBar.makes(RunBar))}
             <div class="notices">
                 {Step::Masthead.makes(|| view! { <Caption /><NoticeBar /> })}
             </div>
-            <main class="lab" id=MAIN_ID tabindex="-1">
+            <main class="page lab" id=MAIN_ID tabindex="-1">
+                {Step::Lead.makes(Lead)}
                 {Step::Stage.makes(Stage)}
-                {Step::Tabs.makes(Lesson)}
-                {Step::Tabs.makes(Inspector)}
-                {Step::Timeline.makes(Timeline)}
+                {Step::Side.makes(Lesson)}
+                {(!is_embedded).then(|| Step::Side.makes(Side))}
                 {Step::Timeline.makes(|| with_rest(|| view! { <Tip /> }))}
             </main>
+            {Step::Timeline.makes(Timeline)}
         </div>
-        {Step::Tabs.makes(move || view! { <LiveRegion /><FileDoor /><HelpDialog node_ref=help /> })}
-        {Step::Tabs.makes(|| with_rest(builder::dialog))}
+        {Step::Side.makes(|| view! { <LiveRegion /><FileDoor /><HelpDialog /> })}
+        {Step::Side.makes(|| with_rest(builder::dialog))}
     }
 }
 
 /// The run that the address bar asks for, and the moment.
 pub fn asked_for() -> (RunSource, Moment) {
     match url::fragment() {
-        Some(fragment) => {
-            let (link, moment) = moment::parse(&fragment);
-            (RunSource::Link(link), moment)
-        }
+        Some(fragment) => moment::destination(&fragment),
         None => (RunSource::Default, Moment::default()),
     }
 }
@@ -101,7 +90,7 @@ pub fn asked_for() -> (RunSource, Moment) {
 /// The id of the main landmark.
 const MAIN_ID: &str = "main";
 
-/// Leads past the bars. A plain fragment link would overwrite the run in the address.
+/// Leads past the masthead. A plain fragment link would overwrite the run in the address.
 #[component]
 fn SkipLink() -> impl IntoView {
     let skip = move |event: web_sys::MouseEvent| {

@@ -13,26 +13,24 @@ use crate::turns;
 pub enum Step {
     /// The top of the page.
     Masthead = 1,
-    /// The controls of the run.
-    RunBar,
+    /// The headline and its actions.
+    Lead,
     /// The tools and the strip of the stage.
     Stage,
     /// The places of the nodes.
     Nodes,
-    /// Their buttons and the key.
+    /// Their buttons.
     Buttons,
     /// The canvases of the stage.
     Drawing,
     /// The page is shown.
     Shown,
-    /// The tabs, and what is hidden at first.
-    Tabs,
-    /// The bar of the timeline.
+    /// The card, the disclosures, and what is hidden at first.
+    Side,
+    /// The controls of the run.
     Timeline,
     /// The whole run.
     Track,
-    /// The space-time diagram.
-    Diagram,
 }
 
 /// How many steps were taken.
@@ -52,7 +50,7 @@ impl Taken {
         if taken < Step::Shown as u8 {
             // Nothing is shown yet, so no frame is waited for.
             Timeout::new(0, move || self.step()).forget();
-        } else if taken < Step::Diagram as u8 {
+        } else if taken < Step::Track as u8 {
             turns::take(move || {
                 self.step();
                 true

@@ -6,7 +6,7 @@ use crate::play_button::PlayButton;
 use crate::state::LabState;
 use crate::url;
 
-/// Replaces the masthead and the run bar: play or pause, the subject, and a link to the full page at this moment.
+/// Replaces the masthead: play or pause, the subject, and a link to the full page at this moment.
 #[component]
 pub fn EmbedBar() -> impl IntoView {
     let state = expect_context::<LabState>();
@@ -19,7 +19,7 @@ pub fn EmbedBar() -> impl IntoView {
     view! {
         <header class="embed-bar">
             <PlayButton />
-            <h1>{move || state.subject.get().title()}</h1>
+            <b>{move || state.subject.get().title()}</b>
             <span class="sub">{state.of_run(|run| run.name.clone())}</span>
             <a href=full_page target="_blank">"Open in Quorate"</a>
         </header>

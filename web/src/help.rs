@@ -2,23 +2,32 @@
 
 use leptos::html::Dialog;
 use leptos::prelude::*;
+use wasm_bindgen::JsCast;
+use web_sys::HtmlDialogElement;
 
 use crate::icon::{Icon, IconName};
 use crate::keys::{SHORTCUTS, Shortcut};
 
+/// Opens the dialog.
+pub fn open() {
+    let dialog = document().get_element_by_id("help");
+    if let Some(dialog) = dialog.map(JsCast::unchecked_into::<HtmlDialogElement>) {
+        // It fails only for a dialog that is open already.
+        let _ = dialog.show_modal();
+    }
+}
+
 /// The dialog behind `?`.
 #[component]
-pub fn HelpDialog(
-    /// Handle for opening it.
-    node_ref: NodeRef<Dialog>,
-) -> impl IntoView {
+pub fn HelpDialog() -> impl IntoView {
+    let node_ref = NodeRef::<Dialog>::new();
     let close = move |_| {
         if let Some(dialog) = node_ref.get_untracked() {
             dialog.close();
         }
     };
     view! {
-        <dialog class="help" node_ref=node_ref aria-labelledby="help-title">
+        <dialog class="help" id="help" node_ref=node_ref aria-labelledby="help-title">
             <header>
                 <h2 id="help-title">"Keyboard shortcuts"</h2>
                 <button

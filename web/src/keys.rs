@@ -1,7 +1,7 @@
 //! The keyboard: one table that is both what the keys do and what the help says they do.
 //!
 //! Keys are read at the window, so they work wherever the focus is. They must not steal from
-//! the element that has it: text fields keep their letters, buttons their space bar, tabs their arrows.
+//! the element that has it: text fields keep their letters, buttons their space bar.
 
 use leptos::ev;
 use leptos::prelude::*;
@@ -14,7 +14,7 @@ use crate::notice::Notice;
 use crate::partition;
 use crate::protocol::{Direction, Request};
 use crate::state::{LabState, Selection};
-use crate::theme;
+use crate::{help, theme};
 
 /// What a key asks for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -183,8 +183,8 @@ pub fn command(key: &str, code: &str, shift: bool) -> Option<Command> {
         .find_map(|(name, command)| (name == key).then_some(command))
 }
 
-/// Listens as long as the page lives. `help` opens the table of keys.
-pub fn listen(state: LabState, help: impl Fn() + 'static) {
+/// Listens as long as the page lives.
+pub fn listen(state: LabState) {
     window_event_listener(ev::keydown, move |event| {
         if event.default_prevented() || focus_keeps(&event) {
             return;
@@ -201,11 +201,7 @@ pub fn listen(state: LabState, help: impl Fn() + 'static) {
             return;
         };
         event.prevent_default();
-        if command == Command::Help {
-            help();
-        } else {
-            execute(state, command);
-        }
+        execute(state, command);
     });
 }
 
@@ -241,9 +237,8 @@ fn focus_keeps(event: &KeyboardEvent) -> bool {
     }
     match target.tag_name().as_str() {
         "INPUT" | "SELECT" | "TEXTAREA" => event.key() != "Escape",
-        // The open tab has no use for the space bar; a user who just clicked it has.
-        "BUTTON" if target.get_attribute("aria-selected").as_deref() == Some("true") => false,
-        "BUTTON" | "A" | "SUMMARY" => matches!(event.key().as_str(), " " | "Enter"),
+        "A" => event.key() == "Enter",
+        "BUTTON" | "SUMMARY" => matches!(event.key().as_str(), " " | "Enter"),
         _ => false,
     }
 }
@@ -262,8 +257,7 @@ fn execute(state: LabState, command: Command) {
         Command::Theme => theme::toggle(state),
         Command::Clear if state.notice.read_untracked().is_some() => state.notice.set(None),
         Command::Clear => state.selection.set(Selection::None),
-        // The caller has the dialog.
-        Command::Help => {}
+        Command::Help => help::open(),
     }
 }
 

@@ -9,9 +9,9 @@
 //! - [`animation`], [`work`]: one turn of the engine per animation frame, and how long the page works for it.
 //! - [`moment`], [`url`], [`files`], [`keep`]: links and files, by which runs come in; [`share`], [`save`],
 //!   [`embed`], [`export`], [`download`]: how they go out.
-//! - [`app`], [`masthead`], [`runbar`], [`help`], [`live`]: the shell; [`deferred`], [`loaded`], [`turns`],
+//! - [`app`], [`masthead`], [`lead`], [`runbar`], [`help`], [`live`]: the shell; [`deferred`], [`loaded`], [`turns`],
 //!   [`seen`], [`paged`]: when its views are made, and how much of them.
-//! - [`panel`]: the tables and charts beside the stage.
+//! - [`panel`]: the card and the disclosures beside the stage.
 //! - [`builder`]: the settings form and the seed sweep.
 //! - [`stage`], [`timeline`], [`canvas`]: what is drawn; [`why`]: what it means.
 //! - [`keys`], [`arrows`], [`tip`]: the keyboard.
@@ -38,6 +38,7 @@ pub mod help;
 pub mod icon;
 pub mod keep;
 pub mod keys;
+pub mod lead;
 pub mod live;
 pub mod loaded;
 pub mod masthead;
@@ -45,6 +46,7 @@ pub mod moment;
 pub mod notice_bar;
 pub mod paged;
 pub mod panel;
+mod place;
 pub mod play_button;
 pub mod runbar;
 pub mod save;

@@ -1,73 +1,58 @@
-//! The top of the page: what it is, its four subjects, and what the scenario shows.
+//! The one navigation, which the laboratory shares with every other page.
 
 use leptos::prelude::*;
 
 use crate::icon::{Icon, IconName};
-use crate::protocol::RunSource;
-use crate::save::SaveMenu;
 use crate::state::LabState;
 use crate::subject::Subject;
 use crate::theme::{self, Theme};
 
-/// The top of the page.
-#[component]
-pub fn Masthead(
-    /// Opens the table of keys.
-    on_help: impl Fn() + 'static,
-) -> impl IntoView {
-    let state = expect_context::<LabState>();
-    let about = state.of_run(|run| run.about);
+/// The masthead of the laboratory with this state, or else that of the workbench.
+pub fn masthead(lab: Option<LabState>) -> impl IntoView {
+    // Within the laboratory a link changes only the fragment, so the page does not reload.
+    let page = if lab.is_some() { "" } else { "lab.html" };
+    let link = move |subject: Subject| {
+        let is_current = move || lab.is_some_and(|lab| lab.subject.get() == subject);
+        view! {
+            <a href=format!("{page}#{}", subject.slug()) aria-current=move || is_current().then_some("page")>
+                {subject.title()}
+            </a>
+        }
+    };
+    let switches = RwSignal::new(0_u32);
+    let switch_theme = move || {
+        lab.map_or_else(theme::switch, theme::toggle);
+        switches.update(|count| *count += 1);
+    };
     let theme_icon = Signal::derive(move || {
-        state.theme_epoch.track();
+        switches.track();
+        if let Some(lab) = lab {
+            lab.theme_epoch.track();
+        }
         match Theme::current() {
             Theme::Light => IconName::Moon,
             Theme::Dark => IconName::Sun,
         }
     });
-    let subject_button = move |subject: Subject| {
-        view! {
-            <button
-                class="btn"
-                type="button"
-                aria-pressed=move || (state.subject.get() == subject).to_string()
-                on:click=move |_| state.open(RunSource::Preset(subject.preset().into()))
-            >
-                {subject.title()}
-            </button>
-        }
-    };
     view! {
         <header class="masthead">
-            <h1 class="brand">
-                <Emblem />
-                "Quorate"
-            </h1>
-            <p class="tagline">"Break a simulated cluster to see how CRDTs, Raft and autoscaling work."</p>
-            <nav class="group" aria-label="Subjects">
-                {Subject::ALL.map(subject_button).collect_view()}
-            </nav>
-            <p class="about">{about}</p>
-            <div class="end">
-                <a class="btn" href="workbench.html">"Workbench"</a>
-                <SaveMenu />
-                <button
-                    class="btn ghost icon"
-                    type="button"
-                    aria-label="Switch between light and dark"
-                    title="Switch between light and dark (T)"
-                    on:click=move |_| theme::toggle(state)
-                >
-                    <Icon name=theme_icon />
-                </button>
-                <button
-                    class="btn ghost icon"
-                    type="button"
-                    aria-label="Keyboard shortcuts"
-                    title="Keyboard shortcuts (?)"
-                    on:click=move |_| on_help()
-                >
-                    <Icon name=IconName::Help />
-                </button>
+            <div class="page">
+                <a class="brand" href="./"><Emblem />"Quorate"</a>
+                <nav aria-label="Laboratory">
+                    {Subject::ALL.map(link).collect_view()}
+                    <a href="workbench.html" aria-current=lab.is_none().then_some("page")>"Workbench"</a>
+                </nav>
+                <div class="end">
+                    <a class="manual" href="manual/index.html">"Manual"</a>
+                    <button
+                        type="button"
+                        aria-label="Switch between light and dark"
+                        title="Switch between light and dark"
+                        on:click=move |_| switch_theme()
+                    >
+                        <Icon name=theme_icon />
+                    </button>
+                </div>
             </div>
         </header>
     }
@@ -75,7 +60,7 @@ pub fn Masthead(
 
 /// Five nodes on a ring, three of them in agreement.
 #[component]
-pub fn Emblem() -> impl IntoView {
+fn Emblem() -> impl IntoView {
     view! {
         <svg class="emblem" viewBox="0 0 24 24" aria-hidden="true" focusable="false">
             <circle class="ring" cx="12" cy="12" r="8" />

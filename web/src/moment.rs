@@ -1,13 +1,13 @@
 //! A moment of a run as the end of a link: when, how fast, which panel, what is selected, and a line about it.
 //!
 //! A link is `#`, the scenario, and then what is known of the moment: `#v1.…&t=12.384&panel=sets&say=Look%20here`.
-//! Without a time the run starts from its beginning.
+//! Without a time the run starts from its beginning. The name of a subject alone, as in `#merges`, is a link too.
 
 use std::fmt::Write as _;
 
 use quorate::{Micros, NodeId};
 
-use crate::protocol::Link;
+use crate::protocol::{Link, RunSource};
 use crate::selection::Selection;
 use crate::speed::Speed;
 use crate::subject::Subject;
@@ -39,6 +39,15 @@ pub struct Moment {
     pub load: Option<String>,
 }
 
+/// The run that the part of an address after `#` asks for, and the moment.
+pub fn destination(fragment: &str) -> (RunSource, Moment) {
+    let (link, moment) = parse(fragment);
+    match Subject::named(&link.scenario) {
+        Some(subject) => (RunSource::Subject(subject), moment),
+        None => (RunSource::Link(link), moment),
+    }
+}
+
 /// The scenario and the moment of a link. What is not understood of the moment is left out.
 pub fn parse(fragment: &str) -> (Link, Moment) {
     let mut parts = fragment.split('&');
@@ -49,7 +58,7 @@ pub fn parse(fragment: &str) -> (Link, Moment) {
             "t" => moment.at = seconds(value),
             "speed" => moment.speed = value.parse().ok().map(Speed::at),
             "panel" => moment.tab = Tab::ALL.into_iter().find(|tab| tab.slug() == value),
-            "subject" => moment.subject = Subject::ALL.into_iter().find(|it| it.slug() == value),
+            "subject" => moment.subject = Subject::named(value),
             "rule" => moment.rule = Some(value.to_owned()),
             "load" => moment.load = Some(value.to_owned()),
             "guess" => moment.guess = value.parse().ok(),

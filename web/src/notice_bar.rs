@@ -1,4 +1,4 @@
-//! The notice under the run bar.
+//! The notice under the masthead.
 
 use gloo_timers::callback::Timeout;
 use leptos::prelude::*;
@@ -13,7 +13,7 @@ use crate::{files, format};
 /// How long good news stays, in milliseconds.
 const INFO_MS: u32 = 6_000;
 
-/// The notice under the run bar, while there is one.
+/// The notice under the masthead, while there is one.
 #[component]
 pub fn NoticeBar() -> impl IntoView {
     let state = expect_context::<LabState>();

@@ -15,7 +15,6 @@ use web_sys::File;
 use crate::connection::Connection;
 use crate::download;
 use crate::first_pause::{DECISIONS, FirstPause};
-use crate::keep;
 use crate::moment::{self, Moment};
 use crate::notice::Notice;
 use crate::protocol::bugs::Comparison;
@@ -29,7 +28,8 @@ use crate::protocol::{
 use crate::speed::Speed;
 use crate::subject::Subject;
 use crate::tab::Tab;
-use crate::url::{self, Entry};
+use crate::url::Entry;
+use crate::{keep, lead};
 
 pub use crate::selection::Selection;
 
@@ -63,7 +63,7 @@ pub struct Shared {
     pub reading: RwSignal<Arc<Snapshot>>,
     /// What stays the same while the run goes on.
     pub run: RwSignal<Run>,
-    /// What belongs to the picture in words.
+    /// The details of `reading`. Both change together, so that no two texts describe different moments.
     pub notes: RwSignal<Notes>,
     /// The suggested next action.
     pub suggestion: RwSignal<Option<Suggestion>>,
@@ -81,9 +81,11 @@ pub struct Shared {
     pub theme_epoch: RwSignal<u32>,
     /// What the page has to say outside the simulation.
     pub notice: RwSignal<Option<Notice>>,
+    /// Whether the page suggests a next action.
+    pub suggests: RwSignal<bool>,
     /// The open panel.
-    pub tab: RwSignal<Tab>,
-    /// The subject of the last tab that had one.
+    pub tab: RwSignal<Option<Tab>>,
+    /// What the headline, the stage and the card are about.
     pub subject: RwSignal<Subject>,
     /// The kinds of marks at which the run pauses.
     pub pause_on: RwSignal<Vec<MarkKind>>,
@@ -119,6 +121,8 @@ pub struct Notes {
     pub classic: Vec<(NodeId, Vec<String>)>,
     /// The details of the tombstones, while they are the subject.
     pub tombstones: Option<Arc<crate::protocol::tombstones::Report>>,
+    /// The tombstone that the headline is about.
+    pub featured: Option<crate::protocol::tombstones::Featured>,
 }
 
 /// Where the page and the engine are in what they say to each other.
@@ -131,6 +135,8 @@ struct Dialogue {
     arriving: Option<Moment>,
     /// When text followed the run last.
     last_reading_ms: f64,
+    /// The details of the latest frame, until text follows it.
+    unread: Option<Notes>,
     first_pause: FirstPause,
 }
 
@@ -150,7 +156,8 @@ impl LabState {
             seeking: RwSignal::new(None),
             theme_epoch: RwSignal::new(0),
             notice: RwSignal::new(None),
-            tab: RwSignal::new(Tab::Raft),
+            suggests: RwSignal::new(lead::were_suggestions_on()),
+            tab: RwSignal::new(None),
             subject: RwSignal::new(Subject::default()),
             pause_on: RwSignal::new(Vec::new()),
             caption: RwSignal::new(String::new()),
@@ -165,6 +172,7 @@ impl LabState {
                 asked: 1,
                 arriving: None,
                 last_reading_ms: f64::NEG_INFINITY,
+                unread: None,
                 first_pause: FirstPause::default(),
             }),
         })))
@@ -228,9 +236,9 @@ impl LabState {
 
     /// Opens what a link describes.
     pub fn open_link(self, fragment: &str) {
-        let (link, moment) = moment::parse(fragment);
+        let (source, moment) = moment::destination(fragment);
+        self.open(source);
         self.expect(moment);
-        self.ask(&Request::Open(RunSource::Link(link)));
     }
 
     /// Notes what is to be shown of the run that comes next.
@@ -284,28 +292,6 @@ impl LabState {
         self.ask(&Request::SetSpeed(speed));
     }
 
-    /// Opens a tab, and turns to its subject if it has one.
-    pub fn show_tab(self, tab: Tab) {
-        self.tab.set(tab);
-        if let Some(subject) = Subject::of(tab) {
-            self.set_subject(subject);
-        }
-    }
-
-    /// Shows the tab that the user chose, and puts it in the address so that a reload keeps it.
-    pub fn choose_tab(self, tab: Tab) {
-        self.show_tab(tab);
-        self.write_url(Entry::Same);
-    }
-
-    /// Turns to a subject without changing the tab.
-    pub fn set_subject(self, subject: Subject) {
-        if subject != self.subject.get_untracked() {
-            self.subject.set(subject);
-            self.ask(&Request::SetSubject(subject));
-        }
-    }
-
     /// Turns pausing at marks of these kinds on or off.
     pub fn set_pause_on(self, kinds: &[MarkKind], is_on: bool) {
         self.pause_on.update(|all| {
@@ -357,6 +343,12 @@ impl LabState {
             renew(self.speed, reply.speed);
         }
         renew(self.reached, reply.reached);
+        if let Some(subject) = reply.subject {
+            // A reader who picks scenarios from the list keeps the list.
+            self.tab
+                .update(|tab| *tab = tab.filter(|tab| *tab == Tab::Scenario));
+            self.set_subject(subject);
+        }
         if let Some(tab) = reply.tab {
             self.show_tab(tab);
         }
@@ -415,6 +407,9 @@ impl LabState {
             (Some(_), _) | (_, 0) => Entry::Same,
             _ => Entry::New,
         };
+        if arrived.as_ref().is_some_and(|it| it.tab.is_none()) {
+            self.tab.set(None);
+        }
         let moment = arrived.unwrap_or_default();
         if stands_in {
             self.expect(moment.clone());
@@ -442,51 +437,31 @@ impl LabState {
             comparison: picture.comparison,
             classic: picture.classic,
             tombstones: picture.tombstones,
+            featured: picture.featured,
         };
-        renew(self.notes, notes);
+        self.dialogue
+            .update_value(|dialogue| dialogue.unread = Some(notes));
         renew(self.suggestion, picture.suggestion);
         self.frame.set(picture.snapshot);
     }
 
     fn publish_reading(self, wall_ms: f64) {
         let picture = self.frame.get_untracked();
-        if Arc::ptr_eq(&picture, &self.reading.read_untracked()) {
-            return;
-        }
         let moving = self.seeking.get_untracked().is_some() || self.running.get_untracked();
         let last_ms = self
             .dialogue
             .with_value(|dialogue| dialogue.last_reading_ms);
         if !moving || wall_ms - last_ms >= reading_interval_ms(picture.nodes.len()) {
-            self.dialogue
-                .update_value(|dialogue| dialogue.last_reading_ms = wall_ms);
-            self.reading.set(picture);
+            let take = |dialogue: &mut Dialogue| {
+                let notes = dialogue.unread.take()?;
+                dialogue.last_reading_ms = wall_ms;
+                Some(notes)
+            };
+            if let Some(notes) = self.dialogue.try_update_value(take).flatten() {
+                renew(self.notes, notes);
+                self.reading.set(picture);
+            }
         }
-    }
-
-    /// Puts the run and the moment into the address bar.
-    pub fn write_url(self, entry: Entry) {
-        if let Some(fragment) = self.fragment() {
-            url::write(&fragment, entry);
-        }
-    }
-
-    /// The part of a link after `#` that leads to this moment. There is none until the engine has encoded the run.
-    pub fn fragment(self) -> Option<String> {
-        let at = self.frame.read_untracked().now;
-        let moment = Moment {
-            at: (at > Micros::ZERO).then_some(at),
-            speed: Some(self.speed.get_untracked()),
-            tab: Some(self.tab.get_untracked()),
-            subject: Some(self.subject.get_untracked()),
-            selection: self.selection.get_untracked(),
-            caption: self.caption.get_untracked(),
-            guess: self.guess.get_untracked(),
-            rule: self.run.read_untracked().broken.clone(),
-            load: self.run.read_untracked().linked_load.clone(),
-        };
-        let run = self.run.read_untracked();
-        (!run.address.is_empty()).then(|| format!("{}{}", run.address, moment.write()))
     }
 }
 

@@ -36,9 +36,9 @@ pub const fn mark(kind: MarkKind) -> &'static str {
         MarkKind::Merge => "Another replica sent changes that this one was missing.",
         MarkKind::Prune => crate::tombstone::WHY_SAFE,
         MarkKind::ScaleOut | MarkKind::ScaleIn => {
-            "The Scaling tab shows each step of the decision."
+            "“Load and capacity” shows each step of the decision."
         }
-        MarkKind::Violation => "The Invariants tab shows the events that led to it.",
+        MarkKind::Violation => "“Invariants” shows the events that led to it.",
         MarkKind::Action => "You or the scenario did this.",
     }
 }

@@ -105,6 +105,9 @@ export const covered = (root, { whole = false } = {}) =>
         if (py < 0 || py >= innerHeight) continue;
         const found = document.elementFromPoint(px, py);
         if (found && (control.contains(found) || found.contains(control.labels?.[0] ?? null))) continue;
+        // A bar that sticks to the window lets the page scroll under it.
+        const bar = found?.closest(".timeline");
+        if (bar && !bar.contains(control) && getComputedStyle(bar).position === "sticky") continue;
         faults.push(`${found ? words(found).slice(0, 40) : "the edge of the window"} covers ${words(control)}`);
         break;
       }

@@ -10,12 +10,12 @@ const cells = (page, label) =>
     .getByRole("table", { name: "What a user sees" })
     .getByRole("row", { name: new RegExp(`^${label} `) })
     .getByRole("cell");
-const findings = async (page) => (await new AxeBuilder({ page }).include("#tabpanel").analyze()).violations;
+const findings = async (page) => (await new AxeBuilder({ page }).include("#panel").analyze()).violations;
 
 test("a deleted row comes back with the bug, and stays deleted without it", BOTH, async ({ lab, page }) => {
   await page.setViewportSize({ width: 1366, height: 650 });
   await lab.injectBug("Deleted rows come back");
-  await expect(page.getByRole("tabpanel")).toContainText("Cassandra prunes tombstones");
+  await expect(lab.panel).toContainText("Cassandra prunes tombstones");
   // The run passes several violated invariants, and pauses by itself at the harm.
   await lab.faster(4);
   const harm = "“milk” was deleted at n1, but it is back on n3";
@@ -50,7 +50,7 @@ test("Figure 8 loses a confirmed write, and the gallery lists every other bug", 
   await expect(cells(page, "Last read")).toHaveText(["k1 = 1 differs", "k1 = 2"]);
 
   await page.getByRole("button", { name: "All bugs" }).press("Enter");
-  await expect(page.getByRole("tabpanel")).toBeFocused();
+  await expect(lab.panel).toBeFocused();
   const famous = page.getByRole("list", { name: "Found in real systems" });
   for (const name of [/^Deleted rows/, /^Figure 8/]) {
     await expect(famous.getByRole("button", { name })).toBeInViewport({ ratio: 1 });
@@ -65,5 +65,5 @@ test("Figure 8 loses a confirmed write, and the gallery lists every other bug", 
   await expect(outcome(page)).toContainText("The invariant “Monotonicity” caught it");
   await expect(page.getByRole("definition")).toContainText(["erases its vote", "keeps its vote", "conflicting writes"]);
   await lab.tab("Invariants");
-  await expect(page.getByRole("tabpanel")).toContainText("Injected bug: a candidate that steps down");
+  await expect(lab.panel).toContainText("Injected bug: a candidate that steps down");
 });

@@ -1,11 +1,12 @@
 // The dialog "Build your own cluster": the settings form and the seed sweep.
 import { AxeBuilder } from "@axe-core/playwright";
 import { expect } from "@playwright/test";
-import { test } from "./lab.mjs";
+import { Lab, test } from "./lab.mjs";
 import { BOTH } from "./tags.mjs";
 
 /** Opens the dialog and types into its fields, by label. */
 async function build(page, entries = {}) {
+  await new Lab(page).tab("Scenario");
   await page.getByRole("button", { name: "Build your own cluster" }).click();
   const dialog = page.getByRole("dialog", { name: "Build your own cluster" });
   const field = (label) => dialog.getByRole("textbox", { name: new RegExp(`^${label}`) });
@@ -56,7 +57,7 @@ test("a sweep links to the worst moment without a leader, and to an expected los
   const link = form.result("without a leader").getByRole("link");
   const [, seed, time] = (await link.textContent()).match(/seed (\d+) at ([\d.]+) s/);
   await link.click();
-  await expect(page.getByRole("textbox", { name: "Seed", exact: true })).toHaveValue(seed);
+  await expect(lab.disclosure("Scenario")).toHaveText(new RegExp(`seed ${seed}$`));
   await expect(lab.time).toContainText(time);
   await expect(lab.leader).toHaveCount(0);
 
@@ -70,7 +71,7 @@ test("a sweep links to the worst moment without a leader, and to an expected los
   await expect(form.result("")).toContainText(/^Data was lost in 2 of 2 runs\s*A disk lost writes/);
   await expect(form.dialog).not.toContainText("No violations");
   await form.result("Expected loss").getByRole("link").click();
-  await expect(page.getByRole("tabpanel")).toContainText("synced writes survive a crash");
+  await expect(lab.panel).toContainText("synced writes survive a crash");
 
   // Before the loss, every invariant holds, so its card must not speak of the present.
   const violation = page.getByRole("group", { name: "Violation" }).first();

@@ -11,8 +11,8 @@ test("no program travels twice, although all are kept for when there is no netwo
   try {
     const asked = [];
     server.on("request", ({ url }) => url.includes(".wasm") && asked.push(url));
-    await page.goto(`http://127.0.0.1:${server.address().port}/`);
     const lab = new Lab(page);
+    await lab.goto("", { origin: `http://127.0.0.1:${server.address().port}` });
     await lab.leaderName();
     await lab.keptForOffline();
     expect(asked).toHaveLength(6);
@@ -35,7 +35,7 @@ test.describe(() => {
   test("the engine's program does not wait for its scripts", async ({ page }) => {
     await page.route("**/quorate-engine*.js", () => {});
     const program = page.waitForResponse("**/quorate-engine_bg.wasm");
-    await page.goto("/", { waitUntil: "commit" });
+    await new Lab(page).goto("", { waitUntil: "commit" });
     expect((await program).ok()).toBe(true);
   });
 
@@ -43,13 +43,13 @@ test.describe(() => {
     await page.route("**/*_bg.wasm", async (route) => {
       await route.fulfill({ response: await route.fetch(), contentType: "application/octet-stream" });
     });
-    await page.goto("/");
+    await new Lab(page).goto();
     await expect(new Lab(page).leader).toHaveCount(1);
   });
 
   test("an engine that is missing is named", async ({ page }) => {
     await page.route("**/quorate-engine_bg.wasm", (route) => route.fulfill({ status: 404 }));
-    await page.goto("/");
+    await new Lab(page).goto();
     await expect(page.getByRole("alertdialog")).toContainText(/missing: .*quorate-engine_bg\.wasm/);
   });
 });

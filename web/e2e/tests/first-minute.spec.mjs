@@ -3,23 +3,22 @@ import { expect } from "@playwright/test";
 import { test } from "./lab.mjs";
 
 test("every scenario opens where it shows what it is named for", async ({ lab, page }) => {
-  const opened = page.getByRole("tab", { selected: true });
   const heal = page.getByRole("button", { name: "Heal", exact: true });
 
   await lab.choose("leader-cut-off");
   await expect(heal).toBeEnabled();
   await lab.choose("three-carts");
-  await expect(opened).toHaveText("Sets");
+  await expect(lab.subject).toHaveText("Merges");
   await expect(heal).toBeEnabled();
   await lab.choose("flash-crowd");
-  await expect(opened).toHaveText("Scaling");
+  await expect(lab.subject).toHaveText("Scaling");
   await expect(page.getByRole("heading", { name: /^Decision at/ })).toBeVisible();
   await lab.choose("bad-network");
   await expect(page.getByRole("button", { name: /crashed/i }).first()).toBeVisible();
   await expect(page).toHaveTitle("A bad network · Quorate");
 });
 
-test("suggestions follow the run, give way to a selection, and can be turned off", async ({ lab, page }) => {
+test("suggestions follow the run, and can be turned off and on", async ({ lab, page }) => {
   const suggestion = page.getByRole("group", { name: "Try this" });
   const leader = await lab.leaderName();
   await lab.faster(3);
@@ -27,20 +26,22 @@ test("suggestions follow the run, give way to a selection, and can be turned off
   await expect(lab.node(leader)).toHaveAccessibleName(/crashed/i);
   await suggestion.getByRole("button", { name: `Restart ${leader}` }).click();
   await expect(suggestion).toContainText("into a minority");
-  await lab.node("n2").click();
-  await expect(suggestion).toHaveCount(0);
-  await page.keyboard.press("Escape");
   await lab.pause();
   await page.reload();
   for (const name of [/into a minority/, "Heal the network", "Next: Merges"]) {
     await suggestion.getByRole("button", { name }).click();
   }
-  await expect(page.getByRole("tab", { selected: true })).toHaveText("Sets");
-  await suggestion.getByRole("button", { name: "No more suggestions" }).click();
+  await expect(lab.subject).toHaveText("Merges");
+  await lab.tab("Scenario");
+  const suggests = page.getByRole("switch", { name: "Suggest the next action" });
+  await suggests.uncheck();
   await expect(suggestion).toHaveCount(0);
   await page.reload();
-  await lab.leaderName();
+  await lab.tab("Scenario");
+  await expect(suggests).not.toBeChecked();
   await expect(page.getByRole("region", { name: "Selection" })).toContainText("Select a node");
+  await suggests.check();
+  await expect(suggestion).toBeVisible();
 });
 
 test("a recording of less than one request a second has a curve", async ({ lab, page }) => {

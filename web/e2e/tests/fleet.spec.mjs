@@ -28,7 +28,7 @@ function noteRows() {
     }
   };
   const all = { subtree: true, childList: true, characterData: true };
-  new MutationObserver(note).observe(document.querySelector("[role=tabpanel]"), all);
+  new MutationObserver(note).observe(document.querySelector(".side"), all);
 }
 
 test("no task makes more than five replicas, or changes more than one", RELEASE, async ({ lab, page }) => {
@@ -62,7 +62,7 @@ test("a partition of a fleet is told in one line, and in tables that have every 
   await lab.pause();
   const stage = page.getByRole("region", { name: "Stage", exact: true });
   await stage.getByRole("button", { name: "Partition" }).click();
-  await expect(stage).toContainText(/splits into [^|]{0,20}…n50 \| n\d/);
+  await expect(lab.headline).toContainText(/splits into [^|]{0,20}…n50 \| n\d/);
   await stage.getByRole("button", { name: "Table" }).click();
   const nodes = stage.getByRole("table", { name: "Nodes" }).locator("tbody tr");
   await expect(nodes).toHaveCount(25);

@@ -42,6 +42,7 @@ test("nodes and messages are explained, until Escape is pressed", async ({ lab, 
 
 test("the arrow keys go through the log, and Enter selects an entry", async ({ lab, page }) => {
   const leader = await pausedAtWork(lab);
+  await lab.tab("Raft");
   const grid = page.getByRole("region", { name: "Log grid" });
   await tabTo(page, grid.locator("thead"));
   await page.keyboard.press("ArrowDown");

@@ -5,6 +5,20 @@ import { expect, test as base } from "@playwright/test";
 /** The parts of a panel of a few nodes. */
 const MOST_PARTS = 10;
 
+/** Where the laboratory is, below the site's root. */
+export const PATH = "/";
+
+/** The label of each panel's disclosure. */
+const PANELS = {
+  Raft: "Logs and replication",
+  Sets: "Replicas and their sets",
+  Tombstones: "Pruning and its cost",
+  Scaling: "Load and capacity",
+  Bugs: "Injected bugs",
+};
+/** The subject that each of the first four panels belongs to. */
+const SUBJECTS = { Raft: "Elections", Sets: "Merges", Tombstones: "Tombstones", Scaling: "Scaling" };
+
 export class Lab {
   constructor(page) {
     this.page = page;
@@ -20,11 +34,39 @@ export class Lab {
     });
   }
 
-  async open(fragment = "") {
-    await this.page.goto(`/${fragment}`);
+  /** Goes to the laboratory with a query or a fragment, on the tests' server unless there is another `origin`. */
+  async goto(fragment = "", { origin = "", ...options } = {}) {
+    await this.page.goto(`${origin}${PATH}${fragment}`, options);
+  }
+
+  async open(fragment = "", options = {}) {
+    await this.goto(fragment, options);
     await expect(this.nodes.first()).toBeVisible();
-    // The panel, and then the timeline, follow the stage.
-    await expect(this.page.locator(".timeline .diagram canvas").first()).toBeAttached();
+    // The card, and then the timeline, follow the stage.
+    await expect(this.page.locator(".timeline .track canvas").first()).toBeAttached();
+  }
+
+  get headline() {
+    return this.page.getByRole("heading", { level: 1 });
+  }
+
+  get navigation() {
+    return this.page.getByRole("navigation", { name: "Laboratory" });
+  }
+
+  /** The link of the current subject. */
+  get subject() {
+    return this.navigation.locator("[aria-current=page]");
+  }
+
+  /** The open panel. */
+  get panel() {
+    return this.page.locator("#panel");
+  }
+
+  /** The button that opens and closes a panel. */
+  disclosure(name) {
+    return this.page.locator(".fold > button").filter({ hasText: new RegExp(`^${PANELS[name] ?? name}`) });
   }
 
   get nodes() {
@@ -56,14 +98,40 @@ export class Lab {
     await expect(this.page.getByRole("button", { name: "Pause", exact: true })).toBeVisible();
   }
 
-  /** How many events the run has had, as the panel of events counts them. */
+  /** How many events the run has had, as their disclosure counts them. */
   async events() {
-    const tab = await this.page.getByRole("tab", { name: /^Events/ }).textContent();
-    return Number(tab.replace(/\D/g, ""));
+    const label = await this.disclosure("Events").textContent();
+    return Number(label.replace(/\D/g, ""));
   }
 
+  /** Opens a scenario from the list, and closes the list. */
   async choose(scenario) {
+    await this.setOpen("Scenario", true);
     await this.page.getByRole("combobox", { name: "Scenario" }).selectOption(scenario);
+    await this.setOpen("Scenario", false);
+  }
+
+  /** Turns to another subject and keeps the run. */
+  async explain(subject) {
+    if ((await this.subject.textContent()) === subject) return;
+    await this.setOpen("Scenario", true);
+    await this.page.getByRole("combobox", { name: "Explain" }).selectOption(subject);
+    await this.setOpen("Scenario", false);
+  }
+
+  /** Opens or closes a panel, and leaves the keys to the page. */
+  async setOpen(name, isOpen) {
+    const button = this.disclosure(name);
+    if ((await button.getAttribute("aria-expanded")) !== String(isOpen)) await button.click();
+    await this.page.evaluate(() => document.activeElement.blur());
+  }
+
+  /** Shows the space-time diagram. */
+  async diagram() {
+    await this.page.getByRole("button", { name: "Diagram" }).click();
+    const diagram = this.page.getByRole("img", { name: /^Space-time diagram/ });
+    await expect(diagram).toBeVisible();
+    return diagram;
   }
 
   /** Waits until the browser keeps both programs. A release build has each in three parts. */
@@ -84,10 +152,11 @@ export class Lab {
     return this.page.getByRole("status", { name: "Simulated time" });
   }
 
-  /** Opens a panel. It is made in parts, one with each frame. */
+  /** Opens a panel, and turns to its subject if it has one. It is made in parts, one with each frame. */
   async tab(name) {
-    await this.page.getByRole("tab", { name: new RegExp(`^${name}`) }).click();
-    await expect(this.page.getByRole("tabpanel")).not.toBeEmpty();
+    if (name in SUBJECTS) await this.explain(SUBJECTS[name]);
+    await this.setOpen(name, true);
+    await expect(this.panel).not.toBeEmpty();
     await this.page.evaluate(async (parts) => {
       for (let part = 0; part < parts; part += 1) await new Promise(requestAnimationFrame);
     }, MOST_PARTS);
@@ -101,13 +170,14 @@ export class Lab {
 
   /** Chooses a line of the menu Save, and returns the bytes of a file that must have this name. */
   async save(label, name) {
+    await this.setOpen("Scenario", true);
     const saved = this.page.waitForEvent("download");
     await this.page.getByRole("combobox", { name: "Save" }).selectOption({ label });
     expect((await saved).suggestedFilename()).toBe(name);
     return readFile(await (await saved).path());
   }
 
-  /** Opens a card of the Bugs tab. */
+  /** Opens a card of the gallery of bugs. */
   async injectBug(title = "A write dies with its leader") {
     await this.tab("Bugs");
     await this.page.getByRole("button", { name: new RegExp(`^${title}`) }).click();

@@ -58,8 +58,7 @@ test("an element added on each side of a partition survives it", BOTH, async ({ 
     await expect(lab.replica(node)).toContainText("saffron");
     await expect(lab.replica(node)).toContainText("vanilla");
   }
-  await lab.tab("Invariants");
-  await expect(page.getByRole("button", { name: "No invariant violations" })).toBeVisible();
+  await expect(lab.disclosure("Invariants")).toContainText("no violations");
 });
 
 /** A quarter of an hour of calm, then six times the load: 60 times faster, in 15 seconds. */
@@ -72,22 +71,22 @@ function trace() {
   return ["period,count", ...minutes].join("\n");
 }
 
-test("a load trace makes the fleet grow", BOTH, async ({ page }) => {
+test("a load trace makes the fleet grow", BOTH, async () => {
   await lab.open();
   await lab.give("rush.csv", trace());
   await lab.ensureRunning();
   await lab.faster(7);
   await lab.tab("Scaling");
   await expect(lab.nodes).not.toHaveCount(5);
-  await expect(page.getByRole("tabpanel")).toContainText("rush.csv");
+  await expect(lab.panel).toContainText("rush.csv");
 });
 
-test("an answer of Prometheus is a load, too", async ({ page }) => {
+test("an answer of Prometheus is a load, too", async () => {
   await lab.open();
   const values = Array.from({ length: 60 }, (_, minute) => [1_750_000_000 + 60 * minute, `${100 + minute}`]);
   const data = { resultType: "matrix", result: [{ metric: { job: "shop" }, values }] };
   await lab.give("answer.json", JSON.stringify({ status: "success", data }));
-  await expect(page.getByRole("tabpanel")).toContainText("answer.json");
+  await expect(lab.panel).toContainText("answer.json");
 });
 
 test("a bad trace is refused with its place, and the run goes on", async ({ page }) => {
@@ -108,7 +107,7 @@ test("a file that can be read in more than one way is asked about", async ({ pag
   await expect(notice).toContainText("may be 5 June 2025 or 6 May 2025");
   await notice.getByRole("button", { name: "5 June 2025" }).click();
   await expect(notice).toContainText("column `north` + column `south`");
-  await expect(page.getByRole("tabpanel")).toContainText("shops.csv");
+  await expect(lab.panel).toContainText("shops.csv");
 });
 
 test("a link reproduces the run, and a damaged one says so", BOTH, async ({ page }) => {
@@ -144,7 +143,7 @@ test("going back finds what was", BOTH, async ({ page }) => {
 
 test("a wasm file that does not load is reported in words", async ({ page }) => {
   await page.route("**/*.wasm", (route) => route.abort());
-  await page.goto("/");
+  await lab.goto();
   await expect(page.getByRole("alertdialog")).toBeVisible();
   lab.complaints.length = 0;
 });
@@ -157,7 +156,7 @@ for (const [width, height] of [[1440, 900], [390, 844]]) {
       await page.emulateMedia({ colorScheme, reducedMotion: "reduce" });
       await lab.open();
       await expect(lab.leader).toHaveCount(1);
-      for (const tab of ["Raft", "Sets", "Scaling", "Invariants", "Events", "Lessons"]) {
+      for (const tab of ["Raft", "Sets", "Scaling", "Invariants", "Events", "Lessons", "Scenario"]) {
         await lab.tab(tab);
         const { violations } = await new AxeBuilder({ page })
           .withTags(["wcag2a", "wcag2aa", "wcag21aa", "wcag22aa", "best-practice"])

@@ -13,8 +13,8 @@ const WINDOWS = [
   [1366, 650], [1280, 620], [1024, 768], [1440, 900], [1920, 1080], [2560, 1440], [1100, 700], [390, 844], [360, 640],
 ];
 
-/** From here on the page has three parts and does not scroll. */
-const WIDE = 1100;
+/** From here on the page does not scroll. */
+const WIDE = 1000;
 
 async function openWith(page, text) {
   const lab = new Lab(page);
@@ -83,7 +83,7 @@ for (const [voters, count] of [[5, 5], [7, 7], [7, 20], [7, 50]]) {
 test("among fifty nodes every voter has its lane, and the workers share one", RELEASE, async ({ page }) => {
   const lab = await openWith(page, scenario(7, 50));
   await expect(lab.nodes).toHaveCount(50);
-  const names = page.getByRole("img", { name: /^Space-time diagram/ }).locator("canvas").last();
+  const names = (await lab.diagram()).locator("canvas").last();
   const written = async () => (await linesOn(names)).map(({ text }) => text).join(" ");
   await expect.poll(written).toMatch(/^n1 \S+ n2 \S+ n3 .* n7 \S+ n8 learner n9 learner 41 workers$/);
 });
@@ -135,7 +135,7 @@ test("a replica that is scrolled to is as new as those that were seen all the ti
   expect(lab.complaints).toEqual([]);
 });
 
-test("the run bar has room for all it has, at every width and with a violation", async ({ page }) => {
+test("the timeline has room for all its controls, at every width and with a violation", async ({ page }) => {
   // Disks that lie lose what was acknowledged, once their nodes crash.
   const crash = [1, 2, 3].flatMap((node) => [
     { at: 5e6, do: "crash", node },
@@ -144,10 +144,11 @@ test("the run bar has room for all it has, at every width and with a violation",
   const actions = crash.sort((a, b) => a.at - b.at);
   const lab = await openWith(page, scenario(3, 3, { disk: { lying_permille: 1000 }, actions }));
   // That is no mistake of the program, and the page says so.
-  await expect(page.getByRole("button", { name: /^Expected loss/ }).first()).toBeVisible();
+  await expect(lab.disclosure("Invariants")).toContainText("Expected loss");
   await page.keyboard.press("Space");
-  const bar = page.getByRole("region", { name: "Run" });
-  for (let width = 1100; width <= 1500; width += 10) {
+  const bar = page.getByRole("region", { name: "Timeline" });
+  await lab.diagram();
+  for (let width = 360; width <= 1500; width += 30) {
     await page.setViewportSize({ width, height: 700 });
     expect(await covered(bar, { whole: true }), `at ${width}`).toEqual([]);
   }
@@ -158,6 +159,7 @@ test("the bar of a commit index in the last column of the log is not cut off", a
   const lab = new Lab(page);
   await lab.open();
   await lab.faster(6);
+  await lab.tab("Raft");
   const grid = page.getByRole("region", { name: "Log grid" });
   const roomBeside = () =>
     grid.evaluate((frame) => {
@@ -175,7 +177,7 @@ test("on a phone the lane of another branch takes nothing from the track", async
   await lab.pause();
   await page.getByRole("button", { name: "One event back" }).click();
   const track = page.getByRole("slider", { name: "Simulated time" });
-  await page.getByRole("button", { name: "Partition" }).click();
+  await page.getByRole("button", { name: "Partition", exact: true }).click();
   await expect(page.getByRole("button", { name: "Other branch" })).toBeVisible();
   expect((await track.boundingBox()).height).toBeGreaterThanOrEqual(78);
 });

@@ -8,7 +8,7 @@ import { BOTH } from "./tags.mjs";
 /** Opens a lesson from the catalogue, and returns its card. */
 async function begin(lab, title) {
   await lab.tab("Lessons");
-  await lab.page.getByRole("tabpanel").getByRole("button", { name: title }).click();
+  await lab.panel.getByRole("button", { name: title }).click();
   const card = lab.page.getByRole("region", { name: "Lesson", exact: true });
   await expect(card.getByRole("heading", { name: title })).toBeFocused();
   return card;
@@ -19,7 +19,7 @@ test("a lesson waits for a guess, stops at its key moment and survives a reload"
   const card = await begin(lab, "Add against remove");
   const heal = card.getByRole("button", { name: "Heal the network" });
   const run = page.getByRole("button", { name: "Run", exact: true });
-  await expect(page.getByRole("tab", { name: "Sets", selected: true })).toBeVisible();
+  await expect(lab.disclosure("Sets")).toHaveAttribute("aria-expanded", "true");
   await expect(lab.time).toContainText("0:05.000");
   await expect(run).toBeVisible();
   await expect(heal).toBeDisabled();
@@ -33,7 +33,7 @@ test("a lesson waits for a guess, stops at its key moment and survives a reload"
   await expect(card.getByRole("status")).toContainText("Not quite. A removal cancels only the adds");
   await expect(run).toBeVisible();
   await expect(card.getByRole("radio", { name: /Yes, everywhere.*correct/ })).toBeVisible();
-  for (const part of [card, lab.node("n3"), page.getByRole("tabpanel")]) {
+  for (const part of [card, lab.node("n3"), lab.headline]) {
     await expect(part).toBeInViewport({ ratio: 0.99 });
   }
 
@@ -53,7 +53,7 @@ test("a lesson helps a reader who is stuck, on a phone too", async ({ lab, page 
   const card = await begin(lab, "Concurrent adds");
   const message = card.getByRole("status");
   await expect(lab.time).toContainText("0:04.000");
-  await expect(page.getByRole("navigation", { name: "Subjects" })).not.toBeInViewport();
+  await expect(lab.navigation).not.toBeInViewport();
   const stage = await page.locator(".stage-canvas").boundingBox();
   expect(stage.y + stage.height, "the card covers no node").toBeLessThan((await card.boundingBox()).y);
   await card.getByRole("button", { name: "Hint" }).click();

@@ -29,6 +29,7 @@ test("an hour of faults and its other branch are drawn with few shapes", async (
   await expect(page).toHaveTitle(/^Faults/);
   await page.getByRole("button", { name: "To the end" }).click();
   await expect(lab.time).toContainText("1:00:00", { timeout: 0 });
+  await lab.diagram();
   await page.evaluate(noteShapes);
   const timeline = page.getByRole("region", { name: "Timeline" });
   await timeline.getByRole("button", { name: /whole/i }).click();
@@ -39,9 +40,9 @@ test("an hour of faults and its other branch are drawn with few shapes", async (
 
   await page.getByRole("button", { name: "To the start" }).click();
   await expect(lab.time).toContainText("0:00:00");
-  await page.getByRole("button", { name: /^Partition/ }).first().click();
+  await page.getByRole("button", { name: "Partition", exact: true }).click();
   await expect(timeline.getByRole("button", { name: "Other branch" })).toBeVisible();
-  expect(await timeline.locator("*").count()).toBeLessThan(100);
+  expect(await timeline.locator(".timeline-canvas *").count()).toBeLessThan(100);
   expect(await most()).toBeLessThan(3_000);
   const picture = (await lab.save("Timeline (SVG)", "timeline.svg")).toString();
   expect(picture).toContain(">other branch</text>");

@@ -1,19 +1,17 @@
-// Merges: the inspector in the Sets tab, its breakpoints, and the caption above the stage.
+// Merges: the card with a merge, its breakpoints, and the headline.
 import { AxeBuilder } from "@axe-core/playwright";
 import { expect } from "@playwright/test";
 import { test } from "./lab.mjs";
 import { BOTH } from "./tags.mjs";
 
 const inspector = (page) => page.getByRole("region", { name: "Merge", exact: true });
-const stage = (page) => page.getByRole("region", { name: "Stage" });
 
 /** Opens the three carts, and waits until they pause by themselves. */
 async function openShowcase(lab) {
   await lab.choose("three-carts");
   await expect(inspector(lab.page)).toBeVisible();
-  await lab.page.getByRole("tab", { name: "Sets" }).focus();
   await lab.faster(4);
-  await expect(stage(lab.page)).toContainText(/Paused at a merge: .* milk survives/);
+  await expect(lab.headline).toContainText("“milk” survives, although n1 removed it.");
 }
 
 test("the three carts show what merged, why milk survived, and why a tombstone waits", BOTH, async ({ lab, page }) => {
@@ -27,11 +25,12 @@ test("the three carts show what merged, why milk survived, and why a tombstone w
   // The run was fast, but the paused stage shows only this merge, not those before the network healed.
   await expect(lab.node("n1")).toHaveAccessibleName(/just merged: \+milk \+tea from n3/);
   await expect(lab.node("n3")).not.toHaveAccessibleName(/just merged/);
-  await expect(page.getByRole("tabpanel")).toContainText("A tombstone is pruned when any one of these is true");
   await expect(inspector(page)).toBeInViewport({ ratio: 1 });
+  await lab.tab("Sets");
+  await expect(lab.panel).toContainText("A tombstone is pruned when any one of these is true");
   const tombstone = lab.replica("n1").getByRole("button", { name: /^bread.*on 2 of 3 nodes, waiting for n3/ });
   await expect(tombstone).toBeInViewport({ ratio: 1 });
-  expect((await new AxeBuilder({ page }).include("#tabpanel").analyze()).violations).toEqual([]);
+  expect((await new AxeBuilder({ page }).include(".side").analyze()).violations).toEqual([]);
 
   const merge = await inspector(page).textContent();
   await page.reload();
@@ -40,9 +39,10 @@ test("the three carts show what merged, why milk survived, and why a tombstone w
 
 test("merges are stepped through until the replicas converge", async ({ lab, page }) => {
   await openShowcase(lab);
+  await lab.tab("Sets");
   await page.getByRole("button", { name: "Previous merge" }).click();
   await expect(inspector(page)).toContainText("bread is removed.");
-  await expect(page.getByRole("tabpanel")).toContainText("n1 and n2 agree; n3 differs");
+  await expect(lab.panel).toContainText("n1 and n2 agree; n3 differs");
   await page.getByRole("button", { name: "Next merge" }).click();
   await expect(inspector(page)).toContainText("milk survives.");
   await page.getByRole("switch", { name: "Pause at each merge" }).check();
@@ -50,9 +50,9 @@ test("merges are stepped through until the replicas converge", async ({ lab, pag
     const before = await inspector(page).textContent();
     await page.getByRole("button", { name: "Run", exact: true }).click();
     await expect(inspector(page)).not.toHaveText(before);
-    await expect(stage(page)).toContainText("Paused at a merge");
+    await expect(page.getByRole("button", { name: "Run", exact: true })).toBeVisible();
   }
-  await expect(page.getByRole("tabpanel")).toContainText(/All 3 replicas converged at 0:20\.\d+/);
+  await expect(lab.panel).toContainText(/All 3 replicas converged at 0:20\.\d+/);
 });
 
 test("an element that is too long is shortened, and the page says so", async ({ lab, page }) => {

@@ -9,6 +9,7 @@ test("a link and a reload lead to the moment that was shown", async ({ context, 
   await lab.pause();
   const time = await lab.time.textContent();
   await context.grantPermissions(["clipboard-read", "clipboard-write"]);
+  await lab.tab("Scenario");
   await page.getByRole("button", { name: "Share" }).click();
   await page.getByRole("textbox", { name: "Caption" }).fill("Two sides, one set");
   await page.getByRole("button", { name: "Copy link with caption" }).click();
@@ -21,7 +22,7 @@ test("a link and a reload lead to the moment that was shown", async ({ context, 
     else await there.open(link);
     await expect(there.time).toHaveText(time);
     await expect(there.page.getByText("Two sides, one set")).toBeVisible();
-    await expect(there.page.getByRole("tab", { selected: true })).toHaveText("Sets");
+    await expect(there.subject).toHaveText("Merges");
     await expect(there.page.getByRole("button", { name: "Run", exact: true })).toBeVisible();
     expect(there.complaints).toEqual([]);
   }
@@ -36,13 +37,15 @@ function shops(minutes) {
 test("a small recorded load travels in the link", async ({ browser, lab, page }) => {
   await lab.give("shop.csv", shops(1_440));
   await page.getByRole("button", { name: "south" }).click();
-  await expect(page.getByRole("tabpanel")).toContainText("shop.csv");
+  await expect(lab.panel).toContainText("shop.csv");
   await expect.poll(() => lab.events()).toBeGreaterThan(2_000);
   await lab.pause();
+  await lab.tab("Scenario");
   const digest = await page.getByTitle(/^Digest/).getAttribute("title");
 
   const elsewhere = new Lab(await browser.newPage());
   await elsewhere.page.goto(page.url());
+  await elsewhere.tab("Scenario");
   await expect(elsewhere.page.getByTitle(digest)).toBeAttached();
   await elsewhere.page.goto("about:blank");
   await elsewhere.page.goto(page.url().slice(0, -100));
@@ -54,7 +57,7 @@ test("a small recorded load travels in the link", async ({ browser, lab, page })
 test("a large one is found again after a reload, whichever column was chosen", async ({ lab, page }) => {
   await lab.give("shop.csv", shops(10_000));
   await page.getByRole("button", { name: "south" }).click();
-  await expect(page.getByRole("tabpanel")).toContainText("shop.csv");
+  await expect(lab.panel).toContainText("shop.csv");
   const kept = () => page.evaluate(async () => (await (await caches.open("quorate-loads")).keys()).length);
   await expect.poll(kept).toBe(1);
   await lab.pause();
@@ -62,7 +65,7 @@ test("a large one is found again after a reload, whichever column was chosen", a
   await expect(page).toHaveURL(/select=n2$/);
   await page.reload();
   await page.getByRole("button", { name: "south" }).click();
-  await expect(page.getByRole("tabpanel")).toContainText("shop.csv");
+  await expect(lab.panel).toContainText("shop.csv");
   await expect(lab.node("n2")).toHaveAttribute("aria-pressed", "true");
 });
 
@@ -140,12 +143,12 @@ test("an embed shows the stage, the timeline and the caption, and fills its fram
   await lab.leaderName();
   await lab.pause();
   const link = new URL(page.url()).hash;
-  await page.goto(`/?embed${link}&say=Five%20nodes`);
+  await lab.goto(`?embed${link}&say=Five%20nodes`);
   await expect(page.getByText("Five nodes", { exact: true })).toBeVisible();
   await expect(lab.leader).toHaveCount(1);
   await expect(page.getByRole("slider", { name: "Simulated time" })).toBeVisible();
-  await expect(page.getByRole("tab")).toHaveCount(0);
-  await expect(page.getByRole("region", { name: "Run" })).toBeHidden();
+  await expect(lab.disclosure("Events")).toHaveCount(0);
+  await expect(page.getByRole("group", { name: "Playback" })).toBeHidden();
   // A slide, an article, an article on a phone: no frame scrolls.
   for (const [width, height] of [[1280, 540], [960, 540], [760, 480], [390, 480]]) {
     await page.setViewportSize({ width, height });
@@ -167,5 +170,5 @@ test("a page that was there opens without a network", BOTH, async ({ context, la
   await lab.tab("Lessons");
   await expect(page.getByRole("heading", { name: "Lessons", exact: true })).toBeVisible();
   await lab.injectBug();
-  await expect(page.getByRole("tabpanel")).toContainText("Without the bug");
+  await expect(lab.panel).toContainText("Without the bug");
 });

@@ -11,7 +11,7 @@ test("index.html and the workbench open when the host answers 503 or drops conne
     const [origin, lab, bench] = [`http://127.0.0.1:${server.address().port}`, new Lab(page), new Workbench(page)];
     await bench.open(origin);
     await expect.poll(() => page.evaluate(() => caches.match("quorate-workbench_bg.wasm").then(Boolean))).toBe(true);
-    await page.goto(origin);
+    await lab.goto("", { origin });
     await lab.keptForOffline();
     for (const fail of [(_, response) => response.writeHead(503).end(), (request) => request.destroy()]) {
       server.removeAllListeners("request").on("request", fail);

@@ -17,13 +17,15 @@ test("the first picture needs one part of the program, and the page answers whil
     await route.continue();
   });
   await lab.open();
-  await expect(page.getByRole("heading", { name: "Timeline" })).toBeVisible();
+  await expect(page.getByRole("region", { name: "Timeline" })).toBeVisible();
   // Both programs ask for it when they have shown something, and neither waits for it.
   await expect.poll(() => asked).toEqual(["fetch", "fetch"]);
   await lab.node("n2").click();
-  await lab.tab("Sets");
-  await expect(page.getByRole("tabpanel")).toHaveText("Loading…");
+  await lab.tab("Raft");
+  await expect(lab.panel).toHaveText("Loading…");
   letThrough();
+  await expect(page.getByRole("region", { name: "Log grid" })).toBeVisible();
+  await lab.tab("Sets");
   await expect(lab.replica("n1")).toBeVisible();
   await lab.tab("Lessons");
   await expect(page.getByRole("heading", { name: "Lessons", exact: true })).toBeVisible();
@@ -45,7 +47,7 @@ test("lessons and deliberate bugs are loaded when they are asked for", RELEASE, 
   await expect(page.getByRole("heading", { name: "Lessons", exact: true })).toBeVisible();
   expect(asked).toEqual(["web"]);
   await lab.injectBug();
-  await expect(page.getByRole("tabpanel")).toContainText("Without the bug");
+  await expect(lab.panel).toContainText("Without the bug");
   expect(asked).toEqual(["web", "engine"]);
 });
 
@@ -55,7 +57,7 @@ test("a part that does not arrive is named, and can be asked for again", RELEASE
   await page.route("**/*_extras.wasm*", (route) => route.abort());
   await lab.open();
   await lab.tab("Lessons");
-  const panel = page.getByRole("tabpanel");
+  const panel = lab.panel;
   await expect(panel).toContainText(missing);
   await page.unrouteAll();
   await page.route("**/*engine*_extras.wasm*", (route) => route.abort());
@@ -73,12 +75,12 @@ test("the keyboard has its tips also if the rest arrives at the second attempt",
   await page.route("**/quorate-web*_rest.wasm*", (route) => route.abort());
   await lab.open();
   await lab.leaderName();
-  await page.getByRole("tab", { name: "Sets" }).click();
-  const again = page.getByRole("tabpanel").getByRole("button", { name: "Try again" });
+  await lab.tab("Raft");
+  const again = lab.panel.getByRole("button", { name: "Try again" });
   await expect(again).toBeVisible();
   await page.unrouteAll();
   await again.click();
-  await expect(lab.replica("n1")).toBeVisible();
+  await expect(page.getByRole("region", { name: "Log grid" })).toBeVisible();
   await lab.node("n1").focus();
   await page.keyboard.press("Tab");
   await page.keyboard.press("Shift+Tab");

@@ -1,4 +1,4 @@
-// The Scaling tab, and the timeline for each subject.
+// The subject Scaling, and the timeline for each subject.
 import { AxeBuilder } from "@axe-core/playwright";
 import { expect } from "@playwright/test";
 import { test } from "./lab.mjs";
@@ -27,12 +27,14 @@ test("the first flash crowd pauses at its scale-out, with the whole reason in vi
   await expect(reason).toBeInViewport({ ratio: 1 });
   await expect(decision.getByText("What would change it")).toBeInViewport({ ratio: 1 });
   await expect(decision).toContainText("Proposed");
-  await expect(page.getByRole("listitem").filter({ hasText: "Proposals" })).toContainText("80%");
-  expect((await new AxeBuilder({ page }).include(".panel").include(".timeline").analyze()).violations).toEqual([]);
-
-  await lab.tab("Raft");
-  await expect(page.getByRole("region", { name: "Stage" })).toContainText("Paused at a scaling decision");
+  await expect(lab.headline).toHaveText(/^The fleet grows from 5 to 8 nodes\. Mean CPU was 100% at 1:30/);
   await lab.tab("Scaling");
+  await expect(page.getByRole("listitem").filter({ hasText: "Proposals" })).toContainText("80%");
+  expect((await new AxeBuilder({ page }).include(".side").include(".timeline").analyze()).violations).toEqual([]);
+
+  await lab.explain("Elections");
+  await expect(lab.headline).toContainText("Paused at a scaling decision");
+  await lab.explain("Scaling");
   await pauses.uncheck();
   await lab.ensureRunning();
   await expect(decision).toContainText("Latest evaluation");
@@ -43,12 +45,14 @@ test("the first flash crowd pauses at its scale-out, with the whole reason in vi
   await expect(decision).toContainText("keeping 8 nodes");
 });
 
-test("a decision that was not carried out says so in the tab, the chart and the timeline", async ({ lab, page }) => {
+test("a decision that was not carried out says so in the headline, the card, the chart and the timeline", async ({ lab, page }) => {
   await visit(lab, "diurnal", /Two days/, 280);
   await expect(lab.time).toContainText("4:40.000", { timeout: 60_000 });
   const decision = decisionOf(page);
   await expect(decision).toContainText(/Not carried out.*previous order was still in progress/);
-  await expect(page.getByRole("tabpanel")).toContainText("11→10 at 4:30.000 was not carried out");
+  await expect(lab.headline).toContainText("The fleet did not shrink from 11 to 10 nodes.");
+  await lab.tab("Scaling");
+  await expect(lab.panel).toContainText("11→10 at 4:30.000 was not carried out");
   await decision.getByRole("button", { name: "Previous decision" }).click();
   await expect(decision).toContainText("(12 to 11)");
   await trackOf(page).press("<");
@@ -67,6 +71,7 @@ test("an impossible fleet is refused in plain words", async ({ lab, page }) => {
 });
 
 test("the timeline follows the subject", async ({ lab, page }) => {
+  await lab.diagram();
   const legend = page.getByRole("note", { name: "Timeline legend" });
   await expect(legend).toContainText("split vote");
   await visit(lab, "three-carts", /carts/, 15);

@@ -1,12 +1,10 @@
-// The shell: the four subjects in the masthead, their suggestions, links that keep them, and embeds.
+// The shell: one navigation, the headline of each subject, disclosures, links that keep them, and embeds.
 import { createServer } from "node:http";
 import { AxeBuilder } from "@axe-core/playwright";
 import { expect } from "@playwright/test";
 import { test } from "./lab.mjs";
 import { BOTH } from "./tags.mjs";
 
-const subjects = (page) => page.getByRole("navigation", { name: "Subjects" });
-const current = (page) => subjects(page).getByRole("button", { pressed: true });
 const suggestion = (page, name) => page.getByRole("group", { name: "Try this" }).getByRole("button", { name });
 
 /** Opens a page of another origin that contains this HTML. */
@@ -19,57 +17,91 @@ async function visitArticle(page, html) {
   await page.goto(`http://127.0.0.1:${server.address().port}/`).finally(() => server.close());
 }
 
-test("each subject is one click away, and a link keeps it behind another tab", async ({ lab, page }) => {
-  await expect(current(page)).toHaveText("Elections");
-  const tabs = { Merges: "Sets", Scaling: "Scaling", Elections: "Raft", Tombstones: "Tombstones" };
-  for (const [name, tab] of Object.entries(tabs)) {
-    const before = await page.title();
-    await subjects(page).getByRole("button", { name }).click();
-    await expect(page).not.toHaveTitle(before);
-    await expect(current(page)).toHaveText(name);
-    await expect(page.getByRole("tab", { selected: true })).toHaveText(tab);
-  }
-  await lab.pause();
+/** What each subject opens with, and the name of its card. */
+const OPENINGS = {
+  Merges: ["“milk” survives, although n1 removed it. n3 added it concurrently", "Merge"],
+  Tombstones: ["The tombstone of “milk” must stay for now. n3 is cut off", "Tombstone"],
+  Scaling: ["The fleet grows from 5 to 8 nodes. Mean CPU was 100% at 1:30", "Decision"],
+};
+
+test("each subject opens paused at its story, by a click, by Back and on a fresh load", BOTH, async ({ lab, page }) => {
+  await page.setViewportSize({ width: 1366, height: 650 });
+  await expect(lab.subject).toHaveText("Elections");
   await lab.tab("Events");
+  await page.evaluate(() => (window.wasNotReloaded = true));
+  const run = page.getByRole("button", { name: "Run", exact: true });
+  for (const [name, [headline, card]] of Object.entries(OPENINGS)) {
+    await lab.navigation.getByRole("link", { name }).click();
+    await expect(lab.headline).toContainText(headline);
+    await expect(run).toBeVisible();
+    await expect(lab.subject).toHaveText(name);
+    await expect(lab.panel).toHaveCount(0);
+    await expect(page.getByRole("region", { name: card, exact: true })).toBeInViewport({ ratio: 1 });
+    await expect(page).toHaveURL(new RegExp(`#v1\\..*&t=.*&subject=${name.toLowerCase()}$`));
+    if (name === "Tombstones") await expect(page).toHaveURL(/&t=12&/);
+  }
+  await page.goBack();
+  await expect(lab.headline).toContainText(OPENINGS.Tombstones[0]);
+  expect(await page.evaluate(() => window.wasNotReloaded)).toBe(true);
+  expect((await new AxeBuilder({ page }).analyze()).violations).toEqual([]);
+
+  await page.goto("about:blank");
+  await lab.open("#merges");
+  await expect(lab.headline).toContainText(OPENINGS.Merges[0]);
+});
+
+test("a link keeps the subject and the open panel, and one panel is open at a time", async ({ lab, page }) => {
+  await lab.pause();
+  await lab.tab("Tombstones");
+  await expect(page).toHaveURL(/panel=tombstones$/);
+  await lab.disclosure("Events").press("Enter");
+  await expect(lab.disclosure("Tombstones")).toHaveAttribute("aria-expanded", "false");
   await expect(page).toHaveURL(/panel=events&subject=tombstones/);
   await page.reload();
-  await expect(page.getByRole("tab", { selected: true })).toContainText("Events");
-  await expect(current(page)).toHaveText("Tombstones");
+  await expect(page.getByRole("searchbox")).toBeInViewport();
+  await expect(lab.subject).toHaveText("Tombstones");
+  await lab.disclosure("Events").press("Space");
+  await expect(lab.panel).toHaveCount(0);
+  await expect(page).not.toHaveURL(/panel=/);
 });
 
-test("the suggestion follows the subject, and its caption is never cut off", async ({ lab, page }) => {
+test("the suggestion follows the subject, and the headline is never cut off", async ({ lab, page }) => {
   await page.setViewportSize({ width: 1366, height: 650 });
   await expect(suggestion(page, /^Crash the leader/)).toBeVisible();
-  await lab.tab("Sets");
+  await lab.explain("Merges");
   await expect(suggestion(page, "Partition the network")).toBeVisible();
-  await lab.tab("Tombstones");
+  await lab.explain("Tombstones");
   await suggestion(page, /^Add “nuts”/).click();
   await expect(suggestion(page, /^Remove “nuts”/)).toBeVisible();
-  await lab.tab("Scaling");
+  await lab.explain("Scaling");
   await suggestion(page, "Send a traffic spike").click();
-  const caption = page.getByRole("region", { name: "Stage" }).getByRole("paragraph").first();
-  await expect(caption).toContainText(/cpu/i);
-  expect(await caption.evaluate((it) => it.scrollHeight - it.clientHeight)).toBe(0);
-  await expect(caption).toBeInViewport({ ratio: 1 });
+  await expect(lab.headline).toContainText(/cpu/i);
+  expect(await lab.headline.evaluate((it) => it.scrollWidth - it.clientWidth)).toBe(0);
+  await expect(lab.headline).toBeInViewport({ ratio: 1 });
 });
 
-test("the introduction, the description and all tabs fit on a laptop and on a phone", async ({ lab, page }) => {
+test("the navigation, the headline and the transport fit on a laptop and on a phone", async ({ lab, page }) => {
   await lab.pause();
-  const masthead = page.getByRole("banner");
+  const links = page.getByRole("banner").getByRole("link");
+  await expect(links).toHaveText(["Quorate", "Merges", "Tombstones", "Elections", "Scaling", "Workbench", "Manual"]);
   for (const [width, height] of [[1366, 650], [1100, 700], [390, 844]]) {
     await page.setViewportSize({ width, height });
-    for (const text of [/^Break a simulated cluster/, /^Five nodes elect/]) {
-      await expect(masthead.getByText(text)).toBeInViewport({ ratio: 1 });
+    for (const part of [...(await links.all()), lab.headline, lab.time, lab.node("n3")]) {
+      await expect(part).toBeInViewport({ ratio: 1 });
     }
-    if (width > 390) expect((await masthead.boundingBox()).height).toBe(36);
-    expect((await page.getByRole("tablist").boundingBox()).height, `${width}`).toBeLessThan(40);
   }
+  await lab.tab("Scenario");
+  await expect(lab.panel).toContainText("Five nodes elect a leader");
+  await page.setViewportSize({ width: 1366, height: 650 });
+  await page.getByRole("button", { name: "Shortcuts" }).click();
+  await expect(page.getByRole("dialog", { name: "Keyboard shortcuts" })).toBeVisible();
 });
 
 test("the embed code shows the subject, plays, and links to the full page", BOTH, async ({ context, lab, page }) => {
   await lab.leaderName();
   await lab.pause();
-  await lab.tab("Sets");
+  await lab.explain("Merges");
+  await lab.tab("Scenario");
   await context.grantPermissions(["clipboard-read", "clipboard-write"]);
   await page.getByRole("button", { name: "Share" }).click();
   await page.getByRole("button", { name: "Copy embed code" }).click();
@@ -79,7 +111,7 @@ test("the embed code shows the subject, plays, and links to the full page", BOTH
   const fullPage = page.url();
   await visitArticle(page, code);
   const embed = page.getByTitle("Quorate: Merges").contentFrame();
-  await expect(embed.getByRole("heading", { name: "Merges" })).toBeVisible();
+  await expect(embed.getByRole("banner")).toContainText("Merges");
   await expect(embed.getByRole("button", { name: /^n\d+, leader,/i })).toBeVisible();
   const link = embed.getByRole("link", { name: "Open in Quorate" });
   await expect(link).toHaveAttribute("href", fullPage);

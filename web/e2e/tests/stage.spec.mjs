@@ -67,7 +67,7 @@ test("nodes show gauges under Scaling, and term and commit under Elections", asy
   await lab.tab("Scaling");
   await lab.ensureRunning();
   await lab.faster(4);
-  await expect(summary(page)).toHaveText(/^Mean of 7 ready nodes: CPU [1-9]/);
+  await expect(summary(page)).toHaveText(/^Now, mean of 7 ready nodes: CPU [1-9]/);
   await expect(lab.node("n7")).toHaveAccessibleName(/CPU: \d+\s?%; own queue: 0/);
   await lab.pause();
   await lab.tab("Raft");

@@ -1,4 +1,4 @@
-// The Tombstones tab: the life of a tombstone, the comparison with the classic OR-Set, and the settings.
+// The subject Tombstones: the life of a tombstone, the comparison with the classic OR-Set, and the settings.
 import { AxeBuilder } from "@axe-core/playwright";
 import { expect } from "@playwright/test";
 import { test } from "./lab.mjs";
@@ -6,9 +6,9 @@ import { BOTH } from "./tags.mjs";
 
 /** Opens the preset and returns a function that shows it, paused, at a number of seconds. */
 async function openPreset(lab) {
-  const { page } = lab;
   await lab.choose("tombstones");
-  await expect(page.getByRole("tab", { selected: true })).toHaveText("Tombstones");
+  await expect(lab.subject).toHaveText("Tombstones");
+  await lab.tab("Tombstones");
   return pauseForVisits(lab);
 }
 
@@ -17,7 +17,7 @@ async function pauseForVisits(lab) {
   const { page } = lab;
   await lab.pause();
   const [scenario] = new URL(page.url()).hash.split("&");
-  return (seconds) => page.goto(`/${scenario}&t=${seconds}&panel=tombstones`);
+  return (seconds) => lab.goto(`${scenario}&t=${seconds}&panel=tombstones`);
 }
 
 const life = (page, element) =>
@@ -32,10 +32,14 @@ test("a tombstone is created, spreads, becomes safe and is pruned", BOTH, async 
   await visit(5.9);
   await expect(life(page, "bread")).toContainText("safe to prune");
   await page.getByRole("button", { name: "Prune now" }).click();
-  await expect(life(page, "bread")).toContainText(/pruned once safe: \d+ bytes freed on 3 nodes/);
+  await expect(life(page, "bread")).toContainText(/pruned once safe; \d+ bytes freed on 3 nodes/);
   await visit(12);
   await expect(life(page, "milk")).toContainText("on 2 of 3 nodes, waiting for n3");
-  await expect(page.getByRole("tabpanel")).toContainText("None can be pruned yet: n3 has not confirmed");
+  await expect(lab.panel).toContainText("None can be pruned yet: n3 has not confirmed");
+  // The card and the stage use the words of the list.
+  const card = page.getByRole("region", { name: "Tombstone", exact: true });
+  await expect(card).toContainText(/milk.*on 2 of 3 nodes, waiting for n3.*n3Not seenIt is cut off/);
+  await expect(lab.node("n1")).toHaveAccessibleName(/milk \(on 2 of 3 nodes, waiting for n3\)/);
 });
 
 test("a long partition resurrects milk in the classic set, unless the age limit is longer", async ({ lab, page }) => {
@@ -47,7 +51,7 @@ test("a long partition resurrects milk in the classic set, unless the age limit 
 
   const limit = page.getByRole("spinbutton", { name: "Age limit" });
   await limit.fill("30");
-  expect((await new AxeBuilder({ page }).include("#tabpanel").analyze()).violations).toEqual([]);
+  expect((await new AxeBuilder({ page }).include("#panel").analyze()).violations).toEqual([]);
   await limit.press("Enter");
   await expect(life(page, "milk")).toContainText("pruned once safe");
   await expect(resurrected(page)).toHaveCount(0);
@@ -64,7 +68,7 @@ test("a long partition resurrects milk in the classic set, unless the age limit 
 test("in a churn the tombstones pile up only where they are not pruned", async ({ lab, page }) => {
   await openPreset(lab);
   await page.getByRole("button", { name: "Run thousands of removals" }).click();
-  await expect(page.getByRole("combobox", { name: "Scenario" })).toContainText("Thousands of removals");
+  await expect(lab.disclosure("Scenario")).toContainText("Thousands of removals");
   const visit = await pauseForVisits(lab);
   await visit(9.001);
   await expect(lab.time).toHaveText(/9\.001/, { timeout: 60_000 });

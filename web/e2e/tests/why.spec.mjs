@@ -11,8 +11,7 @@ test("a lost majority is named", async ({ lab, page }) => {
     await page.keyboard.press(node);
     await page.keyboard.press("c");
   }
-  const stage = page.getByRole("region", { name: "Stage" });
-  await expect(stage).toContainText("it takes 3 of 5 voters, and n1, n2 and n3 are down");
+  await expect(lab.headline).toContainText("it takes 3 of 5 voters, and n1, n2 and n3 are down");
 });
 
 test("a campaign that comes to nothing is explained, at a time as the clock writes it", async ({ lab, page }) => {
@@ -22,7 +21,7 @@ test("a campaign that comes to nothing is explained, at a time as the clock writ
   await follower.click();
   await page.getByRole("button", { name: "Campaign" }).click();
   const words = new RegExp(`0:\\d\\d\\.\\d{3}: .* stays a follower: the others still hear from ${leader}`);
-  await expect(page.getByRole("region", { name: "Stage" })).toContainText(words);
+  await expect(lab.headline).toContainText(words);
   await expect(lab.time).toHaveText(/^0:\d\d\.\d{3}/);
 });
 
@@ -35,7 +34,7 @@ test("what lies under the pointer is named", async ({ lab, page }) => {
   await page.mouse.move((ax + bx) / 2, (ay + by) / 2);
   const stage = page.locator(".stage-canvas");
   await expect(stage).toHaveAttribute("title", /^(Link n1–n2: connected|n1 to n2: |n2 to n1: )/);
-  const diagram = await page.getByRole("img", { name: /^Space-time diagram/ }).boundingBox();
+  const diagram = await (await lab.diagram()).boundingBox();
   for (let x = diagram.x + 110; x < diagram.x + diagram.width; x += 4) {
     await page.mouse.move(x, diagram.y + diagram.height / 2);
     if (await page.getByTitle(/ to n\d+, /).count()) break;
@@ -66,6 +65,7 @@ test("an entry and an element say where they come from", async ({ lab, page }) =
   const leader = await lab.leaderName();
   await expect(lab.node("n1")).toHaveAccessibleName(/commit [1-9]/);
   await lab.pause();
+  await lab.tab("Raft");
   const entry = page.getByRole("region", { name: "Log grid" }).getByRole("cell").first();
   await entry.hover();
   await expect(entry).toHaveAttribute("title", new RegExp(`appended by ${leader}, which was elected at 0:0.*majority`));
@@ -91,13 +91,12 @@ test("a disk that lies is an expected loss, in the words of the command line", a
   await expect(story).toContainText(/crashes.*violated: /);
 });
 
-test("the badge in the run bar opens the list of invariants", async ({ lab, page }) => {
+test("the disclosure of the invariants gives the verdict, and opens their list", async ({ lab }) => {
   await lab.leaderName();
   await lab.pause();
-  const badge = page.getByRole("button", { name: "No invariant violations" });
-  await badge.click();
-  await expect(page.getByRole("tab", { name: "Invariants", exact: true })).toBeVisible();
-  await expect(page.getByRole("tabpanel")).toContainText(/\d+ of 47 checked so far/);
+  await expect(lab.disclosure("Invariants")).toHaveText("Invariants no violations");
+  await lab.tab("Invariants");
+  await expect(lab.panel).toContainText(/\d+ of 47 checked so far/);
 });
 
 test("nodes can be of another size and number", async ({ lab, page }) => {
@@ -120,5 +119,5 @@ test("old elections are found among the events", async ({ lab, page }) => {
   await expect.poll(() => lab.events()).toBeGreaterThan(20_000);
   await lab.tab("Events");
   await page.getByRole("searchbox", { name: "Filter events by text or node" }).fill("elect");
-  await expect(page.getByRole("tabpanel")).toContainText("leads term 1");
+  await expect(lab.panel).toContainText("leads term 1");
 });

@@ -111,7 +111,7 @@ test("an operator cancels the tuning, inspects an overload and runs it on the cl
   const [popup] = await Promise.all([page.context().waitForEvent("page"), link.click()]);
   await expect(popup.getByText(/^Quorate at 2025-06-02 10:01/)).toBeVisible();
   await expect(new Lab(popup).time).toContainText("2:45.000");
-  await expect(popup.getByRole("tabpanel")).toContainText("week.csv (excerpt)");
+  await expect(new Lab(popup).panel).toContainText("week.csv (excerpt)");
 });
 
 test("the scores equal those of the command that the page shows", BOTH, async ({ bench }) => {

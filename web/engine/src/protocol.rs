@@ -95,6 +95,8 @@ pub enum RunSource {
     Link(Link),
     /// From the list of scenarios, by its name there.
     Preset(String),
+    /// The scenario that introduces a subject, at the moment that explains it.
+    Subject(Subject),
     /// As the present one, with nodes of another size or number.
     Fleet(Fleet),
     /// That of a lesson, by its name.
@@ -107,7 +109,7 @@ pub enum RunSource {
     Load(LoadKind),
     /// As the present one, under the trace at hand: from another place, at another speed.
     Trace(TracePlay),
-    /// An experiment of the Tombstones tab.
+    /// An experiment with tombstones.
     Tombstones(tombstones::Experiment),
 }
 
@@ -202,6 +204,8 @@ pub struct Reply {
     pub speed: Speed,
     /// What it reaches of that, in thousandths, if that is clearly less.
     pub reached: Option<u32>,
+    /// What a new run is about, if no panel needs to open for it.
+    pub subject: Option<Subject>,
     /// The panel that shows what the run is about.
     pub tab: Option<Tab>,
     /// What there is to say.
@@ -295,6 +299,8 @@ pub struct Picture {
     pub classic: Vec<(NodeId, Vec<String>)>,
     /// The details of the tombstones, while tombstones are the subject.
     pub tombstones: Option<Arc<tombstones::Report>>,
+    /// The tombstone that the headline is about.
+    pub featured: Option<tombstones::Featured>,
 }
 
 wire_enum!(Request {
@@ -333,6 +339,7 @@ wire_enum!(RunSource {
     5 Trace(play),
     6 Lesson(slug),
     7 Fleet(fleet),
+    8 Subject(subject),
     60 Bug(name),
     45 Tombstones(experiment),
 });
@@ -374,6 +381,7 @@ wire_struct!(Reply {
     seeking,
     speed,
     reached,
+    subject,
     tab,
     notice,
     text,
@@ -415,4 +423,5 @@ wire_struct!(Picture {
     comparison,
     classic,
     tombstones,
+    featured,
 });

@@ -1,4 +1,4 @@
-//! The four subjects of the laboratory. The stage, the timeline, the caption and the suggestion follow the current one.
+//! The four subjects of the laboratory. The stage, the timeline, the headline and the card follow the current one.
 
 use quorate_sim::{MarkKind, wire_enum};
 
@@ -39,7 +39,12 @@ impl Subject {
         Self::ALL.into_iter().find(|subject| subject.tab() == tab)
     }
 
-    /// The tab with its details.
+    /// The subject with this name in links.
+    pub fn named(slug: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|subject| subject.slug() == slug)
+    }
+
+    /// The panel with its tables and charts.
     pub const fn tab(self) -> Tab {
         match self {
             Self::Merges => Tab::Sets,

@@ -1,4 +1,4 @@
-//! The panels of the inspector, by name.
+//! The panels beside the stage. Each is behind a disclosure, and at most one is open.
 
 use quorate_sim::wire_enum;
 
@@ -21,6 +21,8 @@ pub enum Tab {
     Lessons,
     /// The gallery of famous bugs.
     Bugs,
+    /// The scenario, its settings, and ways to save and share it.
+    Scenario,
 }
 
 wire_enum!(Tab {
@@ -32,11 +34,12 @@ wire_enum!(Tab {
     5 Lessons,
     6 Tombstones,
     7 Bugs,
+    8 Scenario,
 });
 
 impl Tab {
     /// All of them, in order.
-    pub const ALL: [Self; 8] = [
+    pub const ALL: [Self; 9] = [
         Self::Raft,
         Self::Sets,
         Self::Tombstones,
@@ -45,68 +48,36 @@ impl Tab {
         Self::Events,
         Self::Lessons,
         Self::Bugs,
+        Self::Scenario,
     ];
 
-    /// What the tab says.
+    /// The label of its disclosure.
     pub const fn title(self) -> &'static str {
         match self {
-            Self::Raft => "Raft",
-            Self::Sets => "Sets",
-            Self::Tombstones => "Tombstones",
-            Self::Scaling => "Scaling",
+            Self::Raft => "Logs and replication",
+            Self::Sets => "Replicas and their sets",
+            Self::Tombstones => "Pruning and its cost",
+            Self::Scaling => "Load and capacity",
             Self::Invariants => "Invariants",
             Self::Events => "Events",
             Self::Lessons => "Lessons",
-            Self::Bugs => "Bugs",
+            Self::Bugs => "Injected bugs",
+            Self::Scenario => "Scenario",
         }
     }
 
     /// Its name in links.
-    pub fn slug(self) -> &'static str {
-        self.id().trim_start_matches("tab-")
-    }
-
-    /// The id of its button.
-    pub const fn id(self) -> &'static str {
+    pub const fn slug(self) -> &'static str {
         match self {
-            Self::Raft => "tab-raft",
-            Self::Sets => "tab-sets",
-            Self::Tombstones => "tab-tombstones",
-            Self::Scaling => "tab-scaling",
-            Self::Invariants => "tab-invariants",
-            Self::Events => "tab-events",
-            Self::Lessons => "tab-lessons",
-            Self::Bugs => "tab-bugs",
+            Self::Raft => "raft",
+            Self::Sets => "sets",
+            Self::Tombstones => "tombstones",
+            Self::Scaling => "scaling",
+            Self::Invariants => "invariants",
+            Self::Events => "events",
+            Self::Lessons => "lessons",
+            Self::Bugs => "bugs",
+            Self::Scenario => "scenario",
         }
-    }
-
-    /// The tab that a key of the tab list leads to; `None` if the key is not one of them.
-    pub fn after_key(self, key: &str) -> Option<Self> {
-        let last = Self::ALL.len() - 1;
-        let here = Self::ALL.iter().position(|tab| *tab == self)?;
-        let there = match key {
-            "ArrowRight" if here == last => 0,
-            "ArrowRight" => here + 1,
-            "ArrowLeft" if here == 0 => last,
-            "ArrowLeft" => here - 1,
-            "Home" => 0,
-            "End" => last,
-            _ => return None,
-        };
-        Some(Self::ALL[there])
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn arrows_go_round_and_other_keys_go_nowhere() {
-        assert_eq!(Tab::Raft.after_key("ArrowLeft"), Some(Tab::Bugs));
-        assert_eq!(Tab::Bugs.after_key("ArrowRight"), Some(Tab::Raft));
-        assert_eq!(Tab::Sets.after_key("ArrowRight"), Some(Tab::Tombstones));
-        assert_eq!(Tab::Sets.after_key("End"), Some(Tab::Bugs));
-        assert_eq!(Tab::Sets.after_key("Enter"), None);
     }
 }

@@ -7,6 +7,7 @@ use quorate::crdt::Dot;
 use quorate_sim::{ProcessState, SetsView, Snapshot};
 
 use crate::format;
+use crate::protocol::tombstones::{Life, Reason};
 
 /// How far a tombstone has come. `Display` gives its text.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -17,6 +18,8 @@ pub struct Status {
     pub have: Vec<NodeId>,
     /// The nodes that have not received it, and those that are down.
     pub waiting_for: Vec<NodeId>,
+    /// Once a node has pruned it: why, and which nodes still hold it.
+    pub pruned: Option<(Reason, Vec<NodeId>)>,
 }
 
 /// A stage in the life of a tombstone that some node still holds.
@@ -31,8 +34,10 @@ pub enum Stage {
 }
 
 impl Status {
-    /// The status of the tombstone with this dot. Takes time linear in the number of nodes.
-    pub fn of(snapshot: &Snapshot, dot: Dot) -> Self {
+    /// The status of the tombstone with this dot. Only `lives` know whether some node has pruned it already.
+    ///
+    /// Takes time linear in the number of nodes and lives.
+    pub fn of(snapshot: &Snapshot, lives: &[Life], dot: Dot) -> Self {
         let sets = &snapshot.sets;
         let (mut have, mut waiting_for) = (Vec::new(), Vec::new());
         for replica in &sets.replicas {
@@ -51,16 +56,30 @@ impl Status {
             0 | 1 => Stage::Created,
             _ => Stage::Spreading,
         };
+        let life = lives.iter().find(|life| life.dot == dot);
         Self {
             stage,
             have,
             waiting_for,
+            pruned: life.and_then(|life| Some((life.pruned?.reason, life.holders.clone()))),
         }
     }
 }
 
 impl fmt::Display for Status {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if let Some((reason, holders)) = &self.pruned {
+            f.write_str(match reason {
+                Reason::Stable => "pruned once safe",
+                Reason::Age => "pruned by age",
+                Reason::Count => "pruned by count",
+            })?;
+            return match (holders.as_slice(), self.waiting_for.as_slice()) {
+                ([], []) => Ok(()),
+                ([], unaware) => write!(f, ", not yet received by {}", names(unaware)),
+                (holders, _) => write!(f, ", still on {}", names(holders)),
+            };
+        }
         if self.stage == Stage::Safe {
             return f.write_str("safe to prune");
         }
@@ -105,6 +124,7 @@ mod tests {
             stage,
             have: (1..=have).map(NodeId).collect(),
             waiting_for: (have + 1..=of).map(NodeId).collect(),
+            pruned: None,
         };
         status.to_string()
     }

@@ -1,4 +1,4 @@
-//! The inspector beside the stage: panels behind tabs.
+//! What is beside the stage: a card that explains the current decision, and panels behind disclosures.
 //!
 //! Only the open panel exists. What is not shown computes nothing, which is what keeps a frame
 //! cheap however many panels there are.
@@ -11,20 +11,22 @@ mod invariants;
 mod lessons;
 mod raft;
 mod scaling;
+mod scenario;
 mod sets;
 mod tombstones;
 
-use leptos::ev::KeyboardEvent;
+use leptos::html::{Div, Section};
 use leptos::prelude::*;
-use wasm_bindgen::JsCast;
-use web_sys::HtmlElement;
+use quorate_sim::observer::Invariant;
 
 use crate::format;
 use crate::loaded::loaded;
 use crate::part::Part;
 use crate::state::LabState;
+use crate::subject::Subject;
 use crate::tab::Tab;
-use crate::turns::soon;
+use crate::turns::{self, soon};
+use crate::url::Entry;
 
 use bugs::BugsPanel;
 use events::EventsPanel;
@@ -32,96 +34,139 @@ use invariants::InvariantsPanel;
 use lessons::LessonsPanel;
 pub use lessons::{Completed, Lesson};
 use raft::RaftPanel;
-use scaling::ScalingPanel;
-use sets::SetsPanel;
-use tombstones::TombstonesPanel;
+use scaling::{DecisionCard, ScalingPanel};
+use scenario::ScenarioPanel;
+use sets::{MergeCard, SetsPanel};
+use tombstones::{TombstoneCard, TombstonesPanel};
 
-/// The tabs and the open panel.
+/// The panels that every subject has, after its own.
+const COMMON: [Tab; 5] = [
+    Tab::Invariants,
+    Tab::Events,
+    Tab::Lessons,
+    Tab::Bugs,
+    Tab::Scenario,
+];
+
+/// The card and the disclosures.
 #[component]
-pub fn Inspector() -> impl IntoView {
+pub fn Side() -> impl IntoView {
     let state = expect_context::<LabState>();
-    // A link or a lesson may name the tab that is open already.
-    let open = Memo::new(move |_| state.tab.get());
-    // Taking one panel apart and making the next are a task each.
-    let panel = move || match open.get() {
-        Tab::Raft => soon(RaftPanel),
-        Tab::Sets => soon(|| loaded(Part::Rest, SetsPanel)),
-        Tab::Tombstones => soon(|| loaded(Part::Rest, TombstonesPanel)),
-        Tab::Scaling => soon(|| loaded(Part::Rest, ScalingPanel)),
-        Tab::Invariants => soon(|| loaded(Part::Rest, InvariantsPanel)),
-        Tab::Events => soon(|| loaded(Part::Rest, EventsPanel)),
-        Tab::Lessons => soon(|| loaded(Part::Extras, LessonsPanel)),
-        Tab::Bugs => soon(|| loaded(Part::Extras, BugsPanel)),
-    };
+    let (subject, side) = (state.subject, NodeRef::<Section>::new());
+    // A new story begins with its card. A run that was changed from within a panel leaves that panel in view.
+    Effect::new(move |_| {
+        state.run_epoch.track();
+        if untrack(|| state.tab.get().is_none() || state.is_in_lesson())
+            && let Some(side) = side.get_untracked()
+        {
+            side.set_scroll_top(0);
+        }
+    });
     view! {
-        <section class="panel" aria-label="Inspector">
-            <div
-                class="tabs"
-                role="tablist"
-                aria-label="Inspector"
-                on:keydown=move |event| walk(&event, state)
-            >
-                {Tab::ALL.map(|tab| view! { <TabButton tab /> }).collect_view()}
-            </div>
-            <div
-                class="tabpanel"
-                role="tabpanel"
-                id="tabpanel"
-                tabindex="0"
-                aria-labelledby=move || state.tab.get().id()
-            >
-                {panel}
-            </div>
+        <section class="side" aria-label="Explanation" node_ref=side>
+            <div class="card">{move || card(subject.get())}</div>
+            {move || fold(state, subject.get().tab())}
+            {COMMON.map(|tab| fold(state, tab)).collect_view()}
         </section>
     }
 }
 
-#[component]
-fn TabButton(tab: Tab) -> impl IntoView {
-    let state = expect_context::<LabState>();
-    let selected = move || state.tab.get() == tab;
-    let note = state.view(move |snapshot| match tab {
-        Tab::Invariants => {
-            let broken = snapshot
-                .invariants
-                .iter()
-                .filter(|row| row.witness.is_some())
-                .count();
-            match broken {
-                // The run bar says how many hold.
-                0 => String::new(),
-                _ => format!("{broken} of {}", snapshot.invariants.len()),
-            }
-        }
-        Tab::Events => format::thousands(snapshot.events),
-        _ => String::new(),
-    });
-    view! {
-        <button
-            type="button"
-            role="tab"
-            id=tab.id()
-            aria-controls="tabpanel"
-            aria-selected=move || selected().to_string()
-            tabindex=move || if selected() { "0" } else { "-1" }
-            on:click=move |_| state.choose_tab(tab)
-        >
-            {tab.title()}
-            <span class="n">{note}</span>
-        </button>
+fn card(subject: Subject) -> AnyView {
+    match subject {
+        Subject::Merges => loaded(Part::Rest, MergeCard),
+        Subject::Tombstones => loaded(Part::Rest, TombstoneCard),
+        Subject::Elections => ().into_any(),
+        Subject::Scaling => loaded(Part::Rest, DecisionCard),
     }
 }
 
-/// Arrow keys, Home and End move through the tabs and open them.
-fn walk(event: &KeyboardEvent, state: LabState) {
-    let Some(next) = state.tab.get_untracked().after_key(&event.key()) else {
-        return;
+fn panel(tab: Tab) -> AnyView {
+    // Taking one panel apart and making the next are a task each.
+    soon(move || match tab {
+        Tab::Raft => loaded(Part::Rest, RaftPanel),
+        Tab::Sets => loaded(Part::Rest, SetsPanel),
+        Tab::Tombstones => loaded(Part::Rest, TombstonesPanel),
+        Tab::Scaling => loaded(Part::Rest, ScalingPanel),
+        Tab::Invariants => loaded(Part::Rest, InvariantsPanel),
+        Tab::Events => loaded(Part::Rest, EventsPanel),
+        Tab::Lessons => loaded(Part::Extras, LessonsPanel),
+        Tab::Bugs => loaded(Part::Extras, BugsPanel),
+        Tab::Scenario => loaded(Part::Rest, ScenarioPanel),
+    })
+}
+
+/// A disclosure, and its panel while it is open.
+fn fold(state: LabState, tab: Tab) -> AnyView {
+    let is_open = Memo::new(move |_| state.tab.get() == Some(tab));
+    let node = NodeRef::<Div>::new();
+    let reveal = move || {
+        turns::take(move || {
+            let fold = node.try_get_untracked().flatten();
+            fold.inspect(|fold| fold.scroll_into_view()).is_some()
+        });
     };
-    event.prevent_default();
-    state.choose_tab(next);
-    let button = document().get_element_by_id(next.id());
-    if let Some(button) = button.and_then(|button| button.dyn_into::<HtmlElement>().ok()) {
-        // Every tab is a button in the document.
-        let _ = button.focus();
+    // When a link or a lesson opens the subject's own panel, the card above it stays in view.
+    Effect::new(move |_| {
+        if state.tab.get() == Some(tab) && Subject::of(tab).is_none() {
+            reveal();
+        }
+    });
+    let toggle = move |_| {
+        let opens = !is_open.get_untracked();
+        state.tab.set(opens.then_some(tab));
+        state.write_url(Entry::Same);
+        if opens && Subject::of(tab).is_some() {
+            reveal();
+        }
+    };
+    let note = Memo::new(move |_| note(state, tab));
+    let body = move || {
+        let class = format!("panel {}-panel", tab.slug());
+        view! { <section class=class id="panel" aria-label=tab.title() tabindex="-1">{panel(tab)}</section> }
+    };
+    view! {
+        <div class="fold" node_ref=node>
+            <button type="button" aria-expanded=move || is_open.get().to_string() on:click=toggle>
+                {tab.title()}
+                " "
+                <span class=move || note.read().0>{move || note.read().1.clone()}</span>
+            </button>
+            {turns::when(is_open.into(), body.into())}
+        </div>
+    }
+    .into_any()
+}
+
+/// The class and the text of what a disclosure says beside its title.
+fn note(state: LabState, tab: Tab) -> (&'static str, String) {
+    let text = match tab {
+        Tab::Invariants => return verdict(state),
+        Tab::Events => format::thousands(state.reading.read().events),
+        Tab::Scenario => state
+            .run
+            .with(|run| format!("{}, seed {}", run.name, run.seed)),
+        _ => String::new(),
+    };
+    ("sub", text)
+}
+
+/// Says whether an invariant was violated, and which one.
+fn verdict(state: LabState) -> (&'static str, String) {
+    let snapshot = state.reading.read();
+    let mut broken = snapshot
+        .invariants
+        .iter()
+        .filter(|row| row.witness.is_some());
+    let Some(first) = broken.next() else {
+        return ("sub", "no violations".into());
+    };
+    let (class, verdict) = match state.notes.read().excuse {
+        Some(_) => ("sub u-warn", "Expected loss"),
+        None => ("sub u-bad", "Violated"),
+    };
+    let title = Invariant::title_of(first.name);
+    match broken.count() {
+        0 => (class, format!("{verdict}: {title}")),
+        more => (class, format!("{verdict}: {title} and {more} more")),
     }
 }

@@ -14,13 +14,12 @@ use crate::state::LabState;
 pub(super) fn Transport() -> impl IntoView {
     let state = expect_context::<LabState>();
     view! {
-        <div class="group transport" role="group" aria-label="Playback">
+        <div class="transport" role="group" aria-label="Playback">
             <Button
                 label="To the start"
                 title="Go to the start (Home)"
                 icon=IconName::First
                 on_press=move || state.seek(Micros::ZERO)
-                edge="edge"
             />
             <Button
                 label="One event back"
@@ -40,7 +39,6 @@ pub(super) fn Transport() -> impl IntoView {
                 title="Go to the end (End)"
                 icon=IconName::Last
                 on_press=move || state.ask(&Request::ToTheEnd)
-                edge="edge"
             />
         </div>
     }
@@ -52,13 +50,10 @@ fn Button(
     title: &'static str,
     icon: IconName,
     on_press: impl Fn() + 'static,
-    /// `edge` for the outer two, which a narrow page leaves out.
-    #[prop(optional)]
-    edge: &'static str,
 ) -> impl IntoView {
     view! {
         <button
-            class=format!("btn icon {edge}")
+            class="btn ghost icon"
             type="button"
             aria-label=label
             title=title

@@ -5,6 +5,8 @@ use crate::canvas::{Align, Point, Rect};
 /// How much is written beside a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Density {
+    /// Role, numbers and a remark, above or below the node. This leaves the width of a high stage to the ring.
+    Stacked,
     /// Role, numbers, log tail and a remark, beside the node.
     Full,
     /// Role, numbers and a shorter log tail.
@@ -93,7 +95,10 @@ impl Density {
         Self::Bare,
     ];
 
-    /// All sizes of cards, the largest first.
+    /// The card that leaves the width of the stage to the ring.
+    pub(super) const CARD_BELOW: Self = Self::card(190, 4, Side::Below);
+
+    /// All other sizes of cards, the largest first.
     pub(super) const CARDS: [Self; 12] = [
         Self::card(190, 4, Side::Beside),
         Self::card(168, 4, Side::Beside),
@@ -116,6 +121,7 @@ impl Density {
     /// How large nodes are.
     pub(super) const fn radii(self) -> Radii {
         let (least, most, share) = match self {
+            Self::Stacked => (26.0, 36.0, 0.066),
             Self::Full => (20.0, 42.0, 0.072),
             Self::Brief => (18.0, 32.0, 0.06),
             Self::Narrow => (16.0, 24.0, 0.062),
@@ -131,7 +137,7 @@ impl Density {
     /// How far outside a node its timer ends and a click still means the node.
     pub(super) const fn margin(self) -> f64 {
         match self {
-            Self::Full | Self::Brief | Self::Narrow => 16.0,
+            Self::Stacked | Self::Full | Self::Brief | Self::Narrow => 16.0,
             Self::Terse => 11.0,
             Self::Card(size) if size.is_large() => 13.0,
             Self::Bare | Self::Card(_) => 8.0,
@@ -142,6 +148,7 @@ impl Density {
     /// Width and height of what is written, as wide as the longest words that are usual.
     pub(super) const fn size(self) -> (f64, f64) {
         match self {
+            Self::Stacked => (150.0, 47.0),
             Self::Full => (150.0, 64.0),
             Self::Brief => (128.0, 32.0),
             Self::Narrow => (86.0, 27.0),
@@ -172,6 +179,8 @@ impl Density {
             (Point::new(0.0, drop), Align::Middle)
         };
         match self {
+            Self::Stacked if sin < -0.95 => sideways(24.0, -14.0),
+            Self::Stacked => upright(53.0, 30.0),
             // At the top the lines start as high as the node, out of the way of the next one.
             Self::Full if sin < -0.95 => sideways(24.0, ASCENT - radius - self.margin()),
             Self::Full => sideways(24.0, -14.0),

@@ -85,8 +85,8 @@ impl<'a> Cluster<'a> {
 
     /// What is said of `node` where there is room for `density`.
     pub(super) fn figure(&self, node: &NodeView, density: Density) -> Figure {
-        let is_full = density == Density::Full;
-        let has_tail = is_full || density == Density::Brief;
+        let has_remark = matches!(density, Density::Stacked | Density::Full);
+        let has_tail = matches!(density, Density::Full | Density::Brief);
         Figure {
             node: node.id,
             name: node.id.to_string(),
@@ -102,7 +102,7 @@ impl<'a> Cluster<'a> {
                 .filter(|_| has_tail)
                 .flat_map(|r| r.tail.clone())
                 .collect(),
-            remark: if is_full { self.remark(node) } else { None },
+            remark: if has_remark { self.remark(node) } else { None },
         }
     }
 
@@ -110,8 +110,12 @@ impl<'a> Cluster<'a> {
         let one = |line: String| [line, String::new()];
         let title = title(self.snapshot, node);
         match (density, &node.raft) {
-            (Density::Full | Density::Brief, Some(raft)) => one(term_and_commit(raft)),
-            (Density::Full | Density::Brief | Density::Terse, None) => one(NO_VOTE.to_owned()),
+            (Density::Stacked | Density::Full | Density::Brief, Some(raft)) => {
+                one(term_and_commit(raft))
+            }
+            (Density::Stacked | Density::Full | Density::Brief | Density::Terse, None) => {
+                one(NO_VOTE.to_owned())
+            }
             (Density::Narrow, Some(raft)) => {
                 let title = if title == "Pre-candidate" {
                     "Pre-vote"

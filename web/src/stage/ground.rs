@@ -242,7 +242,7 @@ fn draw_words(pen: &mut Pen<'_>, figure: &Figure, place: &Place, density: Densit
             draw_title_and_tail(pen, figure, place);
             pen.haloed(Font::Meta, align, palette.second, below(16.0), first);
         }
-        Density::Full => {
+        Density::Stacked | Density::Full => {
             pen.haloed(Font::Role, align, palette.text, at, figure.title);
             pen.haloed(Font::Meta, align, palette.second, below(16.0), first);
         }
@@ -251,7 +251,7 @@ fn draw_words(pen: &mut Pen<'_>, figure: &Figure, place: &Place, density: Densit
             pen.haloed(Font::Small, align, palette.caption, below(13.0), second);
         }
     }
-    if density != Density::Full {
+    if !matches!(density, Density::Stacked | Density::Full) {
         return;
     }
     let next = if figure.tail.is_empty() { 32.0 } else { 46.0 };

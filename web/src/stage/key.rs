@@ -1,4 +1,4 @@
-//! The key of the stage: a fixed list for each subject. A low stage shows only its first line.
+//! The key of the stage: a fixed list for each subject. Only its first two lines are shown.
 
 use leptos::prelude::*;
 
@@ -67,8 +67,9 @@ const SCALING: &[Entry] = &[
 
 /// The key.
 #[component]
-pub(super) fn Key(subject: Memo<Subject>) -> impl IntoView {
+pub(super) fn Key() -> impl IntoView {
     let state = expect_context::<LabState>();
+    let subject = state.subject;
     // Only Elections colours by term.
     let term = state.view(move |picture| {
         let rafts = picture.nodes.iter().filter_map(|node| node.raft.as_ref());
@@ -102,5 +103,10 @@ pub(super) fn Key(subject: Memo<Subject>) -> impl IntoView {
         };
         entries.iter().map(entry).collect_view()
     };
-    view! { <div class="key" role="note" aria-label="Stage legend">{entries}</div> }
+    view! {
+        <div class="key" role="note" aria-label="Stage legend">
+            <span>"Select a node or a link to inspect it."</span>
+            {entries}
+        </div>
+    }
 }

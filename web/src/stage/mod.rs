@@ -18,7 +18,6 @@ mod figure;
 mod ground;
 mod hit;
 mod hover;
-mod invitation;
 mod key;
 mod message_hit;
 mod more;
@@ -39,19 +38,18 @@ use crate::deferred::Step;
 use crate::icon::{Icon, IconName};
 use crate::loaded::loaded;
 use crate::part::Part;
-use crate::state::LabState;
 
 /// The stage, its tools, and the facts of what is selected.
 #[component]
 pub fn Stage() -> impl IntoView {
-    let state = expect_context::<LabState>();
     let as_table = RwSignal::new(false);
-    let status = Memo::new(move |_| state.reading.read().status.clone());
     view! {
-        <section class="stage" aria-labelledby="stage-title">
-            <div class="stage-head">
-                <h2 class="sr" id="stage-title">"Stage"</h2>
-                <p>{status}</p>
+        <section class="stage" aria-label="Stage">
+            <Show when=move || as_table.get() fallback=|| Step::Nodes.makes(picture::Picture)>
+                {loaded(Part::Rest, twin::Twin)}
+            </Show>
+            <strip::Strip />
+            <div class="stage-tools">
                 <tools::Tools />
                 <edits::Edits />
                 <button
@@ -61,13 +59,9 @@ pub fn Stage() -> impl IntoView {
                     on:click=move |_| as_table.update(|shown| *shown = !*shown)
                 >
                     <Icon name=IconName::Table />
-                    <span class="word">"Table"</span>
+                    "Table"
                 </button>
             </div>
-            <Show when=move || as_table.get() fallback=|| Step::Nodes.makes(picture::Picture)>
-                {loaded(Part::Rest, twin::Twin)}
-            </Show>
-            <strip::Strip />
         </section>
     }
 }

@@ -47,7 +47,7 @@ pub(super) fn draw(
     };
     let has_room = matches!(
         scene.ring.density,
-        Density::Full | Density::Brief | Density::Card(_)
+        Density::Stacked | Density::Full | Density::Brief | Density::Card(_)
     );
     let shows_sets = scene.subject.shows_sets();
     let mut deltas = Vec::new();

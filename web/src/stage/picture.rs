@@ -1,4 +1,4 @@
-//! The picture of the cluster: its canvases, the buttons over them, and the key.
+//! The picture of the cluster: its canvases, and the buttons over them.
 
 use std::sync::Arc;
 
@@ -9,7 +9,6 @@ use quorate::Micros;
 
 use super::details::DeltaLabel;
 use super::hit::Hits;
-use super::key::Key;
 use super::message_hit::MessageHits;
 use super::ring::Ring;
 use super::scene::{Laid, Scene};
@@ -102,7 +101,6 @@ pub(super) fn Picture() -> impl IntoView {
             <canvas class="layer" node_ref=moving.node() aria-hidden="true"></canvas>
             {Step::Buttons.makes(move || view! { <Hits laid has_cards /> })}
             {Step::Timeline.makes(move || with_rest(move || view! { <MessageHits laid /> }))}
-            {Step::Buttons.makes(move || view! { <Key subject /> })}
         </div>
     }
 }

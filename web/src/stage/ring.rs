@@ -50,27 +50,25 @@ const EDGE: f64 = 4.0;
 /// The distance from the left and right edges.
 const SIDE_EDGE: f64 = 8.0;
 /// The size of the headline.
-pub(super) const HEADLINE: (f64, f64) = (340.0, 20.0);
+const HEADLINE: (f64, f64) = (340.0, 20.0);
 /// How much wider than high a ring may be.
 const FLATNESS: [f64; 6] = [1.25, 1.45, 1.7, 2.0, 2.4, 3.0];
+/// A stage that is less than this much wider than high has its words above and below the nodes.
+const SQUARE: f64 = 1.4;
+/// On a narrower stage, cards on both sides would squeeze the ring.
+const ROOM_FOR_CARDS_BESIDE: f64 = 720.0;
 /// Up to this many nodes stand at equal angles.
 const FEW: usize = 5;
 /// Up to this many nodes, voters and workers share a ring.
 const MOST_ON_ONE_RING: usize = 16;
 
-/// The part of the stage that the nodes have: the rest is for the key, which has two lines, one on
-/// a low stage and none on a narrow one (`web/styles/stage.css` says the same).
+/// The part of the stage that the nodes have.
 pub(super) fn room(extent: Extent) -> Rect {
-    let key = match (extent.width < 528.0, extent.height < 352.0) {
-        (true, _) => EDGE,
-        (false, true) => 24.0,
-        (false, false) => 42.0,
-    };
     Rect::new(
         SIDE_EDGE,
         EDGE,
         extent.width - 2.0 * SIDE_EDGE,
-        extent.height - EDGE - key,
+        extent.height - 2.0 * EDGE,
     )
 }
 
@@ -85,16 +83,22 @@ struct Crowd<'a> {
 impl Ring {
     /// Places `nodes`, of which `voters` vote, on a stage of `extent`.
     pub(super) fn new(nodes: &[NodeId], voters: &[NodeId], extent: Extent) -> Self {
-        Self::largest(nodes, voters, extent, room(extent), &Density::WRITTEN)
+        let is_high = nodes.len() <= FEW && extent.width < SQUARE * extent.height;
+        let stacked = is_high.then_some(Density::Stacked);
+        let densities: Vec<_> = stacked.into_iter().chain(Density::WRITTEN).collect();
+        Self::largest(nodes, voters, extent, room(extent), &densities)
     }
 
     /// The same, with room for a headline and for a card beside each node.
     pub(super) fn with_cards(nodes: &[NodeId], voters: &[NodeId], extent: Extent) -> Self {
         let (all, (width, height)) = (room(extent), HEADLINE);
         let below = Rect::new(all.x, all.y + height, all.width, all.height - height);
+        let is_tight = nodes.len() <= FEW && extent.width < ROOM_FOR_CARDS_BESIDE;
+        let first = is_tight.then_some(Density::CARD_BELOW);
+        let densities: Vec<_> = first.into_iter().chain(Density::CARDS).collect();
         Self {
             headline: Some(Rect::new(2.0 * SIDE_EDGE, all.y, width, height)),
-            ..Self::largest(nodes, voters, extent, below, &Density::CARDS)
+            ..Self::largest(nodes, voters, extent, below, &densities)
         }
     }
 
@@ -292,7 +296,7 @@ mod tests {
 
     /// Stages as they come: a large screen, laptops with and without the bars of a browser, with a
     /// narrow and a wide panel, tablets, telephones.
-    const STAGES: [(f64, f64); 13] = [
+    const STAGES: [(f64, f64); 15] = [
         (1_080.0, 700.0),
         (822.0, 459.0),
         (778.0, 300.0),
@@ -300,6 +304,8 @@ mod tests {
         (730.0, 275.0),
         (627.0, 275.0),
         (539.0, 275.0),
+        (606.0, 545.0),
+        (606.0, 360.0),
         (1_024.0, 328.0),
         (768.0, 416.0),
         (560.0, 416.0),
@@ -374,7 +380,7 @@ mod tests {
 
     #[test]
     fn up_to_five_nodes_have_room_for_chips_on_laptops_and_phones() {
-        for (width, height) in &STAGES[..11] {
+        for (width, height) in &STAGES[..13] {
             for count in 1..=5 {
                 let ring = Ring::with_cards(&nodes(count), &[], extent(*width, *height));
                 assert!(

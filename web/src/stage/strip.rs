@@ -1,4 +1,4 @@
-//! The strip under the stage: the facts of what is selected, and what can be done to it.
+//! The strip under the stage: the facts of what is selected, and what can be done to it, or else the key.
 
 use leptos::prelude::*;
 use quorate::NodeId;
@@ -8,7 +8,7 @@ use quorate_sim::{Action, LinkState, NodeView, ProcessState, Snapshot};
 use super::details;
 use super::figure::{facts, standing};
 use super::hover::link_words;
-use super::invitation::{Invitation, was_dismissed};
+use super::key::Key;
 use super::more::{More, link_choices, node_choices};
 use crate::format;
 use crate::icon::{Icon, IconName};
@@ -23,18 +23,11 @@ const LOSS_PERMILLE: u32 = 300;
 #[component]
 pub(super) fn Strip() -> impl IntoView {
     let state = expect_context::<LabState>();
-    let is_dismissed = RwSignal::new(was_dismissed());
     let content = move || match state.selection.get() {
         Selection::Node(node) => loaded(Part::Rest, move || view! { <NodeStrip node /> }),
         Selection::Link(a, b) => loaded(Part::Rest, move || view! { <LinkStrip a b /> }),
-        selection => {
-            let words = Memo::new(move |_| idle_words(state, selection));
-            if selection == Selection::None {
-                view! { <Invitation is_dismissed hint=words.into() /> }.into_any()
-            } else {
-                view! { <p>{words}</p> }.into_any()
-            }
-        }
+        Selection::None => view! { <Key /> }.into_any(),
+        selection => view! { <p>{move || idle_words(state, selection)}</p> }.into_any(),
     };
     view! {
         <div class="inspect" role="region" aria-label="Selection" tabindex="0">

@@ -1,4 +1,4 @@
-//! The fault tools above the stage.
+//! The fault tools below the stage.
 //!
 //! They act on what is selected. With nothing selected they act on the leader, because that is
 //! the fault a visitor wants to see first; each button's tooltip says whom it will hit.

@@ -1,4 +1,4 @@
-//! The bar above the timeline: what is in view, zoom, and the legend.
+//! The bar beside the space-time diagram: what is in view, zoom, and the legend.
 
 use leptos::prelude::*;
 
@@ -8,7 +8,6 @@ use crate::canvas::{Glyph, GlyphKind};
 use crate::format;
 use crate::icon::{Icon, IconName};
 use crate::subject::Subject;
-use crate::tab::Tab;
 
 /// The bar.
 #[component]
@@ -19,7 +18,6 @@ pub(super) fn Bar(view: View) -> impl IntoView {
     });
     view! {
         <div class="timeline-bar">
-            <h2 id="timeline-title">"Timeline"</h2>
             <span class="sub nowrap">{words}</span>
             <div class="group" role="group" aria-label="Zoom">
                 <button
@@ -50,18 +48,8 @@ pub(super) fn Bar(view: View) -> impl IntoView {
                     <Icon name=IconName::Fit />
                 </button>
             </div>
-            <div class="legend hide-s" role="note" aria-label="Timeline legend">
+            <div class="legend" role="note" aria-label="Timeline legend">
                 {move || legend(view.subject.get())}
-            </div>
-            <div class="end">
-                <button
-                    class="btn small hide-s"
-                    type="button"
-                    on:click=move |_| view.state.choose_tab(Tab::Events)
-                >
-                    <Icon name=IconName::Table />
-                    "List events"
-                </button>
             </div>
         </div>
     }

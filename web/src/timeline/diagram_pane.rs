@@ -21,6 +21,7 @@ pub(super) fn DiagramPane(view: View) -> impl IntoView {
     let node = NodeRef::<Div>::new();
     let extent = use_extent(node, view.state.theme_epoch);
     Effect::new(move |_| view.has_diagram.set(extent.get().is_visible()));
+    on_cleanup(move || _ = view.has_diagram.try_set(false));
     let lanes = Memo::new(move |_| {
         let picture = view.state.frame.read();
         let (from, to) = view.range();

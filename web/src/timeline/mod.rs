@@ -1,4 +1,4 @@
-//! The timeline: the whole run above, one stretch of it as a space-time diagram below.
+//! The timeline: the whole run beside the transport, and on request one stretch of it as a space-time diagram.
 //!
 //! Both are views of the same history with two axes of time. The brush on the upper one is the
 //! range of the lower one; dragging the present seeks, and the wheel zooms both from the whole
@@ -42,24 +42,42 @@ use crate::canvas::ReducedMotion;
 use crate::deferred::Step;
 use crate::loaded::with_rest;
 use crate::part::Part;
+use crate::runbar::RunBar;
 use crate::state::LabState;
 use crate::subject::Subject;
+use crate::{help, turns, url};
 
 /// The timeline.
 #[component]
 pub fn Timeline() -> impl IntoView {
     let view = View::new(expect_context::<LabState>());
+    // An embed has no button for it.
+    let is_expanded = RwSignal::new(url::is_embedded());
+    let diagram = move || view! { <diagram_pane::DiagramPane view /> };
     view! {
-        <section
-            class="timeline"
-            class:scaling=move || view.state.subject.get() == Subject::Scaling
-            aria-labelledby="timeline-title"
-        >
-            <bar::Bar view />
-            <div class="timeline-canvas">
-                {Step::Track.makes(move || view! { <track_pane::TrackPane view /> })}
-                {with_rest(move || view! { <other_branch::OtherBranchLane view /> })}
-                {Step::Diagram.makes(move || view! { <diagram_pane::DiagramPane view /> })}
+        <section class="timeline" class:expanded=is_expanded aria-label="Timeline">
+            <div class="page">
+                <RunBar />
+                <div class="timeline-canvas">
+                    {Step::Track.makes(move || view! { <track_pane::TrackPane view /> })}
+                    {with_rest(move || view! { <other_branch::OtherBranchLane view /> })}
+                    {turns::when(is_expanded.into(), (move || with_rest(diagram)).into())}
+                </div>
+                <div class="extras">
+                    <button
+                        class="btn ghost small"
+                        type="button"
+                        title="Show every message in a space-time diagram"
+                        aria-expanded=move || is_expanded.get().to_string()
+                        on:click=move |_| is_expanded.update(|it| *it = !*it)
+                    >
+                        "Diagram"
+                    </button>
+                    <button class="btn ghost small" type="button" title="Keyboard shortcuts (?)" on:click=|_| help::open()>
+                        "Shortcuts"
+                    </button>
+                </div>
+                {turns::when(is_expanded.into(), (move || with_rest(move || view! { <bar::Bar view /> })).into())}
             </div>
         </section>
     }

@@ -19,10 +19,10 @@ mod verdict;
 use leptos::prelude::*;
 use quorate_engine::failure;
 use quorate_web::icon::IconName;
-use quorate_web::masthead::Emblem;
-use quorate_web::{theme, url};
+use quorate_web::masthead::masthead;
+use quorate_web::url;
 
-use controls::{button, icon_button};
+use controls::button;
 use state::State;
 
 pub fn start() {
@@ -41,8 +41,9 @@ fn page(state: State) -> impl IntoView {
     let is_stale = move || state.error.read().is_some();
     let has_result = Memo::new(move |_| state.scores.read().is_some());
     view! {
-        {masthead(state)}
+        {masthead(None)}
         <main class="workbench">
+            {heading(state)}
             {files::problems(state)}
             <div class="inputs">
                 {files::drop_zone(state)}
@@ -69,7 +70,7 @@ fn page(state: State) -> impl IntoView {
     }
 }
 
-fn masthead(state: State) -> impl IntoView {
+fn heading(state: State) -> impl IntoView {
     let share = move || {
         state.write_link();
         state.copy(
@@ -79,14 +80,11 @@ fn masthead(state: State) -> impl IntoView {
     };
     view! {
         <header class="top">
-            <a class="brand" href="./"><Emblem />"Quorate"</a>
             <h1>"Scaling workbench"</h1>
             <p class="sub">"Replay your traffic under your autoscaler, and see which settings to change."</p>
             <div class="end">
-                <a class="btn small ghost" href="./">"Laboratory"</a>
                 {button(IconName::Share, "Copy link", share)}
                 {button(IconName::Down, "Save report", move || tuning::save_report(state))}
-                {icon_button(IconName::Moon, "Switch between light and dark", theme::switch)}
             </div>
         </header>
     }

@@ -1,4 +1,4 @@
-//! The data of the Sets tab: one merge in detail, and whether the replicas agree.
+//! The data of the subject Merges: one merge in detail, and whether the replicas agree.
 
 use quorate_sim::wire_struct;
 

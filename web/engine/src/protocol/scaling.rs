@@ -1,4 +1,4 @@
-//! The autoscaler's decisions, as the Scaling tab shows them.
+//! The autoscaler's decisions, as the page shows them.
 
 use quorate::Micros;
 use quorate_sim::{wire_enum, wire_struct};
@@ -21,6 +21,8 @@ pub struct DecisionWords {
     pub mark: DecisionMark,
     /// Why it was made, as a sentence.
     pub reason: String,
+    /// The one measurement that caused it, with its time, as a sentence.
+    pub cause: String,
     /// How far it has come.
     pub status: Status,
     /// The details of that status: the log entry, the times, or the reason for a failure.
@@ -69,6 +71,7 @@ wire_struct!(DecisionMark {
 wire_struct!(DecisionWords {
     mark,
     reason,
+    cause,
     status,
     outcome,
     steps,

@@ -1,6 +1,9 @@
-//! The suggested next action, as the page shows it below the stage.
+//! The suggested next action, as the page shows it beside the headline.
 
 use quorate_sim::wire_struct;
+
+/// The label of the button that only lets a paused run continue.
+pub const RESUME: &str = "Resume the run";
 
 /// One button and the result that it promises.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -1,10 +1,10 @@
-//! Messages of the Tombstones tab.
+//! The data of the subject Tombstones.
 
 use quorate::crdt::Dot;
 use quorate::{Micros, NodeId};
 use quorate_sim::{wire_enum, wire_struct};
 
-/// A run that the tab can open.
+/// A run that the panel can open.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Experiment {
     /// The current run up to the current moment, with other settings.
@@ -26,7 +26,7 @@ pub struct Settings {
     pub max_tombstones: u32,
 }
 
-/// What the tab shows beyond the snapshot.
+/// What the panel shows beyond the snapshot.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Report {
     /// The settings of the run.
@@ -56,6 +56,32 @@ pub struct Life {
     pub holders: Vec<NodeId>,
     /// Set once a node has pruned it.
     pub pruned: Option<Pruned>,
+}
+
+/// One tombstone in detail: its stage, and which nodes hold it back.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Featured {
+    /// The tombstone.
+    pub life: Life,
+    /// A few nodes, including those that it waits for.
+    pub nodes: Vec<NodeRow>,
+    /// How many nodes `nodes` omits.
+    pub omitted: usize,
+    /// Why it stays or could go: a short question, and the answer.
+    pub why: (String, String),
+}
+
+/// What one node knows of a removal.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct NodeRow {
+    /// The node.
+    pub node: NodeId,
+    /// Whether the node is running and has seen the removal.
+    pub has_seen: bool,
+    /// The same in a word or two.
+    pub answer: String,
+    /// The reason, as a sentence.
+    pub reason: String,
 }
 
 /// The sums of the kernel's prune reports that included a tombstone.
@@ -150,6 +176,18 @@ wire_struct!(Life {
     created,
     holders,
     pruned
+});
+wire_struct!(Featured {
+    life,
+    nodes,
+    omitted,
+    why
+});
+wire_struct!(NodeRow {
+    node,
+    has_seen,
+    answer,
+    reason
 });
 wire_struct!(Pruned {
     reason,

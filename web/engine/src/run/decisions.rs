@@ -1,5 +1,7 @@
 //! The autoscaler's decisions and their outcomes, as text.
 
+use quorate::autoscale::threshold::{Proposal, ThresholdRule, Verdict};
+use quorate::autoscale::{Action, Decision, StrategyRecord};
 use quorate::{Micros, NodeId};
 use quorate_sim::{DecisionOutcome, DecisionView, Lab, ScalingDecision, reason_in_words};
 
@@ -31,6 +33,7 @@ pub(super) fn describe(
         DecisionWords {
             mark: mark(view),
             reason: view.decision.to_string(),
+            cause: cause(view, lab.end()),
             status,
             outcome,
             steps: steps(view),
@@ -39,6 +42,36 @@ pub(super) fn describe(
         }
     });
     (views().map(mark).collect(), words)
+}
+
+/// `Mean CPU was 91% at 1:30, above the 80% limit.` The stage shows each node's value now, so this says what it is.
+fn cause(view: &DecisionView, end: Micros) -> String {
+    let at = format::tick(view.at, Micros::from_secs(1), end);
+    let reading = decisive(&view.decision).map(ToString::to_string);
+    let parts = reading.as_deref().and_then(|reading| {
+        let (quantity, rest) = reading.split_once(" is at ")?;
+        Some((quantity.trim_start_matches("the "), rest.split_once(", ")?))
+    });
+    match parts {
+        Some((quantity, (level, limit))) => {
+            format!("Mean {quantity} was {level} at {at}, {limit}.")
+        }
+        None => format!("Reported at {at}: {}", view.decision),
+    }
+}
+
+/// The measurement that gave a decision its direction, if a single one did.
+fn decisive(decision: &Decision) -> Option<&Proposal> {
+    let StrategyRecord::Threshold(record) = &decision.chain.strategy else {
+        return None;
+    };
+    let verdict = match (record.rule, decision.action) {
+        (ThresholdRule::UpThreshold(_), Action::Out) => Verdict::High,
+        (ThresholdRule::DownThresholds, Action::In) => Verdict::Low,
+        (ThresholdRule::WithinRange, Action::None) => Verdict::Between,
+        _ => return None,
+    };
+    record.proposals.iter().find(|it| it.verdict == verdict)
 }
 
 fn mark(view: &DecisionView) -> DecisionMark {

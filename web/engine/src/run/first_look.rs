@@ -1,8 +1,12 @@
 //! Where a run opens, so that what it is named for happens within seconds.
 
 use quorate::Micros;
+use quorate_sim::presets;
 
+use super::Engine;
+use super::driver::Mode;
 use crate::speed::Speed;
+use crate::subject::Subject;
 use crate::tab::Tab;
 
 /// The speed, the panel and the moment at which a run opens.
@@ -10,7 +14,7 @@ use crate::tab::Tab;
 pub struct Opening {
     /// The initial speed.
     pub speed: Speed,
-    /// The panel that is open.
+    /// The panel that shows what the run is about.
     pub tab: Tab,
     /// The simulated time at which the run is first shown.
     pub at: Micros,
@@ -36,6 +40,25 @@ impl Opening {
             tab,
             at: Micros::from_millis(at_ms),
         }
+    }
+}
+
+impl Engine {
+    /// Opens a subject's preset at the moment that explains the subject, and leaves it there to be read.
+    pub(super) fn enter_subject(&mut self, subject: Subject) {
+        let Some(preset) = presets::find(subject.preset()) else {
+            return;
+        };
+        self.enter_preset(preset);
+        let (at_ms, mode) = match subject {
+            // The network heals, and the preset pauses by itself at the conflict that follows.
+            Subject::Merges => (20_000, Mode::Running),
+            Subject::Tombstones => (12_000, Mode::Paused),
+            Subject::Elections => (1_000, Mode::Paused),
+            Subject::Scaling => (95_500, Mode::Paused),
+        };
+        self.driver.seek(Micros::from_millis(at_ms));
+        self.driver.set_mode(mode);
     }
 }
 

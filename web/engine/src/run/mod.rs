@@ -80,6 +80,7 @@ pub struct Engine {
 #[derive(Debug, Default)]
 struct News {
     of_run: bool,
+    subject: Option<Subject>,
     tab: Option<Tab>,
     notice: Option<Notice>,
     text: Option<String>,
@@ -197,6 +198,7 @@ impl Engine {
             seeking: (self.driver.lab().seeking()).or(self.wanted_bug.as_ref().map(|_| 0)),
             speed: self.driver.speed(),
             reached: self.driver.reached(),
+            subject: news.subject,
             tab: news.tab,
             notice: news.notice,
             text: news.text,
@@ -209,11 +211,23 @@ impl Engine {
         let mut snapshot = self.driver.snapshot();
         let evaluations = std::mem::take(&mut snapshot.scaling.decisions);
         let lab = self.driver.lab();
-        snapshot.status = status::caption(&self.driver, &snapshot, self.subject);
         let (decisions, decision) = match self.subject {
             Subject::Scaling => decisions::describe(lab, &evaluations, self.decision),
             _ => (Vec::new(), None),
         };
+        let report = (self.subject == Subject::Tombstones).then(|| tombstones::report(lab));
+        let (tombstones, classic) = report.flatten().unzip();
+        let featured = tombstones
+            .as_deref()
+            .and_then(|it| tombstones::featured(it, &snapshot));
+        let (headline, featured) = featured.unzip();
+        snapshot.status = status::caption(
+            &self.driver,
+            &snapshot,
+            self.subject,
+            decision.as_ref(),
+            headline,
+        );
         #[cfg(feature = "mutants")]
         let comparison = self
             .trial
@@ -225,8 +239,6 @@ impl Engine {
             Verdict::ExpectedLoss { breach, .. } => Some(breach.to_string()),
             Verdict::Clean | Verdict::Violated { .. } => None,
         };
-        let report = (self.subject == Subject::Tombstones).then(|| tombstones::report(lab));
-        let (tombstones, classic) = report.flatten().unzip();
         Picture {
             suggestion: Part::Rest
                 .is_here()
@@ -241,6 +253,7 @@ impl Engine {
             comparison,
             classic: classic.unwrap_or_default(),
             tombstones,
+            featured,
         }
     }
 

@@ -23,6 +23,7 @@ use crate::format;
 use crate::notice::{Notice, Offer};
 use crate::protocol::{Link, LoadKind, Run, RunSource, TracePlay};
 use crate::speed::Speed;
+use crate::subject::Subject;
 use crate::tab::Tab;
 
 /// A scenario has no more bytes than this.
@@ -57,6 +58,7 @@ impl Engine {
                     self.enter_preset(preset);
                 }
             }
+            RunSource::Subject(subject) => self.enter_subject(subject),
             RunSource::Lesson(slug) => {
                 if let Some((scenario, opening)) = lessons::find(&slug) {
                     self.enter_at(scenario, &opening);
@@ -88,9 +90,10 @@ impl Engine {
         }
     }
 
-    fn enter_preset(&mut self, preset: Preset) {
+    pub(super) fn enter_preset(&mut self, preset: Preset) {
         let opening = Opening::of(preset.slug);
         self.enter_at(preset.scenario, &opening);
+        self.news.subject = self.news.tab.take().and_then(Subject::of);
         // A preset about merges pauses at its first conflict, even if the user heals the network early.
         if opening.tab == Tab::Sets {
             self.driver.breakpoints.merge = Some(MergeBreakpoint::Conflict);

@@ -172,9 +172,9 @@ fn card(state: LabState, opened: OpenLesson, catalogue: &[Listing]) -> AnyView {
     let heading = NodeRef::<H2>::new();
     heading.on_load(|heading| {
         let _ = heading.focus();
-        // On a phone, the masthead must scroll away so that the whole stage fits above the card.
-        if let Ok(Some(controls)) = document().query_selector(".runbar") {
-            controls.scroll_into_view();
+        // On a phone, the headline must scroll away so that the whole stage fits above the card.
+        if let Ok(Some(stage)) = document().query_selector(".stage") {
+            stage.scroll_into_view();
         }
     });
     view! {

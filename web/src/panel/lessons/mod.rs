@@ -45,7 +45,7 @@ impl Completed {
     }
 }
 
-/// The open lesson, if the run is one. It is outside the tabs, so that it stays in view.
+/// The open lesson, if the run is one. It is outside the disclosures, so that it stays in view.
 #[component]
 pub fn Lesson() -> impl IntoView {
     let state = expect_context::<LabState>();

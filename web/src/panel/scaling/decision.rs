@@ -3,6 +3,7 @@
 use leptos::prelude::*;
 use quorate::Micros;
 
+use super::overview::Overview;
 use crate::first_pause::DECISIONS;
 use crate::format;
 use crate::icon::{Icon, IconName};
@@ -12,7 +13,7 @@ use crate::state::LabState;
 
 /// The last decision that resized the fleet, or the one that the user has stepped to.
 #[component]
-pub(super) fn Decision() -> impl IntoView {
+pub fn DecisionCard() -> impl IntoView {
     let state = expect_context::<LabState>();
     let words = Memo::new(move |_| state.notes.read().decision.clone());
     let moment = move |at| format::moment(at, state.run.read().end);
@@ -38,22 +39,9 @@ pub(super) fn Decision() -> impl IntoView {
         <section class="sect decision" aria-label="Decision">
             <header>
                 <h2>{title}</h2>
-                <span class="end">
-                    <label class="field">
-                        <input
-                            type="checkbox"
-                            role="switch"
-                            prop:checked=move || state.pause_on.read().contains(&DECISIONS[0])
-                            on:change:target=move |event| {
-                                state.set_pause_on(&DECISIONS, event.target().checked());
-                            }
-                        />
-                        <span>"Pause at each decision"</span>
-                    </label>
-                    {step_button("Previous decision", IconName::Prev, previous)}
-                    {step_button("Next decision", IconName::Next, next)}
-                </span>
+                <span class="sub">"from the means of the nodes' reports"</span>
             </header>
+            <Overview />
             {body}
             <p class="sub later">
                 {move || later.get().map(|at| format!("Latest evaluation, at {}: no change. ", moment(at)))}
@@ -61,6 +49,21 @@ pub(super) fn Decision() -> impl IntoView {
                     "Show why"
                 </button>
             </p>
+            <div class="controls">
+                <label class="field">
+                    <input
+                        type="checkbox"
+                        role="switch"
+                        prop:checked=move || state.pause_on.read().contains(&DECISIONS[0])
+                        on:change:target=move |event| {
+                            state.set_pause_on(&DECISIONS, event.target().checked());
+                        }
+                    />
+                    <span>"Pause at each decision"</span>
+                </label>
+                {step_button("Previous decision", IconName::Prev, previous)}
+                {step_button("Next decision", IconName::Next, next)}
+            </div>
         </section>
     }
 }
@@ -104,7 +107,7 @@ fn step_button(
     let request = Memo::new(move |_| {
         let notes = state.notes.read();
         let mark = neighbour(&notes.decisions, notes.decision.as_ref()?.mark.at)?;
-        // Stepping to the last decision makes the tab follow the run again.
+        // Stepping to the last decision makes the card follow the run again.
         let is_last = notes.decisions.last() == Some(mark);
         Some(Request::SetDecision((!is_last).then_some(mark.at)))
     });

@@ -1,4 +1,4 @@
-//! The Scaling tab: the autoscaler's decision, the load that led to it, and the limits of the fleet.
+//! The subject Scaling: the autoscaler's decision, the load that led to it, and the limits of the fleet.
 
 mod chart;
 mod decision;
@@ -13,9 +13,9 @@ use crate::icon::{Icon, IconName};
 use crate::protocol::{LoadKind, RunSource, TracePlay};
 use crate::state::LabState;
 
-use decision::{Chain, Decision};
+use decision::Chain;
+pub(super) use decision::DecisionCard;
 use fleet::FleetForm;
-use overview::Overview;
 use series::{Series, SeriesTable};
 
 /// The Scaling panel.
@@ -25,10 +25,9 @@ pub(super) fn ScalingPanel() -> impl IntoView {
     let source = state.view(|snapshot| snapshot.scaling.source.clone());
     let in_words = RwSignal::new(false);
     view! {
-        <Decision />
         <section class="sect">
             <header>
-                <h2>"Load and capacity"</h2>
+                <h2>"Load"</h2>
                 <span class="sub source">{source}</span>
                 <span class="end">
                     <LoadButtons />
@@ -47,7 +46,6 @@ pub(super) fn ScalingPanel() -> impl IntoView {
             <Show when=move || in_words.get() fallback=|| view! { <Series /> }>
                 <SeriesTable />
             </Show>
-            <Overview />
         </section>
         <Chain />
         <FleetForm />

@@ -41,14 +41,14 @@ pub(super) fn Overview() -> impl IntoView {
     };
     view! {
         <div class="overview">
-            <b>"Whole run" <small>"requests/s"</small></b>
+            <b>"Load" <small>"requests/s"</small></b>
             <div node_ref=frame on:click=go title="Click to go to that time">
                 <svg viewBox="0 0 1000 1000" preserveAspectRatio="none" aria-hidden="true">
                     <path class="c-area" d=area />
                     <line class="c-now" x1=place x2=place y1="0" y2="1000" />
                 </svg>
             </div>
-            <span class="mono" title="Peak load">{peak}</span>
+            <span><span class="mono" title="Peak load">{peak}</span><small>"peak"</small></span>
         </div>
     }
 }

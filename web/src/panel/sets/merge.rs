@@ -32,31 +32,31 @@ pub(super) fn MergeInspector(details: Memo<Merges>) -> impl IntoView {
             <header>
                 <h2>"Merge"</h2>
                 <span class="sub">{title}</span>
-                <div class="end">
-                    <label class="field">
-                        <input
-                            type="checkbox"
-                            role="switch"
-                            prop:checked=move || state.pause_on.read().contains(&MarkKind::Merge)
-                            on:change=move |event| {
-                                state.set_pause_on(&[MarkKind::Merge], event_target_checked(&event));
-                            }
-                        />
-                        <span>"Pause at each merge"</span>
-                    </label>
-                    <div class="group">
-                        {step("Previous merge", IconName::Prev, Direction::Back)}
-                        {step("Next merge", IconName::Next, Direction::Forward)}
-                    </div>
-                </div>
             </header>
             <div class="merge-body">{move || merge.get().map_or_else(no_merge, equation)}</div>
+            <div class="controls">
+                <label class="field">
+                    <input
+                        type="checkbox"
+                        role="switch"
+                        prop:checked=move || state.pause_on.read().contains(&MarkKind::Merge)
+                        on:change=move |event| {
+                            state.set_pause_on(&[MarkKind::Merge], event_target_checked(&event));
+                        }
+                    />
+                    <span>"Pause at each merge"</span>
+                </label>
+                <div class="group">
+                    {step("Previous merge", IconName::Prev, Direction::Back)}
+                    {step("Next merge", IconName::Next, Direction::Forward)}
+                </div>
+            </div>
         </section>
     }
 }
 
 fn no_merge() -> AnyView {
-    let text = "No replica has merged anything yet. Add an element below: its replica sends a delta, \
+    let text = "No replica has merged anything yet. When you add an element, its replica sends a delta, \
                 and the others merge it into their own copies.";
     view! { <p class="sub">{text}</p> }.into_any()
 }

@@ -1,4 +1,4 @@
-//! The Sets tab: the latest merge in detail, and every replica's copy of the set.
+//! The subject Merges: a card with the latest merge, and a panel with every replica's copy of the set.
 
 mod merge;
 mod replicas;
@@ -6,26 +6,25 @@ mod view;
 
 use leptos::prelude::*;
 
+use crate::protocol::merges::Merges;
 use crate::state::LabState;
 
 use merge::MergeInspector;
 use replicas::Replicas;
 
-/// The Sets panel.
+/// The latest merge.
+#[component]
+pub(super) fn MergeCard() -> impl IntoView {
+    view! { <MergeInspector details=details() /> }
+}
+
+/// Every replica.
 #[component]
 pub(super) fn SetsPanel() -> impl IntoView {
-    let state = expect_context::<LabState>();
-    // The notes change with every frame, but text follows the slower pace of `state.reading`.
-    let details = state.view(move |_| {
-        state
-            .notes
-            .read_untracked()
-            .merges
-            .clone()
-            .unwrap_or_default()
-    });
-    view! {
-        <MergeInspector details />
-        <Replicas details />
-    }
+    view! { <Replicas details=details() /> }
+}
+
+fn details() -> Memo<Merges> {
+    let notes = expect_context::<LabState>().notes;
+    Memo::new(move |_| notes.read().merges.clone().unwrap_or_default())
 }

@@ -80,7 +80,7 @@ impl Chip {
 
     fn tombstone(tombstone: &TombstoneView, snapshot: &Snapshot) -> Self {
         let TombstoneView { name, dot, .. } = tombstone;
-        let status = Status::of(snapshot, *dot);
+        let status = Status::of(snapshot, &[], *dot);
         let is_safe = status.stage == Stage::Safe;
         Self {
             name: name.clone(),

@@ -1,7 +1,5 @@
 //! The list of tombstones, each with its stage, and the button that prunes.
 
-use std::fmt::Write;
-
 use leptos::prelude::*;
 use quorate_sim::{Action, ProcessState, Snapshot};
 
@@ -55,17 +53,17 @@ pub(super) fn Lives() -> impl IntoView {
 
 /// One tombstone in words.
 #[derive(Clone, Debug, PartialEq, Eq)]
-struct Row {
-    element: String,
-    origin: String,
+pub(super) struct Row {
+    pub(super) element: String,
+    pub(super) origin: String,
     /// The class of each of the [`STEPS`].
     steps: [&'static str; 4],
-    text: String,
+    pub(super) text: String,
 }
 
 impl Row {
-    fn new(life: &Life, snapshot: &Snapshot) -> Self {
-        let status = Status::of(snapshot, life.dot);
+    pub(super) fn new(life: &Life, snapshot: &Snapshot) -> Self {
+        let status = Status::of(snapshot, std::slice::from_ref(life), life.dot);
         let steps = match (life.pruned.map(|pruned| pruned.reason), status.stage) {
             (Some(Reason::Stable), _) => ["done", "done", "done", "now ok"],
             (Some(_), _) => ["done", "done", "skipped", "now ok"],
@@ -73,29 +71,25 @@ impl Row {
             (None, Stage::Spreading) => ["done", "now", "", ""],
             (None, Stage::Safe) => ["done", "done", "now ok", ""],
         };
-        let mut text = life.pruned.map_or_else(|| status.to_string(), pruned_text);
-        if life.pruned.is_some() {
-            let rest = match (life.holders.as_slice(), status.waiting_for.as_slice()) {
-                ([], []) => None,
-                ([], unaware) => Some(("not yet received by", unaware)),
-                (holders, _) => Some(("still on", holders)),
-            };
-            if let Some((words, nodes)) = rest {
-                write!(text, "; {words} {}", tombstone::names(nodes)).expect("a string has room");
-            }
-        }
+        let freed = life.pruned.map(freed).unwrap_or_default();
         let age = format::age(snapshot.now.since(life.created));
         Self {
             element: life.element.clone(),
-            origin: format!("by {}, {age} ago", life.dot.replica.node),
+            origin: format!("removed by {}, {age} ago", life.dot.replica.node),
             steps,
-            text,
+            text: format!("{status}{freed}"),
         }
     }
 
-    fn view(self) -> AnyView {
+    /// The four stages, with the current one highlighted.
+    pub(super) fn stages(&self) -> AnyView {
         let step = |(name, class)| view! { <span class=class>{name}</span> };
         let steps = STEPS.into_iter().zip(self.steps).map(step).collect_view();
+        view! { <span class="steps" aria-hidden="true">{steps}</span> }.into_any()
+    }
+
+    fn view(self) -> AnyView {
+        let stages = self.stages();
         view! {
             <li>
                 <span class="what">
@@ -103,7 +97,7 @@ impl Row {
                     " "
                     <small>{self.origin}</small>
                 </span>
-                <span class="steps" aria-hidden="true">{steps}</span>
+                {stages}
                 <span>{self.text}</span>
             </li>
         }
@@ -111,18 +105,14 @@ impl Row {
     }
 }
 
-fn pruned_text(pruned: Pruned) -> String {
-    let reason = match pruned.reason {
-        Reason::Stable => "once safe",
-        Reason::Age => "by age",
-        Reason::Count => "by count",
-    };
+/// What pruning has freed, as the end of a status.
+fn freed(pruned: Pruned) -> String {
     let bytes = format::thousands(pruned.bytes as u64);
     let nodes = format::count(pruned.nodes, "node", "nodes");
     if pruned.tombstones > pruned.nodes {
-        format!("pruned {reason}, in a batch that freed {bytes} bytes on {nodes}")
+        format!("; its batch freed {bytes} bytes on {nodes}")
     } else {
-        format!("pruned {reason}: {bytes} bytes freed on {nodes}")
+        format!("; {bytes} bytes freed on {nodes}")
     }
 }
 
@@ -135,7 +125,7 @@ fn summary(report: &Report, snapshot: &Snapshot) -> String {
     }) = report.fullest
     else {
         return match report.removals {
-            0 => "None yet. Remove an element in the Sets tab to create one.".into(),
+            0 => "None yet. Select a node and remove an element to create one.".into(),
             _ => "All have been pruned.".into(),
         };
     };
@@ -158,17 +148,14 @@ mod tests {
     #[test]
     fn the_bytes_of_a_batch_are_not_credited_to_one_tombstone() {
         let text = |tombstones| {
-            pruned_text(Pruned {
+            freed(Pruned {
                 reason: Reason::Age,
                 nodes: 2,
                 tombstones,
                 bytes: 1_214,
             })
         };
-        assert_eq!(text(2), "pruned by age: 1,214 bytes freed on 2 nodes");
-        assert_eq!(
-            text(9),
-            "pruned by age, in a batch that freed 1,214 bytes on 2 nodes"
-        );
+        assert_eq!(text(2), "; 1,214 bytes freed on 2 nodes");
+        assert_eq!(text(9), "; its batch freed 1,214 bytes on 2 nodes");
     }
 }

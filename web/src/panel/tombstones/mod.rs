@@ -1,6 +1,7 @@
-//! The Tombstones tab: the life of each tombstone, a comparison with the classic OR-Set, and the pruning settings.
+//! The subject Tombstones: the life of each, a comparison with the classic OR-Set, and the pruning settings.
 
 mod bytes;
+mod card;
 mod chart;
 mod comparison;
 mod lives;
@@ -17,13 +18,14 @@ use crate::state::{LabState, Notes};
 use crate::turns::{self, soon};
 
 use bytes::BytesTable;
+pub(super) use card::TombstoneCard;
 use chart::Charts;
 use comparison::Comparison;
 use lives::Lives;
 use settings::SettingsForm;
 use stability::Stability;
 
-/// The Tombstones tab.
+/// The panel.
 #[component]
 pub(super) fn TombstonesPanel() -> impl IntoView {
     view! {
@@ -40,11 +42,10 @@ fn of_report<T>(state: LabState, derive: fn(&Report, &Snapshot, &Notes) -> T) ->
 where
     T: Clone + Default + PartialEq + Send + Sync + 'static,
 {
-    turns::view(state, Signal::stored(false), move |_| {
-        // The notes belong to the latest frame, which may be newer than the reading.
-        let (notes, snapshot) = (state.notes.read_untracked(), state.frame.read_untracked());
+    turns::view(state, Signal::stored(false), move |snapshot| {
+        let notes = state.notes.read_untracked();
         let report = notes.tombstones.as_deref();
-        report.map_or_else(T::default, |report| derive(report, &snapshot, &notes))
+        report.map_or_else(T::default, |report| derive(report, snapshot, &notes))
     })
 }
 

@@ -97,7 +97,11 @@ fn report_in(state: LabState, space: Space) -> Report {
     match state.subject.get() {
         Subject::Elections => Report::default(),
         Subject::Merges => merges::report(&snapshot, &recent(), space),
-        Subject::Tombstones => tombstones::report(&snapshot, &recent(), space),
+        Subject::Tombstones => {
+            let notes = state.notes.read();
+            let lives = notes.tombstones.as_ref().map(|it| it.lives.as_slice());
+            tombstones::report(&snapshot, lives.unwrap_or_default(), &recent(), space)
+        }
         Subject::Scaling => scaling::report(&snapshot, &state.run.read(), space),
     }
 }

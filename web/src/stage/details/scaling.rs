@@ -33,7 +33,7 @@ fn summary(scaling: &ScalingView) -> String {
         return "The load has not been measured yet".to_owned();
     };
     format!(
-        "Mean of {}: CPU {}, queue {}",
+        "Now, mean of {}: CPU {}, queue {}",
         count(point.ready as usize, "ready node", "ready nodes"),
         percent(point.cpu_permille),
         thousands(point.queue_per_node)

@@ -48,7 +48,10 @@ fn partitioned() -> Lab {
 fn reports(lab: &Lab, space: Space) -> [Report; 2] {
     let snapshot = lab.snapshot(&Focus::default());
     let recent = Recent::new(lab.history(), &snapshot, LINGER);
-    [merges::report, tombstones::report].map(|report| report(&snapshot, &recent, space))
+    [
+        merges::report(&snapshot, &recent, space),
+        tombstones::report(&snapshot, &[], &recent, space),
+    ]
 }
 
 fn description(report: &Report, index: usize) -> String {

@@ -2,11 +2,11 @@
 
 use quorate_sim::{ElementView, ReplicaView, Snapshot, TombstoneView};
 
-use super::card::{Card, Chip, Gauge, Piece, Report, Row, Space, Tone, chip, list, text, width};
+use super::card::{Card, Chip, Gauge, Piece, Report, Row, Space, Tone, chip, list, text};
 use super::recent::Recent;
 use crate::canvas::GlyphKind;
 use crate::format;
-use crate::stage::ring::HEADLINE;
+use crate::protocol::tombstones::Life;
 use crate::tombstone::{Stage, Status};
 
 /// With more nodes than this, a gauge replaces the pips.
@@ -38,9 +38,9 @@ struct Holdings<'a> {
     freed: Option<u64>,
 }
 
-pub(super) fn report(snapshot: &Snapshot, recent: &Recent, space: Space) -> Report {
+pub(super) fn report(snapshot: &Snapshot, lives: &[Life], recent: &Recent, space: Space) -> Report {
     let replicas = &snapshot.sets.replicas;
-    let tracked = track(snapshot);
+    let tracked = track(snapshot, lives);
     let cards = snapshot.nodes.iter().map(|node| {
         let card = Card::new(node, GlyphKind::Follower, space);
         let Ok(index) = replicas.binary_search_by_key(&node.id, |replica| replica.node) else {
@@ -55,11 +55,11 @@ pub(super) fn report(snapshot: &Snapshot, recent: &Recent, space: Space) -> Repo
             ..card
         }
     });
-    let (headline, summary) = headline(&tracked, recent);
     let removals = recent.merges.values().filter(|it| it.label.contains('−'));
     Report {
-        headline,
-        summary,
+        // The page's headline says it.
+        headline: Row::new(),
+        summary: summary(&tracked, recent),
         columns: &[
             "elements",
             "removed elements",
@@ -73,12 +73,12 @@ pub(super) fn report(snapshot: &Snapshot, recent: &Recent, space: Space) -> Repo
 }
 
 /// The newest tombstones of all replicas, each once.
-fn track(snapshot: &Snapshot) -> Vec<Tracked<'_>> {
+fn track<'a>(snapshot: &'a Snapshot, lives: &[Life]) -> Vec<Tracked<'a>> {
     let mut tracked: Vec<Tracked<'_>> = Vec::new();
     for replica in &snapshot.sets.replicas {
         for tombstone in replica.tombstones.iter().take(MOST_DESCRIBED) {
             if tracked.iter().all(|it| it.tombstone.dot != tombstone.dot) {
-                let status = Status::of(snapshot, tombstone.dot);
+                let status = Status::of(snapshot, lives, tombstone.dot);
                 tracked.push(Tracked { tombstone, status });
             }
         }
@@ -87,29 +87,15 @@ fn track(snapshot: &Snapshot) -> Vec<Tracked<'_>> {
 }
 
 /// The status of a tombstone that is still spreading, or else of one that is safe, or else the latest prune.
-fn headline(tracked: &[Tracked<'_>], recent: &Recent) -> (Row, String) {
+fn summary(tracked: &[Tracked<'_>], recent: &Recent) -> String {
     let spreading = tracked.iter().find(|it| !it.is_safe());
     if let Some(it) = spreading.or(tracked.first()) {
-        let (name, status) = (&it.tombstone.name, it.status.to_string());
-        let summary = format!("Tombstone of {name}: {status}");
-        let row = [
-            text("Tombstone", Tone::Plain),
-            it.chip(),
-            text(status, it.tone()),
-        ];
-        let fits = width(&row) <= HEADLINE.0;
-        return (row[usize::from(!fits)..].to_vec(), summary);
+        return format!("Tombstone of {}: {}", it.tombstone.name, it.status);
     }
-    let summary = match recent.prunes.values().sum() {
+    match recent.prunes.values().sum() {
         0 => "No tombstones. Removing an element creates one.".to_owned(),
         bytes => format!("All tombstones pruned: {}", freed(bytes)),
-    };
-    let headline = if recent.prunes.is_empty() {
-        text(&summary, Tone::Plain)
-    } else {
-        Piece::Chip(summary.clone(), Chip::Success)
-    };
-    (vec![headline], summary)
+    }
 }
 
 fn freed(bytes: u64) -> String {
@@ -232,7 +218,7 @@ impl<'a> Holdings<'a> {
         rows
     }
 
-    /// The Tombstones tab also counts the tombstones of overwrites, so this count says that it is one of elements.
+    /// The panel also counts the tombstones of overwrites, so this count says that it is one of elements.
     fn count_row(&self, space: Space) -> Row {
         let number = format::thousands(self.count as u64);
         if self.is_clean {

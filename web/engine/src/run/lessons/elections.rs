@@ -64,7 +64,7 @@ pub(super) const LESSONS: [Lesson; 3] = [
             "The logs are merged",
         ],
         right: 1,
-        watch: "Watch entry 6 of n1 and n2 in the Raft tab.",
+        watch: "Watch entry 6 of n1 and n2 under “Logs and replication”.",
         hint: "Only solid entries are committed. Can n1 reach a majority? What can the other side do meanwhile?",
         reason: "The majority elected a new leader, and n1 and n2 replaced entry 6 with one from term 2. It was \
                  never committed, so its client was never told that the write had succeeded.",

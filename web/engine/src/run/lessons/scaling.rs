@@ -38,7 +38,7 @@ pub(super) const LESSONS: [Lesson; 3] = [
                    will the autoscaler remove a node?",
         answers: ["At its next decision", "After a cooldown", "Never"],
         right: 1,
-        watch: "Watch the latest evaluation in the Scaling tab. “Show why” explains it.",
+        watch: "Watch the latest evaluation on the card. “Show why” explains it.",
         hint: "Suppose that the spike returns in a few seconds. What would removing a node now cost?",
         reason: "The autoscaler changes nothing for 60 s after a change, so it is only now removing 1 node. This \
                  cooldown keeps a short lull from removing nodes that are slow to get back.",

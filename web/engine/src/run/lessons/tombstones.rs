@@ -40,7 +40,7 @@ pub(super) const LESSONS: [Lesson; 3] = [
         ],
         right: 2,
         watch: "Watch which node the tombstone is waiting for.",
-        hint: "Read the pruning rule in the Tombstones tab. Is any of its conditions met?",
+        hint: "Read the pruning rule under “Pruning and its cost”. Is any of its conditions met?",
         reason: "n3 has not confirmed the tombstone, and a majority is not enough. The others keep it until n3 \
                  confirms it or it reaches the age limit of 1 min.",
         script: || removal_during_partition(Micros::from_secs(60)),
@@ -64,7 +64,7 @@ pub(super) const LESSONS: [Lesson; 3] = [
             "In neither",
         ],
         right: 1,
-        watch: "Compare Quorate's set with the classic OR-Set in the Tombstones tab.",
+        watch: "Compare Quorate's set with the classic OR-Set under “Pruning and its cost”.",
         hint: "Without the tombstone, how could n1 tell an add that it removed from one that it has never seen?",
         reason: "The classic OR-Set took n3's milk for a new add. In Quorate's set, the version vector shows that \
                  this add was seen and then removed, so milk is gone from all 3 replicas.",

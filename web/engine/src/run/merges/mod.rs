@@ -36,7 +36,7 @@ impl Engine {
     }
 }
 
-/// The details for the Sets tab.
+/// The details for the card and the panel.
 #[inline(never)]
 pub(super) fn details(lab: &Lab, snapshot: &Snapshot) -> Merges {
     let agreement = Agreement::of(snapshot);

@@ -120,7 +120,7 @@ fn the_three_carts_pause_at_the_merge_that_milk_survives() {
         merge.rules[0].1,
         "n1 removed it (n1·2) without having seen n3's add (n3·2). A removal cancels only the adds it has seen."
     );
-    assert!(picture.snapshot.status.starts_with("Paused at a merge"));
+    assert!(picture.snapshot.status.starts_with("“milk” survives"));
 }
 
 #[test]
@@ -133,15 +133,12 @@ fn stepping_from_merge_to_merge_and_rewinding_show_the_same_merges() {
 
     let later = settle(&mut engine, Request::Visit(Micros::from_secs(24)));
     assert_eq!(merge_of(&later).rules[0].0, "milk survives.");
-    assert!(
-        later
-            .snapshot
-            .status
-            .starts_with("All 3 replicas converged at 0:20.")
-    );
+    assert_eq!(later.snapshot.status, first.snapshot.status);
+    let agreement = later.merges.unwrap().agreement;
+    assert!(agreement.starts_with("All 3 replicas converged at 0:20."));
     let apart = settle(&mut engine, Request::Visit(Micros::from_secs(15)));
     assert_eq!(merge_of(&apart).rules[0].0, "bread is removed.");
-    assert_eq!(apart.snapshot.status, "n3 added tea at 0:11.000.");
+    assert!(apart.snapshot.status.starts_with("n3 added “tea”.\n"));
     assert_eq!(
         apart.merges.unwrap().agreement,
         "n1 and n2 agree; n3 differs"

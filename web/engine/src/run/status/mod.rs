@@ -1,36 +1,50 @@
-//! The caption above the stage: the latest event of the current subject, in a sentence or two.
+//! The headline: what has just happened in the current subject, and why.
+//!
+//! It is two sentences with a line break between them.
 
 mod elections;
 mod scaling;
 mod sets;
+#[cfg(test)]
+mod stories;
 
-use quorate::NodeId;
+use quorate::{Micros, NodeId};
 use quorate_sim::{Lab, Mark, MarkKind, Snapshot};
 
 use super::driver::{Driver, Mode};
 use crate::format;
+use crate::protocol::DecisionWords;
 use crate::subject::Subject;
 
-/// The caption for this moment.
-pub(super) fn caption(driver: &Driver, snapshot: &Snapshot, subject: Subject) -> String {
+/// The headline of the subject Tombstones before the first removal.
+const NO_TOMBSTONES: &str = "There are no tombstones yet.\nRemove an element to create one.";
+
+/// The headline for this moment. It explains the same `decision` or `tombstone` as the card beside it.
+pub(super) fn caption(
+    driver: &Driver,
+    snapshot: &Snapshot,
+    subject: Subject,
+    decision: Option<&DecisionWords>,
+    tombstone: Option<String>,
+) -> String {
     let lab = driver.lab();
-    // The switch "Pause at each merge" stays on in other tabs, and the user must learn why the run stopped.
+    // The switch "Pause at each merge" stays on in other subjects, and the user must learn why the run stopped.
     let follows_merges =
         subject == Subject::Merges || driver.breakpoints.marks.contains(&MarkKind::Merge);
     if follows_merges
         && driver.mode() == Mode::Paused
-        && let Some(text) = sets::paused_at_merge(lab)
+        && let Some(text) = sets::paused_at_merge(lab, subject)
     {
         return text;
     }
     if subject != Subject::Scaling && is_paused_at_decision(driver) {
-        return "Paused at a scaling decision. The Scaling tab gives its reason.".into();
+        return "Paused at a scaling decision.\nThe switch “Pause at each decision” is on.".into();
     }
     match subject {
         Subject::Merges => sets::merges(lab, snapshot),
-        Subject::Tombstones => sets::tombstones(lab, snapshot),
+        Subject::Tombstones => tombstone.unwrap_or_else(|| NO_TOMBSTONES.into()),
         Subject::Elections => elections::caption(lab, snapshot),
-        Subject::Scaling => scaling::caption(lab, snapshot),
+        Subject::Scaling => scaling::caption(lab, snapshot, decision),
     }
 }
 
@@ -52,17 +66,27 @@ fn past_marks(lab: &Lab) -> impl Iterator<Item = &Mark> {
     marks[..past].iter().rev()
 }
 
+/// The latest fault or violation, if it is later than `since`.
+fn fault_since(lab: &Lab, since: Option<Micros>) -> Option<&Mark> {
+    let mut later = past_marks(lab).take_while(|mark| Some(mark.at) > since);
+    later.find(|mark| matches!(mark.kind, MarkKind::Action | MarkKind::Violation))
+}
+
 /// `0:06.000: n3 crashes`.
 fn dated(lab: &Lab, mark: &Mark) -> String {
-    let at = format::moment(mark.at, lab.end());
+    format!("{}: {}", format::moment(mark.at, lab.end()), event(mark))
+}
+
+/// `n3 crashes`.
+fn event(mark: &Mark) -> String {
     if mark.kind == MarkKind::Violation
         && let Some((title, _)) = mark.text.split_once(" is violated: ")
     {
-        return format!("{at}: the invariant “{title}” is violated");
+        return format!("the invariant “{title}” is violated");
     }
     match mark.text.strip_prefix("partition ") {
-        Some(sides) => format!("{at}: the network splits into {sides}"),
-        None => format!("{at}: {}", mark.text),
+        Some(sides) => format!("the network splits into {sides}"),
+        None => mark.text.clone(),
     }
 }
 
@@ -78,7 +102,6 @@ fn nodes_are(nodes: &[NodeId]) -> String {
 
 #[cfg(test)]
 mod tests {
-    use quorate::Micros;
     use quorate_sim::{Action, Focus, presets};
 
     use super::*;
@@ -122,65 +145,6 @@ mod tests {
         lab.act(Action::Isolate { node: NodeId(1) }).unwrap();
         assert!(
             said(&lab, elections::caption).ends_with("no side of the partition has that many.")
-        );
-    }
-
-    #[test]
-    fn the_caption_of_merges_tells_of_edits_and_faults() {
-        let at = |millis| said(&lab_at("three-carts", millis), sets::merges);
-        assert_eq!(
-            at(1_000),
-            "The set is empty. Add an element to any replica."
-        );
-        assert_eq!(at(2_000), "n1 added milk at 0:02.000.");
-        assert_eq!(at(7_000), "0:06.000: the network splits into n1 n2 | n3.");
-        assert!(at(8_900).starts_with("n2 merged −milk from n1 at 0:08."));
-    }
-
-    #[test]
-    fn the_caption_of_tombstones_follows_one_until_it_is_pruned() {
-        let at = |millis| said(&lab_at("three-carts", millis), sets::tombstones);
-        assert!(at(5_000).starts_with("There are no tombstones"));
-        assert_eq!(
-            at(15_000),
-            "n2 removed bread. Its tombstone is on 2 of 3 nodes, waiting for n3."
-        );
-        assert_eq!(
-            at(24_000),
-            "n2 removed bread. Its tombstone is safe to prune."
-        );
-        let pruned = at(26_000);
-        assert!(
-            pruned.starts_with("3 nodes pruned ") && pruned.contains(" bytes at 0:25.000"),
-            "{pruned}"
-        );
-    }
-
-    #[test]
-    fn one_removal_counts_as_one_tombstone_on_each_node() {
-        let text = said(&lab_at("tombstones", 6_200), sets::tombstones);
-        assert!(
-            text.starts_with("3 nodes pruned 1 tombstone each"),
-            "{text}"
-        );
-    }
-
-    #[test]
-    fn the_caption_of_scaling_tells_of_decisions_and_nodes() {
-        let mut lab = lab_at("flash-crowd", 10_000);
-        assert!(said(&lab, scaling::caption).ends_with("has not changed the fleet yet."));
-        let mut captions = Vec::new();
-        for second in 50..150 {
-            lab.advance(Micros::from_secs(second), u64::MAX);
-            captions.push(said(&lab, scaling::caption));
-        }
-        assert!(
-            captions.iter().any(|it| it.contains("limit")),
-            "{captions:?}"
-        );
-        assert!(
-            captions.iter().any(|it| it.contains("is ready.")),
-            "{captions:?}"
         );
     }
 }

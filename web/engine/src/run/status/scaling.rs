@@ -1,49 +1,45 @@
-//! The caption of the subject Scaling: the latest decision, or the latest node that joined or left.
+//! The headline of the subject Scaling: the decision on the card, and the one number that caused it.
 
 use quorate::Micros;
-use quorate_sim::{Lab, MarkKind, Snapshot};
+use quorate_sim::{Lab, Snapshot};
 
-use super::{dated, elections, past_marks};
+use super::{elections, event, fault_since};
 use crate::format;
+use crate::protocol::scaling::{DecisionMark, DecisionWords, Status};
 
-/// For this long, the nodes that start or drain because of a decision do not replace its reason.
-const READING_TIME: Micros = Micros::from_secs(5);
+/// For this long, a fault replaces the decision before it.
+const READING_TIME: Micros = Micros::from_secs(20);
 
 #[inline(never)]
-pub(super) fn caption(lab: &Lab, snapshot: &Snapshot) -> String {
+pub(super) fn caption(lab: &Lab, snapshot: &Snapshot, decision: Option<&DecisionWords>) -> String {
     if let Some(text) = elections::lost_quorum(snapshot) {
         return text;
     }
-    let ready = snapshot.scaling.ready as usize;
-    let serving = format::count(ready, "node serves", "nodes serve");
-    let is_relevant = |kind| {
-        use MarkKind::{Action, ScaleIn, ScaleOut, Violation};
-        matches!(kind, ScaleOut | ScaleIn | Action | Violation)
-    };
-    let Some(mark) = past_marks(lab).find(|mark| is_relevant(mark.kind)) else {
-        return "The autoscaler watches the load, and has not changed the fleet yet.".into();
-    };
-    let mut failures = lab.history().failed_decisions().iter().rev();
-    let failure = failures.find(|it| it.decided_at <= mark.at);
-    if let Some(failure) =
-        failure.filter(|it| it.decided_at == mark.at && it.failed_at <= lab.now())
-    {
-        let at = format::moment(mark.at, lab.end());
-        return format!(
-            "The decision at {at} was not carried out: {}.",
-            failure.reason
-        );
+    let fault = fault_since(lab, decision.map(|it| it.mark.at));
+    if let Some(mark) = fault.filter(|mark| lab.now().since(mark.at) < READING_TIME) {
+        let ready = snapshot.scaling.ready as usize;
+        let serving = format::count(ready, "node serves", "nodes serve");
+        return format!("{}.\n{serving} the load.", format::sentence(&event(mark)));
     }
-    let rows = lab.history().events().rev();
-    let change = rows
-        .skip_while(|row| row.event > lab.events())
-        .take_while(|row| row.at > mark.at + READING_TIME)
-        .find_map(|row| Some((row.node.filter(|_| row.kind == "fleet")?, row)));
-    match change {
-        Some((node, row)) => {
-            let at = format::moment(row.at, lab.end());
-            format!("{at}: {node} {}. {serving} the load.", row.text)
+    let Some(decision) = decision else {
+        return "The autoscaler has made no decision yet.\nIt evaluates the load at regular intervals.".into();
+    };
+    let DecisionMark {
+        current, target, ..
+    } = decision.mark;
+    let nodes = format::count(target as usize, "node", "nodes");
+    let (verb, past) = if target > current {
+        ("grow", "grew")
+    } else {
+        ("shrink", "shrank")
+    };
+    let (change, cause) = (format!("from {current} to {nodes}"), &decision.cause);
+    match decision.status {
+        Status::NoChange => format!("The fleet stays at {nodes}.\n{cause}"),
+        Status::Proposed | Status::InProgress => format!("The fleet {verb}s {change}.\n{cause}"),
+        Status::Completed => format!("The fleet {past} {change}.\n{cause}"),
+        Status::NotCarriedOut => {
+            format!("The fleet did not {verb} {change}.\n{}", decision.outcome)
         }
-        None => dated(lab, mark) + ".",
     }
 }

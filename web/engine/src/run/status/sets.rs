@@ -1,104 +1,108 @@
-//! The captions of the subjects Merges and Tombstones.
+//! The headline of the subject Merges.
 
-use quorate::Micros;
-use quorate_sim::sets::{Edit, Prune};
-use quorate_sim::{Lab, MarkKind, Snapshot};
+use quorate_sim::sets::{Edit, Merge, Outcome, Rule};
+use quorate_sim::{Lab, Snapshot};
 
-use super::{dated, past_marks};
+use super::{event, fault_since};
 use crate::format;
 use crate::run::agreement::Agreement;
 use crate::run::merges;
-use crate::tombstone::Status;
-
-/// For this long a prune stays in the caption, although other tombstones remain.
-const READING_TIME: Micros = Micros::from_secs(2);
+use crate::subject::Subject;
 
 /// The merge of this instant, for a run that stands still at it.
 #[inline(never)]
-pub(super) fn paused_at_merge(lab: &Lab) -> Option<String> {
+pub(super) fn paused_at_merge(lab: &Lab, subject: Subject) -> Option<String> {
     let merge = merges::current(lab)?;
-    let conflict = merge.conflict().map(|it| format!(", and {it} survives"));
+    if subject == Subject::Merges {
+        return merged(merge);
+    }
     let (node, summary) = (merge.node, merge.summary());
-    Some(format!(
-        "Paused at a merge: {node} merged {summary}{}.",
-        conflict.unwrap_or_default()
-    ))
+    Some(format!("Paused at a merge.\n{node} merged {summary}."))
 }
 
-/// The latest edit, merge, convergence or fault.
+/// The latest edit, merge or fault.
 #[inline(never)]
 pub(super) fn merges(lab: &Lab, snapshot: &Snapshot) -> String {
     let activity = lab.world().set_activity();
     let edit = activity.and_then(|it| it.edit.as_ref());
     let edited_at = edit.map(|edit| edit.at);
     let merged_at = activity.and_then(|it| Some(it.merge.as_ref()?.at));
-    if let Some(text) = fault_since(lab, edited_at.max(merged_at)) {
-        return text;
+    let is_partitioned = snapshot.sides.len() > 1;
+    if let Some(mark) = fault_since(lab, edited_at.max(merged_at)) {
+        let consequence = if is_partitioned {
+            "Each side accepts edits on its own".into()
+        } else {
+            Agreement::of(snapshot).describe(lab)
+        };
+        return format!("{}.\n{consequence}.", format::sentence(&event(mark)));
     }
-    let Some(merge) = merges::shown(lab).filter(|_| merged_at > edited_at) else {
-        let empty = || "The set is empty. Add an element to any replica.".into();
-        return edit.map_or_else(empty, |edit| edited(lab, edit));
-    };
-    let agreement = Agreement::of(snapshot);
-    if agreement.is_converged() {
-        return agreement.describe(lab) + ".";
-    }
-    let at = format::moment(merge.at, lab.end());
-    format!("{} merged {} at {at}.", merge.node, merge.summary())
+    let merge = merges::shown(lab).filter(|_| merged_at > edited_at);
+    merge
+        .and_then(merged)
+        .or_else(|| edit.map(|edit| edited(edit, is_partitioned)))
+        .unwrap_or_else(|| "The set is empty.\nAdd an element to any replica.".into())
 }
 
-/// The latest prune, or the stage of the newest tombstone.
-#[inline(never)]
-pub(super) fn tombstones(lab: &Lab, snapshot: &Snapshot) -> String {
-    let replicas = snapshot.sets.replicas.iter();
-    let newest = replicas.filter_map(|replica| replica.tombstones.first());
-    let newest = newest.min_by_key(|tombstone| tombstone.age);
-    let activity = lab.world().set_activity();
-    let removal = activity.and_then(|it| it.removal.as_ref());
-    let prune = activity.and_then(|it| it.prune).filter(|prune| {
-        let is_latest = removal.is_none_or(|removal| removal.at <= prune.at);
-        let is_recent = lab.now().since(prune.at) < READING_TIME;
-        is_recent || (is_latest && newest.is_none())
-    });
-    match (prune, newest, removal) {
-        (Some(prune), ..) => pruned(lab, prune),
-        (None, Some(tombstone), _) => format!(
-            "{} removed {}. Its tombstone is {}.",
-            tombstone.dot.replica.node,
-            tombstone.name,
-            Status::of(snapshot, tombstone.dot)
-        ),
-        (None, None, Some(removal)) => edited(lab, removal),
-        (None, None, None) => {
-            "There are no tombstones yet. Remove an element to create one.".into()
-        }
-    }
-}
-
-/// The latest fault or violation, if it is later than `since`.
-fn fault_since(lab: &Lab, since: Option<Micros>) -> Option<String> {
-    let mut later = past_marks(lab).take_while(|mark| Some(mark.at) > since);
-    let mark = later.find(|mark| matches!(mark.kind, MarkKind::Action | MarkKind::Violation))?;
-    Some(dated(lab, mark) + ".")
-}
-
-fn edited(lab: &Lab, edit: &Edit) -> String {
+fn edited(edit: &Edit, is_partitioned: bool) -> String {
     let verb = if edit.is_removal { "removed" } else { "added" };
-    let at = format::moment(edit.at, lab.end());
-    format!("{} {verb} {} at {at}.", edit.node, edit.element)
+    let why = if is_partitioned {
+        "The other side learns of it when the partition heals."
+    } else {
+        "It does not wait for the other replicas."
+    };
+    format!("{} {verb} “{}”.\n{why}", edit.node, edit.element)
 }
 
-fn pruned(lab: &Lab, prune: Prune) -> String {
-    // One removal leaves a tombstone on every node. Their sum would read as several removals.
-    let tombstones = match (prune.replicas, prune.tombstones) {
-        (1, count) => format::count(count, "tombstone", "tombstones"),
-        (nodes, count) if nodes == count => "1 tombstone each".into(),
-        (_, count) => format::count(count, "tombstone", "tombstones") + " in total",
+/// The most informative outcome of a merge.
+fn merged(merge: &Merge) -> Option<String> {
+    let (
+        Merge { node, from, .. },
+        Outcome {
+            element, add, rule, ..
+        },
+    ) = (merge, merge.outcomes.first()?);
+    let adder = add.replica.node;
+    let (what, why) = match *rule {
+        Rule::AddWins { removal, .. } => {
+            let remover = removal.replica.node;
+            (
+                format!("survives, although {remover} removed it"),
+                format!("{adder} added it concurrently, and {remover} had not seen that add"),
+            )
+        }
+        Rule::StaysRemoved => (
+            format!("stays removed on {node}"),
+            format!("{from} still has it, but {node} has seen its removal"),
+        ),
+        Rule::BothAdded { other } => (
+            format!("was added twice, and {node} keeps it once"),
+            format!(
+                "The adds of {adder} and {} were concurrent",
+                other.replica.node
+            ),
+        ),
+        Rule::Removed { removal } => (
+            format!("is removed on {node}"),
+            removal.map_or_else(
+                || format!("{from} has seen {adder}'s add, but no longer holds it"),
+                |it| format!("{} removed it after seeing {adder}'s add", it.replica.node),
+            ),
+        ),
+        Rule::Added => (
+            format!("reaches {node}"),
+            format!("{adder} added it, and {node} merged that add"),
+        ),
+        Rule::Renewed => (
+            format!("stays on {node}"),
+            format!("An earlier add is gone, but {adder}'s add keeps it"),
+        ),
+        Rule::AlreadyAbsent { removal } => (
+            format!("stays absent on {node}"),
+            format!(
+                "{} removed it, and {node} did not hold it",
+                removal.replica.node
+            ),
+        ),
     };
-    format!(
-        "{} pruned {tombstones} and freed {} bytes at {}.",
-        format::count(prune.replicas, "node", "nodes"),
-        format::thousands(prune.bytes as u64),
-        format::moment(prune.at, lab.end())
-    )
+    Some(format!("“{element}” {what}.\n{why}."))
 }

@@ -65,7 +65,7 @@ impl Engine {
                 // The queues have to drain before the autoscaler removes a node.
                 least = least.faster();
             }
-            Effect::Open(subject) => return self.enter(RunSource::Preset(subject.preset().into())),
+            Effect::Open(subject) => return self.enter(RunSource::Subject(subject)),
         }
         self.driver.set_speed(self.driver.speed().max(least));
         self.driver.set_mode(Mode::Running);

@@ -6,7 +6,7 @@ use quorate_sim::{Action, ElementView, ProcessState, ReplicaView, Scenario, Snap
 
 use super::{Effect, Step};
 use crate::partition;
-use crate::protocol::suggestion::Suggestion;
+use crate::protocol::suggestion::{RESUME, Suggestion};
 use crate::subject::Subject;
 
 // The background workload uses none of these names, so it cannot break a promise.
@@ -300,13 +300,13 @@ fn heal(promise: &str) -> Step {
 
 /// Offered in place of nothing when the run is paused, for example at a scaling decision.
 pub(super) fn resume() -> Step {
-    act("Resume the run", "See what happens next.", [])
+    act(RESUME, "See what happens next.", [])
 }
 
 /// Offered when the run is paused while the replicas are still merging.
 pub(super) fn converge() -> Step {
     act(
-        "Resume the run",
+        RESUME,
         "Watch the replicas merge the remaining deltas and converge.",
         [],
     )

@@ -4,6 +4,7 @@
 //! for each write. The report is built only while tombstones are the subject.
 
 mod experiments;
+mod featured;
 mod lives;
 #[cfg(test)]
 mod tests;
@@ -18,6 +19,7 @@ use quorate_sim::{Lab, PruneSpec};
 use super::classic::{Classic, Elements};
 use crate::protocol::tombstones::{Backlog, Cost, Report, Sample, Settings};
 
+pub(super) use featured::featured;
 use lives::Lives;
 
 /// When there are this many samples, every other one is dropped.

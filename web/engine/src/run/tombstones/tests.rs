@@ -55,7 +55,7 @@ fn a_tombstone_goes_through_every_stage() {
     let mut texts = Vec::new();
     for millis in (3_100..6_000).step_by(20) {
         let (picture, report) = visit(&mut engine, millis);
-        texts.push(Status::of(&picture.snapshot, report.lives[0].dot).to_string());
+        texts.push(Status::of(&picture.snapshot, &report.lives, report.lives[0].dot).to_string());
     }
     texts.dedup();
     assert_eq!(texts[0], "on 1 of 3 nodes, waiting for n2 and n3");
@@ -74,7 +74,7 @@ fn a_tombstone_goes_through_every_stage() {
 fn a_long_partition_resurrects_milk_only_in_the_classic_set() {
     let mut engine = open("tombstones");
     let (picture, report) = visit(&mut engine, 12_000);
-    let status = Status::of(&picture.snapshot, report.lives[0].dot);
+    let status = Status::of(&picture.snapshot, &report.lives, report.lives[0].dot);
     assert_eq!(status.to_string(), "on 2 of 3 nodes, waiting for n3");
     assert_eq!(
         report.fullest.map(|it| (it.held, it.prunable)),

@@ -1,0 +1,168 @@
+//! The one tombstone that the headline and the card explain.
+
+use quorate::NodeId;
+use quorate_sim::{ReplicaView, Snapshot};
+
+use crate::format;
+use crate::protocol::tombstones::{Featured, Life, NodeRow, Reason, Report};
+use crate::tombstone::{self, Stage, Status, WHY_SAFE};
+
+/// The most nodes that the card lists.
+const MOST_ROWS: usize = 5;
+
+/// The headline and the card of the oldest tombstone that waits for a node, or else of the newest one.
+#[inline(never)]
+pub(in crate::run) fn featured(report: &Report, snapshot: &Snapshot) -> Option<(String, Featured)> {
+    let mut all = report.lives.iter().map(|life| Story {
+        report,
+        snapshot,
+        life,
+        status: Status::of(snapshot, &report.lives, life.dot),
+    });
+    let story = all.clone().rfind(Story::waits).or_else(|| all.next())?;
+    let (what, why) = story.headline();
+    let headline = format!("The tombstone of “{}” {what}.\n{why}.", story.life.element);
+    Some((headline, story.card()))
+}
+
+/// A tombstone at one moment.
+struct Story<'a> {
+    report: &'a Report,
+    snapshot: &'a Snapshot,
+    life: &'a Life,
+    status: Status,
+}
+
+impl Story<'_> {
+    fn waits(&self) -> bool {
+        self.life.pruned.is_none()
+            && self.status.stage != Stage::Safe
+            && !self.life.holders.is_empty()
+            && !self.status.waiting_for.is_empty()
+    }
+
+    fn replica(&self, node: NodeId) -> Option<&ReplicaView> {
+        let mut replicas = self.snapshot.sets.replicas.iter();
+        replicas.find(|replica| replica.node == node)
+    }
+
+    /// Whether a partition separates a node from all that have seen the removal.
+    fn is_cut_off(&self, node: NodeId) -> bool {
+        let mut sides = self.snapshot.sides.iter();
+        let side = sides.find(|side| side.contains(&node));
+        side.is_some_and(|side| !side.iter().any(|it| self.status.have.contains(it)))
+    }
+
+    /// Whether its age, or the number of tombstones on some node, may end its wait at the next pruning.
+    fn is_over_a_limit(&self) -> bool {
+        let sets = &self.snapshot.sets;
+        let fullest = self.report.fullest.map_or(0, |it| it.held);
+        self.snapshot.now.since(self.life.created) >= sets.stability_threshold
+            || fullest > sets.max_tombstones
+    }
+
+    /// What has become of it, and why. Neither has its full stop.
+    fn headline(&self) -> (&'static str, String) {
+        let (sets, confirmed) = (&self.snapshot.sets, "Every node has confirmed the removal");
+        match self.life.pruned.map(|pruned| pruned.reason) {
+            Some(Reason::Stable) => ("was pruned", confirmed.into()),
+            Some(Reason::Age) => {
+                let limit = format::setting(sets.stability_threshold);
+                let why = format!("It reached the age limit, {limit}, before all had confirmed it");
+                ("was pruned early", why)
+            }
+            Some(Reason::Count) => {
+                let limit = format::thousands(sets.max_tombstones as u64);
+                let why = format!("A node keeps at most {limit} tombstones");
+                ("was pruned early", why)
+            }
+            None if self.status.stage == Stage::Safe => ("is safe to prune", confirmed.into()),
+            None if self.life.holders.is_empty() => {
+                let why = "Every node that had it is down or has dropped it";
+                ("is on no running node", why.into())
+            }
+            None if self.status.waiting_for.is_empty() => {
+                let why = "It is safe to prune once all of them have confirmed that";
+                ("has reached every node", why.into())
+            }
+            None if self.is_over_a_limit() => ("may be pruned early", self.obstacle()),
+            None => ("must stay for now", self.obstacle()),
+        }
+    }
+
+    /// Who holds it back.
+    fn obstacle(&self) -> String {
+        let waiting = self.status.waiting_for.iter().copied();
+        let (unaware, down): (Vec<_>, Vec<_>) = waiting.partition(|it| self.replica(*it).is_some());
+        let is_cut_off = unaware.iter().all(|node| self.is_cut_off(*node));
+        let nodes = if unaware.is_empty() { &down } else { &unaware };
+        let (is, has) = match nodes.len() {
+            1 => ("is", "has"),
+            _ => ("are", "have"),
+        };
+        let names = tombstone::names(nodes);
+        if unaware.is_empty() {
+            format!("It waits for every node to confirm it, and {names} {is} down")
+        } else if is_cut_off {
+            format!("{names} {is} cut off and {has} not seen the removal")
+        } else {
+            format!("{names} {has} not seen the removal yet")
+        }
+    }
+
+    fn card(&self) -> Featured {
+        let (waiting, have) = (&self.status.waiting_for, &self.status.have);
+        let listed = waiting.iter().chain(have).take(MOST_ROWS);
+        let mut nodes: Vec<_> = listed.map(|node| self.row(*node)).collect();
+        nodes.sort_unstable_by_key(|row| row.node);
+        let why = if self.waits() {
+            let answer = format!(
+                "The tombstone tells {} that {} was removed. Without it, catching up takes a copy of the whole set.",
+                tombstone::names(waiting),
+                self.life.element
+            );
+            ("Why keep it?".into(), answer)
+        } else {
+            ("Why is pruning safe?".into(), WHY_SAFE.into())
+        };
+        Featured {
+            life: self.life.clone(),
+            omitted: waiting.len() + have.len() - nodes.len(),
+            nodes,
+            why,
+        }
+    }
+
+    fn row(&self, node: NodeId) -> NodeRow {
+        let (element, has_seen) = (&self.life.element, self.status.have.contains(&node));
+        let (answer, reason) = match self.replica(node) {
+            None => ("Down", "It has crashed.".into()),
+            Some(replica) if !has_seen => {
+                let cause = if self.is_cut_off(node) {
+                    "It is cut off"
+                } else {
+                    "The removal has not arrived"
+                };
+                let reason = if replica.elements.iter().any(|it| it.name == *element) {
+                    format!("{cause}, and its set still has {element}.")
+                } else {
+                    format!("{cause}.")
+                };
+                ("Not seen", reason)
+            }
+            Some(_) if !self.life.holders.contains(&node) => {
+                ("Pruned", "It no longer stores the tombstone.".into())
+            }
+            Some(_) if node == self.life.dot.replica.node => {
+                ("Seen", format!("It removed {element}."))
+            }
+            Some(_) => ("Seen", "It received the removal.".into()),
+        };
+        NodeRow {
+            node,
+            has_seen,
+            answer: answer.into(),
+            reason,
+        }
+    }
+}

@@ -1,0 +1,60 @@
+//! Where the reader is: the subject, the open panel, and the address that leads back there.
+
+use leptos::prelude::*;
+use quorate::Micros;
+
+use crate::moment::Moment;
+use crate::protocol::Request;
+use crate::state::LabState;
+use crate::subject::Subject;
+use crate::tab::Tab;
+use crate::url::{self, Entry};
+
+impl LabState {
+    /// Opens a panel, and turns to its subject if it has one.
+    pub fn show_tab(self, tab: Tab) {
+        self.tab.set(Some(tab));
+        if let Some(subject) = Subject::of(tab) {
+            self.set_subject(subject);
+        }
+    }
+
+    /// Opens the panel that the user chose, and puts it in the address so that a reload keeps it.
+    pub fn choose_tab(self, tab: Tab) {
+        self.show_tab(tab);
+        self.write_url(Entry::Same);
+    }
+
+    /// Turns to a subject, and keeps the run.
+    pub fn set_subject(self, subject: Subject) {
+        if subject != self.subject.get_untracked() {
+            self.subject.set(subject);
+            self.ask(&Request::SetSubject(subject));
+        }
+    }
+
+    /// Puts the run and the moment into the address bar.
+    pub fn write_url(self, entry: Entry) {
+        if let Some(fragment) = self.fragment() {
+            url::write(&fragment, entry);
+        }
+    }
+
+    /// The part of a link after `#` that leads to this moment. There is none until the engine has encoded the run.
+    pub fn fragment(self) -> Option<String> {
+        let (at, run) = (self.frame.read_untracked().now, self.run.read_untracked());
+        let moment = Moment {
+            at: (at > Micros::ZERO).then_some(at),
+            speed: Some(self.speed.get_untracked()),
+            // Share is in that panel, and a shared link should open with the card in view.
+            tab: self.tab.get_untracked().filter(|tab| *tab != Tab::Scenario),
+            subject: Some(self.subject.get_untracked()),
+            selection: self.selection.get_untracked(),
+            caption: self.caption.get_untracked(),
+            guess: self.guess.get_untracked(),
+            rule: run.broken.clone(),
+            load: run.linked_load.clone(),
+        };
+        (!run.address.is_empty()).then(|| format!("{}{}", run.address, moment.write()))
+    }
+}
