@@ -12,6 +12,7 @@
 //! - [`app`], [`masthead`], [`lead`], [`runbar`], [`help`], [`live`]: the shell; [`deferred`], [`loaded`], [`turns`],
 //!   [`seen`], [`paged`]: when its views are made, and how much of them.
 //! - [`panel`]: the card and the disclosures beside the stage.
+//! - [`ballot`]: the card of the subject Elections.
 //! - [`builder`]: the settings form and the seed sweep.
 //! - [`stage`], [`timeline`], [`canvas`]: what is drawn; [`why`]: what it means.
 //! - [`keys`], [`arrows`], [`tip`]: the keyboard.
@@ -25,6 +26,7 @@
 pub mod animation;
 pub mod app;
 pub mod arrows;
+pub mod ballot;
 pub mod builder;
 pub mod canvas;
 pub mod connection;

@@ -17,6 +17,7 @@ use crate::download;
 use crate::first_pause::{DECISIONS, FirstPause};
 use crate::moment::{self, Moment};
 use crate::notice::Notice;
+use crate::protocol::ballots::BallotView;
 use crate::protocol::bugs::Comparison;
 use crate::protocol::builder::Form;
 use crate::protocol::merges::Merges;
@@ -109,6 +110,8 @@ pub struct Shared {
 pub struct Notes {
     /// The details of merges, while they are the subject.
     pub merges: Option<Merges>,
+    /// The ballot that is shown, while elections are the subject.
+    pub ballot: Option<BallotView>,
     /// The last decisions about the size of the fleet.
     pub decisions: Vec<DecisionMark>,
     /// The one that is looked at.
@@ -431,6 +434,7 @@ impl LabState {
             .update_value(|history| history.take(picture.history));
         let notes = Notes {
             merges: picture.merges,
+            ballot: picture.ballot,
             decisions: picture.decisions,
             decision: picture.decision,
             excuse: picture.excuse,

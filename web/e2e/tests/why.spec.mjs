@@ -11,7 +11,7 @@ test("a lost majority is named", async ({ lab, page }) => {
     await page.keyboard.press(node);
     await page.keyboard.press("c");
   }
-  await expect(lab.headline).toContainText("it takes 3 of 5 voters, and n1, n2 and n3 are down");
+  await expect(lab.headline).toContainText("It takes 3 of 5 voters, and n1, n2 and n3 are down");
 });
 
 test("a campaign that comes to nothing is explained, at a time as the clock writes it", async ({ lab, page }) => {
@@ -20,8 +20,7 @@ test("a campaign that comes to nothing is explained, at a time as the clock writ
   await expect(follower).toHaveAccessibleName(/commit [1-9]/);
   await follower.click();
   await page.getByRole("button", { name: "Campaign" }).click();
-  const words = new RegExp(`0:\\d\\d\\.\\d{3}: .* stays a follower: the others still hear from ${leader}`);
-  await expect(lab.headline).toContainText(words);
+  await expect(lab.headline).toContainText(`4 nodes ignored it, because ${leader} was still the leader.`);
   await expect(lab.time).toHaveText(/^0:\d\d\.\d{3}/);
 });
 

@@ -4,6 +4,7 @@
 //! answered by one [`Reply`] that brings whatever is new. Both sides are built together, and exchange bytes by
 //! [`quorate_sim::wire`].
 
+pub mod ballots;
 pub mod bugs;
 pub mod builder;
 pub mod lessons;
@@ -78,6 +79,8 @@ pub enum Request {
     SetFocus(Focus),
     /// Look at the decision of this moment, or at the last one that resized the fleet.
     SetDecision(Option<Micros>),
+    /// Pause, and look at the ballot with this number until the run moves.
+    ShowBallot(u64),
     /// Apply the entries of the cluster builder's form.
     Build(builder::Submission),
     /// Write the scenario as a file.
@@ -283,6 +286,8 @@ pub struct Picture {
     pub snapshot: Arc<Snapshot>,
     /// The details of merges, while they are the subject.
     pub merges: Option<merges::Merges>,
+    /// The ballot that is shown, while elections are the subject.
+    pub ballot: Option<ballots::BallotView>,
     /// What the page's copy of the history lacks.
     pub history: Update,
     /// The suggested next action.
@@ -320,6 +325,7 @@ wire_enum!(Request {
     12 SetSpeed(speed),
     13 SetFocus(focus),
     14 SetDecision(at),
+    80 ShowBallot(number),
     15 Write,
     65 Build(submission),
     16 RemoveBug,
@@ -416,6 +422,7 @@ wire_struct!(Picture {
     suggestion,
     snapshot,
     merges,
+    ballot,
     history,
     decisions,
     decision,

@@ -90,7 +90,7 @@ impl Subject {
         match self {
             Self::Merges => "three-carts",
             Self::Tombstones => "tombstones",
-            Self::Elections => "five-nodes",
+            Self::Elections => "refused-vote",
             Self::Scaling => "flash-crowd",
         }
     }

@@ -19,6 +19,7 @@ use leptos::html::{Div, Section};
 use leptos::prelude::*;
 use quorate_sim::observer::Invariant;
 
+use crate::ballot::BallotCard;
 use crate::format;
 use crate::loaded::loaded;
 use crate::part::Part;
@@ -75,7 +76,7 @@ fn card(subject: Subject) -> AnyView {
     match subject {
         Subject::Merges => loaded(Part::Rest, MergeCard),
         Subject::Tombstones => loaded(Part::Rest, TombstoneCard),
-        Subject::Elections => ().into_any(),
+        Subject::Elections => BallotCard().into_any(),
         Subject::Scaling => loaded(Part::Rest, DecisionCard),
     }
 }

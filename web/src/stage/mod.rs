@@ -31,6 +31,7 @@ mod strip;
 mod tools;
 mod trip;
 mod twin;
+mod votes;
 
 use leptos::prelude::*;
 

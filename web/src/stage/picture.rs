@@ -13,7 +13,8 @@ use super::message_hit::MessageHits;
 use super::ring::Ring;
 use super::scene::{Laid, Scene};
 use super::trip::Motion;
-use super::{details, ground, hover, motion, pick};
+use super::{details, ground, hover, motion, pick, votes};
+use crate::ballot::use_ballot;
 use crate::canvas::{Extent, Palette, Point, ReducedMotion, Sheet, use_extent, use_palette};
 use crate::deferred::Step;
 use crate::loaded::with_rest;
@@ -128,12 +129,16 @@ fn draw_on_two_sheets(
     let (still, moving) = (Sheet::new(), Sheet::new());
     let is_due = Step::Drawing.is_due();
     let laid = Memo::new(move |_| laid.get().filter(|_| is_due.get()));
+    let ballot = use_ballot(state);
     Effect::new(move |_| {
         let palette = palette.read();
-        let laid = laid.read();
+        let (laid, ballot) = (laid.read(), ballot.read());
         if let (Some(palette), Some(Laid { scene, extent })) = (&*palette, &*laid) {
             still.draw(palette, *extent, palette.page, &|pen| {
                 ground::draw(pen, scene);
+                if let Some(ballot) = ballot.as_ref().filter(|it| it.is_on_stage) {
+                    votes::draw(pen, &scene.ring, ballot);
+                }
             });
         }
     });

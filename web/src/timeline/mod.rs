@@ -104,9 +104,13 @@ impl View {
         let present = Memo::new(move |_| {
             let now = state.frame.read().now;
             let reached = state.with_history(History::end);
+            let horizon = match state.subject.get() {
+                Subject::Elections => scale::horizon_of_terms,
+                _ => scale::horizon,
+            };
             Present {
                 now,
-                end: scale::horizon(until.get(), reached.max(now)),
+                end: horizon(until.get(), reached.max(now)),
             }
         });
         let has_rest = RwSignal::new(false);

@@ -111,6 +111,17 @@ pub(super) fn horizon(until: Micros, reached: Micros) -> Micros {
     end.min(until.max(reached)).max(Micros(1))
 }
 
+/// Where the upper axis ends in the subject Elections.
+///
+/// A short scenario is about its first seconds, and its terms need room for their names.
+pub(super) fn horizon_of_terms(until: Micros, reached: Micros) -> Micros {
+    let ahead = Micros(reached.0.saturating_add(reached.0 / 8));
+    let mut ends = [3, 6, 12, 24].into_iter().map(Micros::from_secs);
+    let near = ends.find(|end| (ahead..until).contains(end));
+    near.filter(|_| until < Micros::from_secs(60))
+        .unwrap_or_else(|| horizon(until, reached))
+}
+
 /// A length as a whole number.
 #[expect(
     clippy::cast_possible_truncation,

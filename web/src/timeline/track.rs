@@ -10,9 +10,12 @@ use quorate_sim::{FaultBand, History, LeaderTerm, MarkKind};
 use super::scale::Scale;
 use super::thin::{Columns, Kept};
 use super::{bands, emphasis, trend};
-use crate::canvas::{Align, Extent, Font, GlyphKind, Mark, Pen, Point, Rect, Stroke, column, real};
+use crate::canvas::{
+    Align, Color, Extent, Font, GlyphKind, Mark, Pen, Point, Rect, Stroke, column, real,
+};
 use crate::format;
 use crate::protocol::OtherFuture;
+use crate::protocol::ballots::LeaderlessTerm;
 use crate::subject::Subject;
 
 /// Where the axis starts on a wide page: names stand to the left of it.
@@ -129,7 +132,10 @@ pub(super) fn draw_still(
     let row = Rect::new(scale.left, LEADERS, scale.width(), ROW);
     pen.fill_rect(row, pen.palette().quiet);
     match subject {
-        Subject::Elections => draw_leaders(pen, history.leaders(), history.end(), &scale, LEADERS),
+        Subject::Elections => {
+            draw_leaderless_terms(pen, history, &scale);
+            draw_leaders(pen, history.leaders(), history.end(), &scale, LEADERS);
+        }
         _ => trend::draw(pen, history, subject, &scale, row),
     }
     draw_faults(pen, history.faults(), history.end(), &scale);
@@ -141,7 +147,9 @@ pub(super) fn draw_still(
 fn draw_axis(pen: &mut Pen<'_>, scale: &Scale, until: Micros, subject: Subject) {
     let palette = pen.palette();
     // The first and the last label are not centred, so they need half a label more.
-    let letters = format::tick(until, Micros::from_secs(1), until).len();
+    let has_tenths = scale.to < Micros::from_secs(12);
+    let finest = Micros::from_millis(if has_tenths { 100 } else { 1_000 });
+    let letters = format::tick(until, finest, until).len();
     let (step, ticks) = scale.ticks(10.0 * real(letters as u64));
     let ticks: Vec<_> = ticks.collect();
     pen.lines(Stroke::solid(palette.hairline, 1.0), |lines| {
@@ -171,7 +179,7 @@ fn draw_axis(pen: &mut Pen<'_>, scale: &Scale, until: Micros, subject: Subject) 
     }
     let first_row = match subject {
         Subject::Merges | Subject::Tombstones => "replicas",
-        Subject::Elections => "leaders",
+        Subject::Elections => "terms",
         Subject::Scaling => "fleet size",
     };
     for (name, y) in [
@@ -222,14 +230,50 @@ fn draw_leaders(pen: &mut Pen<'_>, leaders: &[LeaderTerm], reached: Micros, scal
     for (leader, x0, x1) in bands::in_a_row(leaders, times, (scale, reached), MOST_BANDS) {
         let ink = palette.term(leader.term);
         pen.fill_rect(Rect::new(x0, y, (x1 - x0 - 1.0).max(1.5), ROW), ink.fill);
-        let words = match x1 - x0 {
-            62.0.. => format!("T{} {}", leader.term, leader.node),
-            24.0.. => leader.node.to_string(),
-            _ => continue,
-        };
-        let at = Point::new(x0 + 5.0, y + 12.0);
-        pen.text(Font::Inside, Align::Start, ink.text, at, &words);
+        let (term, node) = (leader.term, leader.node);
+        let names = [
+            format!("Term {term}: {node} leads"),
+            format!("T{term}: {node} leads"),
+            format!("T{term} {node}"),
+            node.to_string(),
+        ];
+        // The newest band starts narrow, and the track after it is still empty.
+        let is_newest = leader.to.is_none() && leaders.last() == Some(leader);
+        if is_newest && x1 - x0 < width_of(&names[0]) && width_of(&names[0]) <= scale.right - x1 {
+            name_band(pen, &names, (x1, scale.right), y, palette.text);
+        } else {
+            name_band(pen, &names, (x0, x1), y, ink.text);
+        }
     }
+}
+
+fn draw_leaderless_terms(pen: &mut Pen<'_>, history: &History, scale: &Scale) {
+    let (palette, terms) = (pen.palette(), LeaderlessTerm::all(history));
+    let times = |it: &LeaderlessTerm| (it.from, it.to);
+    for (it, x0, x1) in bands::in_a_row(&terms, times, (scale, history.end()), MOST_BANDS) {
+        let band = Rect::new(x0, LEADERS, (x1 - x0 - 1.0).max(1.5), ROW);
+        pen.fill_rect(band, palette.term(it.term).wash);
+        let (term, outcome) = (it.term, it.outcome());
+        let names = [
+            format!("Term {term}: {outcome}"),
+            format!("T{term}: {outcome}"),
+            format!("T{term}"),
+        ];
+        name_band(pen, &names, (x0, x1), LEADERS, palette.text);
+    }
+}
+
+/// Writes the first of `names` that fits into a band.
+fn name_band(pen: &mut Pen<'_>, names: &[String], (x0, x1): (f64, f64), y: f64, color: Color) {
+    if let Some(name) = names.iter().find(|name| width_of(name) <= x1 - x0) {
+        let at = Point::new(x0 + 5.0, y + 12.0);
+        pen.text(Font::Inside, Align::Start, color, at, name);
+    }
+}
+
+/// The width that a band needs for a name.
+fn width_of(name: &str) -> f64 {
+    10.0 + 6.7 * real(name.len() as u64)
 }
 
 fn draw_faults(pen: &mut Pen<'_>, faults: &[FaultBand], reached: Micros, scale: &Scale) {

@@ -12,6 +12,7 @@
 use quorate::Micros;
 use quorate_sim::{Action, ActionError, Focus, Lab, Progress, Snapshot};
 
+use super::ballots::Recorder;
 use super::breakpoints::Breakpoints;
 use super::tombstones::Tracker;
 use crate::protocol::{Cadence, Direction};
@@ -36,6 +37,8 @@ pub(super) struct Driver {
     /// Something happened that no published snapshot shows yet.
     unseen: bool,
     pace: Pace,
+    /// The number of the ballot that the user chose, and the run's digest at that moment.
+    ballot: Option<(u64, u64)>,
 }
 
 /// How fast the run really is, measured over a second of the wall clock.
@@ -122,6 +125,7 @@ impl Driver {
         // The page shows none of them.
         lab.keep_operations(0);
         lab.watch_sets(|| Box::<Tracker>::default());
+        lab.watch_elections(|| Box::<Recorder>::default());
         Self {
             lab,
             mode: Mode::Paused,
@@ -131,6 +135,7 @@ impl Driver {
             last_turn_ms: None,
             unseen: true,
             pace: Pace::default(),
+            ballot: None,
         }
     }
 
@@ -184,6 +189,18 @@ impl Driver {
     /// Which part of the log snapshots show.
     pub(super) const fn focus(&self) -> &Focus {
         &self.focus
+    }
+
+    /// Pauses, and shows the ballot with this number until the run moves.
+    pub(super) fn choose_ballot(&mut self, number: u64) {
+        self.set_mode(Mode::Paused);
+        self.ballot = Some((number, self.lab.digest()));
+    }
+
+    /// The number of the ballot that the user chose at this moment of the run.
+    pub(super) fn chosen_ballot(&self) -> Option<u64> {
+        let (number, digest) = self.ballot?;
+        (digest == self.lab.digest()).then_some(number)
     }
 
     /// Whether there is a picture that was not taken yet.

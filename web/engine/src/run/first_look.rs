@@ -54,7 +54,7 @@ impl Engine {
             // The network heals, and the preset pauses by itself at the conflict that follows.
             Subject::Merges => (20_000, Mode::Running),
             Subject::Tombstones => (12_000, Mode::Paused),
-            Subject::Elections => (1_000, Mode::Paused),
+            Subject::Elections => (2_315, Mode::Paused),
             Subject::Scaling => (95_500, Mode::Paused),
         };
         self.driver.seek(Micros::from_millis(at_ms));

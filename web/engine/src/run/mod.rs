@@ -4,6 +4,7 @@
 //! natively.
 
 mod agreement;
+mod ballots;
 mod breakpoints;
 mod building;
 mod classic;
@@ -168,6 +169,7 @@ impl Engine {
             Request::PauseAt(time) => self.driver.breakpoints.time = time,
             Request::GoToMerge(direction) => self.go_to_merge(direction),
             Request::SetFocus(focus) => self.driver.set_focus(focus),
+            Request::ShowBallot(number) => self.driver.choose_ballot(number),
             Request::SetDecision(at) => {
                 self.decision = at;
                 self.driver.look_again();
@@ -245,6 +247,9 @@ impl Engine {
                 .then(|| self.suggestion(&snapshot))
                 .flatten(),
             merges: (self.subject == Subject::Merges).then(|| merges::details(lab, &snapshot)),
+            ballot: (self.subject == Subject::Elections && lab.events() > 0)
+                .then(|| ballots::view(lab, self.driver.chosen_ballot()))
+                .flatten(),
             snapshot: Arc::new(snapshot),
             history: lab.history().update(&mut self.told),
             decision,

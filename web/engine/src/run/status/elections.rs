@@ -1,28 +1,52 @@
-//! The caption of the subject Elections: the latest election or fault, or why the cluster makes no progress.
+//! The headline of the subject Elections: the latest ballot or fault, or why the cluster makes no progress.
 
-use quorate::{Micros, NodeId};
-use quorate_sim::{Action, Lab, Mark, MarkKind, OutageCause, ProcessState, Snapshot};
+use quorate::NodeId;
+use quorate_sim::{Lab, Mark, MarkKind, OutageCause, ProcessState, Snapshot};
 
-use super::{dated, nodes_are, past_marks};
+use super::{event, fault_since, nodes_are};
 use crate::format;
+use crate::run::ballots;
 
-/// By this time after asking, a node has learned whether it could win an election.
-const ANSWERED: Micros = Micros::from_millis(60);
-
-pub(super) fn caption(lab: &Lab, snapshot: &Snapshot) -> String {
-    // A lack of progress leaves no mark, so it is checked first.
-    if let Some(text) = lost_quorum(snapshot).or_else(|| outage(lab)) {
-        return text;
+/// `chosen` is the number of the ballot that the user asked for.
+pub(super) fn caption(lab: &Lab, snapshot: &Snapshot, chosen: Option<u64>) -> String {
+    // The code of ballots loads after the first picture.
+    let ballot = (lab.events() > 0)
+        .then(|| ballots::headline(lab, chosen))
+        .flatten();
+    // A fault is news if it comes after the ballot's end. A violation is news at the moment when it happens.
+    let is_news = |mark: &&Mark| {
+        mark.kind == MarkKind::Violation && mark.event == lab.events()
+            || ballot
+                .as_ref()
+                .is_none_or(|it| it.ended.is_some_and(|at| at < mark.at))
+    };
+    if chosen.is_none() {
+        // A lack of progress leaves no mark, so it is checked first.
+        if let Some(text) = lost_quorum(snapshot).or_else(|| outage(lab)) {
+            return text;
+        }
+        if let Some(mark) = fault_since(lab, None).filter(is_news) {
+            return format!(
+                "{}.\n{}",
+                format::sentence(&event(mark)),
+                leadership(snapshot)
+            );
+        }
     }
-    let is_relevant = |mark: &&Mark| {
-        use MarkKind::{Action, Election, SplitVote, Violation};
-        matches!(mark.kind, Election | SplitVote | Action | Violation)
-    };
-    let Some(mark) = past_marks(lab).find(is_relevant) else {
-        return "Waiting for the first election.".into();
-    };
-    let outcome = refused_campaign(lab, mark).unwrap_or_default();
-    format!("{}{outcome}.", dated(lab, mark))
+    let waiting =
+        "Waiting for the first election.\nThe node whose timer runs out first asks for votes.";
+    ballot.map_or_else(|| waiting.into(), |it| it.text)
+}
+
+fn leadership(snapshot: &Snapshot) -> String {
+    let leader = snapshot
+        .nodes
+        .iter()
+        .find(|it| Some(it.id) == snapshot.leader);
+    match leader.and_then(|it| Some((it.id, it.raft.as_ref()?.term))) {
+        Some((leader, term)) => format!("{leader} still leads term {term}."),
+        None => "No node leads, so the election timers run down.".into(),
+    }
 }
 
 /// Says so if no majority of the voters is running and connected.
@@ -46,7 +70,7 @@ pub(super) fn lost_quorum(snapshot: &Snapshot) -> Option<String> {
     };
     let voters = format::count(voters.len(), "voter", "voters");
     Some(format!(
-        "The quorum is lost: it takes {needed} of {voters}, and {reason}."
+        "The quorum is lost.\nIt takes {needed} of {voters}, and {reason}."
     ))
 }
 
@@ -61,12 +85,62 @@ fn outage(lab: &Lab) -> Option<String> {
     (!is_expected).then(|| format::sentence(&outage.to_string()) + ".")
 }
 
-/// Why a requested election came to nothing.
-fn refused_campaign(lab: &Lab, mark: &Mark) -> Option<String> {
-    let leader = lab.world().leader()?;
-    let node = mark.node.filter(|node| *node != leader)?;
-    let is_over = lab.now().since(mark.at) > ANSWERED;
-    let was_asked = mark.text == Action::Campaign { node }.to_string();
-    (was_asked && is_over)
-        .then(|| format!(", but stays a follower: the others still hear from {leader}"))
+#[cfg(test)]
+mod tests {
+    use quorate::Micros;
+    use quorate_sim::{Action, Focus, presets};
+
+    use super::*;
+
+    fn lab_at(millis: u64) -> Lab {
+        let mut lab = Lab::new(presets::find("five-nodes").unwrap().scenario, None).unwrap();
+        lab.watch_elections(|| Box::<ballots::Recorder>::default());
+        lab.advance(Micros::from_millis(millis), u64::MAX);
+        lab
+    }
+
+    fn said(lab: &Lab) -> String {
+        caption(lab, &lab.snapshot(&Focus::default()), None)
+    }
+
+    #[test]
+    fn a_refused_campaign_is_explained() {
+        let mut lab = lab_at(2_000);
+        let leader = lab.world().leader().unwrap();
+        let node = NodeId(leader.0 % 5 + 1);
+        lab.act(Action::Campaign { node }).unwrap();
+        lab.advance(lab.now() + Micros::from_millis(100), u64::MAX);
+        let why = format!("4 nodes ignored it, because {leader} was still the leader.");
+        assert_eq!(
+            said(&lab),
+            format!("{node} fails its pre-vote with 1 of 5 votes.\n{why}")
+        );
+    }
+
+    #[test]
+    fn a_crash_is_named_until_the_next_election() {
+        let mut lab = lab_at(2_000);
+        let node = lab.world().leader().unwrap();
+        lab.act(Action::Crash { node }).unwrap();
+        assert!(said(&lab).starts_with(&format!("{node} crashes.\nNo node leads")));
+        lab.advance(Micros::from_secs(4), u64::MAX);
+        let leader = lab.world().leader().unwrap();
+        assert!(said(&lab).starts_with(&format!("{leader} wins term")));
+    }
+
+    #[test]
+    fn a_lost_quorum_is_named_at_once() {
+        let mut lab = lab_at(4_000);
+        for node in [1, 2, 3].map(NodeId) {
+            assert!(!said(&lab).contains("quorum"));
+            lab.act(Action::Crash { node }).unwrap();
+        }
+        assert_eq!(
+            said(&lab),
+            "The quorum is lost.\nIt takes 3 of 5 voters, and n1, n2 and n3 are down."
+        );
+        lab.act(Action::Restart { node: NodeId(1) }).unwrap();
+        lab.act(Action::Isolate { node: NodeId(1) }).unwrap();
+        assert!(said(&lab).ends_with("no side of the partition has that many."));
+    }
 }

@@ -12,7 +12,6 @@ use quorate::{Micros, NodeId};
 use quorate_sim::{Lab, Mark, MarkKind, Snapshot};
 
 use super::driver::{Driver, Mode};
-use crate::format;
 use crate::protocol::DecisionWords;
 use crate::subject::Subject;
 
@@ -43,7 +42,7 @@ pub(super) fn caption(
     match subject {
         Subject::Merges => sets::merges(lab, snapshot),
         Subject::Tombstones => tombstone.unwrap_or_else(|| NO_TOMBSTONES.into()),
-        Subject::Elections => elections::caption(lab, snapshot),
+        Subject::Elections => elections::caption(lab, snapshot, driver.chosen_ballot()),
         Subject::Scaling => scaling::caption(lab, snapshot, decision),
     }
 }
@@ -72,11 +71,6 @@ fn fault_since(lab: &Lab, since: Option<Micros>) -> Option<&Mark> {
     later.find(|mark| matches!(mark.kind, MarkKind::Action | MarkKind::Violation))
 }
 
-/// `0:06.000: n3 crashes`.
-fn dated(lab: &Lab, mark: &Mark) -> String {
-    format!("{}: {}", format::moment(mark.at, lab.end()), event(mark))
-}
-
 /// `n3 crashes`.
 fn event(mark: &Mark) -> String {
     if mark.kind == MarkKind::Violation
@@ -97,54 +91,5 @@ fn nodes_are(nodes: &[NodeId]) -> String {
         [first, second] => format!("{first} and {second} are"),
         [first, second, third] => format!("{first}, {second} and {third} are"),
         _ => format!("{} nodes are", nodes.len()),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use quorate_sim::{Action, Focus, presets};
-
-    use super::*;
-
-    fn lab_at(preset: &str, millis: u64) -> Lab {
-        let mut lab = Lab::new(presets::find(preset).unwrap().scenario, None).unwrap();
-        lab.advance(Micros::from_millis(millis), u64::MAX);
-        lab
-    }
-
-    fn said(lab: &Lab, caption: fn(&Lab, &Snapshot) -> String) -> String {
-        caption(lab, &lab.snapshot(&Focus::default()))
-    }
-
-    #[test]
-    fn a_refused_campaign_is_explained() {
-        let mut lab = lab_at("five-nodes", 2_000);
-        let leader = lab.world().leader().unwrap();
-        let node = NodeId(leader.0 % 5 + 1);
-        lab.act(Action::Campaign { node }).unwrap();
-        lab.advance(lab.now() + Micros::from_millis(100), u64::MAX);
-        let text = said(&lab, elections::caption);
-        assert!(
-            text.ends_with(&format!("the others still hear from {leader}.")),
-            "{text}"
-        );
-    }
-
-    #[test]
-    fn a_lost_quorum_is_named_at_once() {
-        let mut lab = lab_at("five-nodes", 4_000);
-        for node in [1, 2, 3].map(NodeId) {
-            assert!(!said(&lab, elections::caption).contains("quorum"));
-            lab.act(Action::Crash { node }).unwrap();
-        }
-        assert_eq!(
-            said(&lab, elections::caption),
-            "The quorum is lost: it takes 3 of 5 voters, and n1, n2 and n3 are down."
-        );
-        lab.act(Action::Restart { node: NodeId(1) }).unwrap();
-        lab.act(Action::Isolate { node: NodeId(1) }).unwrap();
-        assert!(
-            said(&lab, elections::caption).ends_with("no side of the partition has that many.")
-        );
     }
 }

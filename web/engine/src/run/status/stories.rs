@@ -257,7 +257,7 @@ fn the_headline_of_scaling_has_the_sizes_and_the_mean_of_its_decision() {
                 let percent: f64 = rest.split('%').next().unwrap().parse().unwrap();
                 let mean = f64::from(i32::try_from(mean).unwrap());
                 assert!((percent * 10.0 - mean).abs() < 10.0, "{context}");
-                let at = format::tick(change.view.at, Micros::from_secs(1), lab.end());
+                let at = crate::format::tick(change.view.at, Micros::from_secs(1), lab.end());
                 assert!(rest.contains(&format!("% at {at}, ")), "{context}");
             } else {
                 let is_labelled = why.starts_with("Mean ") || why.starts_with("Reported at ");

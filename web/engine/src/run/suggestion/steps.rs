@@ -57,7 +57,17 @@ impl Situation<'_> {
         }
         let leader = self.snapshot.leader?;
         let is_cut = |action: &Action| matches!(action, Action::Partition { .. });
-        Some(if !self.tolerates_a_crash() || self.did(is_cut) {
+        let mut past = self
+            .scenario
+            .actions
+            .iter()
+            .filter(|it| it.at <= self.snapshot.now);
+        let crash_at = past
+            .find(|it| matches!(it.action, Action::Crash { .. }))
+            .map(|it| it.at);
+        // The subject's preset has a short partition before its crash, which is not the suggested one.
+        let was_cut = self.did_since(crash_at.unwrap_or(Micros::ZERO), is_cut);
+        Some(if !self.tolerates_a_crash() || was_cut {
             let promise = "Sets need no leader: they accept edits on both sides of a partition.";
             open(Subject::Merges, promise)
         } else if self.crashed_since(Micros::ZERO) {

@@ -1,0 +1,150 @@
+//! The ballot of an election or pre-vote as the page shows it, and the names of terms on the timeline.
+
+use std::collections::BTreeMap;
+
+use quorate::{Micros, NodeId};
+use quorate_sim::{History, LaneRole, wire_enum, wire_struct};
+
+/// One candidate's request for votes or pre-votes, with every voter's answer.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct BallotView {
+    /// Such as "Ballot for n2".
+    pub title: String,
+    /// The node that asked.
+    pub candidate: NodeId,
+    /// The term that it wants to lead.
+    pub term: u64,
+    /// The voters, with the granted votes first.
+    pub rows: Vec<VoteRow>,
+    /// How many rows stand above the line that marks the majority.
+    pub line_after: usize,
+    /// The text on that line, such as "Majority: 3 of 5".
+    pub majority: String,
+    /// Whether the candidate has won.
+    pub is_won: bool,
+    /// Who has no vote, if anyone.
+    pub note: String,
+    /// Whether the stage draws its answers.
+    pub is_on_stage: bool,
+    /// The ballots of this term, each with its number and a label.
+    pub related: Vec<(u64, String)>,
+    /// The number of this ballot.
+    pub number: u64,
+    /// The number of the ballot that began before it.
+    pub earlier: Option<u64>,
+    /// The number of the ballot that began after it.
+    pub later: Option<u64>,
+}
+
+/// One voter's line in a ballot.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct VoteRow {
+    /// The voter.
+    pub node: NodeId,
+    /// What the candidate has received from it.
+    pub answer: Answer,
+    /// Why, as a sentence.
+    pub reason: String,
+    /// The index and the term of its last entries when it was asked.
+    pub log: Vec<(u64, u64)>,
+    /// Whether the last of those entries is the reason for a refusal.
+    pub is_log_decisive: bool,
+}
+
+/// What a candidate has received from a voter.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Answer {
+    /// A vote.
+    Yes,
+    /// A refusal.
+    No,
+    /// Nothing yet, but a reply may come.
+    Waiting,
+    /// Nothing, and no reply will come.
+    NoReply,
+}
+
+impl Answer {
+    /// Its name on the page.
+    pub const fn label(self) -> &'static str {
+        match self {
+            Self::Yes => "Yes",
+            Self::No => "No",
+            Self::Waiting => "Waiting",
+            Self::NoReply => "No reply",
+        }
+    }
+}
+
+/// A term that has candidates and no leader.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct LeaderlessTerm {
+    /// The term.
+    pub term: u64,
+    /// When its first candidate stood.
+    pub from: Micros,
+    /// When its last candidate gave up, or `None` if one still stands.
+    pub to: Option<Micros>,
+    candidates: usize,
+}
+
+impl LeaderlessTerm {
+    /// All such terms of a history, in ascending order.
+    pub fn all(history: &History) -> Vec<Self> {
+        let mut terms = BTreeMap::new();
+        let spans = history.lanes().flat_map(|node| history.roles(node));
+        for span in spans.filter(|span| span.role == LaneRole::Candidate) {
+            let term = terms.entry(span.term).or_insert(Self {
+                term: span.term,
+                from: span.from,
+                to: span.to,
+                candidates: 0,
+            });
+            term.from = term.from.min(span.from);
+            term.to = term.to.zip(span.to).map(|(one, other)| one.max(other));
+            term.candidates += 1;
+        }
+        for leader in history.leaders() {
+            terms.remove(&leader.term);
+        }
+        terms.into_values().collect()
+    }
+
+    /// What came of it, in a word or two.
+    pub const fn outcome(&self) -> &'static str {
+        match (self.to, self.candidates) {
+            (None, _) => "no leader yet",
+            (_, 1) => "no majority",
+            _ => "split vote",
+        }
+    }
+}
+
+wire_struct!(BallotView {
+    title,
+    candidate,
+    term,
+    rows,
+    line_after,
+    majority,
+    is_won,
+    note,
+    is_on_stage,
+    related,
+    number,
+    earlier,
+    later,
+});
+wire_struct!(VoteRow {
+    node,
+    answer,
+    reason,
+    log,
+    is_log_decisive,
+});
+wire_enum!(Answer {
+    0 Yes,
+    1 No,
+    2 Waiting,
+    3 NoReply,
+});

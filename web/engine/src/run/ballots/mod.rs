@@ -1,0 +1,174 @@
+//! A ballot for every election and pre-vote: who answered what, and why.
+//!
+//! The `recorder` runs inside the simulation and takes each reason from the kernel's own decision. This file chooses
+//! the ballot to show, and `text` describes it.
+
+mod ballot;
+mod recorder;
+#[cfg(test)]
+mod tests;
+mod text;
+
+use std::sync::Arc;
+
+use quorate::raft::VoteDecision;
+use quorate::{Micros, NodeId};
+use quorate_sim::Lab;
+use quorate_sim::watch::Cluster;
+
+pub(super) use recorder::Recorder;
+
+use self::ballot::{Ballot, Fate, Trigger, Vote};
+use crate::protocol::ballots::{Answer, BallotView, VoteRow};
+
+/// How long the answers stay on the stage after a ballot has ended.
+const ON_STAGE: Micros = Micros::from_millis(500);
+
+/// What a ballot has led to.
+#[derive(Debug)]
+pub(super) struct Headline {
+    /// Two sentences, on a line each.
+    pub(super) text: String,
+    /// When the ballot ended, if it has.
+    pub(super) ended: Option<Micros>,
+}
+
+/// Describes the chosen ballot, or else the one that explains this moment. Not inlined, for `web/later.txt`.
+#[inline(never)]
+pub(super) fn headline(lab: &Lab, chosen: Option<u64>) -> Option<Headline> {
+    let (all, ballot) = shown(lab, chosen)?;
+    Some(Headline {
+        text: text::headline(ballot, &elections_of(all, ballot.term)),
+        ended: ballot.end.map(|(at, _)| at),
+    })
+}
+
+/// The same ballot for the page.
+#[inline(never)]
+pub(super) fn view(lab: &Lab, chosen: Option<u64>) -> Option<BallotView> {
+    let (all, ballot) = shown(lab, chosen)?;
+    let rows = rows(ballot);
+    let (line_after, majority) = text::majority(ballot, &rows);
+    let numbers = || all.iter().map(|it| it.number);
+    let kind = if ballot.is_pre_vote {
+        "Pre-vote"
+    } else {
+        "Ballot"
+    };
+    let is_recent = ballot
+        .end
+        .is_none_or(|(at, _)| lab.now().since(at) < ON_STAGE);
+    // The stage shows the present, where the answers of another term would mislead.
+    let is_current = || shown(lab, None).is_some_and(|(_, it)| it.term == ballot.term);
+    Some(BallotView {
+        title: format!("{kind} for {}", ballot.candidate),
+        candidate: ballot.candidate,
+        term: ballot.term,
+        rows,
+        line_after,
+        majority,
+        is_won: ballot.is_won(),
+        note: text::note(ballot),
+        is_on_stage: chosen.map_or(is_recent, |_| is_current()),
+        related: related(all, ballot),
+        number: ballot.number,
+        earlier: numbers().rfind(|it| *it < ballot.number),
+        later: numbers().find(|it| *it > ballot.number),
+    })
+}
+
+fn recorded(lab: &Lab) -> &[Arc<Ballot>] {
+    let recorder = Cluster(lab.world()).election_watcher::<Recorder>();
+    recorder.map_or(&[], |it| &it.ballots)
+}
+
+fn shown(lab: &Lab, chosen: Option<u64>) -> Option<(&[Arc<Ballot>], &Ballot)> {
+    let all = recorded(lab);
+    let chosen = all.iter().find(|it| Some(it.number) == chosen);
+    let ballot = chosen.map(|it| &**it);
+    Some((all, ballot.or_else(|| featured(all, lab.world().leader()))?))
+}
+
+/// The leading ballot of the highest term, unless a later pre-vote says more about this moment.
+fn featured(all: &[Arc<Ballot>], leader: Option<NodeId>) -> Option<&Ballot> {
+    let ballots = || all.iter().map(|it| &**it);
+    let rank = |it: &&Ballot| (it.term, it.is_won(), it.is_pending(), it.count(Answer::Yes));
+    let election = ballots().filter(|it| !it.is_pre_vote).max_by_key(rank);
+    let later =
+        || ballots().filter(|it| it.is_pre_vote && Some(it.number) > election.map(|it| it.number));
+    let has_candidate = |term| elections_of(all, term).iter().any(|it| it.end.is_none());
+    let pre_vote = match election {
+        // A term keeps the view for as long as it has a candidate, like its band on the timeline.
+        Some(election) if !election.is_won() && has_candidate(election.term) => None,
+        // An isolated node's pre-votes do not disturb a leader. One that the user asked for deserves an answer.
+        Some(election) if election.is_won() && leader == Some(election.candidate) => {
+            later().rfind(|it| it.trigger != Trigger::Timeout)
+        }
+        // A failure stays in view while the next attempt is pending.
+        Some(election) if !election.is_won() => later().rfind(|it| !it.is_pending()),
+        _ => later().max_by_key(|it| !it.is_pending()),
+    };
+    pre_vote.or(election)
+}
+
+fn elections_of(all: &[Arc<Ballot>], term: u64) -> Vec<&Ballot> {
+    let ballots = all.iter().map(|it| &**it);
+    ballots
+        .filter(|it| !it.is_pre_vote && it.term == term)
+        .collect()
+}
+
+/// The candidate's pre-vote that is shown or was won, and the elections of the term.
+fn related(all: &[Arc<Ballot>], ballot: &Ballot) -> Vec<(u64, String)> {
+    let is_own_pre_vote = |it: &&Arc<Ballot>| {
+        it.is_pre_vote
+            && (it.candidate, it.term) == (ballot.candidate, ballot.term)
+            && (it.number == ballot.number || it.number < ballot.number && it.is_won())
+    };
+    let pre_vote = all.iter().rfind(is_own_pre_vote);
+    let pre_vote = pre_vote.map(|it| (it.number, format!("Pre-vote for {}", it.candidate)));
+    let elections = elections_of(all, ballot.term).into_iter();
+    let elections = elections.map(|it| (it.number, format!("Ballot for {}", it.candidate)));
+    pre_vote.into_iter().chain(elections).collect()
+}
+
+/// The candidate, the votes that counted, those that came late, the refusals, and then the rest.
+fn rows(ballot: &Ballot) -> Vec<VoteRow> {
+    let place = |vote: &Vote| match vote.answer() {
+        _ if vote.voter == ballot.candidate => 0,
+        Answer::Yes if vote.reply.fate == Fate::Arrived => 1,
+        Answer::Yes => 2,
+        Answer::No => 3,
+        Answer::Waiting => 4,
+        Answer::NoReply => 5,
+    };
+    let choices = ballot.votes.iter().filter_map(|vote| vote.choice);
+    let longest = choices.map(|it| it.log.index).max().unwrap_or(0);
+    let row = |vote: &Vote| VoteRow {
+        node: vote.voter,
+        answer: vote.answer(),
+        reason: text::reason(ballot, vote),
+        log: vote.choice.map_or_else(Vec::new, |choice| {
+            // Logs that end near each other start at the same index, so that their lengths can be compared.
+            let log = choice.log;
+            let entries = log.terms.into_iter().zip([0, 1, 2]).rev();
+            let is_shown = |&(term, back): &(u64, u64)| {
+                term > 0 && (back == 0 || log.index + 2 >= longest + back)
+            };
+            let entries = entries.filter(is_shown);
+            entries
+                .map(|(term, back)| (log.index - back, term))
+                .collect()
+        }),
+        is_log_decisive: vote
+            .choice
+            .is_some_and(|it| it.decision == VoteDecision::NewerLog),
+    };
+    let at = |wanted| {
+        ballot
+            .votes
+            .iter()
+            .filter(move |vote| place(vote) == wanted)
+    };
+    (0..6).flat_map(at).map(row).collect()
+}

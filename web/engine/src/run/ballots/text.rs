@@ -1,0 +1,305 @@
+//! The sentences that explain a ballot.
+
+use std::cmp::Ordering;
+
+use quorate::NodeId;
+use quorate::raft::VoteDecision;
+use quorate::raft::quorum::majority as majority_of;
+use quorate_sim::watch::Obstacle;
+
+use super::ballot::{Ballot, Choice, Ending, Fate, Trigger, Vote};
+use crate::format;
+use crate::protocol::ballots::{Answer, VoteRow};
+
+/// What came of a ballot and why, on a line each. `elections` are those of its term.
+pub(super) fn headline(ballot: &Ballot, elections: &[&Ballot]) -> String {
+    let (candidate, term) = (ballot.candidate, ballot.term);
+    let votes = format!(
+        "{} of {} votes",
+        ballot.count(Answer::Yes),
+        ballot.votes.len()
+    );
+    let winner = elections.iter().find(|it| it.is_won());
+    let is_split = elections.len() > 1 && !elections.iter().any(|it| it.is_pending());
+    let what = match (ballot.is_pre_vote, winner) {
+        (true, _) if ballot.is_won() => format!("{candidate} wins its pre-vote with {votes}"),
+        (true, _) if ballot.is_pending() => format!("{candidate} holds a pre-vote for term {term}"),
+        (true, _) => format!("{candidate} fails its pre-vote with {votes}"),
+        _ if ballot.is_won() => format!("{candidate} wins term {term} with {votes}"),
+        (_, Some(winner)) => format!("{candidate} loses term {term} to {}", winner.candidate),
+        _ if ballot.is_pending() => format!("{candidate} asks for votes in term {term}"),
+        _ if is_split => return split_vote(term, elections),
+        _ => format!("{candidate} fails to win term {term} with {votes}"),
+    };
+    format!("{what}.\n{}.", why(ballot))
+}
+
+fn split_vote(term: u64, elections: &[&Ballot]) -> String {
+    let share = |it: &&Ballot| format!("{} for {}", it.count(Answer::Yes), it.candidate);
+    let shares: Vec<_> = elections.iter().map(share).collect();
+    format!(
+        "No one wins term {term}.\nThe vote is split: {}.",
+        shares.join(", ")
+    )
+}
+
+/// The most telling fact about a ballot.
+fn why(ballot: &Ballot) -> String {
+    let candidate = ballot.candidate;
+    let ending = ballot.end.map(|(_, ending)| ending);
+    if ending == Some(Ending::Stopped) {
+        return format!("{candidate} went down before it had a majority");
+    }
+    let objections = || {
+        ballot
+            .votes
+            .iter()
+            .filter_map(|vote| Some((vote.voter, objection(vote)?)))
+    };
+    if let Some(first) = objections().map(|(_, it)| it).min_by_key(|it| it.rank()) {
+        let voters = objections().filter(|(_, it)| *it == first);
+        return first.describe(
+            &voters.map(|(voter, _)| voter).collect::<Vec<_>>(),
+            candidate,
+        );
+    }
+    match (ending, ballot.trigger) {
+        (Some(Ending::Retried), _) => "It tried again before enough replies had arrived",
+        (Some(Ending::Superseded), _) => "It learned of a leader or a later term first",
+        (Some(Ending::Refused), _) => "Too many voters refused",
+        (_, Trigger::Timeout) => "Its election timer ran out, so it campaigned",
+        (_, Trigger::Request) => "It was told to start an election",
+        (_, Trigger::Transfer) => "The previous leader handed over to it",
+    }
+    .into()
+}
+
+/// Why a candidate lacks a vote.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Objection {
+    Decided(VoteDecision),
+    Blocked(Obstacle),
+}
+
+fn objection(vote: &Vote) -> Option<Objection> {
+    let leg = if vote.choice.is_some() {
+        vote.reply
+    } else {
+        vote.request
+    };
+    match (vote.choice.map(|it| it.decision), leg.fate) {
+        (Some(decision), _) if decision != VoteDecision::Granted => {
+            Some(Objection::Decided(decision))
+        }
+        // A reply that is not processed says nothing about the voter.
+        (Some(_), Fate::Blocked(Obstacle::Down | Obstacle::Paused | Obstacle::NotJoined)) => None,
+        (_, Fate::Blocked(obstacle)) => Some(Objection::Blocked(obstacle)),
+        _ => None,
+    }
+}
+
+impl Objection {
+    /// The lowest is the most instructive.
+    fn rank(self) -> u8 {
+        match self {
+            Self::Decided(VoteDecision::NewerLog) => 0,
+            Self::Decided(_) => 1,
+            Self::Blocked(Obstacle::Cut) => 2,
+            Self::Blocked(Obstacle::Lost) => 3,
+            Self::Blocked(_) => 4,
+        }
+    }
+
+    fn describe(self, voters: &[NodeId], candidate: NodeId) -> String {
+        let names = names(voters);
+        let pick = |one, many| if voters.len() == 1 { one } else { many };
+        let (it, was) = (pick("it", "they"), pick("was", "were"));
+        match self {
+            Self::Decided(decision) => {
+                let because = match decision {
+                    VoteDecision::NewerLog => {
+                        pick("its log is newer", "their logs are newer").into()
+                    }
+                    VoteDecision::AlreadyVoted { candidate } if voters == [candidate] => {
+                        "it had voted for itself".into()
+                    }
+                    VoteDecision::AlreadyVoted { candidate } => {
+                        format!("{it} had voted for {candidate}")
+                    }
+                    VoteDecision::HigherTerm { term } => {
+                        format!("{it} {was} already in term {term}")
+                    }
+                    VoteDecision::TermHasLeader { leader } => format!("{leader} had won this term"),
+                    VoteDecision::HearsLeader { leader } if voters.contains(&leader) => {
+                        format!("{leader} was still the leader")
+                    }
+                    VoteDecision::HearsLeader { leader } => {
+                        format!("{it} had just heard from {leader}")
+                    }
+                    VoteDecision::RecentlyRestarted => format!("{it} had just restarted"),
+                    _ => "of a voting rule".into(),
+                };
+                let verb = decision.verdict().map_or("ignored it", |_| "refused");
+                format!("{names} {verb}, because {because}")
+            }
+            Self::Blocked(Obstacle::Cut) => format!("{names} {was} cut off from {candidate}"),
+            Self::Blocked(Obstacle::Down) => {
+                format!("{names} did not vote, because {it} {was} down")
+            }
+            Self::Blocked(Obstacle::Paused) => format!("{names} cannot vote while paused"),
+            Self::Blocked(Obstacle::NotJoined) => format!("{names} had not joined the group yet"),
+            Self::Blocked(_) => format!("Messages to or from {names} were lost"),
+        }
+    }
+}
+
+/// `n1`, `n1 and n2`, `n1, n2 and n3`, or `4 nodes`.
+fn names(nodes: &[NodeId]) -> String {
+    match nodes {
+        [only] => only.to_string(),
+        [first, second] => format!("{first} and {second}"),
+        [first, second, third] => format!("{first}, {second} and {third}"),
+        _ => format!("{} nodes", nodes.len()),
+    }
+}
+
+/// Why the candidate has this answer from a voter.
+pub(super) fn reason(ballot: &Ballot, vote: &Vote) -> String {
+    let candidate = ballot.candidate;
+    if vote.voter == candidate {
+        return match vote.reply.fate {
+            Fate::Unsent => "It is the candidate, and is saving its own vote.",
+            Fate::Withdrawn => "It gave up before it had saved its own vote.",
+            _ => "It is the candidate.",
+        }
+        .into();
+    }
+    let Some(choice) = vote.choice else {
+        return match vote.request.fate {
+            Fate::Unsent => format!("The request waits for {candidate}’s disk."),
+            Fate::Withdrawn => format!("{candidate} gave up before it sent the request."),
+            Fate::Blocked(Obstacle::Cut) => format!("It was cut off from {candidate}."),
+            Fate::Blocked(Obstacle::Down) => "It was down.".into(),
+            Fate::Blocked(Obstacle::Paused) => "It is paused.".into(),
+            Fate::Blocked(Obstacle::NotJoined) => "It had not joined the group yet.".into(),
+            Fate::Blocked(_) => "The request was lost.".into(),
+            _ => "The request is in flight.".into(),
+        };
+    };
+    let decided = decided(ballot, vote.voter, choice);
+    let said = match choice.decision {
+        VoteDecision::Granted => "Its yes",
+        other if other.verdict().is_some() => "Its no",
+        _ => return decided,
+    };
+    let fate = match vote.reply.fate {
+        Fate::Arrived => return decided,
+        // A refusal changes nothing by being late.
+        Fate::Late if vote.answer() == Answer::No => return decided,
+        Fate::Late => "came after the decision".into(),
+        Fate::Unsent => "waits for its disk".into(),
+        Fate::Withdrawn => "was never sent".into(),
+        Fate::InFlight => "is in flight".into(),
+        Fate::Blocked(Obstacle::Cut) => "was lost on a cut link".into(),
+        Fate::Blocked(Obstacle::Lost) => "was lost".into(),
+        Fate::Blocked(Obstacle::Paused) => format!("waits for {candidate} to resume"),
+        Fate::Blocked(_) => format!("arrived while {candidate} was down"),
+    };
+    format!("{decided} {said} {fate}.")
+}
+
+fn decided(ballot: &Ballot, voter: NodeId, choice: Choice) -> String {
+    let candidate = ballot.candidate;
+    let ((term, index), theirs) = (choice.log.position(), ballot.log.position());
+    match choice.decision {
+        VoteDecision::Granted => match (term, index).cmp(&theirs) {
+            Ordering::Equal => format!("Its log matches {candidate}’s."),
+            Ordering::Less => format!("Its log is behind {candidate}’s."),
+            Ordering::Greater => "It agreed although its log is newer.".into(),
+        },
+        VoteDecision::NewerLog if index > theirs.1 && term >= theirs.0 => {
+            format!("Its log is newer: it has entry {index}, which {candidate} lacks.")
+        }
+        VoteDecision::NewerLog => {
+            format!("Its log is newer: it ends with an entry of term {term}.")
+        }
+        VoteDecision::AlreadyVoted { candidate } if candidate == voter => {
+            "It had already voted for itself.".into()
+        }
+        VoteDecision::AlreadyVoted { candidate } => {
+            format!("It had already voted for {candidate}.")
+        }
+        VoteDecision::HigherTerm { term } => format!("It was already in term {term}."),
+        VoteDecision::TermHasLeader { leader } => {
+            format!("It knew that {leader} had won this term.")
+        }
+        VoteDecision::HearsLeader { leader } if leader == voter => {
+            "It was still the leader.".into()
+        }
+        VoteDecision::HearsLeader { leader } => {
+            format!("It had recently heard from the leader, {leader}.")
+        }
+        VoteDecision::RecentlyRestarted => {
+            "It had just restarted, and a lease may depend on it.".into()
+        }
+        _ => "A voting rule forbids it.".into(),
+    }
+}
+
+/// How many rows stand above the line that marks the majority, and the text on that line.
+pub(super) fn majority(ballot: &Ballot, rows: &[VoteRow]) -> (usize, String) {
+    let (new, old) = (ballot.membership.incoming(), ballot.membership.outgoing());
+    let is_majority = |rows: &[VoteRow], half: &[NodeId]| {
+        half.is_empty()
+            || rows.iter().filter(|it| half.contains(&it.node)).count() >= majority_of(half.len())
+    };
+    let is_enough =
+        |count: &usize| is_majority(&rows[..*count], new) && is_majority(&rows[..*count], old);
+    let share = |half: &[NodeId]| format!("{} of {}", majority_of(half.len()), half.len());
+    let needed = if old.is_empty() {
+        share(new)
+    } else {
+        format!("{} old and {} new voters", share(old), share(new))
+    };
+    let state = if ballot.is_won() {
+        ""
+    } else if ballot.is_pending() {
+        ", not yet reached"
+    } else {
+        ", not reached"
+    };
+    let line_after = (0..rows.len()).find(is_enough).unwrap_or(rows.len());
+    (line_after, format!("Majority: {needed}{state}"))
+}
+
+/// What a reader needs to know about the membership.
+pub(super) fn note(ballot: &Ballot) -> String {
+    let membership = &ballot.membership;
+    let mut sentences = Vec::new();
+    if ballot.is_pre_vote {
+        sentences.push("A pre-vote asks whether a node could win. It changes no term.".into());
+    }
+    let only_in = |half: &[NodeId], other: &[NodeId]| -> Vec<_> {
+        half.iter()
+            .copied()
+            .filter(|it| !other.contains(it))
+            .collect()
+    };
+    let (new, old) = (membership.incoming(), membership.outgoing());
+    for (nodes, name) in [(only_in(old, new), "old"), (only_in(new, old), "new")] {
+        if membership.is_joint() && !nodes.is_empty() {
+            sentences.push(format!("Only among the {name} voters: {}.", names(&nodes)));
+        }
+    }
+    if !membership.is_voter(ballot.candidate) {
+        sentences.push(format!(
+            "{} is being removed, and has no vote.",
+            ballot.candidate
+        ));
+    }
+    if let learners @ 1.. = membership.learners().len() {
+        let learners = format::count(learners, "learner has", "learners have");
+        sentences.push(format!("{learners} no vote."));
+    }
+    sentences.join(" ")
+}
