@@ -25,7 +25,7 @@ pub struct Moment {
     pub speed: Option<Speed>,
     /// The open panel.
     pub tab: Option<Tab>,
-    /// The subject. A link leaves it out if the tab implies it.
+    /// The subject. A link leaves it out if the panel implies it.
     pub subject: Option<Subject>,
     /// What is selected.
     pub selection: Selection,

@@ -34,7 +34,7 @@ impl Subject {
         Self::Scaling,
     ];
 
-    /// The subject that a tab selects. The other tabs keep the current subject.
+    /// The subject that a panel belongs to. The other panels keep the current subject.
     pub fn of(tab: Tab) -> Option<Self> {
         Self::ALL.into_iter().find(|subject| subject.tab() == tab)
     }

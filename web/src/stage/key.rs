@@ -105,7 +105,7 @@ pub(super) fn Key() -> impl IntoView {
     };
     view! {
         <div class="key" role="note" aria-label="Stage legend">
-            <span>"Select a node or a link to inspect it."</span>
+            <span>"Select a node or a link."</span>
             {entries}
         </div>
     }

@@ -1,4 +1,4 @@
-//! The Lessons tab: every lesson by chapter, with the completed ones marked.
+//! The Lessons panel: every lesson by chapter, with the completed ones marked.
 
 use leptos::prelude::*;
 

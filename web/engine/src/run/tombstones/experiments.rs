@@ -1,4 +1,4 @@
-//! The runs that the Tombstones tab opens. Each keeps the current pruning settings unless it replaces them.
+//! The runs that the panel of tombstones opens. Each keeps the current pruning settings unless it replaces them.
 
 use quorate::Micros;
 use quorate_sim::{Action, PruneSpec, Scenario, presets};
