@@ -6,7 +6,8 @@ self.addEventListener("activate", (event) => event.waitUntil(self.clients.claim(
 
 // Each page lists its files, and has its own cache. The files of older versions are deleted.
 self.addEventListener("message", (event) => {
-  const name = /\/workbench(\.html)?$/.test(new URL(event.source.url).pathname) ? "quorate-workbench" : "quorate";
+  const [, page] = /\/(lab|workbench)(\.html)?$/.exec(new URL(event.source.url).pathname) ?? [];
+  const name = page ? `quorate-${page}` : "quorate";
   // Without a network it has what was kept before.
   event.waitUntil(keep(name, new Set(event.data)).catch(() => {}));
 });
@@ -36,9 +37,11 @@ async function keep(name, addresses) {
 async function answer(request) {
   const url = new URL(request.url);
   // These files have the same name in every version, so the HTTP cache could mix two versions.
-  const isUnversioned = /\/quorate-engine[^/]*$|workbench[^/]*\.(js|wasm)$|\.css$/.test(url.pathname);
+  const isUnversioned = /\/quorate-(engine|front)[^/]*$|workbench[^/]*\.(js|wasm)$|\.css$/.test(url.pathname);
   const response = await (isUnversioned ? fetch(url, { cache: "no-cache" }) : fetch(request)).catch(() => undefined);
   if (response && response.status < 500) return response;
+  const find = () => caches.match(url, { ignoreSearch: true, ignoreVary: true });
+  const kept = await find();
   url.pathname = url.pathname.replace(/\/index\.html$/, "/");
-  return (await caches.match(url, { ignoreSearch: true, ignoreVary: true })) ?? response ?? Response.error();
+  return kept ?? (await find()) ?? response ?? Response.error();
 }

@@ -15,6 +15,8 @@ const TYPES = {
   ".css": "text/css",
   ".html": "text/html",
   ".js": "text/javascript",
+  ".json": "application/json",
+  ".svg": "image/svg+xml",
   ".wasm": "application/wasm",
   ".webp": "image/webp",
 };
@@ -37,7 +39,7 @@ export function serve(root, port) {
 
 /** The same, compressed and over one line of so many megabits a second, as far from the server as a city is. */
 export async function serveSlowly(root, port, megabits) {
-  const names = await readdir(root);
+  const names = (await readdir(root, { recursive: true })).filter(extname);
   const packed = new Map(
     await Promise.all(names.map(async (name) => [name, gzipSync(await readFile(join(root, name)), { level: 9 })])),
   );

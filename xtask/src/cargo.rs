@@ -18,7 +18,7 @@ const TRACES: &str = "quorate-lincheck/traces,quorate-replay/traces";
 /// The WebAssembly target.
 pub(crate) const WASM: &str = "wasm32-unknown-unknown";
 
-/// The programs of the page, without the workbench.
+/// The programs of the cluster laboratory.
 pub(crate) const LABORATORY: [&str; 2] = ["--bin=quorate-web", "--bin=quorate-engine"];
 
 /// The libraries that do the work of a simulation.
@@ -55,7 +55,7 @@ impl Profile {
         }
     }
 
-    /// Its name in `Cargo.toml` and `index.html`.
+    /// Its name in `Cargo.toml`, `index.html` and `web/lab.html`.
     pub(crate) const fn name(self) -> &'static str {
         match self {
             Self::Development => "wasm-dev",
@@ -81,7 +81,18 @@ pub(crate) fn native(workspace: &Workspace) -> Vec<&'static str> {
     arguments
 }
 
-/// The arguments with which trunk builds the page.
+/// The arguments with which trunk builds the first screen.
+pub(crate) const fn front(profile: Profile) -> [&'static str; 5] {
+    [
+        "--target",
+        WASM,
+        "--profile",
+        profile.name(),
+        "--package=quorate-front",
+    ]
+}
+
+/// The arguments with which trunk builds the cluster laboratory.
 ///
 /// A command that adds another `--package` to them reuses the page's build of the kernel and the simulator.
 pub(crate) const fn page(profile: Profile) -> [&'static str; 8] {
@@ -109,17 +120,67 @@ pub(crate) fn unoptimized() -> [String; 11] {
 
 #[cfg(test)]
 mod tests {
-    use super::Profile;
+    use std::collections::BTreeSet;
+
+    use super::{Profile, WASM, command};
+    use crate::process;
+    use crate::workspace::Workspace;
 
     #[test]
     fn trunk_builds_all_programs_with_the_same_profiles_and_features() {
-        let page = include_str!("../../index.html");
+        let (front, laboratory) = (
+            include_str!("../../index.html"),
+            include_str!("../../web/lab.html"),
+        );
         for attribute in [
             format!("data-cargo-profile-dev=\"{}\"", Profile::Development.name()),
             format!("data-cargo-profile-release=\"{}\"", Profile::Release.name()),
-            "data-cargo-features=\"mutants\"".to_owned(),
         ] {
-            assert_eq!(page.matches(&attribute).count(), 2, "{attribute}");
+            assert_eq!(
+                [front, laboratory].map(|it| it.matches(&attribute).count()),
+                [1, 2]
+            );
         }
+        assert_eq!(
+            laboratory
+                .matches("data-cargo-features=\"mutants\"")
+                .count(),
+            2
+        );
+    }
+
+    #[test]
+    fn the_pages_share_one_build_of_leptos() {
+        let workspace = Workspace::locate().unwrap();
+        let crates = |package: &str| {
+            let mut cargo = command(&workspace);
+            cargo.args([
+                "tree",
+                "--locked",
+                "--edges=no-dev",
+                "--prefix=none",
+                "--format={p} {f}",
+            ]);
+            let tree =
+                process::capture(cargo.args(["--target", WASM, "--package", package])).unwrap();
+            let lines = tree
+                .lines()
+                .map(|line| line.trim_end_matches(" (*)").to_owned());
+            lines.collect::<BTreeSet<_>>()
+        };
+        let (front, laboratory) = (crates("quorate-front"), crates("quorate-web"));
+        let is_own = |line: &&String| {
+            ["quorate-", "postcard ", "cobs "]
+                .iter()
+                .any(|it| line.starts_with(it))
+        };
+        let again: Vec<_> = front
+            .difference(&laboratory)
+            .filter(|line| !is_own(line))
+            .collect();
+        assert!(
+            again.is_empty(),
+            "give these the laboratory's features in web/front/Cargo.toml: {again:?}"
+        );
     }
 }

@@ -16,6 +16,7 @@ mod page;
 mod process;
 mod report;
 mod schema;
+mod site;
 mod size;
 mod test;
 mod tidy;
@@ -70,9 +71,9 @@ enum Command {
     /// Run the tests of one mutant; `mutants` has Cargo run this
     #[command(hide = true)]
     RunMutant(mutants::Runner),
-    /// Build the Scaling workbench; trunk runs this
+    /// Build the pages behind the first screen; trunk runs this
     #[command(hide = true)]
-    Workbench(workbench::Options),
+    Site(site::Options),
     /// Install every tool and print the line that puts them on PATH
     Tools(tools::Options),
 }
@@ -105,7 +106,7 @@ fn run(command: &Command, workspace: &Workspace) -> Result<(), Error> {
         Command::Times(options) => times::run(workspace, options),
         Command::Mutants(options) => mutants::run(workspace, options),
         Command::RunMutant(runner) => mutants::run_tests(runner),
-        Command::Workbench(options) => workbench::run(workspace, options),
+        Command::Site(options) => site::run(workspace, options),
         Command::Tools(options) => tools::print_path(workspace, options),
     }
 }

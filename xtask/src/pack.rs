@@ -104,7 +104,7 @@ const MODULES: [Module; 7] = [
 
 /// Otherwise `wasm-opt` puts every function that has one caller into it. The functions that come of
 /// that are so large that engines compile them badly: the simulator was a fifteenth slower, and larger
-/// after gzip. The page asks for the same in `index.html`.
+/// after gzip. The page asks for the same in `web/lab.html`.
 const INLINED_AT_MOST: &str = "--one-caller-inline-max-function-size=20";
 
 /// A repeated expression compresses better than a local that holds its value. Engines eliminate it anyway.

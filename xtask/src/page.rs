@@ -10,8 +10,8 @@ use clap::Args;
 use crate::cargo::{self, Profile};
 use crate::error::Error;
 use crate::process;
+use crate::site;
 use crate::tools::{Tool, Toolbox};
-use crate::workbench;
 use crate::workspace::Workspace;
 
 /// What a build of the page needs.
@@ -101,8 +101,11 @@ fn install_while_compiling(workspace: &Workspace, profile: Profile) -> Result<To
             process::label_output(Some("page"));
             let mut cargo = cargo::command(workspace);
             // Trunk reports a compile error again, and then waits for the fix.
-            cargo.args(["build", "--locked"]).args(cargo::page(profile));
-            let _ = process::run(cargo.args(cargo::LABORATORY));
+            let _ = process::run(
+                cargo
+                    .args(["build", "--locked"])
+                    .args(cargo::front(profile)),
+            );
         });
         Toolbox::complete(workspace, tools(profile))
     })
@@ -116,8 +119,14 @@ fn with_preview_at(page: &str, url: &str) -> String {
 
 fn trunk(workspace: &Workspace, tools: &Toolbox, action: &str, profile: Profile) -> Command {
     let mut trunk = tools.command("trunk");
-    trunk.arg(action).current_dir(workspace.root());
-    workbench::prepare_hook(&mut trunk, action == "serve");
+    configure(trunk.current_dir(workspace.root()), action, profile);
+    site::prepare_hook(&mut trunk, action == "serve");
+    trunk
+}
+
+/// Gives trunk its action, and the options that all builds share.
+pub(crate) fn configure(trunk: &mut Command, action: &str, profile: Profile) {
+    trunk.arg(action);
     if profile == Profile::Release {
         trunk.arg("--release");
     }
@@ -125,7 +134,6 @@ fn trunk(workspace: &Workspace, tools: &Toolbox, action: &str, profile: Profile)
     if std::env::var_os("NO_COLOR").is_some() {
         trunk.env("NO_COLOR", "true");
     }
-    trunk
 }
 
 /// Says so before the build and not after it.

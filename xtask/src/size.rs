@@ -31,6 +31,16 @@ fn is_later(name: &str) -> bool {
     endings.iter().any(|ending| name.ends_with(ending))
 }
 
+/// Whether the first screen loads a file.
+fn is_front(name: &str) -> bool {
+    name.contains("front") || ["index.html", "offline.js"].contains(&name)
+}
+
+/// Whether the cluster laboratory's first picture waits for a file.
+fn is_laboratory(name: &str) -> bool {
+    !(is_front(name) || is_later(name) || is_workbench(name) || [PREVIEW, "manual"].contains(&name))
+}
+
 /// Whether only the workbench loads a file. The laboratory's styles are inline.
 fn is_workbench(name: &str) -> bool {
     name.contains("workbench") || Path::new(name).extension() == Some(OsStr::new("css"))
@@ -58,7 +68,7 @@ enum Part {
     Named(fn(&str) -> bool),
 }
 
-const BUDGETS: [Budget; 10] = [
+const BUDGETS: [Budget; 11] = [
     Budget {
         what: "npm package, documents (wasm and scripts)",
         directory: "npm/dist",
@@ -109,14 +119,21 @@ const BUDGETS: [Budget; 10] = [
         bytes: 961_000,
     },
     Budget {
-        what: "page, until its first picture",
+        what: "first screen",
         directory: "dist",
-        part: Part::Named(|name| !is_later(name) && !is_workbench(name) && name != PREVIEW),
+        part: Part::Named(is_front),
+        // One module serves as its page and as its worker.
+        bytes: 400_000,
+    },
+    Budget {
+        what: "laboratory, until its first picture",
+        directory: "dist",
+        part: Part::Named(is_laboratory),
         // A quarter of it is what Leptos makes of the page.
         bytes: 809_000,
     },
     Budget {
-        what: "page, the rest of its programs",
+        what: "laboratory, the rest of its programs",
         directory: "dist",
         part: Part::Named(is_later),
         // The running kernel, nine autoscaling strategies, the mutants, the readers of load traces, the views of sets

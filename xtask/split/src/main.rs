@@ -94,7 +94,7 @@ fn cut_all(folder: &Path) -> Result<(), String> {
             cut(&path, name, &mut functions).map_err(|error| of_file(&path, &error))?;
         }
     }
-    let page = folder.join("index.html");
+    let page = folder.join("lab.html");
     fs::read_to_string(&page)
         .and_then(|text| fs::write(&page, styles::without_comments(&text)))
         .map_err(|error| of_file(&page, &error.into()))?;
@@ -149,7 +149,7 @@ fn cut(path: &Path, name: &str, functions: &mut Vec<String>) -> Result<(), Error
         println!("{file}: {} bytes", bytes.len());
         fs::write(path.with_file_name(file), bytes)?;
     }
-    tell_size(&path.with_file_name("index.html"), name, files[0].1.len())
+    tell_size(&path.with_file_name("lab.html"), name, files[0].1.len())
 }
 
 /// Corrects the size that the bar of the download counts towards: Trunk gives it that of the whole module, before it

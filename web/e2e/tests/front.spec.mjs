@@ -1,0 +1,162 @@
+// The first screen: three devices, links, and the visitor's own documents.
+import { readFile } from "node:fs/promises";
+import { expect, test } from "@playwright/test";
+import { DIST, serve } from "../serve.mjs";
+import { BOTH } from "./tags.mjs";
+
+const NOTE = "Meet at the lake Friday.";
+
+const device = (page, name) => page.getByRole("region", { name, exact: true });
+const note = (page, name) => page.getByLabel(`Text on ${name}`);
+const choose = (page, ...files) => page.getByLabel("Drop a saved document").setInputFiles(files);
+
+/** Opens the example without its script, by a link that has no steps. */
+async function openUntouched(page) {
+  await page.goto("/#d1.AA");
+  await expect(note(page, "Tablet")).toHaveValue(NOTE);
+}
+
+async function typeAt(page, name, offset, text) {
+  await note(page, name).focus();
+  await note(page, name).evaluate((field, at) => field.setSelectionRange(at, at), offset);
+  await page.keyboard.type(text);
+}
+
+async function expectEverywhere(page, text) {
+  for (const name of ["Phone", "Laptop", "Tablet"]) await expect(note(page, name)).toHaveValue(text);
+}
+
+async function save(page, name) {
+  const download = page.waitForEvent("download");
+  await page.getByRole("button", { name: /^Save the/ }).click();
+  return { name, mimeType: "application/octet-stream", buffer: await readFile(await (await download).path()) };
+}
+
+test("the script plays without the cluster's code, and ends with the rule that decided", BOTH, async ({ page }) => {
+  const programs = [];
+  page.on("request", (request) => request.url().includes(".wasm") && programs.push(request.url()));
+  await page.goto("/");
+  await expect(page.getByRole("heading", { level: 1 })).toContainText("Quorate is a library");
+  await expect(page.getByText("Tablet holds back pruning.")).toBeVisible();
+  await expect(page.getByText("both edits are kept")).toBeVisible();
+  await expect(page.getByText("All devices agree")).toBeVisible();
+  await expectEverywhere(page, await note(page, "Tablet").inputValue());
+  expect(programs.filter((url) => !url.includes("quorate-front"))).toEqual([]);
+  expect(new URL(page.url()).hash).toBe("");
+});
+
+test("offline edits and an undo merge, by keyboard, and the link reproduces them", BOTH, async ({ page }) => {
+  await openUntouched(page);
+  await page.getByRole("switch", { name: "Tablet is online" }).press("Space");
+  await typeAt(page, "Tablet", 0, "<b>😀 ");
+  await typeAt(page, "Phone", NOTE.length, " Oops");
+  await expect(note(page, "Laptop")).toHaveValue(`${NOTE} Oops`);
+  await device(page, "Phone").getByLabel("Add an item").fill("Rope");
+  await page.keyboard.press("Enter");
+  await device(page, "Laptop").getByRole("checkbox", { name: "Rope" }).press("Space");
+  await typeAt(page, "Laptop", 0, "x");
+  await page.keyboard.press("Control+z");
+  await page.getByRole("button", { name: "Reconnect Tablet" }).press("Enter");
+  await expectEverywhere(page, `<b>😀 ${NOTE} Oops`);
+  await expect(page.getByText("All devices agree")).toBeVisible();
+
+  await expect(async () => {
+    const other = await page.context().newPage();
+    await other.goto(page.url());
+    await expect(other.getByText("All devices agree")).toBeVisible({ timeout: 10_000 });
+    await expectEverywhere(other, `<b>😀 ${NOTE} Oops`);
+    await expect(device(other, "Tablet").getByRole("checkbox", { name: "Rope" })).toBeChecked();
+  }).toPass();
+});
+
+test("an update that arrives during a composition disturbs neither it nor the caret", async ({ page }) => {
+  await openUntouched(page);
+  await page.getByRole("switch", { name: "Laptop is online" }).click();
+  await typeAt(page, "Laptop", 0, "OK. ");
+  await typeAt(page, "Phone", 4, "");
+  const keyboard = await page.context().newCDPSession(page);
+  await keyboard.send("Input.imeSetComposition", { text: "に", selectionStart: 1, selectionEnd: 1 });
+  // A real click would end the composition.
+  await page.getByRole("switch", { name: "Laptop is online" }).dispatchEvent("click");
+  await expect(note(page, "Tablet")).toHaveValue(`OK. ${NOTE}`);
+  await expect(note(page, "Phone")).toHaveValue("Meetに at the lake Friday.");
+  await keyboard.send("Input.insertText", { text: "日本" });
+  await page.keyboard.type("!");
+  await expectEverywhere(page, "OK. Meet日本! at the lake Friday.");
+});
+
+test("two saved copies are compared, edited and saved, and their contents stay text", BOTH, async ({ page }) => {
+  const markup = "<img src=x onerror=alert(1)>";
+  await openUntouched(page);
+  await choose(page, await save(page, "base"));
+  await device(page, "Phone").getByRole("button", { name: "Open text" }).click();
+  const base = await save(page, "base");
+  const copies = [];
+  for (const [name, text] of [["first", markup], ["second", "other"]]) {
+    await choose(page, base);
+    await device(page, "Phone").getByRole("button", { name: "Open text" }).click();
+    await expect(note(page, "Phone")).toHaveValue(NOTE);
+    await typeAt(page, "Phone", 0, text);
+    copies.push(await save(page, name));
+  }
+  const requests = [];
+  page.on("request", (request) => requests.push(request.url()));
+  await choose(page, ...copies);
+  await expect(page.getByText("1 conflict.")).toBeVisible();
+  await expect(page.getByRole("region", { name: "Conflicts" })).toContainText("Concurrent insertions at one place");
+  await expect(page.getByRole("region", { name: "What first lacks" })).toContainText("typed “other”");
+  await expect(page.locator(".tree")).toContainText(markup);
+  await expect(page.locator("img")).toHaveCount(0);
+  await expect.poll(() => new URL(page.url()).hash).toBe("");
+
+  const merged = await save(page, "merged");
+  await choose(page, { ...merged, name: "cut", buffer: merged.buffer.subarray(0, 60) });
+  await expect(page.getByText("Cannot open cut: the file is damaged or truncated")).toBeVisible();
+  await choose(page, merged);
+  await expect(page.getByText("Opened merged")).toBeVisible();
+  await expect(page.locator(".tree")).toContainText("other");
+  expect(requests.filter((url) => url.startsWith("http"))).toEqual([]);
+});
+
+test("a dropped scenario opens in the laboratory, and so does an embed at the bare address", async ({ page }) => {
+  await openUntouched(page);
+  const dataTransfer = await page.evaluateHandle(() => {
+    const transfer = new DataTransfer();
+    const scenario = { version: 2, name: "Dropped here", seed: 1, until: 9_000_000, voters: 3 };
+    transfer.items.add(new File([JSON.stringify(scenario)], "scenario.json"));
+    return transfer;
+  });
+  await page.dispatchEvent("body", "drop", { dataTransfer });
+  await expect(page).toHaveTitle(/Dropped here/);
+  await expect(page).toHaveURL(/lab\.html#v1\./);
+  await page.goto(`/?embed${new URL(page.url()).hash}`);
+  await expect(page.getByRole("link", { name: "Open in Quorate" })).toBeVisible();
+  await expect(page).toHaveTitle(/Dropped here/);
+});
+
+test("on a phone, it fits and works by touch", async ({ browser }) => {
+  const page = await browser.newPage({ viewport: { width: 360, height: 740 }, hasTouch: true, isMobile: true });
+  await openUntouched(page);
+  await device(page, "Phone").getByRole("checkbox", { name: "Tent" }).tap();
+  await expect(device(page, "Tablet").getByRole("checkbox", { name: "Tent" })).toBeChecked();
+  expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(360);
+  await page.close();
+});
+
+test("the first screen and the manual open without a network", BOTH, async ({ page }) => {
+  const server = await serve(DIST, 0);
+  try {
+    await page.goto(`http://127.0.0.1:${server.address().port}/#d1.AA`);
+    const [last] = JSON.parse(await readFile(`${DIST}/manual/files.json`, "utf8")).slice(-1);
+    await expect.poll(() => page.evaluate(async (file) => Boolean(await caches.match(file)), last)).toBe(true);
+  } finally {
+    server.close();
+    server.closeAllConnections();
+  }
+  await page.reload();
+  await expect(note(page, "Tablet")).toHaveValue(NOTE);
+  await page.getByRole("link", { name: "Install from a checkout" }).click();
+  await expect(page.getByRole("heading", { level: 1 })).toHaveText("Installation");
+  await page.getByRole("link", { name: "Manual", exact: true }).click();
+  await expect(page.getByRole("heading", { name: "The Quorate manual" })).toBeVisible();
+});

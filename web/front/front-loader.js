@@ -1,0 +1,6 @@
+// Trunk calls these while it loads the first screen's module.
+
+/** @returns {{ onFailure: (reason: unknown) => void }} */
+export default function loader() {
+  return { onFailure: (reason) => window.quorate.fail(String(reason)) };
+}

@@ -1,0 +1,76 @@
+//! The wires between the devices, the messages on them, and what their arrival did.
+
+use leptos::prelude::*;
+
+use super::client::{State, act};
+use super::{COLOURS, button, label_if, sentence, text};
+use crate::protocol::{Action, DEVICES, Device, Message};
+
+/// The device that the main button disconnects.
+const TABLET: Device = 2;
+
+pub(super) fn view(state: State) -> AnyView {
+    let offline = move || {
+        state
+            .view
+            .read()
+            .screens
+            .iter()
+            .position(|it| !it.is_online)
+    };
+    let next = text(move || match offline() {
+        _ if state.view.read().epoch == 0 => String::new(),
+        Some(device) => format!("Reconnect {}", DEVICES[device]),
+        None => format!("Disconnect {}", DEVICES[TABLET]),
+    });
+    let toggle = move || {
+        let offline = untrack(offline);
+        act(Action::Connect(
+            offline.unwrap_or(TABLET),
+            offline.is_some(),
+        ));
+    };
+    view! {
+        <div class="network" aria-hidden="true">
+            {(0..3).map(|device| wire(state, device)).collect::<Vec<_>>()}
+            <For each=move || state.view.read().messages.clone() key=|it| it.id children=message />
+        </div>
+        <div class="hint">
+            <p role="status">{sentence(move || state.view.read().news.clone())}</p>
+            <p class="next">
+                <span>{text(move || state.view.read().status.clone())}</span>
+                {button("btn primary", next, Box::new(toggle))}
+            </p>
+        </div>
+    }
+    .into_any()
+}
+
+fn wire(state: State, device: Device) -> AnyView {
+    let class = text(move || {
+        let cut = label_if(!state.view.read().screens[device].is_online, " cut");
+        format!("wire at{device}{cut}")
+    });
+    let is_hidden = move || !state.view.read().screens[device].is_waiting;
+    view! {
+        <div class=class>
+            <span class="held" hidden=is_hidden>{format!("Updates wait for {}", DEVICES[device])}</span>
+        </div>
+    }
+    .into_any()
+}
+
+fn message(message: Message) -> AnyView {
+    let class = format!(
+        "message {} from{} to{}",
+        COLOURS[message.from], message.from, message.to
+    );
+    view! {
+        <div class=class>
+            <s>{message.deleted}</s>
+            <span>{message.label}</span>
+            <small>{format!("{} B", message.bytes)}</small>
+        </div>
+    }
+    .into_any()
+}

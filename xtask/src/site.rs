@@ -1,0 +1,137 @@
+//! Builds the pages behind the first screen, as a hook of trunk: the manual, the cluster laboratory and the workbench.
+//!
+//! They are not among the programs in `index.html`, because trunk serves nothing until all of those are built.
+
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+use std::{env, fs};
+
+use clap::Args;
+
+use crate::cargo::{self, Profile};
+use crate::error::Error;
+use crate::workspace::{Workspace, copy_directory};
+use crate::{pack, page, process, workbench};
+
+/// The variable that makes the hook return at once, and build in the background.
+const IN_BACKGROUND: &str = "QUORATE_SITE_IN_BACKGROUND";
+const LABORATORY: &str = "lab.html";
+const WORKBENCH: &str = "workbench.html";
+
+/// Where to put the pages.
+#[derive(Debug, Args)]
+pub(crate) struct Options {
+    /// The directory of the site
+    #[arg(long)]
+    into: Option<PathBuf>,
+}
+
+/// Makes trunk's hook run this program, so that it does not wait for Cargo's lock while tests are compiled.
+pub(crate) fn prepare_hook(trunk: &mut Command, is_in_background: bool) {
+    trunk.envs(env::current_exe().map(|program| ("QUORATE_XTASK", program)));
+    if is_in_background {
+        trunk.env(IN_BACKGROUND, "1");
+    }
+}
+
+/// Adds the pages to the site that trunk is building, or starts that in the background.
+pub(crate) fn run(workspace: &Workspace, options: &Options) -> Result<(), Error> {
+    let profile = Profile::release_if(env::var("TRUNK_PROFILE").is_ok_and(|it| it == "release"));
+    if let Some(site) = &options.into {
+        return build(workspace, profile, site);
+    }
+    let staged = trunk_directory("TRUNK_STAGING_DIR")?;
+    if profile == Profile::Release {
+        pack::arrange(workspace, &staged.join("quorate-front_bg.wasm"))?;
+    }
+    if env::var_os(IN_BACKGROUND).is_none() {
+        return build(workspace, profile, &staged);
+    }
+    let (placeholder, manual) = (workspace.path("web/building.html"), staged.join("manual"));
+    fs::create_dir_all(&manual).map_err(Error::file(&manual))?;
+    for page in [
+        LABORATORY,
+        WORKBENCH,
+        "manual/index.html",
+        "manual/install.html",
+    ] {
+        fs::copy(&placeholder, staged.join(page)).map_err(Error::file(&placeholder))?;
+    }
+    let program = env::current_exe().map_err(Error::file(workspace.root()))?;
+    // Trunk moves the staged files into place before this has anything to write.
+    process::command(&program)
+        .args(["site", "--into"])
+        .arg(trunk_directory("TRUNK_DIST_DIR")?)
+        .stdin(Stdio::null())
+        .spawn()
+        .map(drop)
+        .map_err(Error::file(&program))
+}
+
+fn trunk_directory(variable: &str) -> Result<PathBuf, Error> {
+    let missing = || {
+        Error::Other(format!(
+            "{variable} is not set; run `trunk build`, or pass --into"
+        ))
+    };
+    env::var_os(variable).map(PathBuf::from).ok_or_else(missing)
+}
+
+fn build(workspace: &Workspace, profile: Profile, site: &Path) -> Result<(), Error> {
+    // A build for the previous edit may still be running.
+    let own = workspace
+        .target()
+        .join(format!("site-{}", std::process::id()));
+    let result = build_in(workspace, profile, &own, site);
+    // Only disk space is at stake.
+    let _ = fs::remove_dir_all(&own);
+    result
+}
+
+/// Builds each page below `own`, and adds it to the site as soon as it is ready.
+fn build_in(workspace: &Workspace, profile: Profile, own: &Path, site: &Path) -> Result<(), Error> {
+    let [manual, laboratory, workbench] =
+        ["manual", "laboratory", "workbench"].map(|name| own.join(name));
+    let mut cargo = cargo::command(workspace);
+    cargo.args([
+        "run",
+        "--quiet",
+        "--locked",
+        "--profile=tool",
+        "--package=quorate-manual",
+        "--",
+    ]);
+    process::run(cargo.arg(&manual))?;
+    copy_directory(&manual, site)?;
+
+    let mut trunk = process::command("trunk");
+    page::configure(&mut trunk, "build", profile);
+    // Trunk would read its hook's variables as options.
+    for (name, _) in env::vars_os().filter(|(name, _)| name.to_string_lossy().starts_with("TRUNK_"))
+    {
+        trunk.env_remove(name);
+    }
+    process::run(
+        trunk
+            .arg("--dist")
+            .arg(&laboratory)
+            .current_dir(workspace.path("web")),
+    )?;
+    // Each page comes after its files, because a placeholder reloads when it is replaced.
+    let hold_back = |page: &str| {
+        fs::rename(laboratory.join(page), own.join(page)).map_err(Error::file(&laboratory))
+    };
+    let publish = |page: &str| {
+        fs::copy(own.join(page), site.join(page))
+            .map(drop)
+            .map_err(Error::file(site))
+    };
+    hold_back(LABORATORY)?;
+    hold_back(WORKBENCH)?;
+    copy_directory(&laboratory, site)?;
+    publish(LABORATORY)?;
+
+    workbench::build(workspace, profile, &workbench)?;
+    copy_directory(&workbench, site)?;
+    publish(WORKBENCH)
+}
