@@ -23,7 +23,7 @@ test("no program travels twice, although all are kept for when there is no netwo
 });
 
 test("the bar of the download counts towards the size that the program has", RELEASE, async () => {
-  const page = await readFile(join(DIST, "index.html"), "utf8");
+  const page = await readFile(join(DIST, "lab.html"), "utf8");
   const [, file, bytes] = page.match(/'([^']+_bg\.wasm)', (\d+),/);
   expect(Number(bytes)).toBe((await stat(join(DIST, file))).size);
 });

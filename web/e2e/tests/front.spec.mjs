@@ -1,5 +1,6 @@
 // The first screen: three devices, links, and the visitor's own documents.
 import { readFile } from "node:fs/promises";
+import { AxeBuilder } from "@axe-core/playwright";
 import { expect, test } from "@playwright/test";
 import { DIST, serve } from "../serve.mjs";
 import { BOTH } from "./tags.mjs";
@@ -107,6 +108,7 @@ test("two saved copies are compared, edited and saved, and their contents stay t
   await expect(page.getByRole("region", { name: "What first lacks" })).toContainText("typed “other”");
   await expect(page.locator(".tree")).toContainText(markup);
   await expect(page.locator("img")).toHaveCount(0);
+  expect((await new AxeBuilder({ page }).analyze()).violations).toEqual([]);
   await expect.poll(() => new URL(page.url()).hash).toBe("");
 
   const merged = await save(page, "merged");
@@ -135,12 +137,15 @@ test("a dropped scenario opens in the laboratory, and so does an embed at the ba
 });
 
 test("on a phone, it fits and works by touch", async ({ browser }) => {
-  const page = await browser.newPage({ viewport: { width: 360, height: 740 }, hasTouch: true, isMobile: true });
+  const phone = { viewport: { width: 360, height: 740 }, hasTouch: true, isMobile: true, colorScheme: "dark" };
+  const context = await browser.newContext(phone);
+  const page = await context.newPage();
   await openUntouched(page);
   await device(page, "Phone").getByRole("checkbox", { name: "Tent" }).tap();
   await expect(device(page, "Tablet").getByRole("checkbox", { name: "Tent" })).toBeChecked();
   expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(360);
-  await page.close();
+  expect((await new AxeBuilder({ page }).analyze()).violations).toEqual([]);
+  await context.close();
 });
 
 test("the first screen and the manual open without a network", BOTH, async ({ page }) => {

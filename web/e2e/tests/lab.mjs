@@ -6,7 +6,7 @@ import { expect, test as base } from "@playwright/test";
 const MOST_PARTS = 10;
 
 /** Where the laboratory is, below the site's root. */
-export const PATH = "/";
+export const PATH = "/lab.html";
 
 /** The label of each panel's disclosure. */
 const PANELS = {
@@ -138,7 +138,7 @@ export class Lab {
   async keptForOffline() {
     const files = base.info().project.name === "development" ? 2 : 6;
     const kept = () =>
-      this.page.evaluate(async () => (await (await caches.open("quorate")).keys()).map(({ url }) => url));
+      this.page.evaluate(async () => (await (await caches.open("quorate-lab")).keys()).map(({ url }) => url));
     await expect.poll(async () => (await kept()).filter((url) => url.includes(".wasm")).length).toBe(files);
   }
 

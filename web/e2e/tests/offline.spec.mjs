@@ -5,7 +5,7 @@ import { Lab } from "./lab.mjs";
 import { BOTH } from "./tags.mjs";
 import { Workbench } from "./workbench.mjs";
 
-test("index.html and the workbench open when the host answers 503 or drops connections", BOTH, async ({ page }) => {
+test("a released link and the workbench open when the host answers 503 or drops connections", BOTH, async ({ page }) => {
   const server = await serve(DIST, 0);
   try {
     const [origin, lab, bench] = [`http://127.0.0.1:${server.address().port}`, new Lab(page), new Workbench(page)];
@@ -13,9 +13,11 @@ test("index.html and the workbench open when the host answers 503 or drops conne
     await expect.poll(() => page.evaluate(() => caches.match("quorate-workbench_bg.wasm").then(Boolean))).toBe(true);
     await lab.goto("", { origin });
     await lab.keptForOffline();
+    await expect(page).toHaveURL(/#v1\./);
+    const link = new URL(page.url()).hash;
     for (const fail of [(_, response) => response.writeHead(503).end(), (request) => request.destroy()]) {
       server.removeAllListeners("request").on("request", fail);
-      await page.goto(`${origin}/index.html`);
+      await page.goto(`${origin}/index.html${link}`);
       await expect(lab.nodes).toHaveCount(5);
       await bench.open(origin);
     }

@@ -326,12 +326,12 @@ test("the laboratory loads the workbench only when traffic or a manifest is drop
 });
 
 base("a workbench that is still building says so, and opens when it is ready", async ({ page }) => {
-  const path = fileURLToPath(new URL("../../workbench/building.js", import.meta.url));
+  const path = fileURLToPath(new URL("../../building.html", import.meta.url));
   let isBuilt = false;
   // The route stays in place. Removing it while it answers one of the page's polls fails the test.
-  await page.route("**/quorate-workbench.js", (route) => (isBuilt ? route.continue() : route.fulfill({ path })));
+  await page.route("**/workbench.html", (route) => (isBuilt ? route.continue() : route.fulfill({ path })));
   await page.goto("/workbench.html");
-  await expect(page.getByText("The workbench is still building")).toBeVisible();
+  await expect(page.getByText("This page is still building")).toBeVisible();
   isBuilt = true;
   await new Workbench(page).settled("flash-sale.csv");
 });

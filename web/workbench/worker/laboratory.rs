@@ -94,7 +94,7 @@ impl Cluster<'_> {
             ..Moment::default()
         };
         Ok(format!(
-            "./#{}{}",
+            "lab.html#{}{}",
             scenario.to_full_fragment(),
             moment.write()
         ))
