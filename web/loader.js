@@ -1,5 +1,5 @@
 // What Trunk tells about loading the program: moves the bar, or says why there is nothing to see.
-// The page and its messages are in index.html; nothing here may depend on the program itself.
+// The page and its messages are in lab.html; nothing here may depend on the program itself.
 export default function loader() {
   const bar = document.getElementById("loading-progress");
   return {

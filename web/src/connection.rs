@@ -1,6 +1,6 @@
 //! The way to the engine.
 //!
-//! `index.html` starts the engine beside the page, so that both load at once.
+//! `lab.html` starts the engine beside the page, so that both load at once.
 
 use std::cell::Cell;
 use std::rc::Rc;
@@ -15,7 +15,7 @@ use web_sys::{File, MessageEvent, Worker};
 use crate::protocol::{Message, Request};
 use crate::work::now_ms;
 
-/// What `index.html` calls the engine, and the promise that it is ready.
+/// What `lab.html` calls the engine, and the promise that it is ready.
 const ENGINE: &str = "quorateEngine";
 const READY: &str = "quorateEngineReady";
 
@@ -43,7 +43,7 @@ impl Connection {
     pub fn listen(&self, take: impl Fn(Message, f64) + 'static) {
         let (take, waiting) = (Rc::new(take), Rc::new(Cell::new(0_u32)));
         let heard = Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
-            // What is no bytes is the last word of an engine that broke, which `index.html` shows.
+            // What is no bytes is the last word of an engine that broke, which `lab.html` shows.
             let Ok(bytes) = event.data().dyn_into::<Uint8Array>() else {
                 return;
             };

@@ -5,6 +5,7 @@ use leptos::prelude::*;
 use crate::protocol::Request;
 use crate::protocol::suggestion::RESUME;
 use crate::state::LabState;
+use crate::subject::Subject;
 
 /// The key in local storage that says that suggestions are turned off.
 const STORAGE_KEY: &str = "quorate.invited";
@@ -32,6 +33,7 @@ pub fn Lead() -> impl IntoView {
     view! {
         <div class="lead">
             <h1 id="headline" class:long=is_long>{line(0)}" "<span>{line(1)}</span></h1>
+            <p class="gloss">{move || gloss(state.subject.get())}</p>
             <div class="actions" role="group" aria-label="Try this" hidden=move || label.read().is_empty()>
                 <button
                     class="btn"
@@ -52,6 +54,22 @@ pub fn Lead() -> impl IntoView {
                 <p class="sub" id="promise">{move || offer().map(|it| it.promise)}</p>
             </div>
         </div>
+    }
+}
+
+/// Defines a subject's terms, for a window that is too narrow to show the card and the key beside the stage.
+const fn gloss(subject: Subject) -> &'static str {
+    match subject {
+        Subject::Merges => {
+            "Each node edits its own copy of a set. A removal cancels only the adds that it has seen."
+        }
+        Subject::Tombstones => {
+            "A tombstone records a removal, so that a node can catch up without a copy of the whole set."
+        }
+        Subject::Elections => {
+            "Nodes elect one leader per term. A node refuses a candidate whose log of writes is behind its own."
+        }
+        Subject::Scaling => "An autoscaler adds and removes nodes to follow the load.",
     }
 }
 

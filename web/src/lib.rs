@@ -85,7 +85,7 @@ pub fn start() {
     // Leptos has no tasks before it has a page.
     js_sys::futures::spawn_local(async {
         part::take_kept().await;
-        // Without an engine `index.html` has said why.
+        // Without an engine `lab.html` has said why.
         let Some(engine) = Connection::open().await else {
             return;
         };

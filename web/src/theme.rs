@@ -1,6 +1,6 @@
 //! Light and dark.
 //!
-//! The page follows the system until the user chooses. `index.html` applies the stored choice
+//! The page follows the system until the user chooses. `lab.html` applies the stored choice
 //! before anything is painted; this module changes it, and tells the canvases when the colours or
 //! the root font size under them changed.
 
@@ -12,7 +12,7 @@ use wasm_bindgen::closure::Closure;
 use crate::state::LabState;
 use crate::turns;
 
-/// The key under which the choice is stored; `index.html` reads it too.
+/// The key under which the choice is stored; `lab.html` reads it too.
 const STORAGE_KEY: &str = "quorate.theme";
 
 /// One of the two looks.

@@ -104,14 +104,14 @@ const MODULES: [Module; 7] = [
 
 /// Otherwise `wasm-opt` puts every function that has one caller into it. The functions that come of
 /// that are so large that engines compile them badly: the simulator was a fifteenth slower, and larger
-/// after gzip. The page asks for the same in `web/lab.html`.
-const INLINED_AT_MOST: &str = "--one-caller-inline-max-function-size=20";
+/// after gzip. `index.html` and `web/lab.html` pass this option and the next two as well.
+pub(crate) const INLINED_AT_MOST: &str = "--one-caller-inline-max-function-size=20";
 
 /// A repeated expression compresses better than a local that holds its value. Engines eliminate it anyway.
-const KEEP_REPETITIONS: &str = "--skip-pass=local-cse";
+pub(crate) const KEEP_REPETITIONS: &str = "--skip-pass=local-cse";
 
 /// The first thousand bytes are the far end of the stack, so a small offset cannot lead there.
-const LOW_MEMORY: &str = "--low-memory-unused";
+pub(crate) const LOW_MEMORY: &str = "--low-memory-unused";
 
 /// The generated types name `Symbol.dispose`; without this line a consumer whose `lib` is older
 /// than that gets an error in our file.

@@ -28,7 +28,12 @@ pub(crate) fn build(workspace: &Workspace, profile: Profile, page: &Path) -> Res
         let file = page.join(format!("{NAME}_bg.wasm"));
         process::run(
             process::command("wasm-opt")
-                .arg("-Os")
+                .args([
+                    "-Os",
+                    pack::INLINED_AT_MOST,
+                    pack::KEEP_REPETITIONS,
+                    pack::LOW_MEMORY,
+                ])
                 .arg(&file)
                 .arg("--output")
                 .arg(&file),

@@ -1,7 +1,7 @@
 //! What the user sees when the program itself breaks: never nothing.
 //!
 //! A panic in wasm leaves a dead instance behind; whatever the page showed stays there and no longer answers. So
-//! the message goes to a few lines of script in `index.html`, which need no wasm and show a card with what
+//! the message goes to a few lines of script in `lab.html`, which need no wasm and show a card with what
 //! happened, the link that reproduces it and a button that reloads.
 
 use std::panic::{self, PanicHookInfo};

@@ -17,7 +17,7 @@ use crate::protocol::builder::{Plan, SWEEP_WORKER, Trial};
 
 #[wasm_bindgen]
 extern "C" {
-    /// Defined in `index.html`, which holds the compiled module.
+    /// Defined in `lab.html`, which holds the compiled module.
     #[wasm_bindgen(js_name = quorateStartWorker)]
     fn start_worker(name: &str) -> Worker;
 }

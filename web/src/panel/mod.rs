@@ -120,7 +120,7 @@ fn fold(state: LabState, tab: Tab) -> AnyView {
             reveal();
         }
     };
-    let note = Memo::new(move |_| note(state, tab));
+    let summary = Memo::new(move |_| note(state, tab));
     let body = move || {
         let class = format!("panel {}-panel", tab.slug());
         view! { <section class=class id="panel" aria-label=tab.title() tabindex="-1">{panel(tab)}</section> }
@@ -130,7 +130,7 @@ fn fold(state: LabState, tab: Tab) -> AnyView {
             <button type="button" aria-expanded=move || is_open.get().to_string() on:click=toggle>
                 {tab.title()}
                 " "
-                <span class=move || note.read().0>{move || note.read().1.clone()}</span>
+                <span class=move || summary.read().0>{move || summary.read().1.clone()}</span>
             </button>
             {turns::when(is_open.into(), body.into())}
         </div>

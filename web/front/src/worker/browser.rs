@@ -168,8 +168,14 @@ impl Browser {
         };
         let old_value = |id| format!("old value of {}", label(id));
         match *edit {
-            Edit::Check(id, true) => (format!("tick {}", label(id)), format!("☐ {}", label(id))),
-            Edit::Check(id, false) => (format!("untick {}", label(id)), format!("☑ {}", label(id))),
+            Edit::Check(id, true) => (
+                format!("tick {}", label(id)),
+                format!("{}: not done", label(id)),
+            ),
+            Edit::Check(id, false) => (
+                format!("untick {}", label(id)),
+                format!("{}: done", label(id)),
+            ),
             Edit::Set(id, _) | Edit::Increment(id) => {
                 (format!("change {}", label(id)), old_value(id))
             }

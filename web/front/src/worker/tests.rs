@@ -297,7 +297,9 @@ fn random_visits_converge_tell_the_truth_and_replay_from_their_links() {
                     visit.worker.steps.get(count).map(|it| &it.action)
                     && *typist == device
                 {
-                    splices.iter().for_each(|splice| splice.apply(&mut field));
+                    for splice in splices {
+                        splice.apply(&mut field);
+                    }
                 }
                 visit.reply.incoming[device]
                     .iter()

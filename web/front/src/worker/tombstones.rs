@@ -1,4 +1,4 @@
-//! What each tombstone removed. A document does not keep that, so the worker notes it when a device deletes.
+//! Labels for tombstones. A document does not keep what it deleted, so the worker notes that at the time.
 
 use quorate_crdt::doc::{Cursor, Doc, Place, Stick};
 use quorate_crdt::{Dot, Replicated, VersionVector};

@@ -270,7 +270,7 @@ impl Recorder {
                 let mut vote = ballot.votes[row];
                 match vote.choice {
                     Some(choice) => {
-                        settle(&mut vote.reply, vote.voter, candidate, choice.reply_term)
+                        settle(&mut vote.reply, vote.voter, candidate, choice.reply_term);
                     }
                     None => settle(&mut vote.request, candidate, vote.voter, request_term),
                 }

@@ -44,7 +44,7 @@ impl Situation<'_> {
         let nodes = self.snapshot.nodes.iter();
         let up = nodes.filter(|it| it.process == ProcessState::Running && voters.contains(&it.id));
         let is_electing = self.snapshot.leader.is_none() && up.count() * 2 > voters.len();
-        let promise = "It reloads its log from disk and catches up.";
+        let promise = "The node will reload its log from disk and catch up.";
         let restart = [Action::Restart { node }];
         (!is_electing).then(|| act(&format!("Restart {node}"), promise, restart))
     }
@@ -105,7 +105,7 @@ impl Situation<'_> {
     fn tombstones(&self) -> Option<Step> {
         if self.is_partitioned() {
             return Some(heal(
-                "Every node learns of the deletes, so their tombstones can go.",
+                "After healing, every node sees the removal, and the tombstone can go.",
             ));
         }
         let Some(other) = self.follower() else {

@@ -181,8 +181,8 @@ impl Spy {
         let is_true = if ballot.is_pre_vote {
             what.starts_with(&format!("{candidate} ")) && what.contains("pre-vote")
         } else if winner == Some(candidate) {
-            let (votes, voters) = (votes_for(ballot), ballot.membership.voters().len());
-            what == format!("{candidate} wins term {term} with {votes} of {voters} votes.")
+            let (count, voters) = (votes_for(ballot), ballot.membership.voters().len());
+            what == format!("{candidate} wins term {term} with {count} of {voters} votes.")
         } else if let Some(winner) = winner {
             what == format!("{candidate} loses term {term} to {winner}.")
         } else if what.starts_with("No one") {
