@@ -54,7 +54,7 @@ const MODULES: [Module; 7] = [
         directory: "simulation",
         compiled: "2",
         inlined: None,
-        optimised: &["-O3"],
+        optimised: &["-O3", MERGE_SIMILAR],
     },
     // Optimized for size, with the smallest functions inlined. At `s` it is a seventh larger and hardly faster.
     Module {
@@ -62,7 +62,7 @@ const MODULES: [Module; 7] = [
         directory: "crdt",
         compiled: "'z'",
         inlined: Some(15),
-        optimised: &["-O3", KEEP_REPETITIONS],
+        optimised: &["-O3", KEEP_REPETITIONS, MERGE_SIMILAR],
     },
     Module {
         name: "quorate_autoscale",
@@ -109,6 +109,9 @@ pub(crate) const INLINED_AT_MOST: &str = "--one-caller-inline-max-function-size=
 
 /// A repeated expression compresses better than a local that holds its value. Engines eliminate it anyway.
 pub(crate) const KEEP_REPETITIONS: &str = "--skip-pass=local-cse";
+
+/// Functions that differ only in constants share one body. `-Oz` includes this.
+const MERGE_SIMILAR: &str = "--merge-similar-functions";
 
 /// The first thousand bytes are the far end of the stack, so a small offset cannot lead there.
 pub(crate) const LOW_MEMORY: &str = "--low-memory-unused";

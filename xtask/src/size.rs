@@ -123,29 +123,29 @@ const BUDGETS: [Budget; 11] = [
         directory: "dist",
         part: Part::Named(is_front),
         // One module serves as its page and as its worker.
-        bytes: 400_000,
+        bytes: 368_000,
     },
     Budget {
         what: "laboratory, until its first picture",
         directory: "dist",
         part: Part::Named(is_laboratory),
         // A quarter of it is what Leptos makes of the page.
-        bytes: 809_000,
+        bytes: 789_000,
     },
     Budget {
         what: "laboratory, the rest of its programs",
         directory: "dist",
         part: Part::Named(is_later),
         // The running kernel, nine autoscaling strategies, the mutants, the readers of load traces, the views of sets
-        // and scaling, lessons, and the settings form.
-        bytes: 884_000,
+        // and scaling, ballots, lessons, and the settings form.
+        bytes: 930_000,
     },
     Budget {
         what: "Scaling workbench",
         directory: "dist",
         part: Part::Named(is_workbench),
         // One module serves as its page and as its worker.
-        bytes: 882_000,
+        bytes: 870_000,
     },
 ];
 

@@ -4,9 +4,6 @@ use super::ring::Ring;
 use crate::canvas::{Align, Font, Pen, Point, Rect, Stroke};
 use crate::protocol::ballots::{Answer, BallotView};
 
-/// Shorter arrows have no room for a label.
-const LABELLED: f64 = 60.0;
-
 /// Draws the arrows. Not inlined, because `web/later.txt` names it.
 #[inline(never)]
 pub(super) fn draw(pen: &mut Pen<'_>, ring: &Ring, ballot: &BallotView) {
@@ -14,6 +11,7 @@ pub(super) fn draw(pen: &mut Pen<'_>, ring: &Ring, ballot: &BallotView) {
         return;
     };
     let palette = pen.palette();
+    let mut taken: Vec<Rect> = ring.obstacles().collect();
     for row in ballot.rows.iter().filter(|it| it.node != ballot.candidate) {
         let color = match row.answer {
             Answer::Yes => palette.accent,
@@ -31,9 +29,13 @@ pub(super) fn draw(pen: &mut Pen<'_>, ring: &Ring, ballot: &BallotView) {
                 lines.add(to.moved(along, -8.0).moved(along.right(), side), to);
             }
         });
-        if from.distance(to) >= LABELLED {
-            let at = from.towards(to, 0.52);
-            let badge = Rect::new(at.x - 17.0, at.y - 10.0, 34.0, 20.0);
+        let badge_at = |at: Point| Rect::new(at.x - 17.0, at.y - 10.0, 34.0, 20.0);
+        let is_free = |at: &Point| !taken.iter().any(|it| it.overlaps(badge_at(*at)));
+        let spots = [0.52, 0.38, 0.66].map(|share| from.towards(to, share));
+        // The card has the answer too, so a label without room is left out.
+        if let Some(at) = spots.into_iter().find(is_free) {
+            let badge = badge_at(at);
+            taken.push(badge);
             pen.fill_rect(badge, palette.surface.mix(color, 0.12));
             pen.stroke_rect(badge, Stroke::solid(color, 1.0));
             let baseline = Point::new(at.x, at.y + 4.0);
