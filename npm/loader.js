@@ -37,6 +37,24 @@ export default async function load(instantiate) {
 const withShortHashes = (text) =>
   text.replace(/(__wbg_\w+?_[0-9a-f]{4})[0-9a-f]{12}/g, (_, start) => start + "0".repeat(12));
 
+/**
+ * Calls the exports that return a JavaScript value through proxies, which V8 does not inline. In Node 20 and 22, it
+ * aborts the process if it deoptimizes a function during such an inlined call.
+ *
+ * @param {string} code
+ * @param {string} declarations The types of the module's exports.
+ */
+function withProxies(code, declarations) {
+  const names = Array.from(declarations.matchAll(/^export const (\w+): .* => any;$/gm), ([, name]) => name);
+  if (names.length === 0) return code;
+  const start = "wasm = instance.exports;";
+  if (!code.includes(start)) throw new Error(`${name}.js has no \`${start}\``);
+  const proxies = names.map((name) => `${name}Proxy = new Proxy(wasm.${name}, {});`);
+  const calls = code.replace(new RegExp(`\\bwasm\\.(${names.join("|")})\\(`, "g"), "$1Proxy(");
+  const variables = `let ${names.map((name) => `${name}Proxy`).join(", ")};\n\n`;
+  return calls.replace(start, [start, ...proxies].join("\n    ")) + variables;
+}
+
 const [generated, module] = [`${name}.js`, `${name}_bg.wasm`].map((file) => new URL(file, dist));
 const [code, replaced] = (await readFile(generated, "utf8")).split(GENERATED);
 if (!replaced) throw new Error(`${generated} has no \`${GENERATED}\``);
@@ -44,7 +62,8 @@ const imports = new Set(code.match(/__wbg_\w+/g));
 if (new Set([...imports].map(withShortHashes)).size < imports.size) {
   throw new Error(`two imports of ${generated} differ only late in their hashes; keep more digits`);
 }
-await writeFile(generated, withShortHashes(code) + LOADER);
+const declarations = await readFile(new URL(`${name}_bg.wasm.d.ts`, dist), "utf8");
+await writeFile(generated, withProxies(withShortHashes(code), declarations) + LOADER);
 await writeFile(module, withShortHashes(await readFile(module, "latin1")), "latin1");
 
 const bytes = gzipSync(await readFile(module), { level: 9 });

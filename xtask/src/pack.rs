@@ -228,14 +228,14 @@ fn finish(
         arrange(workspace, &file)?;
     }
     complete_types(&dist.join(format!("{name}.d.ts")))?;
-    let unused = dist.join(format!("{name}_bg.wasm.d.ts"));
-    fs::remove_file(&unused).map_err(Error::file(&unused))?;
     process::run(
         tools
             .command("node")
             .args(["loader.js", name])
             .current_dir(workspace.path("npm")),
-    )
+    )?;
+    let unused = dist.join(format!("{name}_bg.wasm.d.ts"));
+    fs::remove_file(&unused).map_err(Error::file(&unused))
 }
 
 /// The generated files of these modules, as the last build left them.

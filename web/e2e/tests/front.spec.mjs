@@ -2,6 +2,7 @@
 import { readFile } from "node:fs/promises";
 import { AxeBuilder } from "@axe-core/playwright";
 import { expect, test } from "@playwright/test";
+import { scenario } from "../fleet.mjs";
 import { DIST, serve } from "../serve.mjs";
 import { BOTH } from "./tags.mjs";
 
@@ -122,12 +123,11 @@ test("two saved copies are compared, edited and saved, and their contents stay t
 
 test("a dropped scenario opens in the laboratory, and so does an embed at the bare address", async ({ page }) => {
   await openUntouched(page);
-  const dataTransfer = await page.evaluateHandle(() => {
+  const dataTransfer = await page.evaluateHandle((text) => {
     const transfer = new DataTransfer();
-    const scenario = { version: 2, name: "Dropped here", seed: 1, until: 9_000_000, voters: 3 };
-    transfer.items.add(new File([JSON.stringify(scenario)], "scenario.json"));
+    transfer.items.add(new File([text], "scenario.json"));
     return transfer;
-  });
+  }, scenario(3, 3, { name: "Dropped here" }));
   await page.dispatchEvent("body", "drop", { dataTransfer });
   await expect(page).toHaveTitle(/Dropped here/);
   await expect(page).toHaveURL(/lab\.html#v1\./);
