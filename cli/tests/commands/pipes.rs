@@ -10,6 +10,10 @@ const OBSERVED: &str = "{\"at_micros\": 0, \"nodes\": [{\"node\": 1, \"state\": 
 const MANIFEST: &str = "apiVersion: autoscaling/v2\nkind: HorizontalPodAutoscaler\nspec:\n  \
      scaleTargetRef: {kind: Deployment, name: web}\n  minReplicas: 2\n  maxReplicas: 9\n";
 const HISTORY: &str = "{\"client\":1,\"type\":\"invoke\",\"op\":\"read\",\"key\":\"x\"}\n";
+const DOCUMENT: &str = concat!(
+    env!("CARGO_MANIFEST_DIR"),
+    "/../core/tests/stored/19167e3/trip.document"
+);
 
 /// Two tests share its files.
 static SUBCOMMANDS: LazyLock<Vec<(Vec<String>, String)>> = LazyLock::new(every_subcommand);
@@ -35,6 +39,7 @@ fn every_subcommand() -> Vec<(Vec<String>, String)> {
         ("export --policy hpa --to ec2", ""),
         ("import MANIFEST", ""),
         ("lincheck HISTORY", ""),
+        ("inspect DOCUMENT", ""),
         ("help", ""),
         ("--version", ""),
     ];
@@ -44,6 +49,7 @@ fn every_subcommand() -> Vec<(Vec<String>, String)> {
             "SHORT" => short.clone(),
             "MANIFEST" => manifest.clone(),
             "HISTORY" => history.clone(),
+            "DOCUMENT" => DOCUMENT.to_owned(),
             "CAMPAIGN" => campaign.clone(),
             other => other.to_owned(),
         };
