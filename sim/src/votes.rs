@@ -1,4 +1,4 @@
-//! What a run reports to the watcher of its elections.
+//! The events that a run reports to the watcher of its elections.
 
 use std::any::Any;
 use std::fmt::Debug;

@@ -1,4 +1,4 @@
-//! What is beside the stage: a card that explains the current decision, and panels behind disclosures.
+//! The column beside the stage: a card that explains the current decision, and panels behind disclosures.
 //!
 //! Only the open panel exists. What is not shown computes nothing, which is what keeps a frame
 //! cheap however many panels there are.
