@@ -71,8 +71,6 @@ pub enum Request {
     SetSubject(Subject),
     /// Pause right after each event that leaves a mark of one of these kinds.
     PauseOn(Vec<MarkKind>),
-    /// Pause when the run reaches this time. Opening another run clears it.
-    PauseAt(Option<Micros>),
     /// Pause at the previous or the next merge.
     GoToMerge(Direction),
     /// Look at this part of the log.
@@ -333,7 +331,6 @@ wire_enum!(Request {
     18 CompareFutures,
     19 SetSubject(subject),
     20 PauseOn(kinds),
-    21 PauseAt(time),
     40 GoToMerge(direction),
 });
 wire_enum!(RunSource {

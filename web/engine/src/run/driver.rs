@@ -97,17 +97,6 @@ impl Cadence {
     }
 }
 
-/// What came of a turn.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) struct Turn {
-    /// The picture is not the one that was published last.
-    pub changed: bool,
-    /// How far a seek has come, in thousandths, while one is under way.
-    pub seeking: Option<u32>,
-    /// Why the run stopped by itself, if it did.
-    pub stop: Option<Stop>,
-}
-
 /// Why a run stopped by itself.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Stop {
@@ -271,8 +260,13 @@ impl Driver {
     }
 
     /// One turn at wall time `wall_ms`, which rises from turn to turn. `clock` reads the same
-    /// wall clock while the turn works.
-    pub(super) fn turn(&mut self, cadence: Cadence, wall_ms: f64, clock: &dyn Fn() -> f64) -> Turn {
+    /// wall clock while the turn works. Returns why the run stopped by itself, if it did.
+    pub(super) fn turn(
+        &mut self,
+        cadence: Cadence,
+        wall_ms: f64,
+        clock: &dyn Fn() -> f64,
+    ) -> Option<Stop> {
         let elapsed_ms = self.last_turn_ms.map_or(0.0, |last| wall_ms - last);
         self.last_turn_ms = Some(wall_ms);
         let seeks = self.lab.seeking().is_some();
@@ -299,11 +293,7 @@ impl Driver {
             self.breakpoints.merge = None;
             self.unseen = true;
         }
-        Turn {
-            changed: self.unseen,
-            seeking: self.lab.seeking(),
-            stop,
-        }
+        stop
     }
 
     fn advance(&mut self, until: Micros, in_time: &dyn Fn() -> bool) -> Option<Stop> {
@@ -374,7 +364,7 @@ mod tests {
         0.0
     }
 
-    fn turns(driver: &mut Driver, wall_ms: impl IntoIterator<Item = f64>) -> Turn {
+    fn turns(driver: &mut Driver, wall_ms: impl IntoIterator<Item = f64>) -> Option<Stop> {
         let turn = |wall_ms| driver.turn(Cadence::Frame, wall_ms, &stopped);
         wall_ms.into_iter().map(turn).last().unwrap_or_default()
     }
@@ -424,8 +414,8 @@ mod tests {
     fn the_end_of_the_scenario_stops_the_run() {
         let mut driver = driver(Micros::from_millis(120));
         driver.set_mode(Mode::Running);
-        let turn = turns(&mut driver, [0.0, 100.0, 200.0]);
-        assert_eq!(turn.stop, Some(Stop::Finished));
+        let stop = turns(&mut driver, [0.0, 100.0, 200.0]);
+        assert_eq!(stop, Some(Stop::Finished));
         assert_eq!(
             (driver.mode(), driver.lab().now()),
             (Mode::Paused, Micros::from_millis(120))
@@ -446,7 +436,7 @@ mod tests {
         turns(&mut driver, [1_200.0]);
         assert_eq!((driver.lab().now(), driver.lab().digest()), (seen, digest));
         driver.seek_end();
-        assert_eq!(turns(&mut driver, [1_300.0]).stop, Some(Stop::Finished));
+        assert_eq!(turns(&mut driver, [1_300.0]), Some(Stop::Finished));
         assert_eq!(driver.lab().now(), Micros::from_secs(2));
     }
 
@@ -470,14 +460,17 @@ mod tests {
     #[test]
     fn a_turn_in_which_nothing_happens_changes_nothing() {
         let mut driver = driver(Micros::from_secs(60));
-        assert!(turns(&mut driver, [0.0]).changed);
+        turns(&mut driver, [0.0]);
+        assert!(driver.has_news());
         driver.snapshot();
-        assert!(!turns(&mut driver, [100.0]).changed);
+        turns(&mut driver, [100.0]);
+        assert!(!driver.has_news());
         driver.set_focus(Focus {
             selected_index: Some(3),
             ..Focus::default()
         });
-        assert!(turns(&mut driver, [200.0]).changed);
+        turns(&mut driver, [200.0]);
+        assert!(driver.has_news());
     }
 
     #[test]
@@ -493,6 +486,7 @@ mod tests {
                 .is_err()
         );
         assert_eq!(driver.lab().scenario(), &before);
-        assert!(!turns(&mut driver, [0.0]).changed);
+        turns(&mut driver, [0.0]);
+        assert!(!driver.has_news());
     }
 }

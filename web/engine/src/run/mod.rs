@@ -133,8 +133,8 @@ impl Engine {
             // What moves a run is in the rest of the program.
             Request::Turn { .. } if Part::Rest.is_coming() => {}
             Request::Turn { cadence, wall_ms } => {
-                let turn = self.driver.turn(cadence, wall_ms, clock);
-                self.report(turn.stop);
+                let stop = self.driver.turn(cadence, wall_ms, clock);
+                self.report(stop);
             }
             Request::Open(source) => self.enter(source),
             Request::Answer(number) => self.settle(number),
@@ -166,7 +166,6 @@ impl Engine {
                 self.driver.look_again();
             }
             Request::PauseOn(kinds) => self.driver.breakpoints.marks = kinds,
-            Request::PauseAt(time) => self.driver.breakpoints.time = time,
             Request::GoToMerge(direction) => self.go_to_merge(direction),
             Request::SetFocus(focus) => self.driver.set_focus(focus),
             Request::ShowBallot(number) => self.driver.choose_ballot(number),
