@@ -111,11 +111,6 @@ impl Inspection {
         &self.doc
     }
 
-    /// Returns the document, and drops the index.
-    pub fn into_doc(self) -> Doc {
-        self.doc
-    }
-
     /// Returns the document's totals and writers.
     pub fn summary(&self) -> &Summary {
         &self.index.summary
