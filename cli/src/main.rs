@@ -82,7 +82,8 @@ enum Command {
     Advise(scale::AdviseArguments),
     /// Replay a load trace against autoscaling policies and compare them.
     #[command(
-        after_help = "Without --policy, every built-in strategy is replayed.\n\nExamples:\n  \
+        after_help = "Without --policy, every built-in strategy but keda and application_scaling is replayed.\n\n\
+        Examples:\n  \
         quorate scale requests.csv --policy hpa --policy quorate --html report.html\n  \
         quorate scale requests.csv --policy quorate --sweep /strategy/cover=500..2000/250"
     )]

@@ -1,7 +1,7 @@
 //! The format of `node.json`.
 //!
-//! `id`, `disk` and `peers` are what version 0.1.1 and earlier read. `peers` maps each node to its disk, or to `null`
-//! if it was removed. `disks`, `hasLog`, `checksum` and `group` came later, and may be missing.
+//! `id`, `disk` and `peers` are what version 0.1.0 reads. `peers` maps each node to its disk, or to `null` if it was
+//! removed. `disks`, `hasLog`, `checksum` and `group` came later, and may be missing.
 
 use alloc::format;
 use alloc::string::String;

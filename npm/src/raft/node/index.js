@@ -8,8 +8,8 @@ import { MOST_BYTES } from "./transport.js";
 
 export * from "../../error.js";
 
-/** The most bytes of a command, so that an append with it can be sent. */
-const COMMAND_BYTES = MOST_BYTES / 4;
+/** The longest command, in UTF-16 code units. Each takes up to three bytes, and an append with it must fit a frame. */
+const COMMAND_LENGTH = MOST_BYTES / 4;
 
 /**
  * How each kind of request reports that its time is over.
@@ -143,7 +143,7 @@ export class RaftNode {
   async propose(command, { session, sequence = 0, timeout = this.#options.timeout } = {}) {
     const text = JSON.stringify(command);
     refuse(text === undefined, "a command must be a JSON value");
-    refuse(text.length > COMMAND_BYTES, `the command is ${text.length} bytes as JSON; the limit is ${COMMAND_BYTES}`);
+    refuse(text.length > COMMAND_LENGTH, `the command has ${text.length} characters; the limit is ${COMMAND_LENGTH}`);
     const [{ host, requests }, bytes] = [this.#driver, Buffer.from(text)];
     if (session === undefined) return requests.add(timeout, (id, time) => host.propose(id, time, bytes));
     return requests.add(timeout, (id, time) => host.call(id, time, bytes, session, sequence), TIMEOUTS.session);
