@@ -6,7 +6,6 @@ use crate::cargo;
 use crate::error::Error;
 use crate::process;
 use crate::report::Report;
-use crate::schema;
 use crate::tidy;
 use crate::tools::{Tool, Toolbox};
 use crate::workspace::Workspace;
@@ -37,7 +36,6 @@ pub(crate) fn run_checks(workspace: &Workspace, report: &mut Report) {
         process::run(cargo::command(workspace).args(["fmt", "--all", "--check"]))
     });
     report.check("tidy", || tidy::run(workspace));
-    report.check("schema", || schema::check(workspace));
     report.check("no-std", || {
         tools.require(&[Tool::BareTarget])?;
         kernel_without_std(workspace)

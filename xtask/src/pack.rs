@@ -288,8 +288,9 @@ fn bind(module: &Path, name: &str, dist: &Path, tools: &Toolbox) -> Result<(), E
     process::run(
         tools
             .command("wasm-bindgen")
-            .args(["--target", "web", "--out-name", name, "--out-dir"])
-            .args([dist, module]),
+            .args(["--target=web", &format!("--out-name={name}")])
+            .arg(format!("--out-dir={}", dist.display()))
+            .arg(module),
     )
 }
 

@@ -24,8 +24,11 @@ fn test(workspace: &Workspace) -> Command {
     let mut cargo = cargo::command(workspace);
     cargo
         .arg("test")
-        .args(cargo::native(workspace))
-        .args(["--features", "quorate-sim/schema", "--test", "formats"])
+        .args([
+            "--package=quorate-sim",
+            "--features=schema",
+            "--test=formats",
+        ])
         .args(cargo::unoptimized());
     cargo
 }

@@ -21,8 +21,9 @@ pub(crate) fn build(workspace: &Workspace, profile: Profile, page: &Path) -> Res
     let compiled = workspace.target().join(cargo::WASM).join(profile.name());
     process::run(
         process::command("wasm-bindgen")
-            .args(["--target=web", "--no-typescript", "--out-dir"])
-            .args([page, &compiled.join(format!("{NAME}.wasm"))]),
+            .args(["--target=web", "--no-typescript"])
+            .arg(format!("--out-dir={}", page.display()))
+            .arg(compiled.join(format!("{NAME}.wasm"))),
     )?;
     if profile == Profile::Release {
         let file = page.join(format!("{NAME}_bg.wasm"));

@@ -19,7 +19,7 @@ use crate::error::Error;
 use crate::report::Report;
 use crate::tools::{Tool, Toolbox};
 use crate::workspace::Workspace;
-use crate::{bench, pack, page, process, size, times};
+use crate::{bench, pack, page, process, schema, size, times};
 use context::{Context, Ran, before_counting};
 use suite::{Lane, Suite};
 
@@ -151,6 +151,7 @@ impl Context<'_> {
             Suite::Page => report.check(suite.name(), || {
                 page::build(self.workspace, self.tools, self.profile)
             }),
+            Suite::Schema => report.check(suite.name(), || schema::check(self.workspace)),
             Suite::Fuzz => report.check(suite.name(), || rust::fuzz(self)),
             _ => report.suite(suite.name(), || {
                 self.tools
@@ -184,7 +185,7 @@ impl Context<'_> {
             Suite::Size => size::measure(self.workspace).map_err(before_counting),
             Suite::BuildTime => times::check_first_build(self.workspace).map_err(before_counting),
             Suite::Instructions => bench::compare(self.workspace).map_err(before_counting),
-            Suite::Fuzz | Suite::Package | Suite::Page => Ok(Counts::default()),
+            Suite::Schema | Suite::Fuzz | Suite::Package | Suite::Page => Ok(Counts::default()),
         }
     }
 }

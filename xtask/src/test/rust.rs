@@ -112,7 +112,8 @@ fn with_browser(capabilities: &str, browser: &Path) -> String {
 
 fn cargo_test(context: &Context) -> Command {
     let mut cargo = context.in_background("cargo");
-    cargo.args(["test", "--no-fail-fast"]);
+    // The generator of bindings has no native tests, and many dependencies of its own.
+    cargo.args(["test", "--no-fail-fast", "--exclude=quorate-bindgen"]);
     cargo.args(cargo::native(context.workspace));
     cargo
 }

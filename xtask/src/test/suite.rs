@@ -17,6 +17,8 @@ pub(crate) enum Suite {
     Native,
     /// The examples in the Rust API documentation
     Doc,
+    /// The JSON Schema and the generated tables are up to date (release only)
+    Schema,
     /// Build of the npm package
     Package,
     /// Programs that use the packed npm package
@@ -66,7 +68,8 @@ pub(super) enum Lane {
 
 impl Suite {
     /// What `cargo xtask release-check` runs, on release builds.
-    pub(super) const RELEASE_CHECK: [Self; 10] = [
+    pub(super) const RELEASE_CHECK: [Self; 11] = [
+        Self::Schema,
         Self::Consumers,
         Self::Bundlers,
         Self::RustPeer,
@@ -83,6 +86,7 @@ impl Suite {
         match self {
             Self::Native => "native",
             Self::Doc => "doc",
+            Self::Schema => "schema",
             Self::Fuzz => "fuzz",
             Self::WasmNode => "wasm-node",
             Self::WasmChrome => "wasm-chrome",
@@ -106,7 +110,8 @@ impl Suite {
     pub(super) fn is_release_only(self) -> bool {
         matches!(
             self,
-            Self::Bundlers
+            Self::Schema
+                | Self::Bundlers
                 | Self::RustPeer
                 | Self::Install
                 | Self::Instructions
@@ -119,9 +124,12 @@ impl Suite {
 
     pub(super) fn lane(self) -> Lane {
         match self {
-            Self::Native | Self::Doc | Self::Instructions | Self::WasmPack | Self::Fuzz => {
-                Lane::Native
-            }
+            Self::Native
+            | Self::Doc
+            | Self::Schema
+            | Self::Instructions
+            | Self::WasmPack
+            | Self::Fuzz => Lane::Native,
             Self::Package
             | Self::Consumers
             | Self::Bundlers
@@ -136,17 +144,17 @@ impl Suite {
 
     pub(crate) fn tools(self, profile: Profile) -> &'static [Tool] {
         match self {
-            Self::Native | Self::Doc | Self::Fuzz | Self::Size => &[],
-            Self::WasmNode => &[Tool::WasmTarget, Tool::WasmBindgen, Tool::Node],
+            Self::Native | Self::Doc | Self::Schema | Self::Fuzz | Self::Size => &[],
+            Self::WasmNode => &[Tool::WasmTarget, Tool::WasmTestRunner, Tool::Node],
             Self::WasmChrome => &[
                 Tool::WasmTarget,
-                Tool::WasmBindgen,
+                Tool::WasmTestRunner,
                 Tool::Browser,
                 Tool::BrowserDriver,
             ],
             Self::WasmPack => &[
                 Tool::WasmTarget,
-                Tool::WasmBindgen,
+                Tool::WasmTestRunner,
                 Tool::WasmPack,
                 Tool::Node,
             ],
@@ -180,7 +188,7 @@ impl Suite {
     pub(crate) fn is_present(self, workspace: &Workspace) -> bool {
         let has = |file: &str| workspace.path(file).exists();
         match self {
-            Self::Native | Self::Doc => true,
+            Self::Native | Self::Doc | Self::Schema => true,
             Self::Fuzz => has("core/fuzz/Cargo.toml") && rust::can_fuzz(),
             Self::WasmNode | Self::WasmChrome | Self::WasmPack => has("wasm-tests/Cargo.toml"),
             Self::Package => has("npm/package.json"),

@@ -22,11 +22,13 @@ pub(crate) const TRUNK_VERSION: &str = "0.21.14";
 /// The version the tests were verified with.
 pub(crate) const WASM_PACK_VERSION: &str = "0.15.1";
 
-/// A package on the registry whose executables the commands need.
+/// A package whose executables the commands need.
 #[derive(Debug)]
 pub(crate) struct CargoTool {
     package: &'static str,
     version: String,
+    /// Its directory, if it is part of this project and not on the registry.
+    path: Option<PathBuf>,
     /// Executables; all of one version, all in one directory.
     programs: &'static [&'static str],
     lock: LockFile,
@@ -47,11 +49,12 @@ enum LockFile {
     Ignored,
 }
 
-/// The generator of JavaScript bindings; it must match the crate in `Cargo.lock` exactly.
-pub(crate) fn bindings_generator(version: String) -> CargoTool {
+/// The generator of JavaScript bindings and the test runner. They must match the crate in `Cargo.lock` exactly.
+pub(crate) fn wasm_bindgen_cli(version: String) -> CargoTool {
     CargoTool {
         package: "wasm-bindgen-cli",
         version,
+        path: None,
         programs: &["wasm-bindgen", "wasm-bindgen-test-runner"],
         lock: LockFile::Ignored,
         is_on_conda_forge: false,
@@ -63,15 +66,28 @@ pub(crate) fn bindings_generator(version: String) -> CargoTool {
             "wasm-encoder",
             "wasmparser",
         ],
-        minutes: "1.5",
+        minutes: "2",
     }
 }
 
-/// The test runner.
+/// The generator alone, from its package at `path`.
+pub(crate) fn bindings_generator(version: String, path: PathBuf) -> CargoTool {
+    CargoTool {
+        package: "quorate-bindgen",
+        path: Some(path),
+        programs: &["wasm-bindgen"],
+        lock: LockFile::Published,
+        minutes: "1.5",
+        ..wasm_bindgen_cli(version)
+    }
+}
+
+/// The launcher of WebAssembly tests.
 pub(crate) fn wasm_pack() -> CargoTool {
     CargoTool {
         package: "wasm-pack",
         version: WASM_PACK_VERSION.to_owned(),
+        path: None,
         programs: &["wasm-pack"],
         lock: LockFile::Published,
         is_on_conda_forge: false,
@@ -85,6 +101,7 @@ pub(crate) fn mutants() -> CargoTool {
     CargoTool {
         package: "cargo-mutants",
         version: "27.1.0".to_owned(),
+        path: None,
         programs: &["cargo-mutants"],
         lock: LockFile::Published,
         is_on_conda_forge: false,
@@ -98,6 +115,7 @@ pub(crate) fn trunk() -> CargoTool {
     CargoTool {
         package: "trunk",
         version: TRUNK_VERSION.to_owned(),
+        path: None,
         programs: &["trunk"],
         lock: LockFile::Published,
         is_on_conda_forge: true,
@@ -115,12 +133,22 @@ impl CargoTool {
             return Ok(None);
         }
         let cache = cache_directory()?;
-        let root = cache.join(format!("{}-{}", self.package, self.version));
+        let root = self.root(&cache);
         let programs = root.join("bin");
         if !self.is_in(&programs) && !self.download(&root) {
             self.install(&cache, &root)?;
         }
         Ok(Some(programs))
+    }
+
+    /// Whether [`CargoTool::ensure`] would install nothing.
+    pub(crate) fn is_installed(&self) -> bool {
+        self.is_on_path()
+            || cache_directory().is_ok_and(|cache| self.is_in(&self.root(&cache).join("bin")))
+    }
+
+    fn root(&self, cache: &Path) -> PathBuf {
+        cache.join(format!("{}-{}", self.package, self.version))
     }
 
     fn is_on_path(&self) -> bool {
@@ -175,7 +203,7 @@ impl CargoTool {
 
     fn install_command(&self, root: &Path, build: &Path) -> Command {
         let mut command = process::command("cargo");
-        command.args(["install", self.package, "--version", &self.version]);
+        command.arg("install").args(self.source());
         command.args(["--force", "--debug", "--no-default-features"]);
         for setting in [
             "debug",
@@ -211,10 +239,19 @@ impl CargoTool {
         } else {
             ""
         };
-        format!(
-            "cargo install {} --version {}{locked}",
-            self.package, self.version
-        )
+        format!("cargo install {}{locked}", self.source().join(" "))
+    }
+
+    /// The arguments of `cargo install` that name the package.
+    fn source(&self) -> Vec<String> {
+        match &self.path {
+            Some(path) => vec!["--path".into(), path.display().to_string()],
+            None => vec![
+                self.package.into(),
+                "--version".into(),
+                self.version.clone(),
+            ],
+        }
     }
 }
 
@@ -241,7 +278,7 @@ fn create(directory: &Path) -> Result<(), Error> {
 
 #[cfg(test)]
 mod tests {
-    use super::{CargoTool, LockFile, bindings_generator, cache_directory_in, trunk};
+    use super::{CargoTool, LockFile, cache_directory_in, trunk, wasm_bindgen_cli};
     use crate::process;
     use std::path::{Path, PathBuf};
 
@@ -269,7 +306,7 @@ mod tests {
         let (root, build) = (Path::new("/r/trunk"), Path::new("/r/build"));
         let line = process::line(&trunk().install_command(root, build));
         assert!(line.ends_with("--root /r/trunk --locked"), "{line}");
-        let line = process::line(&bindings_generator("0.2.1".into()).install_command(root, build));
+        let line = process::line(&wasm_bindgen_cli("0.2.1".into()).install_command(root, build));
         assert!(
             line.contains("--version 0.2.1") && !line.contains("--locked"),
             "{line}"
@@ -281,6 +318,7 @@ mod tests {
         let tool = CargoTool {
             package: "none",
             version: "1.0.0".to_owned(),
+            path: None,
             programs: &["cargo", "no-such-program"],
             lock: LockFile::Published,
             is_on_conda_forge: false,

@@ -48,7 +48,9 @@ pub(crate) enum Tool {
     Browser,
     /// `chromedriver`, through which the wasm test runner drives the browser.
     BrowserDriver,
-    /// `wasm-bindgen` and `wasm-bindgen-test-runner`, of exactly the version in `Cargo.lock`.
+    /// `wasm-bindgen-test-runner` and `wasm-bindgen`, of exactly the version in `Cargo.lock`.
+    WasmTestRunner,
+    /// `wasm-bindgen` alone. It comes after the test runner, whose installation makes its own unnecessary.
     WasmBindgen,
     /// `wasm-pack`, for running the wasm tests by hand.
     WasmPack,
@@ -69,7 +71,7 @@ impl Tool {
     const fn takes_minutes(self) -> bool {
         matches!(
             self,
-            Self::WasmBindgen | Self::WasmPack | Self::Trunk | Self::Mutants
+            Self::WasmTestRunner | Self::WasmBindgen | Self::WasmPack | Self::Trunk | Self::Mutants
         )
     }
 }
@@ -80,7 +82,7 @@ const MINIMAL: &[Tool] = &[
     Tool::Node,
     Tool::Browser,
     Tool::BrowserDriver,
-    Tool::WasmBindgen,
+    Tool::WasmTestRunner,
     Tool::Trunk,
     Tool::Postgres,
 ];
@@ -177,10 +179,15 @@ impl Toolbox {
             Tool::WasmOpt => self.add_directory(wasm_opt::ensure()),
             Tool::Browser => browser::find().map(|browser| self.browser = Some(browser)),
             Tool::BrowserDriver => browser::check_driver(),
-            Tool::WasmBindgen => {
+            Tool::WasmTestRunner | Tool::WasmBindgen => {
                 let version = workspace.locked_version("wasm-bindgen");
                 let version = version.map_err(|error| error.to_string())?;
-                self.add_directory(cargo_tool::bindings_generator(version).ensure())
+                let mut package = cargo_tool::wasm_bindgen_cli(version.clone());
+                if tool == Tool::WasmBindgen && !package.is_installed() {
+                    package =
+                        cargo_tool::bindings_generator(version, workspace.path("xtask/bindgen"));
+                }
+                self.add_directory(package.ensure())
             }
             Tool::WasmPack => self.add_directory(cargo_tool::wasm_pack().ensure()),
             Tool::Trunk => self.add_directory(cargo_tool::trunk().ensure()),
