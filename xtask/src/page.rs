@@ -56,9 +56,9 @@ pub(crate) fn serve(workspace: &Workspace, options: &ServeOptions) -> Result<(),
     let profile = Profile::release_if(options.release);
     let estimate = match profile {
         Profile::Development => {
-            "about 8 minutes on two cores the first time, seconds after an edit of the page"
+            "about 5 minutes on two cores the first time, seconds after an edit of the page"
         }
-        Profile::Release => "about 7 minutes on two cores the first time, minutes after an edit",
+        Profile::Release => "over 10 minutes on two cores the first time, minutes after an edit",
     };
     println!("Building the page: {estimate}.");
     println!("It will be at http://127.0.0.1:{port} (Ctrl-C stops it).");
@@ -99,13 +99,13 @@ fn install_while_compiling(workspace: &Workspace, profile: Profile) -> Result<To
     thread::scope(|scope| {
         scope.spawn(|| {
             process::label_output(Some("page"));
-            let mut cargo = cargo::command(workspace);
-            // Trunk reports a compile error again, and then waits for the fix.
-            let _ = process::run(
-                cargo
-                    .args(["build", "--locked"])
-                    .args(cargo::front(profile)),
-            );
+            // Cargo would start the CRDTs last, and they keep only one core busy for a minute.
+            for targets in [&["--package=quorate-crdt", "--lib"][..], &[]] {
+                let mut cargo = cargo::command(workspace);
+                cargo.args(["build", "--locked"]);
+                // Trunk reports a compile error again, and then waits for the fix.
+                let _ = process::run(cargo.args(cargo::front(profile)).args(targets));
+            }
         });
         Toolbox::complete(workspace, tools(profile))
     })
