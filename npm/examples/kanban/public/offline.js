@@ -4,7 +4,7 @@ self.addEventListener("install", (event) => event.waitUntil(cacheBuild()));
 self.addEventListener("fetch", (event) => event.request.method === "GET" && event.respondWith(load(event.request)));
 
 async function cacheBuild() {
-  const { file, css, assets } = (await (await fetch("/files.json")).json())["index.html"];
+  const { file, css = [], assets = [] } = (await (await fetch("/files.json")).json())["index.html"];
   await (await caches.open("kanban")).addAll(["/", file, ...css, ...assets]);
 }
 
