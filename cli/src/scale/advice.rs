@@ -93,7 +93,7 @@ fn save(path: &Path, offer: &Offer, prepared: &Prepared) -> Result<(), Failure> 
         }
     }
     eprintln!(
-        "wrote {shown}; to get the same numbers with it, pass {}",
+        "wrote {shown}; to check it, repeat this command with it as the policy, and with {}",
         model_options(&prepared.study)
     );
     Ok(())
@@ -129,12 +129,18 @@ impl fmt::Display for Text<'_> {
         );
         writeln!(
             f,
-            "Today\n  On the second half of the recording: {cost:.1} node-hours and {overload:.1} min of overload.\n"
+            "Today\n  On the second half of the recording: {cost:.1} node-hours and {overload:.1} min of overload."
         )?;
-        offer(f, "Cheapest with no more overload", &advice.cheapest)?;
-        offer(f, "Safest with no more cost", &advice.safest)?;
+        writeln!(
+            f,
+            "  In the whole recording, it runs up to {} replicas. If yours differs, change --capacity.\n",
+            outcome.comparison.policies[0].score.largest_fleet
+        )?;
+        let flips = advice.today.flips;
+        offer(f, "Cheapest with no more overload", &advice.cheapest, flips)?;
+        offer(f, "Safest with no more cost", &advice.safest, flips)?;
         if let Some(trade_off) = &advice.trade_off {
-            offer(f, "Much safer, at a price", trade_off)?;
+            offer(f, "Much safer, at a price", trade_off, flips)?;
         }
         equal_overload(f, &outcome.findings)?;
         outcome.load(f)?;
@@ -146,9 +152,16 @@ impl fmt::Display for Text<'_> {
     }
 }
 
-fn offer(f: &mut fmt::Formatter<'_>, title: &str, offer: &Offer) -> fmt::Result {
+fn offer(f: &mut fmt::Formatter<'_>, title: &str, offer: &Offer, flips_today: u64) -> fmt::Result {
     writeln!(f, "{title}\n  {}", offer.text)?;
     if let Some(proposal) = &offer.proposal {
+        if proposal.tested.flips > flips_today {
+            writeln!(
+                f,
+                "  It reverses its last change more often: {} flips, against {flips_today} today.",
+                proposal.tested.flips
+            )?;
+        }
         for change in &proposal.changes {
             writeln!(f, "  Change {change}.")?;
         }

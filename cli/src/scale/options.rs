@@ -22,7 +22,8 @@ pub(crate) struct StudyArguments {
     /// The requests per second that fully use one replica [default: derived or assumed]
     #[arg(long, value_name = "RPS", value_parser = rate, conflicts_with = "peak_nodes")]
     capacity: Option<u64>,
-    /// Set the capacity so that the busiest tick fully uses N nodes.
+    /// Set the capacity so that the busiest tick uses N nodes at 100%. If you run 24 at a CPU target
+    /// of 60%, that is 14.
     #[arg(long, value_name = "N")]
     peak_nodes: Option<u32>,
     /// The time that a request takes, for concurrency and queue lengths [default: assumed]

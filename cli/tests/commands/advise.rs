@@ -80,6 +80,8 @@ fn the_written_manifest_gives_the_promised_numbers() {
         );
     }
     assert!(text.contains(proposal["diff"].as_str().unwrap()), "{text}");
+    // The peak would need 44 at the target, but the HPA tolerates a deviation of 10%.
+    assert!(text.contains("it runs up to 42 replicas"), "{text}");
 }
 
 #[test]

@@ -123,6 +123,8 @@ pub enum WarningKind {
     Overloaded,
     /// A proposal lowers the minimum, which may be there for availability.
     LowerMinimum,
+    /// A metric is a constant so close to its target, or above it, that it prevents scaling down.
+    ConstantNearTarget,
 }
 
 /// A policy that gets no score, because the replay lacks one of its metrics.

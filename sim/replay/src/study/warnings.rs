@@ -1,7 +1,7 @@
 //! The reasons why the scores of a study could mislead.
 
 use super::metrics::Resolved;
-use super::{Warning, WarningKind};
+use super::{Warning, WarningKind, dials};
 use crate::{Model, Source, Timing, decimal, reads_metric};
 
 /// The warnings on one policy. The peak needs `needed` replicas.
@@ -50,6 +50,19 @@ pub(super) fn of_policy(resolved: &Resolved, model: &Model, needed: u32) -> Vec<
                 "{name} reads the column {column} as it was recorded. A different fleet would have changed it."
             );
             warn(WarningKind::RecordedMetric, text);
+        }
+    }
+    for target in dials::targets(policy) {
+        // A policy that keeps the ratio of a metric to its target cannot go below that share of its replicas.
+        if let Some(mapping) = resolved.mapping(&target.metric)
+            && (mapping.source == Source::Constant && !mapping.is_per_replica && !target.is_average)
+            && mapping.factor_milli / 4 >= target.value_milli / 5
+        {
+            let text = format!(
+                "{name} can hardly scale down, because the constant {} is at 80% of its target or more.",
+                target.metric
+            );
+            warn(WarningKind::ConstantNearTarget, text);
         }
     }
     if reads_metric(policy, "requests") && resolved.mapping("requests").is_none() {

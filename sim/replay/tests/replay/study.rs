@@ -183,6 +183,19 @@ fn a_column_with_the_name_of_a_metric_supplies_it_with_a_warning() {
 }
 
 #[test]
+fn a_constant_that_prevents_scaling_down_gets_a_warning() {
+    let has_warning = |metric: String, mapping| {
+        let study = study(&[hpa(&metric)], &inputs(None, &[mapping]), &[]).unwrap();
+        let mut warnings = study.findings().warnings.iter();
+        warnings.any(|it| it.kind == WarningKind::ConstantNearTarget)
+    };
+    assert!(has_warning(resource("memory", 80), "memory=64"));
+    assert!(!has_warning(resource("memory", 80), "memory=63"));
+    // This one falls with the number of replicas.
+    assert!(!has_warning(external("parcels", 5), "parcels=300"));
+}
+
+#[test]
 fn each_policy_gets_its_own_mapping_of_a_shared_name() {
     let with = |name: &str, mapping: &str| {
         let mut subject = hpa(&external("x", 2_000));
