@@ -15,6 +15,7 @@ mod pack;
 mod page;
 mod process;
 mod report;
+mod rustc_wrapper;
 mod schema;
 mod site;
 mod size;
@@ -79,6 +80,9 @@ enum Command {
 }
 
 fn main() -> ExitCode {
+    if let Some(code) = rustc_wrapper::run_if_asked() {
+        return code;
+    }
     let arguments = Arguments::parse();
     match Workspace::locate().and_then(|workspace| run(&arguments.command, &workspace)) {
         Ok(()) => ExitCode::SUCCESS,

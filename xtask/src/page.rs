@@ -90,7 +90,12 @@ pub(crate) fn build_alone(workspace: &Workspace, options: &BuildOptions) -> Resu
 /// Builds the page into `dist/` for tests and measurements. A stale line in `web/later.txt` fails a release build.
 pub(crate) fn build(workspace: &Workspace, tools: &Toolbox, profile: Profile) -> Result<(), Error> {
     tools.require(self::tools(profile))?;
-    process::run(trunk(workspace, tools, "build", profile).env("QUORATE_SPLIT_STRICT", "1"))
+    let mut trunk = trunk(workspace, tools, "build", profile);
+    if profile == Profile::Development {
+        // With the laboratory's features, the first screen needs no build of the CRDTs of its own.
+        trunk.arg("--features=quorate-crdt/serde,quorate-crdt/mutants");
+    }
+    process::run(trunk.env("QUORATE_SPLIT_STRICT", "1"))
 }
 
 /// Installs the tools and compiles the page at the same time, because each alone leaves a core idle for long stretches.

@@ -48,15 +48,18 @@ pub(crate) fn run(command: &mut Command) -> Result<(), Error> {
 /// Ends as the command ends. Where a process can become another it does, so that a signal meant for
 /// this one reaches the command and leaves nothing behind.
 pub(crate) fn hand_over_to(command: &mut Command) -> Result<(), Error> {
+    show(command);
+    exec(command)
+}
+
+/// As [`hand_over_to`], without showing the command.
+pub(crate) fn exec(command: &mut Command) -> Result<(), Error> {
     #[cfg(unix)]
-    {
-        use std::os::unix::process::CommandExt;
-        show(command);
-        let source = command.exec();
-        Err(not_started(command, source))
-    }
+    let status = Err(std::os::unix::process::CommandExt::exec(command));
     #[cfg(not(unix))]
-    run(command)
+    let status = command.status();
+    let status = status.map_err(|source| not_started(command, source))?;
+    succeeded(command, status)
 }
 
 /// Runs a command with its standard output sent to standard error, so that a caller may keep

@@ -8,6 +8,7 @@ use super::context::{Context, Ran, before_counting, counted};
 use crate::cargo::{self, Profile};
 use crate::error::Error;
 use crate::process;
+use crate::rustc_wrapper;
 use crate::tools;
 use crate::workspace::Workspace;
 
@@ -19,7 +20,7 @@ pub(super) fn native(context: &Context) -> Ran {
 /// The command of the `native` suite.
 pub(super) fn native_tests(context: &Context) -> Command {
     let mut cargo = cargo_test(context);
-    cargo.args(["--lib", "--bins", "--tests"]);
+    cargo.arg("--tests");
     cargo
 }
 
@@ -115,6 +116,7 @@ fn cargo_test(context: &Context) -> Command {
     // The generator of bindings has no native tests, and many dependencies of its own.
     cargo.args(["test", "--no-fail-fast", "--exclude=quorate-bindgen"]);
     cargo.args(cargo::native(context.workspace));
+    rustc_wrapper::install(&mut cargo);
     cargo
 }
 
