@@ -15,12 +15,8 @@ pub(crate) fn write(workspace: &Workspace) -> Result<(), Error> {
     process::run(test(workspace).env("QUORATE_WRITE", "1"))
 }
 
-/// Fails if one of them is out of date.
-pub(crate) fn check(workspace: &Workspace) -> Result<(), Error> {
-    process::run(&mut test(workspace))
-}
-
-fn test(workspace: &Workspace) -> Command {
+/// The tests that fail if one of them is out of date.
+pub(crate) fn test(workspace: &Workspace) -> Command {
     let mut cargo = cargo::command(workspace);
     cargo
         .arg("test")

@@ -20,7 +20,7 @@ use crate::report::Report;
 use crate::tools::{Tool, Toolbox};
 use crate::workspace::Workspace;
 use crate::{bench, pack, page, process, schema, size, times};
-use context::{Context, Ran, before_counting};
+use context::{Context, Ran, before_counting, counted};
 use suite::{Lane, Suite};
 
 /// Which tests to run.
@@ -151,7 +151,6 @@ impl Context<'_> {
             Suite::Page => report.check(suite.name(), || {
                 page::build(self.workspace, self.tools, self.profile)
             }),
-            Suite::Schema => report.check(suite.name(), || schema::check(self.workspace)),
             Suite::Fuzz => report.check(suite.name(), || rust::fuzz(self)),
             _ => report.suite(suite.name(), || {
                 self.tools
@@ -166,6 +165,7 @@ impl Context<'_> {
         match suite {
             Suite::Native => rust::native(self),
             Suite::Doc => rust::documentation(self),
+            Suite::Schema => counted(&mut schema::test(self.workspace)),
             Suite::WasmNode => rust::wasm_in_node(self),
             Suite::WasmChrome => rust::wasm_in_chrome(self),
             Suite::WasmPack => rust::wasm_pack(self),
@@ -185,7 +185,7 @@ impl Context<'_> {
             Suite::Size => size::measure(self.workspace).map_err(before_counting),
             Suite::BuildTime => times::check_first_build(self.workspace).map_err(before_counting),
             Suite::Instructions => bench::compare(self.workspace).map_err(before_counting),
-            Suite::Schema | Suite::Fuzz | Suite::Package | Suite::Page => Ok(Counts::default()),
+            Suite::Fuzz | Suite::Package | Suite::Page => Ok(Counts::default()),
         }
     }
 }
