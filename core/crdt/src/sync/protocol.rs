@@ -316,6 +316,10 @@ impl SyncedDoc {
         if link.ignores_updates(&self.doc) {
             return Ok(());
         }
+        // Under a reused ID, the update would displace a stored event, which the server has already confirmed.
+        if options.role == Role::Server && self.awaits_load() {
+            return self.links[index].request_missing(&self.doc);
+        }
         self.check_not_deleted(update.news().context())?;
         if let Some(limit) = options.document_bytes {
             self.check_added_replicas(&update, limit)?;

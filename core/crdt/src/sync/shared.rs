@@ -18,7 +18,7 @@ use alloc::vec::Vec;
 use core::mem;
 
 use super::message::{Update, encode_update};
-use super::{Origin, StoreId, StoreLayout, SyncError, SyncedDoc};
+use super::{Origin, StoreId, SyncError, SyncedDoc};
 use crate::Micros;
 use crate::doc::DocRule;
 use crate::text::Spans;
@@ -145,7 +145,7 @@ impl SharedLog {
     /// that log. From now on, its server links send only what is committed to the log.
     pub fn attach(doc: &mut SyncedDoc) -> Self {
         Self {
-            store: doc.attach_store(StoreLayout::Records),
+            store: doc.attach_shared_store(),
             cursor: Cursor::default(),
             version: VersionVector::new(),
             state: State::Behind,

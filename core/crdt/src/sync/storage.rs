@@ -42,6 +42,8 @@ pub(super) struct Writer {
     id: StoreId,
     layout: StoreLayout,
     is_loaded: bool,
+    /// Whether a [`SharedLog`](super::shared::SharedLog) reads and writes the store. It detects reused IDs itself.
+    is_shared: bool,
     /// The version that the writes so far add up to; `None` if the next one has to replace them.
     version: Option<VersionVector>,
     /// The revision of the last write, and of the last that is durable.
@@ -79,13 +81,15 @@ impl Writer {
 
 impl SyncedDoc {
     /// Attaches a store for saving the document, and returns its ID. Nothing is written to it before
-    /// [`load_log`](Self::load_log) or [`load_records`](Self::load_records) has succeeded.
+    /// [`load_log`](Self::load_log) or [`load_records`](Self::load_records) has succeeded. Until then, a server merges
+    /// no updates of its clients, and asks for them again afterwards.
     pub fn attach_store(&mut self, layout: StoreLayout) -> StoreId {
         let id = StoreId(self.next_id());
         self.writers.push(Writer {
             id,
             layout,
             is_loaded: false,
+            is_shared: false,
             version: None,
             written: 0,
             stored: 0,
@@ -248,6 +252,21 @@ impl SyncedDoc {
     pub fn is_stored(&self) -> bool {
         let mut writers = self.writers.iter();
         writers.all(|writer| writer.stored >= self.doc.revision())
+    }
+
+    /// Attaches a store that plans its own reads and writes.
+    pub(super) fn attach_shared_store(&mut self) -> StoreId {
+        let id = self.attach_store(StoreLayout::Records);
+        if let Some(writer) = self.writer(id) {
+            writer.is_shared = true;
+        }
+        id
+    }
+
+    /// Returns whether a store has yet to be loaded. Loading skips every event whose dot is known by then.
+    pub(super) fn awaits_load(&self) -> bool {
+        let mut writers = self.writers.iter();
+        writers.any(|writer| !writer.is_loaded && !writer.is_shared)
     }
 
     /// Reports the durable revision of a store that plans its own writes.

@@ -8,7 +8,7 @@ use quorate::crdt::{AnswerError, Delta};
 use serde_json::json;
 
 use super::messages::*;
-use super::peers::{Steps, at, shown, updates};
+use super::peers::{Steps, Wire, at, shown, updates};
 use super::{test, *};
 
 type Edit = fn(&mut SyncedDoc);
@@ -88,6 +88,42 @@ fn a_tombstone_for_an_event_under_another_key_reveals_a_reused_id() {
         doc.load_records(at(3), store, &[&deletion], Origin::NONE),
         Ok(())
     );
+}
+
+#[test]
+fn a_server_that_loads_its_store_late_keeps_the_stored_event_and_gets_the_early_one() {
+    for is_reused in [true, false] {
+        let (mut author, mut client) = (
+            SyncedDoc::new(1),
+            SyncedDoc::new(if is_reused { 1 } else { 2 }),
+        );
+        author.set(1, "stored", "1");
+        let mut server = SyncedDoc::new(3);
+        let store = server.attach_store(StoreLayout::Records);
+        let wire = Wire::to_server(&mut client, &mut server);
+        client.set(2, "early", "2");
+        wire.run(&mut client, &mut server).unwrap();
+
+        let mut stored = vec![author.full_update()];
+        server
+            .load_records(at(3), store, &[&stored[0]], Origin::NONE)
+            .unwrap();
+        loop {
+            wire.run(&mut client, &mut server).unwrap();
+            let Some(write) = server.next_write(store) else {
+                break;
+            };
+            stored.push(write.bytes);
+            server.finish_write(store, true);
+        }
+        let mut restarted = SyncedDoc::new(4);
+        stored
+            .iter()
+            .for_each(|record| merge(&mut restarted, record));
+        for doc in [&client, &server, &restarted] {
+            assert_eq!(shown(doc), json!({ "map": { "early": 2, "stored": 1 } }));
+        }
+    }
 }
 
 #[test]

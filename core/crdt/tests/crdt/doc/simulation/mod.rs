@@ -127,6 +127,9 @@ fn sweep(topology: Topology, expected: &[&str]) {
                 sum.tried += tried;
                 sum.in_doubt += in_doubt;
                 sum.excused += excused;
+                if excused > 0 {
+                    violations.push(format!("seed {seed}: the oracle missed a loss"));
+                }
             }
             Err(Violation { property, details }) => {
                 if runs == 1 {
@@ -150,10 +153,6 @@ fn sweep(topology: Topology, expected: &[&str]) {
         "{} violations:\n{}",
         violations.len(),
         violations[..violations.len().min(40)].join("\n")
-    );
-    assert!(
-        losses.iter().all(|losses| losses.excused == 0),
-        "the oracle missed a loss"
     );
     if runs >= SEEDS {
         let is_rare = |situation: &&&str| reached.get(*situation).unwrap_or(&0) * 20 < runs;
