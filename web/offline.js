@@ -1,6 +1,11 @@
 // Lets the page open without a network once it was there. Whatever the network has comes first, so a new version
 // is shown as soon as there is one.
 
+// Chromium shares one download among concurrent requests, and fails all but one if its HTTP cache has no room for the
+// file. So a page waits for a file that is being stored.
+/** @type {Map<string, Promise<void>>} */
+const storing = new Map();
+
 self.addEventListener("install", () => self.skipWaiting());
 self.addEventListener("activate", (event) => event.waitUntil(self.clients.claim()));
 
@@ -26,7 +31,11 @@ async function keep(name, addresses) {
   // The browser has just loaded most of them, so nothing travels twice. One by one: the last are those that the page
   // has not asked for, which must not slow down what it waits for.
   for (const address of addresses) {
-    await cache.add(new Request(address, { cache: "force-cache" })).catch(() => {});
+    /** @param {RequestCache} mode */
+    const add = (mode) => cache.add(new Request(address, { cache: mode, mode: "same-origin" }));
+    // The first attempt waits for a page's download instead of sharing it.
+    storing.set(address, add("only-if-cached").catch(() => add("force-cache")).catch(() => {}));
+    await storing.get(address);
   }
   for (const { url } of await cache.keys()) {
     if (!addresses.has(url)) await cache.delete(url);
@@ -36,6 +45,7 @@ async function keep(name, addresses) {
 /** @param {Request} request */
 async function answer(request) {
   const url = new URL(request.url);
+  await storing.get(url.href);
   // These files have the same name in every version, so the HTTP cache could mix two versions.
   const isUnversioned = /\/quorate-(engine|front)[^/]*$|workbench[^/]*\.(js|wasm)$|\.css$/.test(url.pathname);
   const response = await (isUnversioned ? fetch(url, { cache: "no-cache" }) : fetch(request)).catch(() => undefined);
