@@ -138,7 +138,7 @@ const BUDGETS: [Budget; 11] = [
         part: Part::Named(is_later),
         // The running kernel, nine autoscaling strategies, the mutants, the readers of load traces, the views of sets
         // and scaling, ballots, lessons, and the settings form.
-        bytes: 930_000,
+        bytes: 862_000,
     },
     Budget {
         what: "Scaling workbench",

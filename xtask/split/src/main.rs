@@ -8,7 +8,7 @@
 //! Binaryen has a program for this, `wasm-split`, which its npm package lacks, and that is where most machines get
 //! `wasm-opt` from.
 //!
-//! It also renumbers the functions and locals of each first part, so that it compresses better. With the arguments
+//! It also renumbers the functions and locals of each part, so that it compresses better. With the arguments
 //! `arrange FILE`, it does only that, to a module of the npm package.
 
 #![allow(
@@ -17,10 +17,10 @@
 )]
 
 mod arrange;
+mod comments;
 mod cut;
 mod error;
 mod part;
-mod styles;
 mod survey;
 
 use std::collections::hash_map::DefaultHasher;
@@ -96,7 +96,7 @@ fn cut_all(folder: &Path) -> Result<(), String> {
     }
     let page = folder.join("lab.html");
     fs::read_to_string(&page)
-        .and_then(|text| fs::write(&page, styles::without_comments(&text)))
+        .and_then(|text| fs::write(&page, comments::remove(&text)))
         .map_err(|error| of_file(&page, &error.into()))?;
     let unmatched = part::unmatched(LATER, &functions);
     if unmatched.is_empty() {
@@ -118,6 +118,9 @@ fn cut_all(folder: &Path) -> Result<(), String> {
 fn cut(path: &Path, name: &str, functions: &mut Vec<String>) -> Result<(), Error> {
     let module = fs::read(path)?;
     let survey = Survey::of(&module)?;
+    if survey.has_other_imports {
+        return Err(Error::Unknown("an import that is no function"));
+    }
     functions.extend(
         survey
             .defined()
@@ -136,7 +139,7 @@ fn cut(path: &Path, name: &str, functions: &mut Vec<String>) -> Result<(), Error
     let mut hasher = DefaultHasher::new();
     let mut files = vec![(Part::First, first)];
     for part in Part::LATER {
-        let bytes = cut.later(part)?;
+        let (bytes, _) = arrange::arrange(&cut.later(part)?)?;
         hasher.write(&bytes);
         files.push((part, bytes));
     }

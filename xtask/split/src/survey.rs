@@ -20,6 +20,8 @@ pub(crate) struct Survey<'a> {
     pub(crate) type_of: Vec<u32>,
     /// How many functions are imported.
     pub(crate) imported: u32,
+    /// Whether it also imports a memory, a table or a global, which the lists below leave out.
+    pub(crate) has_other_imports: bool,
     /// The functions that are defined here.
     pub(crate) bodies: Vec<FunctionBody<'a>>,
     pub(crate) tables: Vec<TableType>,
@@ -57,7 +59,8 @@ impl<'a> Survey<'a> {
             Payload::ImportSection(section) => {
                 for import in section.into_imports() {
                     let TypeRef::Func(of) = import?.ty else {
-                        return Err(Error::Unknown("an import that is no function"));
+                        self.has_other_imports = true;
+                        continue;
                     };
                     self.type_of.push(of);
                     self.imported += 1;
