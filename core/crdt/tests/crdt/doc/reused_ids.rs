@@ -117,9 +117,9 @@ fn a_server_that_loads_its_store_late_keeps_the_stored_event_and_gets_the_early_
             server.finish_write(store, true);
         }
         let mut restarted = SyncedDoc::new(4);
-        stored
-            .iter()
-            .for_each(|record| merge(&mut restarted, record));
+        for record in &stored {
+            merge(&mut restarted, record);
+        }
         for doc in [&client, &server, &restarted] {
             assert_eq!(shown(doc), json!({ "map": { "early": 2, "stored": 1 } }));
         }

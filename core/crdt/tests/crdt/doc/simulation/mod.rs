@@ -206,7 +206,8 @@ fn every_mutant_violates_its_property() {
         let has_theme = |&seed: &u64| bulk::Theme::of(seed) == theme;
         // Few seeds show a wrong order before an invariant fails, so that search starts near one of them.
         let first = 440 * u64::from(rule == DocRule::OrderFollowsMerges);
-        match (first..first + SEEDS).filter(has_theme).find(kills) {
+        let mut seeds = (first..).filter(has_theme).zip(0..SEEDS).map(|it| it.0);
+        match seeds.find(kills) {
             Some(seed) => println!("{rule:?} violates {property:?} with seed {seed}"),
             None => survivors.push(rule),
         }
