@@ -96,6 +96,8 @@ async function hoursOfFaults() {
   await save("timeline.svg");
   for (const name of ["To the start", "To the end"]) await click("button", name);
   await click("slider", "Simulated time");
+  // The page refuses an action while it seeks.
+  await expect(page.getByRole("progressbar", { name: "Seek" })).toBeHidden({ timeout: 300_000 });
   await click("button", "Partition");
   for (const key of ["Control+z", "Control+Shift+z", "t"]) await press(key);
   await click("button", "Other branch");
