@@ -19,13 +19,7 @@ fuzz_target!(|input: &[u8]| {
     };
     match selector % 5 {
         0 => message(&frame(Kind::Raft, |out| out.put(body))),
-        1 => {
-            let bytes = frame(Kind::RaftRecord, |out| {
-                put_varint(out, body.len() as u64);
-                out.put(body);
-            });
-            same(&bytes, |bytes| Some(Record::decode(bytes).ok()?.encode()));
-        }
+        1 => record(body),
         2 => {
             let bytes = frame(Kind::RaftSessions, |out| out.put(body));
             same(&bytes, |bytes| Some(Sessions::decode(bytes).ok()?.encode()));
@@ -43,6 +37,27 @@ fn same(bytes: &[u8], again: impl FnOnce(&[u8]) -> Option<Vec<u8>>) {
     if let Some(again) = again(bytes) {
         assert_eq!(again, bytes);
     }
+}
+
+/// A record is re-encoded unchanged, except for one migration: outside a joint configuration, decoding clears a
+/// snapshot's `auto_leave`, which is its last byte.
+fn record(body: &[u8]) {
+    let framed = |body: &[u8]| {
+        frame(Kind::RaftRecord, |out| {
+            put_varint(out, body.len() as u64);
+            out.put(body);
+        })
+    };
+    let Ok(record) = Record::decode(&framed(body)) else {
+        return;
+    };
+    let mut expected = body.to_vec();
+    if let (Record::Snapshot(snapshot), Some(auto_leave @ 1)) = (&record, expected.last_mut())
+        && !snapshot.membership.is_joint()
+    {
+        *auto_leave = 0;
+    }
+    assert_eq!(record.encode(), framed(&expected));
 }
 
 /// There and back, and through the door of a node that has nothing yet.
