@@ -151,7 +151,6 @@ impl Context<'_> {
             Suite::Page => report.check(suite.name(), || {
                 page::build(self.workspace, self.tools, self.profile)
             }),
-            Suite::Fuzz => report.check(suite.name(), || rust::fuzz(self)),
             _ => report.suite(suite.name(), || {
                 self.tools
                     .require(suite.tools(self.profile))
@@ -185,7 +184,8 @@ impl Context<'_> {
             Suite::Size => size::measure(self.workspace).map_err(before_counting),
             Suite::BuildTime => times::check_first_build(self.workspace).map_err(before_counting),
             Suite::Instructions => bench::compare(self.workspace).map_err(before_counting),
-            Suite::Fuzz | Suite::Package | Suite::Page => Ok(Counts::default()),
+            Suite::Fuzz => rust::fuzz(self).map_err(before_counting),
+            Suite::Package | Suite::Page => Ok(Counts::default()),
         }
     }
 }

@@ -6,6 +6,7 @@ use std::process::Command;
 
 use super::context::{Context, Ran, before_counting, counted};
 use crate::cargo::{self, Profile};
+use crate::counts::Counts;
 use crate::error::Error;
 use crate::process;
 use crate::rustc_wrapper;
@@ -29,18 +30,17 @@ pub(super) fn documentation(context: &Context) -> Ran {
     counted(cargo_test(context).arg("--doc"))
 }
 
-/// Whether the compiler and the tool that fuzzing needs are here. Neither is installed: the committed
-/// corpus and its mutations run everywhere, in the native suite.
-pub(super) fn can_fuzz() -> bool {
-    let mut cargo = process::command("cargo");
-    let version = cargo.args(["+nightly", "fuzz", "--version"]).output();
-    version.is_ok_and(|output| output.status.success())
-}
-
 /// A minute of fuzzing each for what CRDTs decode, what documents receive and load, and what Raft
 /// decodes. Inputs that reach new code are kept in `core/fuzz/corpus`, and one that fails in
 /// `core/fuzz/artifacts`.
-pub(super) fn fuzz(context: &Context) -> Result<(), Error> {
+pub(super) fn fuzz(context: &Context) -> Result<Counts, Error> {
+    // AddressSanitizer needs a nightly compiler. Panics and hangs are found without it.
+    let run = if has_nightly() {
+        ["+nightly", "fuzz", "run"]
+    } else {
+        ["fuzz", "run", "--sanitizer=none"]
+    };
+    let mut counts = Counts::default();
     for (target, corpora) in [
         ("decode", &["corpus/decode", "seeds"][..]),
         ("document", &["corpus/document", "document-seeds"]),
@@ -49,13 +49,21 @@ pub(super) fn fuzz(context: &Context) -> Result<(), Error> {
         let fuzz = context.workspace.path("core/fuzz");
         let corpus = fuzz.join(corpora[0]);
         fs::create_dir_all(&corpus).map_err(Error::file(&corpus))?;
-        let mut cargo = process::command("cargo");
-        cargo
-            .args(["+nightly", "fuzz", "run", target])
-            .args(corpora);
-        process::run(cargo.args(["--", "-max_total_time=60"]).current_dir(fuzz))?;
+        let mut cargo = context.tools.command("cargo");
+        cargo.args(run).arg(target).args(corpora);
+        let outcome = process::run(cargo.args(["--", "-max_total_time=60"]).current_dir(fuzz));
+        counts += Counts::one(outcome.is_ok());
+        if let Err(error) = outcome {
+            counts.failures.push(error.to_string());
+        }
     }
-    Ok(())
+    Ok(counts)
+}
+
+fn has_nightly() -> bool {
+    let mut rustup = process::command("rustup");
+    rustup.args(["run", "nightly", "cargo", "--version"]);
+    rustup.output().is_ok_and(|output| output.status.success())
 }
 
 /// The tests of `wasm-tests` in Node.

@@ -45,7 +45,7 @@ pub(crate) enum Suite {
     Instructions,
     /// A few of the wasm tests, started by wasm-pack (release only)
     WasmPack,
-    /// A minute of coverage-guided fuzzing of the decoders, where nightly and cargo-fuzz are (release only)
+    /// A minute of coverage-guided fuzzing of the decoders (release only)
     Fuzz,
     /// Download sizes against their budgets (release only)
     Size,
@@ -144,7 +144,8 @@ impl Suite {
 
     pub(crate) fn tools(self, profile: Profile) -> &'static [Tool] {
         match self {
-            Self::Native | Self::Doc | Self::Schema | Self::Fuzz | Self::Size => &[],
+            Self::Native | Self::Doc | Self::Schema | Self::Size => &[],
+            Self::Fuzz => &[Tool::Fuzz],
             Self::WasmNode => &[Tool::WasmTarget, Tool::WasmTestRunner, Tool::Node],
             Self::WasmChrome => &[
                 Tool::WasmTarget,
@@ -189,7 +190,7 @@ impl Suite {
         let has = |file: &str| workspace.path(file).exists();
         match self {
             Self::Native | Self::Doc | Self::Schema => true,
-            Self::Fuzz => has("core/fuzz/Cargo.toml") && rust::can_fuzz(),
+            Self::Fuzz => has("core/fuzz/Cargo.toml"),
             Self::WasmNode | Self::WasmChrome | Self::WasmPack => has("wasm-tests/Cargo.toml"),
             Self::Package => has("npm/package.json"),
             Self::Consumers => {

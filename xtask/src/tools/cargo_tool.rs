@@ -110,6 +110,20 @@ pub(crate) fn mutants() -> CargoTool {
     }
 }
 
+/// The driver of libFuzzer.
+pub(crate) fn fuzz() -> CargoTool {
+    CargoTool {
+        package: "cargo-fuzz",
+        version: "0.13.2".to_owned(),
+        path: None,
+        programs: &["cargo-fuzz"],
+        lock: LockFile::Published,
+        is_on_conda_forge: false,
+        optimized: &[],
+        minutes: "0.5",
+    }
+}
+
 /// The bundler and development server.
 pub(crate) fn trunk() -> CargoTool {
     CargoTool {

@@ -64,6 +64,8 @@ pub(crate) enum Tool {
     Postgres,
     /// `cargo-mutants`. Only `cargo xtask mutants` asks for it.
     Mutants,
+    /// `cargo-fuzz`. Only the suite `fuzz` asks for it.
+    Fuzz,
 }
 
 impl Tool {
@@ -71,7 +73,12 @@ impl Tool {
     const fn takes_minutes(self) -> bool {
         matches!(
             self,
-            Self::WasmTestRunner | Self::WasmBindgen | Self::WasmPack | Self::Trunk | Self::Mutants
+            Self::WasmTestRunner
+                | Self::WasmBindgen
+                | Self::WasmPack
+                | Self::Trunk
+                | Self::Mutants
+                | Self::Fuzz
         )
     }
 }
@@ -192,6 +199,7 @@ impl Toolbox {
             Tool::WasmPack => self.add_directory(cargo_tool::wasm_pack().ensure()),
             Tool::Trunk => self.add_directory(cargo_tool::trunk().ensure()),
             Tool::Mutants => self.add_directory(cargo_tool::mutants().ensure()),
+            Tool::Fuzz => self.add_directory(cargo_tool::fuzz().ensure()),
             Tool::Valgrind => valgrind::check(),
             Tool::Python => python::check(),
             Tool::Postgres => self.add_directory(postgres::find()),
