@@ -6,7 +6,7 @@ use std::process::ExitCode;
 
 use quorate_replay::decimal;
 use quorate_replay::study::{
-    Advice, Capacity, Findings, Offer, Study, Subject, Topic, Tuning, Warning, WarningKind,
+    Advice, Basis, Capacity, Findings, Offer, Study, Subject, Topic, Tuning, Warning, WarningKind,
 };
 
 use super::study::{Prepared, subjects};
@@ -93,26 +93,34 @@ fn save(path: &Path, offer: &Offer, prepared: &Prepared) -> Result<(), Failure> 
         }
     }
     eprintln!(
-        "wrote {shown}; to check it, repeat this command with it as the policy, and with {}",
-        model_options(&prepared.study)
+        "wrote {shown}; to check it, repeat this command with it as the policy{}",
+        missing_options(&prepared.study)
     );
     Ok(())
 }
 
-/// The options that fix what the study may have derived from the manifest.
-fn model_options(study: &Study) -> String {
-    let capacity = match study.capacity() {
-        Capacity::PeakNodes(nodes) => format!("--peak-nodes {nodes}"),
-        _ => format!("--capacity {}", decimal(study.rate_per_replica_milli())),
+/// A clause with the options that fix what the study may have derived from the manifest. Empty if the user gave them.
+fn missing_options(study: &Study) -> String {
+    let findings = study.findings();
+    let is_missing = |topic| {
+        let mut assumptions = findings.assumptions.iter();
+        assumptions.any(|it| it.topic == topic && it.basis != Basis::Given)
     };
-    let mut assumptions = study.findings().assumptions.iter();
-    if assumptions.any(|it| it.topic == Topic::RequestDuration) {
-        return format!(
-            "{capacity} --request-duration {}ms",
-            study.request_duration().as_millis()
-        );
+    let mut options = Vec::new();
+    if is_missing(Topic::Capacity) {
+        options.push(match study.capacity() {
+            Capacity::PeakNodes(nodes) => format!("--peak-nodes {nodes}"),
+            _ => format!("--capacity {}", decimal(study.rate_per_replica_milli())),
+        });
     }
-    capacity
+    if is_missing(Topic::RequestDuration) {
+        let millis = study.request_duration().as_millis();
+        options.push(format!("--request-duration {millis}ms"));
+    }
+    if options.is_empty() {
+        return String::new();
+    }
+    format!(", and add {}", options.join(" "))
 }
 
 /// The result as text.
@@ -133,7 +141,7 @@ impl fmt::Display for Text<'_> {
         )?;
         writeln!(
             f,
-            "  In the whole recording, it runs up to {} replicas. If yours differs, change --capacity.\n",
+            "  In the whole recording, it runs up to {} replicas. If yours differs, change the capacity.\n",
             outcome.comparison.policies[0].score.largest_fleet
         )?;
         let flips = advice.today.flips;

@@ -85,6 +85,21 @@ fn the_written_manifest_gives_the_promised_numbers() {
 }
 
 #[test]
+fn the_hint_for_checking_a_proposal_names_only_missing_options() {
+    let (load, old) = (recording(), file("hinted.yaml", SCALED_OBJECT));
+    let new = file("hinted-new.yaml", "");
+    let command = ["advise", &load, "--policy", &old, "--write-cheapest", &new];
+    for (given, ending) in [
+        (&[][..], "as the policy, and add --capacity 50"),
+        (&["--capacity", "50"], "as the policy"),
+        (&["--peak-nodes", "18"], "as the policy"),
+    ] {
+        let hint = quorate(&[&command, given].concat()).stderr;
+        assert!(hint.trim_end().ends_with(ending), "{given:?}: {hint}");
+    }
+}
+
+#[test]
 fn a_missing_metric_leaves_no_score_and_names_the_option() {
     let load = recording();
     let unknown = file(
