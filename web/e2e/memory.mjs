@@ -1,4 +1,4 @@
-// The memory of the page's two programs while a run grows to a hundred million events. It takes a quarter of an hour.
+// The memory of the page's two programs while a run grows to a hundred million events. It can take an hour.
 //
 //   cargo xtask build && cd web/e2e && npm ci && npm run memory [-- faults]
 import { chromium, expect } from "@playwright/test";
