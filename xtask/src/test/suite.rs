@@ -2,7 +2,7 @@
 
 use clap::ValueEnum;
 
-use super::{compat, install, javascript, rust};
+use super::{compat, install, javascript};
 use crate::cargo::Profile;
 use crate::tools::Tool;
 use crate::workspace::Workspace;
