@@ -1,10 +1,9 @@
-//! Flaw 9: a merge that asks the clock.
+//! Registers converge whatever their clocks say.
 
 use quorate::crdt::{LwwRegister, ReplicaId, Replicated};
 use quorate::{Micros, NodeId};
 
 use super::super::DAY;
-use super::register::SeedRegister;
 use super::test;
 
 fn register(node: u64) -> LwwRegister<String> {
@@ -20,15 +19,8 @@ fn agree(mut left: LwwRegister<String>, mut right: LwwRegister<String>) -> Optio
 }
 
 #[test]
-fn flaw_09_the_order_of_a_merge_decides() {
+fn a_write_from_the_future_wins_in_either_merge_order() {
     let now = DAY;
-    let past = SeedRegister::written("past", now, "n1");
-    let future = SeedRegister::written("future", now + DAY, "n2");
-    assert_eq!(past.merge(&future, now).value, "past");
-    assert_eq!(future.merge(&past, now).value, "future", "not commutative");
-    // What was refused at noon is believed at night: the same inputs, another result.
-    assert_eq!(past.merge(&future, now + DAY).value, "future");
-
     let (mut past, mut future) = (register(1), register(2));
     past.set(now, "past").unwrap();
     future.set(now + DAY, "future").unwrap();
@@ -41,13 +33,8 @@ fn flaw_09_the_order_of_a_merge_decides() {
 }
 
 #[test]
-fn flaw_09_equal_stamps_of_one_node_stay_different_for_ever() {
+fn writes_with_equal_timestamps_converge() {
     // A node writes twice within a tick of its clock, and its peers got one write each.
-    let one = SeedRegister::written("one", Micros(5), "n1");
-    let two = SeedRegister::written("two", Micros(5), "n1");
-    assert_eq!(one.merge(&two, DAY).value, "one");
-    assert_eq!(two.merge(&one, DAY).value, "two");
-
     let mut writer = register(1);
     let mut peers = [2, 3].map(register);
     for (value, peer) in ["one", "two"].into_iter().zip(&mut peers) {

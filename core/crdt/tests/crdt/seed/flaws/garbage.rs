@@ -1,12 +1,10 @@
-//! Flaws 1 to 6 and 8: what is forgotten, when, and by whose leave.
+//! Pruning: each history runs on the classic OR-Set, and then on ours.
 
 use std::sync::Arc;
 
 use quorate::Micros;
 use quorate::NodeId;
-use quorate::crdt::seed::{
-    Timestamp, TombstoneOptions, TombstoneOrSet, TombstonePruneOptions, TombstonePruneReport,
-};
+use quorate::crdt::seed::{Timestamp, TombstoneOptions, TombstoneOrSet, TombstonePruneOptions};
 use quorate::crdt::{
     Input, PruneOptions, PruneTrigger, Replica, ReplicaConfig, ReplicaId, Replicated, Store,
     SyncMessage, Table, VersionVector,
@@ -26,7 +24,7 @@ fn noon() -> Timestamp {
 }
 
 #[test]
-fn flaw_01_age_is_not_stability() {
+fn age_is_not_stability() {
     // A replica is away while an element is removed, and the removal gets old and is forgotten.
     let mut seed = TombstoneOrSet::new();
     seed.add("x", "n1", 1);
@@ -51,7 +49,7 @@ fn flaw_01_age_is_not_stability() {
 }
 
 #[test]
-fn flaw_02_compaction_makes_elements_unremovable() {
+fn compaction_makes_elements_unremovable() {
     // Added, seen by a peer that goes away, removed, added again, compacted to the second tag; then
     // a third replica, which has only ever seen that tag, removes the element.
     let mut seed = TombstoneOrSet::new();
@@ -88,7 +86,7 @@ fn flaw_02_compaction_makes_elements_unremovable() {
 }
 
 #[test]
-fn flaw_03_pruning_only_lasts_if_all_prune_together() {
+fn pruning_only_lasts_if_all_prune_together() {
     let mut seed = TombstoneOrSet::new();
     for unique in 0..100 {
         seed.add(&unique.to_string(), "n1", unique);
@@ -117,7 +115,7 @@ fn flaw_03_pruning_only_lasts_if_all_prune_together() {
 }
 
 #[test]
-fn flaw_04_the_earliest_time_of_a_removal_is_the_aggressive_choice() {
+fn the_earliest_time_of_a_removal_is_the_aggressive_choice() {
     // A replica learns just now of a removal that is a day old, or that has no time: it is forgotten
     // in the same moment, before it can reach the peer that still has the element.
     let mut origin = TombstoneOrSet::new();
@@ -144,20 +142,8 @@ fn flaw_04_the_earliest_time_of_a_removal_is_the_aggressive_choice() {
     assert!(learner.is_empty() && holder.is_empty());
 }
 
-/// The seed's merge, which starts from a new set and takes over everything but the options.
-fn seed_merge(
-    left: &TombstoneOrSet,
-    right: &TombstoneOrSet,
-    now: Timestamp,
-) -> (TombstoneOrSet, Option<TombstonePruneReport>) {
-    let mut result = TombstoneOrSet::new();
-    result.join(left);
-    let report = result.merge(right, now);
-    (result, report)
-}
-
 #[test]
-fn flaw_05_a_merge_drops_the_configuration() {
+fn a_merge_keeps_the_configuration() {
     let options = TombstoneOptions {
         auto_gc_threshold: 10,
         gc_retention: MINUTE,
@@ -167,14 +153,6 @@ fn flaw_05_a_merge_drops_the_configuration() {
         seed.add(&unique.to_string(), "n1", unique);
         seed.remove(&unique.to_string(), morning());
     }
-    let (result, report) = seed_merge(&seed, &TombstoneOrSet::new(), noon());
-    assert_eq!(
-        report, None,
-        "twenty is less than the default of ten thousand"
-    );
-    assert_eq!(result.options(), TombstoneOptions::default());
-
-    // The same set without the flaw, and ours: a replica prunes after each of two merges.
     let report = seed.merge(&TombstoneOrSet::new(), noon());
     assert_eq!(report.unwrap().tags_removed, 40);
     assert_eq!(seed.options(), options);
@@ -217,7 +195,7 @@ fn prunings_after(rounds: u64, removals: u64, max_tombstones: usize) -> Vec<usiz
 }
 
 #[test]
-fn flaw_06_the_maximum_is_never_read() {
+fn the_maximum_is_never_read() {
     let at_most_one = PruneOptions {
         max_tombstones: 1,
         ..PruneOptions::default()
@@ -241,7 +219,7 @@ fn flaw_06_the_maximum_is_never_read() {
 }
 
 #[test]
-fn flaw_08_adding_again_keeps_every_tag() {
+fn adding_again_keeps_every_tag() {
     let mut seed = TombstoneOrSet::new();
     let mut set = ours(1);
     for unique in 0..1_000 {

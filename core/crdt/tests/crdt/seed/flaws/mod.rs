@@ -1,16 +1,10 @@
-//! The seed's flaws, one test each: the failure on a faithful model of the seed, and this kernel on
-//! the same history.
+//! Histories in which a classic CRDT loses data, and this kernel does not.
 //!
-//! The sets of the seed are [`TombstoneOrSet`](quorate::crdt::seed::TombstoneOrSet) itself. What it
-//! leaves out, because no program should have it, is modelled here: maps that evict ([`lru`]), the
-//! register whose merge asks a clock ([`register`]), the loop that gossips whole values ([`gossip`]).
+//! [`garbage`] also shows each loss on [`TombstoneOrSet`](quorate::crdt::seed::TombstoneOrSet).
 
 mod bounded;
 mod clocks;
 mod garbage;
-mod gossip;
-mod lru;
-mod register;
 mod sync;
 
 use quorate::crdt::{OrSet, PruneOptions, ReplicaId, Replicated};
