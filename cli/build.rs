@@ -16,9 +16,9 @@ const IN_WORKSPACE: &[&str] = &[
     "../core/crdt/src",
     "../core/host/src",
     "../core/raft/src",
+    "../scaling/traces/src",
     "../sim/json/src",
     "../sim/lincheck/src",
-    "../sim/replay/src",
     "../sim/src",
     "../sim/testkit/src",
 ];

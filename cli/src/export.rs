@@ -5,8 +5,8 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 use clap::{Args, ValueEnum};
-use quorate_replay::cloud::hpa::{self, Identity, NodeSize};
-use quorate_replay::cloud::{Exported, Quantity, ec2, vmss};
+use quorate_manifests::hpa::{self, Identity, NodeSize};
+use quorate_manifests::{Exported, Quantity, ec2, vmss};
 
 use crate::failure::Failure;
 use crate::input::Delay;

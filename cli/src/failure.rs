@@ -4,13 +4,13 @@ use std::path::PathBuf;
 
 use quorate::autoscale::Strategy;
 use quorate::crdt::inspect;
+use quorate_advisor::comparison::ComparisonError;
+use quorate_advisor::study::StudyError;
+use quorate_advisor::sweep::SweepError;
 use quorate_lincheck::format::ReadError;
-use quorate_replay::cloud::CloudError;
-use quorate_replay::comparison::ComparisonError;
-use quorate_replay::load::OpenError;
-use quorate_replay::study::StudyError;
-use quorate_replay::sweep::SweepError;
+use quorate_manifests::CloudError;
 use quorate_sim::ScenarioError;
+use quorate_traces::OpenError;
 
 /// Bad input: what it was, where, and what to do.
 #[derive(Debug, thiserror::Error)]

@@ -6,11 +6,11 @@ use std::path::Path;
 use std::sync::Arc;
 
 use clap::{Args, ValueEnum};
-use quorate_replay::load::{
+use quorate_advisor::study::Columns;
+use quorate_traces::{
     BadRows, Choice, Choices, DateOrder, DecimalSign, Meaning, OpenError, Opened, ReadReport,
     TimeUnit, Trace,
 };
-use quorate_replay::study::Columns;
 
 use crate::failure::Failure;
 use crate::progress::Progress;

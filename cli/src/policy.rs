@@ -4,10 +4,10 @@ use std::path::Path;
 use std::{fs, io};
 
 use quorate::autoscale::{Guards, Policy, Strategy};
-use quorate_replay::cloud::hpa::{Identity, MetricSource, NodeSize};
-use quorate_replay::cloud::{self, CloudFault};
-use quorate_replay::load::decoded;
-use quorate_replay::study::{Manifest, Subject};
+use quorate_advisor::study::{Manifest, Subject};
+use quorate_manifests::CloudFault;
+use quorate_manifests::hpa::{Identity, MetricSource, NodeSize};
+use quorate_traces::decoded;
 
 use crate::failure::Failure;
 
@@ -46,7 +46,7 @@ pub(crate) fn find(text: &str, size: NodeSize) -> Result<Named, Failure> {
     let stem = path.file_stem().map(|stem| stem.to_string_lossy());
     let own = chosen.and_then(|chosen| chosen.rsplit('/').next());
     let name = own.map_or_else(|| stem.unwrap_or_default().into(), str::to_owned);
-    if !cloud::is_manifest(&content) {
+    if !quorate_manifests::is_manifest(&content) {
         let policy = serde_json::from_str(&content)
             .map_err(|error| Failure::Policy(path.into(), crate::input::json_error(&error)))?;
         return Ok(of(Subject::new(name, policy)));
@@ -83,17 +83,18 @@ pub(crate) fn of_manifest(
     size: NodeSize,
     option: impl Fn(&str) -> String,
 ) -> Result<Named, Failure> {
-    let found = cloud::read(content, chosen, size).map_err(|error| match error.fault {
-        CloudFault::SeveralAutoscalers(_) => {
-            let names = cloud::names(content).unwrap_or_default();
-            let options: Vec<_> = names.iter().map(|name| option(name)).collect();
-            Failure::Policy(
-                path.into(),
-                format!("{error}; choose with {}", options.join(" or ")),
-            )
-        }
-        _ => Failure::Manifest(path.into(), error),
-    })?;
+    let found =
+        quorate_manifests::read(content, chosen, size).map_err(|error| match error.fault {
+            CloudFault::SeveralAutoscalers(_) => {
+                let names = quorate_manifests::names(content).unwrap_or_default();
+                let options: Vec<_> = names.iter().map(|name| option(name)).collect();
+                Failure::Policy(
+                    path.into(),
+                    format!("{error}; choose with {}", options.join(" or ")),
+                )
+            }
+            _ => Failure::Manifest(path.into(), error),
+        })?;
     let is_named = !found.identity.name.is_empty();
     let file = Manifest::new(path.to_string_lossy(), content, chosen);
     Ok(Named {

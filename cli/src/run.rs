@@ -9,8 +9,8 @@ use std::time::{Duration, Instant};
 
 use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
-use quorate_replay::load::{LoadSpec, TraceSpec};
 use quorate_sim::{Recording, Scenario, Verdict, World};
+use quorate_traces::{LoadSpec, TraceSpec};
 
 use crate::failure::Failure;
 use crate::fuzz::cores;

@@ -8,10 +8,10 @@ use std::sync::{Arc, Mutex};
 use std::thread;
 
 use quorate::Micros;
-use quorate_replay::load::Trace;
 use quorate_sim::observer::Invariant;
 use quorate_sim::seeds::{Failures, Statistic, Summary, measure};
 use quorate_sim::{Mutant, Scenario};
+use quorate_traces::Trace;
 use serde_json::{Value, json};
 
 use crate::failure::Failure;

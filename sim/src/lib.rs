@@ -70,8 +70,9 @@ mod world;
 
 pub use quorate_json as json;
 pub use quorate_lincheck as linearizability;
-pub use quorate_replay as replay;
-pub use quorate_replay::{cloud, load};
+#[cfg(not(quorate_without_advisor))]
+pub use quorate_replay::{self as replay, cloud};
+pub use quorate_traces as load;
 
 pub use action_error::ActionError;
 pub use clients::{Operations, Performed};

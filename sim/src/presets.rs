@@ -1,7 +1,7 @@
 //! Built-in example scenarios.
 
 use quorate::{Micros, NodeId};
-use quorate_replay::load::LoadSpec;
+use quorate_traces::LoadSpec;
 
 use crate::scenario::action::{Action, TimedAction};
 use crate::scenario::{Scenario, threshold_policy};

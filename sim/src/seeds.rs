@@ -22,7 +22,7 @@
 use std::sync::Arc;
 
 use quorate::Micros;
-use quorate_replay::load::Trace;
+use quorate_traces::Trace;
 
 use crate::fault_model::Verdict;
 use crate::mutant::Mutant;

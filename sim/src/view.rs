@@ -6,7 +6,7 @@ use quorate::autoscale::Strategy;
 use quorate::crdt::{PathRef, Replica, Store, VersionVector};
 use quorate::raft::{Entry, Raft};
 use quorate::{Micros, NodeId};
-use quorate_replay::load::LoadCurve;
+use quorate_traces::LoadCurve;
 
 use crate::clients::is_client;
 use crate::network::{Flight, Parcel};

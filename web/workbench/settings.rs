@@ -1,8 +1,8 @@
 //! Everything that the user can set.
 
 use quorate::autoscale::{Guards, Policy, Strategy};
-use quorate_sim::replay::MetricMapping;
-use quorate_sim::replay::study::Inputs;
+use quorate_advisor::MetricMapping;
+use quorate_advisor::study::Inputs;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 

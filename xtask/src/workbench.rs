@@ -15,7 +15,7 @@ pub(crate) fn build(workspace: &Workspace, profile: Profile, page: &Path) -> Res
     let mut cargo = cargo::command(workspace);
     process::run(
         cargo
-            .args(["build", "--locked", "--bin", NAME])
+            .args(["build", "--locked", "--package", NAME, "--bin", NAME])
             .args(cargo::page(profile)),
     )?;
     let compiled = workspace.target().join(cargo::WASM).join(profile.name());

@@ -13,7 +13,7 @@ use quorate::crdt::{Delta, FullState, OrSet, ReplicaId, Replicated, Session};
 use quorate::{Micros, NodeId, Random};
 use quorate_bench_measure::sample::{Samples, timed};
 use quorate_bench_raft::subject::{Group, elected};
-use quorate_replay::{Model, PolicyScaler, replay};
+use quorate_advisor::{Model, PolicyScaler, replay};
 use quorate_sim::{Recording, Scenario, World, presets};
 
 /// A workload, which takes its size.

@@ -15,7 +15,7 @@ use std::process::ExitCode;
 use clap::Args;
 use quorate::Micros;
 use quorate::autoscale::{Decision, Policy, Saved, State, decide};
-use quorate_replay::cloud::hpa::NodeSize;
+use quorate_manifests::hpa::NodeSize;
 
 use crate::atomic;
 use crate::failure::Failure;

@@ -4,8 +4,8 @@ use std::fmt;
 use std::path::Path;
 use std::process::ExitCode;
 
-use quorate_replay::decimal;
-use quorate_replay::study::{
+use quorate_advisor::decimal;
+use quorate_advisor::study::{
     Advice, Basis, Capacity, Findings, Offer, Study, Subject, Topic, Tuning, Warning, WarningKind,
 };
 

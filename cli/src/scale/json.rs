@@ -2,11 +2,11 @@
 
 use quorate::Micros;
 use quorate::autoscale::Policy;
-use quorate_replay::Timing;
-use quorate_replay::comparison::{Figures, OracleRow};
-use quorate_replay::load::{GapRule, Interpolation};
-use quorate_replay::study::{Findings, Subject};
-use quorate_replay::sweep::Sweep;
+use quorate_advisor::Timing;
+use quorate_advisor::comparison::{Figures, OracleRow};
+use quorate_advisor::study::{Findings, Subject};
+use quorate_advisor::sweep::Sweep;
+use quorate_traces::{GapRule, Interpolation};
 use serde::Serialize;
 
 use super::Outcome;

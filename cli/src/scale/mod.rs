@@ -14,10 +14,10 @@ use std::path::Path;
 use std::process::ExitCode;
 
 use quorate::autoscale::Strategy;
-use quorate_replay::comparison::{Comparison, ComparisonOptions, compare};
-use quorate_replay::report::Report;
-use quorate_replay::study::Findings;
-use quorate_replay::sweep::{Sweep, sweep};
+use quorate_advisor::comparison::{Comparison, ComparisonOptions, compare};
+use quorate_advisor::report::Report;
+use quorate_advisor::study::Findings;
+use quorate_advisor::sweep::{Sweep, sweep};
 
 use self::options::StudyArguments;
 use self::study::Prepared;

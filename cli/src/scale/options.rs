@@ -3,10 +3,10 @@
 use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
-use quorate_replay::load::{GapRule, Interpolation, Refinement};
-use quorate_replay::study::{Capacity, Inputs};
-use quorate_replay::sweep::{Refusals, Search, Setting, Split, SweepOptions};
-use quorate_replay::{MetricMapping, Model, Timing, thousandths};
+use quorate_advisor::study::{Capacity, Inputs};
+use quorate_advisor::sweep::{Refusals, Search, Setting, Split, SweepOptions};
+use quorate_advisor::{MetricMapping, Model, Timing, thousandths};
+use quorate_traces::{GapRule, Interpolation, Refinement};
 
 use crate::input::{Delay, Span};
 use crate::load::LoadArguments;

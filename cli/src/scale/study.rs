@@ -1,9 +1,9 @@
 //! Reads the policies and the recording, and sets up their study.
 
-use quorate_replay::cloud::hpa::NodeSize;
-use quorate_replay::comparison::Recording;
-use quorate_replay::load::{Opened, Refinement};
-use quorate_replay::study::{Study, Subject, Unscored};
+use quorate_advisor::comparison::Recording;
+use quorate_advisor::study::{Study, Subject, Unscored};
+use quorate_manifests::hpa::NodeSize;
+use quorate_traces::{Opened, Refinement};
 
 use super::options::StudyArguments;
 use crate::failure::Failure;

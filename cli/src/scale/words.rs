@@ -3,9 +3,9 @@
 use std::fmt;
 
 use quorate::Micros;
-use quorate_replay::comparison::{Comparison, ScoreRow};
-use quorate_replay::study::{Basis, Findings, Topic};
-use quorate_replay::sweep::{Axes, Point, Sweep};
+use quorate_advisor::comparison::{Comparison, ScoreRow};
+use quorate_advisor::study::{Basis, Findings, Topic};
+use quorate_advisor::sweep::{Axes, Point, Sweep};
 
 use super::Outcome;
 use super::json::{gap_rule, seconds, spread};

@@ -208,9 +208,9 @@ fn options_that_make_no_sense_are_refused() {
 #[test]
 fn a_recorded_scenario_asks_for_its_trace() {
     let mut scenario = quorate_sim::presets::find("flash-crowd").unwrap().scenario;
-    let trace = quorate_replay::load::Trace::parse("flash_day.csv", &fs::read(FLASH_DAY).unwrap());
-    let spec = quorate_replay::load::TraceSpec::of(&trace.unwrap());
-    scenario.load = quorate_replay::load::LoadSpec::Trace(spec);
+    let trace = quorate_traces::Trace::parse("flash_day.csv", &fs::read(FLASH_DAY).unwrap());
+    let spec = quorate_traces::TraceSpec::of(&trace.unwrap());
+    scenario.load = quorate_traces::LoadSpec::Trace(spec);
     let path = file("recorded.json", &scenario.to_json());
     assert!(refusal(&["run", &path]).contains("pass the file with --load"));
     assert!(json(&["run", &path, "--load", FLASH_DAY, "--json"])["trace"].is_object());

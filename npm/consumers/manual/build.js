@@ -3,7 +3,7 @@
 import { readFile } from "node:fs/promises";
 import { dirname } from "node:path";
 
-const CRATES = ["quorate", "quorate_lincheck", "quorate_replay", "quorate_sim", "quorate_simtest", "serde", "serde_json"];
+const CRATES = ["quorate", "quorate_lincheck", "quorate_advisor", "quorate_sim", "quorate_simtest", "serde", "serde_json"];
 
 /** Reads Cargo's JSON messages. Returns the directory of `programs`, and the `rustc` command for a sample. */
 export async function readBuild(file) {

@@ -4,7 +4,7 @@
 
 use quorate::autoscale::{Bounds, Guards, Policy, Strategy, Threshold, ThresholdSettings};
 use quorate::{Micros, NodeId, Random};
-use quorate_replay::load::LoadSpec;
+use quorate_traces::LoadSpec;
 
 use super::fault::Draw;
 use super::peace;

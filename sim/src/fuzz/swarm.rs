@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use quorate::{Micros, NodeId, Random};
-use quorate_replay::load::LoadSpec;
+use quorate_traces::LoadSpec;
 use serde::{Deserialize, Serialize};
 
 use super::fault::{Draw, Fault};

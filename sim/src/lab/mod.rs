@@ -12,7 +12,7 @@ mod seek;
 use std::sync::Arc;
 
 use quorate::Micros;
-use quorate_replay::load::Trace;
+use quorate_traces::Trace;
 
 pub use comparison::{Comparison, Difference, Divergence, Happening};
 

@@ -8,7 +8,7 @@ use std::fmt;
 
 use quorate::autoscale::Policy;
 use quorate_json::{self as json, Fault, FieldError, tagged};
-use quorate_replay::load::LoadSpec;
+use quorate_traces::LoadSpec;
 use serde::de::{DeserializeSeed, Error as _, MapAccess, SeqAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_json::{Map, Value, json};

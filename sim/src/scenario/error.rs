@@ -1,6 +1,6 @@
 //! Why a scenario was refused.
 
-use quorate_replay::load::LoadError;
+use quorate_traces::LoadError;
 
 use super::format::{MAX_BYTES, OLDEST, VERSION};
 

@@ -20,7 +20,7 @@ use quorate::autoscale::{Bounds, Guards, Policy, Strategy, Threshold};
 use quorate::crdt::PruneOptions;
 use quorate::raft::{self, Membership, ReadPolicy};
 use quorate::{Micros, NodeId};
-use quorate_replay::load::LoadSpec;
+use quorate_traces::LoadSpec;
 use serde::{Deserialize, Serialize};
 
 use crate::scenario::action::TimedAction;

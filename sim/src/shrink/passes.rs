@@ -1,7 +1,7 @@
 //! The passes of shrinking, from what removes most to what removes least.
 
 use quorate::{Micros, NodeId};
-use quorate_replay::load::LoadSpec;
+use quorate_traces::LoadSpec;
 
 use super::delta::{fewer_actions, without};
 use super::trial::{Control, NotFailing, Trial};

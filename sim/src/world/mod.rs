@@ -31,7 +31,7 @@ use std::sync::Arc;
 
 use quorate::{Micros, NodeId, Random, raft};
 use quorate_lincheck::History;
-use quorate_replay::load::{LoadCurve, Trace};
+use quorate_traces::{LoadCurve, Trace};
 
 pub use agreement::Agreement;
 pub use outage::{Outage, OutageCause};

@@ -6,7 +6,7 @@ use std::collections::VecDeque;
 
 use quorate::autoscale::controller::{Effect, Event, OrderId};
 use quorate::{Micros, NodeId};
-use quorate_replay::load::LoadCurve;
+use quorate_traces::LoadCurve;
 
 use super::nodes::Nodes;
 use crate::environment::Environment;

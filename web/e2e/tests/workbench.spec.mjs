@@ -14,7 +14,7 @@ import { drop, shared, Workbench, WORLD_CUP } from "./workbench.mjs";
 const SCORES = new URL("workbench-scores.json", import.meta.url);
 /** A link of the released workbench, with the scores that it showed. */
 const OLD_LINK = JSON.parse(readFileSync(new URL("workbench-link.json", import.meta.url), "utf8"));
-const FLASH_DAY = fileURLToPath(new URL("../../../sim/replay/data/flash_day.csv", import.meta.url));
+const FLASH_DAY = fileURLToPath(new URL("../../../scaling/traces/data/flash_day.csv", import.meta.url));
 
 const MANIFEST = `
 apiVersion: autoscaling/v1

@@ -2,8 +2,8 @@
 
 use leptos::prelude::*;
 use quorate::Micros;
-use quorate_sim::replay::study::{Capacity, Inputs};
-use quorate_sim::replay::{Model, Timing};
+use quorate_advisor::study::{Capacity, Inputs};
+use quorate_advisor::{Model, Timing};
 
 use super::controls::{fact, live, number, select, slider, text_button};
 use super::state::State;

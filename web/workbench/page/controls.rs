@@ -1,7 +1,7 @@
 //! Buttons, fields and labels that several cards use.
 
 use leptos::prelude::*;
-use quorate_sim::replay::study::Basis;
+use quorate_advisor::study::Basis;
 use quorate_web::icon::{Icon, IconName};
 use web_sys::{Event, HtmlInputElement};
 

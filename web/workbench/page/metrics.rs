@@ -1,7 +1,7 @@
 //! The source of each metric that a policy reads.
 
 use leptos::prelude::*;
-use quorate_sim::replay::{MetricMapping, Source};
+use quorate_advisor::{MetricMapping, Source};
 
 use super::controls::{fact, live, marked, number, select};
 use super::state::State;

@@ -1,7 +1,7 @@
 //! The list of policies, each with its settings.
 
 use leptos::prelude::*;
-use quorate_sim::cloud::Note;
+use quorate_manifests::Note;
 use quorate_web::icon::IconName;
 
 use super::controls::{button, notes, policy_name, slider};

@@ -1,8 +1,8 @@
 //! A sweep over any one or two settings of the selected policy.
 
 use leptos::prelude::*;
+use quorate_advisor::sweep::pareto_front;
 use quorate_engine::format::thousands;
-use quorate_sim::replay::sweep::pareto_front;
 
 use super::controls::{live, row, select, selection_menu, table, text_button};
 use super::state::{State, send};

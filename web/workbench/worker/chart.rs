@@ -3,8 +3,8 @@
 use std::fmt::Write as _;
 
 use quorate::Micros;
-use quorate_sim::load::Trace;
-use quorate_sim::replay::report::{time_marks, value_marks};
+use quorate_advisor::report::{time_marks, value_marks};
+use quorate_traces::Trace;
 
 use super::results::{Results, Run};
 use crate::protocol::{Chart, Column, EXTENT, Line, Range};

@@ -4,10 +4,10 @@ use std::fmt::Write as _;
 use std::rc::Rc;
 
 use quorate::Micros;
+use quorate_advisor::decimal;
+use quorate_advisor::report::duration_text;
 use quorate_engine::format::thousands;
-use quorate_sim::load::Trace;
-use quorate_sim::replay::decimal;
-use quorate_sim::replay::report::duration_text;
+use quorate_traces::Trace;
 
 use super::recording::Recording;
 

@@ -1,8 +1,8 @@
 //! The command line that gives the page's numbers.
 
 use quorate::autoscale::Strategy;
-use quorate_sim::replay::study::Capacity;
-use quorate_sim::replay::{Timing, decimal};
+use quorate_advisor::study::Capacity;
+use quorate_advisor::{Timing, decimal};
 
 use super::results::Results;
 use super::setup::Member;

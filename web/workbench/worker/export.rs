@@ -3,11 +3,11 @@
 use std::error::Error;
 
 use quorate::autoscale::{Bounds, Policy};
-use quorate_sim::cloud::hpa::{self, Identity, NodeSize};
-use quorate_sim::cloud::{Exported, ec2, vmss};
-use quorate_sim::replay::comparison::{ComparisonOptions, compare};
-use quorate_sim::replay::report::Report;
-use quorate_sim::replay::study::Inputs;
+use quorate_advisor::comparison::{ComparisonOptions, compare};
+use quorate_advisor::report::Report;
+use quorate_advisor::study::Inputs;
+use quorate_manifests::hpa::{self, Identity, NodeSize};
+use quorate_manifests::{Exported, ec2, vmss};
 use serde_json::Value;
 
 use super::results::Results;

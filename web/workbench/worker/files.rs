@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use js_sys::Array;
 use quorate_engine::format::sentence;
-use quorate_sim::load::{BadRows, Choice, Meaning, OpenError, TraceError};
+use quorate_traces::{BadRows, Choice, Meaning, OpenError, TraceError};
 use wasm_bindgen::JsCast;
 use web_sys::File;
 

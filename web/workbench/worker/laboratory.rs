@@ -6,13 +6,13 @@ use std::time::Duration;
 
 use quorate::Micros;
 use quorate::autoscale::{Bounds, Policy};
+use quorate_advisor::comparison::{Contender, Timeline};
+use quorate_advisor::{Model, unmeasured};
 use quorate_engine::run::linked_load;
 use quorate_engine::speed::Speed;
 use quorate_engine::tab::Tab;
 use quorate_sim::Scenario;
-use quorate_sim::load::{LoadSpec, Trace, TraceSpec};
-use quorate_sim::replay::comparison::{Contender, Timeline};
-use quorate_sim::replay::{Model, unmeasured};
+use quorate_traces::{LoadSpec, Trace, TraceSpec};
 use quorate_web::moment::Moment;
 
 use super::recording::Recording;

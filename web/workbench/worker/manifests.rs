@@ -3,11 +3,11 @@
 use std::io::Read;
 use std::rc::Rc;
 
+use quorate_advisor::study::{Manifest, Subject};
 use quorate_engine::run::file::GivenFile;
-use quorate_sim::cloud::hpa::NodeSize;
-use quorate_sim::cloud::{self, CloudError, Found};
-use quorate_sim::load::decoded;
-use quorate_sim::replay::study::{Manifest, Subject};
+use quorate_manifests::hpa::NodeSize;
+use quorate_manifests::{CloudError, Found};
+use quorate_traces::decoded;
 use serde_json::Value;
 use web_sys::File;
 
@@ -76,15 +76,16 @@ impl Manifests {
 
     fn import(&mut self, file: &str, bytes: &[u8]) -> Option<Result<Vec<Entry>, CloudError>> {
         let text = decoded(bytes).ok()?;
-        let all = match cloud::recognize(&text, NodeSize::default())? {
+        let all = match quorate_manifests::recognize(&text, NodeSize::default())? {
             Ok(all) => all,
             Err(error) => return Some(Err(error)),
         };
         let mark = MARKS.into_iter().find(|mark| bytes.starts_with(mark));
         // `all` lacks the autoscalers that cannot be read, but these still make it necessary to name the others.
-        let names = cloud::names(&text).unwrap_or_default();
+        let names = quorate_manifests::names(&text).unwrap_or_default();
         let is_readable = |name: &&String| {
-            names.len() > 1 && cloud::read(&text, Some(name), NodeSize::default()).is_ok()
+            names.len() > 1
+                && quorate_manifests::read(&text, Some(name), NodeSize::default()).is_ok()
         };
         let mut readable = names.iter().filter(is_readable);
         let entries = all.into_iter().map(|found| {

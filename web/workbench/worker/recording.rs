@@ -3,10 +3,10 @@
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 
+use quorate_advisor::report::duration_text;
 use quorate_engine::format::{sentence, thousands};
 use quorate_engine::run::file::GivenFile;
-use quorate_sim::load::{BadRows, Choice, Choices, Meaning, OpenError, Opened, Trace};
-use quorate_sim::replay::report::duration_text;
+use quorate_traces::{BadRows, Choice, Choices, Meaning, OpenError, Opened, Trace};
 use web_sys::File;
 
 use super::Slices;

@@ -5,9 +5,9 @@ use std::error::Error;
 use std::rc::Rc;
 
 use quorate::Micros;
+use quorate_advisor::comparison::{Contender, Timeline};
+use quorate_advisor::study::{Findings, Topic};
 use quorate_engine::format::sentence;
-use quorate_sim::replay::comparison::{Contender, Timeline};
-use quorate_sim::replay::study::{Findings, Topic};
 
 use super::recording::Recording;
 use super::setup::Setup;

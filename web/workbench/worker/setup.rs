@@ -3,14 +3,14 @@
 use std::error::Error;
 use std::rc::Rc;
 
-use quorate_sim::cloud::Note;
-use quorate_sim::json;
-use quorate_sim::load::Refinement;
-use quorate_sim::replay::study::{
+use quorate_advisor::study::{
     self, Assumption, Capacity, Columns, Inputs, Manifest, Study, StudyError, Subject, Topic,
     WarningKind,
 };
-use quorate_sim::replay::{MetricMapping, Source, Timing};
+use quorate_advisor::{MetricMapping, Source, Timing};
+use quorate_manifests::Note;
+use quorate_sim::json;
+use quorate_traces::Refinement;
 
 use super::manifests::{Imported, Manifests};
 use super::recording::Recording;

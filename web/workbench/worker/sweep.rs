@@ -2,8 +2,8 @@
 
 use std::cell::Cell;
 
+use quorate_advisor::comparison::{Contender, Timeline};
 use quorate_sim::json;
-use quorate_sim::replay::comparison::{Contender, Timeline};
 use serde_json::Value;
 
 use super::results::Results;

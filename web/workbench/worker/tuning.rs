@@ -2,7 +2,7 @@
 
 use std::cell::Cell;
 
-use quorate_sim::replay::study::{self, Findings, Tuning};
+use quorate_advisor::study::{self, Findings, Tuning};
 
 use super::results::Results;
 use super::setup::Member;

@@ -226,7 +226,7 @@ fn prepare(workspace: &Workspace, parts: &[Part]) -> Result<(), Error> {
 
 /// How long each policy takes.
 fn policies(workspace: &Workspace) -> Result<Table, Error> {
-    let program = example(workspace, "quorate-replay", "replay_speed")?;
+    let program = example(workspace, "quorate-advisor", "replay_speed")?;
     let text = process::capture(&mut process::command(program))?;
     let mut table = Table::new("policy", ["total, ms", "per tick, ns"]);
     for line in text.lines() {

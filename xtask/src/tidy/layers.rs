@@ -24,7 +24,7 @@ const LAYERS: [(&str, &str); 11] = [
         "npm/src",
         "autoscale manifests legacy doc editors disk sync react server raft",
     ),
-    ("sim/replay/src", "load cloud comparison sweep study report"),
+    ("scaling/advisor/src", "comparison sweep study report"),
     (
         "sim/src",
         "values.rs scenario sets disk machine clients network observer change.rs environment.rs node world watch.rs wire history lab fuzz shrink gallery",

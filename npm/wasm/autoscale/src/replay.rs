@@ -1,11 +1,11 @@
 //! Recorded load against policies.
 
 use js_sys::{Array, Reflect};
+use quorate_advisor::comparison::{Figures, Recording};
+use quorate_advisor::{Model, unmeasured};
 use quorate_autoscale::Policy;
 use quorate_json as json;
-use quorate_replay::comparison::{Figures, Recording};
-use quorate_replay::load::Refinement;
-use quorate_replay::{Model, unmeasured};
+use quorate_traces::Refinement;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
 

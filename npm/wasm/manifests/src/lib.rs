@@ -2,10 +2,10 @@
 
 use js_sys::Array;
 use quorate_base::Micros;
-use quorate_replay::cloud::hpa::{
+use quorate_manifests::hpa::{
     self, Identity, MetricIdentifier, MetricSource, NodeSize, ObjectReference,
 };
-use quorate_replay::cloud::{self, CloudFault, Exported, Note, Quantity, ec2, vmss};
+use quorate_manifests::{CloudFault, Exported, Note, Quantity, ec2, vmss};
 use serde::Serialize;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
@@ -75,11 +75,13 @@ pub fn read_manifest(
         let name = optional_text(&fields.get("name")?, "options.name")?;
         (node_size(&fields)?, name)
     };
-    let found = cloud::read(&text, name.as_deref(), size).map_err(|error| {
+    let found = quorate_manifests::read(&text, name.as_deref(), size).map_err(|error| {
         let place = error.place;
         let what = match error.fault {
             CloudFault::SeveralAutoscalers(_) => {
-                let names = cloud::names(&text).unwrap_or_default().join(", ");
+                let names = quorate_manifests::names(&text)
+                    .unwrap_or_default()
+                    .join(", ");
                 format!("{error}; set `name` to one of {names}")
             }
             _ => error.to_string(),

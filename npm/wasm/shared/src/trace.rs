@@ -7,7 +7,7 @@ use std::fmt::Write as _;
 use std::io::Cursor;
 
 use js_sys::JSON;
-use quorate_replay::load::{
+use quorate_traces::{
     Answer, Choice, Choices, DateOrder, DecimalSign, Meaning, OpenError, Question, ReadOptions,
     TimeUnit, Trace, TraceError,
 };

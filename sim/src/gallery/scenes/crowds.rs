@@ -3,7 +3,7 @@
 use quorate::autoscale::guard::{ChangeBudget, ChangeLimit, ChangeWindow, GuardSettings};
 use quorate::autoscale::{Bounds, Guards, Policy, Strategy, Threshold, ThresholdSettings};
 use quorate::{Micros, NodeId};
-use quorate_replay::load::LoadSpec;
+use quorate_traces::LoadSpec;
 
 use super::{Meddling, SECOND, Scene, at, busy, random};
 use crate::scenario::Scenario;

@@ -1,7 +1,7 @@
 //! Groups that grow while leaders fall.
 
 use quorate::{Micros, NodeId};
-use quorate_replay::load::LoadSpec;
+use quorate_traces::LoadSpec;
 
 use super::crowds::crowd_policy;
 use super::{Meddling, SECOND, Scene, at, busy, random};

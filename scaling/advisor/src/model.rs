@@ -1,0 +1,103 @@
+//! The fleet and the service that a recorded load is played against.
+
+use quorate_autoscale::Bounds;
+use quorate_base::Micros;
+use quorate_traces::arithmetic::{product, scaled_up};
+use serde::{Deserialize, Serialize};
+
+/// The parameters of the simulated fleet against which a recorded load is replayed, such as its capacity and its nodes'
+/// start-up time.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Model {
+    /// The number of fully utilized nodes needed for the recording's peak load.
+    pub peak_nodes: u32,
+    /// The highest utilization of a node that meets the service level, per mille.
+    pub slo_utilization: u32,
+    /// The time between the order of a node and its first request.
+    #[serde(rename = "start_up_micros")]
+    pub start_up: Micros,
+    /// The minimum and the maximum fleet size. With a minimum of zero, a policy may remove every node.
+    pub bounds: Bounds,
+    /// When a decision takes effect.
+    pub timing: Timing,
+    /// The time within which two scaling actions in opposite directions count as a flip.
+    #[serde(rename = "flip_window_micros")]
+    pub flip_window: Micros,
+}
+
+/// Whether a scaling decision in a load replay takes effect at the start or the end of the time step that it observed.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum Timing {
+    /// The decision takes effect at the start of the observed tick, so a node is ready `start_up` after that. A scaler
+    /// thus acts on load that has not happened yet, which understates overload unless ticks are short.
+    #[default]
+    Prompt,
+    /// The decision takes effect at the end of the observed tick.
+    Strict,
+    /// The decision takes effect at the end of the observed tick, and a node serves from the moment at which it is
+    /// ready. With the other timings, it waits for the next tick.
+    Exact,
+}
+
+/// More nodes than this would leave no room for exact arithmetic.
+pub(crate) const MAX_NODES: u32 = 10_000;
+
+impl Default for Model {
+    /// 40 nodes at the peak, 80 % utilization, two minutes to start, 1 to 100 nodes, flips within
+    /// a quarter of an hour.
+    fn default() -> Self {
+        Self {
+            peak_nodes: 40,
+            slo_utilization: 800,
+            start_up: Micros::from_secs(120),
+            bounds: Bounds::default(),
+            timing: Timing::default(),
+            flip_window: Micros::from_secs(900),
+        }
+    }
+}
+
+impl Model {
+    /// Refuses a model that could not be played.
+    pub(super) fn check(&self) -> Result<(), ModelError> {
+        if self.peak_nodes == 0 || self.peak_nodes > MAX_NODES {
+            return Err(ModelError::PeakNodes(self.peak_nodes));
+        }
+        if self.slo_utilization == 0 || self.slo_utilization > 1_000 {
+            return Err(ModelError::SloUtilization(self.slo_utilization));
+        }
+        if self.bounds.max_nodes() == 0 || self.bounds.max_nodes() > MAX_NODES {
+            return Err(ModelError::Bounds(self.bounds));
+        }
+        Ok(())
+    }
+
+    /// The fewest nodes that hold `load` within the service level, where one node does `capacity`
+    /// in the same time.
+    #[inline]
+    pub(super) fn demanded(&self, load: u64, capacity: u64) -> u32 {
+        let allowed = product(capacity, self.slo_utilization);
+        let nodes = scaled_up(load, 1_000, allowed);
+        self.bounds.clamp(u32::try_from(nodes).unwrap_or(u32::MAX))
+    }
+}
+
+/// The reason why a fleet model is invalid.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum ModelError {
+    /// `peak_nodes` is not between 1 and 10,000.
+    #[error("peak_nodes must be from 1 to {MAX_NODES}, not {0}")]
+    PeakNodes(u32),
+    /// `slo_utilization` is not between 1 and 1,000 per mille.
+    #[error("slo_utilization must be from 1 to 1000 per mille, not {0}")]
+    SloUtilization(u32),
+    /// The maximum fleet size is not between 1 and 10,000.
+    #[error("the fleet's maximum must be from 1 to {MAX_NODES} nodes, but its bounds are {0}")]
+    Bounds(Bounds),
+    /// The tick length is zero.
+    #[error("the tick length must not be 0")]
+    NoInterval,
+}

@@ -1,0 +1,236 @@
+//! Runs a whole policy, with its guards, against a replayed fleet.
+//!
+//! The policy gets the observation that a real fleet would have reported. A replay knows no single nodes, so one sample
+//! stands for all ready nodes and another for all starting ones. A tick therefore costs the same for any fleet size.
+
+use std::collections::BTreeMap;
+
+use quorate_autoscale::quorate::{BACKLOG, SERVED};
+use quorate_autoscale::{
+    Decision, Executed, Metric, MetricName, NodeSample, NodeState, Observation, Policy,
+    PolicyError, Signal, State, decide, target,
+};
+use quorate_base::{Micros, NodeId};
+use quorate_manifests::unmeasured::{RPS, reads_metric, signals};
+
+use super::feed::{Feed, Formula, Rows, utilization};
+use super::{MetricMapping, Scaler, Source, Tick};
+
+/// A [`Scaler`] that evaluates an autoscaling [`Policy`] in every time step of a load replay and applies its decisions
+/// immediately.
+///
+/// Every ready node reports its CPU usage and its share of the queue. The fleet reports `served` and `backlog` in
+/// milli-nodes, and `requests` in thousandths of a request. A policy that reads `rps` or `concurrency` gets them too.
+/// For `concurrency`, a request takes 100 ms. Use a [`Study`](crate::study::Study) to change that, or to supply other
+/// metrics. The [crate documentation](crate) has an example.
+#[derive(Clone, Debug)]
+pub struct PolicyScaler {
+    policy: Policy,
+    state: State,
+    /// The latest observation, which is updated in place.
+    observation: Observation,
+    /// One for each fleet metric of the observation, in the order of their names.
+    fleet: Vec<FleetMetric>,
+    /// The metrics that each ready node reports. Memory has no name.
+    per_node: Vec<(Option<MetricName>, Formula)>,
+    request_duration: Micros,
+    rows: Option<Rows>,
+    /// The time in the recording at which this replay began.
+    origin: Micros,
+    /// The time in the recording at which the next tick begins.
+    played: Micros,
+}
+
+#[derive(Clone, Debug)]
+enum FleetMetric {
+    Backlog,
+    Requests,
+    Served,
+    Mapped(Formula),
+}
+
+impl PolicyScaler {
+    /// Creates an autoscaler for load replays that evaluates `policy` every `interval`, the length of one time step.
+    /// This overrides the policy's own interval.
+    ///
+    /// # Errors
+    ///
+    /// Fails if `interval` is zero, or if the strategy needs at least one node and the bounds allow an empty fleet.
+    pub fn new(policy: &Policy, interval: Micros) -> Result<Self, PolicyError> {
+        Self::fed(policy, interval, &Feed::default())
+    }
+
+    /// Creates a scaler whose policy also gets the metrics of `feed`.
+    pub(crate) fn fed(policy: &Policy, interval: Micros, feed: &Feed) -> Result<Self, PolicyError> {
+        let (strategy, guards) = (policy.strategy().clone(), policy.guards().clone());
+        let policy = Policy::with_interval(strategy, guards, interval)?;
+        let (mut fleet, mut per_node) = (built_in(&policy), Vec::new());
+        for signal in signals(policy.strategy()) {
+            let name = signal.to_string();
+            let mut formulas = feed.formulas.iter();
+            let Some(formula) = formulas.find(|it| it.mapping.metric.eq_ignore_ascii_case(&name))
+            else {
+                continue;
+            };
+            let mut formula = formula.clone();
+            match signal {
+                Signal::Fleet(name) => drop(fleet.insert(name, FleetMetric::Mapped(formula))),
+                Signal::Node(name) => {
+                    let is_total =
+                        !matches!(formula.mapping.source, Source::Cpu | Source::Constant);
+                    formula.mapping.is_per_replica |= is_total;
+                    per_node.push((Some(name), formula));
+                }
+                Signal::Memory => per_node.push((None, formula)),
+                _ => {}
+            }
+        }
+        let metrics = fleet.keys().map(|name| (name.clone(), Metric::Absent));
+        let observation = Observation::with_metrics(Vec::new(), metrics.collect())
+            .expect("an empty fleet has no node twice");
+        Ok(Self {
+            policy,
+            state: State::new(),
+            observation,
+            fleet: fleet.into_values().collect(),
+            per_node,
+            request_duration: feed.request_duration,
+            rows: feed.rows.clone(),
+            origin: Micros::ZERO,
+            played: Micros::ZERO,
+        })
+    }
+
+    /// Prepares the scaler for a replay that skips the first `skipped` of the recording.
+    pub(crate) const fn skip(&mut self, skipped: Micros) {
+        (self.origin, self.played) = (skipped, skipped);
+    }
+
+    /// Returns the autoscaling policy that this scaler evaluates in every tick of a replay.
+    pub const fn policy(&self) -> &Policy {
+        &self.policy
+    }
+
+    /// Returns the state that the autoscaling policy keeps between decisions, such as cooldowns and load history.
+    pub const fn state(&self) -> &State {
+        &self.state
+    }
+
+    /// Returns the metrics that the autoscaling policy observed in the latest time step of the load replay.
+    pub const fn observation(&self) -> &Observation {
+        &self.observation
+    }
+
+    /// Decides as [`Scaler::decide`] does, and returns the decision with its reasons.
+    pub(crate) fn explain(&mut self, tick: &Tick) -> Decision {
+        let mut before = self.state.clone();
+        self.decide(tick);
+        decide(&self.policy, &mut before, &self.observation, self.now(tick))
+    }
+
+    /// The time of a decision on the policy's clock. Only a schedule needs the calendar.
+    fn now(&self, tick: &Tick) -> Micros {
+        match &self.rows {
+            Some(rows) if self.policy.reads_clock() => rows.unix_time(self.origin + tick.at),
+            _ => tick.at,
+        }
+    }
+
+    fn observe(&mut self, tick: &Tick) {
+        self.played = self.played + tick.interval;
+        let last_moment = self.played.since(Micros(1));
+        let row = self.rows.as_ref().map_or(0, |rows| rows.row(last_moment));
+        let value = |formula: &Formula| formula.value(tick, self.request_duration, row);
+        let updated = self.observation.update(|nodes, metrics| {
+            if let Some(sample) = report_nodes(nodes, tick) {
+                for (name, formula) in &self.per_node {
+                    match name {
+                        Some(name) => {
+                            sample.custom.insert(name.clone(), read(value(formula)));
+                        }
+                        // From thousandths of a percent to thousandths of a node.
+                        None => sample.memory = read(value(formula).map(|milli| milli / 100)),
+                    }
+                }
+            }
+            for (metric, source) in metrics.values_mut().zip(&self.fleet) {
+                *metric = read(match source {
+                    FleetMetric::Backlog => Some(tick.queue_milli()),
+                    FleetMetric::Requests => Some(tick.load / tick.work_per_request),
+                    FleetMetric::Served => Some(tick.served_milli()),
+                    FleetMetric::Mapped(formula) => value(formula),
+                });
+            }
+        });
+        updated
+            .and_then(|()| self.observation.set_ordered(Some(tick.nodes)))
+            .expect("the node IDs of a replayed fleet follow each other");
+    }
+}
+
+impl Scaler for PolicyScaler {
+    fn decide(&mut self, tick: &Tick) -> u32 {
+        self.observe(tick);
+        let now = self.now(tick);
+        let target = target(&self.policy, &mut self.state, &self.observation, now);
+        if target != tick.nodes {
+            let change = Executed {
+                from: tick.nodes,
+                to: target,
+                at: now,
+            };
+            self.state.executed(&self.policy, change);
+        }
+        target
+    }
+}
+
+/// The fleet metrics that need no mapping. Those that take a formula are computed only for a policy that reads them.
+fn built_in(policy: &Policy) -> BTreeMap<MetricName, FleetMetric> {
+    let mut metrics = vec![
+        (BACKLOG, FleetMetric::Backlog),
+        ("requests", FleetMetric::Requests),
+        (SERVED, FleetMetric::Served),
+    ];
+    for (name, source) in [(RPS, Source::Rate), ("concurrency", Source::Concurrency)] {
+        if reads_metric(policy, name) {
+            let formula = Formula::new(MetricMapping::new(name, source));
+            metrics.push((name, FleetMetric::Mapped(formula)));
+        }
+    }
+    let named = |(name, metric)| (MetricName::new(name).expect("the name is valid"), metric);
+    metrics.into_iter().map(named).collect()
+}
+
+/// Updates the samples of the ready and the starting nodes, and returns the former if there are any.
+#[inline]
+fn report_nodes<'a>(nodes: &'a mut Vec<NodeSample>, tick: &Tick) -> Option<&'a mut NodeSample> {
+    let (has_ready, has_starting) = (tick.ready > 0, tick.starting() > 0);
+    let starting = || NodeSample::unmeasured(NodeId(0), NodeState::Starting);
+    if !has_ready {
+        nodes.clear();
+    }
+    let samples = usize::from(has_ready) + usize::from(has_starting);
+    if nodes.len() != samples {
+        nodes.resize_with(samples, starting);
+    }
+    if let Some(sample) = nodes.last_mut().filter(|_| has_starting) {
+        sample.node = NodeId(u64::from(tick.ready));
+        sample.count = tick.starting();
+    }
+    let sample = nodes.first_mut().filter(|_| has_ready)?;
+    let waiting = tick.queue / tick.work_per_request;
+    sample.state = NodeState::Ready;
+    sample.count = tick.ready;
+    sample.cpu = read(Some(utilization(tick)));
+    // The work of the model takes no memory. That is known, not missing.
+    sample.memory = Metric::Fresh(0);
+    sample.queue = read(Some(waiting / u64::from(tick.ready)));
+    Some(sample)
+}
+
+fn read(value: Option<u64>) -> Metric {
+    value.map_or(Metric::Absent, |value| {
+        Metric::Fresh(i64::try_from(value).unwrap_or(i64::MAX))
+    })
+}

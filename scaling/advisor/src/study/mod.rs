@@ -1,0 +1,223 @@
+//! Replays an operator's own autoscaler on their recording, and advises on its settings.
+//!
+//! A [`Study`] settles what a recording leaves open: how much one replica can serve, how long a request takes, and how
+//! each metric of a policy follows from the load. It sets aside the policies whose metrics are missing, and lists its
+//! assumptions and warnings. A [`Tuning`] then searches the settings of every policy, and returns [`Findings`].
+//!
+//! ```
+//! use quorate_manifests::{hpa::NodeSize};
+//! use quorate_traces::{Refinement, Trace};
+//! use quorate_advisor::study::{Inputs, Manifest, NoColumns, Study, Subject, Tuning};
+//!
+//! let text = "{apiVersion: autoscaling/v1, kind: HorizontalPodAutoscaler, metadata: {name: web},
+//!     spec: {scaleTargetRef: {kind: Deployment, name: web}, minReplicas: 30, maxReplicas: 40}}";
+//! let found = quorate_manifests::read(text, None, NodeSize::default())?;
+//! let subject = Subject::imported("web", found, Manifest::new("web.yaml", text, None));
+//! let trace = Trace::parse("day", include_bytes!("../../../traces/data/flash_day.csv"))?;
+//!
+//! let study = Study::new(&trace, Refinement::default(), &mut NoColumns, &[subject], &Inputs::default())?;
+//! let findings = Tuning::new(&study, &trace, Some("web"))?.finish();
+//! assert!(findings.advice.is_some());
+//! println!("{}", findings.headline.join(" "));
+//! # Ok::<(), Box<dyn std::error::Error>>(())
+//! ```
+
+mod advice;
+mod dials;
+mod error;
+mod findings;
+mod inputs;
+mod metrics;
+mod search;
+mod sizing;
+mod tuning;
+mod verdict;
+mod warnings;
+
+pub use error::StudyError;
+pub use findings::{
+    Advice, Assumption, Basis, Change, Findings, Frontier, Offer, Outcome, Period, Point, Proposal,
+    Topic, Unscored, Warning, WarningKind,
+};
+pub use inputs::{Capacity, Columns, Inputs, Manifest, NoColumns, Subject};
+pub use tuning::Tuning;
+
+use quorate_autoscale::Bounds;
+use quorate_base::Micros;
+use quorate_traces::{Refinement, Trace};
+
+use self::metrics::Resolved;
+use self::sizing::Sizing;
+use crate::comparison::{Contender, Recording};
+use crate::feed::{Feed, Rows};
+use crate::model::MAX_NODES;
+use crate::{Model, Source};
+
+/// The model of a service, and the policies that can be replayed on its recording.
+///
+/// It does not borrow the trace. Pass the same trace to every method.
+#[derive(Clone, Debug)]
+pub struct Study {
+    refinement: Refinement,
+    model: Model,
+    sizing: Sizing,
+    /// The subjects that have all their metrics.
+    scored: Vec<(Subject, Feed)>,
+    findings: Findings,
+}
+
+impl Study {
+    /// Prepares the replay of `subjects` on `trace`. The first subject with a manifest determines the inputs that are
+    /// derived.
+    ///
+    /// # Errors
+    ///
+    /// Fails if an input is out of range, a mapping names an unknown metric or column, or `refinement` does not fit
+    /// the trace.
+    pub fn new(
+        trace: &Trace,
+        refinement: Refinement,
+        columns: &mut dyn Columns,
+        subjects: &[Subject],
+        inputs: &Inputs,
+    ) -> Result<Self, StudyError> {
+        let recording = Recording::new(trace, refinement)?;
+        let resolved = metrics::resolve(subjects, &inputs.mappings, columns)?;
+        let own = resolved.iter().find(|it| it.subject.manifest.is_some());
+        let sizing = Sizing::of(&recording, columns, own, inputs)?;
+        let model = model(&recording, &sizing, subjects, inputs)?;
+        let mut findings = Findings::default();
+        findings
+            .assumptions
+            .push(sizing.capacity_assumption.clone());
+        if resolved.iter().any(Resolved::needs_duration) {
+            findings
+                .assumptions
+                .push(sizing.duration_assumption.clone());
+        }
+        let mut scored = Vec::new();
+        let rows = Rows::of(trace, refinement.gaps);
+        let needed = needed(&recording, &sizing, &model);
+        let room = model.bounds.max_nodes().max(Bounds::default().max_nodes());
+        let max_nodes = own.map_or(room, |own| own.subject.policy.bounds().max_nodes());
+        for mut it in resolved {
+            it.subject.limit_to(max_nodes);
+            findings
+                .warnings
+                .extend(warnings::of_policy(&it, &model, needed));
+            findings.assumptions.extend(it.assumptions);
+            if let Some(unscored) = it.unscored {
+                findings.unscored.push(unscored);
+                continue;
+            }
+            let mut sources = it.formulas.iter().map(|formula| &formula.mapping.source);
+            let has_column = sources.any(|source| matches!(source, Source::Column(_)));
+            let feed = Feed {
+                rows: (has_column || it.subject.policy.reads_clock()).then(|| rows.clone()),
+                formulas: it.formulas,
+                request_duration: sizing.request_duration,
+            };
+            scored.push((it.subject, feed));
+        }
+        findings.assumptions.extend(sizing::fleet_assumptions(
+            &model,
+            recording.interval(),
+            inputs,
+        ));
+        findings.warnings.extend(warnings::of_model(&model, needed));
+        Ok(Self {
+            refinement,
+            model,
+            sizing,
+            scored,
+            findings,
+        })
+    }
+
+    /// Returns the model of the fleet. Use it together with [`Study::recording`].
+    pub const fn model(&self) -> Model {
+        self.model
+    }
+
+    /// Returns the recording for [`compare`](crate::comparison::compare) and the other replays. It supplies each of
+    /// the [contenders](Study::contenders) with its metrics.
+    ///
+    /// # Errors
+    ///
+    /// Fails only if `trace` is not the one that the study was made for.
+    pub fn recording<'a>(&self, trace: &'a Trace) -> Result<Recording<'a>, StudyError> {
+        let feeds = self.scored.iter();
+        let feeds = feeds.map(|(subject, feed)| (subject.name.clone(), feed.clone()));
+        let recording = Recording::new(trace, self.refinement)?;
+        Ok(recording.with(self.sizing.full_milli, feeds.collect()))
+    }
+
+    /// Returns the policies that can be scored, in the order of the subjects.
+    pub fn contenders(&self) -> Vec<Contender> {
+        let contender = |(subject, _): &(Subject, Feed)| Contender {
+            name: subject.name.clone(),
+            policy: subject.policy.clone(),
+        };
+        self.scored.iter().map(contender).collect()
+    }
+
+    /// Returns the capacity in use. Pass it in [`Inputs::capacity`] to keep it for another manifest.
+    pub const fn capacity(&self) -> Capacity {
+        self.sizing.capacity
+    }
+
+    /// Returns the requests per second that fully use one replica, in thousandths.
+    pub const fn rate_per_replica_milli(&self) -> u64 {
+        self.sizing.rate_milli
+    }
+
+    /// Returns the request duration in use.
+    pub const fn request_duration(&self) -> Micros {
+        self.sizing.request_duration
+    }
+
+    /// Returns the assumptions, the warnings and the policies without a score. [`Tuning`] adds the rest.
+    pub const fn findings(&self) -> &Findings {
+        &self.findings
+    }
+}
+
+/// The replicas that the peak needs within the service level, regardless of any bounds.
+fn needed(recording: &Recording<'_>, sizing: &Sizing, model: &Model) -> u32 {
+    let unbounded = Model {
+        bounds: Bounds::new(0, MAX_NODES).expect("the bounds are in order"),
+        ..*model
+    };
+    let load = quorate_traces::arithmetic::product(recording.peak_milli(), model.peak_nodes);
+    unbounded.demanded(load, sizing.full_milli)
+}
+
+/// The fleet, whose bounds restrict neither a policy nor the demand unless the user sets them.
+fn model(
+    recording: &Recording<'_>,
+    sizing: &Sizing,
+    subjects: &[Subject],
+    inputs: &Inputs,
+) -> Result<Model, StudyError> {
+    let default = Model::default();
+    let model = Model {
+        peak_nodes: sizing.peak_nodes,
+        slo_utilization: inputs.slo_utilization.unwrap_or(default.slo_utilization),
+        start_up: inputs.start_up.unwrap_or(default.start_up),
+        timing: inputs.timing,
+        ..default
+    };
+    model.check()?;
+    let bounds = || subjects.iter().map(|subject| subject.policy.bounds());
+    let lowest = bounds().map(Bounds::min_nodes).fold(1, u32::min);
+    let least_room = needed(recording, sizing, &model).max(default.bounds.max_nodes());
+    let highest = bounds().map(Bounds::max_nodes).fold(least_room, u32::max);
+    let min = inputs.min_nodes.unwrap_or(lowest);
+    let max = inputs.max_nodes.unwrap_or(highest.min(MAX_NODES));
+    let model = Model {
+        bounds: Bounds::new(min, max)?,
+        ..model
+    };
+    model.check()?;
+    Ok(model)
+}

@@ -1,0 +1,201 @@
+//! Runs the searches of a study: one for each policy on the whole recording, and one for the advice.
+
+use quorate_traces::Trace;
+use quorate_traces::arithmetic::product;
+
+use super::advice::Advising;
+use super::dials::{Dial, Dials};
+use super::metrics::MEMORY;
+use super::search::{Bill, Goal, Plan, Player, Search};
+use super::{Findings, Frontier, Point, Study, StudyError, Subject, verdict};
+use crate::Source;
+use crate::comparison::Progress;
+use crate::feed::Feed;
+use crate::sweep::pareto_front;
+
+/// Tunes every policy of a [`Study`] with the same effort, and compares their costs at equal overload.
+///
+/// It runs one replay at a time, so that you can show progress, or drop it to cancel.
+#[derive(Clone, Debug)]
+pub struct Tuning<'a> {
+    study: &'a Study,
+    player: Player<'a>,
+    /// The result of the policy whose overload is the budget.
+    reference: Bill,
+    /// One for each scored policy.
+    searches: Vec<Search>,
+    advising: Option<Advising<'a>>,
+    total: u64,
+}
+
+impl<'a> Tuning<'a> {
+    /// Prepares the searches. If `advised` names a policy, the findings include advice for it, and its overload is the
+    /// budget of the comparison. Otherwise the budget is the overload of the first `quorate` policy, or of the first.
+    ///
+    /// # Errors
+    ///
+    /// Fails if no policy has a score, or if `advised` has none.
+    pub fn new(
+        study: &'a Study,
+        trace: &'a Trace,
+        advised: Option<&str>,
+    ) -> Result<Self, StudyError> {
+        let mut scored = study.scored.iter();
+        let reference = match advised {
+            Some(name) => scored.find(|(it, _)| it.name == name),
+            None => scored
+                .find(|(it, _)| verdict::is_ours(it))
+                .or(study.scored.first()),
+        };
+        let Some((reference, feed)) = reference else {
+            let mut unscored = study.findings.unscored.iter();
+            let reason = unscored.find(|it| advised.is_none_or(|name| it.policy == name));
+            let text = reason.map_or("there is no such policy to tune", |it| &it.text);
+            return Err(StudyError::NoScore(text.to_owned()));
+        };
+        let player = Player {
+            recording: study.recording(trace)?,
+            model: study.model,
+        };
+        let ends = vec![player.recording.length()];
+        let limits = player.play(&reference.name, &reference.policy, &ends);
+        let plan = Plan {
+            goals: &[Goal::Cheapest],
+            minimums: minimums(&player, reference, ends[0]),
+            ends,
+            limits,
+        };
+        let search = |(subject, feed): &(Subject, Feed)| {
+            let mut plan = plan.clone();
+            if subject.policy.strategy().needs_a_node() {
+                plan.minimums.iter_mut().for_each(|it| *it = (*it).max(1));
+            }
+            let (dials, interval) = (Dials::of(subject), player.recording.interval());
+            Search::new(
+                &subject.name,
+                dials,
+                |dial| follows_load(dial, feed),
+                plan,
+                interval,
+            )
+        };
+        let mut tuning = Self {
+            study,
+            reference: plan.limits[0],
+            searches: study.scored.iter().map(search).collect(),
+            advising: advised.map(|_| Advising::new(study, &player, reference, feed)),
+            player,
+            total: 0,
+        };
+        tuning.total = tuning.ticks_left();
+        Ok(tuning)
+    }
+
+    /// Runs at most one replay. Returns `false` if none was left.
+    pub fn advance(&mut self) -> bool {
+        let advice = self.advising.as_mut().and_then(|it| it.search.as_mut());
+        let mut searches = advice.into_iter().chain(&mut self.searches);
+        searches.any(|search| search.advance(&self.player))
+    }
+
+    /// Returns the progress in ticks. The total is an upper bound.
+    pub fn progress(&self) -> Progress {
+        Progress {
+            done: self.total - self.ticks_left(),
+            total: self.total,
+        }
+    }
+
+    /// Runs the remaining replays, and returns the study's findings with the results.
+    pub fn finish(mut self) -> Findings {
+        while self.advance() {}
+        let mut findings = self.study.findings.clone();
+        if let Some(advising) = &self.advising {
+            advising.report(&self.player, &mut findings);
+        }
+        let subjects = self.study.scored.iter().map(|(subject, _)| subject);
+        for (subject, search) in subjects.clone().zip(&mut self.searches) {
+            findings
+                .frontiers
+                .push(frontier(&self.player, subject, search));
+        }
+        let budget = self.reference.outcome().under_provisioned_min;
+        findings.overload_budget_min = Some(budget);
+        let compared: Vec<_> = subjects.zip(&findings.frontiers).collect();
+        let verdict = verdict::comparison(&compared, budget);
+        findings.headline.extend(verdict);
+        findings
+    }
+
+    fn ticks_left(&self) -> u64 {
+        let advice = self.advising.as_ref().and_then(|it| it.search.as_ref());
+        advice
+            .into_iter()
+            .chain(&self.searches)
+            .map(Search::ticks_left)
+            .sum()
+    }
+}
+
+fn frontier(player: &Player<'_>, subject: &Subject, search: &mut Search) -> Frontier {
+    search.try_values(player, search.dials.values());
+    let current = player.play(&subject.name, &subject.policy, &[player.recording.length()]);
+    let point = |(values, bill): (&[u64], Bill)| Point {
+        changes: search.dials.changes(values),
+        outcome: bill.outcome(),
+    };
+    let trials: Vec<_> = search.trials().collect();
+    let axes = trials
+        .iter()
+        .map(|(_, bill)| [bill.node_seconds, bill.overload.0]);
+    let axes: Vec<_> = axes.collect();
+    let mut front = pareto_front(&axes);
+    front.dedup_by_key(|index| axes[*index]);
+    Frontier {
+        policy: subject.name.clone(),
+        current: current[0].outcome(),
+        matched: search.best(Goal::Cheapest, 0).map(point),
+        points: front
+            .into_iter()
+            .map(|index| point(trials[index]))
+            .collect(),
+        tried: trials.len(),
+    }
+}
+
+/// Whether the metric of a target changes with the load. The replay says nothing about a target on a constant,
+/// and a target on memory guards against failures that it does not model.
+pub(super) fn follows_load(dial: &Dial, feed: &Feed) -> bool {
+    let mut mappings = feed.formulas.iter().map(|it| &it.mapping);
+    let mapping = mappings.find(|it| Some(&it.metric) == dial.metric.as_ref());
+    mapping.is_none_or(|it| it.source != Source::Constant && it.metric != MEMORY)
+}
+
+/// The minimums to try: the policy's own, two, and the demand at two quantiles of the first `ticks`.
+///
+/// A minimum is lowered to no less than two, because the replay knows nothing of failures.
+pub(super) fn minimums(player: &Player<'_>, subject: &Subject, ticks: u64) -> Vec<u32> {
+    let (model, bounds) = (&player.model, subject.policy.bounds());
+    let mut ticks_by_demand = vec![0_u64; model.bounds.max_nodes() as usize + 1];
+    for (_, count) in (0..ticks).zip(player.recording.counts()) {
+        let load = product(count, model.peak_nodes);
+        ticks_by_demand[model.demanded(load, player.recording.full_milli()) as usize] += 1;
+    }
+    let quantile = |percent: u64| {
+        let mut below = 0;
+        let reaches = |&(_, &count): &(u32, &u64)| {
+            below += count;
+            below * 100 >= ticks * percent
+        };
+        (0..)
+            .zip(&ticks_by_demand)
+            .find(reaches)
+            .map_or(0, |(demand, _)| demand)
+    };
+    let floor = bounds.min_nodes().min(2);
+    let quantiles = [30, 80].map(|percent| quantile(percent).clamp(floor, bounds.max_nodes()));
+    let mut minimums = [[bounds.min_nodes(), floor], quantiles].concat();
+    minimums.sort_unstable();
+    minimums.dedup();
+    minimums
+}

@@ -1,0 +1,132 @@
+//! Detects the kind of a file, and explains what to do with the kinds that cannot be imported.
+
+use crate::yaml::{self, MAX_BYTES};
+use crate::{CloudError, CloudFault, Place, YamlFault};
+
+/// Top-level fields that identify a manifest.
+const MANIFEST_FIELDS: [&str; 5] = [
+    "apiVersion",
+    "AutoScalingGroup",
+    "AWSTemplateFormatVersion",
+    "Resources",
+    "Job",
+];
+/// The top-level fields of a policy file.
+const POLICY_FIELDS: [&str; 3] = ["strategy", "guards", "evaluation_interval_micros"];
+
+/// Formats without a reader: a text that identifies one, its name, and the closest strategy.
+const UNSUPPORTED: [(&str, &str, &str); 4] = [
+    ("resource \"", "a Terraform configuration", "step_scaling"),
+    (
+        "Microsoft.Insights/autoscale",
+        "an Azure autoscale setting",
+        "step_scaling",
+    ),
+    (
+        "\"TaskGroups\"",
+        "a Nomad job in JSON instead of HCL",
+        "nomad",
+    ),
+    ("ScaledJob", "a KEDA ScaledJob", "hpa"),
+];
+
+/// Returns whether the text looks like a policy file or a manifest, as opposed to a load trace.
+///
+/// Only the first mebibyte is examined.
+pub fn is_policy(text: &str) -> bool {
+    let end = (0..=text.len().min(MAX_BYTES)).rfind(|&end| text.is_char_boundary(end));
+    let text = trimmed(&text[..end.unwrap_or(0)]);
+    let Some(body) = json_body(text) else {
+        let starts_manifest = |line: &str| {
+            line.split_once(':')
+                .is_some_and(|(name, _)| MANIFEST_FIELDS.contains(&name.trim_start()))
+        };
+        return is_hcl(text) || text.lines().any(starts_manifest);
+    };
+    let mut fields = MANIFEST_FIELDS.iter().chain(&POLICY_FIELDS);
+    if let Ok([object]) = yaml::documents(text).as_deref() {
+        return fields.any(|name| object.field(name).is_some());
+    }
+    // A malformed policy should get its own error. A log has one object on each line.
+    let is_log = body.contains("\n{");
+    !is_log && fields.any(|name| body.split('"').nth(1) == Some(name))
+}
+
+/// Returns whether a text that configures an autoscaler is a manifest, as opposed to a Quorate policy file.
+pub fn is_manifest(text: &str) -> bool {
+    json_body(trimmed(text)).is_none_or(|body| {
+        MANIFEST_FIELDS
+            .iter()
+            .any(|name| body.contains(&format!("\"{name}\"")))
+    })
+}
+
+fn trimmed(text: &str) -> &str {
+    text.trim_start_matches('\u{feff}').trim_start()
+}
+
+/// The text after the opening brace of a JSON object.
+fn json_body(text: &str) -> Option<&str> {
+    text.strip_prefix('{').filter(|body| !body.starts_with('{'))
+}
+
+/// Whether an unindented line opens a block of Nomad or Terraform.
+pub(super) fn is_hcl(text: &str) -> bool {
+    trimmed(text).lines().any(|line| {
+        line.split_once(' ').is_some_and(|(block, rest)| {
+            matches!(block, "job" | "group" | "scaling" | "resource") && rest.contains('{')
+        })
+    })
+}
+
+/// The error for a well-formed file without a supported autoscaler.
+pub(super) fn no_autoscaler(text: &str) -> CloudError {
+    let message = if let Some((_, name, kind)) =
+        UNSUPPORTED.iter().find(|(mark, ..)| text.contains(mark))
+    {
+        format!(
+            "this is {name}, which cannot be imported; write its settings in a policy file that starts from \
+             {{\"strategy\": {{\"kind\": \"{kind}\"}}, \"guards\": {{\"bounds\": {{\"min_nodes\": 1, \"max_nodes\": 10}}}}}}"
+        )
+    } else if text.contains("config-autoscaler") {
+        "this is Knative's ConfigMap of defaults; add a Knative Service to the file".to_owned()
+    } else if text.contains("::ScalingPolicy") {
+        "this CloudFormation template lacks the group that its policies scale; add the \
+         AutoScalingGroup or ScalableTarget, and refer to it with Ref"
+            .to_owned()
+    } else {
+        "the file contains no HorizontalPodAutoscaler, KEDA ScaledObject, Knative Service, WatermarkPodAutoscaler, \
+         Nomad scaling block or AWS scaling policy".to_owned()
+    };
+    CloudError::saying(Place::START, &message)
+}
+
+/// Replaces an error that an unrendered template caused with advice on rendering it.
+pub(super) fn blame_template(text: &str, error: CloudError) -> CloudError {
+    let (opening, message) = if is_hcl(text) {
+        (
+            "[[",
+            "this is a Nomad Pack or Levant template; render it first, as with `nomad-pack render`",
+        )
+    } else {
+        (
+            "{{",
+            "this is a Helm template; render it with `helm template CHART > rendered.yaml`, and use that file",
+        )
+    };
+    let is_syntax = matches!(
+        error.fault,
+        CloudFault::Yaml(YamlFault::Syntax(_) | YamlFault::NameNotText)
+    );
+    let is_chart = is_syntax && text.contains(".Values");
+    let place = text.lines().zip(1..).find_map(|(content, line)| {
+        let (before, after) = content.split_once(opening)?;
+        // `{{resolve:…}}` is a dynamic reference of CloudFormation.
+        let is_cause = (is_chart || line == error.place.line) && !after.starts_with("resolve:");
+        is_cause.then(|| Place {
+            line,
+            column: before.chars().count() + 1,
+        })
+    });
+    place.map_or(error, |place| CloudError::saying(place, &message))
+}

@@ -1,0 +1,52 @@
+//! A cell of a table, and what it may be.
+//!
+//! Whether a text is a number or a date is asked again and again while a table is understood, so it is found out
+//! once.
+
+use super::choices::{DateOrder, DecimalSign};
+use super::{moment, number};
+use crate::trace::FieldFault;
+
+/// A cell of the beginning of a table.
+#[derive(Clone, Debug)]
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "each answers a question of its own, and several may hold"
+)]
+pub(super) struct Cell {
+    pub(super) text: String,
+    /// It is a number, with any decimal sign.
+    pub(super) is_number: bool,
+    /// It has a date, and more than digits.
+    pub(super) is_date: bool,
+    /// It has a time of day.
+    pub(super) is_clock: bool,
+    /// Nothing was measured.
+    pub(super) is_absent: bool,
+}
+
+impl Cell {
+    pub(super) fn of(text: &str) -> Self {
+        let is_number = |sign| {
+            // Milliseconds since 1970 are larger than any load.
+            let read = number::read(text, sign);
+            matches!(read, Ok(_) | Err(FieldFault::TooLarge(_)))
+        };
+        let moments = DateOrder::ALL.map(|order| moment::read(text, order));
+        let mut moments = moments.iter().flatten();
+        Self {
+            text: text.to_owned(),
+            is_number: !text.is_empty()
+                && (is_number(DecimalSign::Point) || is_number(DecimalSign::Comma)),
+            is_date: !text.bytes().all(|byte| byte.is_ascii_digit())
+                && moments.clone().any(|moment| moment.day.is_some()),
+            is_clock: moments.any(|moment| moment.clock.is_some()),
+            is_absent: number::is_absent(text),
+        }
+    }
+
+    /// Whether it is a text and nothing else.
+    pub(super) fn is_word(&self) -> bool {
+        !(self.is_number || self.is_date || self.is_clock || self.is_absent)
+    }
+}

@@ -1,0 +1,184 @@
+//! Files in JSON: an answer, a list of objects, or an object a line.
+
+use serde_json::Value;
+
+use super::choices::{Choices, Meaning, OpenError};
+use super::lenient::put_right;
+use super::objects::Objects;
+use super::outline::{Outline, syntax_error};
+use super::source::{Source, line_end};
+use super::{Found, Origin, answers, artillery, partial, prometheus, refused, text};
+use crate::trace::{BadRows, LineHash, ReadReport, TraceError};
+
+/// A list of rows may be wrapped in this many objects.
+const MOST_WRAPPERS: usize = 3;
+/// As a tree, a file takes many times its size.
+const MOST_BYTES: usize = 64 << 20;
+
+/// Whether a file that begins so is JSON.
+pub(super) fn is_json(head: &[u8]) -> bool {
+    let mut head = head.to_vec();
+    put_right(&mut head);
+    text::starts_json(&head)
+}
+
+/// Reads whichever it is.
+pub(super) fn find(
+    source: &mut Source<'_>,
+    choices: &Choices,
+    progress: &mut dyn FnMut(u64),
+) -> Result<Found, OpenError> {
+    let mut head = source.head()?;
+    put_right(&mut head);
+    if is_by_line(&head) {
+        return by_line(source, choices, progress);
+    }
+    let mut bytes = source.held()?;
+    let mut hash = LineHash::default();
+    hash.update(&bytes);
+    put_right(&mut bytes);
+    let text = str::from_utf8(&bytes).map_err(|error| TraceError::Json {
+        line: bytes[..error.valid_up_to()]
+            .split(|&byte| byte == b'\n')
+            .count() as u64,
+        what: "the text is not UTF-8".into(),
+    })?;
+    let outline = Outline::parse(text).map_err(|error| syntax_error(&error, 1))?;
+    let notes = partial::notes(&outline.metadata());
+    if prometheus::is_answer(&outline) {
+        let content = prometheus::read(text, choices)?;
+        let load = format!(
+            "the Prometheus series {}",
+            content.report.series.join(" + ")
+        );
+        return Ok(Found {
+            seconds: Some(1),
+            name: content.report.series.first().cloned().unwrap_or_default(),
+            notes,
+            ..Found::new(content, "its samples".into(), load, hash)
+        });
+    }
+    if !outline.is_flat() {
+        if text.len() > MOST_BYTES {
+            return Err(refused(
+                "the JSON response exceeds 64 MiB; convert it to CSV, or to one object per line",
+            ));
+        }
+        let value = serde_json::from_str(text).map_err(|error| syntax_error(&error, 1))?;
+        if let Some(response) = answers::of(&value) {
+            return of_response(&value, &response, choices, hash);
+        }
+        if let Some(found) = artillery::read(&value, choices) {
+            return Ok(Found { hash, ..found? });
+        }
+        if value["metrics"].get("http_reqs").is_some() {
+            return Err(refused(
+                "this is a k6 summary, which has no times; run k6 with `--out csv=results.csv`",
+            ));
+        }
+    }
+    let mut found = of_list(text, outline, choices, progress)?;
+    found.notes.extend(notes);
+    Ok(Found { hash, ..found })
+}
+
+/// Reads the response of a monitoring system.
+fn of_response(
+    value: &Value,
+    response: &answers::Found<'_>,
+    choices: &Choices,
+    hash: LineHash,
+) -> Result<Found, OpenError> {
+    let mut choices = choices.clone();
+    let origin = if answers::has_counters(value) {
+        choices.numbers.get_or_insert(Meaning::Increases);
+        Origin::Counter
+    } else {
+        Origin::Other
+    };
+    let content = response.read(&choices)?;
+    let load = format!("the {} response", response.system);
+    Ok(Found {
+        seconds: response.seconds,
+        name: content.report.series.first().cloned().unwrap_or_default(),
+        origin,
+        notes: partial::notes(value),
+        ..Found::new(content, "its data points".into(), load, hash)
+    })
+}
+
+/// Reads the list of objects that `text` is, or holds.
+fn of_list(
+    text: &str,
+    outline: Outline<'_>,
+    choices: &Choices,
+    progress: &mut dyn FnMut(u64),
+) -> Result<Found, OpenError> {
+    let (path, rows) = outline.into_rows(MOST_WRAPPERS).unwrap_or_default();
+    let mut objects = Objects::default();
+    let (mut line, mut done) = (1, 0);
+    for (count, row) in rows.into_iter().enumerate() {
+        let start = row.get().as_ptr().addr() - text.as_ptr().addr();
+        line += memchr::memchr_iter(b'\n', &text.as_bytes()[done..start]).count() as u64;
+        done = start;
+        let object = serde_json::from_str(row.get()).map_err(|error| syntax_error(&error, line))?;
+        objects.push(line, object);
+        if count.is_multiple_of(1_024) {
+            progress(done as u64);
+        }
+    }
+    if objects.is_empty() {
+        return Err(refused(
+            "found no time series in this JSON; check that the query returned data, or convert it to a list of \
+             objects with a time and a number",
+        ));
+    }
+    let mut found = objects.read(choices)?;
+    if !path.is_empty() {
+        found.load = format!("{} in `{path}`", found.load);
+    }
+    Ok(found)
+}
+
+/// Whether the first line is an object of its own, and another one follows.
+fn is_by_line(head: &[u8]) -> bool {
+    let end = line_end(head);
+    let mut lines = head
+        .split(|&byte| byte == end)
+        .map(<[u8]>::trim_ascii)
+        .filter(|line| !line.is_empty());
+    let is_object = |line: &[u8]| {
+        let line = line.strip_suffix(b",").unwrap_or(line);
+        serde_json::from_slice::<serde_json::Map<String, Value>>(line).is_ok()
+    };
+    lines.next().is_some_and(is_object) && lines.next().is_some_and(|line| line.starts_with(b"{"))
+}
+
+fn by_line(
+    source: &mut Source<'_>,
+    choices: &Choices,
+    progress: &mut dyn FnMut(u64),
+) -> Result<Found, OpenError> {
+    let mut objects = Objects::default();
+    let mut broken = ReadReport::default();
+    let stops = choices.bad_rows == BadRows::Refuse;
+    let mut json = Vec::new();
+    let hash = source.lines(progress, &mut |line, bytes| {
+        json.clear();
+        json.extend_from_slice(bytes);
+        put_right(&mut json);
+        if json.trim_ascii().is_empty() || stops && broken.skipped > 0 {
+            return;
+        }
+        match serde_json::from_slice(json.trim_ascii()) {
+            Ok(object) => objects.push(line, object),
+            Err(error) => broken.skip(syntax_error(&error, line)),
+        }
+    })?;
+    if stops && let Some(error) = broken.first_skipped.pop() {
+        return Err(error.into());
+    }
+    let mut found = objects.read(choices)?;
+    super::series::add(&mut found.content.report, broken);
+    Ok(Found { hash, ..found })
+}

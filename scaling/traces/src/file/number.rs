@@ -1,0 +1,364 @@
+//! Numbers as spreadsheets and dashboards write them: `1,234.5`, `1.234,5`, `1.21K req/s`, `250m`.
+//!
+//! A point before three digits may begin the decimals or end the thousands. The column tells which,
+//! as long as one of its numbers can be read in one way only.
+
+use std::fmt::Write as _;
+
+use super::choices::{Answer, Choice, DecimalSign, Question};
+use crate::trace::{FieldFault, count_milli, cut};
+
+/// What a column has shown about its decimal sign.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Signs {
+    point: bool,
+    comma: bool,
+    /// The first number that may be either, shown by its sign and what it is.
+    open: Option<(DecimalSign, [u16; 2])>,
+}
+
+impl Signs {
+    /// Learns from a cell.
+    pub(super) fn see(&mut self, text: &str) {
+        let number = &text[..length(text)];
+        let (Some(last), signs) = (number.rfind(['.', ',']), number.matches(['.', ',']).count())
+        else {
+            return;
+        };
+        let (before, after) = (&number[..last], &number[last + 1..]);
+        let is_point = number.as_bytes()[last] == b'.';
+        let other = if is_point { ',' } else { '.' };
+        let is_three = after.len() == 3 && after.bytes().all(|byte| byte.is_ascii_digit());
+        // Several equal signs part thousands; one that is not before three digits begins the decimals.
+        let is_decimal = if before.contains(other) || !is_three || signs == 1 && !is_group(before) {
+            true
+        } else if signs > 1 {
+            false
+        } else {
+            let whole = before.trim_start_matches(['+', '-']).parse().unwrap_or(0);
+            let sign = if is_point {
+                DecimalSign::Point
+            } else {
+                DecimalSign::Comma
+            };
+            self.open
+                .get_or_insert((sign, [whole, after.parse().unwrap_or(0)]));
+            return;
+        };
+        if is_decimal == is_point {
+            self.point = true;
+        } else {
+            self.comma = true;
+        }
+    }
+
+    /// Whether a number could be read in one way only.
+    pub(super) fn are_clear(self) -> bool {
+        self.point || self.comma
+    }
+
+    /// The decimal sign of the column. In a file with commas between its cells a number without quotes has a
+    /// point, and one in quotes has them because of its thousands.
+    pub(super) fn decide(self, separator: u8) -> Result<DecimalSign, Question> {
+        match (self.point, self.comma, self.open) {
+            (false, true, _) => Ok(DecimalSign::Comma),
+            (false, false, Some((sign, [whole, rest]))) if separator != b',' => {
+                let mark = if sign == DecimalSign::Point { '.' } else { ',' };
+                let is_decimal = |wanted| if sign == wanted { '.' } else { ',' };
+                let answer = |wanted| Answer {
+                    choice: Choice::Decimal(wanted),
+                    means: match is_decimal(wanted) {
+                        '.' => format!("decimal number {whole}.{rest:03}"),
+                        _ => format!("whole number {whole}{rest:03}"),
+                    },
+                };
+                Err(Question {
+                    what: format!("`{whole}{mark}{rest:03}` has an ambiguous separator"),
+                    answers: [DecimalSign::Point, DecimalSign::Comma].map(answer).into(),
+                })
+            }
+            _ => Ok(DecimalSign::Point),
+        }
+    }
+}
+
+/// Whether these are the first digits of a number with thousands apart: one to three, the first not zero.
+fn is_group(text: &str) -> bool {
+    let digits = text.trim_start_matches(['+', '-']);
+    (1..=3).contains(&digits.len()) && !digits.starts_with('0')
+}
+
+/// The length of the number at the beginning of a text.
+fn length(text: &str) -> usize {
+    let belongs = |(at, next): (usize, char)| {
+        let before = text[..at].chars().next_back();
+        let digit_follows =
+            || text[at + next.len_utf8()..].starts_with(|next: char| next.is_ascii_digit());
+        match next {
+            '0'..='9' | '.' | ',' => true,
+            '+' | '-' => at == 0 || matches!(before, Some('e' | 'E')),
+            'e' | 'E' => {
+                at > 0
+                    && text[at + 1..]
+                        .trim_start_matches(['+', '-'])
+                        .starts_with(|next: char| next.is_ascii_digit())
+            }
+            ' ' | '\u{a0}' | '\u{202f}' | '\'' | '’' | '_' => at > 0 && digit_follows(),
+            _ => false,
+        }
+    };
+    text.char_indices()
+        .find(|&each| !belongs(each))
+        .map_or(text.len(), |(end, _)| end)
+}
+
+/// What a cell without a number holds: nothing was measured.
+pub(super) fn is_absent(text: &str) -> bool {
+    let text = text.trim_start_matches(['+', '-']);
+    if [
+        "#DIV/0!", "#N/A", "#VALUE!", "#REF!", "#NUM!", "#NAME?", "#NULL!",
+    ]
+    .contains(&text)
+    {
+        return true;
+    }
+    [
+        "",
+        "nan",
+        "inf",
+        "infinity",
+        "null",
+        "none",
+        "n/a",
+        "na",
+        "#n/a",
+        "\\n",
+        "undefined",
+        "–",
+        "—",
+    ]
+    .iter()
+    .any(|absent| text.eq_ignore_ascii_case(absent))
+}
+
+/// A cell of at most twelve digits in thousandths: most are nothing else.
+pub(super) fn whole(cell: &[u8]) -> Option<u64> {
+    let digit = |number: u64, &byte: &u8| {
+        byte.is_ascii_digit()
+            .then(|| 10 * number + u64::from(byte - b'0'))
+    };
+    if !(1..=12).contains(&cell.len()) {
+        return None;
+    }
+    let number = cell.iter().try_fold(0, digit)?;
+    Some(1_000 * number)
+}
+
+/// A cell in thousandths, and the unit behind it.
+pub(super) fn read(text: &str, decimal: DecimalSign) -> Result<(u64, &str), FieldFault> {
+    let is_plain =
+        |byte: u8| byte.is_ascii_digit() || byte == b'.' && decimal == DecimalSign::Point;
+    if text.bytes().all(is_plain) {
+        return count_milli(text).map(|milli| (milli, ""));
+    }
+    let (number, rest) = text.split_at(length(text));
+    let not_a_number = || FieldFault::NotANumber(cut(text));
+    let (power, factor, unit) = multiple(rest.trim());
+    if unit.contains(|next: char| next.is_ascii_digit()) {
+        return Err(not_a_number());
+    }
+    let mut plain = String::with_capacity(number.len() + 3);
+    let sign = if decimal == DecimalSign::Point {
+        '.'
+    } else {
+        ','
+    };
+    let mut digits = 0;
+    let mut groups = false;
+    let mut in_fraction = false;
+    for next in number.chars() {
+        match next {
+            '0'..='9' => digits += 1,
+            _ if next == sign => in_fraction = true,
+            'e' | 'E' | '+' | '-' => {}
+            // Thousands are apart by one sign before each three digits, before the decimals.
+            _ if in_fraction || digits == 0 || digits > 3 || groups && digits != 3 => {
+                return Err(not_a_number());
+            }
+            _ => {
+                (digits, groups) = (0, true);
+                continue;
+            }
+        }
+        if next == sign {
+            if groups && digits != 3 {
+                return Err(not_a_number());
+            }
+            groups = false;
+            plain.push('.');
+        } else {
+            plain.push(next);
+        }
+    }
+    if groups && digits != 3 {
+        return Err(not_a_number());
+    }
+    if power != 0 {
+        if plain.contains(['e', 'E']) {
+            return Err(not_a_number());
+        }
+        let _ = write!(plain, "e{power}");
+    }
+    let milli = count_milli(&plain).map_err(|fault| match fault {
+        FieldFault::NotANumber(_) => not_a_number(),
+        FieldFault::Negative(_) => FieldFault::Negative(cut(text)),
+        _ => FieldFault::TooLarge(cut(text)),
+    })?;
+    let milli = milli
+        .checked_mul(factor)
+        .filter(|&milli| milli <= crate::trace::MAX_COUNT_MILLI);
+    Ok((milli.ok_or_else(|| FieldFault::TooLarge(cut(text)))?, unit))
+}
+
+/// Names of multiples, each with a power of ten and a factor.
+const MULTIPLES: [(&str, i32, u64); 13] = [
+    ("Mil", 6, 1),
+    ("Bil", 9, 1),
+    ("Tri", 12, 1),
+    ("mio", 6, 1),
+    ("Mio", 6, 1),
+    ("Ki", 0, 1 << 10),
+    ("Mi", 0, 1 << 20),
+    ("Gi", 0, 1 << 30),
+    ("K", 3, 1),
+    ("k", 3, 1),
+    ("M", 6, 1),
+    ("G", 9, 1),
+    ("T", 12, 1),
+];
+
+/// What a unit begins with: a power of ten, a power of two, and what is left of it.
+fn multiple(unit: &str) -> (i32, u64, &str) {
+    if unit == "m" {
+        return (-3, 1, "");
+    }
+    for (name, power, factor) in MULTIPLES {
+        if let Some(rest) = unit.strip_prefix(name)
+            && (rest.is_empty() || rest.starts_with([' ', 'B', 'b']))
+        {
+            return (power, factor, rest.trim_start());
+        }
+    }
+    (0, 1, unit)
+}
+
+/// How many seconds the numbers are for, if a name or a unit says that they are rates: `req/s`,
+/// `requests per minute`, `rpm`.
+pub(super) fn seconds_of_rate(name: &str) -> Option<u64> {
+    let name = name.to_ascii_lowercase();
+    let name = name.trim_end_matches([')', ']', ' ']);
+    let rest = name.trim_end_matches(char::is_alphabetic);
+    let unit = &name[rest.len()..];
+    let before = rest.trim_end_matches([' ', '_', '-']);
+    let is_per = before.ends_with('/')
+        || (before.strip_suffix("per")).is_some_and(|rest| !rest.ends_with(char::is_alphabetic));
+    match unit {
+        "rps" | "qps" | "tps" | "reqps" | "ops" => Some(1),
+        "rpm" => Some(60),
+        "s" | "sec" | "secs" | "second" if is_per => Some(1),
+        "m" | "min" | "minute" if is_per => Some(60),
+        "h" | "hour" if is_per => Some(3_600),
+        "d" | "day" if is_per => Some(86_400),
+        _ => None,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{DecimalSign, Signs, is_absent, read, seconds_of_rate, whole};
+
+    fn decided(separator: u8, cells: &[&str]) -> Option<DecimalSign> {
+        let mut signs = Signs::default();
+        for cell in cells {
+            signs.see(cell);
+        }
+        signs.decide(separator).ok()
+    }
+
+    #[test]
+    fn a_column_tells_its_decimal_sign() {
+        let (point, comma) = (Some(DecimalSign::Point), Some(DecimalSign::Comma));
+        assert_eq!(decided(b';', &["363", "519,6"]), comma);
+        assert_eq!(decided(b';', &["1.279", "514,4"]), comma);
+        assert_eq!(decided(b',', &["1,249", "525.6"]), point);
+        assert_eq!(decided(b'\t', &["1,249", "0.531"]), point);
+        assert_eq!(decided(b';', &["1.234.567"]), comma);
+        assert_eq!(decided(b';', &["0.531"]), point);
+        assert_eq!(decided(b',', &["1.234"]), point);
+        assert_eq!(decided(b';', &["1234"]), point);
+        assert_eq!(decided(b';', &["849", "1.234"]), None);
+        let mut signs = Signs::default();
+        signs.see("1.034");
+        let question = signs
+            .decide(b';')
+            .expect_err("it may be either")
+            .to_string();
+        assert_eq!(
+            question,
+            "`1.034` has an ambiguous separator; choose one of\n  \
+             --decimal point    (decimal number 1.034)\n  --decimal comma    (whole number 1034)"
+        );
+    }
+
+    #[test]
+    fn numbers_with_thousands_and_units() {
+        let cases = [
+            ("12", DecimalSign::Point, 12_000, ""),
+            ("1,588.4", DecimalSign::Point, 1_588_400, ""),
+            ("1.588,4", DecimalSign::Comma, 1_588_400, ""),
+            ("1 588,4", DecimalSign::Comma, 1_588_400, ""),
+            ("1'234'567", DecimalSign::Point, 1_234_567_000, ""),
+            ("5.6e1", DecimalSign::Point, 56_000, ""),
+            ("366 req/s", DecimalSign::Point, 366_000, "req/s"),
+            ("1.21K req/s", DecimalSign::Point, 1_210_000, "req/s"),
+            ("1.2345 Mil", DecimalSign::Point, 1_234_500_000, ""),
+            ("250m", DecimalSign::Point, 250, ""),
+            ("2Ki", DecimalSign::Point, 2_048_000, ""),
+            ("75 %", DecimalSign::Point, 75_000, "%"),
+        ];
+        for (text, decimal, milli, unit) in cases {
+            assert_eq!(read(text, decimal), Ok((milli, unit)), "{text}");
+        }
+        for text in [
+            "1,5", "12,34", "1,2345", "1.5,000", "many", "1 2", "0x10", ",",
+        ] {
+            assert!(read(text, DecimalSign::Point).is_err(), "{text}");
+        }
+        assert_eq!(
+            [whole(b"12"), whole(b""), whole(b"1.5"), whole(b"-1")],
+            [Some(12_000), None, None, None]
+        );
+        assert!(is_absent("NaN") && is_absent("") && is_absent("-") && !is_absent("0"));
+    }
+
+    #[test]
+    fn names_say_rates() {
+        let cases = [
+            ("requests/s", Some(1)),
+            ("Requests per second", Some(1)),
+            ("req/s", Some(1)),
+            ("Load (req/min)", Some(60)),
+            ("rpm", Some(60)),
+            ("(1/h)", Some(3_600)),
+            ("requests", None),
+            ("percent", None),
+            ("value", None),
+            ("GET /orders", None),
+            ("requests_per_second", Some(1)),
+            ("super", None),
+        ];
+        for (name, seconds) in cases {
+            assert_eq!(seconds_of_rate(name), seconds, "{name}");
+        }
+    }
+}
