@@ -1,7 +1,7 @@
 // Serves the built page on loopback, for tests and measurements. Ends with the process that
 // started it.
 import { createServer } from "node:http";
-import { readdir, readFile } from "node:fs/promises";
+import { readdir, readFile, stat } from "node:fs/promises";
 import { extname, join, normalize, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
@@ -28,8 +28,11 @@ export function serve(root, port) {
     const file = join(root, path === "/" ? "index.html" : path);
     if (!file.startsWith(root)) return void response.writeHead(403).end();
     try {
+      // Like a static host, it lets a browser revalidate its cached copy.
+      const etag = `"${(await stat(file)).mtimeMs}"`;
+      if (request.headers["if-none-match"] === etag) return void response.writeHead(304).end();
       const body = await readFile(file);
-      response.writeHead(200, { "content-type": TYPES[extname(file)] ?? "application/octet-stream" });
+      response.writeHead(200, { etag, "content-type": TYPES[extname(file)] ?? "application/octet-stream" });
       response.end(body);
     } catch {
       response.writeHead(404).end();

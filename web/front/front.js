@@ -72,6 +72,8 @@ function attach(onStart, onTouch, onFiles) {
   if (location.search === "?files") import("./handover.js").then(async (it) => onFiles(await it.takeOver(), false));
   // Without service workers, the next visit needs the network.
   worker.addEventListener("message", () => keepForOffline().catch(() => {}), { once: true });
+  // Without the prefetch, the laboratory only takes longer to open.
+  worker.addEventListener("message", () => prefetchLaboratory().catch(() => {}), { once: true });
   return worker;
 }
 
@@ -112,10 +114,21 @@ function setLink(fragment) {
 async function keepForOffline() {
   await navigator.serviceWorker.register("offline.js");
   const { active } = await navigator.serviceWorker.ready;
-  const loaded = performance.getEntriesByType("resource").map(({ name }) => name);
+  /** The laboratory stores its own modules. @param {string} name */
+  const isOwn = (name) => !/\/quorate-(web|engine)[^/]*$/.test(name);
+  const loaded = performance.getEntriesByType("resource").map(({ name }) => name).filter(isOwn);
   const response = await fetch("manual/files.json");
   // While the site is being built, there is no list.
   const manual = await response.json().catch(() => []);
   const files = ["./", WORKER, "quorate-front.js", "handover.js", ...loaded, "manual/files.json", ...manual];
   active?.postMessage(files.map((name) => new URL(name, location.href).href));
+}
+
+/** Downloads the cluster laboratory's modules into the HTTP cache, unless the visitor saves data. */
+async function prefetchLaboratory() {
+  if (navigator.connection?.saveData) return;
+  const response = await fetch("lab-modules.json");
+  for (const href of await response.json()) {
+    document.head.append(Object.assign(document.createElement("link"), { rel: "prefetch", href }));
+  }
 }

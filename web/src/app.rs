@@ -9,7 +9,6 @@ use crate::files::FileDoor;
 use crate::help::HelpDialog;
 use crate::lead::Lead;
 use crate::live::LiveRegion;
-use crate::loaded::with_rest;
 use crate::masthead::masthead;
 use crate::moment::{self, Moment};
 use crate::notice_bar::NoticeBar;
@@ -54,7 +53,7 @@ pub fn App() -> impl IntoView {
 
     let is_embedded = url::is_embedded();
     let top = if is_embedded {
-        with_rest(EmbedBar)
+        EmbedBar().into_any()
     } else {
         Step::Masthead.makes(move || masthead(Some(state)))
     };
@@ -70,12 +69,12 @@ pub fn App() -> impl IntoView {
                 {Step::Stage.makes(Stage)}
                 {Step::Side.makes(Lesson)}
                 {(!is_embedded).then(|| Step::Side.makes(Side))}
-                {Step::Timeline.makes(|| with_rest(|| view! { <Tip /> }))}
+                {Step::Timeline.makes(|| view! { <Tip /> })}
             </main>
             {Step::Timeline.makes(Timeline)}
         </div>
         {Step::Side.makes(|| view! { <LiveRegion /><FileDoor /><HelpDialog /> })}
-        {Step::Side.makes(|| with_rest(builder::dialog))}
+        {Step::Side.makes(builder::dialog)}
     }
 }
 

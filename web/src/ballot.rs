@@ -4,7 +4,6 @@ use leptos::prelude::*;
 
 use crate::canvas::glyph::term_class;
 use crate::icon::{Icon, IconName};
-use crate::part::Part;
 use crate::protocol::Request;
 use crate::protocol::ballots::{Answer, BallotView, VoteRow};
 use crate::state::LabState;
@@ -27,20 +26,15 @@ pub fn BallotCard() -> impl IntoView {
     view! { <section class="ballot" aria-label="Ballot">{content}</section> }
 }
 
-/// The ballot that is shown, as soon as the code that shows it has loaded.
+/// The ballot that is shown.
 pub(crate) fn use_ballot(state: LabState) -> Memo<Option<BallotView>> {
-    let is_loaded = RwSignal::new(false);
-    Part::Rest.watch(Box::new(move |is_here| _ = is_loaded.try_set(is_here)));
     Memo::new(move |_| {
         // At the pace of the headline, so that the two agree.
         state.reading.track();
-        let ballot = || state.notes.read_untracked().ballot.clone();
-        is_loaded.get().then(ballot).flatten()
+        state.notes.read_untracked().ballot.clone()
     })
 }
 
-/// Not inlined, because `web/later.txt` names it.
-#[inline(never)]
 fn sheet(state: LabState, ballot: BallotView) -> AnyView {
     let button = |number: Option<u64>, label: String| {
         view! {

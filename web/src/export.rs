@@ -24,8 +24,7 @@ struct Picture {
     layers: Vec<(HtmlCanvasElement, Rect)>,
 }
 
-/// Saves `stage` or `timeline`, with `.svg` or `.png`. Not inlined, since `web/later.txt` names it.
-#[inline(never)]
+/// Saves `stage` or `timeline`, with `.svg` or `.png`.
 pub fn save(state: LabState, file: String) {
     let (part, kind) = file.split_once('.').unwrap_or_default();
     let Some(picture) = Picture::of(part) else {

@@ -9,7 +9,7 @@
 //! - [`animation`], [`work`]: one turn of the engine per animation frame, and how long the page works for it.
 //! - [`moment`], [`url`], [`files`], [`keep`]: links and files, by which runs come in; [`share`], [`save`],
 //!   [`embed`], [`export`], [`download`]: how they go out.
-//! - [`app`], [`masthead`], [`lead`], [`runbar`], [`help`], [`live`]: the shell; [`deferred`], [`loaded`], [`turns`],
+//! - [`app`], [`masthead`], [`lead`], [`runbar`], [`help`], [`live`]: the shell; [`deferred`], [`turns`],
 //!   [`seen`], [`paged`]: when its views are made, and how much of them.
 //! - [`panel`]: the card and the disclosures beside the stage.
 //! - [`ballot`]: the card of the subject Elections.
@@ -42,7 +42,6 @@ pub mod keep;
 pub mod keys;
 pub mod lead;
 pub mod live;
-pub mod loaded;
 pub mod masthead;
 pub mod moment;
 pub mod notice_bar;
@@ -73,9 +72,7 @@ use connection::Connection;
 use gloo_timers::callback::Timeout;
 use protocol::{Message, Picture, Request};
 pub use quorate_engine::tombstone;
-use quorate_engine::{
-    failure, format, notice, part, partition, protocol, speed, story, subject, tab,
-};
+use quorate_engine::{failure, format, notice, partition, protocol, speed, story, subject, tab};
 use state::LabState;
 use work::FrameWork;
 
@@ -84,7 +81,6 @@ pub fn start() {
     failure::install_hook(failure::show);
     // Leptos has no tasks before it has a page.
     js_sys::futures::spawn_local(async {
-        part::take_kept().await;
         // Without an engine `lab.html` has said why.
         let Some(engine) = Connection::open().await else {
             return;
@@ -129,6 +125,5 @@ fn mount(engine: Connection, picture: Picture) -> Option<LabState> {
         leptos::prelude::provide_context(state);
         app::App()
     });
-    part::Part::Rest.fetch();
     state.get()
 }

@@ -82,8 +82,6 @@ fn NoticeCard(notice: Notice, state: LabState) -> impl IntoView {
     }
 }
 
-/// Not inlined, since `web/later.txt` names it.
-#[inline(never)]
 fn table(rows: Vec<Vec<String>>) -> AnyView {
     let mut rows = rows.into_iter();
     let head = rows.next().into_iter().flatten();

@@ -3,8 +3,6 @@
 use leptos::prelude::*;
 
 use crate::export;
-use crate::notice::Notice;
-use crate::part::{MISSING, Part, REMEDY};
 use crate::protocol::Request;
 use crate::state::LabState;
 
@@ -16,16 +14,7 @@ pub fn SaveMenu() -> impl IntoView {
     let choose = move |value: String| {
         match value.as_str() {
             "scenario" => state.ask(&Request::Write),
-            file => {
-                let file = file.to_owned();
-                Part::Extras.then(Box::new(move |is_here| {
-                    if is_here {
-                        export::save(state, file);
-                    } else {
-                        state.notice.set(Some(Notice::error(MISSING, REMEDY)));
-                    }
-                }));
-            }
+            file => export::save(state, file.to_owned()),
         }
         // The first line again, so that the same can be chosen twice.
         chosen.set(value);

@@ -4,10 +4,8 @@ use leptos::prelude::*;
 
 use crate::embed;
 use crate::icon::{Icon, IconName};
-use crate::loaded::loaded;
 use crate::moment::LONGEST_CAPTION;
 use crate::notice::Notice;
-use crate::part::Part;
 use crate::state::LabState;
 use crate::url::{self, Entry};
 
@@ -85,7 +83,7 @@ pub fn Caption() -> impl IntoView {
     let writing = expect_context::<Writing>();
     move || {
         if writing.0.get() {
-            return loaded(Part::Rest, ShareForm);
+            return ShareForm().into_any();
         }
         let caption = state.caption.get();
         let caption = (!caption.is_empty()).then(|| view! { <p class="caption">{caption}</p> });

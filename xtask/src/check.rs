@@ -108,7 +108,7 @@ fn documentation(workspace: &Workspace) -> Result<(), Error> {
     let programs = [
         "--bin=quorate",
         "--bin=quorate-manual",
-        "--bin=quorate-split",
+        "--bin=quorate-arrange",
         "--bin=xtask",
     ];
     for targets in [&programs[..], &["--lib"]] {

@@ -8,8 +8,10 @@
 mod bench;
 mod cargo;
 mod check;
+mod comments;
 mod counts;
 mod error;
+mod laboratory;
 mod mutants;
 mod pack;
 mod page;

@@ -314,7 +314,7 @@ pub(crate) fn arrange(workspace: &Workspace, file: &Path) -> Result<(), Error> {
     process::run(
         cargo::command(workspace)
             .args(["run", "--quiet", "--profile", "tool"])
-            .args(["--package", "quorate-split", "arrange"])
+            .args(["--package", "quorate-arrange"])
             .arg(file),
     )
 }

@@ -87,7 +87,7 @@ pub(crate) fn build_alone(workspace: &Workspace, options: &BuildOptions) -> Resu
     fs::write(&page, with_preview_at(&text, url)).map_err(Error::file(&page))
 }
 
-/// Builds the page into `dist/` for tests and measurements. A stale line in `web/later.txt` fails a release build.
+/// Builds the page into `dist/` for tests and measurements.
 pub(crate) fn build(workspace: &Workspace, tools: &Toolbox, profile: Profile) -> Result<(), Error> {
     tools.require(self::tools(profile))?;
     let mut trunk = trunk(workspace, tools, "build", profile);
@@ -95,7 +95,7 @@ pub(crate) fn build(workspace: &Workspace, tools: &Toolbox, profile: Profile) ->
         // With the laboratory's features, the first screen needs no build of the CRDTs of its own.
         trunk.arg("--features=quorate-crdt/serde,quorate-crdt/mutants");
     }
-    process::run(trunk.env("QUORATE_SPLIT_STRICT", "1"))
+    process::run(&mut trunk)
 }
 
 /// Installs the tools and compiles the page at the same time, because each alone leaves a core idle for long stretches.

@@ -11,11 +11,10 @@ use clap::Args;
 use crate::cargo::{self, Profile};
 use crate::error::Error;
 use crate::workspace::{Workspace, copy_directory};
-use crate::{pack, page, process, workbench};
+use crate::{laboratory, pack, process, workbench};
 
 /// The variable that makes the hook return at once, and build in the background.
 const IN_BACKGROUND: &str = "QUORATE_SITE_IN_BACKGROUND";
-const LABORATORY: &str = "lab.html";
 const WORKBENCH: &str = "workbench.html";
 
 /// Where to put the pages.
@@ -50,7 +49,7 @@ pub(crate) fn run(workspace: &Workspace, options: &Options) -> Result<(), Error>
     let (placeholder, manual) = (workspace.path("web/building.html"), staged.join("manual"));
     fs::create_dir_all(&manual).map_err(Error::file(&manual))?;
     for page in [
-        LABORATORY,
+        laboratory::PAGE,
         WORKBENCH,
         "manual/index.html",
         "manual/install.html",
@@ -104,19 +103,7 @@ fn build_in(workspace: &Workspace, profile: Profile, own: &Path, site: &Path) ->
     process::run(cargo.arg(&manual))?;
     copy_directory(&manual, site)?;
 
-    let mut trunk = process::command("trunk");
-    page::configure(&mut trunk, "build", profile);
-    // Trunk would read its hook's variables as options.
-    for (name, _) in env::vars_os().filter(|(name, _)| name.to_string_lossy().starts_with("TRUNK_"))
-    {
-        trunk.env_remove(name);
-    }
-    process::run(
-        trunk
-            .arg("--dist")
-            .arg(&laboratory)
-            .current_dir(workspace.path("web")),
-    )?;
+    laboratory::build(workspace, profile, &laboratory)?;
     // Each page comes after its files, because a placeholder reloads when it is replaced.
     let hold_back = |page: &str| {
         fs::rename(laboratory.join(page), own.join(page)).map_err(Error::file(&laboratory))
@@ -126,10 +113,10 @@ fn build_in(workspace: &Workspace, profile: Profile, own: &Path, site: &Path) ->
             .map(drop)
             .map_err(Error::file(site))
     };
-    hold_back(LABORATORY)?;
+    hold_back(laboratory::PAGE)?;
     hold_back(WORKBENCH)?;
     copy_directory(&laboratory, site)?;
-    publish(LABORATORY)?;
+    publish(laboratory::PAGE)?;
 
     workbench::build(workspace, profile, &workbench)?;
     copy_directory(&workbench, site)?;

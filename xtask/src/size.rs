@@ -20,25 +20,14 @@ use crate::workspace::Workspace;
 /// The picture that others show beside a link to the page.
 const PREVIEW: &str = "laboratory.webp";
 
-/// Whether a file is a part of a program that the first picture does not wait for.
-fn is_later(name: &str) -> bool {
-    let endings = [
-        "_rest.wasm",
-        "_extras.wasm",
-        "after-start.js",
-        "handover.js",
-    ];
-    endings.iter().any(|ending| name.ends_with(ending))
-}
-
 /// Whether the first screen loads a file.
 fn is_front(name: &str) -> bool {
     name.contains("front") || ["index.html", "offline.js"].contains(&name)
 }
 
-/// Whether the cluster laboratory's first picture waits for a file.
+/// Whether the cluster laboratory loads a file.
 fn is_laboratory(name: &str) -> bool {
-    !(is_front(name) || is_later(name) || is_workbench(name) || [PREVIEW, "manual"].contains(&name))
+    !(is_front(name) || is_workbench(name) || [PREVIEW, "manual"].contains(&name))
 }
 
 /// Whether only the workbench loads a file. The laboratory's styles are inline.
@@ -68,7 +57,7 @@ enum Part {
     Named(fn(&str) -> bool),
 }
 
-const BUDGETS: [Budget; 11] = [
+const BUDGETS: [Budget; 10] = [
     Budget {
         what: "npm package, documents (wasm and scripts)",
         directory: "npm/dist",
@@ -126,19 +115,11 @@ const BUDGETS: [Budget; 11] = [
         bytes: 368_000,
     },
     Budget {
-        what: "laboratory, until its first picture",
+        what: "cluster laboratory",
         directory: "dist",
         part: Part::Named(is_laboratory),
-        // A quarter of it is what Leptos makes of the page.
-        bytes: 789_000,
-    },
-    Budget {
-        what: "laboratory, the rest of its programs",
-        directory: "dist",
-        part: Part::Named(is_later),
-        // The running kernel, nine autoscaling strategies, the mutants, the readers of load traces, the views of sets
-        // and scaling, ballots, lessons, and the settings form.
-        bytes: 862_000,
+        // The page and its worker. The first screen prefetches both modules.
+        bytes: 1_651_000,
     },
     Budget {
         what: "Scaling workbench",

@@ -114,11 +114,9 @@ impl Lab {
         checkpoint_bytes: usize,
         mutant: Mutant,
     ) -> Result<Self, ScenarioError> {
-        // Built twice instead of cloned, so that the page shows its first frame without the code that clones a world.
-        let start = || World::with_mutant(scenario.clone(), trace, Recording::On, mutant);
-        let world = start()?;
+        let world = World::with_mutant(scenario.clone(), trace, Recording::On, mutant)?;
         Ok(Self {
-            checkpoints: Checkpoints::new(start()?, checkpoint_bytes),
+            checkpoints: Checkpoints::new(world.clone(), checkpoint_bytes),
             trail: Trail::default(),
             history: History::new(&scenario),
             world,

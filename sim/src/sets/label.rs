@@ -12,7 +12,6 @@ const MOST_NAMES: usize = 2;
 const LONGEST_NAME: usize = 16;
 
 /// The net effect of a delta on the set. If it has none, the other value that it updates.
-#[inline(never)]
 pub(crate) fn of_delta(delta: &Delta) -> String {
     let removed = delta.records.iter().map(|record| (&record.path, false));
     let added = delta.live.iter().map(|event| (&event.path, true));

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, test } from "@playwright/test";
 import { DIST, serve } from "../serve.mjs";
 import { Lab } from "./lab.mjs";
-import { RELEASE } from "./tags.mjs";
+import { BOTH, RELEASE } from "./tags.mjs";
 
 test("no program travels twice, although all are kept for when there is no network", RELEASE, async ({ page }) => {
   const server = await serve(DIST, 0);
@@ -15,8 +15,34 @@ test("no program travels twice, although all are kept for when there is no netwo
     await lab.goto("", { origin: `http://127.0.0.1:${server.address().port}` });
     await lab.leaderName();
     await lab.keptForOffline();
-    expect(asked).toHaveLength(6);
+    expect(asked).toHaveLength(2);
   } finally {
+    server.close();
+    server.closeAllConnections();
+  }
+});
+
+test("the first screen prefetches the laboratory's modules", BOTH, async ({ playwright, launchOptions }) => {
+  const server = await serve(DIST, 0);
+  // A private window keeps its HTTP cache in memory, where a module does not fit.
+  const context = await playwright.chromium.launchPersistentContext("", launchOptions);
+  try {
+    const origin = `http://127.0.0.1:${server.address().port}`;
+    const sent = [];
+    server.on("request", ({ url }, response) => {
+      const isModule = /quorate-(web|engine).*\.wasm/.test(url);
+      response.on("finish", () => isModule && response.statusCode === 200 && sent.push(url));
+    });
+    const page = await context.newPage();
+    await page.goto(`${origin}/#d1.AA`);
+    const prefetched = () => performance.getEntriesByType("resource").filter(({ name }) => /quorate-(web|engine)/.test(name)).length;
+    await expect.poll(() => page.evaluate(prefetched)).toBe(2);
+    const lab = new Lab(page);
+    await lab.goto("", { origin });
+    await lab.leaderName();
+    expect(sent).toHaveLength(2);
+  } finally {
+    await context.close();
     server.close();
     server.closeAllConnections();
   }

@@ -35,15 +35,13 @@ async function save(page, name) {
 }
 
 test("the script plays without the cluster's code, and ends with the rule that decided", BOTH, async ({ page }) => {
-  const programs = [];
-  page.on("request", (request) => request.url().includes(".wasm") && programs.push(request.url()));
+  await page.context().route(/quorate-(web|engine|workbench)/, (route) => route.abort());
   await page.goto("/");
   await expect(page.getByRole("heading", { level: 1 })).toContainText("Quorate is a library");
   await expect(page.getByText("Tablet holds back pruning.")).toBeVisible();
   await expect(page.getByText("both edits are kept")).toBeVisible();
   await expect(page.getByText("All devices agree")).toBeVisible();
   await expectEverywhere(page, await note(page, "Tablet").inputValue());
-  expect(programs.filter((url) => !url.includes("quorate-front"))).toEqual([]);
   expect(new URL(page.url()).hash).toBe("");
 });
 

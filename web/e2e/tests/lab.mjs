@@ -136,10 +136,9 @@ export class Lab {
 
   /** Waits until the browser keeps both programs. A release build has each in three parts. */
   async keptForOffline() {
-    const files = base.info().project.name === "development" ? 2 : 6;
     const kept = () =>
       this.page.evaluate(async () => (await (await caches.open("quorate-lab")).keys()).map(({ url }) => url));
-    await expect.poll(async () => (await kept()).filter((url) => url.includes(".wasm")).length).toBe(files);
+    await expect.poll(async () => (await kept()).filter((url) => url.includes(".wasm")).length).toBe(2);
   }
 
   async pause() {

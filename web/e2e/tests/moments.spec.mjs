@@ -160,7 +160,6 @@ test("an embed shows the stage, the timeline and the caption, and fills its fram
 test("a page that was there opens without a network", BOTH, async ({ context, lab, page }) => {
   await lab.leaderName();
   await lab.pause();
-  // This panel is in the rest of the program.
   await lab.tab("Sets");
   await lab.keptForOffline();
   await context.setOffline(true);

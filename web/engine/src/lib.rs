@@ -6,14 +6,13 @@
 //! - [`protocol`], [`notice`], [`speed`], [`subject`], [`tab`]: the messages between the page and the worker.
 //! - [`format`](mod@format), [`story`], [`tombstone`]: text that both produce.
 //! - [`builder`]: the settings form and the seed sweep.
-//! - [`part`], [`failure`]: deferred loading and panic reports, which both need.
+//! - [`failure`]: panic reports, which both need.
 //! - [`partition`]: where both cut a cluster in two.
 
 pub mod builder;
 pub mod failure;
 pub mod format;
 pub mod notice;
-pub mod part;
 pub mod partition;
 pub mod protocol;
 pub mod run;

@@ -15,7 +15,6 @@ use crate::state::LabState;
 type Entries = RwSignal<Vec<(&'static str, String)>>;
 
 /// Everything below the dialog's title.
-#[inline(never)]
 pub(super) fn content() -> AnyView {
     let state = expect_context::<LabState>();
     let (entries, sweep) = (Entries::default(), Sweep::new());

@@ -11,8 +11,6 @@ use leptos::html::Dialog;
 use leptos::prelude::*;
 
 use crate::icon::{Icon, IconName};
-use crate::loaded::loaded;
-use crate::part::Part;
 use crate::state::LabState;
 use crate::turns;
 
@@ -27,7 +25,7 @@ pub fn dialog() -> AnyView {
         (false, Some(dialog)) => dialog.close(),
         (_, None) => {}
     });
-    let content = || loaded(Part::Extras, form::content);
+    let content = || untrack(form::content);
     view! {
         <dialog
             class="builder"

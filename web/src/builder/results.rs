@@ -7,8 +7,6 @@ use super::sweep::Sweep;
 use crate::format;
 use crate::state::LabState;
 
-/// Not inlined, because `web/later.txt` defers it.
-#[inline(never)]
 pub(super) fn view(state: LabState, sweep: Sweep) -> AnyView {
     let results = sweep.results;
     let status = move || {

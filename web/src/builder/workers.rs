@@ -12,8 +12,10 @@ use wasm_bindgen::closure::Closure;
 use wasm_bindgen::prelude::wasm_bindgen;
 use web_sys::{Event, MessageEvent, Worker};
 
-use crate::part::{MISSING, REMEDY};
 use crate::protocol::builder::{Plan, SWEEP_WORKER, Trial};
+
+const NOT_LOADED: &str = "Part of the page could not be downloaded. Check your connection and try \
+                          again, or reload the page.";
 
 #[wasm_bindgen]
 extern "C" {
@@ -33,7 +35,6 @@ pub(super) struct SeedWorker {
 }
 
 /// Starts workers for the seeds from 1 to `seeds`, and leaves one core to the page.
-#[inline(never)]
 pub(super) fn start(plan: &Plan, seeds: u64, report: &Report) -> Vec<SeedWorker> {
     let cores = window().navigator().hardware_concurrency();
     let queue = Rc::new(RefCell::new(1..=seeds));
@@ -50,7 +51,7 @@ impl SeedWorker {
         let (port, current) = (worker.clone(), Cell::new(0));
         let listener = Closure::<dyn Fn(Event)>::new(move |event: Event| {
             let Some(data) = event.dyn_ref().map(MessageEvent::data) else {
-                return report(Err(format!("{MISSING} {REMEDY}")));
+                return report(Err(NOT_LOADED.to_owned()));
             };
             // A panic arrives as a title and a message.
             if let Some(panic) = data.dyn_ref::<Array>() {

@@ -21,8 +21,6 @@ use quorate_sim::observer::Invariant;
 
 use crate::ballot::BallotCard;
 use crate::format;
-use crate::loaded::loaded;
-use crate::part::Part;
 use crate::state::LabState;
 use crate::subject::Subject;
 use crate::tab::Tab;
@@ -74,25 +72,25 @@ pub fn Side() -> impl IntoView {
 
 fn card(subject: Subject) -> AnyView {
     match subject {
-        Subject::Merges => loaded(Part::Rest, MergeCard),
-        Subject::Tombstones => loaded(Part::Rest, TombstoneCard),
+        Subject::Merges => MergeCard().into_any(),
+        Subject::Tombstones => TombstoneCard().into_any(),
         Subject::Elections => BallotCard().into_any(),
-        Subject::Scaling => loaded(Part::Rest, DecisionCard),
+        Subject::Scaling => DecisionCard().into_any(),
     }
 }
 
 fn panel(tab: Tab) -> AnyView {
     // Taking one panel apart and making the next are a task each.
     soon(move || match tab {
-        Tab::Raft => loaded(Part::Rest, RaftPanel),
-        Tab::Sets => loaded(Part::Rest, SetsPanel),
-        Tab::Tombstones => loaded(Part::Rest, TombstonesPanel),
-        Tab::Scaling => loaded(Part::Rest, ScalingPanel),
-        Tab::Invariants => loaded(Part::Rest, InvariantsPanel),
-        Tab::Events => loaded(Part::Rest, EventsPanel),
-        Tab::Lessons => loaded(Part::Extras, LessonsPanel),
-        Tab::Bugs => loaded(Part::Extras, BugsPanel),
-        Tab::Scenario => loaded(Part::Rest, ScenarioPanel),
+        Tab::Raft => RaftPanel().into_any(),
+        Tab::Sets => SetsPanel().into_any(),
+        Tab::Tombstones => TombstonesPanel().into_any(),
+        Tab::Scaling => ScalingPanel().into_any(),
+        Tab::Invariants => InvariantsPanel().into_any(),
+        Tab::Events => EventsPanel().into_any(),
+        Tab::Lessons => LessonsPanel().into_any(),
+        Tab::Bugs => BugsPanel().into_any(),
+        Tab::Scenario => ScenarioPanel().into_any(),
     })
 }
 

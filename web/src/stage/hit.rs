@@ -14,7 +14,6 @@ use super::hover::{link_words, since};
 use super::scene::{FULL_MESH, Laid};
 use crate::arrows::move_focus;
 use crate::canvas::Point;
-use crate::loaded::with_rest;
 use crate::state::{LabState, Selection};
 
 /// The buttons.
@@ -55,7 +54,7 @@ pub(super) fn Hits(
                 <NodeHit node laid cards tab_stop last_focus />
             </For>
         </div>
-        {with_rest(move || view! { <LinkHits laid /> })}
+        <LinkHits laid />
     }
 }
 

@@ -37,8 +37,6 @@ use leptos::prelude::*;
 
 use crate::deferred::Step;
 use crate::icon::{Icon, IconName};
-use crate::loaded::loaded;
-use crate::part::Part;
 
 /// The stage, its tools, and the facts of what is selected.
 #[component]
@@ -47,7 +45,7 @@ pub fn Stage() -> impl IntoView {
     view! {
         <section class="stage" aria-label="Stage">
             <Show when=move || as_table.get() fallback=|| Step::Nodes.makes(picture::Picture)>
-                {loaded(Part::Rest, twin::Twin)}
+                <twin::Twin />
             </Show>
             <strip::Strip />
             <div class="stage-tools">

@@ -17,8 +17,6 @@ use super::{details, ground, hover, motion, pick, votes};
 use crate::ballot::use_ballot;
 use crate::canvas::{Extent, Palette, Point, ReducedMotion, Sheet, use_extent, use_palette};
 use crate::deferred::Step;
-use crate::loaded::with_rest;
-use crate::part::Part;
 use crate::state::{LabState, Selection};
 use crate::subject::Subject;
 use crate::turns;
@@ -29,7 +27,7 @@ pub(super) fn Picture() -> impl IntoView {
     let state = expect_context::<LabState>();
     let frame = NodeRef::<Div>::new();
     let extent = use_extent(frame, state.theme_epoch);
-    let subject = use_subject(state);
+    let subject = Memo::new(move |_| state.subject.get());
     let has_cards = Memo::new(move |_| subject.get() != Subject::Elections);
     let nodes = Memo::new(move |_| {
         let picture = state.frame.read();
@@ -101,22 +99,9 @@ pub(super) fn Picture() -> impl IntoView {
             {turns::when(has_cards.into(), cards.into())}
             <canvas class="layer" node_ref=moving.node() aria-hidden="true"></canvas>
             {Step::Buttons.makes(move || view! { <Hits laid has_cards /> })}
-            {Step::Timeline.makes(move || with_rest(move || view! { <MessageHits laid /> }))}
+            {Step::Timeline.makes(move || view! { <MessageHits laid /> })}
         </div>
     }
-}
-
-/// The subject that the stage shows. It is Elections until the code of the others has loaded.
-fn use_subject(state: LabState) -> Memo<Subject> {
-    let is_loaded = RwSignal::new(false);
-    Part::Rest.watch(Box::new(move |is_here| _ = is_loaded.try_set(is_here)));
-    Memo::new(move |_| {
-        if is_loaded.get() {
-            state.subject.get()
-        } else {
-            Subject::Elections
-        }
-    })
 }
 
 /// Draws the still part when it changes and the moving part with every frame.

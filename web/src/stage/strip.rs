@@ -12,8 +12,6 @@ use super::key::Key;
 use super::more::{More, link_choices, node_choices};
 use crate::format;
 use crate::icon::{Icon, IconName};
-use crate::loaded::loaded;
-use crate::part::Part;
 use crate::state::{LabState, Selection};
 
 /// How much a lossy link loses, in thousandths.
@@ -24,8 +22,8 @@ const LOSS_PERMILLE: u32 = 300;
 pub(super) fn Strip() -> impl IntoView {
     let state = expect_context::<LabState>();
     let content = move || match state.selection.get() {
-        Selection::Node(node) => loaded(Part::Rest, move || view! { <NodeStrip node /> }),
-        Selection::Link(a, b) => loaded(Part::Rest, move || view! { <LinkStrip a b /> }),
+        Selection::Node(node) => view! { <NodeStrip node /> }.into_any(),
+        Selection::Link(a, b) => view! { <LinkStrip a b /> }.into_any(),
         Selection::None => view! { <Key /> }.into_any(),
         selection => view! { <p>{move || idle_words(state, selection)}</p> }.into_any(),
     };

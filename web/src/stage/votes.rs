@@ -4,8 +4,7 @@ use super::ring::Ring;
 use crate::canvas::{Align, Font, Pen, Point, Rect, Stroke};
 use crate::protocol::ballots::{Answer, BallotView};
 
-/// Draws the arrows. Not inlined, because `web/later.txt` names it.
-#[inline(never)]
+/// Draws the arrows.
 pub(super) fn draw(pen: &mut Pen<'_>, ring: &Ring, ballot: &BallotView) {
     let Some(candidate) = ring.place(ballot.candidate) else {
         return;

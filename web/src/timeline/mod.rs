@@ -40,8 +40,6 @@ use quorate_sim::History;
 use self::window::{Edge, Present, Window};
 use crate::canvas::ReducedMotion;
 use crate::deferred::Step;
-use crate::loaded::with_rest;
-use crate::part::Part;
 use crate::runbar::RunBar;
 use crate::state::LabState;
 use crate::subject::Subject;
@@ -60,8 +58,8 @@ pub fn Timeline() -> impl IntoView {
                 <RunBar />
                 <div class="timeline-canvas">
                     {Step::Track.makes(move || view! { <track_pane::TrackPane view /> })}
-                    {with_rest(move || view! { <other_branch::OtherBranchLane view /> })}
-                    {turns::when(is_expanded.into(), (move || with_rest(diagram)).into())}
+                    <other_branch::OtherBranchLane view />
+                    {turns::when(is_expanded.into(), diagram.into())}
                 </div>
                 <div class="extras">
                     <button
@@ -77,7 +75,7 @@ pub fn Timeline() -> impl IntoView {
                         "Shortcuts"
                     </button>
                 </div>
-                {turns::when(is_expanded.into(), (move || with_rest(move || view! { <bar::Bar view /> })).into())}
+                {turns::when(is_expanded.into(), (move || view! { <bar::Bar view /> }).into())}
             </div>
         </section>
     }
@@ -113,12 +111,7 @@ impl View {
                 end: horizon(until.get(), reached.max(now)),
             }
         });
-        let has_rest = RwSignal::new(false);
-        Part::Rest.watch(Box::new(move |is_here| _ = has_rest.try_set(is_here)));
-        let subject = Memo::new(move |_| {
-            let subject = has_rest.get().then(|| state.subject.get());
-            subject.unwrap_or_default()
-        });
+        let subject = Memo::new(move |_| state.subject.get());
         let initial = move || Window::initial(until.get_untracked(), subject.get_untracked());
         let window = RwSignal::new(initial());
         Effect::watch(

@@ -23,7 +23,6 @@ struct Stretch {
 }
 
 /// Draws the row of a subject.
-#[inline(never)]
 pub(super) fn draw(
     pen: &mut Pen<'_>,
     history: &History,
@@ -43,7 +42,6 @@ pub(super) fn draw(
 }
 
 /// The value of the row at a moment, for a screen reader.
-#[inline(never)]
 pub(super) fn describe(history: &History, subject: Subject, at: Micros) -> String {
     let value = |samples| from(samples, at).first().map_or(0, |sample| sample.value);
     if !subject.shows_sets() {

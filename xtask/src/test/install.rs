@@ -21,8 +21,8 @@ const CLONE: &str = r#"git clone --quiet "$SOURCE" checkout && cd checkout && mk
 
 /// Packages every crate that can be published, and looks for both licences in each.
 const PACKAGE: &str = r#"cargo package --quiet --workspace --no-verify --exclude 'quorate-wasm*' \
-    --exclude quorate-front --exclude quorate-bindgen \
-    --exclude quorate-engine --exclude quorate-web --exclude quorate-manual --exclude quorate-split \
+    --exclude quorate-front --exclude quorate-workbench \
+    --exclude quorate-engine --exclude quorate-web --exclude quorate-manual --exclude quorate-arrange \
     --exclude wasm-tests --exclude xtask &&
     for crate in target/package/*.crate; do [ "$(tar tf "$crate" | grep -c /LICENSE-)" = 2 ] || exit; done"#;
 

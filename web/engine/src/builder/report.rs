@@ -76,9 +76,6 @@ impl Ending {
 }
 
 /// Describes the finished runs. `has_failed` says that another run ended with an error and has no measurement.
-///
-/// Not inlined, because `web/later.txt` defers it.
-#[inline(never)]
 pub fn rows(summary: &Summary, has_failed: bool) -> Vec<Row> {
     let (Some(leaderless), Some(convergence)) =
         (summary.time_without_leader(), summary.time_to_converge())

@@ -27,8 +27,7 @@ pub(crate) fn plan(
     }
 }
 
-/// Runs one seed of a plan. Not inlined, because `web/later.txt` defers it.
-#[inline(never)]
+/// Runs one seed of a plan.
 pub fn run(plan: &Plan, seed: u64) -> Trial {
     const VALID: &str = "the engine makes only valid plans";
     let mut scenario = Scenario::from_fragment(&plan.scenario).expect(VALID);

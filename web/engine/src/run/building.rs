@@ -10,8 +10,6 @@ use crate::speed::Speed;
 
 impl Engine {
     /// Applies the entries to the current scenario, and carries out the intent if they are valid.
-    /// Not inlined, because `web/later.txt` defers it.
-    #[inline(never)]
     pub(super) fn submit_form(&mut self, submission: &Submission) {
         let Built {
             mut form,

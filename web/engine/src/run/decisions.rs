@@ -10,7 +10,6 @@ use crate::protocol::scaling::{DecisionMark, DecisionWords, Status, StepWords};
 
 /// The recent decisions to resize the fleet, and the text of one decision: the one made at `chosen`, or else the last
 /// that resized the fleet, or else the latest of the `evaluations`.
-#[inline(never)]
 pub(super) fn describe(
     lab: &Lab,
     evaluations: &[DecisionView],

@@ -56,9 +56,7 @@ impl Engine {
         self.news.of_run = true;
     }
 
-    /// Tells where both part, and what differs at one and the same time: now, or where the other one ends. Not
-    /// inlined, since `web/later.txt` names it.
-    #[inline(never)]
+    /// Tells where both part, and what differs at one and the same time: now, or where the other one ends.
     pub(super) fn compare_futures(&mut self) {
         let Some(other) = &self.other else {
             return;

@@ -17,8 +17,7 @@ const MOST_BYTES: usize = 20 * MOST_ROWS;
 /// The best compression.
 const LEVEL: u8 = 10;
 
-/// The text for a link; nothing if it would be too long. Not inlined, since `web/later.txt` names it.
-#[inline(never)]
+/// The text for a link; nothing if it would be too long.
 pub fn write(trace: &Trace) -> Option<String> {
     if trace.rows().len() > MOST_ROWS {
         return None;
@@ -28,7 +27,6 @@ pub fn write(trace: &Trace) -> Option<String> {
 }
 
 /// The trace of such a text; nothing if that was cut off or changed.
-#[inline(never)]
 pub(super) fn read(name: &str, text: &str) -> Option<Trace> {
     let packed = URL_SAFE_NO_PAD.decode(text).ok()?;
     let bytes = decompress_to_vec_zlib_with_limit(&packed, MOST_BYTES).ok()?;

@@ -89,7 +89,6 @@ pub(super) fn traced(
 }
 
 /// The peak rate in each of `parts` equal parts of a run, and at its end. Sampling the trace would miss short peaks.
-#[inline(never)]
 pub(super) fn peaks(trace: &Trace, spec: &TraceSpec, until: Micros, parts: u64) -> Vec<u64> {
     let (begin, rows) = (begin(spec.from.as_deref(), trace), trace.rows());
     let width = (until.0 / parts).saturating_mul(spec.speed.into());

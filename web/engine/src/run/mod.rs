@@ -32,7 +32,6 @@ use quorate_sim::load::Trace;
 use quorate_sim::{Action, Focus, Lab, Mutant, Scenario, Told, Verdict, presets};
 
 use crate::notice::{Notice, Offer};
-use crate::part::Part;
 use crate::protocol::builder::Form;
 use crate::protocol::{Direction, Link, Picture, Reply, Request, Run};
 use crate::speed::Speed;
@@ -55,8 +54,6 @@ pub struct Engine {
     decision: Option<Micros>,
     /// What is told of the run as a whole.
     run: Run,
-    /// Whether that has its link and the rules that can be broken: what writes them comes after the first picture.
-    has_link: bool,
     /// The trace that was loaded last; runs that are driven by it are reopened with it.
     trace: Option<Arc<Trace>>,
     /// A scenario from a link that waits for its trace, and the link.
@@ -69,8 +66,6 @@ pub struct Engine {
     /// The same run with or without its bug, if it is from the gallery of bugs.
     #[cfg(feature = "mutants")]
     trial: Option<gallery::Trial>,
-    /// The bug whose run opens as soon as the scripts are loaded.
-    wanted_bug: Option<String>,
     /// The future that an action in the past has replaced.
     other: Option<Other>,
     /// What the next reply brings beside the picture.
@@ -107,7 +102,6 @@ impl Default for Engine {
                     .collect(),
                 ..Run::default()
             },
-            has_link: false,
             trace: None,
             waiting: None,
             arrival: None,
@@ -115,7 +109,6 @@ impl Default for Engine {
             mutant: Mutant::NONE,
             #[cfg(feature = "mutants")]
             trial: None,
-            wanted_bug: None,
             other: None,
             news: News::default(),
         };
@@ -128,10 +121,6 @@ impl Engine {
     /// Does what is asked, and tells what is new. `clock` reads the wall clock in milliseconds.
     pub fn answer(&mut self, request: Request, clock: &dyn Fn() -> f64) -> Reply {
         match request {
-            #[cfg(feature = "mutants")]
-            Request::Turn { .. } if self.wanted_bug.is_some() => self.open_wanted_bug(),
-            // What moves a run is in the rest of the program.
-            Request::Turn { .. } if Part::Rest.is_coming() => {}
             Request::Turn { cadence, wall_ms } => {
                 let stop = self.driver.turn(cadence, wall_ms, clock);
                 self.report(stop);
@@ -187,8 +176,7 @@ impl Engine {
 
     /// Everything that is new.
     fn reply(&mut self) -> Reply {
-        let mut news = std::mem::take(&mut self.news);
-        news.of_run |= !self.has_link && Part::Rest.is_here();
+        let news = std::mem::take(&mut self.news);
         if news.of_run {
             self.refresh_run();
         }
@@ -196,7 +184,7 @@ impl Engine {
             run: news.of_run.then(|| self.run.clone()),
             picture: self.driver.has_news().then(|| self.picture()),
             running: self.driver.mode() != Mode::Paused,
-            seeking: (self.driver.lab().seeking()).or(self.wanted_bug.as_ref().map(|_| 0)),
+            seeking: self.driver.lab().seeking(),
             speed: self.driver.speed(),
             reached: self.driver.reached(),
             subject: news.subject,
@@ -241,12 +229,9 @@ impl Engine {
             Verdict::Clean | Verdict::Violated { .. } => None,
         };
         Picture {
-            suggestion: Part::Rest
-                .is_here()
-                .then(|| self.suggestion(&snapshot))
-                .flatten(),
+            suggestion: self.suggestion(&snapshot),
             merges: (self.subject == Subject::Merges).then(|| merges::details(lab, &snapshot)),
-            ballot: (self.subject == Subject::Elections && lab.events() > 0)
+            ballot: (self.subject == Subject::Elections)
                 .then(|| ballots::view(lab, self.driver.chosen_ballot()))
                 .flatten(),
             snapshot: Arc::new(snapshot),
@@ -336,20 +321,15 @@ impl Engine {
     /// Brings up to date what is told of the run: its link has all that was done by hand.
     fn refresh_run(&mut self) {
         let lab = self.driver.lab();
-        self.has_link = Part::Rest.is_here();
-        if self.has_link {
-            self.run.address = lab.scenario().to_fragment();
-            let trace = self.trace.as_deref().filter(|_| self.run.trace.is_some());
-            self.run.linked_load = trace.and_then(linked_load::write);
-        }
+        self.run.address = lab.scenario().to_fragment();
+        let trace = self.trace.as_deref().filter(|_| self.run.trace.is_some());
+        self.run.linked_load = trace.and_then(linked_load::write);
         self.run.other = self.other.as_ref().map(Other::outline);
         self.run.undo = lab.undoable().map(ToString::to_string);
         self.run.redo = lab.redoable().map(ToString::to_string);
-        if self.has_link {
-            self.run.course = lessons::follow(self);
-        }
+        self.run.course = lessons::follow(self);
         #[cfg(feature = "mutants")]
-        if self.has_link {
+        {
             self.run.bugs = gallery::bugs();
             self.refresh_trial();
         }

@@ -66,7 +66,7 @@ impl Engine {
                 }
             }
             #[cfg(feature = "mutants")]
-            RunSource::Bug(name) => self.inject_bug(name),
+            RunSource::Bug(name) => self.inject_bug(&name),
             #[cfg(not(feature = "mutants"))]
             RunSource::Bug(_) => {}
             RunSource::Tombstones(experiment) => self.enter_experiment(experiment),
@@ -321,7 +321,6 @@ impl Engine {
         // What was being waited or looked for would replace this run.
         self.waiting = None;
         self.arrival = None;
-        self.wanted_bug = None;
         #[cfg(feature = "mutants")]
         {
             self.trial = None;

@@ -11,7 +11,6 @@ use super::file::GivenFile;
 use crate::builder::sweep;
 use crate::failure;
 use crate::notice::Notice;
-use crate::part::Part;
 use crate::protocol::builder::SWEEP_WORKER;
 use crate::protocol::{Message, Reply};
 
@@ -32,7 +31,6 @@ pub fn start() {
         return serve_seeds();
     }
     let mut engine = Engine::default();
-    let mut has_asked_for_rest = false;
     let answer = Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
         let data = event.data();
         let reply = match data.dyn_ref::<File>() {
@@ -43,23 +41,16 @@ pub fn start() {
             },
         };
         send(&Message::Reply(Box::new(reply)));
-        // The first picture is on its way.
-        if !has_asked_for_rest {
-            has_asked_for_rest = true;
-            Part::Rest.fetch();
-        }
     });
     listen(answer);
 }
 
-/// Runs one seed for each message. The simulator is in the rest of the program, so this waits for that first.
+/// Runs one seed for each message.
 fn serve_seeds() {
-    Part::Rest.then(Box::new(|_| {
-        listen(Closure::new(|event: MessageEvent| {
-            let job = from_bytes(&Uint8Array::new(&event.data()).to_vec());
-            let (plan, seed) = job.expect("the page and its engine have the same version");
-            send(&sweep::run(&plan, seed));
-        }));
+    listen(Closure::new(|event: MessageEvent| {
+        let job = from_bytes(&Uint8Array::new(&event.data()).to_vec());
+        let (plan, seed) = job.expect("the page and its engine have the same version");
+        send(&sweep::run(&plan, seed));
     }));
 }
 

@@ -8,8 +8,6 @@ mod catalogue;
 
 use leptos::prelude::*;
 
-use crate::loaded::loaded;
-use crate::part::Part;
 use crate::state::LabState;
 
 pub(super) use catalogue::LessonsPanel;
@@ -54,7 +52,7 @@ pub fn Lesson() -> impl IntoView {
         is_open.get().then(|| {
             view! {
                 <section class="lesson" aria-label="Lesson">
-                    {loaded(Part::Extras, card::Card)}
+                    <card::Card />
                 </section>
             }
         })

@@ -23,7 +23,7 @@ const COLUMN_REM: f64 = 1.6;
 const FEWEST_COLUMNS: f64 = 19.0;
 /// More would not be read.
 const MOST_COLUMNS: f64 = 48.0;
-/// The rows that are begun in one turn: all of the first picture, since adding rows needs the rest of the program.
+/// The rows that are begun in one turn.
 /// The cells of each have a turn of their own.
 const ROWS_AT_ONCE: usize = 5;
 

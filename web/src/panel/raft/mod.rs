@@ -10,8 +10,6 @@ use quorate_sim::Focus;
 
 use crate::format;
 use crate::icon::{Icon, IconName};
-use crate::loaded::{loaded, with_rest};
-use crate::part::Part;
 use crate::state::{LabState, Selection};
 use crate::turns;
 
@@ -64,10 +62,10 @@ pub(super) fn RaftPanel() -> impl IntoView {
                 </span>
             </header>
             <Show when=move || in_words.get() fallback=squares>
-                {loaded(Part::Rest, move || view! { <LogTable grid /> })}
+                <LogTable grid />
             </Show>
         </section>
-        {turns::soon(move || view! { <Legend />{with_rest(detail)}<ProgressTable /> })}
+        {turns::soon(move || view! { <Legend />{detail()}<ProgressTable /> })}
     }
 }
 

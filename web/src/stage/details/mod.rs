@@ -1,7 +1,7 @@
 //! The stage for the subjects Merges, Tombstones and Scaling: a headline, and a card beside each node.
 //!
 //! Each subject turns a snapshot into a [`Report`]. The canvas, the node buttons, the strip and the table all read
-//! that one value, so they cannot disagree. This folder loads after the first frame.
+//! that one value, so they cannot disagree.
 
 mod card;
 mod merges;
@@ -29,7 +29,6 @@ const LINGER: Micros = Micros::from_secs(2);
 /// The canvas with the nodes and their cards, and the headline for screen readers.
 ///
 /// It places the labels of the deltas that have `arrived`. They are drawn with the messages, so as to lie on top.
-#[inline(never)]
 pub(super) fn layer(
     laid: Memo<Option<Laid>>,
     palette: Memo<Option<Palette>>,
@@ -69,13 +68,11 @@ pub(super) fn layer(
 }
 
 /// The current subject in words only. It is empty for Elections.
-#[inline(never)]
 pub(super) fn report(state: LabState) -> Report {
     report_in(state, Space::default())
 }
 
 /// The facts of each node's card, as one line of text per node.
-#[inline(never)]
 pub(super) fn descriptions(state: LabState) -> Vec<(NodeId, String)> {
     let report = report(state);
     let cards = report.cards.iter();

@@ -263,7 +263,6 @@ pub(super) fn place_labels(ring: &Ring, deliveries: &[Delivery]) -> Vec<DeltaLab
 }
 
 /// Draws the labels of the deltas that have arrived, and fits those of the deltas in flight around them.
-#[inline(never)]
 pub(in crate::stage) fn draw_delta_labels(
     pen: &mut Pen<'_>,
     ring: &Ring,

@@ -33,8 +33,7 @@ pub(super) struct Headline {
     pub(super) ended: Option<Micros>,
 }
 
-/// Describes the chosen ballot, or else the one that explains this moment. Not inlined, for `web/later.txt`.
-#[inline(never)]
+/// Describes the chosen ballot, or else the one that explains this moment.
 pub(super) fn headline(lab: &Lab, chosen: Option<u64>) -> Option<Headline> {
     let (all, ballot) = shown(lab, chosen)?;
     Some(Headline {
@@ -44,7 +43,6 @@ pub(super) fn headline(lab: &Lab, chosen: Option<u64>) -> Option<Headline> {
 }
 
 /// The same ballot for the page.
-#[inline(never)]
 pub(super) fn view(lab: &Lab, chosen: Option<u64>) -> Option<BallotView> {
     let (all, ballot) = shown(lab, chosen)?;
     let rows = rows(ballot);

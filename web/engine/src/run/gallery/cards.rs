@@ -253,8 +253,7 @@ impl Card {
         *found.expect("every mutant is a specimen")
     }
 
-    /// The card's scenario with this seed. Not inlined, because `web/later.txt` names it.
-    #[inline(never)]
+    /// The card's scenario with this seed.
     pub(super) fn scenario(&self, seed: u64) -> Scenario {
         let mut scenario = match self.source {
             Script(script) => script(),
@@ -275,7 +274,6 @@ impl Card {
 }
 
 /// Every bug of the gallery, in the order in which the page lists them.
-#[inline(never)]
 pub(in crate::run) fn bugs() -> Vec<Bug> {
     let all = specimens();
     let describe = |card: &Card| {

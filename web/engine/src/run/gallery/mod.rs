@@ -21,8 +21,6 @@ pub(super) use trial::Trial;
 
 use super::Engine;
 use super::driver::Mode;
-use crate::notice::Notice;
-use crate::part::{MISSING, Part, REMEDY};
 use crate::speed::Speed;
 use crate::tab::Tab;
 use cards::Card;
@@ -36,23 +34,9 @@ impl Engine {
         self.play_to_harm(self.driver.lab().scenario().clone(), Mutant::NONE);
     }
 
-    /// Opens the card of the bug with this name, as soon as the scripts are loaded.
-    pub(super) fn inject_bug(&mut self, name: String) {
-        self.wanted_bug = Some(name);
-        Part::Extras.fetch();
-        self.open_wanted_bug();
-    }
-
-    /// Opens the card that was asked for, unless its script is still being loaded.
-    pub(super) fn open_wanted_bug(&mut self) {
-        if Part::Extras.is_coming() {
-            return self.notify(Notice::busy("Loading the bug.", ""));
-        }
-        let wanted = self.wanted_bug.take();
-        if !Part::Extras.is_here() {
-            return self.notify(Notice::error(MISSING, REMEDY));
-        }
-        if let Some(card) = wanted.as_deref().and_then(Card::of_bug) {
+    /// Opens the card of the bug with this name.
+    pub(super) fn inject_bug(&mut self, name: &str) {
+        if let Some(card) = Card::of_bug(name) {
             self.play_to_harm(card.scenario(card.seed), card.mutant());
         }
     }
@@ -72,7 +56,6 @@ impl Engine {
     }
 
     /// Starts the trial again if the scenario has changed, and has the run pause at the harm.
-    #[inline(never)]
     pub(super) fn refresh_trial(&mut self) {
         let scenario = self.driver.lab().scenario();
         if self.trial.as_ref().is_some_and(|it| it.is_of(scenario)) {

@@ -87,7 +87,6 @@ impl Trial {
 
     /// Brings the twin to the time of the visible run, and compares the two. At the moment of the cause and of
     /// the harm, their sentences replace the caption.
-    #[inline(never)]
     pub(in crate::run) fn compare(&mut self, visible: &Lab, caption: &mut String) -> Comparison {
         let now = visible.now();
         self.twin.seek(now);

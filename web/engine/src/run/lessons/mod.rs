@@ -37,7 +37,6 @@ fn all() -> impl Iterator<Item = (Subject, &'static Lesson)> {
 }
 
 /// The scenario of a lesson, and where it opens.
-#[inline(never)]
 pub(super) fn find(slug: &str) -> Option<(Scenario, Opening)> {
     let (subject, lesson) = all().find(|(_, lesson)| lesson.slug == slug)?;
     let opening = Opening {
@@ -49,7 +48,6 @@ pub(super) fn find(slug: &str) -> Option<(Scenario, Opening)> {
 }
 
 /// Describes the lessons to the page. If the run is a lesson, sets a breakpoint at its key moment.
-#[inline(never)]
 pub(super) fn follow(engine: &mut Engine) -> Course {
     let scenario = engine.driver.lab().scenario();
     let mut lessons = all().map(|(_, lesson)| lesson).enumerate();

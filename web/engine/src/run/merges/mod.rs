@@ -19,7 +19,6 @@ const MOST_ENTRIES: usize = 3;
 
 impl Engine {
     /// Pauses at the nearest merge on one side of now. Going forward simulates as far as it takes.
-    #[inline(never)]
     pub(super) fn go_to_merge(&mut self, direction: Direction) {
         if direction == Direction::Forward {
             self.driver.breakpoints.merge = Some(MergeBreakpoint::Any);
@@ -37,7 +36,6 @@ impl Engine {
 }
 
 /// The details for the card and the panel.
-#[inline(never)]
 pub(super) fn details(lab: &Lab, snapshot: &Snapshot) -> Merges {
     let agreement = Agreement::of(snapshot);
     Merges {

@@ -9,10 +9,7 @@ use crate::run::ballots;
 
 /// `chosen` is the number of the ballot that the user asked for.
 pub(super) fn caption(lab: &Lab, snapshot: &Snapshot, chosen: Option<u64>) -> String {
-    // The code of ballots loads after the first picture.
-    let ballot = (lab.events() > 0)
-        .then(|| ballots::headline(lab, chosen))
-        .flatten();
+    let ballot = ballots::headline(lab, chosen);
     // A fault is news if it comes after the ballot's end. A violation is news at the moment when it happens.
     let is_news = |mark: &&Mark| {
         mark.kind == MarkKind::Violation && mark.event == lab.events()

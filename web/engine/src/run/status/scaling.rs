@@ -10,7 +10,6 @@ use crate::protocol::scaling::{DecisionMark, DecisionWords, Status};
 /// For this long, a fault replaces the decision before it.
 const READING_TIME: Micros = Micros::from_secs(20);
 
-#[inline(never)]
 pub(super) fn caption(lab: &Lab, snapshot: &Snapshot, decision: Option<&DecisionWords>) -> String {
     if let Some(text) = elections::lost_quorum(snapshot) {
         return text;

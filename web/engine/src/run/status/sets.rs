@@ -10,7 +10,6 @@ use crate::run::merges;
 use crate::subject::Subject;
 
 /// The merge of this instant, for a run that stands still at it.
-#[inline(never)]
 pub(super) fn paused_at_merge(lab: &Lab, subject: Subject) -> Option<String> {
     let merge = merges::current(lab)?;
     if subject == Subject::Merges {
@@ -21,7 +20,6 @@ pub(super) fn paused_at_merge(lab: &Lab, subject: Subject) -> Option<String> {
 }
 
 /// The latest edit, merge or fault.
-#[inline(never)]
 pub(super) fn merges(lab: &Lab, snapshot: &Snapshot) -> String {
     let activity = lab.world().set_activity();
     let edit = activity.and_then(|it| it.edit.as_ref());

@@ -41,15 +41,13 @@ enum Effect {
 }
 
 impl Engine {
-    /// What to suggest at this moment. Not inlined, because `web/later.txt` names it.
-    #[inline(never)]
+    /// What to suggest at this moment.
     pub(super) fn suggestion(&self, snapshot: &Snapshot) -> Option<Suggestion> {
         self.next_step(snapshot).map(|step| step.text)
     }
 
     /// Follows the suggestion with this label, and runs fast enough to keep its promise. Does nothing if the run has
     /// moved on to another suggestion since the page showed it.
-    #[inline(never)]
     pub(super) fn follow_suggestion(&mut self, label: &str) {
         let snapshot = self.driver.lab().snapshot(self.driver.focus());
         let step = self.next_step(&snapshot);

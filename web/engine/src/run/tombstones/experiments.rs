@@ -13,8 +13,7 @@ use crate::tab::Tab;
 const WATCHING: Micros = Micros::from_secs(16);
 
 impl Engine {
-    /// Opens an experiment. Not inlined, because `web/later.txt` names it.
-    #[inline(never)]
+    /// Opens an experiment.
     pub(in crate::run) fn enter_experiment(&mut self, experiment: Experiment) {
         let lab = self.driver.lab();
         let (now, prune) = (lab.now(), lab.scenario().sets.prune.clone());

@@ -11,7 +11,6 @@ use crate::tombstone::{self, Stage, Status, WHY_SAFE};
 const MOST_ROWS: usize = 5;
 
 /// The headline and the card of the oldest tombstone that waits for a node, or else of the newest one.
-#[inline(never)]
 pub(in crate::run) fn featured(report: &Report, snapshot: &Snapshot) -> Option<(String, Featured)> {
     let mut all = report.lives.iter().map(|life| Story {
         report,

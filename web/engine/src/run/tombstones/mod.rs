@@ -95,9 +95,7 @@ impl Tracker {
     }
 }
 
-/// The report of the current moment, and the elements of the classic set. Not inlined, because `web/later.txt` names
-/// it.
-#[inline(never)]
+/// The report of the current moment, and the elements of the classic set.
 pub(super) fn report(lab: &Lab) -> Option<(Arc<Report>, Elements)> {
     let cluster = Cluster(lab.world());
     let tracker: &Tracker = cluster.watcher()?;

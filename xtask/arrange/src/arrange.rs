@@ -1,8 +1,5 @@
 //! Renumbers the functions and locals of a module so that it compresses better. The instructions stay the same.
 
-mod locals;
-mod order;
-
 use std::convert::Infallible;
 
 use wasm_encoder::reencode::{self, Reencode, RoundtripReencoder};
@@ -11,9 +8,10 @@ use wasmparser::{CodeSectionReader, FunctionSectionReader, Parser, Validator};
 
 use crate::error::Error;
 use crate::survey::Survey;
+use crate::{locals, order};
 
-/// Returns an equivalent module, and the new index of each function. The input must have no debug information.
-pub(crate) fn arrange(module: &[u8]) -> Result<(Vec<u8>, Vec<u32>), Error> {
+/// Returns an equivalent module. The input must have no debug information.
+pub(crate) fn arrange(module: &[u8]) -> Result<Vec<u8>, Error> {
     let survey = Survey::of(module)?;
     let mut bodies = Vec::new();
     for (function, body) in survey.defined() {
@@ -34,7 +32,7 @@ pub(crate) fn arrange(module: &[u8]) -> Result<(Vec<u8>, Vec<u32>), Error> {
     arrangement.parse_core_module(&mut arranged, Parser::new(0), module)?;
     let arranged = arranged.finish();
     Validator::new().validate_all(&arranged)?;
-    Ok((arranged, arrangement.indices))
+    Ok(arranged)
 }
 
 struct Arrangement<'a> {
@@ -140,7 +138,7 @@ mod tests {
         let expected = caller(&[(11, I32), (1, I64)], [11, 12, 1], 2);
         assert_eq!(
             arrange(&module([&first, &callee, &second], 2)).unwrap(),
-            (module([&expected, &expected, &callee], 1), vec![0, 2, 1])
+            module([&expected, &expected, &callee], 1)
         );
     }
 }

@@ -2,15 +2,15 @@
 
 use std::io;
 
-/// Why a module was not cut.
+/// Why a module could not be arranged.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum Error {
     #[error("{0}")]
     File(#[from] io::Error),
-    #[error("it is no module: {0}")]
+    #[error("it is not a valid module: {0}")]
     Read(#[from] wasmparser::BinaryReaderError),
     #[error("it cannot be copied: {0}")]
     Write(#[from] wasm_encoder::reencode::Error),
-    #[error("it has {0}, which no module of this page had before: teach `split` about it")]
+    #[error("it has {0}, which `xtask/arrange` does not support")]
     Unknown(&'static str),
 }

@@ -1,0 +1,69 @@
+//! Builds the cluster laboratory.
+
+use std::path::Path;
+use std::{env, fs};
+
+use crate::cargo::Profile;
+use crate::error::Error;
+use crate::workspace::Workspace;
+use crate::{comments, pack, page, process};
+
+/// The laboratory's page.
+pub(crate) const PAGE: &str = "lab.html";
+
+/// Lists the modules, whose names have a hash, so that the first screen can prefetch them.
+const MODULE_LIST: &str = "lab-modules.json";
+
+/// Writes the laboratory's files into `directory`.
+pub(crate) fn build(
+    workspace: &Workspace,
+    profile: Profile,
+    directory: &Path,
+) -> Result<(), Error> {
+    let mut trunk = process::command("trunk");
+    page::configure(&mut trunk, "build", profile);
+    // Trunk would read its hook's variables as options.
+    for (name, _) in env::vars_os().filter(|(name, _)| name.to_string_lossy().starts_with("TRUNK_"))
+    {
+        trunk.env_remove(name);
+    }
+    process::run(
+        trunk
+            .arg("--dist")
+            .arg(directory)
+            .current_dir(workspace.path("web")),
+    )?;
+
+    let mut modules = Vec::new();
+    for entry in fs::read_dir(directory).map_err(Error::file(directory))? {
+        let name = entry.map_err(Error::file(directory))?.file_name();
+        modules.extend(
+            name.into_string()
+                .ok()
+                .filter(|it| it.ends_with("_bg.wasm")),
+        );
+    }
+    modules.sort();
+    if profile == Profile::Release {
+        shrink(workspace, directory, &modules)?;
+    }
+    let list = directory.join(MODULE_LIST);
+    fs::write(&list, format!("{modules:?}\n")).map_err(Error::file(&list))
+}
+
+/// Makes the page and its modules smaller to download.
+fn shrink(workspace: &Workspace, directory: &Path, modules: &[String]) -> Result<(), Error> {
+    let page = directory.join(PAGE);
+    let mut html = comments::remove(&fs::read_to_string(&page).map_err(Error::file(&page))?);
+    for name in modules {
+        let file = directory.join(name);
+        pack::arrange(workspace, &file)?;
+        // Trunk gives the progress bar the size that the module had before it was optimized.
+        if let Some((before, after)) = html.split_once(&format!("{name}', ")) {
+            let size = fs::metadata(&file).map_err(Error::file(&file))?.len();
+            let after = after.trim_start_matches(|digit: char| digit.is_ascii_digit());
+            html = format!("{before}{name}', {size}{after}");
+        }
+    }
+    fs::write(&page, html).map_err(Error::file(&page))
+}
