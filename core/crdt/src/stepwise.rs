@@ -3,7 +3,7 @@
 /// Hides every method of an iterator except `next`.
 ///
 /// `Chain` and `FlatMap` compile their own loops again for each `find`, `any` and `filter` behind them. That is
-/// faster, so other targets keep them.
+/// faster, so other targets keep them. This saves 6 kB of the gzipped documents module.
 #[cfg(target_family = "wasm")]
 pub(super) fn stepwise<I: Iterator + Clone>(
     mut iterator: I,

@@ -122,8 +122,8 @@ impl<'a> Reader<'a> {
     /// # Errors
     ///
     /// If fewer than `len` bytes remain.
-    // Decoders in other crates call this for every value. WebAssembly is optimized for size.
-    #[cfg_attr(not(target_family = "wasm"), inline)]
+    // Decoders in other crates call this for every value.
+    #[inline]
     pub fn take(&mut self, len: usize) -> Result<&'a [u8], DecodeError> {
         let rest = &self.bytes[self.offset..];
         if len > rest.len() {

@@ -274,11 +274,8 @@ impl Store {
         if self.live.len() == 0 {
             let live = LiveList::of(&unseen);
             self.live = LiveSet::of(&live);
-            // In WebAssembly, this is not worth its code size.
-            if cfg!(not(target_family = "wasm")) {
-                report.inserted.reserve(unseen.len());
-                report.added.reserve(self.live.paths());
-            }
+            report.inserted.reserve(unseen.len());
+            report.added.reserve(self.live.paths());
             for (event, &at) in unseen.iter().zip(&live.by_dot) {
                 report.inserted.push(event.dot);
                 if live.is_first(at) {

@@ -341,16 +341,11 @@ impl Store {
 
     /// Copies of the live events, by dot, with one for each text.
     pub(super) fn live_events(&self) -> Vec<LiveEvent> {
-        // The iterator does not know its length, so `collect` reallocates. In WebAssembly, it compresses better.
-        let mut live = if cfg!(target_family = "wasm") {
-            self.live.by_dot().map(LiveEvent::from).collect()
-        } else {
-            let mut live = Vec::with_capacity(self.live.len());
-            for event in self.live.by_dot() {
-                live.push(event.into());
-            }
-            live
-        };
+        // The iterator does not know its length, so `collect` reallocates.
+        let mut live = Vec::with_capacity(self.live.len());
+        for event in self.live.by_dot() {
+            live.push(event.into());
+        }
         self.texts.export(&VersionVector::new(), &mut live);
         live
     }
