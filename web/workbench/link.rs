@@ -3,11 +3,8 @@
 
 use std::collections::BTreeSet;
 
-use base64::Engine as _;
-use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use miniz_oxide::deflate::compress_to_vec_zlib;
-use miniz_oxide::inflate::decompress_to_vec_zlib_with_limit;
 use quorate::autoscale::Bounds;
+use quorate_engine::link;
 use serde_json::{Value, json};
 
 use crate::settings::Settings;
@@ -16,15 +13,13 @@ const MAX_BYTES: usize = 1 << 20;
 
 pub fn write(settings: &Settings) -> String {
     let json = serde_json::to_vec(settings).expect("settings are plain data");
-    "w2.".to_owned() + &URL_SAFE_NO_PAD.encode(compress_to_vec_zlib(&json, 6))
+    "w2.".to_owned() + &link::encode(&json, 6)
 }
 
 /// Returns `None` if the link is damaged or has an unknown version.
 pub fn read(fragment: &str) -> Option<Settings> {
     let (version, packed) = fragment.split_once('.')?;
-    let packed = URL_SAFE_NO_PAD.decode(packed).ok()?;
-    let json =
-        String::from_utf8(decompress_to_vec_zlib_with_limit(&packed, MAX_BYTES).ok()?).ok()?;
+    let json = String::from_utf8(link::decode(packed, MAX_BYTES)?).ok()?;
     let json = match version {
         "w1" => upgrade(&serde_json::from_str(&json).ok()?)?.to_string(),
         "w2" => json,

@@ -10,6 +10,8 @@
 extern crate alloc;
 
 pub mod codec;
+#[doc(hidden)]
+pub mod number;
 
 mod node;
 mod random;

@@ -3,23 +3,7 @@
 use std::fmt;
 
 use quorate_base::Micros;
-
-/// `12,345`.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct Grouped(pub(super) u64);
-
-impl fmt::Display for Grouped {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let digits = self.0.to_string();
-        for (place, digit) in digits.chars().enumerate() {
-            if place > 0 && (digits.len() - place).is_multiple_of(3) {
-                f.write_str(",")?;
-            }
-            write!(f, "{digit}")?;
-        }
-        Ok(())
-    }
-}
+pub(super) use quorate_base::number::{Count, Grouped};
 
 /// Thousandths, without zeros at the end: `1.5`.
 #[derive(Clone, Copy, Debug)]
@@ -87,17 +71,6 @@ impl fmt::Display for Span {
             }
             _ => Ok(()),
         }
-    }
-}
-
-/// `1 flip`, `2 flips`.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct Count(pub(super) u64, pub(super) &'static str);
-
-impl fmt::Display for Count {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let plural = if self.0 == 1 { "" } else { "s" };
-        write!(f, "{} {}{plural}", Grouped(self.0), self.1)
     }
 }
 

@@ -1,18 +1,11 @@
 //! Numbers, times and sizes in words, the same all over the page.
 
 use quorate::Micros;
+use quorate_base::number::Grouped;
 
 /// `8412` as `8,412`.
 pub fn thousands(number: u64) -> String {
-    let digits = number.to_string();
-    let mut grouped = String::with_capacity(digits.len() + digits.len() / 3);
-    for (i, digit) in digits.chars().enumerate() {
-        if i > 0 && (digits.len() - i).is_multiple_of(3) {
-            grouped.push(',');
-        }
-        grouped.push(digit);
-    }
-    grouped
+    Grouped(number).to_string()
 }
 
 /// A moment of a run that ends at `end`: `0:12.384`, or `0:00:12.384` in a run of an hour or more.

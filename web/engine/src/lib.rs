@@ -4,7 +4,7 @@
 //!
 //! - [`run`]: the simulation and the worker around it.
 //! - [`protocol`], [`notice`], [`speed`], [`subject`], [`tab`]: the messages between the page and the worker.
-//! - [`format`](mod@format), [`story`], [`tombstone`]: text that both produce.
+//! - [`format`](mod@format), [`link`](mod@link), [`story`], [`tombstone`]: text that both produce.
 //! - [`builder`]: the settings form and the seed sweep.
 //! - [`failure`]: panic reports, which both need.
 //! - [`partition`]: where both cut a cluster in two.
@@ -12,6 +12,7 @@
 pub mod builder;
 pub mod failure;
 pub mod format;
+pub mod link;
 pub mod notice;
 pub mod partition;
 pub mod protocol;

@@ -2,11 +2,9 @@
 //!
 //! Only times and counts travel. The other columns of a table and the lines of a log stay with their owner.
 
-use base64::Engine as _;
-use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use miniz_oxide::deflate::compress_to_vec_zlib;
-use miniz_oxide::inflate::decompress_to_vec_zlib_with_limit;
 use quorate_sim::load::Trace;
+
+use crate::link;
 
 /// Longer links are cut by mail programs and chats.
 const MOST_LETTERS: usize = 7_000;
@@ -22,14 +20,13 @@ pub fn write(trace: &Trace) -> Option<String> {
     if trace.rows().len() > MOST_ROWS {
         return None;
     }
-    let text = URL_SAFE_NO_PAD.encode(compress_to_vec_zlib(&trace.encode(), LEVEL));
+    let text = link::encode(&trace.encode(), LEVEL);
     (text.len() <= MOST_LETTERS).then_some(text)
 }
 
 /// The trace of such a text; nothing if that was cut off or changed.
 pub(super) fn read(name: &str, text: &str) -> Option<Trace> {
-    let packed = URL_SAFE_NO_PAD.decode(text).ok()?;
-    let bytes = decompress_to_vec_zlib_with_limit(&packed, MOST_BYTES).ok()?;
+    let bytes = link::decode(text, MOST_BYTES)?;
     Trace::decode(name, &bytes).ok()
 }
 

@@ -1,17 +1,15 @@
 //! Numbers and contents as the page prints them.
 
+use quorate_base::number::{Count, Grouped};
+
 /// `12,345`.
 pub(super) fn number(value: u64) -> String {
-    match value / 1_000 {
-        0 => value.to_string(),
-        thousands => format!("{},{:03}", number(thousands), value % 1_000),
-    }
+    Grouped(value).to_string()
 }
 
 /// `1 tombstone`, `2 tombstones`.
 pub(super) fn count(value: usize, noun: &str) -> String {
-    let ending = if value == 1 { "" } else { "s" };
-    format!("{} {noun}{ending}", number(value as u64))
+    Count(value as u64, noun).to_string()
 }
 
 /// Shortens a text to one line of at most `limit` characters.
