@@ -14,6 +14,7 @@ use std::fs;
 
 use jsonschema::Validator;
 use quorate_sim::{Scenario, presets};
+use quorate_testing::sampled;
 use serde_json::{Map, Value, json};
 
 /// What a schema cannot say: how one field relates to another, in the words of the program.
@@ -146,7 +147,7 @@ impl Schema {
     fn agrees_on_changes(&self, document: &Value, within: &str) {
         let mut places = Vec::new();
         collect(document.pointer(within).unwrap(), within, &mut places);
-        for place in places {
+        for place in sampled(places) {
             // Serde also reads an object out of a list, and a variant out of its number. No file is written so.
             let is_object =
                 (document.pointer(&place)).is_some_and(|it| it.is_object() || it.is_null());

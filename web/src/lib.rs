@@ -23,6 +23,10 @@
     reason = "`#[component]` generates public types beside private functions"
 )]
 
+#[cfg(all(test, target_family = "wasm"))]
+#[macro_use(test)]
+extern crate quorate_testing;
+
 pub mod animation;
 pub mod app;
 pub mod arrows;

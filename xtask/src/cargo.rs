@@ -8,21 +8,31 @@ use std::process::Command;
 use crate::process;
 use crate::workspace::Workspace;
 
-/// The features that are tested and linted natively. Those of the two programs enable `mutants` in all libraries.
-const FEATURES: &str =
-    "quorate/hmac,quorate-cli/mutants,quorate-simtest/mutants,quorate-web/mutants";
+/// The features that are tested and linted natively. That of the command line enables `mutants` in all libraries.
+const FEATURES: &str = "quorate/hmac,quorate-cli/mutants,quorate-simtest/mutants";
 
 /// The tests on public load traces and recorded histories, which are too large for the repository.
-const TRACES: &str = "quorate-lincheck/traces,quorate-replay/traces";
+const TRACES: &str = "quorate-sim/traces";
 
 /// The WebAssembly target.
 pub(crate) const WASM: &str = "wasm32-unknown-unknown";
+
+/// The crates that only run as WebAssembly, and are therefore tested and linted for that target.
+pub(crate) const WASM_CRATES: [&str; 7] = [
+    "--package=quorate-engine",
+    "--package=quorate-front",
+    "--package=quorate-wasm*",
+    "--package=quorate-web",
+    "--package=quorate-workbench",
+    "--package=wasm-tests",
+    "--features=quorate-web/mutants",
+];
 
 /// The programs of the cluster laboratory.
 pub(crate) const LABORATORY: [&str; 2] = ["--bin=quorate-web", "--bin=quorate-engine"];
 
 /// The libraries that do the work of a simulation.
-const LIBRARIES: [&str; 11] = [
+const LIBRARIES: [&str; 13] = [
     "quorate-autoscale",
     "quorate-base",
     "quorate-crdt",
@@ -30,7 +40,9 @@ const LIBRARIES: [&str; 11] = [
     "quorate-raft",
     "quorate-json",
     "quorate-lincheck",
-    "quorate-replay",
+    "quorate-advisor",
+    "quorate-manifests",
+    "quorate-traces",
     "quorate-sim",
     "quorate-simtest",
     "quorate-testkit",
@@ -71,9 +83,9 @@ pub(crate) fn command(workspace: &Workspace) -> Command {
     cargo
 }
 
-/// The arguments that select the native build: all packages, with the features that are tested.
+/// The arguments that select the native build: the default members, with the features that are tested.
 pub(crate) fn native(workspace: &Workspace) -> Vec<&'static str> {
-    let mut arguments = vec!["--workspace", "--features", FEATURES];
+    let mut arguments = vec!["--features", FEATURES];
     let has = |data| workspace.path("../shared/data").join(data).exists();
     if has("traces") && has("histories") {
         arguments.extend(["--features", TRACES]);
@@ -109,13 +121,8 @@ pub(crate) const fn page(profile: Profile) -> [&'static str; 8] {
 }
 
 /// The arguments that set the optimization level of the libraries in a profile. The level is a TOML value.
-pub(crate) fn optimized_at(profile: &str, level: &str) -> [String; 11] {
+pub(crate) fn optimized_at(profile: &str, level: &str) -> [String; 13] {
     LIBRARIES.map(|name| format!("--config=profile.{profile}.package.{name}.opt-level={level}"))
-}
-
-/// The arguments for a build whose tests take less time than optimizing it would.
-pub(crate) fn unoptimized() -> [String; 11] {
-    optimized_at("test", "0")
 }
 
 #[cfg(test)]
@@ -150,7 +157,7 @@ mod tests {
     }
 
     #[test]
-    fn the_pages_share_one_build_of_leptos() {
+    fn the_pages_share_one_build_of_leptos_and_leave_out_the_advisor() {
         let workspace = Workspace::locate().unwrap();
         let crates = |package: &str| {
             let mut cargo = command(&workspace);
@@ -169,6 +176,12 @@ mod tests {
             lines.collect::<BTreeSet<_>>()
         };
         let (front, laboratory) = (crates("quorate-front"), crates("quorate-web"));
+        for unused in ["quorate-advisor ", "quorate-manifests "] {
+            assert!(
+                !laboratory.iter().any(|it| it.starts_with(unused)),
+                "the laboratory compiles {unused}"
+            );
+        }
         let is_own = |line: &&String| {
             ["quorate-", "postcard ", "cobs "]
                 .iter()

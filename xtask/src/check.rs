@@ -10,14 +10,6 @@ use crate::tidy;
 use crate::tools::{Tool, Toolbox};
 use crate::workspace::Workspace;
 
-/// The crates that have code for WebAssembly only. The page has none, so it is linted natively.
-const WASM_CRATES: [&str; 4] = [
-    "--package=quorate-wasm*",
-    "--package=wasm-tests",
-    "--package=quorate-engine",
-    "--features=quorate-engine/mutants",
-];
-
 /// Lints and documentation also cover the code that writes the schema.
 const SCHEMA: [&str; 2] = ["--features", "quorate-sim/schema"];
 
@@ -28,7 +20,7 @@ pub(crate) fn run(workspace: &Workspace) -> Result<(), Error> {
     report.finish_checks()
 }
 
-/// Runs the checks as the first part of a longer report.
+/// Runs the checks as part of a longer report.
 pub(crate) fn run_checks(workspace: &Workspace, report: &mut Report) {
     let targets = [Tool::WasmTarget, Tool::BareTarget, Tool::Node];
     let tools = Toolbox::prepare(workspace, &targets);
@@ -53,7 +45,7 @@ pub(crate) fn run_checks(workspace: &Workspace, report: &mut Report) {
         process::run(deny(
             clippy
                 .args(["--no-deps", "--target", cargo::WASM])
-                .args(WASM_CRATES),
+                .args(cargo::WASM_CRATES),
         ))
     });
     report.check("lints-scripts", || {
@@ -121,7 +113,12 @@ fn documentation(workspace: &Workspace) -> Result<(), Error> {
                 .env("RUSTDOCFLAGS", "-D warnings"),
         )?;
     }
-    Ok(())
+    process::run(
+        cargo::command(workspace)
+            .args(["doc", "--no-deps", "--lib", "--target", cargo::WASM])
+            .args(cargo::WASM_CRATES)
+            .env("RUSTDOCFLAGS", "-D warnings"),
+    )
 }
 
 fn clippy(workspace: &Workspace) -> Command {

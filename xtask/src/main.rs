@@ -17,7 +17,6 @@ mod pack;
 mod page;
 mod process;
 mod report;
-mod rustc_wrapper;
 mod schema;
 mod site;
 mod size;
@@ -47,13 +46,13 @@ struct Arguments {
 enum Command {
     /// Install what is missing, build the page and serve it on <http://127.0.0.1:8080>
     Serve(page::ServeOptions),
-    /// Install what is missing and run the tests, on development builds
+    /// Install what is missing and run the quick tier of the tests, or all with --full
     Test(test::Options),
     /// Check format, lints, tidy and documentation
     Check,
-    /// `check`, then `test`: what must pass before a change lands
-    Ci,
-    /// Test what only a release needs: optimized builds, sizes, instruction counts, bundlers
+    /// `test`, then `check` and further tests: what must pass before a change lands
+    Ci(test::CiOptions),
+    /// `test --full`, then what only a release needs: optimized builds, bundlers, budgets
     ReleaseCheck,
     /// Check the rules of ARCHITECTURE.md that a program can check
     Tidy,
@@ -82,9 +81,6 @@ enum Command {
 }
 
 fn main() -> ExitCode {
-    if let Some(code) = rustc_wrapper::run_if_asked() {
-        return code;
-    }
     let arguments = Arguments::parse();
     match Workspace::locate().and_then(|workspace| run(&arguments.command, &workspace)) {
         Ok(()) => ExitCode::SUCCESS,
@@ -101,8 +97,8 @@ fn run(command: &Command, workspace: &Workspace) -> Result<(), Error> {
         Command::Serve(options) => page::serve(workspace, options),
         Command::Test(options) => test::run(workspace, options),
         Command::Check => check::run(workspace),
-        Command::Ci => run_all(workspace),
-        Command::ReleaseCheck => test::run(workspace, &test::Options::release_check()),
+        Command::Ci(options) => test::ci(workspace, options),
+        Command::ReleaseCheck => test::release_check(workspace),
         Command::Tidy => tidy::run(workspace),
         Command::Build(options) => page::build_alone(workspace, options),
         Command::Pack(options) => pack::pack_alone(workspace, options),
@@ -115,14 +111,6 @@ fn run(command: &Command, workspace: &Workspace) -> Result<(), Error> {
         Command::Site(options) => site::run(workspace, options),
         Command::Tools(options) => tools::print_path(workspace, options),
     }
-}
-
-/// Every check and every test, in one report.
-fn run_all(workspace: &Workspace) -> Result<(), Error> {
-    let mut report = report::Report::default();
-    check::run_checks(workspace, &mut report);
-    test::run_suites(workspace, &test::Options::default(), &mut report);
-    report.finish()
 }
 
 #[cfg(test)]

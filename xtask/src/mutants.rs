@@ -106,6 +106,7 @@ pub(crate) fn run(workspace: &Workspace, options: &Options) -> Result<(), Error>
         .arg(&output)
         .args(["--", "--", "--test-threads=1"])
         .args(filter.split_whitespace())
+        .env("QUORATE_EFFORT", "100")
         .env("CARGO_PROFILE_DEV_DEBUG", "none");
         let status = test.status().map_err(Error::file(workspace.root()))?;
         // 2 and 3 say that a mutant survived or timed out.

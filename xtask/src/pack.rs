@@ -187,13 +187,17 @@ fn build(
         for module in wanted {
             let compiled = compile(workspace, module, profile)?;
             let dist = &dist;
-            finishing.push(
-                scope.spawn(move || finish(workspace, module, profile, &compiled, dist, tools)),
-            );
+            finishing.push(scope.spawn(move || {
+                finish(workspace, module, profile, &compiled, dist, tools)?;
+                Ok(process::cpu_time())
+            }));
         }
-        finishing
-            .into_iter()
-            .try_for_each(|module| module.join().expect("no step panics"))
+        finishing.into_iter().try_for_each(|module| {
+            module
+                .join()
+                .expect("no step panics")
+                .map(process::add_cpu_time)
+        })
     })?;
     copy_entries(&workspace.path("npm/src"), &dist)?;
     tools.install_locked(&workspace.path("npm"))?;

@@ -3,14 +3,28 @@
 use std::cell::Cell;
 use std::env;
 use std::ffi::OsStr;
-use std::io::{self, BufRead, BufReader, PipeReader};
+use std::io::{self, BufRead, BufReader, PipeReader, Read as _};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, ExitStatus, Stdio};
+use std::time::Duration;
+
+use wait4::Wait4 as _;
 
 use crate::error::Error;
 
 thread_local! {
     static LABEL: Cell<Option<&'static str>> = const { Cell::new(None) };
+    static CPU_TIME: Cell<Duration> = const { Cell::new(Duration::ZERO) };
+}
+
+/// The CPU time of the commands that this thread has run, and of the processes that they waited for.
+pub(crate) fn cpu_time() -> Duration {
+    CPU_TIME.get()
+}
+
+/// Counts CPU time that was spent on behalf of this thread.
+pub(crate) fn add_cpu_time(time: Duration) {
+    CPU_TIME.set(CPU_TIME.get() + time);
 }
 
 /// Starts every line of the commands that this thread runs with a label, to tell them from those of other threads.
@@ -40,7 +54,8 @@ pub(crate) fn run(command: &mut Command) -> Result<(), Error> {
     }
     show(command);
     let status = command
-        .status()
+        .spawn()
+        .and_then(wait)
         .map_err(|source| not_started(command, source))?;
     succeeded(command, status)
 }
@@ -49,11 +64,6 @@ pub(crate) fn run(command: &mut Command) -> Result<(), Error> {
 /// this one reaches the command and leaves nothing behind.
 pub(crate) fn hand_over_to(command: &mut Command) -> Result<(), Error> {
     show(command);
-    exec(command)
-}
-
-/// As [`hand_over_to`], without showing the command.
-pub(crate) fn exec(command: &mut Command) -> Result<(), Error> {
     #[cfg(unix)]
     let status = Err(std::os::unix::process::CommandExt::exec(command));
     #[cfg(not(unix))]
@@ -70,13 +80,22 @@ pub(crate) fn run_aside(command: &mut Command) -> Result<(), Error> {
 
 /// What a command prints on standard output; its standard error goes where ours goes.
 pub(crate) fn capture(command: &mut Command) -> Result<String, Error> {
-    let output = command
+    let mut output = Vec::new();
+    let status = command
         .stdin(Stdio::null())
-        .stderr(Stdio::inherit())
-        .output()
+        .stdout(Stdio::piped())
+        .spawn()
+        .and_then(|mut child| {
+            child
+                .stdout
+                .take()
+                .expect("it is piped")
+                .read_to_end(&mut output)?;
+            wait(child)
+        })
         .map_err(|source| not_started(command, source))?;
-    succeeded(command, output.status)?;
-    Ok(String::from_utf8_lossy(&output.stdout).into_owned())
+    succeeded(command, status)?;
+    Ok(String::from_utf8_lossy(&output).into_owned())
 }
 
 /// Runs a command, passing its standard output on line by line and handing each line to `observe`.
@@ -88,8 +107,7 @@ pub(crate) fn observe(
     mut observe: impl FnMut(&str),
 ) -> Result<ExitStatus, Error> {
     show(command);
-    let (mut child, output) =
-        spawn_piped(command).map_err(|source| not_started(command, source))?;
+    let (child, output) = spawn_piped(command).map_err(|source| not_started(command, source))?;
     let mut reader = BufReader::new(output);
     let mut line = Vec::new();
     // A runner may print bytes that are not UTF-8; they must not end the reading.
@@ -102,7 +120,7 @@ pub(crate) fn observe(
         observe(&text);
         line.clear();
     }
-    child.wait().map_err(|source| not_started(command, source))
+    wait(child).map_err(|source| not_started(command, source))
 }
 
 /// The command line as one would type it.
@@ -170,6 +188,12 @@ fn spawn_piped(command: &mut Command) -> io::Result<(Child, PipeReader)> {
     // The command holds the writing ends, and the reader sees the end of the output only when they are closed.
     command.stdout(Stdio::inherit()).stderr(Stdio::inherit());
     Ok((child?, reader))
+}
+
+fn wait(mut child: Child) -> io::Result<ExitStatus> {
+    let ended = child.wait4()?;
+    add_cpu_time(ended.rusage.utime + ended.rusage.stime);
+    Ok(ended.status)
 }
 
 fn succeeded(command: &Command, status: ExitStatus) -> Result<(), Error> {
@@ -246,6 +270,17 @@ mod tests {
             error.to_string().starts_with("`sh -c 'exit 4'` failed"),
             "{error}"
         );
+    }
+
+    #[test]
+    fn the_cpu_time_of_a_command_counts_for_its_thread_only() {
+        let before = super::cpu_time();
+        let other = std::thread::spawn(|| {
+            capture(command("cargo").arg("--version")).unwrap();
+            super::cpu_time()
+        });
+        assert!(!other.join().unwrap().is_zero());
+        assert_eq!(super::cpu_time(), before);
     }
 
     #[test]

@@ -4,6 +4,7 @@ use std::time::{Duration, Instant};
 
 use crate::counts::Counts;
 use crate::error::Error;
+use crate::process;
 
 /// The most failed tests of one suite that the summary names.
 const MAX_NAMED: usize = 10;
@@ -19,6 +20,7 @@ struct Row {
     name: &'static str,
     outcome: Outcome,
     took: Duration,
+    cpu_time: Duration,
 }
 
 /// How a step ended.
@@ -61,6 +63,7 @@ impl Report {
             name,
             outcome: Outcome::Absent,
             took: Duration::ZERO,
+            cpu_time: Duration::ZERO,
         });
     }
 
@@ -137,6 +140,7 @@ impl Report {
     fn step(&mut self, name: &'static str, run: impl FnOnce() -> Outcome) {
         println!("\n== {name}");
         let start = Instant::now();
+        let cpu_before = process::cpu_time();
         let outcome = run();
         let took = start.elapsed();
         match &outcome {
@@ -148,6 +152,7 @@ impl Report {
             name,
             outcome,
             took,
+            cpu_time: process::cpu_time().saturating_sub(cpu_before),
         });
     }
 
@@ -161,11 +166,14 @@ impl Report {
 
     fn table(&self) -> String {
         let head = format!(
-            "{:<16}{:>8}{:>8}{:>10}\n",
-            "suite", "passed", "failed", "seconds"
+            "{:<16}{:>8}{:>8}{:>10}{:>14}\n",
+            "suite", "passed", "failed", "seconds", "CPU seconds"
         );
+        let cpu_time: Duration = self.rows.iter().map(|row| row.cpu_time).sum();
+        let total = format!("{:<42}{:>14.1}\n", "total", cpu_time.as_secs_f64());
         std::iter::once(head)
             .chain(self.rows.iter().map(Row::line))
+            .chain([total])
             .collect()
     }
 }
@@ -176,15 +184,20 @@ impl Row {
             name,
             outcome,
             took,
+            cpu_time,
         } = self;
         let Counts { passed, failed, .. } = counted(outcome);
-        let seconds = took.as_secs_f64();
+        let times = format!(
+            "{:>10.1}{:>14.1}",
+            took.as_secs_f64(),
+            cpu_time.as_secs_f64()
+        );
         match outcome {
-            Outcome::Done => format!("{name:<16}{:>16}{seconds:>10.1}\n", "done"),
-            Outcome::Passed(_) => format!("{name:<16}{passed:>8}{failed:>8}{seconds:>10.1}\n"),
+            Outcome::Done => format!("{name:<16}{:>16}{times}\n", "done"),
+            Outcome::Passed(_) => format!("{name:<16}{passed:>8}{failed:>8}{times}\n"),
             Outcome::Failed(_, reason) => {
                 let first = reason.lines().next().unwrap_or_default();
-                format!("{name:<16}{passed:>8}{failed:>8}{seconds:>10.1}  {first}\n")
+                format!("{name:<16}{passed:>8}{failed:>8}{times}  {first}\n")
             }
             Outcome::Absent => format!("{name:<16}{:>16}\n", "absent"),
         }

@@ -18,13 +18,10 @@ pub(crate) fn write(workspace: &Workspace) -> Result<(), Error> {
 /// The tests that fail if one of them is out of date.
 pub(crate) fn test(workspace: &Workspace) -> Command {
     let mut cargo = cargo::command(workspace);
-    cargo
-        .arg("test")
-        .args([
-            "--package=quorate-sim",
-            "--features=schema",
-            "--test=formats",
-        ])
-        .args(cargo::unoptimized());
+    cargo.arg("test").args([
+        "--package=quorate-sim",
+        "--features=schema",
+        "--test=formats",
+    ]);
     cargo
 }

@@ -1,4 +1,4 @@
-//! Measures how long a contributor waits, and guards the CPU time of the first build.
+//! Measures how long a contributor waits, and guards the CPU time of the first build and the test tiers.
 
 use std::io::{BufRead as _, BufReader};
 use std::path::{Path, PathBuf};
@@ -14,10 +14,12 @@ use crate::error::Error;
 use crate::process;
 use crate::workspace::Workspace;
 
-/// The CPU time of the page's first build, divided by that of the reference build.
-const FIRST_BUILD_RATIO: f64 = 3.3;
-/// How far the ratio may rise.
-const TOLERANCE: f64 = 1.12;
+/// The most CPU time that the laboratory's first build may take, in reference builds.
+const FIRST_BUILD_BUDGET: f64 = 3.7;
+/// The same for `cargo xtask test` in a fresh clone.
+const QUICK_BUDGET: f64 = 99.0;
+/// The same for all of `.ci/run`, without its cache.
+const CI_BUDGET: f64 = 99.0;
 /// Its own lock file fixes all that it compiles.
 const REFERENCE: &str =
     "install wasm-pack --version 0.15.1 --locked --debug --no-default-features --root reference";
@@ -43,7 +45,9 @@ enum Row {
     Run,
     /// Raft's tests after a one-line change in Raft
     Raft,
-    /// `.ci/run`
+    /// `cargo xtask test`
+    Test,
+    /// `.ci/run`, without its cache
     Ci,
 }
 
@@ -70,23 +74,43 @@ pub(crate) fn run(workspace: &Workspace, options: &Options) -> Result<(), Error>
     Ok(())
 }
 
-/// The suite `build-time`: builds the page and the reference from nothing, and compares their CPU times.
-pub(crate) fn check_first_build(workspace: &Workspace) -> Result<Counts, Error> {
+/// The suite `build-time`: compares the CPU times of cold runs with that of the reference build.
+pub(crate) fn check_budgets(workspace: &Workspace) -> Result<Counts, Error> {
     let clone = FreshClone::of(workspace, "HEAD")?;
-    let page = clone.cpu_seconds(&format!(
+    // Tools are installed once per machine, so no budget includes them.
+    clone.cargo("xtask tools --minimal")?;
+    let reference = clone.cargo(REFERENCE)?;
+    let page = clone.cargo(&format!(
         "build --locked {} {}",
         cargo::page(Profile::Development).join(" "),
         cargo::LABORATORY.join(" ")
     ))?;
-    let ratio = page / clone.cpu_seconds(REFERENCE)?;
-    let is_over = ratio > FIRST_BUILD_RATIO * TOLERANCE;
-    println!(
-        "The first build takes {page:.0} s of CPU time, {ratio:.2} times the reference. The base is {FIRST_BUILD_RATIO}."
-    );
-    if is_over {
-        println!("That is OVER THE LIMIT. To see what has grown, run: cargo build --timings");
+    // Each command would have to do the work of the previous one first.
+    let quick = page + clone.cargo("xtask test")?;
+    let ci = quick + clone.cargo("xtask ci --after-test")?;
+    let mut counts = Counts::default();
+    for (name, time, budget) in [
+        ("The laboratory's first build", page, FIRST_BUILD_BUDGET),
+        ("`cargo xtask test`", quick, QUICK_BUDGET),
+        ("`.ci/run`", ci, CI_BUDGET),
+    ] {
+        counts += compare(name, time, reference, budget);
     }
-    Ok(Counts::one(!is_over))
+    Ok(counts)
+}
+
+fn compare(name: &str, time: Duration, reference: Duration, budget: f64) -> Counts {
+    let ratio = time.div_duration_f64(reference);
+    let line = format!(
+        "{name} takes {} CPU seconds, or {ratio:.2} reference builds. Its budget is {budget}.",
+        time.as_secs()
+    );
+    println!("{line}");
+    let mut counts = Counts::one(ratio <= budget);
+    if counts.failed > 0 {
+        counts.failures.push(format!("{line} To see what has grown, compare the suites' CPU times, or run `cargo build --timings`."));
+    }
+    counts
 }
 
 impl Row {
@@ -94,7 +118,8 @@ impl Row {
         let script = match self {
             Self::Page | Self::PageFromSource => return clone.serve(self == Self::Page),
             Self::Run => "cargo run -p quorate-cli -- run five-nodes",
-            Self::Ci => "bash .ci/run",
+            Self::Test => "cargo xtask test",
+            Self::Ci => "QUORATE_CI_CACHE=off bash .ci/run",
             Self::Raft => {
                 process::run_aside(&mut clone.shell("cargo test -p quorate-raft --no-run"))?;
                 "echo '#[doc(hidden)] pub fn edited() {}' >>core/raft/src/lib.rs && cargo test -p quorate-raft"
@@ -131,7 +156,9 @@ impl FreshClone {
         shell
             .args(["-c", script])
             .current_dir(self.0.join("checkout"));
-        shell.env_remove("CARGO_TARGET_DIR");
+        shell
+            .env_remove("CARGO_TARGET_DIR")
+            .env_remove("QUORATE_EFFORT");
         shell
     }
 
@@ -158,15 +185,19 @@ impl FreshClone {
             }
         }
         let _ = server.wait();
+        eprintln!(
+            "The whole site was built after {} s.",
+            start.elapsed().as_secs()
+        );
         let failure = || Error::Other("the page was not served; see the output above".to_owned());
         time.filter(|_| !has_failed).ok_or_else(failure)
     }
 
     /// The CPU time of a Cargo command, with all that it starts.
-    fn cpu_seconds(&self, arguments: &str) -> Result<f64, Error> {
-        let output = process::capture(&mut self.shell(&format!("cargo {arguments} >&2 && times")))?;
-        children_seconds(&output)
-            .ok_or_else(|| Error::Other(format!("cannot read the times in {output:?}")))
+    fn cargo(&self, arguments: &str) -> Result<Duration, Error> {
+        let before = process::cpu_time();
+        process::run_aside(&mut self.shell(&format!("cargo {arguments}")))?;
+        Ok(process::cpu_time().saturating_sub(before))
     }
 }
 
@@ -177,25 +208,15 @@ impl Drop for FreshClone {
     }
 }
 
-/// Adds up the user and system time of a shell's children, from the output of `times`.
-fn children_seconds(output: &str) -> Option<f64> {
-    let seconds = |time: &str| {
-        let (minutes, seconds) = time.strip_suffix('s')?.split_once('m')?;
-        Some(60.0 * minutes.parse::<f64>().ok()? + seconds.replace(',', ".").parse::<f64>().ok()?)
-    };
-    output.lines().nth(1)?.split(' ').map(seconds).sum()
-}
-
 #[cfg(test)]
 mod tests {
-    use super::children_seconds;
+    use super::{Duration, compare};
 
     #[test]
-    fn the_times_of_the_children_are_added_up() {
-        assert_eq!(
-            children_seconds("0m0.01s 0m0.00s\n2m3.500000s 0m1,25s\n"),
-            Some(124.75)
-        );
-        assert_eq!(children_seconds("0m0.01s 0m0.00s\n"), None);
+    fn a_budget_scales_with_the_reference_build() {
+        let time = Duration::from_secs(900);
+        let failed =
+            |reference| compare("A tier", time, Duration::from_secs(reference), 10.0).failed;
+        assert_eq!([89, 90].map(failed), [1, 0]);
     }
 }

@@ -2,6 +2,7 @@
 
 use quorate_sim::fuzz::{Coverage, Model, Peace, campaign_scenario, explore, long_swarm, swarm};
 use quorate_sim::{Mutant, Situation};
+use quorate_testing::{is_full, scaled};
 
 #[test]
 fn one_seed_in_sixteen_is_a_long_valid_scenario() {
@@ -21,7 +22,7 @@ fn one_seed_in_sixteen_is_a_long_valid_scenario() {
 #[test]
 fn long_runs_are_clean_and_reach_the_rare_situations() {
     let mut coverage = Coverage::default();
-    for seed in 0..16 {
+    for seed in 0..scaled(16) {
         let (outcome, situations) =
             explore(&long_swarm(Model::Inside, seed), Mutant::NONE).unwrap();
         assert_eq!(outcome.violation, None, "seed {seed}");
@@ -31,7 +32,7 @@ fn long_runs_are_clean_and_reach_the_rare_situations() {
     never.retain(|situation| coverage.reached(*situation).is_none());
     // Short runs, whose disks are busier, tear writes.
     never.retain(|situation| *situation != Situation::TornWrite);
-    assert_eq!(never, []);
+    assert!(!is_full() || never.is_empty(), "{never:?}");
 }
 
 /// The mutation suite sees only `Liveness`, which all three deadlines refine.
@@ -40,10 +41,10 @@ fn long_runs_are_clean_and_reach_the_rare_situations() {
 fn each_deadline_is_missed_by_its_own_mutant() {
     use quorate_sim::{Recording, World};
 
-    for (name, invariant) in [
-        ("returning_worker_rejoins", "Log catch-up"),
-        ("old_log_is_not_membership", "Set catch-up"),
-        ("successor_finishes_removals", "Order outcome"),
+    for (name, invariant, recorded) in [
+        ("returning_worker_rejoins", "Log catch-up", 0),
+        ("old_log_is_not_membership", "Set catch-up", 2),
+        ("successor_finishes_removals", "Order outcome", 1),
     ] {
         let mutant = Mutant::find(name).unwrap();
         let is_missed = |seed| {
@@ -54,6 +55,8 @@ fn each_deadline_is_missed_by_its_own_mutant() {
             rows.iter()
                 .any(|row| row.name == invariant && row.witness.is_some())
         };
-        assert!((0..20).any(is_missed), "{name}");
+        let caught =
+            quorate_testing::catch_bug(name, recorded, 0..20, |seed| is_missed(seed).then_some(()));
+        assert!(caught.is_some(), "{name}");
     }
 }

@@ -6,22 +6,22 @@ use quorate_sim::fuzz::{Violation, run_with, swarm};
 use quorate_sim::observer::Invariant;
 use quorate_sim::shrink::{shrink, story};
 use quorate_sim::{Mutant, NoticeKind, Recording, Scenario, World};
+use quorate_testing::catch_bug;
 
-/// The first seed with which a mutant fails.
-fn first_failure(mutant: Mutant) -> (Scenario, Violation) {
-    (0..300)
-        .find_map(|seed| {
-            let scenario = swarm(seed);
-            let violation = run_with(&scenario, mutant).unwrap().violation?;
-            Some((scenario, violation))
-        })
-        .unwrap()
+/// A scenario in which a mutant fails.
+fn failure(mutant: Mutant, recorded: u64) -> (Scenario, Violation) {
+    catch_bug(mutant.name(), recorded, 0..300, |seed| {
+        let scenario = swarm(seed);
+        let violation = run_with(&scenario, mutant).unwrap().violation?;
+        Some((scenario, violation))
+    })
+    .unwrap()
 }
 
 #[test]
 fn a_commit_without_a_quorum_is_found_and_made_small() {
     let mutant = Mutant::find("commit_needs_quorum").unwrap();
-    let (scenario, violation) = first_failure(mutant);
+    let (scenario, violation) = failure(mutant, 0);
     let mut most = 0;
     let mut control = |runs, _: &Scenario| {
         most = runs;
@@ -53,7 +53,7 @@ fn a_commit_without_a_quorum_is_found_and_made_small() {
 #[test]
 fn shrinking_stops_when_somebody_says_so_and_keeps_what_it_has() {
     let mutant = Mutant::find("commit_needs_quorum").unwrap();
-    let (scenario, violation) = first_failure(mutant);
+    let (scenario, violation) = failure(mutant, 0);
     let mut control = |runs, _: &Scenario| {
         if runs >= 5 {
             ControlFlow::Break(())
@@ -71,7 +71,7 @@ fn shrinking_stops_when_somebody_says_so_and_keeps_what_it_has() {
 #[test]
 fn a_disk_that_nobody_can_start_from_is_seen_and_its_node_stays_down() {
     let mutant = Mutant::find("entries_before_hard_state").unwrap();
-    let (scenario, violation) = first_failure(mutant);
+    let (scenario, violation) = failure(mutant, 17);
     assert_eq!(violation.invariant, "State ordering");
     assert!(violation.witness.contains("cannot start"), "{violation}");
     let mut world = World::with_mutant(scenario, None, Recording::On, mutant).unwrap();
@@ -92,7 +92,7 @@ fn a_disk_that_nobody_can_start_from_is_seen_and_its_node_stays_down() {
 #[test]
 fn what_breaks_only_in_the_end_is_told_in_the_end() {
     let mutant = Mutant::find("snapshot_from_before_joining").unwrap();
-    let (scenario, violation) = first_failure(mutant);
+    let (scenario, violation) = failure(mutant, 23);
     assert_eq!(violation.invariant, "Liveness after healing");
     assert_eq!(violation.at, scenario.until);
     let told = story(&scenario, mutant, 24).unwrap();

@@ -4,11 +4,12 @@ use std::collections::BTreeSet;
 
 use quorate_sim::Assumption;
 use quorate_sim::fuzz::{Model, Peace, run, swarm_of};
+use quorate_testing::scaled;
 
 #[test]
 fn a_seed_leaves_the_model_and_ends_in_peace() {
     let mut broken = BTreeSet::new();
-    for seed in 0..200 {
+    for seed in 0..scaled(200) {
         let scenario = swarm_of(Model::Outside, seed);
         assert_eq!(scenario.check(), Ok(()), "seed {seed}");
         assert!(Peace::of(&scenario).is_some(), "seed {seed}");
@@ -30,7 +31,7 @@ fn a_seed_leaves_the_model_and_ends_in_peace() {
 #[test]
 fn whatever_breaks_outside_of_the_model_is_explained_by_an_assumption() {
     let mut lost = BTreeSet::new();
-    for seed in 0..150 {
+    for seed in 0..scaled(150) {
         let outcome = run(&swarm_of(Model::Outside, seed)).unwrap();
         assert_eq!(outcome.violation, None, "seed {seed}");
         if let Some(loss) = outcome.loss {

@@ -6,11 +6,12 @@ use quorate::Micros;
 use quorate_sim::fuzz::{Peace, run, swarm};
 use quorate_sim::shrink::{NotFailing, shrink, story};
 use quorate_sim::{Action, Mutant, Scenario};
+use quorate_testing::scaled;
 use std::ops::ControlFlow;
 
 #[test]
 fn a_seed_is_a_possible_scenario_that_ends_in_peace_and_fits_into_a_link() {
-    for seed in 0..300 {
+    for seed in 0..scaled(300) {
         let scenario = swarm(seed);
         assert_eq!(scenario.check(), Ok(()), "seed {seed}");
         assert_eq!(scenario, swarm(seed), "seed {seed}");
@@ -44,10 +45,10 @@ fn seeds_differ_in_what_they_have() {
 
 #[test]
 fn the_program_as_it_is_breaks_nothing_and_comes_right() {
-    for seed in 0..250 {
+    for seed in 0..scaled(250) {
         let outcome = run(&swarm(seed)).unwrap();
         assert_eq!(outcome.violation, None, "seed {seed}");
-        if seed < 5 {
+        if seed < scaled(5) {
             assert_eq!(run(&swarm(seed)).unwrap(), outcome, "seed {seed}");
         }
     }

@@ -2,6 +2,7 @@
 
 use quorate::{Micros, NodeId, Random};
 use quorate_sim::{Action, Recording, Scenario, TimedAction, World, presets};
+use quorate_testing::scaled;
 
 fn run(scenario: Scenario) -> World {
     let mut world = World::new(scenario, None, Recording::Off).unwrap();
@@ -28,7 +29,10 @@ fn assert_sound(world: &World, what: &str) {
 fn every_preset_runs_without_a_violation() {
     for mut preset in presets::all() {
         // One of them is made for a day; a quarter of an hour of it shows as much.
-        preset.scenario.until = preset.scenario.until.min(Micros::from_secs(900));
+        preset.scenario.until = preset
+            .scenario
+            .until
+            .min(Micros::from_secs(scaled(900).max(120)));
         let world = run(preset.scenario);
         assert_sound(&world, preset.slug);
         assert!(
@@ -67,7 +71,7 @@ fn random_faults_break_nothing_and_heal() {
     } else {
         250
     };
-    (0..seeds).for_each(assert_heals);
+    (0..scaled(seeds)).for_each(assert_heals);
 }
 
 fn random_scenario(seed: u64) -> Scenario {

@@ -3,6 +3,7 @@
 
 use quorate::{Micros, NodeId, Random};
 use quorate_sim::{Action, DiskChange, FaultSpec, LinkChange, Scenario, Verdict};
+use quorate_testing::scaled;
 
 use crate::cluster::{assert_sound, assert_works, at, five, nodes, run_until, world};
 
@@ -124,7 +125,7 @@ fn pair(random: &mut Random) -> (NodeId, NodeId) {
 #[test]
 fn every_fault_inside_of_the_model_breaks_nothing_and_heals() {
     for (name, fault) in FAULTS {
-        for seed in 0..12 {
+        for seed in 0..scaled(12) {
             let what = format!("{name}, seed {seed}");
             let mut random = Random::new(seed);
             let mut scenario = five(75);

@@ -6,6 +6,7 @@ use quorate::{Micros, NodeId};
 use quorate_sim::{
     Action, DiskChange, LinkChange, NoticeKind, Recording, Scenario, TimedAction, Verdict, World,
 };
+use quorate_testing::scaled;
 
 use crate::cluster::{assert_sound, run};
 
@@ -174,8 +175,8 @@ const HABITS: [(&str, Habit); 17] = [
 
 fn scenario(habit: Habit) -> Scenario {
     let mut scenario = Scenario::quiet("a day's work", 3);
-    scenario.until = Micros::from_millis((TIMES + 2) * APART);
-    let rounds = (0..TIMES).flat_map(|round| {
+    scenario.until = Micros::from_millis((scaled(TIMES) + 2) * APART);
+    let rounds = (0..scaled(TIMES)).flat_map(|round| {
         let begins = (round + 1) * APART;
         let actions = habit(round).into_iter();
         actions.map(move |(after, action)| TimedAction {
@@ -194,7 +195,7 @@ fn whatever_an_operator_does_all_day_is_no_violation() {
         let world = run(scenario(habit));
         assert_eq!(world.verdict(), Verdict::Clean, "{name}");
         assert_sound(&world, name);
-        assert!(world.commit_index() > 1_000, "{name}");
+        assert!(world.commit_index() > scaled(1_000), "{name}");
     }
 }
 

@@ -5,6 +5,7 @@ use quorate_sim::{
     Action, Assumption, DiskChange, FaultSpec, Loss, ReadSpec, Recording, Scenario, TimedAction,
     Verdict, World,
 };
+use quorate_testing::scaled;
 
 use crate::cluster::{at, five, nodes, run, run_until, world};
 
@@ -37,7 +38,7 @@ fn losses(seeds: u64, assumption: Assumption, scenario: impl Fn(u64) -> Scenario
 /// Disks that lie about syncs, and crashes that show it.
 #[test]
 fn lying_disks_end_in_an_expected_loss() {
-    let lost = losses(10, Assumption::SyncedIsDurable, |_| {
+    let lost = losses(scaled(10), Assumption::SyncedIsDurable, |_| {
         let mut scenario = five(120);
         scenario.disk.lying_permille = 1_000;
         scenario.faults = FaultSpec {
@@ -47,7 +48,7 @@ fn lying_disks_end_in_an_expected_loss() {
         };
         scenario
     });
-    assert!(lost >= 5, "only {lost} of 10 runs lost anything");
+    assert!(lost >= scaled(5), "only {lost} runs lost anything");
 }
 
 /// Every voter defers its syncs for 30 seconds, and then the power fails.
@@ -159,7 +160,7 @@ fn a_minority_without_disks_that_stays_down_loses_nothing() {
 /// Clocks out of bounds are a breach, and no safety rests on them while reads ask a quorum.
 #[test]
 fn clocks_out_of_bounds_are_named_and_break_nothing() {
-    for seed in 0..10 {
+    for seed in 0..scaled(10) {
         let mut scenario = five(60);
         scenario.seed = seed;
         scenario.clocks.max_drift_ppm = 300_000;
@@ -177,7 +178,7 @@ fn clocks_out_of_bounds_are_named_and_break_nothing() {
 /// A leader whose clock is slow believes in its lease when others have elected another long ago.
 #[test]
 fn leases_on_clocks_out_of_bounds_end_in_an_expected_loss() {
-    let lost = losses(5, Assumption::DriftIsBounded, |_| {
+    let lost = losses(scaled(5), Assumption::DriftIsBounded, |_| {
         let mut scenario = Scenario::quiet("leases on bad clocks", 3);
         scenario.until = Micros::from_secs(60);
         scenario.raft.reads = ReadSpec::Lease;
@@ -202,7 +203,7 @@ fn leases_on_clocks_out_of_bounds_end_in_an_expected_loss() {
         }
         scenario
     });
-    assert_eq!(lost, 5);
+    assert_eq!(lost, scaled(5));
 }
 
 #[test]

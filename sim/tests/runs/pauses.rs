@@ -2,6 +2,7 @@
 
 use quorate::{Micros, NodeId};
 use quorate_sim::{Action, ActionError, Focus, Lab, ProcessState, Scenario};
+use quorate_testing::scaled;
 
 use crate::cluster::{assert_sound, assert_works, at, five, run_until, world};
 
@@ -54,7 +55,7 @@ fn a_paused_process_takes_no_step() {
 /// What a process made before it stood still, and what was sent to it meanwhile, is all there.
 #[test]
 fn a_pause_loses_nothing() {
-    for seed in 0..20 {
+    for seed in 0..scaled(20) {
         let mut scenario = five(90);
         scenario.seed = seed;
         let pause = |from, to, node| {

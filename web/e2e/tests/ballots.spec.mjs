@@ -2,9 +2,9 @@
 import { AxeBuilder } from "@axe-core/playwright";
 import { expect } from "@playwright/test";
 import { test } from "./lab.mjs";
-import { BOTH } from "./tags.mjs";
+import { CI } from "./tags.mjs";
 
-test("the ballot explains a refusal, its pre-vote and a split vote", BOTH, async ({ lab, page }) => {
+test("the ballot explains a refusal, its pre-vote and a split vote", CI, async ({ lab, page }) => {
   await lab.open("#elections");
   await expect(lab.headline).toContainText("n2 wins term 3 with 3 of 5 votes.");
   await expect(lab.headline).toContainText("n4 refused, because its log is newer.");

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, test } from "@playwright/test";
 import { DIST, serve } from "../serve.mjs";
 import { Lab } from "./lab.mjs";
-import { BOTH, RELEASE } from "./tags.mjs";
+import { CI, RELEASE } from "./tags.mjs";
 
 test("no program travels twice, although all are kept for when there is no network", RELEASE, async ({ page }) => {
   const server = await serve(DIST, 0);
@@ -22,7 +22,7 @@ test("no program travels twice, although all are kept for when there is no netwo
   }
 });
 
-test("the first screen prefetches the laboratory's modules", BOTH, async ({ playwright, launchOptions }) => {
+test("the first screen prefetches the laboratory's modules", CI, async ({ playwright, launchOptions }) => {
   const server = await serve(DIST, 0);
   // A private window keeps its HTTP cache in memory, where a module does not fit.
   const context = await playwright.chromium.launchPersistentContext("", launchOptions);
@@ -35,7 +35,8 @@ test("the first screen prefetches the laboratory's modules", BOTH, async ({ play
     });
     const page = await context.newPage();
     await page.goto(`${origin}/#d1.AA`);
-    const prefetched = () => performance.getEntriesByType("resource").filter(({ name }) => /quorate-(web|engine)/.test(name)).length;
+    const prefetched = () =>
+      performance.getEntriesByType("resource").filter(({ name }) => /quorate-(web|engine)/.test(name)).length;
     await expect.poll(() => page.evaluate(prefetched)).toBe(2);
     const lab = new Lab(page);
     await lab.goto("", { origin });

@@ -134,7 +134,7 @@ export class Lab {
     return diagram;
   }
 
-  /** Waits until the browser keeps both programs. A release build has each in three parts. */
+  /** Waits until the browser keeps both programs. */
   async keptForOffline() {
     const kept = () =>
       this.page.evaluate(async () => (await (await caches.open("quorate-lab")).keys()).map(({ url }) => url));

@@ -3,7 +3,7 @@
 import { AxeBuilder } from "@axe-core/playwright";
 import { expect } from "@playwright/test";
 import { test } from "./lab.mjs";
-import { BOTH } from "./tags.mjs";
+import { CI } from "./tags.mjs";
 
 /** Opens a lesson from the catalogue, and returns its card. */
 async function begin(lab, title) {
@@ -14,7 +14,7 @@ async function begin(lab, title) {
   return card;
 }
 
-test("a lesson waits for a guess, stops at its key moment and survives a reload", BOTH, async ({ lab, page }) => {
+test("a lesson waits for a guess, stops at its key moment and survives a reload", CI, async ({ lab, page }) => {
   await page.setViewportSize({ width: 1366, height: 650 });
   const card = await begin(lab, "Add against remove");
   const heal = card.getByRole("button", { name: "Heal the network" });

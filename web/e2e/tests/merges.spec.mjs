@@ -2,7 +2,7 @@
 import { AxeBuilder } from "@axe-core/playwright";
 import { expect } from "@playwright/test";
 import { test } from "./lab.mjs";
-import { BOTH } from "./tags.mjs";
+import { QUICK } from "./tags.mjs";
 
 const inspector = (page) => page.getByRole("region", { name: "Merge", exact: true });
 
@@ -14,7 +14,7 @@ async function openShowcase(lab) {
   await expect(lab.headline).toContainText("“milk” survives, although n1 removed it.");
 }
 
-test("the three carts show what merged, why milk survived, and why a tombstone waits", BOTH, async ({ lab, page }) => {
+test("the three carts show what merged, why milk survived, and why a tombstone waits", QUICK, async ({ lab, page }) => {
   await page.setViewportSize({ width: 1366, height: 650 });
   await openShowcase(lab);
   const operand = (name) => inspector(page).getByRole("group", { name });

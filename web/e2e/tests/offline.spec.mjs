@@ -2,10 +2,10 @@
 import { expect, test } from "@playwright/test";
 import { DIST, serve } from "../serve.mjs";
 import { Lab } from "./lab.mjs";
-import { BOTH } from "./tags.mjs";
+import { CI } from "./tags.mjs";
 import { Workbench } from "./workbench.mjs";
 
-test("a released link and the workbench open when the host answers 503 or drops connections", BOTH, async ({ page }) => {
+test("a released link and the workbench open when the host answers 503 or drops connections", CI, async ({ page }) => {
   const server = await serve(DIST, 0);
   try {
     const [origin, lab, bench] = [`http://127.0.0.1:${server.address().port}`, new Lab(page), new Workbench(page)];

@@ -2,7 +2,7 @@
 import { AxeBuilder } from "@axe-core/playwright";
 import { expect } from "@playwright/test";
 import { test } from "./lab.mjs";
-import { BOTH } from "./tags.mjs";
+import { QUICK } from "./tags.mjs";
 
 const decisionOf = (page) => page.getByRole("region", { name: "Decision" });
 const trackOf = (page) => page.getByRole("slider", { name: "Simulated time" });
@@ -15,7 +15,7 @@ async function visit(lab, preset, title, seconds) {
   await lab.page.evaluate((t) => (location.hash = `${location.hash.replace(/&t=[\d.]+/, "")}&t=${t}`), seconds);
 }
 
-test("the first flash crowd pauses at its scale-out, with the whole reason in view", BOTH, async ({ lab, page }) => {
+test("the first flash crowd pauses at its scale-out, with the whole reason in view", QUICK, async ({ lab, page }) => {
   await page.setViewportSize({ width: 1366, height: 650 });
   await lab.choose("flash-crowd");
   const decision = decisionOf(page);

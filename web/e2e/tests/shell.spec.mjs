@@ -3,7 +3,7 @@ import { createServer } from "node:http";
 import { AxeBuilder } from "@axe-core/playwright";
 import { expect } from "@playwright/test";
 import { test } from "./lab.mjs";
-import { BOTH } from "./tags.mjs";
+import { BOTH, CI } from "./tags.mjs";
 
 const suggestion = (page, name) => page.getByRole("group", { name: "Try this" }).getByRole("button", { name });
 
@@ -24,7 +24,7 @@ const OPENINGS = {
   Scaling: ["The fleet grows from 5 to 8 nodes. Mean CPU was 100% at 1:30", "Decision"],
 };
 
-test("each subject opens paused at its story, by a click, by Back and on a fresh load", BOTH, async ({ lab, page }) => {
+test("each subject opens paused at its story, by a click, by Back and on a fresh load", CI, async ({ lab, page }) => {
   await page.setViewportSize({ width: 1366, height: 650 });
   await expect(lab.subject).toHaveText("Elections");
   await lab.tab("Events");

@@ -1,15 +1,26 @@
-// Tags that choose the build on which a test runs. An untagged test runs on the development build only, unless you
-// ask for `cargo xtask test e2e --release`.
+// Tags that choose the tiers in which a test runs. An untagged test runs in the full tier, on the development build.
 
 /**
- * Runs in `cargo xtask release-check` only: the test needs the parts of a release build, draws fifty nodes for
+ * Runs in every tier, and on the release build: one test for each page and subject.
+ * @type {import("@playwright/test").TestDetails}
+ */
+export const QUICK = { tag: ["@quick", "@both"] };
+
+/**
+ * Runs in CI and the full tier, and on the release build: accessibility, released links and the main features.
+ * @type {import("@playwright/test").TestDetails}
+ */
+export const CI = { tag: ["@ci", "@both"] };
+
+/**
+ * Runs in `cargo xtask release-check` only: the test needs a release build, draws fifty nodes for
  * long, or repeats a slow test at another size or in another theme.
  * @type {import("@playwright/test").TestDetails}
  */
 export const RELEASE = { tag: "@release" };
 
 /**
- * Runs on both builds: the test reaches code that a release build loads later.
+ * Runs in the full tier, and on the release build.
  * @type {import("@playwright/test").TestDetails}
  */
 export const BOTH = { tag: "@both" };

@@ -2,7 +2,7 @@
 import { AxeBuilder } from "@axe-core/playwright";
 import { expect } from "@playwright/test";
 import { test } from "./lab.mjs";
-import { BOTH } from "./tags.mjs";
+import { QUICK } from "./tags.mjs";
 
 /** Opens the preset and returns a function that shows it, paused, at a number of seconds. */
 async function openPreset(lab) {
@@ -25,7 +25,7 @@ const life = (page, element) =>
 const bothSets = (page) => page.getByRole("table", { name: "Elements in both sets" });
 const resurrected = (page) => bothSets(page).getByRole("cell", { name: "milk came back" });
 
-test("a tombstone is created, spreads, becomes safe and is pruned", BOTH, async ({ lab, page }) => {
+test("a tombstone is created, spreads, becomes safe and is pruned", QUICK, async ({ lab, page }) => {
   const visit = await openPreset(lab);
   await visit(3.1);
   await expect(life(page, "bread")).toContainText("on 1 of 3 nodes, waiting for n2 and n3");

@@ -7,7 +7,7 @@ import { AxeBuilder } from "@axe-core/playwright";
 import { expect, test as base } from "@playwright/test";
 import { scenario } from "../fleet.mjs";
 import { Lab } from "./lab.mjs";
-import { BOTH } from "./tags.mjs";
+import { BOTH, CI, QUICK } from "./tags.mjs";
 import { drop, shared, Workbench, WORLD_CUP } from "./workbench.mjs";
 
 /** The command line's scores. To record them again, set `QUORATE_RECORD_WITH` to the path of `quorate`. */
@@ -49,7 +49,7 @@ const test = base.extend({
   },
 });
 
-test("the saved manifest changes only the advised lines, and gives the promised numbers", BOTH, async ({ bench, page }) => {
+test("the saved manifest changes only the advised lines, and gives the promised numbers", QUICK, async ({ bench, page }) => {
   // The capacity follows from the recorded replicas and the CPU target, which the advice changes.
   const row = (_, index) => {
     const replicas = 3 + Math.abs((index % 12) - 6);
@@ -79,7 +79,7 @@ test("the saved manifest changes only the advised lines, and gives the promised 
   await expect(bench.card("How the replay works")).toContainText("--capacity 100");
 });
 
-test("an operator cancels the tuning, inspects an overload and runs it on the cluster", BOTH, async ({ bench, page }) => {
+test("an operator cancels the tuning, inspects an overload and runs it on the cluster", CI, async ({ bench, page }) => {
   // The click comes in the task in which the tuning starts, so the tuning cannot end first.
   await bench.card("Result").evaluate((card) => {
     new MutationObserver((_, observer) => {
@@ -205,7 +205,7 @@ test("of several recordings, none is ignored without a word", async ({ bench, pa
   await expect(recording).toContainText("119, one every 1 min");
 });
 
-test("a link of the released workbench gives the same scores", async ({ bench, page }) => {
+test("a link of the released workbench gives the same scores", CI, async ({ bench, page }) => {
   await page.goto(`/workbench.html${OLD_LINK.link}`);
   await expect(page.getByRole("combobox", { name: "Your autoscaler" })).toHaveValue("depot");
   const scores = async () => Object.fromEntries((await bench.scores()).map((it) => [it.name, numbers(it)]));
@@ -293,7 +293,7 @@ test("a sweep's point joins the policies, and a sweep can be stopped", async ({ 
   await expect(sweep).not.toContainText("Tried");
 });
 
-test("the page is accessible in both themes, and fits a phone", async ({ bench, page }) => {
+test("the page is accessible in both themes, and fits a phone", CI, async ({ bench, page }) => {
   await drop(page, { "hpa.yaml": MANIFEST, "empty.csv": "", "day.csv": readFileSync(FLASH_DAY, "utf8") });
   await bench.settled("day.csv");
   await bench.button("Settings", page.getByRole("group", { name: "checkout" })).click();

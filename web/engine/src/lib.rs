@@ -9,6 +9,10 @@
 //! - [`failure`]: panic reports, which both need.
 //! - [`partition`]: where both cut a cluster in two.
 
+#[cfg(all(test, target_family = "wasm"))]
+#[macro_use(test)]
+extern crate quorate_testing;
+
 pub mod builder;
 pub mod failure;
 pub mod format;

@@ -4,6 +4,10 @@
 //! which only draws. They exchange the messages of [`protocol`]. This program depends on the CRDTs alone, so it
 //! builds and loads without the simulator.
 
+#[cfg(all(test, target_family = "wasm"))]
+#[macro_use(test)]
+extern crate quorate_testing;
+
 mod page;
 mod protocol;
 mod splice;

@@ -1,13 +1,18 @@
 //! What a suite is given, and what it gives back.
 
+use std::env;
 use std::process::Command;
 
+use super::plan::Selection;
 use crate::cargo::Profile;
 use crate::counts::Counts;
 use crate::error::Error;
 use crate::process;
 use crate::tools::Toolbox;
 use crate::workspace::Workspace;
+
+/// The percentage of their seeds and cases that tests use.
+const EFFORT: &str = "QUORATE_EFFORT";
 
 /// A suite's counts, or the counts up to the point where it broke and the reason.
 pub(super) type Ran = Result<Counts, (Counts, Error)>;
@@ -19,22 +24,34 @@ pub(super) struct Context<'a> {
     pub(super) tools: &'a Toolbox,
     /// How the page and the npm package are built.
     pub(super) profile: Profile,
-    /// Whether to leave out the browser tests for which the development build is enough.
-    pub(super) is_release_check: bool,
+    pub(super) selection: Selection,
+    /// Whether tests use all their seeds and cases.
+    pub(super) is_full: bool,
     /// Whether other suites run at the same time.
     pub(super) has_several_lanes: bool,
 }
 
 impl Context<'_> {
+    /// A command in the root of the workspace, with the tools and the tier's number of seeds.
+    pub(super) fn command(&self, program: &str) -> Command {
+        let mut command = self.tools.command(program);
+        command.current_dir(self.workspace.root());
+        if self.is_full {
+            // A setting that was left in the shell may add seeds, but must not thin out the full tier.
+            let percent = env::var(EFFORT).ok().and_then(|it| it.parse().ok());
+            command.env(EFFORT, percent.unwrap_or(0_u64).max(100).to_string());
+        }
+        command
+    }
+
     /// A command that mostly compiles or computes. Beside other suites it runs at a low priority, so that it does not
     /// delay browsers and servers, which have timeouts.
     pub(super) fn in_background(&self, program: &str) -> Command {
-        let mut command = self.tools.command(program);
+        let mut command = self.command(program);
         if self.has_several_lanes && process::find_on_path("nice").is_some() {
-            command = self.tools.command("nice");
+            command = self.command("nice");
             command.args(["-n", "10", program]);
         }
-        command.current_dir(self.workspace.root());
         command
     }
 }

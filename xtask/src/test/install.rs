@@ -23,7 +23,7 @@ const CLONE: &str = r#"git clone --quiet "$SOURCE" checkout && cd checkout && mk
 const PACKAGE: &str = r#"cargo package --quiet --workspace --no-verify --exclude 'quorate-wasm*' \
     --exclude quorate-front --exclude quorate-workbench \
     --exclude quorate-engine --exclude quorate-web --exclude quorate-manual --exclude quorate-arrange \
-    --exclude wasm-tests --exclude xtask &&
+    --exclude quorate-testing --exclude wasm-tests --exclude xtask &&
     for crate in target/package/*.crate; do [ "$(tar tf "$crate" | grep -c /LICENSE-)" = 2 ] || exit; done"#;
 
 /// For each heading of the manual: how to create a project, and how to use what was installed in it.

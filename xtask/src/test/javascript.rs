@@ -5,6 +5,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use super::context::{Context, Ran, before_counting, counted};
+use super::plan::Selection;
 use crate::cargo::Profile;
 use crate::counts::Counts;
 use crate::error::Error;
@@ -15,6 +16,9 @@ use crate::{pack, process, tools};
 pub(super) const BUNDLERS: &str = "npm/consumers/bundlers";
 pub(super) const MANUAL: &str = "npm/consumers/manual";
 pub(super) const RUST_PEER: &str = "npm/consumers/rust-peer";
+
+/// The consumers of the quick tier. Together they load every WebAssembly module.
+const QUICK: [&str; 3] = ["autoscale", "node", "stored"];
 
 /// The file in the target directory that describes the native build to a consumer.
 pub(super) const NATIVE_BUILD: &str = "native-build.json";
@@ -37,6 +41,18 @@ pub(super) fn consumers(workspace: &Workspace) -> Vec<PathBuf> {
     directories
 }
 
+/// The suite `consumers`.
+pub(super) fn run_selected_consumers(context: &Context) -> Ran {
+    let mut selected = consumers(context.workspace);
+    let is_quick = |path: &PathBuf| QUICK.iter().any(|name| path.ends_with(name));
+    match context.selection {
+        Selection::Quick => selected.retain(is_quick),
+        Selection::Ci => selected.retain(|path| !is_quick(path)),
+        Selection::All | Selection::ReleaseCheck => {}
+    }
+    run_consumers(context, &selected)
+}
+
 /// Tests of each consumer, in a copy outside the package: inside it, imports would find the sources
 /// that the tarball forgot.
 pub(super) fn run_consumers(context: &Context, consumers: &[PathBuf]) -> Ran {
@@ -46,7 +62,7 @@ pub(super) fn run_consumers(context: &Context, consumers: &[PathBuf]) -> Ran {
         let name = consumer.file_name().unwrap_or_default();
         let copy = context.workspace.target().join("consumers").join(name);
         set_up(context, consumer, &copy, &tarball).map_err(|error| (total.clone(), error))?;
-        let mut node = context.tools.command("node");
+        let mut node = context.command("node");
         // A test that failed may have left a connection open, which would keep its process alive.
         node.args(["--test", "--test-force-exit", "--test-timeout=600000"])
             // The copy does not know where the project is.
@@ -81,10 +97,12 @@ pub(super) fn end_to_end(context: &Context) -> Ran {
         .tools
         .install_locked(&directory)
         .map_err(before_counting)?;
-    let project = match context.profile {
-        Profile::Development => "development",
-        Profile::Release if context.is_release_check => "release-check",
-        Profile::Release => "release",
+    let project = match (context.selection, context.profile) {
+        (Selection::Quick, _) => "quick",
+        (Selection::Ci, _) => "ci",
+        (Selection::All, Profile::Development) => "development",
+        (Selection::All, Profile::Release) => "release",
+        (Selection::ReleaseCheck, _) => "release-check",
     };
     let mut playwright = context.tools.command("npx");
     playwright

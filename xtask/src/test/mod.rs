@@ -6,12 +6,13 @@ mod context;
 mod install;
 mod javascript;
 mod manual;
+mod plan;
 mod rust;
 mod suite;
 
 use std::thread;
 
-use clap::{Args, ValueEnum};
+use clap::Args;
 
 use crate::cargo::Profile;
 use crate::counts::Counts;
@@ -19,65 +20,81 @@ use crate::error::Error;
 use crate::report::Report;
 use crate::tools::{Tool, Toolbox};
 use crate::workspace::Workspace;
-use crate::{bench, pack, page, process, schema, size, times};
+use crate::{bench, check, pack, page, process, schema, size, times};
 use context::{Context, Ran, before_counting, counted};
+use plan::{Plan, Selection};
 use suite::{Lane, Suite};
 
 /// Which tests to run.
 #[derive(Debug, Default, Args)]
 pub(crate) struct Options {
-    /// Only these suites, and the builds they need [default: all that are not release only]
+    /// Every test of these suites, after the builds they need [default: the quick tier]
     #[arg(value_enum)]
     suites: Vec<Suite>,
-    /// The default suites without these
+    /// The tier's suites without these
     #[arg(long, value_enum, num_args = 1.., value_name = "SUITES", conflicts_with = "suites")]
     except: Vec<Suite>,
     /// Test release builds of the page and the npm package; the suites `size` and `install` imply this
     #[arg(long)]
     release: bool,
-    #[arg(skip)]
-    is_release_check: bool,
+    /// Run every test with all its seeds and cases
+    #[arg(long)]
+    full: bool,
 }
 
 impl Options {
-    /// The options of `cargo xtask release-check`.
-    pub(crate) fn release_check() -> Self {
-        Self {
-            suites: Suite::RELEASE_CHECK.to_vec(),
-            except: Vec::new(),
-            release: true,
-            is_release_check: true,
-        }
-    }
-
-    fn wanted(&self) -> Vec<Suite> {
-        let mut all = Suite::value_variants().to_vec();
-        if self.suites.is_empty() {
-            all.retain(|suite| !suite.is_release_only() && !self.except.contains(suite));
+    fn plan(&self) -> Plan {
+        let mut plan = if self.full {
+            Plan::full()
         } else {
-            all.retain(|suite| self.suites.contains(suite));
+            Plan::quick()
+        };
+        plan.suites.retain(|suite| !self.except.contains(suite));
+        if !self.suites.is_empty() {
+            plan.suites.clone_from(&self.suites);
+            plan.selection = Selection::All;
         }
-        all
-    }
-
-    fn profile(&self) -> Profile {
         let needs_release = |suite: &Suite| matches!(suite, Suite::Size | Suite::Install);
-        Profile::release_if(self.release || self.suites.iter().any(needs_release))
+        plan.profile = Profile::release_if(self.release || self.suites.iter().any(needs_release));
+        plan
     }
+}
+
+/// Which part of CI to run.
+#[derive(Debug, Args)]
+pub(crate) struct CiOptions {
+    /// Leave out `cargo xtask test`, which has just run, and use its builds
+    #[arg(long)]
+    after_test: bool,
 }
 
 /// Runs the tests and prints the counts.
 pub(crate) fn run(workspace: &Workspace, options: &Options) -> Result<(), Error> {
+    run_plan(workspace, &options.plan()).finish()
+}
+
+/// Runs the quick tier, and then the checks beside the tests that CI adds.
+pub(crate) fn ci(workspace: &Workspace, options: &CiOptions) -> Result<(), Error> {
     let mut report = Report::default();
-    run_suites(workspace, options, &mut report);
+    if !options.after_test {
+        report = run_plan(workspace, &Plan::quick());
+    }
+    report.append(run_plan(workspace, &Plan::ci()));
     report.finish()
 }
 
-/// Runs the tests as the last part of a longer report.
-pub(crate) fn run_suites(workspace: &Workspace, options: &Options, report: &mut Report) {
-    let profile = options.profile();
+/// Runs the full tier, and then the tests of the release builds.
+pub(crate) fn release_check(workspace: &Workspace) -> Result<(), Error> {
+    let mut report = run_plan(workspace, &Plan::full());
+    report.append(run_plan(workspace, &Plan::release_check()));
+    report.finish()
+}
+
+fn run_plan(workspace: &Workspace, plan: &Plan) -> Report {
+    let profile = plan.profile;
     let is_present = |suite: Suite| suite.is_present(workspace);
-    let needed: Vec<Tool> = selected(&options.wanted(), is_present)
+    let needed: Vec<Tool> = plan
+        .steps(is_present)
         .iter()
         .flat_map(|suite| suite.tools(profile))
         .copied()
@@ -85,12 +102,14 @@ pub(crate) fn run_suites(workspace: &Workspace, options: &Options, report: &mut 
     let tools = &Toolbox::prepare(workspace, &needed);
     // Nothing is built for minutes for a suite that cannot run.
     let can_run = |suite: Suite| is_present(suite) && tools.require(suite.tools(profile)).is_ok();
-    let suites = &selected(&options.wanted(), can_run);
+    let suites = &plan.steps(can_run);
+    let mut report = Report::default();
     let context = &Context {
         workspace,
         tools,
         profile,
-        is_release_check: options.is_release_check,
+        selection: plan.selection,
+        is_full: plan.is_full,
         has_several_lanes: suites.windows(2).any(|two| two[0].lane() != two[1].lane()),
     };
     thread::scope(|scope| {
@@ -98,6 +117,11 @@ pub(crate) fn run_suites(workspace: &Workspace, options: &Options, report: &mut 
             scope.spawn(move || {
                 let mut report = Report::default();
                 context.run_lane(lane, suites, &mut report);
+                // In CI, this is the shortest lane.
+                if plan.selection == Selection::Ci && lane == Lane::Native {
+                    process::label_output(Some("check"));
+                    check::run_checks(workspace, &mut report);
+                }
                 report
             })
         });
@@ -105,21 +129,8 @@ pub(crate) fn run_suites(workspace: &Workspace, options: &Options, report: &mut 
             report.append(lane.join().expect("no suite panics"));
         }
     });
-    context.run_lane(Lane::Last, suites, report);
-}
-
-/// The wanted suites and the builds they need, in order.
-fn selected(chosen: &[Suite], is_present: impl Fn(Suite) -> bool) -> Vec<Suite> {
-    let all = Suite::value_variants();
-    let is_needed = |build: &Suite| {
-        chosen
-            .iter()
-            .any(|suite| is_present(*suite) && suite.after().contains(build))
-    };
-    all.iter()
-        .copied()
-        .filter(|suite| chosen.contains(suite) || is_needed(suite))
-        .collect()
+    context.run_lane(Lane::Last, suites, &mut report);
+    report
 }
 
 impl Context<'_> {
@@ -168,9 +179,7 @@ impl Context<'_> {
             Suite::WasmNode => rust::wasm_in_node(self),
             Suite::WasmChrome => rust::wasm_in_chrome(self),
             Suite::WasmPack => rust::wasm_pack(self),
-            Suite::Consumers => {
-                javascript::run_consumers(self, &javascript::consumers(self.workspace))
-            }
+            Suite::Consumers => javascript::run_selected_consumers(self),
             Suite::Bundlers => {
                 javascript::run_consumers(self, &[self.workspace.path(javascript::BUNDLERS)])
             }
@@ -182,7 +191,7 @@ impl Context<'_> {
             Suite::Manual => manual::run(self),
             Suite::E2e => javascript::end_to_end(self),
             Suite::Size => size::measure(self.workspace).map_err(before_counting),
-            Suite::BuildTime => times::check_first_build(self.workspace).map_err(before_counting),
+            Suite::BuildTime => times::check_budgets(self.workspace).map_err(before_counting),
             Suite::Instructions => bench::compare(self.workspace).map_err(before_counting),
             Suite::Fuzz => rust::fuzz(self).map_err(before_counting),
             Suite::Package | Suite::Page => Ok(Counts::default()),
@@ -194,7 +203,7 @@ impl Context<'_> {
 mod tests {
     use clap::ValueEnum as _;
 
-    use super::{Lane, Options, Profile, Suite, selected};
+    use super::{Lane, Options, Plan, Profile, Selection, Suite};
 
     fn named(suites: &[Suite]) -> Options {
         Options {
@@ -205,39 +214,27 @@ mod tests {
 
     #[test]
     fn some_suites_and_all_but_these_are_the_default_suites_once() {
-        let some = [Suite::Page, Suite::Doc];
+        let some = [Suite::E2e, Suite::Native];
         let others = Options {
             except: some.to_vec(),
             ..Options::default()
         };
-        let mut both = [named(&some).wanted(), others.wanted()].concat();
+        let mut both = [named(&some).plan().suites, others.plan().suites].concat();
         both.sort();
-        assert_eq!(both, Options::default().wanted());
+        assert_eq!(both, Options::default().plan().suites);
     }
 
     #[test]
-    fn every_suite_runs_by_default_or_in_the_release_check() {
-        let mut both = [Options::default(), Options::release_check()]
-            .map(|options| options.wanted())
-            .concat();
-        both.sort();
-        both.dedup();
-        assert_eq!(both, Suite::value_variants());
+    fn a_named_suite_and_the_full_tier_are_not_sampled() {
+        assert_eq!(named(&[Suite::E2e]).plan().selection, Selection::All);
+        assert_eq!(Plan::full().selection, Selection::All);
+        assert_eq!(Options::default().plan().selection, Selection::Quick);
     }
 
     #[test]
     fn sizes_are_measured_on_release_builds() {
-        assert_eq!(named(&[Suite::Size]).profile(), Profile::Release);
-        assert_eq!(Options::default().profile(), Profile::Development);
-    }
-
-    #[test]
-    fn a_suite_brings_the_build_it_tests() {
-        assert_eq!(selected(&[Suite::E2e], |_| true), [Suite::Page, Suite::E2e]);
-        assert_eq!(
-            selected(&[Suite::E2e], |suite| suite != Suite::E2e),
-            [Suite::E2e]
-        );
+        assert_eq!(named(&[Suite::Size]).plan().profile, Profile::Release);
+        assert_eq!(Options::default().plan().profile, Profile::Development);
     }
 
     #[test]

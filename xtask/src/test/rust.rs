@@ -5,15 +5,15 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use super::context::{Context, Ran, before_counting, counted};
+use super::plan::Selection;
 use crate::cargo::{self, Profile};
 use crate::counts::Counts;
 use crate::error::Error;
 use crate::process;
-use crate::rustc_wrapper;
 use crate::tools;
 use crate::workspace::Workspace;
 
-/// Unit, property and integration tests of all crates.
+/// Unit, property and integration tests of the native crates.
 pub(super) fn native(context: &Context) -> Ran {
     counted(&mut native_tests(context))
 }
@@ -66,14 +66,18 @@ fn has_nightly() -> bool {
     rustup.output().is_ok_and(|output| output.status.success())
 }
 
-/// The tests of `wasm-tests` in Node.
+/// The tests of `wasm-tests`, and the unit tests of the pages and the bindings, in Node.
 pub(super) fn wasm_in_node(context: &Context) -> Ran {
-    counted(&mut wasm_test(context))
+    counted(wasm_test(context).arg("--tests"))
 }
 
-/// The same tests in headless Chrome.
+/// The tests of `wasm-tests` in headless Chrome. CI only compares the digests of runs there.
 pub(super) fn wasm_in_chrome(context: &Context) -> Ran {
     let mut cargo = wasm_test(context);
+    cargo.arg("--test=shared");
+    if context.selection == Selection::Ci {
+        cargo.args(["--", "digest"]);
+    }
     cargo.env("WASM_BINDGEN_USE_BROWSER", "1");
     // The defaults of 20 and 5 seconds are too short for a busy machine.
     cargo.env("WASM_BINDGEN_TEST_TIMEOUT", "600");
@@ -82,11 +86,11 @@ pub(super) fn wasm_in_chrome(context: &Context) -> Ran {
     counted(&mut cargo)
 }
 
-/// Checks that `wasm-pack test` works. The suites above run all of the tests, so this one runs a few, unoptimized.
+/// Checks that `wasm-pack test` works. The suites above run all of the tests, so this one runs a few.
 pub(super) fn wasm_pack(context: &Context) -> Ran {
     let mut wasm_pack = context.in_background("wasm-pack");
     wasm_pack.args(["test", "--node", "wasm-tests"]);
-    counted(wasm_pack.args(cargo::unoptimized()).args(["--", "codec"]))
+    counted(wasm_pack.args(["--", "codec"]))
 }
 
 /// Tells the runner which driver and browser to use. Without this it prefers Firefox's driver and ignores `CHROME`.
@@ -121,21 +125,20 @@ fn with_browser(capabilities: &str, browser: &Path) -> String {
 
 fn cargo_test(context: &Context) -> Command {
     let mut cargo = context.in_background("cargo");
-    // The generator of bindings has no native tests, and many dependencies of its own.
-    cargo.args(["test", "--no-fail-fast", "--exclude=quorate-bindgen"]);
+    cargo.args(["test", "--no-fail-fast"]);
     cargo.args(cargo::native(context.workspace));
-    rustc_wrapper::install(&mut cargo);
     cargo
 }
 
 /// `.cargo/config.toml` names the runner.
 fn wasm_test(context: &Context) -> Command {
-    let mut cargo = context.tools.command("cargo");
+    let mut cargo = context.command("cargo");
     cargo
-        .arg("test")
-        .args(cargo::page(Profile::Development))
-        .args(["--package", "wasm-tests", "--test", "*"])
-        .current_dir(context.workspace.root());
+        .args(["test", "--no-fail-fast", "--target", cargo::WASM])
+        .args(["--profile", Profile::Development.name()])
+        .args(cargo::WASM_CRATES)
+        // Optimizing the pages' unit tests would take far longer than running them.
+        .arg("--config=profile.wasm-dev.package.quorate-web.opt-level=0");
     cargo
 }
 

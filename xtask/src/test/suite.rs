@@ -11,7 +11,7 @@ use crate::{pack, page};
 /// A suite of tests, or a build that later suites test. Those of one [`Lane`] run in this order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, ValueEnum)]
 pub(crate) enum Suite {
-    /// Unit, property and integration tests of all crates; with the public load traces and recorded histories, where
+    /// Unit, property and integration tests of native crates; with the public load traces and recorded histories, where
     /// they lie beside the checkout
     #[value(alias = "traces")]
     Native,
@@ -37,9 +37,9 @@ pub(crate) enum Suite {
     Page,
     /// The page in a real browser
     E2e,
-    /// The kernel and the simulator compiled to wasm, in Node
+    /// The kernel, the simulator and the unit tests of the pages as WebAssembly, in Node
     WasmNode,
-    /// The same in headless Chrome, and the tests that need a document
+    /// The kernel and the simulator as WebAssembly, in headless Chrome
     WasmChrome,
     /// Instructions of six pieces of work against their base (release only)
     Instructions,
@@ -49,7 +49,7 @@ pub(crate) enum Suite {
     Fuzz,
     /// Download sizes against their budgets (release only)
     Size,
-    /// The CPU time of the first build of the page, against a reference build (release only)
+    /// The CPU time of the first build and of the test tiers, against a reference build (release only)
     BuildTime,
 }
 
@@ -67,21 +67,6 @@ pub(super) enum Lane {
 }
 
 impl Suite {
-    /// What `cargo xtask release-check` runs, on release builds.
-    pub(super) const RELEASE_CHECK: [Self; 11] = [
-        Self::Schema,
-        Self::Consumers,
-        Self::Bundlers,
-        Self::RustPeer,
-        Self::Install,
-        Self::E2e,
-        Self::Instructions,
-        Self::WasmPack,
-        Self::Fuzz,
-        Self::Size,
-        Self::BuildTime,
-    ];
-
     pub(crate) fn name(self) -> &'static str {
         match self {
             Self::Native => "native",
@@ -146,16 +131,16 @@ impl Suite {
         match self {
             Self::Native | Self::Doc | Self::Schema | Self::Size => &[],
             Self::Fuzz => &[Tool::Fuzz],
-            Self::WasmNode => &[Tool::WasmTarget, Tool::WasmTestRunner, Tool::Node],
+            Self::WasmNode => &[Tool::WasmTarget, Tool::WasmBindgen, Tool::Node],
             Self::WasmChrome => &[
                 Tool::WasmTarget,
-                Tool::WasmTestRunner,
+                Tool::WasmBindgen,
                 Tool::Browser,
                 Tool::BrowserDriver,
             ],
             Self::WasmPack => &[
                 Tool::WasmTarget,
-                Tool::WasmTestRunner,
+                Tool::WasmBindgen,
                 Tool::WasmPack,
                 Tool::Node,
             ],

@@ -27,8 +27,6 @@ pub(crate) const WASM_PACK_VERSION: &str = "0.15.1";
 pub(crate) struct CargoTool {
     package: &'static str,
     version: String,
-    /// Its directory, if it is part of this project and not on the registry.
-    path: Option<PathBuf>,
     /// Executables; all of one version, all in one directory.
     programs: &'static [&'static str],
     lock: LockFile,
@@ -54,31 +52,12 @@ pub(crate) fn wasm_bindgen_cli(version: String) -> CargoTool {
     CargoTool {
         package: "wasm-bindgen-cli",
         version,
-        path: None,
         programs: &["wasm-bindgen", "wasm-bindgen-test-runner"],
         lock: LockFile::Ignored,
         is_on_conda_forge: false,
         // It reads and writes the whole page after every edit.
-        optimized: &[
-            "rustc-demangle",
-            "walrus",
-            "wasm-bindgen-cli-support",
-            "wasm-encoder",
-            "wasmparser",
-        ],
-        minutes: "2",
-    }
-}
-
-/// The generator alone, from its package at `path`.
-pub(crate) fn bindings_generator(version: String, path: PathBuf) -> CargoTool {
-    CargoTool {
-        package: "quorate-bindgen",
-        path: Some(path),
-        programs: &["wasm-bindgen"],
-        lock: LockFile::Published,
+        optimized: &["rustc-demangle", "walrus"],
         minutes: "1.5",
-        ..wasm_bindgen_cli(version)
     }
 }
 
@@ -87,7 +66,6 @@ pub(crate) fn wasm_pack() -> CargoTool {
     CargoTool {
         package: "wasm-pack",
         version: WASM_PACK_VERSION.to_owned(),
-        path: None,
         programs: &["wasm-pack"],
         lock: LockFile::Published,
         is_on_conda_forge: false,
@@ -101,7 +79,6 @@ pub(crate) fn mutants() -> CargoTool {
     CargoTool {
         package: "cargo-mutants",
         version: "27.1.0".to_owned(),
-        path: None,
         programs: &["cargo-mutants"],
         lock: LockFile::Published,
         is_on_conda_forge: false,
@@ -115,7 +92,6 @@ pub(crate) fn fuzz() -> CargoTool {
     CargoTool {
         package: "cargo-fuzz",
         version: "0.13.2".to_owned(),
-        path: None,
         programs: &["cargo-fuzz"],
         lock: LockFile::Published,
         is_on_conda_forge: false,
@@ -129,7 +105,6 @@ pub(crate) fn trunk() -> CargoTool {
     CargoTool {
         package: "trunk",
         version: TRUNK_VERSION.to_owned(),
-        path: None,
         programs: &["trunk"],
         lock: LockFile::Published,
         is_on_conda_forge: true,
@@ -153,12 +128,6 @@ impl CargoTool {
             self.install(&cache, &root)?;
         }
         Ok(Some(programs))
-    }
-
-    /// Whether [`CargoTool::ensure`] would install nothing.
-    pub(crate) fn is_installed(&self) -> bool {
-        self.is_on_path()
-            || cache_directory().is_ok_and(|cache| self.is_in(&self.root(&cache).join("bin")))
     }
 
     fn root(&self, cache: &Path) -> PathBuf {
@@ -217,7 +186,7 @@ impl CargoTool {
 
     fn install_command(&self, root: &Path, build: &Path) -> Command {
         let mut command = process::command("cargo");
-        command.arg("install").args(self.source());
+        command.args(["install", self.package, "--version", &self.version]);
         command.args(["--force", "--debug", "--no-default-features"]);
         for setting in [
             "debug",
@@ -253,19 +222,10 @@ impl CargoTool {
         } else {
             ""
         };
-        format!("cargo install {}{locked}", self.source().join(" "))
-    }
-
-    /// The arguments of `cargo install` that name the package.
-    fn source(&self) -> Vec<String> {
-        match &self.path {
-            Some(path) => vec!["--path".into(), path.display().to_string()],
-            None => vec![
-                self.package.into(),
-                "--version".into(),
-                self.version.clone(),
-            ],
-        }
+        format!(
+            "cargo install {} --version {}{locked}",
+            self.package, self.version
+        )
     }
 }
 
@@ -332,7 +292,6 @@ mod tests {
         let tool = CargoTool {
             package: "none",
             version: "1.0.0".to_owned(),
-            path: None,
             programs: &["cargo", "no-such-program"],
             lock: LockFile::Published,
             is_on_conda_forge: false,

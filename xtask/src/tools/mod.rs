@@ -49,8 +49,6 @@ pub(crate) enum Tool {
     /// `chromedriver`, through which the wasm test runner drives the browser.
     BrowserDriver,
     /// `wasm-bindgen-test-runner` and `wasm-bindgen`, of exactly the version in `Cargo.lock`.
-    WasmTestRunner,
-    /// `wasm-bindgen` alone. It comes after the test runner, whose installation makes its own unnecessary.
     WasmBindgen,
     /// `wasm-pack`, for running the wasm tests by hand.
     WasmPack,
@@ -73,12 +71,7 @@ impl Tool {
     const fn takes_minutes(self) -> bool {
         matches!(
             self,
-            Self::WasmTestRunner
-                | Self::WasmBindgen
-                | Self::WasmPack
-                | Self::Trunk
-                | Self::Mutants
-                | Self::Fuzz
+            Self::WasmBindgen | Self::WasmPack | Self::Trunk | Self::Mutants | Self::Fuzz
         )
     }
 }
@@ -89,7 +82,7 @@ const MINIMAL: &[Tool] = &[
     Tool::Node,
     Tool::Browser,
     Tool::BrowserDriver,
-    Tool::WasmTestRunner,
+    Tool::WasmBindgen,
     Tool::Trunk,
     Tool::Postgres,
 ];
@@ -186,15 +179,10 @@ impl Toolbox {
             Tool::WasmOpt => self.add_directory(wasm_opt::ensure()),
             Tool::Browser => browser::find().map(|browser| self.browser = Some(browser)),
             Tool::BrowserDriver => browser::check_driver(),
-            Tool::WasmTestRunner | Tool::WasmBindgen => {
+            Tool::WasmBindgen => {
                 let version = workspace.locked_version("wasm-bindgen");
                 let version = version.map_err(|error| error.to_string())?;
-                let mut package = cargo_tool::wasm_bindgen_cli(version.clone());
-                if tool == Tool::WasmBindgen && !package.is_installed() {
-                    package =
-                        cargo_tool::bindings_generator(version, workspace.path("xtask/bindgen"));
-                }
-                self.add_directory(package.ensure())
+                self.add_directory(cargo_tool::wasm_bindgen_cli(version).ensure())
             }
             Tool::WasmPack => self.add_directory(cargo_tool::wasm_pack().ensure()),
             Tool::Trunk => self.add_directory(cargo_tool::trunk().ensure()),

@@ -7,6 +7,7 @@ use quorate::autoscale::{
     StrategyRecord, StrategyRule, Threshold, ThresholdSettings, decide,
 };
 use quorate::{Micros, NodeId};
+use quorate_testing::scaled;
 
 fn policy((settings, bounds): (ThresholdSettings, Bounds)) -> Policy {
     let strategy = Scaling::Threshold(Threshold::new(settings).unwrap());
@@ -194,7 +195,7 @@ fn changed(change: Change, decision: &Decision, bounds: &mut Bounds, reading: &m
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 2_000, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: scaled(2_000), ..ProptestConfig::default() })]
 
     #[test]
     fn within_bounds_and_with_all_data_it_is_the_original(

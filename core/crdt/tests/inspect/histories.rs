@@ -8,6 +8,7 @@ use quorate::crdt::inspect::{
     Action, Comparison, Conflict, ConflictRule, Edit, Inspection, NodeKind, Outcome, compare,
 };
 use quorate::{Micros, Random};
+use quorate_testing::{is_full, scaled};
 use serde_json::Value;
 
 use crate::{ALL, copy, id, json, place, prune};
@@ -279,11 +280,10 @@ fn check_losses(docs: &[Doc; 2], comparison: &Comparison) {
     }
 }
 
-/// Set `QUORATE_HISTORIES` to run more of them.
 #[test]
 fn comparisons_and_inspections_agree_with_the_json_of_random_histories() {
     let mut rules = BTreeSet::<ConflictRule>::new();
-    let seeds = std::env::var("QUORATE_HISTORIES").map_or(400, |it| it.parse().unwrap());
+    let seeds = scaled(400);
     for seed in 0..seeds {
         println!("seed {seed}");
         let docs = copies(seed);
@@ -311,5 +311,5 @@ fn comparisons_and_inspections_agree_with_the_json_of_random_histories() {
         check_inspection(&expected, Some(expected.encode_packed().len()));
         check_inspection(&docs[1], Some(100_000));
     }
-    assert_eq!(rules.len(), 17, "{rules:?}");
+    assert!(!is_full() || rules.len() == 17, "{rules:?}");
 }

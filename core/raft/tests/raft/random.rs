@@ -2,6 +2,7 @@
 //! step; at the end everything is healed, and the group must serve.
 
 use quorate::raft::{Config, Forwarding, ReadPolicy};
+use quorate_testing::scaled;
 
 use super::changing::{Tried, history};
 
@@ -10,7 +11,7 @@ const SEEDS: u64 = 300;
 #[test]
 fn random_histories_are_safe_and_heal() {
     let mut sum = Tried::default();
-    for seed in 0..SEEDS {
+    for seed in 0..scaled(SEEDS) {
         let (_, tried) = history(seed, |_| {});
         sum.changes += tried.changes;
         sum.joint += tried.joint;
@@ -21,12 +22,12 @@ fn random_histories_are_safe_and_heal() {
         sum.terms += tried.terms;
     }
     // The faults must leave room for work and cause elections, or nothing was tested.
-    let enough = |seen: u64, per_seed: u64| seen > per_seed * SEEDS;
+    let enough = |seen: u64, per_seed: u64| seen > per_seed * scaled(SEEDS);
     assert!(enough(sum.changes, 2) && enough(sum.joint, 1), "{sum:?}");
     assert!(enough(sum.reads, 3) && enough(sum.terms, 3), "{sum:?}");
     assert!(enough(sum.commits, 10), "{sum:?}");
-    assert!(sum.transfers > SEEDS / 10, "{sum:?}");
-    assert!(sum.snapshots > SEEDS / 10, "{sum:?}");
+    assert!(sum.transfers > scaled(SEEDS) / 10, "{sum:?}");
+    assert!(sum.snapshots > scaled(SEEDS) / 10, "{sum:?}");
 }
 
 fn by_lease(config: &mut Config) {
@@ -36,15 +37,17 @@ fn by_lease(config: &mut Config) {
 /// With leases and clocks that do not drift, reads are as good.
 #[test]
 fn reads_by_lease_see_everything_while_clocks_agree() {
-    let reads: u64 = (0..SEEDS).map(|seed| history(seed, by_lease).1.reads).sum();
-    assert!(reads > SEEDS, "{reads}");
+    let reads: u64 = (0..scaled(SEEDS))
+        .map(|seed| history(seed, by_lease).1.reads)
+        .sum();
+    assert!(reads > scaled(SEEDS), "{reads}");
 }
 
 /// Without pre-vote and check-quorum, a node that was removed and does not know it deposes every leader. Each
 /// alone is enough, and nodes need not agree on the rest.
 #[test]
 fn nodes_of_different_settings_work_together() {
-    for seed in 0..SEEDS {
+    for seed in 0..scaled(SEEDS) {
         history(seed, |config| {
             config.pre_vote = seed.is_multiple_of(2);
             config.check_quorum = !seed.is_multiple_of(4);

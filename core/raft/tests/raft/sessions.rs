@@ -8,6 +8,7 @@ use proptest::{collection, proptest};
 use quorate::Random;
 use quorate::codec::{DecodeError, Kind, Sink, frame, put_varint};
 use quorate::raft::sessions::{Call, Command, Limits, Outcome, SessionError, Sessions};
+use quorate_testing::scaled;
 
 const LIMITS: Limits = Limits {
     max_sessions: 3,
@@ -263,7 +264,7 @@ fn deposits(sessions: &mut Sessions, seed: u64, commands: u64) -> [u64; 2] {
 
 #[test]
 fn whatever_is_lost_and_repeated_every_command_takes_effect_once() {
-    for seed in 0..200 {
+    for seed in 0..scaled(200) {
         let mut sessions = Sessions::new(Limits::default());
         assert_eq!(deposits(&mut sessions, seed, 30), [30, 30], "seed {seed}");
     }

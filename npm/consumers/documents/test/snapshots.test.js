@@ -38,7 +38,7 @@ function check(doc, handles, message) {
 }
 
 test("snapshots equal toJSON through concurrent edits, moves and undo", () => {
-  for (let seed = 0; seed < Number(process.env.QUORATE_SEEDS ?? 20); seed++) {
+  for (let seed = 0; seed < Math.ceil((20 * Number(process.env.QUORATE_EFFORT ?? 5)) / 100); seed++) {
     const [random, docs] = [generator(seed), replicas(3)];
     const handles = docs.map(() => new Map());
     for (let step = 0; step < 200; step++) {

@@ -6,7 +6,7 @@ import { after, test } from "node:test";
 import { inputMethod, launch } from "../browser.js";
 
 const KINDS = ["codemirror", "textarea", "input"];
-const SEEDS = Number(process.env.QUORATE_SEEDS ?? 8);
+const SEEDS = Math.ceil((8 * Number(process.env.QUORATE_EFFORT ?? 5)) / 100);
 
 const MODULES = ["editors", "cases", "random", "react", "lifecycle", "components", "random-lifecycle"];
 

@@ -16,12 +16,13 @@ use quorate_crdt::{
 };
 use wasm_bindgen::JsValue;
 
+use super::prune;
 use super::replica::{Draw, chosen};
 use super::update::{Outgoing, Update};
-use super::{prune, version};
 use quorate_wasm::argument::{self, Fields};
 use quorate_wasm::clock::moment;
 use quorate_wasm::error::{Code, QuorateError};
+use quorate_wasm::version;
 
 /// A value, and the replica that writes to it here.
 #[derive(Debug)]

@@ -1,7 +1,7 @@
 //! Sets and counters, and what their replicas tell each other.
 //!
 //! - `or_set`, `g_counter`: the classes; `document`: what they have in common.
-//! - `replica`: which replica one is; `version`: what it has seen; `update`: what it sends.
+//! - `replica`: which replica one is; `update`: what it sends.
 //! - `prune`: forgetting removals.
 
 mod doc;
@@ -11,7 +11,6 @@ mod or_set;
 mod prune;
 mod replica;
 mod update;
-mod version;
 
 use wasm_bindgen::prelude::wasm_bindgen;
 

@@ -4,11 +4,11 @@ use quorate_base::Micros;
 use quorate_crdt::{PruneOptions, PruneReport};
 use wasm_bindgen::JsValue;
 
-use super::version;
 use quorate_wasm::argument::{Fields, optional_flag, optional_whole, property};
 use quorate_wasm::clock::moment;
 use quorate_wasm::error::QuorateError;
 use quorate_wasm::record::{number, record};
+use quorate_wasm::version;
 
 /// What a pruning did.
 pub(super) fn show(report: &PruneReport) -> Result<JsValue, QuorateError> {

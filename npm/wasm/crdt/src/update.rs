@@ -9,10 +9,10 @@ use js_sys::Uint8Array;
 use quorate_crdt::{Answer, Greeting, News, NewsBytes, Store, VersionVector};
 use wasm_bindgen::JsValue;
 
-use super::version::check_counters;
 use quorate_wasm::argument;
 use quorate_wasm::error::QuorateError;
 use quorate_wasm::record::{number, record};
+use quorate_wasm::version::check_counters;
 
 /// An update that came in.
 #[derive(Debug)]

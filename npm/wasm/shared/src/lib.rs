@@ -4,6 +4,10 @@
 //! classes. Everything else is plain data, which can be cloned into a worker. Every argument is validated on entry, and
 //! an invalid one becomes a [`QuorateError`](error::QuorateError).
 
+#[cfg(all(test, target_family = "wasm"))]
+#[macro_use(test)]
+extern crate quorate_testing;
+
 pub mod argument;
 pub mod clock;
 pub mod error;
@@ -18,6 +22,8 @@ pub mod record;
 pub mod trace;
 #[cfg(feature = "policies")]
 pub mod tree;
+#[cfg(feature = "crdt")]
+pub mod version;
 
 mod refusal {
     #[cfg(feature = "crdt")]

@@ -9,6 +9,7 @@ use quorate::Micros;
 use quorate::autoscale::Strategy;
 use quorate::autoscale::quorate::{Quorate, QuorateSettings, QuorateState};
 use quorate_advisor::{Model, Scaler, Score, Tick, Timing, replay};
+use quorate_testing::sampled;
 
 use crate::contenders::{CONTENDERS, quorate, shipped};
 use crate::seasons::SEASONS;
@@ -158,7 +159,8 @@ const ROWS: [(&str, u64, [&str; CONTENDERS.len()]); 7] = [
 
 #[test]
 fn every_cell_of_the_table_is_as_published() {
-    for (name, oracle, cells) in ROWS {
+    // The last trace is the shortest.
+    for (name, oracle, cells) in sampled(ROWS.into_iter().rev()) {
         let service = series(name).service();
         for (contender, expected) in CONTENDERS.iter().zip(cells) {
             let score = play(name, Model::default(), &mut *(contender.fresh)(service));
@@ -220,7 +222,7 @@ fn start_up_times_matter_as_published() {
             [(480, 11_517), (1_858, 6_595), (1_891, 6_431), (567, 7_080)],
         ),
     ];
-    for (seconds, expected) in rows {
+    for (seconds, expected) in sampled(rows) {
         let start_up = Micros::from_secs(seconds);
         let model = Model {
             start_up,
@@ -324,7 +326,7 @@ fn every_part_of_the_policy_is_worth_what_was_published() {
             },
         ),
     ];
-    for (part, expected, settings) in without {
+    for (part, expected, settings) in sampled(without) {
         let score = play("WC whole", Model::default(), &mut quorate(settings));
         assert_eq!(axes_rounded_down(&score), expected, "without {part}");
     }
@@ -453,7 +455,7 @@ fn the_daily_season_gives_its_published_numbers() {
             ],
         ),
     ];
-    for (name, cells) in rows {
+    for (name, cells) in sampled(rows) {
         for (contender, published) in SEASONS.iter().zip(cells) {
             let mut scaler = (contender.fresh)(series(name).service());
             let score = play(name, Model::default(), &mut *scaler);

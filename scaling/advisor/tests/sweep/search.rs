@@ -5,6 +5,7 @@ use quorate_advisor::comparison::{ComparisonOptions, Contender, Recording, compa
 use quorate_advisor::sweep::{
     Refusals, Search, Setting, Split, Sweep, SweepError, SweepOptions, sweep,
 };
+use quorate_testing::{is_full, scaled};
 use quorate_traces::{Refinement, Trace};
 use serde_json::json;
 
@@ -106,7 +107,7 @@ fn a_random_search_follows_from_its_seed() {
 #[test]
 fn every_set_of_points_is_as_likely_as_any_other() {
     let mut times = std::collections::BTreeMap::new();
-    for seed in 0..600 {
+    for seed in 0..scaled(600) {
         let options = SweepOptions {
             search: Search::Random { points: 2, seed },
             ..SweepOptions::default()
@@ -119,9 +120,14 @@ fn every_set_of_points_is_as_likely_as_any_other() {
         assert_eq!(drawn.len(), 2, "seed {seed}");
         *times.entry(drawn).or_insert(0) += 1;
     }
+    if !is_full() {
+        return;
+    }
     assert_eq!(times.len(), 6);
     assert!(
-        times.values().all(|times| (60..140).contains(times)),
+        times
+            .values()
+            .all(|times| (scaled(60)..scaled(140)).contains(times)),
         "{times:?}"
     );
 }

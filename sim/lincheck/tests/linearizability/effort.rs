@@ -8,6 +8,7 @@ use quorate_lincheck::generate::{Appends, Options, linearizable, mutated};
 use quorate_lincheck::{
     Answer, Call, DEFAULT_STEPS, Recorder, Register, Report, Value, Verdict, check,
 };
+use quorate_testing::scaled;
 
 use super::key_value::Store;
 
@@ -30,7 +31,7 @@ fn judge(appends: Appends, unknown_permille: u32, seed: u64) -> [Report; 2] {
 fn most_steps(appends: Appends, unknown_permille: u32) -> u64 {
     let mut most = 0;
     let mut falsified = 0;
-    for seed in 0..12 {
+    for seed in 0..scaled(12) {
         for report in judge(appends, unknown_permille, seed) {
             most = most.max(report.steps);
             match report.verdict {
@@ -43,7 +44,7 @@ fn most_steps(appends: Appends, unknown_permille: u32) -> u64 {
             }
         }
     }
-    assert!(falsified >= 6, "only {falsified} have no order");
+    assert!(falsified >= scaled(6), "only {falsified} have no order");
     most
 }
 
@@ -81,7 +82,7 @@ fn appends_that_are_overwritten_take_few_steps() {
             unknown_permille,
             stale_permille,
         };
-        for seed in 0..5 {
+        for seed in 0..scaled(5) {
             let report = check(&Register::default(), &store.history(seed), 50_000);
             let is_expected = match report.verdict {
                 Verdict::Linearizable => stale_permille == 0,

@@ -12,6 +12,7 @@ use quorate_lincheck::generate::{Appends, Options, linearizable, mutated};
 use quorate_lincheck::{
     Answer, Call, History, Operation, Recorder, Register, Specification, Value, Verdict, check,
 };
+use quorate_testing::scaled;
 
 use super::key_value::Store;
 
@@ -129,18 +130,21 @@ fn arbitrary_history(seed: u64, operations: u64) -> History<Call, Answer> {
 #[test]
 fn both_judges_agree_on_arbitrary_histories() {
     let (mut yes, mut no) = (0, 0);
-    for seed in 0..4_000 {
+    for seed in 0..scaled(4_000) {
         let history = arbitrary_history(seed, 7);
         let expected = has_order(&history);
         assert_eq!(says_yes(&history), expected, "seed {seed}");
         *(if expected { &mut yes } else { &mut no }) += 1;
     }
-    assert!(yes > 200 && no > 200, "{yes} have an order, {no} have none");
+    assert!(
+        yes.min(no) > scaled(200),
+        "{yes} have an order, {no} have none"
+    );
 }
 
 #[test]
 fn the_witness_has_the_first_impossible_answer_and_every_state_there() {
-    for seed in 0..2_000 {
+    for seed in 0..scaled(2_000) {
         assert_same_witness(&arbitrary_history(seed, 7), seed);
     }
 }
@@ -149,7 +153,7 @@ fn the_witness_has_the_first_impossible_answer_and_every_state_there() {
 #[test]
 fn both_judges_agree_on_appends_that_are_overwritten() {
     let mut violations = 0;
-    for seed in 0..6_000 {
+    for seed in 0..scaled(6_000) {
         let mut random = Random::new(!seed);
         let store = Store {
             operations: 9,
@@ -162,7 +166,7 @@ fn both_judges_agree_on_appends_that_are_overwritten() {
         violations += u32::from(assert_same_witness(&store.history(seed), seed));
     }
     assert!(
-        (1_000..5_000).contains(&violations),
+        (scaled(1_000)..scaled(5_000)).contains(&violations),
         "{violations} violations"
     );
 }
@@ -207,7 +211,7 @@ fn assert_same_witness(history: &History<Call, Answer>, seed: u64) -> bool {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(150))]
+    #![proptest_config(ProptestConfig::with_cases(scaled(150)))]
 
     #[test]
     fn both_judges_agree_on_a_changed_answer(options in options(8), seed in any::<u64>()) {

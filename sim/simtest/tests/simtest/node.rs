@@ -3,12 +3,17 @@
 use std::ops::Range;
 
 use quorate_simtest::{Coverage, Faults, Setup, simulate};
+use quorate_testing::scaled;
 
 type Count = fn(&Coverage) -> usize;
 
+const SEEDS: u64 = 150;
+
 /// `HOST_SEEDS=0..20000` runs more.
 fn seeds() -> Range<u64> {
-    let text = std::env::var("HOST_SEEDS").unwrap_or("0..150".into());
+    let Ok(text) = std::env::var("HOST_SEEDS") else {
+        return 0..scaled(SEEDS);
+    };
     let (start, end) = text.split_once("..").expect("HOST_SEEDS is a range");
     let [start, end] = [start, end].map(|bound| bound.parse().expect("a seed is a number"));
     start..end
@@ -44,7 +49,12 @@ fn no_seed_breaks_a_guarantee_and_every_situation_occurs() {
         let seen = runs.iter().filter(|run| count(run) > 0).count();
         let total: usize = runs.iter().map(count).sum();
         println!("{name}: {total} in {seen} of {} runs", runs.len());
-        assert!(seen * 20 >= runs.len(), "{name} occur in only {seen} runs");
+        // A few seeds cannot be expected to reach every situation.
+        let is_sample = (runs.len() as u64) < SEEDS;
+        assert!(
+            is_sample || seen * 20 >= runs.len(),
+            "{name} occur in only {seen} runs"
+        );
     }
 }
 
@@ -68,10 +78,19 @@ fn a_group_without_faults_keeps_its_first_leader_and_loses_no_write() {
 #[cfg(feature = "mutants")]
 #[test]
 fn every_broken_rule_is_caught() {
-    for rule in quorate_host::Rule::ALL {
+    use quorate_host::Rule;
+
+    for rule in Rule::ALL {
         let mut setup = Setup::new(3);
         setup.broken_rule = Some(*rule);
-        let caught = (0..150).find_map(|seed| Some((seed, simulate(setup, seed).err()?)));
+        let recorded = match rule {
+            Rule::SyncsBeforeReporting => 3,
+            Rule::StopsOnFailure | Rule::ExcludesLostDisks => 1,
+            _ => 0,
+        };
+        let caught = quorate_testing::catch_bug(rule, recorded, 0..SEEDS, |seed| {
+            Some((seed, simulate(setup, seed).err()?))
+        });
         let (seed, violation) = caught.unwrap_or_else(|| panic!("{rule:?} is not caught"));
         println!("{rule:?}, seed {seed}: {violation}");
         assert!(simulate(Setup::new(3), seed).is_ok());

@@ -6,6 +6,7 @@ use quorate::autoscale::{
     Executed, Metric, MetricName, NodeSample, NodeState, Observation, State, decide, evaluate,
 };
 use quorate::{Micros, NodeId};
+use quorate_testing::scaled;
 
 use super::policies;
 
@@ -96,8 +97,9 @@ fn states(value: i64) -> Vec<NodeSample> {
 
 #[test]
 fn a_million_nodes_one_by_one_are_decided_as_one_sample_of_them() {
+    let count = scaled(1_000_000_u32).min(1_000_000);
     for (name, policy) in policies::all() {
-        let apart = (1..=1_000_000).map(|id| sample(id, 700)).collect();
+        let apart = (1..=count.into()).map(|id| sample(id, 700)).collect();
         let decided = |nodes| {
             let observation = Observation::new(nodes).unwrap();
             evaluate(
@@ -107,6 +109,10 @@ fn a_million_nodes_one_by_one_are_decided_as_one_sample_of_them() {
                 Micros::from_secs(60),
             )
         };
-        assert_eq!(decided(apart), decided(crowd(700)), "{name}");
+        let together = vec![NodeSample {
+            count,
+            ..sample(1, 700)
+        }];
+        assert_eq!(decided(apart), decided(together), "{name}");
     }
 }

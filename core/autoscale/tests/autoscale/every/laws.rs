@@ -6,6 +6,7 @@ use quorate::autoscale::{
     State, decide, evaluate, target,
 };
 use quorate::{Micros, NodeId};
+use quorate_testing::scaled;
 
 use super::fleets::Day;
 use super::policies;
@@ -113,7 +114,7 @@ fn with_bounds(policy: &Policy, bounds: Bounds) -> Policy {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 150, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: scaled(150), ..ProptestConfig::default() })]
 
     #[test]
     fn the_target_is_within_the_bounds((name, policy) in policy(), seed: u64, evaluations in 0..60u64) {

@@ -3,6 +3,7 @@
 use proptest::prelude::*;
 use quorate::Micros;
 use quorate::autoscale::kpa::{Aggregation, AverageWindow, DeciderSpec, Load, Mode, State};
+use quorate_testing::scaled;
 
 use super::{decider, spec};
 
@@ -34,7 +35,7 @@ fn delayed(seconds: u64) -> DeciderSpec {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 1_000, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: scaled(1_000), ..ProptestConfig::default() })]
 
     #[test]
     fn the_rates_are_never_exceeded_in_stable_mode(load in load()) {

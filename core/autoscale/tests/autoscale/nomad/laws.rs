@@ -4,6 +4,7 @@ use proptest::prelude::*;
 use quorate::autoscale::nomad::{
     Action, Check, Direction, PassThrough, TargetValue, Tier, TierChange, Vote, merge, preempt,
 };
+use quorate_testing::scaled;
 
 use super::action;
 
@@ -56,7 +57,7 @@ fn any_check() -> impl Strategy<Value = Check> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 2_000, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: scaled(2_000), ..ProptestConfig::default() })]
 
     #[test]
     fn more_load_never_wants_fewer(

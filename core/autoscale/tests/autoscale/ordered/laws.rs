@@ -2,11 +2,12 @@
 
 use proptest::prelude::*;
 use quorate::autoscale::{Executed, State, Strategy as Scaling, decide};
+use quorate_testing::scaled;
 
 use super::{at, fleet, policy};
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 200, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: scaled(200), ..ProptestConfig::default() })]
 
     #[test]
     fn an_answer_undoes_no_order(

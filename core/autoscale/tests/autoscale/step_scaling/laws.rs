@@ -4,6 +4,7 @@ use proptest::prelude::*;
 use quorate::autoscale::step_scaling::{
     Adjustment, AdjustmentType, Bands, Capacity, Group, StepAdjustment, round_change,
 };
+use quorate_testing::scaled;
 
 fn any_type() -> impl Strategy<Value = AdjustmentType> {
     prop_oneof![
@@ -52,7 +53,7 @@ fn rising_bands() -> impl Strategy<Value = Bands> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 2_000, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: scaled(2_000), ..ProptestConfig::default() })]
 
     #[test]
     fn the_bounds_hold_whatever_the_step(

@@ -6,6 +6,7 @@ use quorate::autoscale::wpa::{
     Algorithm, Converge, Limits, Patience, Position, Regime, Scale, Status, Usage, Watermarks,
     reconcile,
 };
+use quorate_testing::scaled;
 
 fn any_marks() -> impl Strategy<Value = Watermarks> {
     (
@@ -48,7 +49,7 @@ fn any_limits() -> impl Strategy<Value = Limits> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 2_000, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: scaled(2_000), ..ProptestConfig::default() })]
 
     #[test]
     fn more_load_never_wants_fewer(

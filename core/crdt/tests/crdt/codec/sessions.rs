@@ -6,6 +6,7 @@ use quorate::crdt::{
     VersionVector,
 };
 use quorate::{Micros, NodeId, Random};
+use quorate_testing::scaled;
 
 use crate::epochs::cluster::Crashes;
 use crate::epochs::histories::draw_exchange;
@@ -40,7 +41,7 @@ fn listen(seed: u64, mut take: impl FnMut(&Store, &VersionVector, Delta)) {
 
 #[test]
 fn what_comes_through_is_what_was_sent() {
-    for seed in 0..64 {
+    for seed in 0..scaled(64) {
         let [mut sender, mut receiver] = [Session::new(0), Session::new(0)];
         for mut delta in conversation(seed) {
             assert_eq!(receiver.decode(&sender.encode(&delta)), Ok(delta.clone()));
@@ -57,7 +58,7 @@ fn what_comes_through_is_what_was_sent() {
 #[test]
 fn the_bytes_of_news_are_those_of_their_delta() {
     let mut single = 0;
-    for seed in 0..64 {
+    for seed in 0..scaled(64) {
         let [mut by_delta, mut by_store, mut receiver] = [0; 3].map(Session::new);
         let mut reused = Delta::default();
         listen(seed, |store, since, delta| {
@@ -72,13 +73,13 @@ fn the_bytes_of_news_are_those_of_their_delta() {
             assert_eq!(reused, delta, "a refused message changed it");
         });
     }
-    assert!(single > 200, "{single}");
+    assert!(single > scaled(200), "{single}");
 }
 
 #[test]
 fn loss_repetition_and_disorder_are_told_and_healed_by_a_start() {
     let mut refused = [0; 3];
-    for seed in 0..64 {
+    for seed in 0..scaled(64) {
         let mut random = Random::new(seed);
         let [mut sender, mut receiver] = [Session::new(0), Session::new(0)];
         let mut sent: Vec<(Vec<u8>, Delta)> = Vec::new();
@@ -112,7 +113,10 @@ fn loss_repetition_and_disorder_are_told_and_healed_by_a_start() {
             }
         }
     }
-    assert!(refused.iter().all(|&count| count > 50), "{refused:?}");
+    assert!(
+        refused.iter().all(|&count| count > scaled(50)),
+        "{refused:?}"
+    );
 }
 
 #[test]

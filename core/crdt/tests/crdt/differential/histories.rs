@@ -2,6 +2,7 @@
 
 use quorate::Random;
 use quorate::crdt::Replicated;
+use quorate_testing::scaled;
 
 use super::twins::{ELEMENTS, Step, World};
 
@@ -25,7 +26,7 @@ fn draw(random: &mut Random, replicas: usize) -> Step {
 
 /// Histories of 12 to 30 steps each.
 fn check(replicas: u64) {
-    for seed in 0..HISTORIES {
+    for seed in 0..scaled(HISTORIES) {
         let mut random = Random::new(seed);
         let mut world = World::new(replicas);
         let mut steps = Vec::new();

@@ -2,6 +2,7 @@
 
 use quorate::crdt::sync::{Arrival, LinkOptions, Origin, Role, SyncError, SyncedDoc};
 use quorate::crdt::{Delta, VersionVector};
+use quorate_testing::scaled;
 
 use super::peers::{Steps, Wire, at, shown, sync};
 use super::{test, *};
@@ -65,7 +66,7 @@ fn arrival(client: &SyncedDoc) -> Option<Arrival> {
 
 #[test]
 fn finishing_a_template_keeps_its_contents() {
-    for seed in 0..100 {
+    for seed in 0..scaled(100) {
         let (mut template, mut random) = (SyncedDoc::template(KEY, seed), Random::new(seed));
         for _ in 0..seed {
             edit(&mut template, &mut random, SyncedDoc::TEMPLATE_TIME);
@@ -78,7 +79,7 @@ fn finishing_a_template_keeps_its_contents() {
 
 #[test]
 fn filling_a_document_again_does_not_change_an_edited_copy() {
-    for seed in 0..100 {
+    for seed in 0..scaled(100) {
         let (mut client, mut random) = (copy_of(&filled(KEY, seed, 1), 2), Random::new(!seed));
         for time in 0..20 {
             edit(&mut client, &mut random, at(time));
@@ -99,7 +100,7 @@ fn filling_a_document_again_does_not_change_an_edited_copy() {
 
 #[test]
 fn different_templates_of_one_document_merge_without_a_reused_id() {
-    for seed in 0..200 {
+    for seed in 0..scaled(200) {
         let mut copies = [1, 2].map(|side| copy_of(&filled(KEY, seed + 1_000 * side, 0), side));
         let mut random = Random::new(seed);
         for time in 0..4 {

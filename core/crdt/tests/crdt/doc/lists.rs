@@ -1,5 +1,7 @@
 //! Ordered lists.
 
+use quorate_testing::scaled;
+
 use super::{test, *};
 
 fn texts(doc: &Doc, list: &Place) -> Vec<String> {
@@ -154,7 +156,7 @@ fn inserting_and_dragging_at_one_spot_keeps_updates_small() {
         for users in [1, 2] {
             let mut docs = [doc(1), doc(2)];
             type_in(&mut docs[0], &list, 0, "abcdefghij", true);
-            for round in 0..rounds {
+            for round in 0..scaled(rounds) {
                 let [own, other] = &mut docs;
                 let before = own.context().clone();
                 match from {

@@ -2,10 +2,11 @@
 
 use super::{test, *};
 use quorate::crdt::{GCounter, OrSet, PruneTrigger};
+use quorate_testing::scaled;
 
 #[test]
 fn replicas_that_have_seen_the_same_show_the_same() {
-    for seed in 0..20 {
+    for seed in 0..scaled(20) {
         let mut random = Random::new(seed);
         let mut docs: Vec<Doc> = (1..=3).map(doc).collect();
         for step in 0..400 {

@@ -1,6 +1,7 @@
 //! Insertions that keep landing in the middle of the newest text.
 
 use quorate::crdt::sync::SyncedDoc;
+use quorate_testing::scaled;
 
 use super::messages::update;
 use super::peers::{Steps, sync};
@@ -57,7 +58,7 @@ fn an_update_in_the_middle_stays_short() {
 
 #[test]
 fn what_two_writers_insert_in_one_middle_does_not_interleave() {
-    for seed in 0..60 {
+    for seed in 0..scaled(60) {
         let (mut random, mut docs) = (
             Random::new(seed),
             [1, 2].map(|id| SyncedDoc::new(2 * seed + id)),
@@ -86,7 +87,7 @@ fn what_two_writers_insert_in_one_middle_does_not_interleave() {
 
 #[test]
 fn editing_goes_on_anywhere_after_the_pattern_ends() {
-    for seed in 0..20 {
+    for seed in 0..scaled(20) {
         let (mut random, mut doc, mut model) =
             (Random::new(seed), SyncedDoc::new(seed), Vec::new());
         for _ in 0..200 {

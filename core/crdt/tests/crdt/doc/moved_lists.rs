@@ -1,6 +1,7 @@
 //! The shortcuts for inserting maps and for reading saved lists, compared with the general paths.
 
 use quorate::crdt::doc::{DocError, Preview};
+use quorate_testing::{is_full, scaled};
 
 use super::{test, *};
 
@@ -62,7 +63,7 @@ fn previews(doc: &Doc) -> [bool; 3] {
 
 #[test]
 fn lists_that_two_users_edit_in_turn_have_a_preview() {
-    for seed in 0..12 {
+    for seed in 0..scaled(12) {
         let (mut random, mut one, mut other) = (Random::new(seed), filled(180), doc(2));
         one.add(NOW, &place("tags", Shape::Set), "a").unwrap();
         for _ in 0..6 {
@@ -79,7 +80,7 @@ fn lists_that_two_users_edit_in_turn_have_a_preview() {
 #[test]
 fn after_concurrent_edits_of_any_kind_a_preview_is_right_or_absent() {
     let mut opened = 0;
-    for seed in 0..60 {
+    for seed in 0..scaled(60) {
         let (mut random, mut docs) = (Random::new(seed), [filled(140), doc(2)]);
         let [one, other] = &mut docs;
         exchange(one, other);
@@ -94,7 +95,10 @@ fn after_concurrent_edits_of_any_kind_a_preview_is_right_or_absent() {
         exchange(one, other);
         opened += usize::from(previews(one)[0]);
     }
-    assert!((10..50).contains(&opened), "{opened}");
+    assert!(
+        !is_full() || (scaled(10)..scaled(50)).contains(&opened),
+        "{opened}"
+    );
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! The packed image and its preview.
 
 use quorate::crdt::doc::Preview;
+use quorate_testing::scaled;
 
 use super::{test, *};
 
@@ -53,7 +54,7 @@ fn document(seed: u64, items: usize) -> Doc {
 
 #[test]
 fn a_packed_document_loads_as_the_same_bytes_and_previews_as_the_same_json() {
-    for seed in 0..24 {
+    for seed in 0..scaled(24) {
         let mut doc = document(seed, 400);
         let note = within(&place("map", Shape::Map), "note", Shape::Text);
         doc.insert_text(Micros(1), &note, 0, &"\"é\n".repeat(5_000))
@@ -102,7 +103,7 @@ fn appended_items_take_little_beyond_their_values() {
 #[test]
 fn damage_is_refused_and_a_forged_checksum_cannot_make_an_unsound_document() {
     let (packed, mut random) = (document(0, 170).encode_packed(), Random::new(1));
-    for _ in 0..1_500 {
+    for _ in 0..scaled(1_500) {
         let mut bytes = packed.clone();
         bytes[4 + random.index(packed.len() - 4)] ^= 1 << random.below(8);
         assert!(Doc::decode(&bytes).is_err() && Preview::open(&bytes).is_none());

@@ -1,6 +1,7 @@
 //! The owners of presence, and how much of it a server holds.
 
 use quorate::crdt::sync::{Event, LinkId, LinkOptions, Origin, Role, SyncError, SyncedDoc};
+use quorate_testing::scaled;
 
 use super::peers::{Wire, at, events};
 use super::{test, *};
@@ -49,7 +50,7 @@ fn gossip(servers: &mut [SyncedDoc; 2]) {
 
 #[test]
 fn only_the_owner_changes_a_participant_at_any_server() {
-    for seed in 0..200 {
+    for seed in 0..scaled(200) {
         let mut random = Random::new(seed);
         let mut servers = [1, 2].map(SyncedDoc::new);
         let mut links: Vec<(usize, u64, LinkId)> = Vec::new();

@@ -3,6 +3,7 @@
 use quorate::crdt::doc::{Cursor, DocError, Stick, TextOp};
 use quorate::crdt::sync::{Event, HistoryOptions, Origin, SyncedDoc};
 use quorate::crdt::{Delta, Session, Store, VersionVector};
+use quorate_testing::scaled;
 
 use super::peers::{Steps, at, events, sync, updates};
 use super::{test, *};
@@ -61,7 +62,7 @@ fn a_bad_index_is_refused_and_changes_nothing() {
 
 #[test]
 fn a_replacement_stays_before_what_another_writer_appends() {
-    for seed in 0..20 {
+    for seed in 0..scaled(20) {
         let (mut left, mut right) = pair(seed, "Good.");
         left.splice(2, 0, "o");
         sync(&mut left, &mut right);

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use quorate::crdt::sync::{Event, HistoryOptions, Origin, SyncedDoc};
+use quorate_testing::scaled;
 
 use super::peers::{Steps, at, events, sync};
 use super::text::{edited, read};
@@ -98,7 +99,7 @@ fn replicas(seed: u64) -> [SyncedDoc; 3] {
 
 #[test]
 fn every_replica_shows_the_characters_that_it_knows_in_one_order() {
-    for seed in 0..SEEDS {
+    for seed in 0..scaled(SEEDS) {
         let (mut typist, mut docs) = (Typist::new(seed), replicas(seed));
         // The model never prunes: for each replica, whether each known character is live.
         let mut models: [BTreeMap<char, bool>; 3] = Default::default();
@@ -153,7 +154,7 @@ fn every_replica_shows_the_characters_that_it_knows_in_one_order() {
 
 #[test]
 fn concurrent_passages_at_one_place_do_not_interleave() {
-    for seed in 0..25 * SEEDS {
+    for seed in 0..25 * scaled(SEEDS) {
         let (mut typist, mut docs) = (Typist::new(seed), replicas(seed));
         for _ in 0..typist.random.below(if seed % 2 == 0 { 25 } else { 6 }) {
             let (own, other) = (typist.random.index(3), typist.random.index(3));
@@ -185,7 +186,7 @@ fn concurrent_passages_at_one_place_do_not_interleave() {
 
 #[test]
 fn undo_and_redo_return_to_every_earlier_text() {
-    for seed in 0..SEEDS {
+    for seed in 0..scaled(SEEDS) {
         let (mut typist, [mut doc, mut other, _]) = (Typist::new(seed), replicas(seed));
         let history = doc.keep_history(HistoryOptions::default());
         let (mut states, mut current) = (vec![String::new()], 0);
@@ -207,7 +208,7 @@ fn undo_and_redo_return_to_every_earlier_text() {
 
 #[test]
 fn concurrent_undo_converges_and_events_keep_a_copy_current() {
-    for seed in 0..SEEDS {
+    for seed in 0..scaled(SEEDS) {
         let (mut typist, mut docs) = (Typist::new(seed), replicas(seed));
         let histories = docs
             .each_mut()

@@ -2,10 +2,11 @@
 
 use super::{test, *};
 use quorate::crdt::doc::Step;
+use quorate_testing::scaled;
 
 #[test]
 fn undoing_brings_everything_back_and_redoing_it_again() {
-    for seed in 0..60 {
+    for seed in 0..scaled(60) {
         let mut random = Random::new(seed);
         let mut doc = doc(1);
         // A sum that is counted back to nothing is zero, and there.

@@ -2,8 +2,8 @@
 //!
 //! Random histories reach further and miss corners: the mistakes that matter here need four or five
 //! steps in exactly one order. So a copy of the cluster does each step that can come next, and the
-//! search goes on from every state in which it has not been. It has no cap: where it ends without a
-//! violation, there is none within the bounds.
+//! search goes on from every state in which it has not been. In the full tier it has no cap: where it ends
+//! without a violation, there is none within the bounds.
 //!
 //! Replicas that nothing has happened to are alike, and so are elements: only the first of them may
 //! be the next. That leaves out what is the same history under other names.
@@ -13,6 +13,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 
 use quorate::crdt::Epoch;
+use quorate_testing::{is_full, scaled};
 use xxhash_rust::xxh3::xxh3_128;
 
 use super::cluster::{Crashes, Machine, Message, id};
@@ -254,12 +255,14 @@ fn hash(message: &Message) -> u128 {
     }
 }
 
-/// Visits every state that can be reached, and says how many there are; or the history after which
+/// Visits up to `cap` reachable states, and returns their number, or the history after which
 /// something was wrong, and what.
-fn explore(start: Moment) -> Result<usize, String> {
+fn explore(start: Moment, cap: usize) -> Result<usize, String> {
     let mut search = Search::default();
     let mut open = vec![start];
-    while let Some(moment) = open.pop() {
+    while search.visited.len() < cap
+        && let Some(moment) = open.pop()
+    {
         for (step, left) in moment.next() {
             let after = || moment.after(step, left, &mut search);
             match catch_unwind(AssertUnwindSafe(after)) {
@@ -277,10 +280,18 @@ fn explore(start: Moment) -> Result<usize, String> {
 
 /// There is no violation within the bounds, and there are no fewer states than there were once.
 fn holds(crashes: Crashes, vocabulary: Vocabulary, left: Left, at_least: usize) {
-    match explore(Moment::start(crashes, vocabulary, left)) {
+    let cap = if is_full() {
+        usize::MAX
+    } else {
+        scaled(at_least)
+    };
+    match explore(Moment::start(crashes, vocabulary, left), cap) {
         Ok(states) => {
             println!("{states} states within {left:?}");
-            assert!(states >= at_least, "the space shrank: {states} states");
+            assert!(
+                states >= at_least.min(cap),
+                "the space shrank: {states} states"
+            );
         }
         Err(violation) => panic!("within {left:?}: {violation}"),
     }
@@ -399,7 +410,7 @@ fn broken_rules_are_found() {
             let machine = start.world.cluster.machine(at);
             machine.now = machine.now.clone().breaking(rule);
         }
-        let found = explore(start).expect_err(&format!("{rule:?}"));
+        let found = explore(start, usize::MAX).expect_err(&format!("{rule:?}"));
         println!("{rule:?}: {found}");
     }
 }

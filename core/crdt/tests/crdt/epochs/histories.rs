@@ -1,6 +1,7 @@
 //! Random histories of stores under a membership log, held against the oracle after every step.
 
 use quorate::Random;
+use quorate_testing::{is_full, sampled, scaled};
 
 use super::cluster::Crashes;
 use super::heal::heal;
@@ -92,7 +93,7 @@ fn draw_element(index: usize) -> u8 {
 /// Runs fixed histories of one kind and adds up what happened.
 fn run(seeds: core::ops::Range<u64>, members: usize, strangers: usize, crashes: Crashes) -> Tally {
     let mut sum = Tally::default();
-    for seed in seeds {
+    for seed in sampled(seeds) {
         let mut random = Random::new(seed);
         let mut world = World::new(members, strangers, crashes);
         for _ in 0..160 {
@@ -115,7 +116,7 @@ pub fn after_exchanges(seed: u64, members: usize, steps: usize) -> World {
 /// 64 fixed histories in which nothing happens but writes and messages, whole and in parts.
 #[test]
 pub fn histories_of_members_that_stay_agree_with_the_oracle() {
-    for seed in 0..32 {
+    for seed in 0..scaled(32) {
         heal(&mut after_exchanges(seed, 3, 60).cluster);
         heal(&mut after_exchanges(seed, 4, 60).cluster);
     }
@@ -127,7 +128,9 @@ pub fn histories_that_persist_before_they_expose_agree_with_the_oracle() {
     let mut tally = run(0..16, 3, 0, Crashes::KeepTheId);
     tally.add(run(16..32, 3, 1, Crashes::KeepTheId));
     tally.add(run(32..64, 4, 0, Crashes::KeepTheId));
-    tally.check();
+    if is_full() {
+        tally.check();
+    }
 }
 
 /// 64 fixed histories of machines that send at once, and have another id after a crash.
@@ -136,7 +139,9 @@ pub fn histories_in_which_every_crash_ends_an_id_agree_with_the_oracle() {
     let mut tally = run(64..80, 3, 0, Crashes::EndTheId);
     tally.add(run(80..96, 3, 1, Crashes::EndTheId));
     tally.add(run(96..128, 4, 0, Crashes::EndTheId));
-    tally.check();
+    if is_full() {
+        tally.check();
+    }
 }
 
 /// 64 fixed histories of replicas that are let in by a table that knows less than they hold: they find
@@ -144,7 +149,7 @@ pub fn histories_in_which_every_crash_ends_an_id_agree_with_the_oracle() {
 #[test]
 pub fn histories_in_which_a_table_lets_in_too_early_agree_with_the_oracle() {
     let mut tally = Tally::default();
-    for seed in 128..192 {
+    for seed in sampled(128..192) {
         let mut random = Random::new(seed);
         let crashes = [Crashes::KeepTheId, Crashes::EndTheId][random.index(2)];
         let mut world = World::new(3, 1, crashes);
@@ -159,5 +164,8 @@ pub fn histories_in_which_a_table_lets_in_too_early_agree_with_the_oracle() {
         heal(&mut world.cluster);
         tally.add(world.tally);
     }
-    assert!(tally.unsettled > 0 && tally.unlisted > 0, "{tally:?}");
+    assert!(
+        !is_full() || (tally.unsettled > 0 && tally.unlisted > 0),
+        "{tally:?}"
+    );
 }

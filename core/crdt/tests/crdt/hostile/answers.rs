@@ -4,6 +4,7 @@ use quorate::crdt::{
     Answer, AnswerError, ApplyError, Layout, News, PathRef, ReplicaId, Replicated, Store,
 };
 use quorate::{Micros, NodeId, Random};
+use quorate_testing::scaled;
 
 use super::messages::unmanaged;
 use super::{mutation, sound};
@@ -50,7 +51,7 @@ fn change(random: &mut Random, answer: &mut Answer) {
 #[test]
 fn a_changed_answer_is_refused_or_leaves_a_sound_state() {
     let mut accepted = 0;
-    for seed in 0..SEEDS {
+    for seed in 0..scaled(SEEDS) {
         let mut random = Random::new(seed);
         let [source, before] = unmanaged(&mut random);
         let Some(mut answer) = source.answer(&before.greeting()) else {
@@ -72,12 +73,12 @@ fn a_changed_answer_is_refused_or_leaves_a_sound_state() {
             Err(_) => assert_eq!(after.0, before, "{hint}"),
         }
     }
-    assert!(accepted > SEEDS / 4, "{accepted}");
+    assert!(accepted > scaled(SEEDS) / 4, "{accepted}");
 }
 
 #[test]
 fn a_changed_state_is_not_reconciled_with_or_leaves_a_sound_state() {
-    for seed in 0..SEEDS {
+    for seed in 0..scaled(SEEDS) {
         let mut random = Random::new(seed);
         let [source, before] = unmanaged(&mut random);
         let mut full = source.full_state();

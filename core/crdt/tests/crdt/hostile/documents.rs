@@ -6,11 +6,12 @@ use quorate::Random;
 use quorate::crdt::doc::Doc;
 use quorate::crdt::sync::{Event, LinkOptions, Origin, Role, StoreLayout, SyncedDoc};
 use quorate::crdt::{Answer, News, Replicated};
+use quorate_testing::{is_full, scaled};
 
 use super::document_input::{ENTRIES, Entry, NOW, edit, feed, receiver};
 use super::mutation;
 
-/// For each entry point. `HOSTILE_DOCUMENT_SEEDS` selects another number.
+/// For each entry point.
 const SEEDS: u64 = 100;
 
 type Parts = Vec<Vec<u8>>;
@@ -167,7 +168,7 @@ fn input(selector: u8, parts: &Parts) -> Vec<u8> {
 
 #[test]
 fn changed_input_is_refused_or_leaves_a_sound_document() {
-    let seeds = env::var("HOSTILE_DOCUMENT_SEEDS").map_or(SEEDS, |seeds| seeds.parse().unwrap());
+    let seeds = scaled(SEEDS);
     let mut failures = Vec::new();
     for (selector, entry) in (0..).zip(ENTRIES) {
         let mut accepted = 0;
@@ -183,7 +184,7 @@ fn changed_input_is_refused_or_leaves_a_sound_document() {
             }
         }
         assert!(
-            (1..seeds).contains(&accepted),
+            !is_full() || (1..seeds).contains(&accepted),
             "{entry:?} accepted {accepted} inputs"
         );
     }

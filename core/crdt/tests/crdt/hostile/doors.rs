@@ -8,6 +8,7 @@ use quorate::crdt::{
     SyncMessage, Table, VersionVector, Write,
 };
 use quorate::{Micros, NodeId, Random};
+use quorate_testing::scaled;
 
 use super::{mutation, sound};
 
@@ -142,7 +143,7 @@ fn may_leave_a_mark(input: &Input) -> bool {
 }
 
 fn sweep(table: &Arc<Table>) {
-    for seed in 0..700 {
+    for seed in 0..scaled(700) {
         let mut random = Random::new(seed);
         let mut source = Store::member(id(2), Arc::clone(table));
         let store = Store::member(id(1), Arc::clone(table));

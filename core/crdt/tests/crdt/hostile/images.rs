@@ -7,6 +7,7 @@ use quorate::crdt::{
     OrMap, OrSet, PnCounter, PruneCertificate, ReplicaId, Replicated, Store, Table, VersionVector,
 };
 use quorate::{Micros, NodeId, Random};
+use quorate_testing::scaled;
 use xxhash_rust::xxh3::xxh3_64;
 
 use super::{mutation, sound};
@@ -155,7 +156,7 @@ fn taken_or_refused<T: Subject>(joined: &Result<impl Debug, ApplyError>, before:
 }
 
 fn sweep<T: Subject>() {
-    for seed in 0..500 {
+    for seed in 0..scaled(500) {
         let mut random = Random::new(seed);
         let (mut source, mut before) = (T::start(A), T::start(B));
         for _ in 0..=random.index(6) {
@@ -259,7 +260,7 @@ fn other_encodings_are_refused_or_read_as_they_are() {
     let delta = set.delta_since(&nothing).unwrap().encode();
     let full = set.full_state().encode();
     let mut random = Random::new(2);
-    for _ in 0..20_000 {
+    for _ in 0..scaled(20_000) {
         let random = &mut random;
         let read = |bytes: &[u8]| PruneCertificate::decode(bytes).ok();
         if let Some(read) = one_form(&saved.0, random, read, PruneCertificate::encode) {

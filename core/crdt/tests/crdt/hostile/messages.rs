@@ -7,6 +7,7 @@ use quorate::crdt::{
     ReplicaId, Store, StoreError, Table, Write,
 };
 use quorate::{Micros, NodeId, Random};
+use quorate_testing::scaled;
 
 use super::{mutation, sound};
 
@@ -118,7 +119,7 @@ fn judge(
 }
 
 fn sweep(stores: fn(&mut Random) -> [Store; 2]) {
-    for seed in 0..SEEDS {
+    for seed in 0..scaled(SEEDS) {
         let mut random = Random::new(seed);
         let [source, before] = stores(&mut random);
         let changes = 1 + random.index(2);
@@ -173,7 +174,7 @@ fn a_changed_message_under_a_membership_table_too() {
 /// Entries that no log would have, and full states for the retired that no member would send.
 #[test]
 fn a_changed_entry_or_admission_is_refused_or_leaves_a_sound_state() {
-    for seed in 0..SEEDS {
+    for seed in 0..scaled(SEEDS) {
         let mut random = Random::new(seed);
         let [mut store, member] = managed(&mut random);
         let hint = format!("seed {seed}");

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 
 use quorate::crdt::{OrSet, PruneOptions, ReplicaId, Replicated};
 use quorate::{Micros, NodeId, Random};
+use quorate_testing::scaled;
 
 use super::exchange::{is_reuse, settle, sync};
 
@@ -163,10 +164,10 @@ fn run(seeds: std::ops::Range<u64>, ids: Ids) -> usize {
 
 #[test]
 fn sessions_under_ids_of_their_own_lose_nothing_and_never_clash() {
-    assert_eq!(run(0..100, Ids::Fresh), 0);
+    assert_eq!(run(0..scaled(100), Ids::Fresh), 0);
 }
 
 #[test]
 fn sessions_under_one_id_are_noticed_and_lose_nothing() {
-    assert!(run(0..100, Ids::Kept) > 100);
+    assert!(run(0..scaled(100), Ids::Kept) > scaled(100));
 }

@@ -9,6 +9,7 @@ use quorate::crdt::keyspace::{
 };
 use quorate::crdt::{Dot, Kind, Layout, ReplicaId, Replicated, Store};
 use quorate::{Micros, Random};
+use quorate_testing::{is_full, scaled};
 
 use super::oracle::{Act, Change, Expected};
 use super::replica::{KEYS, Objects, name};
@@ -249,7 +250,7 @@ fn the_history_of_a_seed_is_the_same_everywhere() {
 #[test]
 fn histories_reach_conflicts_of_tags_and_modes() {
     let mut contested = [0; 3];
-    for seed in 0..64 {
+    for seed in 0..scaled(64) {
         let mut random = Random::new(seed);
         let mut world = world::World::<Objects>::new(3);
         for _ in 0..60 {
@@ -264,5 +265,8 @@ fn histories_reach_conflicts_of_tags_and_modes() {
             }
         }
     }
-    assert!(contested.iter().all(|&tags| tags > 20), "{contested:?}");
+    assert!(
+        !is_full() || contested.iter().all(|&tags| tags > 20),
+        "{contested:?}"
+    );
 }

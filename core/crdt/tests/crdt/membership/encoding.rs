@@ -3,6 +3,7 @@
 use proptest::prelude::*;
 use quorate::codec::{DecodeError, Kind, Sink, frame, put_varint};
 use quorate::crdt::{Acks, Entry, Epoch, Expiry, PruneCertificate, Table};
+use quorate_testing::scaled;
 
 use super::log::{draft, four, propose, vector};
 use super::{id, seen};
@@ -183,7 +184,7 @@ fn a_range_without_counters_is_refused() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(256))]
+    #![proptest_config(ProptestConfig::with_cases(scaled(256)))]
 
     #[test]
     fn equal_tables_have_equal_bytes(

@@ -3,6 +3,7 @@
 use proptest::prelude::*;
 use quorate::NodeId;
 use quorate::crdt::{Dot, Entry, Epoch, Member, ReplicaId, Table, VersionVector};
+use quorate_testing::scaled;
 
 use super::log::{draft, four, propose, vector};
 
@@ -41,7 +42,7 @@ fn agreed(table: &Table, vector: &VersionVector) -> VersionVector {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(1024))]
+    #![proptest_config(ProptestConfig::with_cases(scaled(1024)))]
 
     #[test]
     fn elision_and_expansion_undo_each_other(table in table(), v in vector(), w in vector()) {

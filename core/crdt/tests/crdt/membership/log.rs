@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use proptest::prelude::*;
 use quorate::NodeId;
 use quorate::crdt::{Entry, EntryRefused, Epoch, Expiry, Member, ReplicaId, Table, VersionVector};
+use quorate_testing::scaled;
 
 use super::{id, seen};
 
@@ -324,7 +325,7 @@ pub(crate) fn four() -> Table {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(512))]
+    #![proptest_config(ProptestConfig::with_cases(scaled(512)))]
 
     #[test]
     fn every_table_is_what_the_naive_sets_say(

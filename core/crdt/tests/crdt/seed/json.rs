@@ -9,6 +9,7 @@ use quorate::crdt::seed::json::{
 };
 use quorate::crdt::seed::{Timestamp, TombstoneOrSet, TombstonePruneOptions, tag_of};
 use quorate::crdt::{PruneOptions, PruneTrigger};
+use quorate_testing::scaled;
 use serde_json::Value;
 
 use super::morning;
@@ -314,7 +315,7 @@ fn every_truncation_is_refused_and_no_flipped_bit_does_harm() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(256))]
+    #![proptest_config(ProptestConfig::with_cases(scaled(256)))]
 
     #[test]
     fn sets_come_back_and_sizes_are_exact_whatever_the_elements(

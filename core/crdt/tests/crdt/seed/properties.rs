@@ -4,6 +4,7 @@ use proptest::prelude::*;
 use quorate::crdt::seed::TombstoneOrSet;
 use quorate::crdt::{OrSet, ReplicaId, Replicated};
 use quorate::{Micros, NodeId};
+use quorate_testing::scaled;
 
 use super::morning;
 
@@ -54,7 +55,7 @@ fn joined(left: &TombstoneOrSet, right: &TombstoneOrSet) -> TombstoneOrSet {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(256))]
+    #![proptest_config(ProptestConfig::with_cases(scaled(256)))]
 
     #[test]
     fn without_pruning_a_merge_is_a_join(steps in prop::collection::vec(step(), 0..60)) {

@@ -5,6 +5,7 @@ use quorate::crdt::{
     ApplyError, Dot, MergeReport, Path, PruneOptions, PruneTrigger, ReplicaId, Store, Write,
 };
 use quorate::{Micros, NodeId, Random};
+use quorate_testing::scaled;
 
 const REPLICAS: usize = 4;
 
@@ -58,7 +59,7 @@ fn check_indices(store: &Store) {
 /// Merges in every direction, few events and many at a time, with journals that were cut.
 #[test]
 fn a_merge_does_what_the_message_would() {
-    for seed in 0..60 {
+    for seed in 0..scaled(60) {
         let mut random = Random::new(seed);
         let mut stores: Vec<Store> = (1..=REPLICAS as u64).map(store).collect();
         // Rare merges bring many events: more than what is live.
@@ -95,7 +96,7 @@ fn a_merge_does_what_the_message_would() {
 /// What is read is put in order at once. It is the same as what was written, and goes on as that does.
 #[test]
 fn a_store_that_was_read_goes_on_like_the_one_that_was_written() {
-    for seed in 0..60 {
+    for seed in 0..scaled(60) {
         let mut random = Random::new(seed);
         let mut written = store(1);
         for element in 0..random.below(1_500) {

@@ -9,6 +9,7 @@ use quorate::crdt::{
     Stamp, StoreError, VersionVector, newest_stamp,
 };
 use quorate::{Micros, NodeId, Random};
+use quorate_testing::scaled;
 
 use super::test;
 use super::world::run_seed;
@@ -31,7 +32,7 @@ fn map(letter: char) -> OrMap<String> {
 /// the laws hold of what comes out, and it heals.
 #[test]
 pub fn laws_of_every_type() {
-    for seed in 0..64 {
+    for seed in 0..scaled(64) {
         run_seed::<GCounter>(seed);
         run_seed::<PnCounter>(seed);
         run_seed::<OrSet<u32>>(seed);

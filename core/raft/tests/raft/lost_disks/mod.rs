@@ -1,10 +1,12 @@
 //! Seeded simulation of groups whose disks are wiped or damaged, amid crashes, partitions and replacements.
 //!
-//! The nodes run the production `Raft`, `Roster` and journal format. To run more seeds, set `DISK_SEEDS`.
+//! The nodes run the production `Raft`, `Roster` and journal format.
 
 mod node;
 mod oracle;
 mod world;
+
+use quorate_testing::{catch_bug, scaled};
 
 use self::node::Flaw;
 use self::oracle::Violation;
@@ -12,7 +14,7 @@ use self::world::World;
 
 #[test]
 fn no_seed_loses_a_commit_or_excludes_a_healthy_node() {
-    let seeds = std::env::var("DISK_SEEDS").map_or(60, |seeds| seeds.parse().unwrap());
+    let seeds = scaled(60);
     let mut replaced = 0;
     for seed in 0..seeds {
         let result = World::new(seed, None).run();
@@ -23,21 +25,20 @@ fn no_seed_loses_a_commit_or_excludes_a_healthy_node() {
 
 #[test]
 fn a_host_that_skips_any_duty_loses_a_commit() {
-    for flaw in [
-        Flaw::NoRoster,
-        Flaw::TrustsLeader,
-        Flaw::NoGossip,
-        Flaw::ForgetsRoster,
-        Flaw::NoSeal,
+    for (flaw, recorded) in [
+        (Flaw::NoRoster, 10),
+        (Flaw::TrustsLeader, 476),
+        (Flaw::NoGossip, 154),
+        (Flaw::ForgetsRoster, 45),
+        (Flaw::NoSeal, 26),
     ] {
-        let loses = |seed: &u64| {
+        let loses = |seed| {
             matches!(
-                World::new(*seed, Some(flaw)).run(),
+                World::new(seed, Some(flaw)).run(),
                 Err(Violation::LostCommit)
             )
         };
-        let seed = (0..2_000).find(loses);
-        println!("{flaw:?}: seed {seed:?}");
+        let seed = catch_bug(flaw, recorded, 0..2_000, |seed| loses(seed).then_some(seed));
         assert!(seed.is_some(), "the oracle missed {flaw:?}");
     }
 }

@@ -7,6 +7,7 @@
 use quorate::raft::MemberChange::{AddLearner, AddVoter, Remove};
 use quorate::raft::{Input, MemberChange, Membership, MembershipChange, Transition};
 use quorate::{Micros, NodeId};
+use quorate_testing::{is_full, sampled};
 use quorate_testkit::{Cluster, n};
 
 /// More than thirty election timeouts.
@@ -162,7 +163,7 @@ impl Remains {
 #[test]
 fn a_majority_of_what_the_leader_reported_goes_on_without_it() {
     let (mut went_on, mut wait) = (0, 0);
-    for change in changes() {
+    for change in sampled(changes()) {
         let hosts = change.voters + change.learners + change.outsiders;
         for end in [End::LastWords, End::Silence, End::Outage] {
             for other in [None].into_iter().chain((2..=hosts).map(Some)) {
@@ -187,7 +188,7 @@ fn a_majority_of_what_the_leader_reported_goes_on_without_it() {
         }
     }
     assert!(
-        went_on > 3_000 && wait < 100,
+        went_on > if is_full() { 3_000 } else { 0 } && wait < 100,
         "{went_on} went on, {wait} wait"
     );
 }

@@ -8,6 +8,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use quorate::raft::{Body, Config, Input, MemberChange, MembershipChange, Role, Rule};
 use quorate::{Micros, NodeId, Random};
+use quorate_testing::scaled;
 use quorate_testkit::{Cluster, n};
 
 use crate::changing::{self, Tried};
@@ -44,7 +45,7 @@ fn live(cluster: &mut Cluster, random: &mut Random, may_change: bool) {
 
 #[test]
 fn a_group_that_does_not_change_is_upgraded_node_by_node() {
-    for seed in 0..SEEDS {
+    for seed in 0..scaled(SEEDS) {
         let mut random = Random::new(seed);
         let mut cluster = changing::group(old);
         live(&mut cluster, &mut random, false);

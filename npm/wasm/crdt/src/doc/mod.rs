@@ -26,10 +26,10 @@ use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
 
 use super::replica::{Draw, IDENTITY, chosen};
-use super::version;
 use quorate_wasm::argument;
 use quorate_wasm::clock::clock;
 use quorate_wasm::error::QuorateError;
+use quorate_wasm::version;
 
 /// A document with its links, stores and histories.
 #[wasm_bindgen]

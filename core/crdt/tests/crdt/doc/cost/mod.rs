@@ -1,7 +1,7 @@
 //! The cost of merging an update at a server.
 //!
-//! No test reads a clock. Each size takes a second or two if merging is linear. Where a loop is quadratic, it takes
-//! minutes or exhausts the memory.
+//! No test reads a clock. Each full size takes a second or two if merging is linear. Where a loop is quadratic, it
+//! takes minutes or exhausts the memory.
 
 mod shapes;
 
@@ -9,6 +9,7 @@ use quorate::codec::put_varint;
 use quorate::crdt::doc::TextOp;
 use quorate::crdt::sync::{Event, LinkOptions, Origin, Role, SyncError, SyncedDoc};
 use quorate::crdt::{Answer, Delta, VersionVector};
+use quorate_testing::scaled;
 
 use super::*;
 use shapes::Case;
@@ -43,7 +44,7 @@ macro_rules! merges {
     ($($shape:ident: $size:literal,)*) => {$(
         #[test]
         fn $shape() {
-            let case = shapes::$shape($size);
+            let case = shapes::$shape(scaled($size));
             let version = version_of(&case.update);
             let (server, result) = serve(case);
             assert_eq!(result, Ok(()));
@@ -169,7 +170,7 @@ fn a_stream_message_has_no_more_events_than_an_encoder_writes() {
 #[test]
 fn replicas_converge_on_a_deep_text_with_many_restorations() {
     let text = place("t", Shape::Text);
-    for seed in 0..6 {
+    for seed in 0..scaled(6) {
         let mut random = Random::new(seed);
         let start = serve(shapes::insertions_at_one_spot(200)).0.doc().clone();
         let mut replicas: Vec<(Doc, String)> = (10..18)

@@ -24,6 +24,7 @@ use std::collections::BTreeMap;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use quorate::crdt::doc::DocRule;
+use quorate_testing::scaled;
 
 use super::test;
 use cluster::Cluster;
@@ -106,13 +107,12 @@ fn the_oracle_accepts_rare_outcomes_that_the_conflict_rules_allow() {
 }
 
 fn sweep(topology: Topology, expected: &[&str]) {
-    let seeds = chosen_seeds().unwrap_or(
-        0..if cfg!(target_arch = "wasm32") {
-            4
-        } else {
-            SEEDS
-        },
-    );
+    let full = if cfg!(target_arch = "wasm32") {
+        4
+    } else {
+        SEEDS
+    };
+    let seeds = chosen_seeds().unwrap_or(0..scaled(full));
     let (runs, mut violations) = (seeds.end - seeds.start, Vec::new());
     let (mut reached, mut losses) = (BTreeMap::<&str, u64>::new(), [Losses::default(); 2]);
     for seed in seeds {
@@ -193,10 +193,11 @@ fn every_mutant_violates_its_property() {
             | DocRule::LostRowsAreAppendedAgain => many_servers,
             _ => one_server,
         };
-        let kills = |&seed: &u64| {
+        let kills = |seed| {
             topology(seed, Some(rule))
                 .0
-                .is_err_and(|found| found.property == property)
+                .err()
+                .filter(|found| found.property == property)
         };
         let theme = match rule {
             DocRule::UnresolvedTextIsRequested => bulk::Theme::Text,
@@ -204,12 +205,24 @@ fn every_mutant_violates_its_property() {
             _ => bulk::Theme::Small,
         };
         let has_theme = |&seed: &u64| bulk::Theme::of(seed) == theme;
-        // Few seeds show a wrong order before an invariant fails, so that search starts near one of them.
-        let first = 440 * u64::from(rule == DocRule::OrderFollowsMerges);
-        let mut seeds = (first..).filter(has_theme).zip(0..SEEDS).map(|it| it.0);
-        match seeds.find(kills) {
-            Some(seed) => println!("{rule:?} violates {property:?} with seed {seed}"),
-            None => survivors.push(rule),
+        let recorded = match rule {
+            DocRule::OrderFollowsMerges => 446,
+            DocRule::UnresolvedTextIsRequested => 271,
+            DocRule::UndoKeepsOthersEdits => 21,
+            DocRule::LostRowsAreAppendedAgain | DocRule::ReconciliationKeepsText => 17,
+            DocRule::IndicesAreSequential => 16,
+            DocRule::SavingKeepsRemovals => 14,
+            DocRule::LinksRetry | DocRule::TextReturnsToItsPosition => 7,
+            DocRule::OnlyCommitsCount => 6,
+            DocRule::StoreBeforeSend
+            | DocRule::AuthorsConflict
+            | DocRule::FullStateDeletesText
+            | DocRule::TextUndoIsLocal => 3,
+            _ => 2,
+        };
+        let others = (0..).filter(has_theme).zip(0..SEEDS).map(|it| it.0);
+        if quorate_testing::catch_bug(rule, recorded, others, kills).is_none() {
+            survivors.push(rule);
         }
     }
     assert_eq!(survivors, []);

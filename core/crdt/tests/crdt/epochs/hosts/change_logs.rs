@@ -2,6 +2,7 @@
 
 use quorate::Random;
 use quorate::crdt::{Change, ChangeLog, ChangeLogError, Entry, ReplicaError, Store, StoreError};
+use quorate_testing::scaled;
 
 use super::super::test;
 use super::{Group, add, config, histories, id, remove};
@@ -69,7 +70,7 @@ fn a_torn_end_and_damage_are_told_apart_at_every_byte() {
 /// The same for whatever else may happen to a replica, at some bytes of each file.
 #[test]
 fn a_torn_end_and_damage_are_told_apart_after_any_history() {
-    for seed in 0..40 {
+    for seed in 0..scaled(40) {
         let mut random = Random::new(seed);
         let group = histories::after(seed, 50);
         for host in group.hosts.values() {

@@ -2,6 +2,7 @@
 
 use quorate::Random;
 use quorate::crdt::{Input, ReplicaConfig, ReplicaError, ReplicaId};
+use quorate_testing::scaled;
 
 use super::super::test;
 use super::{Group, add, config, ids, remove};
@@ -191,11 +192,9 @@ fn run(seeds: core::ops::Range<u64>, config: &ReplicaConfig) -> Tally {
     sum
 }
 
-/// More of them by hand: `QUORATE_HISTORIES=10000`.
 #[test]
 fn replicas_come_and_go_and_nothing_is_lost() {
-    let by_hand = std::env::var("QUORATE_HISTORIES").ok();
-    let count = by_hand.map_or(100, |count| count.parse().unwrap());
+    let count = scaled(100);
     let tally = run(0..count, &config(""));
     println!("{tally:?}");
     let Tally {

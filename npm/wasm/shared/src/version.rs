@@ -8,12 +8,12 @@ use quorate_base::NodeId;
 use quorate_crdt::{Dot, ReplicaId, VersionVector};
 use wasm_bindgen::JsValue;
 
-use quorate_wasm::argument::{self, MAX_SAFE_INTEGER};
-use quorate_wasm::error::{Code, QuorateError};
-use quorate_wasm::record::{number, set};
+use crate::argument::{self, MAX_SAFE_INTEGER};
+use crate::error::{Code, QuorateError};
+use crate::record::{number, set};
 
 /// A version as a plain object.
-pub(super) fn show(version: &VersionVector) -> Result<JsValue, QuorateError> {
+pub fn show(version: &VersionVector) -> Result<JsValue, QuorateError> {
     let object = Object::new();
     for (replica, counter) in version.iter() {
         set(&object, &replica.to_string(), &number(counter)?);
@@ -22,7 +22,7 @@ pub(super) fn show(version: &VersionVector) -> Result<JsValue, QuorateError> {
 }
 
 /// A version vector that comes in.
-pub(super) fn parse(value: &JsValue, name: &'static str) -> Result<VersionVector, QuorateError> {
+pub fn parse(value: &JsValue, name: &'static str) -> Result<VersionVector, QuorateError> {
     let mut version = VersionVector::new();
     for key in argument::keys(value, name)? {
         let replica = replica(&key).ok_or_else(|| {
@@ -39,7 +39,7 @@ pub(super) fn parse(value: &JsValue, name: &'static str) -> Result<VersionVector
 }
 
 /// A version to answer; nothing was seen if it is left out.
-pub(super) fn parse_or_empty(since: &JsValue) -> Result<VersionVector, QuorateError> {
+pub fn parse_or_empty(since: &JsValue) -> Result<VersionVector, QuorateError> {
     if since.is_undefined() {
         return Ok(VersionVector::new());
     }
@@ -47,7 +47,7 @@ pub(super) fn parse_or_empty(since: &JsValue) -> Result<VersionVector, QuorateEr
 }
 
 /// Refuses counters that a version could not show. Ids it shows as text, whatever they are.
-pub(super) fn check_counters(version: &VersionVector) -> Result<(), QuorateError> {
+pub fn check_counters(version: &VersionVector) -> Result<(), QuorateError> {
     let mut entries = version.iter();
     match entries.find(|&(_, counter)| counter > MAX_SAFE_INTEGER) {
         Some((replica, counter)) => {
@@ -59,7 +59,7 @@ pub(super) fn check_counters(version: &VersionVector) -> Result<(), QuorateError
 }
 
 /// The name of an event as it is printed.
-pub(super) fn dot(text: &str) -> Option<Dot> {
+pub fn dot(text: &str) -> Option<Dot> {
     let (id, counter) = text.split_once('·')?;
     Some(Dot::new(replica(id)?, decimal(counter)?))
 }

@@ -1,0 +1,131 @@
+//! The tiers: which suites each one runs, which of their tests, and with how many seeds.
+
+use clap::ValueEnum as _;
+
+use super::suite::Suite;
+use crate::cargo::Profile;
+
+/// One run of suites.
+#[derive(Debug)]
+pub(super) struct Plan {
+    pub(super) suites: Vec<Suite>,
+    pub(super) selection: Selection,
+    /// How the page and the npm package are built.
+    pub(super) profile: Profile,
+    /// Whether tests use all their seeds and cases.
+    pub(super) is_full: bool,
+}
+
+/// Which tests to run of the suites that several tiers share.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Selection {
+    /// A sample.
+    Quick,
+    /// What CI adds to that sample. It tests the builds that the quick tier has left.
+    Ci,
+    /// Every test.
+    All,
+    /// The tests for which the development build is not enough.
+    ReleaseCheck,
+}
+
+impl Plan {
+    /// `cargo xtask test`.
+    pub(super) fn quick() -> Self {
+        Self {
+            suites: vec![Suite::Native, Suite::Consumers, Suite::E2e, Suite::WasmNode],
+            selection: Selection::Quick,
+            profile: Profile::Development,
+            is_full: false,
+        }
+    }
+
+    /// What `cargo xtask ci` runs after the quick tier.
+    pub(super) fn ci() -> Self {
+        Self {
+            suites: vec![
+                Suite::Doc,
+                Suite::Consumers,
+                Suite::Compat,
+                Suite::Manual,
+                Suite::E2e,
+                Suite::WasmChrome,
+            ],
+            selection: Selection::Ci,
+            ..Self::quick()
+        }
+    }
+
+    /// `cargo xtask test --full`.
+    pub(super) fn full() -> Self {
+        let mut suites = Suite::value_variants().to_vec();
+        suites.retain(|suite| !suite.is_release_only());
+        Self {
+            suites,
+            selection: Selection::All,
+            profile: Profile::Development,
+            is_full: true,
+        }
+    }
+
+    /// What `cargo xtask release-check` runs after the full tier.
+    pub(super) fn release_check() -> Self {
+        let mut suites = Suite::value_variants().to_vec();
+        suites.retain(|suite| {
+            suite.is_release_only() || matches!(suite, Suite::Consumers | Suite::E2e)
+        });
+        Self {
+            suites,
+            selection: Selection::ReleaseCheck,
+            profile: Profile::Release,
+            is_full: true,
+        }
+    }
+
+    /// The suites in order, with the builds for those that can run.
+    pub(super) fn steps(&self, can_run: impl Fn(Suite) -> bool) -> Vec<Suite> {
+        let mut steps = self.suites.clone();
+        if self.selection != Selection::Ci {
+            let runnable = self.suites.iter().filter(|suite| can_run(**suite));
+            steps.extend(runnable.flat_map(|suite| suite.after()));
+        }
+        steps.sort();
+        steps.dedup();
+        steps
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn steps_of(plans: [Plan; 2]) -> Vec<Suite> {
+        let mut steps = plans.map(|plan| plan.steps(|_| true)).concat();
+        steps.sort();
+        steps.dedup();
+        steps
+    }
+
+    #[test]
+    fn ci_runs_every_suite_of_the_full_tier() {
+        assert_eq!(steps_of([Plan::quick(), Plan::ci()]), Plan::full().suites);
+    }
+
+    #[test]
+    fn the_release_check_runs_every_suite() {
+        assert_eq!(
+            steps_of([Plan::full(), Plan::release_check()]),
+            Suite::value_variants()
+        );
+    }
+
+    #[test]
+    fn a_suite_brings_the_build_it_tests() {
+        let plan = Plan {
+            suites: vec![Suite::E2e],
+            ..Plan::quick()
+        };
+        assert_eq!(plan.steps(|_| true), [Suite::Page, Suite::E2e]);
+        assert_eq!(plan.steps(|suite| suite != Suite::E2e), [Suite::E2e]);
+    }
+}
