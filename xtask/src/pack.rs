@@ -48,13 +48,13 @@ struct Module {
 
 /// The slowest to build comes first: `wasm-opt` works on it while the others are compiled.
 const MODULES: [Module; 7] = [
-    // Whole campaigns may run in it: fast, and larger for it. At `3` it is larger still, and no faster.
+    // Whole campaigns may run in it. Higher levels make it a fifth faster, but double its build time.
     Module {
         name: "quorate_simulation",
         directory: "simulation",
-        compiled: "2",
+        compiled: "'s'",
         inlined: None,
-        optimised: &["-O3", MERGE_SIMILAR],
+        optimised: &["-O1"],
     },
     // Optimized for size, with the smallest functions inlined. At `s` it is a seventh larger and hardly faster.
     Module {

@@ -1,6 +1,6 @@
 //! How long a recording takes under five policies:
-//! `cargo run --release -p quorate-replay --example replay_speed [-- RECORDING.csv]`. Without one it is a made load of
-//! 87 days.
+//! `cargo run --profile bench -p quorate-advisor --example replay_speed [-- RECORDING.csv]`.
+//! Without one it is a made load of 87 days.
 //!
 //! Prints the fastest of some runs, since whatever else the machine does only adds to it.
 

@@ -1,6 +1,6 @@
 //! How many events a second the simulator does with every invariant on, what a run takes in memory,
 //! and how long it takes to go to any event of it:
-//! `cargo run --release -p quorate-sim --example event_speed -- runs [EVENTS [NATIVE_NANOSECONDS]]`,
+//! `cargo run --profile bench -p quorate-sim --example event_speed -- runs [EVENTS [NATIVE_NANOSECONDS]]`,
 //! the same with `labs`, which also records for the timeline, and with `seeks [EVENTS]`.
 //!
 //! Prints the fastest of some runs, since whatever else the machine does only adds to it. The same

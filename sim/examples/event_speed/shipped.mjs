@@ -1,6 +1,6 @@
 // How many nanoseconds an event takes in the simulator of the npm package, after `cargo xtask pack`:
 // `node sim/examples/event_speed/shipped.mjs [EVENTS [NATIVE_NANOSECONDS]]`. The native figure is that of
-// `cargo run --release -p quorate-sim --example event_speed -- labs [EVENTS]`.
+// `cargo run --profile bench -p quorate-sim --example event_speed -- labs [EVENTS]`.
 
 import { init, Simulation } from "../../../npm/dist/simulation-node.js";
 

@@ -283,13 +283,13 @@ fn figure(text: &str, unit: &str) -> Result<u64, Error> {
     figure.ok_or_else(|| Error::Other(format!("no number before `{unit}` in: {text}")))
 }
 
-/// Builds an example of the product as it is released.
+/// Builds an example of a library, optimized for speed.
 fn example(workspace: &Workspace, package: &str, name: &str) -> Result<PathBuf, Error> {
     let mut cargo = process::command("cargo");
     cargo.args([
         "build",
         "--locked",
-        "--release",
+        "--profile=bench",
         "--package",
         package,
         "--example",
