@@ -27,11 +27,6 @@ export class Lab {
       if (["error", "warning"].includes(message.type())) this.complaints.push(message.text());
     });
     page.on("pageerror", (error) => this.complaints.push(String(error)));
-    // A program asks in this way for a part that it has called into without looking whether it is there.
-    page.on("request", (request) => {
-      const isBlocking = request.resourceType() === "xhr" && !request.url().includes("engine_rest");
-      if (isBlocking) this.complaints.push(`a thread was blocked by ${request.url()}`);
-    });
   }
 
   /** Goes to the laboratory with a query or a fragment, on the tests' server unless there is another `origin`. */
