@@ -1,4 +1,4 @@
-//! Removes the comments from a page's inline styles and scripts, which the first picture waits for.
+//! Removes the comments from a page's inline styles and scripts, which the first frame waits for.
 
 /// The page without the comments of its `<style>` elements, and the comment lines and indentation of its scripts.
 ///

@@ -104,8 +104,8 @@ const BUDGETS: [Budget; 10] = [
         directory: "npm/dist",
         part: Part::Entry("simulation.js"),
         // It holds nine autoscaling strategies, the Raft host, and every fault and invariant with its JSON and its
-        // messages. It is optimized for speed.
-        bytes: 961_000,
+        // messages.
+        bytes: 815_000,
     },
     Budget {
         what: "first screen",
@@ -119,7 +119,7 @@ const BUDGETS: [Budget; 10] = [
         directory: "dist",
         part: Part::Named(is_laboratory),
         // The page and its worker. The first screen prefetches both modules.
-        bytes: 1_651_000,
+        bytes: 1_580_000,
     },
     Budget {
         what: "Scaling workbench",

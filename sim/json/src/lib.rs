@@ -25,7 +25,7 @@ use serde::de::DeserializeOwned;
 use serde_json::{Map, Value};
 
 pub use field_error::{Fault, FieldError};
-pub use policy::policy;
+pub use policy::{policy, policy_text, policy_tree};
 pub use reader::Reader;
 
 /// Parses `text` into an untyped `serde_json::Value`.

@@ -357,7 +357,7 @@ pub(super) fn method(report: &Report<'_>, keys: &[Key], out: &mut Markup) {
         Span(comparison.model.start_up)
     ));
     for (run, key) in comparison.policies.iter().zip(keys) {
-        let json = serde_json::to_string_pretty(&run.policy).expect("a policy has a JSON form");
+        let json = quorate_json::policy_text(&run.policy);
         out.put(format_args!(
             "<details><summary>{} {}: the policy</summary><pre>{}</pre></details>\n",
             key.letter,

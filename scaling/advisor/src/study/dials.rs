@@ -98,7 +98,7 @@ impl Dials {
     }
 
     pub(super) fn of_policy(policy: &Policy) -> Self {
-        let json = serde_json::to_value(policy).expect("a policy has a JSON form");
+        let json = quorate_json::policy_tree(policy);
         let mut all = Vec::new();
         for &(kinds, role, pattern, label) in FIELDS {
             let is_ours =

@@ -18,7 +18,7 @@ pub(super) fn assemble(
             .ok_or_else(|| no_such_path(base, path))?;
         *place = value.clone();
     }
-    serde_json::from_value(json).map_err(|error| refused(paths, values, error.to_string()))
+    quorate_json::policy(json).map_err(|error| refused(paths, values, error.into_fault().what))
 }
 
 pub(super) fn refused(paths: &[String], values: &[Value], reason: String) -> SweepError {

@@ -120,7 +120,7 @@ impl Sweep {
     /// Returns `Some(Err(_))` if the point's values do not form a valid policy with the sweep's base and paths.
     pub fn policy(&self, point: usize) -> Option<Result<Policy, SweepError>> {
         let point = self.points.get(point)?;
-        let base = serde_json::to_value(&self.base).expect("a policy has a JSON form");
+        let base = quorate_json::policy_tree(&self.base);
         Some(assemble(&base, &self.paths, &point.values))
     }
 

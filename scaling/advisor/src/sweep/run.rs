@@ -123,7 +123,7 @@ impl<'a> Sweeping<'a> {
             .transpose()?;
         let grid_points = grid_size(settings)?;
         let places = chosen(options.search, grid_points, options.limit)?;
-        let json = serde_json::to_value(base).expect("a policy has a JSON form");
+        let json = quorate_json::policy_tree(base);
         let paths: Vec<String> = settings.iter().map(|each| each.path.clone()).collect();
         let own = paths
             .iter()
