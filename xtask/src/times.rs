@@ -17,9 +17,9 @@ use crate::workspace::Workspace;
 /// The most CPU time that the laboratory's first build may take, in reference builds.
 const FIRST_BUILD_BUDGET: f64 = 3.7;
 /// The same for `cargo xtask test` in a fresh clone.
-const QUICK_BUDGET: f64 = 99.0;
+const QUICK_BUDGET: f64 = 14.8;
 /// The same for all of `.ci/run`, without its cache.
-const CI_BUDGET: f64 = 99.0;
+const CI_BUDGET: f64 = 26.1;
 /// Its own lock file fixes all that it compiles.
 const REFERENCE: &str =
     "install wasm-pack --version 0.15.1 --locked --debug --no-default-features --root reference";
