@@ -56,7 +56,7 @@ pub(crate) fn serve(workspace: &Workspace, options: &ServeOptions) -> Result<(),
     let profile = Profile::release_if(options.release);
     let estimate = match profile {
         Profile::Development => {
-            "about 5 minutes on two cores the first time, seconds after an edit of the page"
+            "on two cores, 3 to 7 minutes for the first screen and as long again for the rest; seconds after an edit"
         }
         Profile::Release => "over 10 minutes on two cores the first time, minutes after an edit",
     };
