@@ -1,5 +1,6 @@
 //! Values by path, such as the lists and the texts of a document.
 
+use super::path_order::compare;
 use super::sorted::{Sorted, Spot};
 use crate::{Path, PathRef};
 
@@ -8,6 +9,10 @@ use crate::{Path, PathRef};
 pub(super) struct ByPath<V>(Sorted<(Path, V)>);
 
 impl<V> ByPath<V> {
+    pub(super) fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
     pub(super) fn get(&self, path: &Path) -> Option<&V> {
         let spot = self.find(path.as_ref()).ok()?;
         Some(&self.0.get(spot)?.1)
@@ -43,6 +48,7 @@ impl<V> ByPath<V> {
     }
 
     fn find(&self, path: PathRef<'_>) -> Result<Spot, Spot> {
-        self.0.search(|(other, _)| other.as_ref().cmp(&path))
+        self.0
+            .search(|(other, _)| compare(other.as_bytes(), path.as_bytes()))
     }
 }

@@ -7,7 +7,7 @@ use core::cmp::Ordering;
 use core::fmt;
 use core::hash::{Hash, Hasher};
 
-use super::path_order::order_of;
+use super::path_order::{compare, order_of, strip_prefix};
 use crate::numbers::narrow;
 
 /// The location of a value in a store, as a list of byte-string segments such as `cart`, `milk`.
@@ -177,12 +177,12 @@ impl<'a> PathRef<'a> {
 
     /// Returns whether this path equals `prefix` or is a descendant of it.
     pub fn is_under(self, prefix: PathRef<'_>) -> bool {
-        self.0.starts_with(prefix.0)
+        self.relative_to(prefix).is_some()
     }
 
     /// Returns the rest of the path after `prefix`, or `None` if the path does not start with `prefix`.
     pub fn relative_to(self, prefix: PathRef<'_>) -> Option<Self> {
-        self.0.strip_prefix(prefix.0).map(Self)
+        strip_prefix(self.0, prefix.0).map(Self)
     }
 
     /// What follows a prefix that this path is known to have.
@@ -366,7 +366,7 @@ impl PartialOrd for Path {
 
 impl Ord for Path {
     fn cmp(&self, other: &Self) -> Ordering {
-        self.as_bytes().cmp(other.as_bytes())
+        compare(self.as_bytes(), other.as_bytes())
     }
 }
 

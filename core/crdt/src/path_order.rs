@@ -77,20 +77,33 @@ fn head(path: &[u8]) -> u64 {
 
 /// The order of two byte strings. In WebAssembly, the standard comparison takes one byte at a time.
 #[inline]
-pub(crate) fn compare(mut a: &[u8], mut b: &[u8]) -> Ordering {
-    while cfg!(target_family = "wasm")
-        && let (Some((head_a, rest_a)), Some((head_b, rest_b))) =
-            (a.split_first_chunk(), b.split_first_chunk())
-        && u32::from_ne_bytes(*head_a) == u32::from_ne_bytes(*head_b)
-    {
-        (a, b) = (rest_a, rest_b);
+pub(crate) fn compare(a: &[u8], b: &[u8]) -> Ordering {
+    if cfg!(target_family = "wasm") {
+        let shared = common_prefix(a, b);
+        a.get(shared).cmp(&b.get(shared))
+    } else {
+        a.cmp(b)
     }
-    a.cmp(b)
+}
+
+/// Like the method of slices, which is slow in WebAssembly for the same reason.
+#[inline]
+pub(crate) fn strip_prefix<'a>(bytes: &'a [u8], prefix: &[u8]) -> Option<&'a [u8]> {
+    if cfg!(target_family = "wasm") {
+        bytes
+            .get(prefix.len()..)
+            .filter(|_| common_prefix(bytes, prefix) == prefix.len())
+    } else {
+        bytes.strip_prefix(prefix)
+    }
 }
 
 /// How many bytes both start with, eight at a time where there are as many.
 #[inline]
 pub(crate) fn common_prefix(a: &[u8], b: &[u8]) -> usize {
+    if cfg!(target_family = "wasm") {
+        return common_prefix_without_calls(a, b);
+    }
     let len = a.len().min(b.len());
     let (a, b) = (&a[..len], &b[..len]);
     let (Some(last_a), Some(last_b)) = (a.last_chunk(), b.last_chunk()) else {
@@ -106,6 +119,27 @@ pub(crate) fn common_prefix(a: &[u8], b: &[u8]) -> usize {
     }
     // The last eight overlap those that were found to be the same.
     len - 8 + same(last_a, last_b)
+}
+
+/// The same for builds that are optimized for size, where each iterator and each slice costs a call.
+#[inline(never)]
+fn common_prefix_without_calls(mut a: &[u8], mut b: &[u8]) -> usize {
+    let len = a.len();
+    while let (Some((head_a, rest_a)), Some((head_b, rest_b))) =
+        (a.split_first_chunk(), b.split_first_chunk())
+    {
+        let difference = u64::from_le_bytes(*head_a) ^ u64::from_le_bytes(*head_b);
+        if difference != 0 {
+            return len - a.len() + difference.trailing_zeros() as usize / 8;
+        }
+        (a, b) = (rest_a, rest_b);
+    }
+    while let ([head_a, rest_a @ ..], [head_b, rest_b @ ..]) = (a, b)
+        && head_a == head_b
+    {
+        (a, b) = (rest_a, rest_b);
+    }
+    len - a.len()
 }
 
 #[cfg(test)]

@@ -109,7 +109,8 @@ export function anySchema<T extends object, K extends keyof T & string>(
 ) {
   list.push(value);
   map.assign(value).set(key, value[key]);
-  const data: [T[], T] = [list.toJSON(), map.toJSON()];
+  map.delete(key);
+  const data: [T[], T, T[K] | undefined] = [list.toJSON(), map.toJSON(), map.get(key)];
   return [data, doc.list(key), doc.map(key), doc.counter(key), map.flag(key), list.map(0)];
 }
 
@@ -118,4 +119,48 @@ export function passedHistory(doc: Doc) {
   // @ts-expect-error: the option takes a history, not its options.
   collaborate(text, { history: { depth: 1 } });
   return [collaborate(text, { history }), useTextarea(text, { history })];
+}
+
+type Rect = { kind: "rect"; w: number; style: { fill: string } };
+type Note = { kind: "note"; body: Schema.Text; tags?: string[] };
+
+export function unions(doc: Doc<{ byId: Record<string, Rect | Note>; all: (Rect | Note)[] }>) {
+  for (const shape of [doc.map("byId").map("id"), doc.list("all").map(0), doc.list("all").pushMap({ w: 1 })]) {
+    shape.set("w", 2).set("kind", "note").set("body", shared.text()).assign({ w: 3 }).delete("w");
+    shape.text("body").insert(0, "a");
+    shape.map("style").set("fill", "red");
+    exactly<string[]>()(shape.list("tags").toJSON(), true);
+    exactly<number | undefined>()(shape.get("w"), true);
+    exactly<"rect" | "note" | undefined>()(shape.get("kind"), true);
+    exactly<Rect | Note>()(shape.toJSON(), true);
+    // @ts-expect-error: no member has this key.
+    shape.get("h");
+    // @ts-expect-error: nor can it be deleted.
+    shape.delete("h");
+    // @ts-expect-error: or assigned.
+    shape.assign({ h: 1 });
+    // @ts-expect-error: the width is a number.
+    shape.set("w", "wide");
+    // @ts-expect-error: also in `assign`.
+    shape.assign({ w: "wide" });
+    // @ts-expect-error: a number is not a text.
+    shape.text("w");
+    // @ts-expect-error: a plain string would occupy the text's key.
+    shape.set("body", "plain");
+  }
+}
+
+export function genericShape<T extends Rect>(map: SharedMap<T>, rect: SharedMap<Rect>, untyped: SharedMap) {
+  const others: [SharedMap, SharedMap<Rect>] = [rect, untyped];
+  return [others, map.counter("w"), map.delete("w"), map.get("w")?.toFixed()];
+}
+
+export function extraArguments(doc: Doc, list: SharedList) {
+  list.delete(0, 3);
+  list.ids().forEach(list.delete, list);
+  new Set(list.ids()).forEach(list.delete, list);
+  // @ts-expect-error: a range starts at an index.
+  list.delete("id", 3);
+  // @ts-expect-error: a text has no formatting.
+  doc.text("t").insert(0, "a", { bold: true });
 }

@@ -123,7 +123,7 @@ export class Container {
    * @returns {C}
    */
   open(kind, shape, key, isNew) {
-    return new kind(this.#session, isNew ? shape : DocState.within(this.#address, key, shape), key, this);
+    return new kind(this.#session, isNew ? shape : within(this.#address, key, shape), key, this);
   }
 
   /**
@@ -150,6 +150,25 @@ export class Container {
   clear() {
     this.write((state, address) => state.clear(address));
   }
+}
+
+/**
+ * The addresses of recently opened containers by key, each with its parent's. Programs open the same ones in every
+ * frame.
+ *
+ * @type {Map<string, [parent: Uint8Array, address: Uint8Array]>}
+ */
+const recent = new Map();
+const RECENT_AT_MOST = 1_000;
+
+/** @param {Uint8Array} parent @param {string} key @param {number} shape */
+function within(parent, key, shape) {
+  const known = recent.get(key);
+  if (known?.[0] === parent && known[1][0] === shape) return known[1];
+  const address = DocState.within(parent, key, shape);
+  if (recent.size === RECENT_AT_MOST) recent.clear();
+  recent.set(key, [parent, address]);
+  return address;
 }
 
 /**

@@ -5,7 +5,7 @@
 import { QuorateError } from "../error.js";
 import { DocState } from "../quorate.js";
 import { Container, SHAPES, pathOf } from "./container.js";
-import { SharedText } from "./text.js";
+import { SharedText, checkCount } from "./text.js";
 import {
   NewContainer,
   checkAmount,
@@ -20,7 +20,7 @@ import {
 } from "./values.js";
 
 /** @import { Change } from "./doc.js" */
-/** @import { Fields, Input, ItemOf, KeyFor } from "./schema-types.js" */
+/** @import { Fields, Input, ItemOf, KeyFor, KeyOf, ValueAt, VariantKey } from "./schema-types.js" */
 /** @import { Packed } from "./values.js" */
 /** @typedef {import("./session.js").Session} Session */
 
@@ -53,10 +53,20 @@ export class SharedMap extends Container {
   /**
    * Returns the value of a key as plain data, or `undefined` if the key is absent.
    *
+   * @template {VariantKey<T>} V
+   * @overload
+   * @param {V} key
+   * @returns {ValueAt<T, V> | undefined}
+   */
+  /**
+   * Returns the value of a key as plain data, or `undefined` if the key is absent.
+   *
    * @template {keyof T & string} K
+   * @overload
    * @param {K} key
    * @returns {T[K] | undefined}
    */
+  /** @param {string} key @returns {unknown} */
   get(key) {
     return this.read((state, address) => unpack(state.get(address, checkText(key, "the key"))));
   }
@@ -64,11 +74,22 @@ export class SharedMap extends Container {
   /**
    * Stores plain data, bytes or a result of `shared` under a key. `undefined` deletes it.
    *
+   * @template {VariantKey<T>} V
+   * @overload
+   * @param {V} key
+   * @param {Input<ValueAt<T, V>>} value
+   * @returns {this}
+   */
+  /**
+   * Stores plain data, bytes or a result of `shared` under a key. `undefined` deletes it.
+   *
    * @template {keyof T & string} K
+   * @overload
    * @param {K} key
    * @param {Input<T[K]>} value
    * @returns {this}
    */
+  /** @param {any} key @param {unknown} value */
   set(key, value) {
     checkText(key, "the key");
     if (value === undefined) {
@@ -97,7 +118,7 @@ export class SharedMap extends Container {
   /**
    * Deletes a key and its contents. Returns whether the key existed.
    *
-   * @param {keyof T & string} key
+   * @param {KeyOf<T>} key
    */
   delete(key) {
     checkText(key, "the key");
@@ -136,10 +157,20 @@ export class SharedMap extends Container {
   /**
    * Returns the nested map at a key. The first write creates it.
    *
+   * @template {VariantKey<T>} V
+   * @overload
+   * @param {KeyFor<V, ValueAt<T, V>, "map">} key
+   * @returns {SharedMap<Extract<ValueAt<T, V>, object>>}
+   */
+  /**
+   * Returns the nested map at a key. The first write creates it.
+   *
    * @template {keyof T & string} K
+   * @overload
    * @param {KeyFor<K, T[K], "map">} key
    * @returns {SharedMap<Extract<T[K], object>>}
    */
+  /** @param {string} key @returns {unknown} */
   map(key) {
     return this.open(SharedMap, SHAPES.map, checkText(key, "the key"));
   }
@@ -147,10 +178,20 @@ export class SharedMap extends Container {
   /**
    * Returns the nested list at a key. The first write creates it.
    *
+   * @template {VariantKey<T>} V
+   * @overload
+   * @param {KeyFor<V, ValueAt<T, V>, "list">} key
+   * @returns {SharedList<ItemOf<ValueAt<T, V>>>}
+   */
+  /**
+   * Returns the nested list at a key. The first write creates it.
+   *
    * @template {keyof T & string} K
+   * @overload
    * @param {KeyFor<K, T[K], "list">} key
    * @returns {SharedList<ItemOf<T[K]>>}
    */
+  /** @param {string} key @returns {unknown} */
   list(key) {
     return this.open(SharedList, SHAPES.list, checkText(key, "the key"));
   }
@@ -158,8 +199,8 @@ export class SharedMap extends Container {
   /**
    * Returns the nested text at a key. The first write creates it.
    *
-   * @template {keyof T & string} K
-   * @param {KeyFor<K, T[K], "text">} key
+   * @template {KeyOf<T>} K
+   * @param {KeyFor<K, ValueAt<T, K>, "text">} key
    */
   text(key) {
     return this.open(SharedText, SHAPES.text, checkText(key, "the key"));
@@ -168,8 +209,8 @@ export class SharedMap extends Container {
   /**
    * Returns the nested set at a key. The first write creates it.
    *
-   * @template {keyof T & string} K
-   * @param {KeyFor<K, T[K], "set">} key
+   * @template {KeyOf<T>} K
+   * @param {KeyFor<K, ValueAt<T, K>, "set">} key
    */
   setOf(key) {
     return this.open(SharedSet, SHAPES.set, checkText(key, "the key"));
@@ -178,8 +219,8 @@ export class SharedMap extends Container {
   /**
    * Returns the nested counter at a key. The first write creates it.
    *
-   * @template {keyof T & string} K
-   * @param {KeyFor<K, T[K], "counter">} key
+   * @template {KeyOf<T>} K
+   * @param {KeyFor<K, ValueAt<T, K>, "counter">} key
    */
   counter(key) {
     return this.open(Counter, SHAPES.counter, checkText(key, "the key"));
@@ -188,8 +229,8 @@ export class SharedMap extends Container {
   /**
    * Returns the nested flag at a key. The first write creates it.
    *
-   * @template {keyof T & string} K
-   * @param {KeyFor<K, T[K], "flag">} key
+   * @template {KeyOf<T>} K
+   * @param {KeyFor<K, ValueAt<T, K>, "flag">} key
    */
   flag(key) {
     return this.open(Flag, SHAPES.flag, checkText(key, "the key"));
@@ -340,13 +381,32 @@ export class SharedList extends Container {
   }
 
   /**
+   * Deletes `count` items from an index on, as one step. Throws if one is missing. Returns whether it deleted any.
+   *
+   * @overload
+   * @param {number} index
+   * @param {number | undefined} count
+   * @returns {boolean}
+   */
+  /**
    * Deletes an item and its contents. Returns whether the item existed.
    *
+   * @overload
    * @param {number | string} item
+   * @returns {boolean}
    */
-  delete(item) {
+  /** @param {number | string} item @param {number} [count] @param {unknown} [collection] */
+  delete(item, count, collection) {
     const id = this.idOf(item);
-    return id !== undefined && this.write((state, address) => state.delete(address, id));
+    // As a callback, this method receives an index or an event after the item. Neither is a count.
+    if (count === undefined || collection || typeof item === "string" || typeof count === "object") {
+      return id !== undefined && this.write((state, address) => state.delete(address, id));
+    }
+    checkCount(count, "the count");
+    const start = id ? this.indexOf(id) : item;
+    const ids = Array.from({ length: count }, (_, offset) => this.#expect(start + offset));
+    this.write((state, address) => ids.forEach((id) => state.delete(address, id)));
+    return count > 0;
   }
 
   /**

@@ -200,7 +200,7 @@ export class Doc {
   }
 
   /**
-   * Merges an update of another replica. Updates may arrive late, twice and in any order.
+   * Merges an update of another replica, or a saved document. Updates may arrive late, twice and in any order.
    *
    * Returns `false` if something is missing: the update waits for an earlier one, or more than 64 MiB were waiting and
    * some were dropped. Ask the sender with `version` then.
@@ -235,12 +235,22 @@ export class Doc {
 
   /**
    * Prunes all tombstones now, and returns how many there were. Without this call a document keeps its last 5,000.
-   * Offline replicas can still merge: they receive the full state instead of a delta.
+   * Offline replicas can still merge. A directory or IndexedDB is rewritten without the deleted contents.
    *
    * @returns {number}
    */
   prune() {
-    return this.#session.state.prune();
+    return this.#session.run((state) => state.prune());
+  }
+
+  /**
+   * Deletes the edits that are hidden in deleted containers, so that no undo brings them back. Returns whether there
+   * were any.
+   *
+   * @returns {boolean}
+   */
+  sweep() {
+    return this.transact(() => this.#session.state.sweep());
   }
 
   /**
@@ -277,7 +287,7 @@ export class Doc {
 
   /**
    * Retires the current replica ID so that one other session can reuse it with `takeOver`. Returns the ID of its last
-   * event, or `undefined` if it has none. Later edits use a new replica ID.
+   * event, or `undefined` if it has none or an undo history needs it. Later edits use a new replica ID.
    *
    * @returns {string | undefined}
    */

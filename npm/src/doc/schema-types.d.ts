@@ -44,6 +44,15 @@ type Mismatch<V, K> = [K] extends [KindOf<V>] ? never : any;
 /** `Key`, if a container of kind `K` can hold a `V`. Otherwise a message that the compiler shows. */
 export type KeyFor<Key, V, K extends Kind> = [Mismatch<V, K>] extends [never] ? Key : `the schema has no ${K} here`;
 
+/** The keys that some members of a union have, but not all. */
+export type VariantKey<T> = Exclude<T extends unknown ? keyof T : never, keyof T> & string;
+
+/** The keys that any member of a union has. */
+export type KeyOf<T> = (keyof T & string) | VariantKey<T>;
+
+/** The type of a field, in the members of a union that have it. */
+export type ValueAt<T, K> = T extends unknown ? T[K & keyof T] : never;
+
 /** The type of the items of a list that holds a `V`. */
 export type ItemOf<V> = V extends readonly (infer I)[] ? I : V extends null | undefined ? never : any;
 

@@ -50,8 +50,9 @@ export class Session {
   /**
    * The early listeners keep copies of the contents. They hear of a step as soon as it ends, even while an earlier one
    * is being delivered, so no other listener can find a copy that is out of date. They must not edit.
+   * `edit` tells of every change that did not arrive on a link, without the cost of encoding it.
    *
-   * @type {Record<"update" | "change" | "text" | "presence" | "relay" | "history" | Early, Set<Function>>}
+   * @type {Record<"update" | "change" | "text" | "presence" | "relay" | "history" | "edit" | Early, Set<Function>>}
    */
   listeners = {
     update: new Set(),
@@ -60,6 +61,7 @@ export class Session {
     presence: new Set(),
     relay: new Set(),
     history: new Set(),
+    edit: new Set(),
     earlyChange: new Set(),
     earlyText: new Set(),
   };
@@ -128,6 +130,7 @@ export class Session {
    * @returns {R}
    */
   transact(body, origin, element) {
+    const before = this.#revision();
     this.#depth++;
     try {
       return body();
@@ -135,6 +138,7 @@ export class Session {
       this.#names.change(element);
       if (--this.#depth === 0 && !this.isFreed) {
         this.state.commit(this.origins.tagOf(origin));
+        this.#tellEdit(before);
         this.#deliver();
       }
     }
@@ -145,17 +149,30 @@ export class Session {
    *
    * @template R
    * @param {(state: DocState, tag: number) => R} call
-   * @param {boolean} [mayChange] Whether the contents may be different afterwards.
+   * @param {boolean | "received"} [mayChange] Whether the contents may be different afterwards, and if a link did it.
    * @param {unknown} [origin] `tag` stands for it.
    * @returns {R}
    */
   run(call, mayChange = false, origin) {
+    const before = mayChange === true && this.#revision();
     try {
       return call(this.state, this.origins.tagOf(origin));
     } finally {
       if (mayChange) this.#names.change();
-      if (this.#depth === 0) this.#deliver();
+      if (this.#depth === 0) {
+        this.#tellEdit(before);
+        this.#deliver();
+      }
     }
+  }
+
+  #revision() {
+    return this.listeners.edit.size > 0 && !this.isFreed && this.state.revision;
+  }
+
+  /** @param {number | false} before */
+  #tellEdit(before) {
+    if (before && before !== this.#revision()) tell(this.listeners.edit);
   }
 
   /**

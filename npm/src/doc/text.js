@@ -32,10 +32,16 @@ export class SharedText extends Container {
   /**
    * Inserts a string. A lone surrogate in it becomes U+FFFD. Throws if the index is inside a surrogate pair.
    *
+   * @overload
    * @param {number} index
    * @param {string} string
+   * @returns {void}
    */
-  insert(index, string) {
+  /** @param {number} index @param {string} string @param {unknown} [attributes] Where Yjs takes formatting. */
+  insert(index, string, attributes) {
+    if (attributes && typeof attributes === "object" && Object.keys(attributes).length > 0) {
+      throw new QuorateError("unsupported", "a text cannot store formatting: call insert without attributes");
+    }
     this.splice(index, 0, string);
   }
 
@@ -111,7 +117,7 @@ export function idOfText(text) {
 }
 
 /** @param {unknown} count @param {string} what */
-function checkCount(count, what) {
+export function checkCount(count, what) {
   if (typeof count === "number" && count >>> 0 === count) return;
   throw new QuorateError("bad-argument", `${what} must be a non-negative 32-bit integer, not ${shownType(count)}`);
 }

@@ -9,10 +9,13 @@ import { bindTextarea } from "../editors/textarea.js";
 
 /** @import { Container } from "../doc/container.js" */
 /** @import { TextareaBinding, TextareaOptions } from "../editors/textarea.js" */
-/** @import { Connection, Status } from "../sync/websocket.js" */
+/** @import { Connection, ConnectionState, Status } from "../sync/websocket.js" */
 
 /** @type {ReadonlyMap<string, any>} */
 const EMPTY = new Map();
+
+/** @type {ConnectionState} */
+const NO_CONNECTION = Object.freeze({ status: "closed", error: undefined, isReadOnly: false, hasUnsavedEdits: false });
 
 /**
  * Returns an immutable snapshot of a document or container. You can open the container during rendering.
@@ -56,6 +59,21 @@ export function useConnectionStatus(connection) {
     useSubscribe(connection),
     () => connection?.status ?? "closed",
     () => "closed",
+  );
+}
+
+/**
+ * Returns the status of a connection, its last error, and whether it is read-only or has unsaved edits. Without a
+ * connection, and in server rendering, it is "closed" with nothing to save.
+ *
+ * @param {Connection | null | undefined} connection
+ * @returns {ConnectionState}
+ */
+export function useConnectionState(connection) {
+  return useSyncExternalStore(
+    useCallback((/** @type {() => void} */ notify) => connection?.watch(notify) ?? (() => {}), [connection]),
+    () => connection?.state ?? NO_CONNECTION,
+    () => NO_CONNECTION,
   );
 }
 

@@ -3,7 +3,7 @@
 import { randomUUID } from "node:crypto";
 
 import { messageOf } from "../sync/failures.js";
-import { CLOSE, IDS, READ_ONLY, REFUSED, RENEW, TOKEN } from "../sync/wire.js";
+import { CLOSE, FIRST_TOKEN, IDS, READ_ONLY, REFUSED, RENEW, TOKEN } from "../sync/wire.js";
 import { selects } from "./access.js";
 import { STORAGE_FAILED, closeForProtocol, closeForStorage } from "./closes.js";
 import { NO_COPY, NotCreated, isRequest } from "./creation.js";
@@ -49,6 +49,8 @@ export class Client {
   #tokenTimer;
   #hasToken = false;
   #isGreeted = false;
+  /** Set if the client has named its first token. @type {Buffer | undefined} */
+  #presenceOwner;
   /** The messages that were read before admission. @type {[Buffer, boolean][]} */
   #early = [];
   /** Set while admission waits for the sync request. @type {((request?: Request) => void) | undefined} */
@@ -228,9 +230,10 @@ export class Client {
   }
 
   #setOwner() {
-    const { owner } = this.#permit;
+    const owner = this.#presenceOwner ?? this.#permit.owner();
     this.#link?.setOwner(owner.readUInt32BE(0), owner.readUInt32BE(4));
-    this.#socket.tasks.chargeTo([this.#info.id, owner.toString("hex"), this.#name]);
+    // Only a checked token counts here. A client could name any first token to get more turns.
+    this.#socket.tasks.chargeTo([this.#info.id, this.#permit.owner().toString("hex"), this.#name]);
   }
 
   /**
@@ -284,10 +287,18 @@ export class Client {
     this.#socket.release();
   }
 
-  /** @param {string} text A new token, or a message about replica IDs. */
+  /** @param {string} text A token, or a message about replica IDs. */
   #receiveText(text) {
     if (text.startsWith(TOKEN)) void this.#permit.renew(text.slice(TOKEN.length));
+    else if (text.startsWith(FIRST_TOKEN)) this.#ownPresence(text.slice(FIRST_TOKEN.length));
     else this.#loans?.receive(text);
+  }
+
+  /** @param {string} firstToken */
+  #ownPresence(firstToken) {
+    if (this.#presenceOwner) return;
+    this.#presenceOwner = this.#permit.owner(firstToken);
+    this.#setOwner();
   }
 
   /**

@@ -38,11 +38,15 @@ export class Permit {
     this.#hooks = hooks;
   }
 
-  /** A digest of the user, or else of the token. It is the same in every process. */
-  get owner() {
+  /**
+   * A digest of the user, or else of a token. It is the same in every process.
+   *
+   * @param {string} [token] The current one by default.
+   */
+  owner(token = this.#token) {
     const user = this.#grant?.user;
     return createHash("sha256")
-      .update(user === undefined ? `token ${this.#token}` : `user ${user}`)
+      .update(user === undefined ? `token ${token}` : `user ${user}`)
       .digest();
   }
 

@@ -3,10 +3,11 @@
 import { QuorateError } from "../error.js";
 import { causedBy, messageOf } from "./failures.js";
 import { Link } from "./link.js";
-import { CLOSE, REFUSED, RENEW, TOKEN } from "./wire.js";
+import { CLOSE, FIRST_TOKEN, REFUSED, RENEW, TOKEN } from "./wire.js";
 
 /**
  * @typedef {object} AttemptEvents
+ * @property {(token: string) => string} firstToken Returns the token of the first attempt, which may be this one.
  * @property {() => void} opened
  * @property {(outcome: import("../doc/session.js").Confirmation) => void} synced The first sync is complete.
  * @property {(text: string) => void} text
@@ -140,6 +141,7 @@ export class Attempt {
   #opened(token) {
     this.#expectMessage();
     this.#socket?.send(token);
+    if (this.#newToken) this.#socket?.send(FIRST_TOKEN + this.#events.firstToken(token));
     this.link = new Link(this.#doc, {
       role: "client",
       origin: this.#origin,

@@ -2,6 +2,7 @@
 //
 // One write is in flight at a time. The edits that arrive meanwhile share the next write and its fsync.
 
+import { rm, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 
 import { JOURNAL } from "../disk/directory.js";
@@ -9,7 +10,7 @@ import { sessionOf } from "../doc/session.js";
 import { QuorateError } from "../error.js";
 import { Backoff } from "./backoff.js";
 import { causedBy, handled, messageOf, notify } from "./failures.js";
-import { Ids } from "./ids.js";
+import { IDS_FILE, Ids } from "./ids.js";
 import { Writer } from "./writer.js";
 
 /** @typedef {import("../disk/directory.js").Directory} Directory */
@@ -28,6 +29,11 @@ const MOST_EXPANSION = 32;
 
 /** Collects the torn writes that were cut off the log. */
 const TORN_FILE = `${JOURNAL}.torn`;
+/**
+ * Holds the length of the log if its last writer ended with everything stored. This file needs no fsync: after a power
+ * failure, whatever can be read of the log is on the disk.
+ */
+const CLOSED_FILE = "closed";
 
 export class DirectoryLog {
   #doc;
@@ -73,7 +79,7 @@ export class DirectoryLog {
     let log;
     try {
       const bytes = (await directory.readJournal()) ?? new Uint8Array();
-      log = new DirectoryLog(doc, directory, await Ids.open(directory), onError, scheduler);
+      log = new DirectoryLog(doc, directory, new Ids(directory.path), onError, scheduler);
       await log.#load(bytes);
       const last = lendsIds ? undefined : await log.ids.take();
       if (last && !doc.takeOver(last)) await log.ids.give(last);
@@ -109,13 +115,16 @@ export class DirectoryLog {
 
   /** @param {Uint8Array} bytes */
   async #load(bytes) {
-    const load = () => loadJournal(this.#writer, this.#directory.path, bytes);
+    const { path } = this.#directory;
+    const wasClosed = `${await this.#directory.read(CLOSED_FILE)}` === `${bytes.length}`;
+    const load = () => loadJournal(this.#writer, path, bytes, wasClosed);
     const intact = await this.#scheduler.scheduleLoad(bytes.length * MOST_EXPANSION, load);
     const torn = bytes.subarray(intact);
     if (torn.some((byte) => byte !== 0)) {
       const earlier = (await this.#directory.read(TORN_FILE)) ?? new Uint8Array();
       await this.#directory.replace(TORN_FILE, Buffer.concat([earlier, torn]));
     }
+    await Promise.all([CLOSED_FILE, IDS_FILE].map((file) => rm(join(path, file), { force: true })));
     await this.#directory.continueJournal(intact);
   }
 
@@ -172,6 +181,8 @@ export class DirectoryLog {
       const failure = await this.#writeNext();
       if (failure) throw failure;
       if (last) await this.ids.give(last);
+      // Without the file, the next start only takes longer.
+      await markClosed(this.#directory.path).catch(() => {});
     } finally {
       this.#writer.close();
       await this.ids.close();
@@ -180,16 +191,23 @@ export class DirectoryLog {
   }
 }
 
+/** @param {string} dir */
+async function markClosed(dir) {
+  const { size } = await stat(join(dir, JOURNAL));
+  await writeFile(join(dir, CLOSED_FILE), `${size}`);
+}
+
 /**
  * Like `Writer.loadLog`, with an error that says how to recover the directory.
  *
  * @param {Writer} writer
  * @param {string} dir
  * @param {Uint8Array} bytes
+ * @param {boolean} [wasClosed]
  */
-export function loadJournal(writer, dir, bytes) {
+export function loadJournal(writer, dir, bytes, wasClosed) {
   try {
-    return writer.loadLog(bytes);
+    return writer.loadLog(bytes, wasClosed);
   } catch (error) {
     throw error instanceof QuorateError && error.is("bad-bytes") ? damaged(dir, error) : error;
   }

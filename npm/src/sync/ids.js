@@ -1,59 +1,50 @@
 // The replica IDs of ended sessions, kept for new sessions to reuse.
 //
 // Every ID that ever wrote stays in a document. A session that ends therefore names its last event, and another
-// session continues from there. An ID is removed from the disk before it is lent. The ID of a session that breaks off
-// is never reused, because that session may have written more than has arrived.
+// session continues from there. The ID of a session that breaks off is never reused, because that session may have
+// written more than has arrived.
 //
-// Losing an ID only costs a few bytes in the document, so disk errors are not reported here.
-
-import { stat } from "node:fs/promises";
+// These IDs are never stored: a backup, a snapshot or a standby would lend them a second time. Losing one only costs a
+// few bytes in its document.
 
 import { LAST_EVENT } from "./wire.js";
 
-/** @typedef {import("../disk/directory.js").Directory} Directory */
-
+/** Where releases up to 0.2.0 keep the IDs of a directory. */
 export const IDS_FILE = "ids";
-export const MOST_IDS = 1_000;
 
+/** The limits for one document, and for the process. */
+const MOST_IDS = 1_000;
+const MOST_IDS_IN_ALL = 100_000;
+
+/**
+ * The last event of each ID, by document. The longest unused come first, among both.
+ *
+ * @type {Map<string, string[]>}
+ */
+const free = new Map();
+let count = 0;
+
+/** The IDs of one open document. They outlive it, until the process ends. */
 export class Ids {
-  #directory;
-  #inode;
-  /** The last event of each ID, the longest unused first. */
-  #free;
-  /** Whether the latest write succeeded. Writes run in order, so that an older list never replaces a newer one. */
-  #written = Promise.resolve(true);
-  #isWriteQueued = false;
+  #key;
   #isClosed = false;
 
-  /**
-   * @param {Directory} directory
-   * @param {string} inode
-   * @param {string[]} free
-   */
-  constructor(directory, inode, free) {
-    this.#directory = directory;
-    this.#inode = inode;
-    this.#free = free;
+  /** @param {string} key Identifies the document within this process. */
+  constructor(key) {
+    this.#key = key;
   }
 
-  /** @param {Directory} directory */
-  static async open(directory) {
-    // A copy of the directory has another inode. It must not lend the IDs that the original lends.
-    const inode = `${(await stat(directory.path, { bigint: true })).ino}`;
-    const text = await directory.read(IDS_FILE).catch(() => undefined);
-    const [written, ...free] = `${text ?? ""}`.split("\n");
-    return new Ids(directory, inode, written === inode ? free.filter((last) => LAST_EVENT.test(last)) : []);
-  }
-
-  /** Resolves when the writes for all calls of `take` and `give` so far have ended. */
+  /** Resolves at once, because the IDs are not stored. */
   get saved() {
-    return this.#written.then(() => {});
+    return Promise.resolve();
   }
 
   /** Lends an ID that no other session uses, if there is one. */
   async take() {
-    const last = this.#isClosed ? undefined : this.#free.shift();
-    return last && (await this.#write()) ? last : undefined;
+    if (this.#isClosed) return undefined;
+    const [last, ...others] = forgetIds(this.#key);
+    remember(this.#key, others);
+    return last;
   }
 
   /**
@@ -63,29 +54,38 @@ export class Ids {
    */
   async give(last) {
     if (this.#isClosed || !LAST_EVENT.test(last)) return;
-    if (this.#free.length >= MOST_IDS || this.#free.includes(last)) return;
-    this.#free.push(last);
-    await this.#write();
+    const ids = forgetIds(this.#key);
+    if (ids.length < MOST_IDS && !ids.includes(last)) ids.push(last);
+    remember(this.#key, ids);
   }
 
-  /** Waits for the writes in flight. Later calls of `take` and `give` have no effect. */
+  /** Later calls of `take` and `give` have no effect. */
   async close() {
     this.#isClosed = true;
-    await this.#written;
   }
+}
 
-  #write() {
-    if (this.#isWriteQueued) return this.#written;
-    this.#isWriteQueued = true;
-    this.#written = this.#written.then(async () => {
-      this.#isWriteQueued = false;
-      try {
-        await this.#directory.replace(IDS_FILE, [this.#inode, ...this.#free].join("\n"));
-        return true;
-      } catch {
-        return false;
-      }
-    });
-    return this.#written;
+/**
+ * Drops the IDs of a document, and returns them.
+ *
+ * @param {string} key
+ */
+export function forgetIds(key) {
+  const ids = free.get(key) ?? [];
+  free.delete(key);
+  count -= ids.length;
+  return ids;
+}
+
+/**
+ * @param {string} key
+ * @param {string[]} ids
+ */
+function remember(key, ids) {
+  if (ids.length > 0) free.set(key, ids);
+  count += ids.length;
+  for (const oldest of free.keys()) {
+    if (count <= MOST_IDS_IN_ALL) break;
+    forgetIds(oldest);
   }
 }

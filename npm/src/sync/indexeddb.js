@@ -12,8 +12,9 @@ import { Writer } from "./writer.js";
 /** @typedef {import("../doc/doc.js").Doc} Doc */
 /** @typedef {BrowserStore} Store */
 
-/** The records of a document are merged when there are more than this. */
+/** The records of a document are merged when there are more than this, or when they outweigh it and are not small. */
 const MOST_RECORDS = 200;
+const SMALL_BYTES = 256 << 10;
 
 /**
  * Loads what is stored under a name into a document, and stores every later change there.
@@ -41,6 +42,8 @@ class BrowserStore {
   /** Resolves when the writer knows the outcome of every write so far. */
   #reported = Promise.resolve();
   #records = 0;
+  /** About the size of the records that this store knows of. */
+  #bytes = 0;
   #isScheduled = false;
   /** @type {Promise<void> | undefined} */
   #closed;
@@ -92,6 +95,7 @@ class BrowserStore {
       throw causedBy("bad-bytes", message, cause);
     }
     this.#records = records.length;
+    this.#bytes = records.reduce((sum, record) => sum + record.length, 0);
   }
 
   /**
@@ -174,8 +178,11 @@ class BrowserStore {
     if (!write) return;
     this.#records = write.replaces ? 1 : this.#records + 1;
     this.#report((write.replaces ? mergeRecords : addRecord)(transaction, this.#name, write.bytes));
-    if (this.#records <= MOST_RECORDS) return;
+    this.#bytes = (write.replaces ? 0 : this.#bytes) + write.bytes.length;
+    const { documentBytes } = this.#writer;
+    if (this.#records <= MOST_RECORDS && this.#bytes <= Math.max(SMALL_BYTES, 2 * documentBytes)) return;
     this.#records = 1;
+    this.#bytes = Math.min(this.#bytes, documentBytes);
     // The merge has its own transaction, so that neither its failure nor a closing page takes the write with it.
     handled(this.#merge(transaction.db));
   }

@@ -99,7 +99,8 @@ export class Link {
    * @param {Uint8Array} message
    */
   receive(message) {
-    if (this.#isOpen) this.#session.run((state) => state.receive(this.#id, bytesOf(message, "the message")), true);
+    if (!this.#isOpen) return;
+    this.#session.run((state) => state.receive(this.#id, bytesOf(message, "the message")), "received");
   }
 
   /**

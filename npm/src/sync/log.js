@@ -7,7 +7,7 @@ import { Directory, JOURNAL } from "../disk/directory.js";
 import { init } from "../node.js";
 import { DirectoryLog } from "./directory-log.js";
 import { causedBy, messageOf, throwLater } from "./failures.js";
-import { IDS_FILE } from "./ids.js";
+import { IDS_FILE, forgetIds } from "./ids.js";
 import { recoverLog } from "./writer.js";
 
 /** @typedef {import("../doc/doc.js").Doc} Doc */
@@ -31,7 +31,7 @@ import { recoverLog } from "./writer.js";
  * @param {(error: unknown) => void} [options.onError] Called with the system's error after each failed write. The
  *   write is retried until it succeeds. By default the error is uncaught and ends the process.
  * @param {boolean} [options.lendsIds] Leaves the replica IDs of ended sessions to clients. Otherwise the document
- *   continues under one of them, so that it does not gain an ID each time the program starts.
+ *   continues under one of them, so that it does not gain an ID each time this process opens it.
  * @returns {Promise<Log>}
  */
 export async function storeInDirectory(doc, dir, { onError = throwLater, lendsIds = false } = {}) {
@@ -66,6 +66,7 @@ export async function recoverDirectory(dir, { reapply = true } = {}) {
     const backup = `${JOURNAL}.damaged-${new Date().toISOString().replace(/[-:.]/g, "")}`;
     await directory.replace(backup, damaged);
     // The lost records may hold events of these IDs.
+    forgetIds(directory.path);
     await directory.remove(IDS_FILE);
     await directory.replace(JOURNAL, log);
     return { ...counts, backup: join(directory.path, backup) };

@@ -6,12 +6,21 @@ import { QuorateError } from "../error.js";
 import { Attempt } from "./attempt.js";
 import { Backoff } from "./backoff.js";
 import { handled, notify } from "./failures.js";
+import { UnsavedEdits } from "./unsaved-edits.js";
 import { IDS, LAST_EVENT, READ_ONLY } from "./wire.js";
 
 export { IDS, REFUSED } from "./wire.js";
 
 /** @typedef {"connecting" | "open" | "closed"} Status */
 /** @typedef {ServerConnection} Connection */
+
+/**
+ * @typedef {object} ConnectionState
+ * @property {Status} status
+ * @property {QuorateError | undefined} error The last error that closed the connection, until it is in sync again.
+ * @property {boolean} isReadOnly Whether the server ignores this client's edits.
+ * @property {boolean} hasUnsavedEdits Whether there are edits that the server has not confirmed as stored.
+ */
 
 /**
  * @typedef {object} ConnectOptions
@@ -27,6 +36,8 @@ export { IDS, REFUSED } from "./wire.js";
 
 /** The pauses start short again only after a connection has stayed in sync for this long. */
 const STABLE_MS = 5_000;
+/** While the state is watched, the edits of this period share one request for confirmation. */
+const CONFIRM_MS = 250;
 
 /**
  * Keeps a document in sync with a server and its other clients. After an interruption it connects again, and both
@@ -71,8 +82,21 @@ class ServerConnection {
   #status = "connecting";
   /** @type {Set<(status: Status, error?: QuorateError) => void>} */
   #listeners = new Set();
+  /** @type {Set<(state: ConnectionState) => void>} */
+  #watchers = new Set();
+  /** @type {ConnectionState | undefined} */
+  #state;
+  /** The state that the watchers know. @type {ConnectionState | undefined} */
+  #published;
+  /** @type {QuorateError | undefined} */
+  #error;
+  #edits;
+  /** @type {ReturnType<typeof setTimeout> | undefined} */
+  #confirmTimer;
   #isReadOnly = false;
   #hasAskedForId = false;
+  /** @type {string | undefined} */
+  #firstToken;
   /** A replica ID that was lent before the document had everything written under it. @type {string | undefined} */
   #lentId;
 
@@ -93,6 +117,10 @@ class ServerConnection {
     this.#doc = doc;
     this.#url = url;
     this.#options = options;
+    this.#edits = new UnsavedEdits(doc, () => {
+      this.#confirmSoon();
+      this.#publish();
+    });
     for (const [type, listener] of this.#pageEvents) globalThis.addEventListener?.(type, listener);
     this.#open();
     // An invalid URL is thrown to the caller if it is noticed at once.
@@ -138,6 +166,33 @@ class ServerConnection {
     return () => void this.#listeners.delete(listener);
   }
 
+  /**
+   * What a status indicator shows. It stays the same object until a field changes.
+   *
+   * @returns {ConnectionState}
+   */
+  get state() {
+    const { status, isReadOnly } = this;
+    const now = { status, error: this.#error, isReadOnly, hasUnsavedEdits: this.#edits.exist };
+    const values = Object.values(now);
+    if (this.#state && Object.values(this.#state).every((value, index) => value === values[index])) return this.#state;
+    return (this.#state = Object.freeze(now));
+  }
+
+  /**
+   * Calls a listener when `state` changes. While there is one, the connection asks the server to confirm edits.
+   *
+   * @param {(state: ConnectionState) => void} listener
+   * @returns {() => void} Removes the listener.
+   */
+  watch(listener) {
+    checkFunction(listener, "a listener");
+    if (this.#watchers.size === 0) this.#published = this.state;
+    this.#watchers.add(listener);
+    this.#confirmSoon();
+    return () => void this.#watchers.delete(listener);
+  }
+
   /** Sends the edits that are still waiting, closes the connection, and does not connect again. */
   close() {
     if (this.#ended) return;
@@ -170,9 +225,14 @@ class ServerConnection {
 
   #open() {
     const { token, WebSocket } = this.#options;
+    let checkpoint = 0;
     const attempt = new Attempt(this.#doc, this.#url, this, {
-      opened: () => this.#report("open"),
-      synced: (outcome) => this.#synced(outcome),
+      firstToken: (current) => (this.#firstToken ??= current),
+      opened: () => {
+        checkpoint = this.#edits.checkpoint();
+        this.#report("open");
+      },
+      synced: (outcome) => this.#synced(outcome, checkpoint),
       text: (text) => this.#receiveText(text),
       closed: (error, isFinal) => this.#closed(error, isFinal),
     });
@@ -184,7 +244,23 @@ class ServerConnection {
   /** @param {[status: Status, error?: QuorateError]} report */
   #report(...report) {
     [this.#status] = report;
+    this.#error = report[1] ?? this.#error;
     for (const listener of [this.#options.onStatus, ...this.#listeners]) notify(listener, ...report);
+    this.#publish();
+  }
+
+  #publish() {
+    if (this.#watchers.size === 0 || this.state === this.#published) return;
+    this.#published = this.state;
+    for (const watcher of [...this.#watchers]) notify(watcher, this.state);
+  }
+
+  #confirmSoon() {
+    if (this.#watchers.size === 0 || this.#ended || !this.#edits.exist) return;
+    this.#confirmTimer ??= setTimeout(() => {
+      this.#confirmTimer = undefined;
+      if (this.#server.isSynced && this.#edits.exist) this.#confirm([]);
+    }, CONFIRM_MS);
   }
 
   #retryNow() {
@@ -193,14 +269,18 @@ class ServerConnection {
     this.#open();
   }
 
-  /** @param {Confirmation} outcome */
-  #synced(outcome) {
+  /** @param {Confirmation} outcome @param {number} checkpoint The edits from before the socket opened. */
+  #synced(outcome, checkpoint) {
+    if (outcome === "stored") this.#edits.confirm(checkpoint);
+    this.#error = undefined;
     this.#server.isSynced = true;
     this.#server.acknowledges = outcome !== "received";
     this.#stableTimer = setTimeout(() => this.#backoff.reset(), STABLE_MS);
     this.#takeOver();
     this.#firstSync?.resolve(undefined);
     if (this.#unsaved.size > 0) this.#confirm([...this.#unsaved]);
+    this.#confirmSoon();
+    this.#publish();
   }
 
   /**
@@ -210,8 +290,13 @@ class ServerConnection {
    */
   #confirm(waiters) {
     if (!this.#server.acknowledges) return this.#settle(waiters, "received");
+    const checkpoint = this.#edits.checkpoint();
     this.#attempt?.link?.confirm().then(
-      (outcome) => this.#settle(waiters, outcome),
+      (outcome) => {
+        if (outcome === "stored") this.#edits.confirm(checkpoint);
+        this.#settle(waiters, outcome);
+        this.#publish();
+      },
       () => {},
     );
   }
@@ -249,6 +334,7 @@ class ServerConnection {
   /** @param {QuorateError} error */
   #end(error) {
     this.#ended ??= error;
+    clearTimeout(this.#confirmTimer);
     this.#backoff.cancel();
     clearTimeout(this.#stableTimer);
     for (const [type, listener] of this.#pageEvents) globalThis.removeEventListener?.(type, listener);
@@ -272,6 +358,7 @@ class ServerConnection {
       this.#lentId = text;
       if (this.#server.isSynced) this.#takeOver();
     }
+    this.#publish();
   }
 
   #askForId() {

@@ -16,6 +16,12 @@ export const READ_ONLY = "read-only";
 export const RENEW = "renew";
 export const TOKEN = "token ";
 
+/**
+ * A client whose tokens change sends this text, followed by its first token. That proves that its presence is its own,
+ * even before the server has noticed the end of its last connection. It grants no access.
+ */
+export const FIRST_TOKEN = "first-token ";
+
 /** Longer updates travel in chunks of this size. */
 export const CHUNK_BYTES = 32 << 10;
 

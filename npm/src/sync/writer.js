@@ -45,10 +45,11 @@ export class Writer {
    * `error.byte`, and changes nothing.
    *
    * @param {Uint8Array} bytes The whole file; empty if there is none.
+   * @param {boolean} [wasClosed] Whether its last writer ended with everything stored. Otherwise it is replaced first.
    * @returns {number} How many bytes are intact. The rest is a torn last write: cut it off before appending.
    */
-  loadLog(bytes) {
-    return this.#session.run((state, tag) => state.loadLog(this.#id, bytes, tag), true, this.#origin);
+  loadLog(bytes, wasClosed = false) {
+    return this.#session.run((state, tag) => state.loadLog(this.#id, bytes, wasClosed, tag), true, this.#origin);
   }
 
   /**
@@ -58,6 +59,11 @@ export class Writer {
    */
   loadRecords(records) {
     this.#session.run((state, tag) => state.loadRecords(this.#id, records, tag), true, this.#origin);
+  }
+
+  /** The approximate size of the document in memory, which is more than it takes in a store. */
+  get documentBytes() {
+    return this.#session.state.footprint();
   }
 
   /** Whether `next` has something to return. */

@@ -8,13 +8,12 @@ use alloc::vec::Vec;
 use core::mem;
 
 use super::ancestors::Ancestors;
-use super::counter::total;
 use super::layout::{self, Held, Part, item_of, moved_path, parent, part_of, register_path};
 use super::notes::{Note, net};
 use super::read::{json_key, text};
 use super::register::winner;
-use super::repair::outermost;
 use super::sequence::Sequence;
+use super::sums::{is_in_counter, total};
 use super::text_diff::{TextDiff, TextOp, replacement};
 use super::{Doc, DocRule, Json, Place, Shape, Undo};
 use crate::encoding::sorted;
@@ -366,9 +365,12 @@ impl<'a> Diff<'a> {
 
     /// The value of an element, a counter or a flag.
     fn scalar(&self, shape: Shape, spot: &Path, side: Side) -> Option<Json> {
-        let live = self.live(spot, side);
+        let mut live = self.live(spot, side);
         let text = match shape {
-            Shape::Counter => decimal(total(spot, &mut live.into_iter())),
+            Shape::Counter => {
+                live.retain(|&event| is_in_counter(event, spot));
+                decimal(total(spot, &live).unwrap_or(0))
+            }
             Shape::Set if live.is_empty() => return None,
             _ => String::from(if live.is_empty() { "false" } else { "true" }),
         };
@@ -388,7 +390,18 @@ impl<'a> Diff<'a> {
     }
 
     fn held(&self, entry: &Path, side: Side) -> Option<Held<'_>> {
-        Held::trusted(self.value(&register_path(entry.as_ref()), side)?)
+        let register = register_path(entry.as_ref());
+        if let Some(value) = self.value(&register, side) {
+            return Held::trusted(value);
+        }
+        // See `note_shown`.
+        let mut notes = self.notes_under(register.as_ref());
+        let is_new = side == Side::Before && notes.any(|note| note.event.dot.counter == 0);
+        self.doc
+            .undone
+            .shape(entry)
+            .filter(|_| !is_new)
+            .map(Held::Container)
     }
 
     fn value(&self, register: &Path, side: Side) -> Option<&'a [u8]> {
@@ -511,6 +524,17 @@ impl<'a> Diff<'a> {
         }
         steps
     }
+}
+
+/// The paths that lie under none of the others, in order.
+fn outermost(paths: Vec<Path>) -> Vec<Path> {
+    let mut outermost = Vec::new();
+    for path in distinct(paths) {
+        if outermost.last().is_none_or(|outer| !path.is_under(outer)) {
+            outermost.push(path);
+        }
+    }
+    outermost
 }
 
 /// How many of the ascending positions lie below one.

@@ -29,6 +29,11 @@ impl Doc {
             );
         }
         assert!(expected.next().is_none(), "a list has no order");
+        let undone = self.undone.shown.under(&root);
+        assert!(
+            undone.eq(rebuilt.undone.shown.under(&root)),
+            "the index of undone containers is outdated"
+        );
     }
 
     /// Returns all characters in the store, including those in hidden texts and those that were restored twice.

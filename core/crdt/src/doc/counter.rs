@@ -1,66 +1,23 @@
-//! Counters. Each replica keeps its own sum in a row, and the value is the total of all rows.
-//!
-//! Undoing a deletion puts the deleted rows back as *restored amounts*, in the row of the replica that undoes. In
-//! place of a time, a restored amount carries a hash of the event that it restores. If several replicas restore the
-//! same event, it counts once.
+//! Editing counters. [`sums`](super::sums) explains their events.
 
 use alloc::vec::Vec;
 
-use super::layout::{self, Part, amount, part_of, row_path};
-use super::notes::NONE;
-use super::{Doc, DocError, Place};
-use crate::Micros;
+use super::label::{Label, NAMES, session_tag};
+use super::layout::{parent, row_path};
+use super::notes::{ALL, NONE};
+use super::sums::{Sum, UNNAMED, Versioned, amount_of, find, is_in_counter, rows, sums, total};
+use super::{Doc, DocError, Place, Shape};
 use crate::by_path::ByPath;
-use crate::codec::hash;
-use crate::encoding::sorted;
-use crate::numbers::{narrow, sort};
-use crate::{Dot, Live, Path, PathRef, ReplicaId};
+use crate::numbers::sort;
+use crate::{Live, Micros, Path, Store};
 
-/// Marks the time of an event as the identity of a restored amount. Real times are far below it.
-const RESTORED: u64 = 1 << 62;
-
-/// How many of its own sums a replica remembers at least.
-const REMEMBERED: usize = 1_024;
-
-/// The sums that this replica wrote since it was opened.
-///
-/// A row that is written while another replica clears the counter survives with its whole sum. When the clearing
-/// arrives, the owner subtracts the part that it removed.
+/// What tells this session's additions from those of another session with the same replica ID. Only a reconciliation
+/// reads it.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Sums {
-    written: Vec<Sum>,
-    /// Events among `written` that other replicas have removed.
-    removed: Vec<Dot>,
-    /// For each counter, the last of these events.
-    cleared: ByPath<Option<Dot>>,
-}
-
-#[derive(Clone, Debug)]
-struct Sum {
-    dot: Dot,
-    counter: Path,
-    amount: i64,
-    /// Whether an earlier session under this ID wrote it.
-    is_inherited: bool,
-}
-
-impl Sums {
-    pub(super) fn needs_correction(&self) -> bool {
-        !self.removed.is_empty()
-    }
-
-    /// Notes that other replicas removed these events of this one.
-    pub(super) fn note_removed(&mut self, dots: Vec<Dot>) {
-        if dots.is_empty() {
-            return;
-        }
-        let dots = sorted(dots);
-        for sum in &self.written {
-            if dots.binary_search(&sum.dot).is_ok() {
-                self.removed.push(sum.dot);
-            }
-        }
-    }
+pub(super) struct Adder {
+    tag: Option<u8>,
+    /// The sums of earlier sessions as this one found them, by counter.
+    inherited: ByPath<Sum>,
 }
 
 impl Doc {
@@ -71,9 +28,10 @@ impl Doc {
     /// Fails if `counter` is not a counter, if this replica's total would overflow an `i64`, or if the container
     /// [is not writable](Self#write-errors).
     pub fn increment(&mut self, now: Micros, counter: &Place, by: i64) -> Result<(), DocError> {
-        counter.expect(super::Shape::Counter)?;
+        counter.expect(Shape::Counter)?;
         self.ensure(now, counter)?;
-        self.add_to_row(now, &counter.path, by)
+        self.keep(counter)?;
+        self.add_to_sum(now, &counter.path, by)
     }
 
     /// Returns the value of a counter, summed over all replicas, or zero if the counter does not exist.
@@ -81,17 +39,18 @@ impl Doc {
         if !self.exists(counter) {
             return 0;
         }
-        total(&counter.path, &mut self.store.live_under(&counter.path))
+        self.total(&counter.path).unwrap_or(0)
     }
 
-    /// Whether this replica holds restored amounts. Version 0.1.0 would overwrite them if it took the ID over.
-    pub(crate) fn holds_restored_amounts(&self) -> bool {
-        let own = self.store.replica();
-        let mut live = self.store.iter();
-        live.any(|live| live.dot.replica == own && is_restored(live) && is_row(live.path))
+    pub(super) fn total(&self, counter: &Path) -> Option<i128> {
+        total(counter, &rows(&self.store, counter))
     }
 
-    pub(super) fn add_to_row(
+    pub(super) fn sums(&self, counter: &Path) -> Vec<Sum> {
+        sums(&rows(&self.store, counter))
+    }
+
+    pub(super) fn add_to_sum(
         &mut self,
         now: Micros,
         counter: &Path,
@@ -101,191 +60,228 @@ impl Doc {
             return Ok(());
         }
         let row = row_path(counter, self.store.replica());
-        let before = self.own_sum(&row);
-        let amount = before.map_or(0, |(_, sum)| sum).checked_add(by);
-        let payload = amount.ok_or(DocError::Overflow)?.to_le_bytes();
-        self.record(now, &row, Some(&payload), &|live| !is_restored(live))?;
-        let after = self.own_sum(&row);
-        let written = &mut self.sums.written;
-        if before.is_none() {
-            written.retain(|sum| sum.counter != *counter);
+        let own = sums(&self.store.live_under(&row).collect::<Vec<_>>());
+        let plus =
+            |amount: i128| i64::try_from(amount + i128::from(by)).map_err(|_| DocError::Overflow);
+        if self.is_template {
+            // Every release has to derive the same events from a template. Its ID never adds to the sum again.
+            let amount = plus(find(&own, UNNAMED).first.unwrap_or(0))?;
+            return self.record(now, &row, Some(&amount.to_le_bytes()), ALL);
         }
-        if written.len() >= 2 * REMEMBERED {
-            written.drain(..REMEMBERED);
-        }
-        // The sum before may be from an earlier session under this ID, or long ago.
-        let before = before.filter(|(dot, _)| !written.iter().rev().any(|sum| sum.dot == *dot));
-        for (sum, is_inherited) in [(before, true), (after, false)] {
-            written.extend(sum.map(|(dot, amount)| Sum {
-                dot,
-                counter: counter.clone(),
-                amount,
-                is_inherited,
-            }));
-        }
-        Ok(())
-    }
-
-    /// Whether what an event of this replica added is still part of the counter.
-    pub(super) fn is_counted(&self, counter: &Path, dot: Dot) -> bool {
-        let cleared = self.sums.cleared.get(counter).copied().flatten();
-        let cleared =
-            cleared.filter(|last| last.replica == dot.replica && last.counter >= dot.counter);
-        let mut live = self.store.live_under(counter);
-        live.any(|live| cleared.is_none_or(|last| live.at == identity(last)))
-    }
-
-    /// Puts a deleted row back, unless some replica has done so.
-    pub(super) fn restore_amount(
-        &mut self,
-        counter: &Path,
-        deleted: Live<'_>,
-    ) -> Result<(), DocError> {
-        let identity = if is_restored(deleted) {
-            deleted.at
-        } else {
-            identity(deleted.dot)
+        let is_open = |sum: &&Sum| {
+            sum.name < NAMES && sum.is_original && !sum.is_closed && sum.rest.version < u16::MAX
         };
-        if self
-            .store
-            .live_under(counter)
-            .any(|live| live.at == identity)
-        {
-            return Ok(());
+        for sum in own.iter().filter(is_open) {
+            let rest = i128::from(sum.rest.amount);
+            if let (Ok(amount), Ok(_)) = (plus(rest), plus(rest + sum.first.unwrap_or(0))) {
+                return self.continue_sum(now, counter, sum, amount);
+            }
+            // Cleared amounts do not count towards the limit.
+            plus(
+                find(&self.sums(counter), sum.name)
+                    .value(counter)
+                    .unwrap_or(0),
+            )?;
         }
-        let row = row_path(counter, self.store.replica());
-        self.record(identity, &row, Some(deleted.payload), NONE)
+        let name = self.session_number(now).wrapping_add(by.cast_unsigned()) % NAMES;
+        self.write_row(
+            counter,
+            Label::First {
+                name,
+                is_copy: false,
+            },
+            by,
+        )
     }
 
-    /// After a reconciliation, which wrote this replica's sums again under its new ID: subtracts what the other side
-    /// has counted already under the old one.
-    pub(super) fn subtract_shared_sums(
+    fn continue_sum(
         &mut self,
         now: Micros,
-        old: ReplicaId,
+        counter: &Path,
+        sum: &Sum,
+        amount: i64,
     ) -> Result<(), DocError> {
-        let mut written = core::mem::take(&mut self.sums).written;
-        written.retain(|sum| sum.dot.replica == old);
-        while let Some(counter) = written.first().map(|sum| sum.counter.clone()) {
-            let theirs = self.own_sum(&row_path(&counter, old));
-            let is_shared = |sum: &&Sum| {
-                sum.counter == counter
-                    && (sum.is_inherited || theirs == Some((sum.dot, sum.amount)))
+        if self.adder.tag.is_none() {
+            self.adder.tag = Some(session_tag(self.session_number(now)));
+        }
+        if sum.session.is_some() && sum.session != self.adder.tag {
+            *self.adder.inherited.make(counter.as_ref()) = *sum;
+        }
+        let label = Label::Rest {
+            name: sum.name,
+            version: sum.rest.version + 1,
+            session: self.adder.tag,
+        };
+        let row = row_path(counter, self.store.replica());
+        self.record(label.to_time(), &row, Some(&amount.to_le_bytes()), &|live| {
+            matches!(Label::from_time(live.at), Label::Rest { name, .. } if name == sum.name)
+        })
+    }
+
+    pub(super) fn clear_counter(&mut self, now: Micros, counter: &Path) -> Result<(), DocError> {
+        let mut uncleared = self.sums(counter);
+        uncleared.retain(|sum| sum.value(counter).is_some());
+        self.remove_rows(now, counter, &|label| match label {
+            // An older release changes its sum without a version, so no baseline could follow it.
+            Label::Unnamed | Label::Restored(_) => true,
+            Label::Baseline { name, .. } => find(&uncleared, name).baseline.is_some(),
+            _ => false,
+        })?;
+        for sum in uncleared.iter().filter(|sum| sum.name < NAMES) {
+            // Only a faulty replica exceeds the range.
+            let first = i64::try_from(sum.first.unwrap_or(0)).unwrap_or(0);
+            let label = Label::Baseline {
+                name: sum.name,
+                version: sum.rest.version,
             };
-            let shared = written.iter().rfind(is_shared).map_or(0, |sum| sum.amount);
-            if self
-                .own_sum(&row_path(&counter, self.store.replica()))
-                .is_some()
-            {
-                self.add_to_row(now, &counter, shared.wrapping_neg())?;
+            self.write_row(
+                counter,
+                label,
+                first.wrapping_add(sum.rest.amount).wrapping_neg(),
+            )?;
+        }
+        self.unrepaired.push(counter.clone());
+        self.repairs_in_a_row = 0;
+        self.repair(now)
+    }
+
+    /// Adds an event to this replica's row.
+    pub(super) fn write_row(
+        &mut self,
+        counter: &Path,
+        label: Label,
+        amount: i64,
+    ) -> Result<(), DocError> {
+        let row = row_path(counter, self.store.replica());
+        self.record(label.to_time(), &row, Some(&amount.to_le_bytes()), NONE)
+    }
+
+    pub(super) fn remove_rows(
+        &mut self,
+        now: Micros,
+        counter: &Path,
+        selects: &dyn Fn(Label) -> bool,
+    ) -> Result<(), DocError> {
+        self.record(now, counter, None, &|live| {
+            is_in_counter(live, counter) && selects(Label::from_time(live.at))
+        })
+    }
+
+    /// Writes copies of events in the rows of one counter, except for those that are there.
+    pub(super) fn copy_rows(
+        &mut self,
+        counter: &Path,
+        events: &[Live<'_>],
+    ) -> Result<(), DocError> {
+        let identity = |row: Live<'_>| u128::from(Label::of_copy(row).to_time().0);
+        let mut present = Vec::new();
+        for row in rows(&self.store, counter) {
+            present.push(identity(row));
+        }
+        sort(&mut present);
+        for &event in events {
+            if present.binary_search(&identity(event)).is_err() {
+                self.write_row(counter, Label::of_copy(event), amount_of(event))?;
             }
-            written.retain(|sum| sum.counter != counter);
         }
         Ok(())
     }
 
-    /// Subtracts from this replica's rows what other replicas have cleared.
-    ///
-    /// Without `now`, a correction gets the time of the sum that it replaces.
-    pub(super) fn correct_sums(&mut self, now: Option<Micros>) -> Result<(), DocError> {
-        while let Some(dot) = self.sums.removed.pop() {
-            let written = &mut self.sums.written;
-            let Some(removed) = written.iter().find(|sum| sum.dot == dot).cloned() else {
-                continue;
-            };
-            let counter = &removed.counter;
-            written.retain(|sum| sum.counter != *counter || sum.dot > dot);
-            for sum in written.iter_mut().filter(|sum| sum.counter == *counter) {
-                sum.amount = sum.amount.wrapping_sub(removed.amount);
+    /// After a reconciliation has replaced the store `before`: writes again what its rows had beyond the new store's.
+    pub(super) fn reconcile_rows(&mut self, now: Micros, before: &Store) -> Result<(), DocError> {
+        let adder = core::mem::take(&mut self.adder);
+        let mut missing = Vec::new();
+        for event in before.iter() {
+            let label =
+                Label::of(event).filter(|&label| !label.is_legacy() && label != Label::Correction);
+            if label.is_some() && self.store.get(event.dot) != Some(event) {
+                missing.push(event);
             }
-            *self.sums.cleared.make(counter.as_ref()) = Some(dot);
-            let own = self.store.replica();
-            if own == dot.replica
-                && let Some((last, _)) = self.own_sum(&row_path(counter, own))
-            {
-                let now = now.or(self.store.made_at(last)).unwrap_or_default();
-                self.add_to_row(now, counter, removed.amount.wrapping_neg())?;
+        }
+        for events in missing.chunk_by(|one, next| parent(one.path, 2) == parent(next.path, 2)) {
+            let counter = parent(events[0].path, 2).to_path();
+            let theirs = self.sums(&counter);
+            let mut copies = Vec::new();
+            for &event in events {
+                match Label::from_time(event.at) {
+                    // The other session may go on adding to this sum, so a copy would compete with its versions.
+                    Label::Rest {
+                        name,
+                        version,
+                        session: Some(tag),
+                    } if find(&theirs, name).is_original => {
+                        if event.dot.replica == before.replica() {
+                            let own = Versioned {
+                                version,
+                                amount: amount_of(event),
+                            };
+                            let shared = adder.shared(&counter, own, tag, &find(&theirs, name));
+                            self.add_to_sum(now, &counter, own.amount.wrapping_sub(shared))?;
+                        }
+                    }
+                    // So would a version that undo has put back, if the other session has not reached it.
+                    Label::Rest {
+                        name,
+                        version,
+                        session: None,
+                    } if event.dot.replica == before.replica()
+                        && has_begun(before, event, name)
+                        && has_begun(&self.store, event, name)
+                        && !find(&theirs, name).is_closed
+                        && find(&theirs, name).rest.version < version =>
+                    {
+                        let own = Versioned {
+                            version,
+                            amount: amount_of(event),
+                        };
+                        let shared = adder.shared(
+                            &counter,
+                            own,
+                            adder.tag.unwrap_or(0),
+                            &find(&theirs, name),
+                        );
+                        self.add_to_sum(now, &counter, own.amount.wrapping_sub(shared))?;
+                    }
+                    _ => copies.push(event),
+                }
             }
+            self.copy_rows(&counter, &copies)?;
+            self.undone.touch(events[0].path);
+            self.unrepaired.push(counter);
         }
         Ok(())
     }
-
-    /// The sum in a row, without restored amounts, and the last event that holds it.
-    fn own_sum(&self, row: &Path) -> Option<(Dot, i64)> {
-        let mut sum = None;
-        for live in self
-            .store
-            .live_under(row)
-            .filter(|live| !is_restored(*live))
-        {
-            let amount = amount(live.payload).unwrap_or(0);
-            sum = Some((
-                live.dot,
-                sum.map_or(amount, |(_, sum)| amount.wrapping_add(sum)),
-            ));
-        }
-        sum
-    }
 }
 
-/// What a restored amount has in place of a time.
-fn identity(Dot { replica, counter }: Dot) -> Micros {
-    let name = [replica.node.0, replica.incarnation, counter].map(u64::to_le_bytes);
-    Micros(RESTORED | (hash(name.as_flattened()) % RESTORED))
+/// Whether the row of an event has the original first addition of a sum.
+fn has_begun(store: &Store, event: Live<'_>, name: u64) -> bool {
+    let first = Label::First {
+        name,
+        is_copy: false,
+    };
+    store
+        .live_under(&event.path.to_path())
+        .any(|live| Label::from_time(live.at) == first)
 }
 
-/// The value of a counter, given the live events under its path.
-pub(super) fn total(counter: &Path, live: &mut dyn Iterator<Item = Live<'_>>) -> i128 {
-    let (mut total, mut restored, mut amounts) = (0, Vec::new(), Vec::new());
-    // A map or a list of the same name lies under the same path.
-    let key = counter.as_bytes().len();
-    for row in live.filter(|live| live.path.as_bytes().get(key) == Some(&layout::ROW)) {
-        let amount = amount(row.payload).unwrap_or(0);
-        if is_restored(row) {
-            restored.push(u128::from(row.at.0) << 64 | amounts.len() as u128);
-            amounts.push(amount);
+impl Adder {
+    /// How much of a version that the session `tag` wrote is part of the other side's sum too.
+    fn shared(&self, counter: &Path, own: Versioned, tag: u8, theirs: &Sum) -> i64 {
+        let inherited = self
+            .inherited
+            .get(counter)
+            .filter(|sum| sum.name == theirs.name);
+        let start = if self.tag == Some(tag) {
+            inherited.map(|sum| sum.rest).unwrap_or_default()
         } else {
-            total += i128::from(amount);
+            own
+        };
+        let is_earlier = theirs.rest.version < start.version
+            || theirs.session == Some(tag) && theirs.rest.version < own.version;
+        if is_earlier {
+            theirs.rest.amount
+        } else {
+            start.amount
         }
-    }
-    // Of the amounts with one identity, the first counts.
-    sort(&mut restored);
-    for same in restored.chunk_by(|one, next| one >> 64 == next >> 64) {
-        let first = narrow::<_, usize>(same[0] & u128::from(u64::MAX));
-        total += i128::from(amounts[first]);
-    }
-    total
-}
-
-pub(super) fn is_restored(row: Live<'_>) -> bool {
-    row.at.0 / RESTORED == 1
-}
-
-pub(super) fn is_row(path: PathRef<'_>) -> bool {
-    matches!(part_of(path), Some(Part::Row(_)))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::NodeId;
-    use crate::Replicated as _;
-    use crate::doc::Shape;
-
-    #[test]
-    fn only_the_replica_that_undid_a_clearing_holds_restored_amounts() {
-        let [mut doc, mut other] = [1, 2].map(|node| Doc::new(ReplicaId::first(NodeId(node))));
-        let (votes, flag) = (
-            Place::new("a", Shape::Counter).unwrap(),
-            Place::new("b", Shape::Flag).unwrap(),
-        );
-        doc.raise(Micros(RESTORED), &flag, true).unwrap();
-        doc.increment(Micros(1), &votes, 1).unwrap();
-        assert!(!doc.holds_restored_amounts());
-        doc.watch(true);
-        doc.clear(Micros(2), &votes).unwrap();
-        doc.undo(Micros(3), &doc.undone()).unwrap();
-        other.merge(&doc).unwrap();
-        assert!(doc.holds_restored_amounts() && !other.holds_restored_amounts());
     }
 }

@@ -6,7 +6,7 @@
 //!               key, kind, value   what is in that container
 //! M  list     : item, …            as a key of a map; the item's name is the position it was inserted at
 //!               item, M, 0xfd, R   the position that it was moved to
-//! M  counter  : 0xfe row, C        what one replica has counted, which only that one writes
+//! M  counter  : 0xfe row, C        the events of one replica; see `label`
 //! S  set      : element
 //! F  flag     : nothing
 //! T  text     : nothing            the store keeps the characters; the segment is 0xfc T
@@ -26,7 +26,7 @@ use super::register::{REGISTER, is_register, value_of};
 use super::shape::Shape;
 use crate::NodeId;
 use crate::codec::{Reader, put_varint};
-use crate::types::layout::check;
+use crate::types::layout::{check, misfit, misplaced};
 use crate::{
     Delta, ForeignEvent, FullState, Kind, Layout, Live, LiveEvent, Path, PathRef, Record,
     ReplicaId, Store, text,
@@ -188,10 +188,37 @@ fn part_of_text(rest: PathRef<'_>) -> Option<Part> {
 fn check_events(live: &[LiveEvent], records: &[Record]) -> Result<(), ForeignEvent> {
     let is_text =
         |event: &LiveEvent| event.is_text() && part_of(event.path.as_ref()) == Some(Part::Text);
-    for others in live.split(is_text) {
-        check::<Doc>(others, &[])?;
+    let mut container = None;
+    for event in live {
+        if !is_text(event) && !fits_after(&mut container, event.into()) {
+            check::<Doc>(core::slice::from_ref(event), &[])?;
+        }
     }
     check::<Doc>(&[], records)
+}
+
+/// Whether all live events and tombstones of a store belong to a document.
+pub(super) fn is_valid(store: &Store) -> bool {
+    let mut container = None;
+    store.iter().all(|event| fits_after(&mut container, event))
+        && misplaced::<Doc>(store.journal()).is_none()
+}
+
+/// Checks an event. Most lie in the same map as the one before, whose path is `map` and need not be read again.
+fn fits_after<'a>(map: &mut Option<PathRef<'a>>, event: Live<'a>) -> bool {
+    if let Some(mut rest) = map.and_then(|map| event.path.relative_to(map))
+        && Key::take(&mut rest) == Some(Key::Text)
+        && matches!(rest.as_bytes().try_into(), Ok(REGISTER))
+    {
+        return value_of(event.payload).and_then(Held::parse).is_some();
+    }
+    let fits = misfit::<Doc>(event.dot, event.path, event.payload).is_none();
+    // An element of a set can end like a register, but has no payload.
+    let is_value = fits
+        && !event.payload.is_empty()
+        && matches!(event.path.as_bytes().last_chunk(), Some(&REGISTER));
+    *map = is_value.then(|| parent(event.path, 2));
+    fits
 }
 
 /// Checks the paths of a store's texts.
@@ -273,11 +300,6 @@ impl<'a> Held<'a> {
 pub(super) fn is_container(live: Live<'_>) -> bool {
     let value = value_of(live.payload).unwrap_or_default();
     value.first() == Some(&CONTAINER) && is_register(live.path)
-}
-
-/// Whether the value of a register is JSON, as opposed to bytes or a container.
-pub(super) fn is_json_value(value: &[u8]) -> bool {
-    !matches!(value, [] | [BYTES | CONTAINER, ..])
 }
 
 /// The segment of an item by its name.

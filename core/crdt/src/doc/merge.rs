@@ -2,19 +2,20 @@
 
 use alloc::vec::Vec;
 
-use super::counter::is_row;
+use super::label::{Label, is_row};
 use super::layout;
 use super::notes::text_listener;
-use super::register::{check_times, is_register};
+use super::register::check_times;
+use super::repair::{is_labelled, is_repair};
 use super::{Doc, DocRule};
 use crate::Micros;
 use crate::path_order::common_prefix;
 use crate::store::Amounts;
-use crate::text::{Listener, distinct};
+use crate::text::{Listener, Spans, distinct};
 use crate::types::alone::own_store;
 use crate::{
     Answer, AnswerError, ApplyError, Delta, Dot, FullState, Layout, Live, LiveEvent, MergeReport,
-    News, ReconcileError, Record, ReplicaId, Replicated, Store, VersionVector,
+    News, Path, ReconcileError, ReplicaId, Replicated, Store, VersionVector,
 };
 
 type Merge<'a> = &'a dyn Fn(&mut Store, Listener<'_>) -> Result<MergeReport, ApplyError>;
@@ -46,6 +47,7 @@ impl Replicated for Doc {
         check_times(&theirs.live).map_err(ApplyError::from)?;
         let amounts = Amounts {
             are_at: is_row,
+            is_left_out: is_labelled,
             under: layout::row_under,
             of_others: self.store.news_of_others(&theirs.context),
         };
@@ -67,15 +69,24 @@ impl Replicated for Doc {
         }
         self.revision += 1;
         self.positions = None;
-        self.find_lists();
+        for (entry, shape) in core::mem::take(&mut self.undone.shown).under(&Path::root()) {
+            self.note_shown(&layout::register_path(entry.as_ref()), *shape, false);
+        }
+        self.build_indexes();
         // The new ID refuses nothing, and a sum less a part of it fits.
         let _ = self.untracked(|doc| {
             for texts in [&their_texts, &before.texts] {
                 if doc.keeps(DocRule::ReconciliationKeepsText) {
-                    texts.each(&mut |path, run, text| _ = doc.restore_text(path, run, text));
+                    texts.each(&mut |path, run, text| {
+                        _ = doc.restore_text(path, run, text);
+                        doc.undone.touch(path.as_ref());
+                    });
                 }
             }
-            doc.subtract_shared_sums(now, before.replica())
+            doc.reconcile_rows(now, &before)?;
+            doc.update_undone();
+            doc.repairs_in_a_row = 0;
+            doc.repair(now)
         });
         Ok(())
     }
@@ -105,7 +116,11 @@ impl Doc {
             delta.upto.raise(replica, store.context().get(replica));
             store.copy_events(replica, known, &mut delta);
         }
-        store.texts.export(earlier, &mut delta.live);
+        if !store.texts.is_empty() {
+            store
+                .texts
+                .export_spans(&Spans::between(&delta.since, &delta.upto), &mut delta.live);
+        }
         if delta.upto.len() == store.context().len() {
             return News::Delta(delta);
         }
@@ -119,6 +134,15 @@ impl Doc {
             record.kills.iter().copied().for_each(&mut depend_on);
         }
         self.visit_containers(&delta.live, &mut depend_on);
+        // A receiver that lacks the cause of a repair would revert it, and the two would take turns. One that has a
+        // baseline or a copy without its sum would need a repair.
+        if self.last_repair.is_some_and(|dot| !earlier.contains(dot))
+            || delta.live.iter().any(refers_to_sum)
+        {
+            for (replica, last) in store.context().iter() {
+                depend_on(Dot::new(replica, last));
+            }
+        }
         delta.since.raise_all(&needed);
         delta.upto.raise_all(&needed);
         debug_assert!(delta.upto.covers(&delta.since) && store.context().covers(&delta.upto));
@@ -221,10 +245,9 @@ impl Doc {
         Self::check_delta(delta)?;
         check_times(&delta.live)?;
         let removed = self.copies(&delta.kills());
-        let own = self.own_removed(&delta.records);
         let report = self.merge_text(&|store, listener| store.apply_with_text(delta, listener))?;
         debug_assert!(self.store.table().is_managed() || self.context().covers(&delta.upto));
-        self.merged(&report, &removed, own);
+        self.merged(&report, &removed);
         Ok(report)
     }
 
@@ -234,21 +257,15 @@ impl Doc {
         let kills = self.store.not_listed(full, self.store.table());
         let removed = self.copies(&kills);
         let deletes = self.keeps(DocRule::FullStateDeletesText);
-        let mut own = self.own_removed(&full.records);
-        own.extend(
-            kills
-                .iter()
-                .filter(|dot| dot.replica == self.store.replica()),
-        );
         let report = self
             .merge_text(&|store, listener| store.apply_full_with_text(full, deletes, listener))?;
-        self.merged(&report, &removed, own);
+        self.merged(&report, &removed);
         Ok(report)
     }
 
-    pub(crate) fn repair_merge(&mut self) {
+    fn repair_merge(&mut self) {
         // The merge stands. A document refuses edits only while its ID is in dispute, and the next edit reports that.
-        let _ = self.repair_at(None);
+        let _ = self.repair(Micros::ZERO);
     }
 
     /// Runs a merge, and follows up on what it does to texts.
@@ -266,35 +283,19 @@ impl Doc {
         if !changed.is_empty() {
             // Under a reused replica ID, a full state can remove text without bringing any event.
             self.revision += u64::from(report.is_empty());
-            self.find_orphans(&changed, &[]);
+            self.repairs_in_a_row = 0;
+            for path in &changed {
+                self.undone.touch(path.as_ref());
+            }
         }
         Ok(report)
     }
 
-    /// Events of this replica that new tombstones remove, live or not.
-    fn own_removed(&self, records: &[Record]) -> Vec<Dot> {
-        let mut own = Vec::new();
-        for record in records {
-            // Rows are not registers.
-            if is_register(record.path.as_ref()) || self.store.context().contains(record.dot) {
-                continue;
-            }
-            for &dot in record.kills.iter() {
-                if dot.replica == self.store.replica() {
-                    own.push(dot);
-                }
-            }
-        }
-        own
-    }
-
     /// Brings the notes and the order of lists up to date after a merge, and looks for what needs repair.
-    fn merged(&mut self, report: &MergeReport, removed: &[LiveEvent], own: Vec<Dot>) {
-        if report.is_empty() {
-            return;
-        }
-        self.revision += 1;
+    fn merged(&mut self, report: &MergeReport, removed: &[LiveEvent]) {
+        self.revision += u64::from(!report.is_empty());
         let mut items = Vec::new();
+        let mut repairs = 0;
         for event in removed {
             // Under a reused replica ID, its tombstone may have been skipped as a duplicate.
             if self.store.get(event.dot).is_some() {
@@ -308,6 +309,8 @@ impl Doc {
                 items.push(event.path.clone());
             }
             self.note(event.into(), false, false);
+            repairs += usize::from(is_repair(event.into()));
+            self.follow_up(event.into());
         }
         for &dot in &report.inserted {
             let Some(live) = self.store.get(dot) else {
@@ -316,7 +319,13 @@ impl Doc {
             if layout::item_entry(live.path).is_some() {
                 items.push(live.path.to_path());
             }
-            if self.notes.is_some() {
+            self.undone.touch(live.path);
+            if is_labelled(live) {
+                repairs += usize::from(is_repair(live));
+                let event = LiveEvent::from(live);
+                self.note(Live::from(&event), true, false);
+                self.follow_up(Live::from(&event));
+            } else if self.notes.is_some() {
                 let payload = if self.keeps(DocRule::UndoIsLocal) {
                     &[]
                 } else {
@@ -326,10 +335,19 @@ impl Doc {
                 self.note(Live::from(&event), true, false);
             }
         }
+        if report.inserted.len() + report.killed.len() > repairs {
+            self.repairs_in_a_row = 0;
+        }
         self.settle_all(items);
-        self.sums.note_removed(own);
-        self.find_orphans(&report.added, removed);
+        self.update_undone();
     }
+}
+
+fn refers_to_sum(event: &LiveEvent) -> bool {
+    matches!(
+        Label::of(event.into()),
+        Some(Label::Baseline { .. } | Label::First { is_copy: true, .. })
+    )
 }
 
 #[cfg(test)]

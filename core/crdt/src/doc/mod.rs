@@ -40,9 +40,8 @@
 //! - Concurrent additions to a counter add up. Clearing it removes only the amounts that its replica has seen.
 //! - Containers of different shapes can have the same top-level name. [`Doc::to_json`] shows them all.
 //!
-//! A merge can make an edit of its own: it corrects this replica's share of a counter that another replica cleared,
-//! and it restores a container that undo removed while another replica wrote into it. Save and send that edit like any
-//! other.
+//! What a document shows depends only on the edits that it has received. A merge can add [events](Doc::repair) that
+//! only older releases read. Save and send them like any other.
 //!
 //! # Text offsets
 //!
@@ -59,19 +58,18 @@ mod fraction;
 #[cfg(feature = "serde")]
 mod handles;
 pub(super) mod json;
+mod label;
 mod layout;
 mod levels;
 mod merge;
 mod notes;
 mod order;
-mod overwrites;
 mod packed;
 mod packed_list;
 mod packed_update;
 mod place;
 mod position;
 mod preview;
-mod preview_lists;
 mod read;
 mod register;
 mod repair;
@@ -79,11 +77,15 @@ mod rules;
 mod salvage;
 mod sequence;
 mod shape;
+mod sums;
+mod sweep;
 mod text;
 mod text_diff;
 #[cfg(feature = "serde")]
 mod typed;
 mod undo;
+mod undo_rows;
+mod undone;
 mod utf8;
 mod write;
 
@@ -93,13 +95,16 @@ pub use changes::{Change, Patch, Step};
 pub use error::DocError;
 #[cfg(feature = "serde")]
 pub use handles::{CounterMut, Edit, FlagMut, ListMut, MapMut, SetMut, TextMut};
+pub(crate) use label::Label;
 pub use layout::Held;
 pub(crate) use layout::register_path;
 pub(crate) use levels::{Level, Register};
+pub(crate) use packed::decode_store;
 pub(crate) use packed_update::PackedUpdate;
 pub use place::{Key, Place};
 pub use preview::Preview;
 pub use read::Json;
+pub(crate) use repair::is_repair;
 pub use rules::DocRule;
 pub use shape::Shape;
 pub use text::{Cursor, Stick};
@@ -111,15 +116,16 @@ pub use undo::Undo;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use counter::Sums;
+use counter::Adder;
 use notes::Note;
 use position::Positions;
 use sequence::Sequence;
+use undone::Undone;
 
 use super::by_path::ByPath;
 use super::text::Writer;
 use super::types::layout::check_store;
-use super::{EncodingError, LoadError, Path, ReplicaId, Store};
+use super::{Dot, EncodingError, LoadError, Path, ReplicaId, Store};
 
 /// A replicated document of nested maps, lists, texts, sets, counters and flags.
 ///
@@ -171,9 +177,17 @@ pub struct Doc {
     previewed: Vec<(Path, String)>,
     /// What the current step did, while the document is watched.
     notes: Option<Vec<Note>>,
-    sums: Sums,
-    /// Paths under which a merge may have left events without their container.
-    orphans: Vec<Path>,
+    /// The container of the last `put`, and the revision after it.
+    last_written: Option<(Place, u64)>,
+    adder: Adder,
+    undone: Undone,
+    /// The entries and counters that [`repair`](Self::repair) has to look at, and the last event that it made.
+    unrepaired: Vec<Path>,
+    last_repair: Option<Dot>,
+    /// How many repairs have added events since the last edit by any user.
+    repairs_in_a_row: u8,
+    /// Whether the edits are those of a [template](super::sync::SyncedDoc::template).
+    pub(super) is_template: bool,
     #[cfg(feature = "mutants")]
     broken: Option<DocRule>,
 }
@@ -210,7 +224,12 @@ impl Doc {
     }
 
     fn checked(store: Result<Store, EncodingError>) -> Result<Self, LoadError> {
-        let store = check_store::<Self>(store.map_err(LoadError::Encoding)?)?;
+        let store = store.map_err(LoadError::Encoding)?;
+        let store = if layout::is_valid(&store) {
+            store
+        } else {
+            check_store::<Self>(store)?
+        };
         layout::check_texts(&store).map_err(LoadError::Foreign)?;
         Ok(Self::of(store))
     }
@@ -225,12 +244,17 @@ impl Doc {
             lists: ByPath::default(),
             previewed: Vec::new(),
             notes: None,
-            sums: Sums::default(),
-            orphans: Vec::new(),
+            last_written: None,
+            adder: Adder::default(),
+            undone: Undone::default(),
+            unrepaired: Vec::new(),
+            last_repair: None,
+            repairs_in_a_row: 0,
+            is_template: false,
             #[cfg(feature = "mutants")]
             broken: None,
         };
-        doc.find_lists();
+        doc.build_indexes();
         doc
     }
 }

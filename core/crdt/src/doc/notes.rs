@@ -3,13 +3,14 @@
 use alloc::vec;
 use alloc::vec::Vec;
 
-use super::layout::{is_container, item_entry};
-use super::register::{REGISTER, UNSTAMPED};
+use super::label::Label;
+use super::layout::item_entry;
+use super::register::{REGISTER, UNSTAMPED, is_stand_in};
+use super::repair::{is_labelled, is_repair};
 use super::{Doc, DocError, DocRule};
 use crate::Micros;
 use crate::path_order::order_of;
 use crate::stepwise::stepwise;
-use crate::store::Vacancy;
 use crate::text::{self, Run, Span, placeholder};
 use crate::{Dot, Live, LiveEvent, Path, PathRef};
 
@@ -20,6 +21,9 @@ pub(super) struct Note {
     pub(super) is_added: bool,
     /// Whether an edit of this replica did it, as opposed to a merge or maintenance.
     pub(super) is_local: bool,
+    /// Set for a container that undo has removed because it reverted a creation, or restored because it reverted a
+    /// deletion.
+    pub(super) is_reversal: bool,
     /// Set for characters of a text. The payload of the event is their UTF-8.
     pub(super) run: Option<Run>,
 }
@@ -42,7 +46,7 @@ impl Doc {
     }
 
     /// Makes one event, which removes the selected events under `path` and leaves `payload` at it. Every local
-    /// event outside texts is made here or in `record_if_vacant`. Without a payload and anything to remove,
+    /// event outside texts is made here or in `record_if_alone`. Without a payload and anything to remove,
     /// nothing happens.
     pub(super) fn record(
         &mut self,
@@ -57,7 +61,9 @@ impl Doc {
         let mut removed = Vec::new();
         let live = self.store.live_under(path).filter(|live| selects(*live));
         let kills = live.map(|live| {
-            if self.notes.is_some() || payload.is_none() && item_entry(live.path).is_some() {
+            if self.notes.is_some()
+                || payload.is_none() && (item_entry(live.path).is_some() || is_marker(live))
+            {
                 removed.push(LiveEvent::from(live));
             }
             live.dot
@@ -72,6 +78,9 @@ impl Doc {
         for event in removed {
             self.settle(event.path.as_ref());
             self.note(Live::from(&event), false, true);
+            if is_marker((&event).into()) {
+                self.undone.touch_event((&event).into());
+            }
         }
         if let Some(payload) = payload {
             let path = path.as_ref();
@@ -82,36 +91,60 @@ impl Doc {
                 payload,
             };
             self.note(added, true, true);
+            if is_marker(added) {
+                self.undone.touch_event(added);
+            }
         }
+        self.update_undone();
         Ok(())
     }
 
-    /// Writes to the register of an entry if the entry is vacant. Returns what it found.
-    pub(super) fn record_if_vacant(
+    /// Writes to the register of an entry if the entry holds at most one value and nothing else. Returns whether it
+    /// did.
+    pub(super) fn record_if_alone(
         &mut self,
         at: Micros,
         entry: &Path,
         value: &[u8],
-    ) -> Result<Vacancy, DocError> {
-        if self.store.texts.under(entry).next().is_some() || !self.keeps(DocRule::LaterWriteWins) {
-            return Ok(Vacancy::Occupied);
+    ) -> Result<bool, DocError> {
+        let texts = &self.store.texts;
+        if !texts.is_empty() && texts.under(entry).next().is_some()
+            || !self.keeps(DocRule::LaterWriteWins)
+        {
+            return Ok(false);
         }
         let bytes = [entry.as_bytes(), &UNSTAMPED, value].concat();
         let (path, payload) = bytes.split_at(entry.as_bytes().len() + REGISTER.len());
         let (path, entry) = (PathRef::trusted(path), entry.as_ref());
-        let found = self.store.record_if_vacant(at, entry, path, payload)?;
-        if let Vacancy::Filled(dot) = found {
-            self.revision += 1;
+        let mut is_new = true;
+        let mut replaced = None;
+        let written = self
+            .store
+            .record_if_alone(at, entry, path, payload, &mut |old| {
+                is_new = is_stand_in(old);
+                replaced = self.notes.is_some().then(|| LiveEvent::from(old));
+            })?;
+        let Some(dot) = written else {
+            return Ok(false);
+        };
+        self.revision += 1;
+        if is_new {
             self.settle_new(entry);
-            let added = Live {
+        }
+        if let Some(old) = &replaced {
+            self.note(old.into(), false, true);
+        }
+        self.note(
+            Live {
                 dot,
                 at,
                 path,
                 payload,
-            };
-            self.note(added, true, true);
-        }
-        Ok(found)
+            },
+            true,
+            true,
+        );
+        Ok(true)
     }
 
     /// The live events under a path, followed by a placeholder for each text there.
@@ -136,6 +169,8 @@ impl Doc {
     pub(super) fn note(&mut self, live: Live<'_>, is_added: bool, is_local: bool) {
         let is_local = is_local || !self.keeps(DocRule::UndoIsLocal);
         if let Some(notes) = &mut self.notes {
+            // Replicas differ in which repairs they have, so undo must not depend on them.
+            let is_local = is_local && !is_repair(live);
             // The store has the payload of an added event. Only undo needs it later.
             let payload = if is_added && !is_local {
                 &[]
@@ -146,6 +181,7 @@ impl Doc {
                 event: Live { payload, ..live }.into(),
                 is_added,
                 is_local,
+                is_reversal: false,
                 run: None,
             });
         }
@@ -156,7 +192,10 @@ impl Doc {
         let mut copies = Vec::new();
         for &dot in dots {
             let is_wanted = |live: &Live<'_>| {
-                self.notes.is_some() || item_entry(live.path).is_some() || is_container(*live)
+                self.notes.is_some()
+                    || item_entry(live.path).is_some()
+                    || is_labelled(*live)
+                    || !self.undone.shown.is_empty()
             };
             if let Some(live) = self.store.get(dot).filter(is_wanted) {
                 copies.push(live.into());
@@ -164,6 +203,10 @@ impl Doc {
         }
         copies
     }
+}
+
+fn is_marker(event: Live<'_>) -> bool {
+    Label::of(event).is_some_and(Label::is_marker)
 }
 
 /// Notes the characters that appear and disappear, if the document is watched.
@@ -181,6 +224,7 @@ pub(super) fn text_listener(
                 .into(),
                 is_added,
                 is_local,
+                is_reversal: false,
                 run: Some(run.clone()),
             });
         }

@@ -4,13 +4,14 @@ use alloc::vec::Vec;
 
 use super::Doc;
 use super::layout::{self, ITEM, item_of, moved_path};
-use super::read::held_at;
-use super::register::{REGISTER, Written, value_at};
+use super::register::{REGISTER, Written, is_stand_in, value_at};
+use super::repair::is_labelled;
 use super::sequence::{Item, Sequence};
+use super::undone::Undone;
 use crate::by_path::ByPath;
 use crate::path_order::compare;
 use crate::text::distinct;
-use crate::{Live, Path, PathRef};
+use crate::{Live, LiveEvent, Path, PathRef};
 
 impl Doc {
     /// Updates the position of an item after an event at this path was added or removed. Other paths are ignored.
@@ -25,13 +26,17 @@ impl Doc {
             return;
         };
         let entry = entry.to_path();
+        let is_held = || {
+            value_at(&self.store, &layout::register_path(entry.as_ref())).is_some()
+                || self.undone.shape(&entry).is_some()
+        };
         let first = self.store.live_under(&entry).next();
         let position = first.and_then(|first| {
             // A move would sort before the value.
-            if first.path.after(entry.as_ref()).as_bytes() == REGISTER {
+            if first.path.after(entry.as_ref()).as_bytes() == REGISTER && !is_stand_in(first) {
                 return Some(name);
             }
-            held_at(&self.store, &entry)?;
+            is_held().then_some(())?;
             Some(value_at(&self.store, &moved_path(&entry)).unwrap_or(name))
         });
         let items = self.lists.make(list);
@@ -63,8 +68,10 @@ impl Doc {
         }
     }
 
-    /// Builds the order of all lists from the store.
-    pub(super) fn find_lists(&mut self) {
+    /// Builds the order of all lists and the index of undone containers from the store.
+    pub(super) fn build_indexes(&mut self) {
+        let mut labelled = Vec::new();
+        self.undone = Undone::default();
         self.lists = ByPath::default();
         // The store is sorted, so a list ends before the lists around it go on.
         let mut open = Vec::<OpenList<'_>>::new();
@@ -75,6 +82,10 @@ impl Doc {
         };
         self.store.each(&mut |events| {
             for &event in events {
+                if is_labelled(event) {
+                    labelled.push(LiveEvent::from(event));
+                    continue;
+                }
                 let Some((path, entry)) = layout::list_and_entry(event.path) else {
                     continue;
                 };
@@ -92,6 +103,10 @@ impl Doc {
         while let Some(ended) = open.pop() {
             close(ended);
         }
+        for event in &labelled {
+            self.follow_up(event.into());
+        }
+        self.update_undone();
     }
 }
 

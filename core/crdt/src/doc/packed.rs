@@ -45,6 +45,20 @@ impl Doc {
 
     /// The packed image without the tombstones within `horizon`.
     pub(crate) fn encode_packed_above(&self, horizon: &VersionVector) -> Vec<u8> {
+        let image = self.pack(horizon, FEWEST_ITEMS);
+        // Columns suit short values. Long ones that repeat each other compress better in the rest.
+        if self
+            .lists
+            .under(&Path::root())
+            .any(|(_, items)| items.len() > FEWEST_ITEMS)
+            && image.len() > codec::compact(self.store.encode_above(horizon)).len()
+        {
+            return self.pack(horizon, usize::MAX);
+        }
+        image
+    }
+
+    fn pack(&self, horizon: &VersionVector, fewest_items: usize) -> Vec<u8> {
         let replicas = replicas_of(self.store.context());
         let (mut lists, mut count, mut spent, mut is_in_order, mut dots) =
             (Vec::new(), 0, 0, true, Vec::new());
@@ -57,7 +71,7 @@ impl Doc {
                     items.push(item);
                 }
             }
-            if items.len() >= FEWEST_ITEMS {
+            if items.len() >= fewest_items {
                 is_in_order &= events == sequence.len() && events == items.len() + 1;
                 (count, spent) = (
                     count + 1,
@@ -92,7 +106,7 @@ pub(super) const MALFORMED: DecodeError = DecodeError::BadValue {
 };
 
 /// Decodes the store of a document from any kind of image.
-pub(super) fn decode_store(bytes: &[u8]) -> Result<Store, EncodingError> {
+pub(crate) fn decode_store(bytes: &[u8]) -> Result<Store, EncodingError> {
     let Some(packed) = Packed::open(bytes)? else {
         return Store::decode_with(
             bytes,

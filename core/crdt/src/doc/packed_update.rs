@@ -55,14 +55,14 @@ impl Doc {
             }),
             false => None,
         };
-        let (rest, mut body) = (rest.unwrap_or_else(|| update.clone()), Vec::new());
-        size += rest.len();
-        put_varint(&mut body, size as u64);
-        put_varint(&mut body, count);
-        body.extend_from_slice(&lists);
-        put_coded(&mut body, &codec::compact(rest));
-        body.resize(body.len().max(size.div_ceil(EXPANSION)), 0);
-        let packed = codec::frame_packed_as(update[2], &body);
+        let without_lists = frame(update.clone(), 0, &[], 0);
+        // Columns suit short values. Long ones that repeat each other compress better in the rest.
+        let with_lists = rest
+            .filter(|_| count > 0)
+            .map(|rest| frame(rest, count, &lists, size));
+        let packed = with_lists
+            .filter(|packed| packed.len() <= without_lists.len())
+            .unwrap_or(without_lists);
         // A smaller gain is not worth the time to unpack it.
         if packed.len() <= update.len() - update.len() / 4 {
             packed
@@ -135,6 +135,19 @@ impl PackedItems<'_> {
             News::Full(full) => full.validate_shape(),
         }?)
     }
+}
+
+/// A packed update of `count` lists, which unpack to `size` bytes, and the encoded rest.
+fn frame(rest: Vec<u8>, count: u64, lists: &[u8], size: usize) -> Vec<u8> {
+    let kind = rest[2];
+    let size = size + rest.len();
+    let mut body = Vec::new();
+    put_varint(&mut body, size as u64);
+    put_varint(&mut body, count);
+    body.extend_from_slice(lists);
+    put_coded(&mut body, &codec::compact(rest));
+    body.resize(body.len().max(size.div_ceil(EXPANSION)), 0);
+    codec::frame_packed_as(kind, &body)
 }
 
 /// Moves the plain items of long lists from an update to `out`. Returns the number of lists, and their unpacked size.

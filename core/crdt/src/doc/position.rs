@@ -18,6 +18,10 @@
 //! Every part is written so that the order of the bytes is the order of the numbers. A new bunch lies beside
 //! the one of its left neighbour, as high up as the right neighbour allows, and below it only where two
 //! bunches have one rank. So positions stay short when replicas take turns.
+//!
+//! A step takes nine bytes, so a position would grow by that much whenever a session splits the bunch of the one
+//! before. Long positions therefore get no further steps. Each item has a rank of its own there, and the ranks of
+//! consecutive insertions stay together because they begin with the same random digits.
 
 use alloc::vec::Vec;
 
@@ -25,8 +29,12 @@ use super::fraction::{self, ZERO};
 use crate::Random;
 use crate::numbers::narrow;
 
-/// No position is longer: a list is spread out long before, unless an old replica crowds it.
-const LONGEST: usize = 4096;
+/// Every release refuses a longer position.
+pub(super) const LONGEST: usize = 4096;
+/// Beyond this length, each item has a rank of its own.
+const LONG: usize = 128;
+/// Beyond this length, ranks have no random digits, so that the remaining bytes last for thousands of insertions.
+const VERY_LONG: usize = 3072;
 
 /// Ends the digits of a fraction.
 const END: u8 = 1;
@@ -51,12 +59,30 @@ const TAG: usize = 5;
 pub(super) struct Positions {
     tag: [u8; TAG],
     random: Random,
-    /// The first and the last index given in each bunch. An index is not given again after its item was
-    /// deleted: a replica that has not seen that may still write to it.
-    bunches: Vec<(i64, i64)>,
+    bunches: Vec<Bunch>,
     /// Increases with the first fraction that is given after a position became vacant.
     era: usize,
     has_vacancy: bool,
+}
+
+/// What a position is for. A moved item does not extend a bunch of inserted ones: later insertions often go between the
+/// two.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Purpose {
+    Insertion,
+    Move,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Bunch {
+    /// The lowest and the highest index so far. An index is not given again after its item was deleted: a replica that
+    /// has not seen that may still write to it.
+    first: i64,
+    last: i64,
+    purpose: Purpose,
+    /// Set if the bunch is a single item with a [long](LONG) position: how many digits of its rank the next insertion
+    /// shares.
+    shared_digits: Option<usize>,
 }
 
 /// A step of a position.
@@ -77,6 +103,16 @@ struct Step<'a> {
 struct Rank<'a> {
     whole: i64,
     fraction: &'a [u8],
+}
+
+impl Rank<'_> {
+    /// The further digits of a rank that begins with this one.
+    fn rest_of(self, other: Option<Rank<'_>>) -> Option<&[u8]> {
+        other
+            .filter(|other| other.whole == self.whole)?
+            .fraction
+            .strip_prefix(self.fraction)
+    }
 }
 
 impl Positions {
@@ -100,10 +136,15 @@ impl Positions {
     }
 
     /// A new position between two neighbours; `None` stands for an end of the list.
-    pub(super) fn between(&mut self, left: Option<&[u8]>, right: Option<&[u8]>) -> Vec<u8> {
-        let new = self
-            .next_in_bunch(left, right)
-            .unwrap_or_else(|| self.new_bunch(left.unwrap_or_default(), right.unwrap_or_default()));
+    pub(super) fn between(
+        &mut self,
+        left: Option<&[u8]>,
+        right: Option<&[u8]>,
+        purpose: Purpose,
+    ) -> Vec<u8> {
+        let new = self.next_in_bunch(left, right, purpose).unwrap_or_else(|| {
+            self.new_bunch(left.unwrap_or_default(), right.unwrap_or_default(), purpose)
+        });
         // Only a faulty replica gives two items one position.
         debug_assert!(
             left == right || left < Some(&new[..]) && right.is_none_or(|right| new[..] < *right)
@@ -112,21 +153,29 @@ impl Positions {
     }
 
     /// One in the own bunch of a neighbour: behind all, before all, or between two of them.
-    fn next_in_bunch(&mut self, left: Option<&[u8]>, right: Option<&[u8]>) -> Option<Vec<u8>> {
+    fn next_in_bunch(
+        &mut self,
+        left: Option<&[u8]>,
+        right: Option<&[u8]>,
+        purpose: Purpose,
+    ) -> Option<Vec<u8>> {
         let (before, behind) = (self.own(left), self.own(right));
-        if let (Some(left), Some((step, bunch))) = (left, before) {
-            let index = self.bunches[bunch].1 + 1;
+        let grows = |bunch: Bunch| bunch.purpose == purpose && bunch.shared_digits.is_none();
+        if let (Some(left), Some((step, bunch))) = (left, before)
+            && grows(self.bunches[bunch])
+        {
+            let index = self.bunches[bunch].last + 1;
             let next = with_index(left, step, index, &[]);
             if right.is_none_or(|right| next[..] < *right) {
-                self.bunches[bunch].1 = index;
+                self.bunches[bunch].last = index;
                 return Some(next);
             }
         }
         let (right, (step, bunch)) = (right?, behind?);
-        let index = self.bunches[bunch].0 - 1;
+        let index = self.bunches[bunch].first - 1;
         let next = with_index(right, step, index, &[]);
-        if left.is_none_or(|left| *left < next[..]) {
-            self.bunches[bunch].0 = index;
+        if grows(self.bunches[bunch]) && left.is_none_or(|left| *left < next[..]) {
+            self.bunches[bunch].first = index;
             return Some(next);
         }
         let (left, (low, _)) = (left?, before?);
@@ -156,7 +205,7 @@ impl Positions {
         (step.tag == self.tag && bunch < self.bunches.len()).then_some((step, bunch))
     }
 
-    fn new_bunch(&mut self, left: &[u8], right: &[u8]) -> Vec<u8> {
+    fn new_bunch(&mut self, left: &[u8], right: &[u8], purpose: Purpose) -> Vec<u8> {
         let (mut lefts, mut rights) = (steps(left), steps(right));
         let (mut position, low, high) = loop {
             match (lefts.next(), rights.next()) {
@@ -175,7 +224,45 @@ impl Positions {
                 (None, high) => break (left.to_vec(), None, high.map(|step| step.rank)),
             }
         };
-        let (whole, fraction) = self.rank_between(low, high);
+        let (mut whole, mut fraction) = self.rank_between(low, high);
+        let mut shared_digits = None;
+        let length = position.len() + fraction.len();
+        if length > LONG {
+            let own = [left, right].map(|neighbour| {
+                let (step, bunch) = self.own(Some(neighbour))?;
+                let shared = step
+                    .rank
+                    .fraction
+                    .get(..self.bunches[bunch].shared_digits?)?;
+                (step.start == position.len()).then_some((
+                    Rank {
+                        fraction: shared,
+                        ..step.rank
+                    },
+                    bunch,
+                ))
+            });
+            let mut shared = 0;
+            match own {
+                [Some((run, bunch)), None] | [None, Some((run, bunch))]
+                    if !run.fraction.is_empty() && self.bunches[bunch].purpose == purpose =>
+                {
+                    let rest =
+                        fraction::between(run.rest_of(low).unwrap_or_default(), run.rest_of(high));
+                    whole = run.whole;
+                    fraction = [run.fraction, &rest].concat();
+                    shared = run.fraction.len();
+                }
+                [None, None] if length < VERY_LONG => {
+                    fraction
+                        .extend([(); 2].map(|()| ZERO + narrow::<_, u8>(self.random.below(254))));
+                    shared = fraction.len();
+                    fraction.extend(fraction::between(&[], None));
+                }
+                _ => {}
+            }
+            shared_digits = Some(shared);
+        }
         put_number(&mut position, whole);
         position.extend_from_slice(&fraction);
         position.push(END);
@@ -183,7 +270,12 @@ impl Positions {
         let bunch = narrow::<_, i64>(self.bunches.len());
         put_number(&mut position, bunch);
         put_number(&mut position, 0);
-        self.bunches.push((0, 0));
+        self.bunches.push(Bunch {
+            first: 0,
+            last: 0,
+            purpose,
+            shared_digits,
+        });
         position
     }
 
@@ -363,7 +455,7 @@ mod tests {
             let left = at.checked_sub(1).map(|left| &list[left][..]);
             let right = list.get(at).map(|right| &right[..]);
             let author = round % authors.len();
-            let new = authors[author].between(left, right);
+            let new = authors[author].between(left, right, Purpose::Insertion);
             assert!(is_position(&new), "{new:?}");
             assert!(left.is_none_or(|left| left < &new[..]), "{left:?} {new:?}");
             assert!(
@@ -417,13 +509,13 @@ mod tests {
         let mut author = positions(1);
         let mut seen = Vec::new();
         for _ in 0..3 {
-            seen.push(author.between(None, None));
+            seen.push(author.between(None, None, Purpose::Insertion));
         }
         let last = seen[2].clone();
-        seen.push(author.between(Some(&last), None));
-        seen.push(author.between(Some(&last), None));
-        seen.push(author.between(None, Some(&last)));
-        seen.push(author.between(None, Some(&last)));
+        seen.push(author.between(Some(&last), None, Purpose::Insertion));
+        seen.push(author.between(Some(&last), None, Purpose::Insertion));
+        seen.push(author.between(None, Some(&last), Purpose::Insertion));
+        seen.push(author.between(None, Some(&last), Purpose::Insertion));
         let count = seen.len();
         seen.sort_unstable();
         seen.dedup();
@@ -433,7 +525,7 @@ mod tests {
     #[test]
     fn what_is_no_position_is_told() {
         let mut author = positions(1);
-        let good = author.between(None, None);
+        let good = author.between(None, None, Purpose::Insertion);
         for cut in 0..good.len() {
             assert!(!is_position(&good[..cut]), "{cut}");
         }

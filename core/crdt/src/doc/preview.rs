@@ -4,13 +4,15 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::packed::Packed;
-use super::{Doc, Json, Place, Shape, preview_lists};
+use super::{Doc, Json, Place, Shape};
 use crate::text::{Sequence, is_text_path, visible_text};
 use crate::{Path, Store};
 
 /// A preview pays off only if texts and packed lists take this many bytes, and this many for each other value.
 const FEWEST_BYTES: usize = 1_024;
 const BYTES_PER_EVENT: usize = 32;
+/// So many values take no noticeable time to decode.
+const FEW_EVENTS: usize = 512;
 
 /// A read-only view of a saved document, which opens faster than a [`Doc`].
 ///
@@ -27,8 +29,7 @@ impl Preview {
     /// The checksum covers all bytes, but what is skipped is not validated further.
     pub fn open(bytes: &[u8]) -> Option<Self> {
         let packed = Packed::open(bytes).ok()?;
-        let (store, previewed) =
-            skim(bytes, packed.as_ref()).or_else(|| preview_lists::read(bytes, packed.as_ref()))?;
+        let (store, previewed) = skim(bytes, packed.as_ref())?;
         let mut doc = Doc::checked(Ok(store)).ok()?;
         doc.previewed = previewed;
         Some(Self(doc))
@@ -69,7 +70,9 @@ fn skim(bytes: &[u8], packed: Option<&Packed<'_>>) -> Option<(Store, Vec<(Path, 
         }
     }
     let image = packed.map_or(bytes, |packed| &packed.rest);
-    let mut store = Store::skim(image, previewed.is_empty(), &mut |live| {
+    // Whatever a preview decodes is decoded again by the first edit.
+    let most_events = FEW_EVENTS.max(bytes.len() / FEWEST_BYTES);
+    let mut store = Store::skim(image, previewed.is_empty(), most_events, &mut |live| {
         let mut others = Vec::new();
         for &event in live {
             if event.is_text() {

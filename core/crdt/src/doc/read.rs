@@ -2,20 +2,19 @@
 
 use alloc::borrow::Cow;
 use alloc::string::String;
-use alloc::vec;
 use alloc::vec::Vec;
 
-use super::counter::total;
 use super::json::put_string;
 use super::layout::{Held, item_of, shape_of_key};
-use super::register::{REGISTER, Written, value_at};
+use super::register::{REGISTER, Written, is_stand_in};
+use super::repair::is_labelled;
 use super::sequence::Sequence;
 use super::{Doc, Key, Place, Shape};
 use crate::numbers::decimal;
 use crate::path::END;
 use crate::path_order::order_of;
 use crate::types::ew_flag;
-use crate::{Kind, Path, PathRef, Store};
+use crate::{Live, Path, PathRef};
 
 /// Document contents as JSON text, with binary values listed separately.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -28,15 +27,23 @@ pub struct Json {
 
 /// What a key or an item holds, with where it lies.
 pub(super) struct Entry<'a> {
-    pub(super) key: Cow<'a, [u8]>,
+    key: PathRef<'a>,
     pub(super) path: PathRef<'a>,
     pub(super) held: Held<'a>,
+    /// Where its events are among those of its container.
+    events: core::ops::Range<usize>,
+}
+
+impl Entry<'_> {
+    pub(super) fn key(&self) -> Cow<'_, [u8]> {
+        self.key.only().unwrap_or_default()
+    }
 }
 
 impl Doc {
     /// Returns the value of a map key or a list item, or `None` if it does not exist.
     pub fn get(&self, place: &Place, key: Key<'_>) -> Option<Held<'_>> {
-        let held = held_at(&self.store, &place.entry(key))?;
+        let held = self.held(&place.entry(key))?;
         self.exists(place).then_some(held)
     }
 
@@ -44,7 +51,7 @@ impl Doc {
     pub fn exists(&self, place: &Place) -> bool {
         place
             .enclosing()
-            .all(|(entry, shape)| held_at(&self.store, &entry) == Some(Held::Container(shape)))
+            .all(|(entry, shape)| self.held(&entry) == Some(Held::Container(shape)))
     }
 
     /// Returns the number of items in a list. O(1).
@@ -142,9 +149,7 @@ impl Doc {
             self.in_set(place).for_each(push);
         } else {
             let entries = self.entries(place);
-            entries
-                .filter_map(|entry| entry.path.relative_to(place.path.as_ref()))
-                .for_each(push);
+            entries.map(|entry| entry.key).for_each(push);
         }
         // A path has a byte behind each zero of a name that occurs in no text.
         String::from_utf8(names).unwrap_or_else(|_| match place.shape {
@@ -160,7 +165,7 @@ impl Doc {
         if self.exists(map) {
             for (index, entry) in self.entries(map).enumerate() {
                 json.separate(index);
-                json.push_text(text(&entry.key));
+                json.push_text(text(&entry.key()));
             }
         }
         json.text.push(']');
@@ -169,6 +174,21 @@ impl Doc {
 
     /// Iterates over the non-empty top-level containers and their names, in name order.
     pub fn places(&self) -> impl Iterator<Item = (String, Place)> + '_ {
+        self.stored_places()
+            .filter(|(_, place)| !self.is_blank(place))
+    }
+
+    /// Whether a top-level container has nothing but cleared sums and the markers of undone containers.
+    pub(crate) fn is_blank(&self, place: &Place) -> bool {
+        if place.shape == Shape::Counter {
+            return self.total(&place.path).is_none();
+        }
+        let mut events = self.store.live_under(&place.path);
+        events.all(|live| is_labelled(live) || !place.holds(live.path)) && !self.has_contents(place)
+    }
+
+    /// The top-level containers that have live events.
+    fn stored_places(&self) -> impl Iterator<Item = (String, Place)> + '_ {
         let mut live = self.store.iter().peekable();
         let texts = self.store.texts.placeholders(&Path::root());
         let mut texts = texts.filter(|text| text.path.below(3).is_none()).peekable();
@@ -202,36 +222,57 @@ impl Doc {
     /// The top-level containers with their keys in [`to_json`](Self::to_json).
     pub(super) fn json_keys(&self) -> Vec<(String, Place)> {
         let mut previous = None;
-        let keys = self.places().map(|(name, place)| {
+        let keys = self.stored_places().map(|(name, place)| {
             let key = json_key(&name, place.shape, previous.as_ref() != Some(&name));
             previous = Some(name);
             (key, place)
         });
-        keys.collect()
+        keys.filter(|(_, place)| !self.is_blank(place)).collect()
     }
 
     /// What is in a map or a list, in the order of the store.
     pub(super) fn entries(&self, place: &Place) -> impl Iterator<Item = Entry<'_>> {
-        let shape = place.shape;
-        entries(&self.store, &place.path)
-            .filter(move |entry| shape_of_key(&entry.key) == Some(shape))
+        entries(self, place, &self.events_in(place)).into_iter()
+    }
+
+    /// The live events in a map or a list, at any depth.
+    fn events_in(&self, place: &Place) -> Vec<Live<'_>> {
+        let mut events = Vec::new();
+        if matches!(place.shape, Shape::Map | Shape::List) {
+            for event in self.store.live_from(&place.path) {
+                if !event.path.is_under(place.path.as_ref()) {
+                    break;
+                }
+                // Doubling all the way would leave twice as much memory behind.
+                if events.len() == self.store.live_len() / 16 {
+                    events.reserve_exact(self.store.live_len() - events.len());
+                }
+                events.push(event);
+            }
+        }
+        events
     }
 
     fn put_place(&self, json: &mut Json, place: &Place) {
+        self.put_contents(json, place, &self.events_in(place));
+    }
+
+    /// Nested maps and lists are read from `events` too, so that the store is searched only once.
+    fn put_contents(&self, json: &mut Json, place: &Place, events: &[Live<'_>]) {
         match place.shape {
             Shape::Map => {
                 json.text.push('{');
-                for (index, entry) in self.entries(place).enumerate() {
+                for (index, entry) in entries(self, place, events).iter().enumerate() {
                     json.separate(index);
-                    put_string(&mut json.text, text(&entry.key));
+                    put_string(&mut json.text, text(&entry.key()));
                     json.text.push(':');
-                    self.put_held(json, entry.path, entry.held);
+                    self.put_entry(json, entry, events);
                 }
                 json.text.push('}');
             }
             Shape::List => {
                 json.text.push('[');
-                self.put_items(json, place);
+                self.put_items(json, place, events);
                 json.text
                     .push_str(self.previewed(&place.path).unwrap_or_default());
                 json.text.push(']');
@@ -245,7 +286,7 @@ impl Doc {
                 json.text.push(']');
             }
             Shape::Counter => {
-                let total = total(&place.path, &mut self.store.live_under(&place.path));
+                let total = self.total(&place.path).unwrap_or(0);
                 json.text.push_str(&decimal(total));
             }
             Shape::Text => {
@@ -260,7 +301,7 @@ impl Doc {
     }
 
     /// Writes the items of a list, separated by commas.
-    fn put_items(&self, json: &mut Json, list: &Place) {
+    fn put_items(&self, json: &mut Json, list: &Place, events: &[Live<'_>]) {
         let mut names = Vec::new();
         if let Some(items) = self.lists.get(&list.path).filter(|list| list.has_moved()) {
             for item in items.iter() {
@@ -268,21 +309,27 @@ impl Doc {
             }
         }
         // The store has the items in the order of their names.
-        let (order, mut moved) = (order_of(&names), vec![None; names.len()]);
-        for (index, entry) in self.entries(list).enumerate() {
-            if let Some(&index) = order.get(index) {
-                debug_assert_eq!(item_of(&entry.key), Some(names[index]));
-                moved[index] = Some((entry.path, entry.held));
-            } else {
-                json.separate(index);
-                self.put_held(json, entry.path, entry.held);
-            }
+        let entries = entries(self, list, events);
+        let mut ranks: Vec<usize> = (0..entries.len()).collect();
+        for (rank, &index) in order_of(&names).iter().enumerate() {
+            debug_assert_eq!(item_of(&entries[rank].key()), Some(names[index]));
+            ranks[index] = rank;
         }
-        for (index, &item) in moved.iter().enumerate() {
-            if let Some((path, held)) = item {
-                json.separate(index);
-                self.put_held(json, path, held);
-            }
+        for (index, &rank) in ranks.iter().enumerate() {
+            json.separate(index);
+            self.put_entry(json, &entries[rank], events);
+        }
+    }
+
+    fn put_entry(&self, json: &mut Json, entry: &Entry<'_>, events: &[Live<'_>]) {
+        if let Held::Container(shape) = entry.held {
+            let place = Place {
+                path: entry.path.child(shape.segment()),
+                shape,
+            };
+            self.put_contents(json, &place, &events[entry.events.clone()]);
+        } else {
+            self.put_held(json, entry.path, entry.held);
         }
     }
 
@@ -331,11 +378,6 @@ pub(super) fn text(segment: &[u8]) -> &str {
     str::from_utf8(segment).unwrap_or_default()
 }
 
-/// What an entry holds: the last write, or what won among concurrent ones.
-pub(super) fn held_at<'a>(store: &'a Store, entry: &Path) -> Option<Held<'a>> {
-    Held::trusted(value_at(store, &entry.child(&[Kind::Register as u8]))?)
-}
-
 /// The key of a top-level container in [`Doc::to_json`].
 pub(super) fn json_key(name: &str, shape: Shape, is_first: bool) -> String {
     let mut key = String::from(name);
@@ -346,30 +388,48 @@ pub(super) fn json_key(name: &str, shape: Shape, is_first: bool) -> String {
     key
 }
 
-/// What is in the map or list at a path: every key once. One pass over all that lies under it.
-fn entries<'a>(store: &'a Store, contents: &Path) -> impl Iterator<Item = Entry<'a>> + use<'a> {
-    let (start, len) = (contents.clone(), contents.as_bytes().len());
-    let mut live = store
-        .live_from(contents)
-        .take_while(move |live| live.path.is_under(start.as_ref()))
-        .peekable();
-    core::iter::from_fn(move || {
-        loop {
-            let path = live.peek()?.path.as_bytes();
-            let within = PathRef::trusted(&path[len..]);
-            let rest = within.below(1)?.as_bytes().len();
-            let entry = &path[..path.len() - rest];
-            let mut best: Option<Written<'_>> = None;
-            while let Some(next) = live.next_if(|next| next.path.as_bytes().starts_with(entry)) {
-                if next.path.as_bytes()[entry.len()..] == REGISTER {
-                    best = best.max(Written::of(next));
-                }
+/// What is in a map or a list, every key once, given the live events under its entry or its path.
+fn entries<'a>(doc: &Doc, place: &Place, events: &[Live<'a>]) -> Vec<Entry<'a>> {
+    let mut entries = Vec::with_capacity(events.len().min(32));
+    let mut next = 0;
+    while let Some(first) = events.get(next) {
+        let start = next;
+        let Some((key, rest)) = first
+            .path
+            .relative_to(place.path.as_ref())
+            .and_then(PathRef::split_escaped)
+        else {
+            next += 1;
+            continue;
+        };
+        let bytes = first.path.as_bytes();
+        let path = PathRef::trusted(&bytes[..bytes.len() - rest.as_bytes().len()]);
+        let mut best = None::<Live<'_>>;
+        while let Some(&event) = events.get(next)
+            && let Some(rest) = event.path.relative_to(path)
+        {
+            if matches!(rest.as_bytes().try_into(), Ok(REGISTER))
+                && !is_stand_in(event)
+                && best.is_none_or(|best| Written::of(event) > Written::of(best))
+            {
+                best = Some(event);
             }
-            if let Some(held) = best.and_then(|best| Held::trusted(best.value)) {
-                let key = within.segments().next()?;
-                let path = PathRef::trusted(entry);
-                return Some(Entry { key, path, held });
-            }
+            next += 1;
         }
-    })
+        let held = match best {
+            Some(best) => best.held(),
+            None => doc.undone.shape(&path.to_path()).map(Held::Container),
+        };
+        if shape_of_key(key) == Some(place.shape)
+            && let Some(held) = held
+        {
+            entries.push(Entry {
+                key: path.after(place.path.as_ref()),
+                path,
+                held,
+                events: start..next,
+            });
+        }
+    }
+    entries
 }

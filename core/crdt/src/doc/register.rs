@@ -4,12 +4,12 @@
 //! of their events. No clock is carried from one write to another: one wrong clock affects only its own writes.
 //!
 //! A payload starts with an offset to that time and a counter. Version 0.1.0 kept a hybrid clock in them; they are
-//! still compared, and written as zeros.
+//! still compared, and written as zeros, except for a counter that is created at the time zero.
 
 use alloc::vec::Vec;
 
 use crate::Micros;
-use crate::codec::{Reader, put_varint};
+use crate::codec::{Reader, hash, put_varint};
 use crate::{ForeignEvent, Kind, Live, LiveEvent, Path, PathRef, ReplicaId, Stamp, Store};
 
 /// How the path of a register ends.
@@ -54,7 +54,8 @@ pub(super) fn value_at<'a>(store: &'a Store, path: &Path) -> Option<&'a [u8]> {
 
 /// The value that wins among the live events of a register.
 pub(super) fn winner<'a>(live: &mut dyn Iterator<Item = Live<'a>>) -> Option<&'a [u8]> {
-    live.filter_map(Written::of)
+    live.filter(|&live| !is_stand_in(live))
+        .filter_map(Written::of)
         .max()
         .map(|written| written.value)
 }
@@ -65,16 +66,18 @@ pub(super) fn is_register(path: PathRef<'_>) -> bool {
 }
 
 /// The year 4253. Version 0.1.0 stamps each write above all that it has seen, and would run out of stamps.
-const LATEST: Micros = Micros(1 << 56);
+pub(super) const LATEST: Micros = Micros(1 << 56);
+
+/// Whether an event is a write that claims to be from the far future.
+pub(super) fn is_late(event: Live<'_>) -> bool {
+    (event.at > LATEST || event.payload.first() != Some(&0))
+        && Written::of(event).is_some_and(|written| written.stamp.time > LATEST)
+        && is_register(event.path)
+}
 
 /// Refuses writes that claim to be from the far future.
 pub(super) fn check_times(live: &[LiveEvent]) -> Result<(), ForeignEvent> {
-    let is_late = |event: &&LiveEvent| {
-        let written = Written::of((*event).into());
-        written.is_some_and(|written| written.stamp.time > LATEST)
-            && is_register(event.path.as_ref())
-    };
-    match live.iter().find(is_late) {
+    match live.iter().find(|&event| is_late(event.into())) {
         None => Ok(()),
         Some(event) => Err(ForeignEvent {
             dot: event.dot,
@@ -91,6 +94,27 @@ pub(super) fn payload(later: Micros, value: &[u8]) -> Vec<u8> {
     payload.push(0);
     payload.extend_from_slice(value);
     payload
+}
+
+/// The payload of a [stand-in](super::repair). Its event has the time zero, so that it loses to any write.
+pub(super) fn stand_in(author: ReplicaId, value: &[u8]) -> Vec<u8> {
+    let mut payload = Vec::from([0]);
+    put_varint(&mut payload, signature(author));
+    payload.extend_from_slice(value);
+    payload
+}
+
+pub(super) fn is_stand_in(live: Live<'_>) -> bool {
+    live.at == Micros::ZERO
+        && is_register(live.path)
+        && matches!(split(live.payload), Some((0, logical, _)) if u64::from(logical) == signature(live.dot.replica))
+}
+
+/// The counter in the stamp of a stand-in. If an older release deletes the container and undoes that, it restores the
+/// stand-in without the marker. That copy has another author, and so counts as a real write.
+fn signature(author: ReplicaId) -> u64 {
+    let id = [author.node.0, author.incarnation].map(u64::to_le_bytes);
+    hash(id.as_flattened()) >> 37 | 1 << 27
 }
 
 /// The latest time of any write in a store. O(n).

@@ -49,8 +49,10 @@ pub enum DocRule {
     UnresolvedTextIsRequested,
     /// A peer is sent only the encodings that it has offered to read.
     EncodingsAreNegotiated,
-    /// A saved document leaves out only the tombstones of overwritten values, not those of removals.
+    /// **Deprecated:** disabling it has no effect, because no merge needs a tombstone.
     SavingKeepsRemovals,
+    /// A log that was not closed is replaced before its contents count as stored.
+    LoadedLogIsRewritten,
 }
 
 impl DocRule {
@@ -77,7 +79,7 @@ impl DocRule {
         Self::ReconciliationKeepsText,
         Self::UnresolvedTextIsRequested,
         Self::EncodingsAreNegotiated,
-        Self::SavingKeepsRemovals,
+        Self::LoadedLogIsRewritten,
     ];
 }
 

@@ -2,10 +2,12 @@
 
 use alloc::vec::Vec;
 
-use super::counter::{is_restored, is_row};
+use super::label::{Label, is_row};
 use super::layout::{parent, register_path};
 use super::notes::NONE;
 use super::register::check_times;
+use super::repair::is_repair;
+use super::sums::find;
 use super::{Doc, DocError, Held, Place};
 use crate::Micros;
 use crate::text::{Deletion, Fragments, Texts};
@@ -29,7 +31,11 @@ impl Doc {
                 self.record(record.at, &under, None, &|live| supersedes(record, live))?;
                 rows.retain(|row| !supersedes(record, Live::from(*row)));
             }
-            for event in delta.live.iter().filter(|event| !event.is_text()) {
+            for event in delta
+                .live
+                .iter()
+                .filter(|&event| !event.is_text() && !is_repair(event.into()))
+            {
                 if is_row(event.path.as_ref()) {
                     rows.push(event);
                 } else {
@@ -38,9 +44,25 @@ impl Doc {
             }
         }
         for row in rows {
-            self.restore_amount(&parent(row.path.as_ref(), 2).to_path(), Live::from(row))?;
+            let counter = parent(row.path.as_ref(), 2).to_path();
+            self.copy_rows(&counter, &[Live::from(row)])?;
+            // Without its first addition, a sum would count as deleted.
+            if let Some(name) = Label::from_time(row.at).sum()
+                && find(&self.sums(&counter), name).first.is_none()
+            {
+                self.write_row(
+                    &counter,
+                    Label::First {
+                        name,
+                        is_copy: true,
+                    },
+                    0,
+                )?;
+            }
         }
-        self.create_lost_containers()
+        self.create_lost_containers()?;
+        self.build_indexes();
+        self.repair(Micros::ZERO)
     }
 
     /// Merges an update into texts that keep the original dots, which tombstones name, and repeats the effect here.
@@ -78,7 +100,9 @@ impl Doc {
     /// Creates the containers that have contents, are missing, and were not deleted.
     fn create_lost_containers(&mut self) -> Result<(), DocError> {
         let root = Path::root();
-        let live = self.contents(&root);
+        let live = self
+            .contents(&root)
+            .filter(|&live| !Label::of(live).is_some_and(Label::is_marker));
         let mut places: Vec<Place> = live.filter_map(|live| Place::around(live.path)).collect();
         places.dedup();
         for (entry, shape) in places.iter().flat_map(Place::enclosing) {
@@ -96,10 +120,11 @@ impl Doc {
 /// Whether a tombstone removes an event, directly or through events that are lost.
 ///
 /// The event may also be a copy made here, which no tombstone names. So an overwrite or a deletion covers everything
-/// earlier at its path. A row has only one writer, so its sums follow each other whatever the clock says.
+/// earlier at its path. A row has only one writer, so its unnamed sums follow each other whatever the clock says.
 fn supersedes(record: &Record, live: Live<'_>) -> bool {
     let is_earlier = if is_row(record.path.as_ref()) {
-        !is_restored(live) && live.dot.counter < record.dot.counter
+        [live.at, record.at].map(Label::from_time) == [Label::Unnamed; 2]
+            && live.dot.counter < record.dot.counter
     } else {
         live.at <= record.at
     };

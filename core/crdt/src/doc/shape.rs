@@ -23,7 +23,7 @@ pub enum Shape {
 }
 
 impl Shape {
-    const ALL: [Self; 6] = [
+    pub(super) const ALL: [Self; 6] = [
         Self::Map,
         Self::List,
         Self::Set,

@@ -7,7 +7,7 @@ use super::notes::{Filter, text_listener};
 use super::{Doc, DocError, DocRule, Place, Shape};
 use crate::Micros;
 use crate::Path;
-use crate::text::{Gap, Parts, Piece, Position, Run, Sequence, Side, Writer, is_boundary};
+use crate::text::{Gap, Parts, Piece, Position, Run, Sequence, Writer};
 
 /// A position in a text that moves with edits. It stays valid after its character was deleted and pruned.
 ///
@@ -73,23 +73,7 @@ impl Doc {
         if index == 0 {
             self.ensure(now, text)?;
         }
-        let (path, string) = (&text.path, string.as_bytes());
-        let mut writer = self.take_writer(now);
-        let length = self.store.texts.visible(path).len();
-        let split = writer.middle.split(length, index, string);
-        self.writer = Some(writer);
-        let Some((bytes, units)) = split else {
-            return self.type_text(now, path, gap, None, string);
-        };
-        self.type_text(now, path, gap, Some(Side::Before), &string[..bytes])?;
-        // The characters after the gap are typed backwards, as their group grows.
-        let mut end = string.len();
-        for start in (bytes..end).rev().filter(|&at| is_boundary(string, at)) {
-            let gap = self.gap(text, index + units)?;
-            self.type_text(now, path, gap, Some(Side::After), &string[start..end])?;
-            end = start;
-        }
-        Ok(())
+        self.type_text(now, &text.path, gap, string.as_bytes())
     }
 
     /// Deletes `length` UTF-16 code units of a text, starting at an index. For bytes, use
@@ -113,6 +97,7 @@ impl Doc {
         if length == 0 {
             return Ok(());
         }
+        self.keep(text)?;
         let mut writer = self.take_writer(now);
         let sequence = self.store.texts.visible(&text.path);
         let pieces = sequence.range(from, to);
@@ -215,7 +200,7 @@ impl Doc {
                     self.put_run(path, part.gap, &run, part.text);
                 }
                 // Two copies of one session gave these positions to different characters.
-                _ => self.type_text(Micros::ZERO, path, part.gap, None, part.text)?,
+                _ => self.type_text(Micros::ZERO, path, part.gap, part.text)?,
             }
         }
         Ok(())
@@ -226,7 +211,6 @@ impl Doc {
         now: Micros,
         path: &Path,
         mut gap: Gap,
-        side: Option<Side>,
         mut rest: &[u8],
     ) -> Result<(), DocError> {
         let mut writer = self.take_writer(now);
@@ -238,7 +222,6 @@ impl Doc {
             let (run, text) = writer.write(
                 path,
                 (sequence.before(gap), sequence.after(gap)),
-                side,
                 dot,
                 &mut rest,
             );
@@ -267,13 +250,11 @@ impl Doc {
             .take()
             .filter(|writer| writer.replica == replica);
         current.unwrap_or_else(|| {
-            let writer = Writer::new(
+            Writer::new(
                 replica,
-                self.store.texts.newest_writer,
+                self.store.texts.newest_writer(),
                 self.session_number(now),
-            );
-            self.store.texts.newest_writer = writer.number();
-            writer
+            )
         })
     }
 

@@ -123,7 +123,7 @@ impl<'a> Map<'a> {
     pub fn iter(&self) -> impl Iterator<Item = (String, Item<'a>)> + '_ {
         let places = self.place.iter().filter(|place| self.doc.exists(place));
         let keys = places.flat_map(|place| self.doc.entries(place));
-        keys.filter_map(|entry| Some((text(&entry.key).into(), self.item(text(&entry.key))?)))
+        keys.filter_map(|entry| Some((text(&entry.key()).into(), self.item(text(&entry.key()))?)))
     }
 
     /// Returns the number of keys. O(n).

@@ -5,13 +5,15 @@
 
 use alloc::vec::Vec;
 
-use super::counter::{is_restored, is_row, total};
-use super::layout::{self, amount, is_container, moved_path, row_path};
-use super::notes::{ALL, Filter, NONE, Note, net};
+use super::label::{Label, is_row};
+use super::layout::{self, Held, is_container, moved_path};
+use super::notes::{ALL, NONE, Note, net};
+use super::register::{is_stand_in, value_at};
+use super::sums::amount_of;
 use super::text_diff::TextDiff;
 use super::{Doc, DocError, DocRule, Place};
 use crate::Micros;
-use crate::{Dot, Live, Path};
+use crate::{Dot, Live, Path, PathRef, ReplicaId};
 
 /// The data needed to revert the local edits of one step (transaction). See [`Doc::undo`].
 #[derive(Clone, Debug, Default)]
@@ -28,12 +30,34 @@ impl Undo {
         self.notes.is_empty()
     }
 
+    /// Whether reverting the step puts back an earlier version of one of this replica's sums.
+    pub(crate) fn rolls_back_sum_of(&self, replica: ReplicaId) -> bool {
+        events(&self.notes, true).any(|added| {
+            added.dot.replica == replica
+                && matches!(
+                    Label::of(added),
+                    Some(Label::Rest {
+                        session: Some(_),
+                        ..
+                    })
+                )
+        })
+    }
+
     /// Whether the step only wrote values that were there already.
     pub(crate) fn changes_nothing(&self) -> bool {
         let mut paths = self.notes.chunk_by(|a, b| a.event.path == b.event.path);
         paths.all(|notes| {
             if notes[0].run.is_some() {
                 return notes.len() > 1 && TextDiff::of(&mut notes.iter()).is_empty();
+            }
+            if is_row(notes[0].event.path.as_ref()) {
+                let total = |added| {
+                    events(notes, added)
+                        .map(amount_of)
+                        .fold(0, i64::wrapping_add)
+                };
+                return total(true) == total(false);
             }
             let is_same = |note: &Note| note.event.payload == notes[0].event.payload;
             notes.iter().all(is_same) && notes.iter().any(|note| note.is_added != notes[0].is_added)
@@ -46,8 +70,11 @@ impl Undo {
         let concerns = |place: &Place, note: &Note| {
             let path = note.event.path.as_ref();
             // The step may have created the container, or those around it.
-            let is_around = || place.path.as_ref().is_under(layout::parent(path, 1));
-            place.holds(path) || is_container(Live::from(&note.event)) && is_around()
+            let is_around = |levels| place.path.as_ref().is_under(layout::parent(path, levels));
+            let event = Live::from(&note.event);
+            place.holds(path)
+                || is_container(event) && is_around(1)
+                || Label::of(event).is_some_and(Label::is_marker) && is_around(3)
         };
         let is_touched = |place: &&Place| {
             self.notes
@@ -72,7 +99,8 @@ impl Doc {
     /// Reverts the edits that `undo` recorded.
     ///
     /// A value that was overwritten or deleted since stays as it is. A container that the step created is removed
-    /// only if it is empty afterwards. What the step added to a counter is subtracted.
+    /// only if it is empty afterwards, but redoing a deletion deletes the whole container again. What the step added to
+    /// a counter is subtracted.
     ///
     /// # Errors
     ///
@@ -80,9 +108,18 @@ impl Doc {
     /// overflow.
     pub fn undo(&mut self, now: Micros, undo: &Undo) -> Result<(), DocError> {
         debug_assert!(undo.notes.is_sorted_by_key(|note| &note.event.path));
-        let paths = || undo.notes.chunk_by(|a, b| a.event.path == b.event.path);
+        // The rows of a counter are reverted together.
+        let paths = || {
+            undo.notes
+                .chunk_by(|one, next| unit_of(one) == unit_of(next))
+        };
         // Paths at which the removed events may come back.
         let mut free = Vec::new();
+        for notes in paths().rev() {
+            if self.delete_again(now, notes)? {
+                free.push(notes);
+            }
+        }
         // Containers last. Their paths sort after those of the containers within them.
         for containers in [false, true] {
             for notes in paths() {
@@ -90,21 +127,38 @@ impl Doc {
                 if notes.iter().any(creates) == containers && self.retract(now, notes)? {
                     free.push(notes);
                 }
+                self.undone.touch(notes[0].event.path.as_ref());
+                self.update_undone();
             }
         }
+        let mut waiting = free.clone();
         // A container has to be back before its contents. Each pass restores one more level.
         loop {
+            let revision = self.revision;
             let mut blocked = Vec::new();
-            for &notes in &free {
+            for &notes in &waiting {
                 if !self.restore(notes, &undo.bystanders)? {
                     blocked.push(notes);
                 }
             }
-            if blocked.len() == free.len() {
-                return Ok(());
+            if self.revision == revision {
+                break;
             }
-            free = blocked;
+            waiting = blocked;
         }
+        for notes in free {
+            self.mark_unless_replaced(notes)?;
+        }
+        for notes in paths() {
+            let path = notes[0].event.path.as_ref();
+            self.undone.touch(path);
+            if is_row(path) {
+                self.unrepaired.push(unit_of(&notes[0]).to_path());
+            }
+        }
+        self.update_undone();
+        self.repairs_in_a_row = 0;
+        self.repair(now)
     }
 
     /// Reverts steps, the last one first, without making that part of the current step. Sets `redo` to what
@@ -127,7 +181,7 @@ impl Doc {
         let notes = self.notes.as_deref().unwrap_or_default();
         let mut undo = Undo::default();
         for note in net(&notes[start..], true) {
-            if !note.is_added && note.run.is_none() {
+            if !note.is_added && note.run.is_none() && !is_row(note.event.path.as_ref()) {
                 undo.bystanders
                     .extend(self.store.live_under(&note.event.path).map(|live| live.dot));
             }
@@ -144,64 +198,87 @@ impl Doc {
             return Ok(true);
         }
         if is_row(path.as_ref()) {
-            self.retract_row(now, notes)?;
+            self.retract_rows(now, notes)?;
             return Ok(true);
         }
         let mut is_free = notes.iter().all(|note| !note.is_added);
-        for added in events(notes, true) {
-            if is_container(added) && self.keeps(DocRule::UndoKeepsOthersEdits) {
-                let entry = layout::parent(added.path, 1).to_path();
-                let moved = moved_path(&entry);
-                let is_content =
-                    |live: Live<'_>| live.path != added.path && live.path != moved.as_ref();
-                let replaces_its_like =
-                    events(notes, false).any(|old| old.payload == added.payload);
-                if !replaces_its_like && self.contents(&entry).any(is_content) {
+        for note in notes.iter().filter(|note| note.is_added) {
+            let added = Live::from(&note.event);
+            let entry = layout::parent(added.path, 1).to_path();
+            let shape = match added.held().filter(|_| is_container(added)) {
+                Some(Held::Container(shape)) if !replaces_its_like(notes, added) => shape,
+                _ => {
+                    // With a tombstone at the register, an older release would restore a container for the marker.
+                    let under = if self.undone.shown.get(&entry).is_some() {
+                        &entry
+                    } else {
+                        path
+                    };
+                    is_free |= self.remove_event(now, under, added)?;
                     continue;
                 }
-            } else if is_container(added) {
-                self.record(now, &layout::parent(added.path, 1).to_path(), None, ALL)?;
+            };
+            if !self.keeps(DocRule::UndoKeepsOthersEdits) {
+                self.record(now, &entry, None, ALL)?;
             }
-            is_free |= self.remove_event(now, path, added)?;
+            if !self.has_contents(&Place::in_entry(&entry, shape))
+                && self.remove_event(now, &entry, added)?
+            {
+                is_free = true;
+                if !note.is_reversal {
+                    self.note_reversal(path);
+                    self.mark_undone(&entry, shape)?;
+                }
+            }
         }
         Ok(is_free)
     }
 
-    fn retract_row(&mut self, now: Micros, notes: &[Note]) -> Result<(), DocError> {
-        let counter = layout::parent(notes[0].event.path.as_ref(), 2).to_path();
-        let before = events(notes, false).find(|row| !is_restored(*row));
-        // A step has several sums if an undo or a repair wrote the row in between.
-        let mut replaced = 0;
-        for note in notes {
-            let added = Live::from(&note.event);
-            let sum = amount(added.payload).unwrap_or(0);
-            match (note.is_added, is_restored(added)) {
-                (false, true) => continue,
-                (false, false) => {
-                    replaced = sum;
-                    continue;
-                }
-                (true, true) => _ = self.remove_event(now, &counter, added)?,
-                (true, false) if self.is_counted(&counter, added.dot) => {
-                    self.add_to_row(now, &counter, replaced.wrapping_sub(sum))?;
-                }
-                (true, false) => {}
-            }
-            // A row that the step created goes away once it adds up to nothing.
-            let row = row_path(&counter, self.store.replica());
-            let is_own = |live: Live<'_>| live.path == row.as_ref() || live.path == added.path;
-            let is_own_sum = |live: Live<'_>| is_own(live) && !is_restored(live);
-            for part in [&is_own as Filter<'_>, &is_own_sum] {
-                let sum = total(
-                    &counter,
-                    &mut self.store.live_under(&counter).filter(|live| part(*live)),
-                );
-                if before.is_none() && sum == 0 {
-                    self.record(now, &counter, None, part)?;
-                }
+    /// Leaves a marker if undo removed a container in favour of an earlier one, and then could not restore that.
+    fn mark_unless_replaced(&mut self, notes: &[Note]) -> Result<(), DocError> {
+        for added in events(notes, true)
+            .filter(|&added| is_container(added) && replaces_its_like(notes, added))
+        {
+            let is_like = |live: Live<'_>| live.has_value_of(added) && !is_stand_in(live);
+            if let Some(Held::Container(shape)) = added.held()
+                && !self.store.live_under(&notes[0].event.path).any(is_like)
+            {
+                self.mark_undone(&layout::parent(added.path, 1).to_path(), shape)?;
             }
         }
         Ok(())
+    }
+
+    /// If a step restored a deleted container at this path, deletes it with all its contents. Returns whether it did.
+    fn delete_again(&mut self, now: Micros, notes: &[Note]) -> Result<bool, DocError> {
+        let path = &notes[0].event.path;
+        let is_restored = |note: &Note| {
+            note.is_added && note.is_reversal && !replaces_its_like(notes, Live::from(&note.event))
+        };
+        // A value that another user has written since is not this step's to delete.
+        let is_own = |live: Live<'_>| {
+            is_stand_in(live) || events(notes, true).any(|added| is_copy(live, added))
+        };
+        let deletes = notes.iter().any(is_restored)
+            && value_at(&self.store, path).is_some()
+            && self.store.live_under(path).all(is_own);
+        if deletes {
+            let entry = layout::parent(path.as_ref(), 1).to_path();
+            let moved = moved_path(&entry);
+            self.record(now, &entry, None, &|live| live.path != moved.as_ref())?;
+        }
+        Ok(deletes)
+    }
+
+    /// Flags the note of the event that was just made at a register.
+    fn note_reversal(&mut self, register: &Path) {
+        let mut notes = self
+            .notes
+            .iter_mut()
+            .flat_map(|notes| notes.iter_mut().rev());
+        if let Some(note) = notes.find(|note| note.is_local && note.event.path == *register) {
+            note.is_reversal = true;
+        }
     }
 
     /// Removes an event, or its copies if it was deleted and restored. Returns whether there was one.
@@ -214,7 +291,7 @@ impl Doc {
         let is_live = self.store.get(event.dot) == Some(event);
         let revision = self.revision;
         self.record(now, under, None, &|live| {
-            is_copy(live, event) && (!is_live || live.dot == event.dot)
+            is_copy(live, event) && live.path == event.path && (!is_live || live.dot == event.dot)
         })?;
         Ok(self.revision != revision)
     }
@@ -222,29 +299,46 @@ impl Doc {
     /// Makes the events again that a step removed at one path. Returns `false` if their container is missing.
     fn restore(&mut self, notes: &[Note], bystanders: &[Dot]) -> Result<bool, DocError> {
         let path = &notes[0].event.path;
-        let Some(place) = Place::around(path.as_ref()).filter(|place| self.exists(place)) else {
+        if is_row(path.as_ref()) {
+            return self.restore_rows(notes);
+        }
+        if !Place::around(path.as_ref()).is_some_and(|place| self.can_show(&place)) {
             return Ok(false);
-        };
+        }
         if notes[0].run.is_some() {
             for (run, text) in TextDiff::of(&mut notes.iter()).removed.iter() {
                 self.restore_text(path, run, text)?;
             }
-        } else if is_row(path.as_ref()) {
-            let was_subtracted = events(notes, true).any(|row| !is_restored(row));
-            for row in events(notes, false).filter(|row| is_restored(*row) || !was_subtracted) {
-                self.restore_amount(&place.path, row)?;
-            }
         } else if self
             .store
             .live_under(path)
-            .all(|live| bystanders.contains(&live.dot))
+            .all(|live| is_stand_in(live) || bystanders.contains(&live.dot))
         {
+            let was_undone = notes.iter().any(|note| !note.is_added && note.is_reversal);
             for event in events(notes, false) {
                 self.record(event.at, path, Some(event.payload), NONE)?;
+                if is_container(event) && !was_undone {
+                    self.note_reversal(path);
+                }
             }
         }
         Ok(true)
     }
+}
+
+/// The path of a note, or that of its counter.
+fn unit_of(note: &Note) -> PathRef<'_> {
+    let path = note.event.path.as_ref();
+    if is_row(path) {
+        layout::parent(path, 2)
+    } else {
+        path
+    }
+}
+
+/// Whether a step replaced a container by one of the same kind, so that undo leaves one in any case.
+fn replaces_its_like(notes: &[Note], added: Live<'_>) -> bool {
+    events(notes, false).any(|old| old.has_value_of(added))
 }
 
 fn is_copy(one: Live<'_>, other: Live<'_>) -> bool {
@@ -252,7 +346,7 @@ fn is_copy(one: Live<'_>, other: Live<'_>) -> bool {
 }
 
 /// The events that were added, or those that were removed.
-fn events(notes: &[Note], added: bool) -> impl Iterator<Item = Live<'_>> {
+pub(super) fn events(notes: &[Note], added: bool) -> impl DoubleEndedIterator<Item = Live<'_>> {
     let notes = notes.iter().filter(move |note| note.is_added == added);
     notes.map(|note| Live::from(&note.event))
 }

@@ -8,18 +8,15 @@ use alloc::vec::Vec;
 use super::json::is_json;
 use super::layout::{Held, item_of, moved_path, register_path};
 use super::notes::ALL;
-use super::position::{Positions, is_position};
-use super::read::held_at;
+use super::position::{LONGEST, Positions, Purpose, is_position};
 use super::register::{latest_time, payload};
 use super::{Doc, DocError, DocRule, Key, Place, Shape};
 use crate::Micros;
 use crate::codec::hash;
-use crate::store::Vacancy;
 use crate::{Live, Path, ReplicaId};
 
-/// If a new position would be longer than this, the items around it are spread out. That takes hundreds of insertions,
-/// each between the ones before. The neighbours with positions up to `ROOMY` bytes stay.
-const CROWDED: usize = 512;
+/// If a new position would exceed the format's limit, the items around it are spread out. That takes thousands of
+/// insertions, each between the ones before. The neighbours with positions up to this length stay.
 const ROOMY: usize = 64;
 
 impl Doc {
@@ -47,7 +44,9 @@ impl Doc {
             return Err(DocError::Deleted);
         }
         self.ensure(now, place)?;
-        self.hold(now, &entry, value)
+        self.hold(now, &entry, value)?;
+        self.last_written = Some((place.clone(), self.revision));
+        Ok(())
     }
 
     /// Deletes a map key or a list item with its contents. Returns whether it existed.
@@ -59,6 +58,7 @@ impl Doc {
         if self.get(place, key).is_none() {
             return Ok(false);
         }
+        self.keep(place)?;
         self.record(now, &place.entry(key), None, ALL)?;
         Ok(true)
     }
@@ -69,10 +69,14 @@ impl Doc {
     ///
     /// Fails if the replica ID is in use elsewhere or exhausted.
     pub fn clear(&mut self, now: Micros, place: &Place) -> Result<(), DocError> {
-        if self.exists(place) {
-            self.record(now, &place.path, None, &|live| place.holds(live.path))?;
+        if !self.exists(place) {
+            return Ok(());
         }
-        Ok(())
+        self.keep(place)?;
+        if place.shape == Shape::Counter {
+            return self.clear_counter(now, &place.path);
+        }
+        self.record(now, &place.path, None, &|live| place.holds(live.path))
     }
 
     /// Inserts a value into a list and returns the new item's ID. O(log n).
@@ -144,7 +148,7 @@ impl Doc {
         else {
             return Ok(());
         };
-        let position = self.position_at(now, list, to + usize::from(from < to))?;
+        let position = self.position_at(now, list, to + usize::from(from < to), Purpose::Move)?;
         self.write(now, &moved_path(&list.entry(Key::Item(&name))), &position)
     }
 
@@ -169,6 +173,7 @@ impl Doc {
         if !self.contains(set, element) {
             return Ok(false);
         }
+        self.keep(set)?;
         self.record(now, &set.path.child(element.as_bytes()), None, ALL)?;
         Ok(true)
     }
@@ -181,13 +186,19 @@ impl Doc {
     pub fn raise(&mut self, now: Micros, flag: &Place, up: bool) -> Result<(), DocError> {
         flag.expect(Shape::Flag)?;
         self.ensure(now, flag)?;
+        if !up {
+            self.keep(flag)?;
+        }
         self.record(now, &flag.path, up.then_some(&[]), ALL)
     }
 
     /// Makes the containers that a place lies in, as far as they are not there.
     pub(super) fn ensure(&mut self, now: Micros, place: &Place) -> Result<(), DocError> {
+        if self.was_just_written(place) {
+            return Ok(());
+        }
         for (entry, shape) in place.enclosing() {
-            match held_at(&self.store, &entry) {
+            match self.held(&entry) {
                 Some(Held::Container(found)) if found == shape => {}
                 Some(Held::Container(found)) => return Err(DocError::Occupied { by: Some(found) }),
                 Some(_) => return Err(DocError::Occupied { by: None }),
@@ -198,6 +209,13 @@ impl Doc {
             }
         }
         Ok(())
+    }
+
+    /// Whether the last change was a write to this container, so that it still exists.
+    fn was_just_written(&self, place: &Place) -> bool {
+        self.last_written
+            .as_ref()
+            .is_some_and(|(last, revision)| *revision == self.revision && last == place)
     }
 
     /// Inserts an item, and returns its ID and its entry.
@@ -215,7 +233,7 @@ impl Doc {
             return Err(DocError::OutOfRange { index, len });
         }
         self.ensure(now, list)?;
-        let name = self.position_at(now, list, index)?;
+        let name = self.position_at(now, list, index, Purpose::Insertion)?;
         let entry = list.entry(Key::Item(&name));
         self.hold(now, &entry, value)?;
         Ok((name, entry))
@@ -223,26 +241,29 @@ impl Doc {
 
     /// Makes an entry hold this, and nothing of what was there.
     fn hold(&mut self, now: Micros, entry: &Path, value: Held<'_>) -> Result<(), DocError> {
+        let needs_stamp = now == Micros::ZERO && value == Held::Container(Shape::Counter);
         let value = value.to_value();
-        let may_have_contents = match self.record_if_vacant(now, entry, &value)? {
-            Vacancy::Filled(_) => return Ok(()),
-            Vacancy::OnlyValue => false,
-            Vacancy::Occupied => true,
-        };
+        if !needs_stamp && self.record_if_alone(now, entry, &value)? {
+            return Ok(());
+        }
         let register = register_path(entry.as_ref());
         let is_content = |live: Live<'_>| {
             // An item keeps its position.
             live.path != register.as_ref() && live.path != moved_path(entry).as_ref()
         };
-        if may_have_contents && self.contents(entry).any(is_content) {
-            if self.store.is_live_under(&register) {
+        if self.contents(entry).any(is_content) {
+            if self.held(entry).is_some() {
                 self.record(now, entry, None, &is_content)?;
             } else {
                 // Leftovers of a deleted container, which undo must not bring back.
                 self.untracked(|doc| doc.record(now, entry, None, &is_content))?;
             }
         }
-        self.write(now, &register, &value)
+        self.write(now, &register, &value)?;
+        // The entry may have been empty for a moment, and with it an undone container around it.
+        self.undone.touch(register.as_ref());
+        self.update_undone();
+        Ok(())
     }
 
     /// Writes to the register at a path, in place of all values that were seen.
@@ -252,7 +273,15 @@ impl Doc {
         } else {
             latest_time(&self.store).since(now)
         };
-        self.record(now, path, Some(&payload(later, value)), ALL)
+        let mut payload = payload(later, value);
+        // With a stamp of all zeros, `correct_revival` would take this counter for the mistake of an older release.
+        if now + later == Micros::ZERO
+            && !self.is_template
+            && *value == *Held::Container(Shape::Counter).to_value()
+        {
+            payload[1] = 1;
+        }
+        self.record(now, path, Some(&payload), ALL)
     }
 
     /// A number that neither another program with this replica ID nor a later session under it draws.
@@ -269,11 +298,13 @@ impl Doc {
         now: Micros,
         list: &Place,
         index: usize,
+        purpose: Purpose,
     ) -> Result<Vec<u8>, DocError> {
-        let mut position = self.between(now, list, index);
-        if position.len() > CROWDED {
-            self.spread(now, list, index)?;
-            position = self.between(now, list, index);
+        let mut position = self.between(now, list, index, purpose);
+        if position.len() > LONGEST {
+            // Undo must not move these items back, past those that others have inserted among them since.
+            self.untracked(|doc| doc.spread(now, list, index))?;
+            position = self.between(now, list, index, purpose);
         }
         is_position(&position)
             .then_some(position)
@@ -305,7 +336,7 @@ impl Doc {
             .position(list, start.wrapping_sub(1))
             .map(<[u8]>::to_vec);
         for entry in &entries {
-            let position = positions.between(left.as_deref(), right.as_deref());
+            let position = positions.between(left.as_deref(), right.as_deref(), Purpose::Move);
             is_position(&position)
                 .then_some(())
                 .ok_or(DocError::Crowded)?;
@@ -316,7 +347,7 @@ impl Doc {
         Ok(())
     }
 
-    fn between(&mut self, now: Micros, list: &Place, index: usize) -> Vec<u8> {
+    fn between(&mut self, now: Micros, list: &Place, index: usize, purpose: Purpose) -> Vec<u8> {
         let mut positions = self
             .positions
             .take()
@@ -324,6 +355,12 @@ impl Doc {
         let new = positions.between(
             self.position(list, index.wrapping_sub(1)),
             self.position(list, index),
+            // Every release has to derive the same events from a template.
+            if self.is_template {
+                Purpose::Insertion
+            } else {
+                purpose
+            },
         );
         self.positions = Some(positions);
         new

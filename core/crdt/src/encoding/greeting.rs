@@ -5,16 +5,29 @@ use alloc::vec::Vec;
 use super::replicas::{NamedReplicas, ReplicaTable, put_counters, read_replica};
 use super::sync::read_hash;
 use super::{Delta, EncodingError, FullState, VersionVector};
-use crate::Epoch;
 use crate::Micros;
 use crate::codec::{self, DecodeError, Frame, Kind, Reader, Sink as _, put_bytes, put_varint};
 use crate::greeting::{Answer, Greeting, News};
+use crate::{Epoch, NodeId, ReplicaId};
 
 /// What tells them from the messages of [`SyncMessage`](crate::SyncMessage).
 const GREETING: u8 = 16;
 const ANSWER: u8 = 17;
 
+/// An entry of a version vector that counts no events, but holds flags for the features of its sender. Releases up to
+/// 0.2.0 refuse any other addition to a sync request, and merely take this one for a replica that they do not know.
+const FEATURES: ReplicaId = ReplicaId {
+    node: NodeId(0),
+    incarnation: u64::MAX - 0x51,
+};
+
 impl Greeting {
+    /// Encodes the sync request together with feature flags.
+    pub(crate) fn encode_with_features(mut self, flags: u64) -> Vec<u8> {
+        self.context.raise(FEATURES, flags);
+        self.encode()
+    }
+
     /// Encodes the sync request as bytes.
     pub fn encode(&self) -> Vec<u8> {
         codec::frame(Kind::Sync, |out| {
@@ -33,6 +46,10 @@ impl Greeting {
     ///
     /// Fails if the bytes are corrupt, in an unsupported format, or not a sync request.
     pub fn decode(bytes: &[u8]) -> Result<Self, EncodingError> {
+        Ok(Self::decode_with_features(bytes)?.0)
+    }
+
+    pub(crate) fn decode_with_features(bytes: &[u8]) -> Result<(Self, u64), EncodingError> {
         let mut reader = codec::unframe(Kind::Sync, bytes)?;
         expect(&mut reader, GREETING, "a sync request")?;
         let epoch = Epoch(reader.varint()?);
@@ -41,11 +58,18 @@ impl Greeting {
         let seen = table.read_vector(&mut reader, &VersionVector::new())?;
         table.finish()?;
         reader.finish()?;
-        Ok(Self {
-            epoch,
-            context: seen,
-            content,
-        })
+        let mut others = VersionVector::new();
+        for (replica, counter) in seen.iter().filter(|&(replica, _)| replica != FEATURES) {
+            others.raise(replica, counter);
+        }
+        Ok((
+            Self {
+                epoch,
+                context: others,
+                content,
+            },
+            seen.get(FEATURES),
+        ))
     }
 }
 

@@ -21,7 +21,6 @@ mod outgoing;
 mod paths;
 mod records;
 mod replicas;
-mod scan;
 mod session;
 mod single;
 mod sync;
@@ -39,7 +38,6 @@ pub(super) use replicas::{put_replica, put_vector, read_replica, read_vector};
 
 pub(super) use columns::{unzigzag, zigzag};
 pub(super) use replicas::sorted;
-pub(super) use scan::Scan;
 
 use interval::Interval;
 use live::{LiveDots, put_live, read_live};
@@ -195,11 +193,13 @@ impl Store {
     pub(super) fn skim(
         bytes: &[u8],
         needs_text: bool,
+        most_events: usize,
         read: &mut dyn FnMut(&[Live<'_>]) -> Option<Self>,
     ) -> Option<Self> {
         (!needs_text || codec::has_text(bytes)).then_some(())?;
         let bytes = codec::expand(bytes).ok()?;
         let (mut reader, mut table, _) = open_image(&bytes)?;
+        (reader.clone().count(1).ok()? <= most_events).then_some(())?;
         let (reader, nothing) = (&mut reader, VersionVector::new());
         let (mut paths, mut clock) = (PathBytes::default(), Clock::default());
         read(

@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 use super::conflicts::Finder;
 use super::edit::{Removed, count};
 use super::text::Passage;
-use super::visibility::{Walker, each_event};
+use super::visibility::{Walker, each_event, is_bookkeeping};
 use super::{ConflictRule, Edit, Page, unused};
 use crate::doc::{Doc, Level, Shape, register_path};
 use crate::path_order::order_of;
@@ -230,7 +230,7 @@ impl<'a> Side<'a> {
     ) -> Option<Live<'a>> {
         let live = self.doc.store().live_from(&path.to_path());
         live.take_while(|live| live.path.is_under(path))
-            .find(|live| self.new_dots.has(live.dot) && is_wanted(*live))
+            .find(|live| self.new_dots.has(live.dot) && !is_bookkeeping(*live) && is_wanted(*live))
     }
 
     pub(super) fn passages(&self, text: &Path) -> Vec<Passage> {
@@ -259,7 +259,7 @@ impl<'a> Side<'a> {
                     edits.push(limit, &|| self.describe_write(passage.event(event.path)));
                 }
                 finder.check_text(event.path, &passages);
-            } else if self.new_dots.has(event.dot) {
+            } else if self.new_dots.has(event.dot) && !is_bookkeeping(event) {
                 edits.push(limit, &|| self.describe_write(event));
                 finder.check_write(event);
             }

@@ -10,7 +10,7 @@ use super::compare::Side;
 use super::contents::preview_of;
 use super::edit::{pointer_of, preview, preview_value};
 use super::text::{Passage, has_position};
-use super::visibility::{Obstacle, Walker, is_container};
+use super::visibility::{Obstacle, Walker, is_baseline, is_container};
 use super::{Conflict, ConflictRule, Edit, Outcome, Page};
 use crate::doc::{Doc, Held, Key, Level, Place, Shape};
 use crate::text::{Deletion, Span, order_of};
@@ -74,12 +74,12 @@ impl<'a, 'list> Finder<'a, 'list> {
                 own.is_some_and(|own| own.shape == level.shape && own.container == level.container)
             };
             if let Some(row) = self.other.write_under(level.container, &is_row) {
-                self.report(
-                    ConflictRule::AdditionsAddUp,
-                    level,
-                    write,
-                    Rival::Write(row),
-                );
+                let rule = match [write, row].map(is_baseline) {
+                    [false, false] => ConflictRule::AdditionsAddUp,
+                    [true, true] => return,
+                    _ => ConflictRule::SumSurvivesClear,
+                };
+                self.report(rule, level, write, Rival::Write(row));
             }
         } else if self.is_first && level.has_register() && is_container(write) {
             let is_alike = |live: Live<'_>| live.has_value_of(write);
@@ -153,7 +153,8 @@ impl<'a, 'list> Finder<'a, 'list> {
             let (level, store) = (levels[depth], self.own.doc.store());
             let winner = self.in_merged.register(depth, level.entry).winner;
             let own = self.own.doc.register(level.entry).winner;
-            let has_returned = winner.is_some_and(|winner| store.get(winner.dot).is_none())
+            // A container whose creation was undone shows without a write.
+            let has_returned = winner.is_none_or(|winner| store.get(winner.dot).is_none())
                 && own.is_some_and(|own| !self.own.new_dots.has(own.dot));
             if has_returned {
                 let rival = Rival::Deletion(Some(record));
@@ -323,7 +324,15 @@ fn deleter<'a>(deletions: &[(Span, &'a Record)], dot: Dot) -> Option<&'a Record>
 /// A preview of the container of a level, or of what its key holds.
 fn shown(doc: &Doc, level: &Level<'_>, is_whole: bool) -> Option<String> {
     let place = if is_whole || !level.has_key() {
-        level.place()
+        let place = level.place();
+        // Like the JSON, the inspection leaves out a top-level counter at zero.
+        if level.shape == Some(Shape::Counter)
+            && level.container.segments().count() == 2
+            && doc.is_blank(&place)
+        {
+            return None;
+        }
+        place
     } else if level.has_register() {
         // The position of an item is stored inside the item.
         let entry = level.entry.above(if level.shape.is_none() { 2 } else { 0 });

@@ -91,7 +91,7 @@ impl Inspection {
         path
     }
 
-    fn find(&self, path: &str) -> Option<usize> {
+    pub(super) fn find(&self, path: &str) -> Option<usize> {
         let (mut keys, mut id) = (path.as_bytes().split(|&byte| byte == b'/'), 0);
         keys.next().filter(|first| first.is_empty())?;
         for key in keys {
@@ -108,7 +108,7 @@ impl Inspection {
         Some(id)
     }
 
-    fn key_of(&self, id: usize) -> String {
+    pub(super) fn key_of(&self, id: usize) -> String {
         let slot = &self.index.slots[id];
         match self.index.slots[slot.parent].shape {
             None => self.doc.top_key(slot.path.as_ref(), slot.shape),
@@ -117,7 +117,7 @@ impl Inspection {
         }
     }
 
-    fn describe(&self, id: usize) -> Node {
+    pub(super) fn describe(&self, id: usize) -> Node {
         let (doc, slot, key) = (&self.doc, &self.index.slots[id], self.key_of(id));
         let event = match self.index.slots[slot.parent].shape {
             None => None,

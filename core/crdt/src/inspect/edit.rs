@@ -105,6 +105,9 @@ impl Edit {
                 preview(&live.path.last().unwrap_or_default()),
             ),
             Some(Shape::Flag) => (Action::Enabled, "true".into()),
+            Some(Shape::Counter) if super::visibility::is_baseline(live) => {
+                (Action::Cleared, String::new())
+            }
             Some(Shape::Counter) => {
                 let sum = live.payload.try_into().map_or(0, i64::from_le_bytes);
                 (Action::Counted, decimal(sum.into()))
@@ -243,7 +246,7 @@ pub(super) fn push_key(pointer: &mut String, key: &str) {
     }
 }
 
-/// The time of an event, unless it is a placeholder: that of a repair, of `onCreate`, or of a restored amount.
+/// The time of an event, unless it is a placeholder: that of a repair, of `onCreate`, or of an event in a counter.
 pub(super) fn time(at: Micros) -> Option<Micros> {
     (2..=1 << 56).contains(&at.0).then_some(at)
 }

@@ -3,10 +3,11 @@
 use alloc::vec;
 use alloc::vec::Vec;
 
+use super::compression::Compression;
 use super::edit::{characters, time};
-use super::visibility::{Walker, each_event};
+use super::visibility::{Walker, each_event, is_bookkeeping};
 use super::{Summary, Writer};
-use crate::doc::{Doc, Held, Level, Shape};
+use crate::doc::{Doc, Held, Level, Place, Shape};
 use crate::numbers::narrow;
 use crate::path_order::{common_prefix, order_of};
 use crate::text::is_text_path;
@@ -133,17 +134,25 @@ struct Builder<'a> {
     index: Index,
     /// The slots around the previous visible event, from its top-level container on.
     open: Vec<usize>,
+    /// The top-level container of the previous event, and whether the document leaves it out.
+    top: Option<(Place, bool)>,
 }
 
 pub(super) fn build(doc: &Doc, file_bytes: Option<usize>) -> Index {
-    let (store, weights) = (doc.store(), weights(doc));
+    let store = doc.store();
     let mut builder = Builder {
         doc,
         walker: Walker::new(doc),
         index: Index::default(),
         open: Vec::new(),
+        top: None,
     };
     let value_bytes = measure(store, file_bytes, &mut builder.index.summary);
+    let summary = &builder.index.summary;
+    let weights = weights(
+        doc,
+        summary.bytes < summary.image_bytes - summary.image_bytes / 10,
+    );
     builder.index.add(0, Path::root().as_ref(), None);
     let mut shares = Shares::new(value_bytes, weights.iter().sum());
     let mut weights = weights.into_iter();
@@ -192,8 +201,9 @@ fn measure(store: &Store, file_bytes: Option<usize>, summary: &mut Summary) -> u
     shares.take(pruned.saturating_sub(empty.encode().len()))
 }
 
-/// About what each event takes in an image, in the order of [`each_event`].
-fn weights(doc: &Doc) -> Vec<usize> {
+/// About what each event takes in the file, in the order of [`each_event`].
+fn weights(doc: &Doc, is_compressed: bool) -> Vec<usize> {
+    let mut compression = is_compressed.then(Compression::new);
     let mut texts = Vec::new();
     doc.store().texts.export(&VersionVector::new(), &mut texts);
     let paths: Vec<&[u8]> = texts.iter().map(|text| text.path.as_bytes()).collect();
@@ -201,14 +211,19 @@ fn weights(doc: &Doc) -> Vec<usize> {
     let (mut weights, mut previous) = (Vec::new(), &[][..]);
     each_event(doc, &mut |event| {
         let payload = if is_text_path(event.path) {
-            order.next().map_or(0, |index| texts[index].payload.len())
+            order.next().map_or(&[][..], |index| &texts[index].payload)
         } else {
-            event.payload.len()
+            event.payload
         };
         // An image stores only the part of a path that differs from the previous one, without its last two bytes.
         let path = event.path.as_bytes();
-        let suffix = (path.len() - common_prefix(previous, path)).saturating_sub(2);
-        weights.push(EVENT_BYTES + suffix + payload);
+        let suffix = path
+            .get(common_prefix(previous, path)..path.len() - 2)
+            .unwrap_or_default();
+        weights.push(match &mut compression {
+            Some(compression) => 1 + compression.size(suffix, payload),
+            None => EVENT_BYTES + suffix.len() + payload.len(),
+        });
         previous = path;
     });
     weights
@@ -217,6 +232,14 @@ fn weights(doc: &Doc) -> Vec<usize> {
 impl<'a> Builder<'a> {
     fn add(&mut self, event: Live<'a>, bytes: usize) {
         let (levels, mut dot) = (Level::all(event.path), event.dot);
+        let is_hidden = self.walker.obstacle(&levels, event).is_some();
+        // Bookkeeping is nobody's content, so its bytes count as other bytes.
+        if (is_hidden && is_bookkeeping(event))
+            || (!is_hidden && levels.first().is_some_and(|top| self.is_blank(top)))
+        {
+            self.index.credit(dot, event.at, 0);
+            return;
+        }
         if is_text_path(event.path) {
             let text = self.doc.store().texts.visible(&event.path.to_path());
             let mut shares = Shares::new(bytes, text.iter().map(|(_, text)| text.len()).sum());
@@ -228,7 +251,7 @@ impl<'a> Builder<'a> {
         } else {
             self.index.credit(dot, event.at, bytes).values += 1;
         }
-        if self.walker.obstacle(&levels, event).is_some() {
+        if is_hidden {
             self.index.hidden.push((event.path.to_path(), dot));
             self.index.summary.hidden_bytes += bytes;
             // A top-level container shows even if all that it holds is hidden.
@@ -237,9 +260,19 @@ impl<'a> Builder<'a> {
         self.enter(&levels, levels.len(), bytes);
     }
 
+    /// Returns whether the document leaves out a top-level container.
+    fn is_blank(&mut self, top: &Level<'a>) -> bool {
+        let place = top.place();
+        if self.top.as_ref().is_none_or(|known| known.0 != place) {
+            let is_blank = self.doc.is_blank(&place);
+            self.top = Some((place, is_blank));
+        }
+        matches!(self.top, Some((_, true)))
+    }
+
     /// Adds bytes to the nodes of a path, as far as `depth` levels below its top-level container.
     fn enter(&mut self, levels: &[Level<'a>], depth: usize, bytes: usize) {
-        let Some(top) = levels.first() else {
+        let Some(top) = levels.first().filter(|top| !self.is_blank(top)) else {
             return;
         };
         self.index.slots[0].bytes += bytes;

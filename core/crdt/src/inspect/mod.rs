@@ -39,9 +39,11 @@
 //! before you display them.
 
 mod compare;
+mod compression;
 mod conflicts;
 mod contents;
 mod edit;
+mod fields;
 mod index;
 mod open;
 mod rule;

@@ -30,7 +30,7 @@ pub enum ConflictRule {
     TrueWins,
     /// Additions to a counter add up.
     AdditionsAddUp,
-    /// Clearing a counter spares the running sum of a replica that adds to it.
+    /// Clearing a counter spares a concurrent addition.
     SumSurvivesClear,
     /// Of two moves of one list item, the later one wins.
     LaterMoveWins,
@@ -96,7 +96,7 @@ impl ConflictRule {
             Self::TrueWins => "Setting a flag to true wins over a concurrent false.",
             Self::AdditionsAddUp => "Concurrent additions to a counter add up.",
             Self::SumSurvivesClear => {
-                "A replica that adds to a counter while it is cleared keeps its whole sum, until it sends a correction."
+                "Clearing a counter removes only the amounts that its replica has seen, so a concurrent addition survives."
             }
             Self::LaterMoveWins => "Of two concurrent moves of an item, the later one wins.",
             Self::DeletionWinsOverMove => {

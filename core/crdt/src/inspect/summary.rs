@@ -237,10 +237,10 @@ impl Inspection {
 }
 
 /// A number that sorts by a falling key, and then by a rising index.
-fn rank(key: u64, index: usize) -> u128 {
+pub(super) fn rank(key: u64, index: usize) -> u128 {
     u128::from(!key) << 64 | index as u128
 }
 
-fn ranked(rank: u128) -> usize {
+pub(super) fn ranked(rank: u128) -> usize {
     narrow(rank & u128::from(u64::MAX))
 }

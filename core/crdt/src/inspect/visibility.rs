@@ -3,7 +3,7 @@
 use alloc::vec::Vec;
 
 use super::ConflictRule;
-use crate::doc::{Doc, Held, Level, Register};
+use crate::doc::{Doc, Held, Label, Level, Register, is_repair};
 use crate::{Live, Path, PathRef, Replicated};
 
 /// The reason why a live event does not show.
@@ -88,6 +88,16 @@ fn rule_between(winner: Live<'_>, event: Live<'_>, is_move: bool) -> Option<Conf
             ConflictRule::LaterWriteWins
         },
     )
+}
+
+/// Whether an event holds nothing that a user wrote.
+pub(super) fn is_bookkeeping(event: Live<'_>) -> bool {
+    is_repair(event) || Label::of(event).is_some_and(Label::is_marker)
+}
+
+/// Whether an event clears a sum of a counter.
+pub(super) fn is_baseline(event: Live<'_>) -> bool {
+    matches!(Label::of(event), Some(Label::Baseline { .. }))
 }
 
 pub(super) fn is_container(write: Live<'_>) -> bool {

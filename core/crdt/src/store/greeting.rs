@@ -37,7 +37,7 @@ impl Store {
         })
     }
 
-    fn content_hash(&self) -> u64 {
+    pub(crate) fn content_hash(&self) -> u64 {
         self.live
             .dated_hash()
             .wrapping_add(self.texts.totals().hash)

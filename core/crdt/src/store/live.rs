@@ -54,6 +54,10 @@ pub(super) struct Under {
 }
 
 impl LiveSet {
+    pub(super) fn at(&self, slot: Slot) -> Live<'_> {
+        self.dots.get(slot)
+    }
+
     /// A set of dots that are sorted already: none is looked for.
     pub(super) fn of(live: &LiveList<'_>) -> Self {
         let mut set = Self::default();

@@ -43,7 +43,6 @@ pub use prune::{Compaction, PruneOptions, PruneReport, PruneTrigger};
 pub(crate) use reconcile::Amounts;
 pub use retirement::{EnterError, Entered, ReadmitError};
 pub use size::SizeReport;
-pub(crate) use vacant::Vacancy;
 
 use journal::Journal;
 use live::{LiveSet, Under};
@@ -293,9 +292,11 @@ impl Store {
     /// Returns `None` if the tombstones that it needs were pruned. Send [`full_state`](Self::full_state) instead. Takes
     /// O(replicas + size of the delta), without a pass over all events.
     pub fn delta_since(&self, since: &VersionVector) -> Option<Delta> {
-        if !self.reaches(since) {
-            return None;
-        }
+        self.reaches(since).then(|| self.events_since(since))
+    }
+
+    /// The same, even if pruned tombstones are missing from it.
+    pub(super) fn events_since(&self, since: &VersionVector) -> Delta {
         let mut delta = Delta {
             sender: self.replica,
             epoch: self.epoch(),
@@ -307,7 +308,7 @@ impl Store {
             self.copy_events(replica, from, &mut delta);
         }
         self.texts.export(since, &mut delta.live);
-        Some(delta)
+        delta
     }
 
     /// Adds the live events and the records of a replica above a counter to a delta.

@@ -113,7 +113,7 @@ impl Order {
         let twin = Cell::new(None);
         let is_less = |other: Slot| {
             let Key { path, dot } = keys.key(other);
-            let order = path.cmp(key.path);
+            let order = compare(path, key.path);
             if order.is_eq() {
                 twin.set(Some(other));
             }
@@ -147,7 +147,12 @@ impl Order {
     /// Where a slot is that is there.
     pub(super) fn find(&self, keys: &impl Keys, slot: Slot) -> Start {
         let key = keys.key(slot);
-        let leaf = self.leaf(key.path, |other| keys.key(other) <= key);
+        let leaf = self.leaf(key.path, |other| {
+            let order = compare(keys.path(other), key.path);
+            order
+                .then_with(|| keys.key(other).dot.cmp(&key.dot))
+                .is_le()
+        });
         let at = self.leaves[leaf].find(key.path, slot);
         let place = Place { at, head: None };
         Start { leaf, place }

@@ -128,9 +128,17 @@ impl Store {
         let mut floor = VersionVector::new();
         let mut kept: Vec<(Micros, Dot)> = Vec::new();
         let mut last: Option<Dot> = None;
+        let mut previous = None;
         for record in self.journal.iter() {
-            if now.since(record.at) < active_age && !covered(record.dot) {
-                kept.push((record.at, record.dot));
+            // The counters of a document have a label in place of a time. Their tombstones would never grow old.
+            let at = match previous {
+                _ if record.at.0 < 1 << 63 => record.at,
+                Some((replica, at)) if replica == record.dot.replica => at,
+                _ => Micros::ZERO,
+            };
+            previous = Some((record.dot.replica, at));
+            if now.since(at) < active_age && !covered(record.dot) {
+                kept.push((at, record.dot));
                 continue;
             }
             // Records come by dot: the last of a replica's is its highest.

@@ -19,6 +19,8 @@ use crate::{
 pub(crate) struct Amounts {
     /// Whether it is at this path.
     pub(crate) are_at: fn(PathRef<'_>) -> bool,
+    /// Whether the caller writes this event again itself.
+    pub(crate) is_left_out: fn(Live<'_>) -> bool,
     /// Where one lies that is made anew under another id.
     pub(crate) under: fn(PathRef<'_>, ReplicaId) -> Path,
     /// What is known of replicas other than the own one, beyond what the other side has seen.
@@ -81,7 +83,7 @@ impl Store {
                     live.dot.replica != self.replica || joined.get(live.dot) == Some(live),
                 ),
             };
-            if !is_there {
+            if !is_there && !amounts.is_some_and(|amounts| (amounts.is_left_out)(live)) {
                 joined.record(live.at, &path, Write::Append(live.payload.into()))?;
             }
         }

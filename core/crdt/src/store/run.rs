@@ -8,7 +8,7 @@ use alloc::boxed::Box;
 use alloc::vec::Vec;
 
 use crate::Dot;
-use crate::path_order::common_prefix;
+use crate::path_order::{common_prefix, strip_prefix};
 
 /// A place in a table that is kept elsewhere.
 pub(super) type Slot = u32;
@@ -103,6 +103,19 @@ impl Run {
     /// A binary search would wait for one line of memory after the other. The first entries of the lines are read
     /// all at once.
     fn first_from(&self, head: u32) -> usize {
+        // Counting needs vector instructions to be the faster way.
+        if cfg!(target_family = "wasm") {
+            let mut range = 0..self.entries.len();
+            while range.start < range.end {
+                let middle = range.start + (range.end - range.start) / 2;
+                if self.entries[middle].head < head {
+                    range.start = middle + 1;
+                } else {
+                    range.end = middle;
+                }
+            }
+            return range.start;
+        }
         if self.entries.len() > MOST_LINES * LINE {
             // A list that long is that of all leaves, which is read all the time.
             return self.entries.partition_point(|entry| entry.head < head);
@@ -121,7 +134,7 @@ impl Run {
 
     /// Behind everything that lies before what is looked for.
     pub(super) fn place(&self, path: &[u8], is_before: impl Fn(Slot) -> bool) -> Place {
-        let Some(rest) = path.strip_prefix(&*self.prefix) else {
+        let Some(rest) = strip_prefix(path, &self.prefix) else {
             let behind = path > &*self.prefix;
             let at = if behind { self.entries.len() } else { 0 };
             return Place { at, head: None };

@@ -5,11 +5,13 @@
 
 use alloc::vec::Vec;
 
+use super::live::hashes;
 use super::{Store, StoreError};
 use crate::Micros;
 use crate::live_list::{LiveBuffer, LiveList};
 use crate::text::{
-    Deletion, Fragments, Gap, LIMIT, Listener, Piece, Run, Span, Spans, Texts, order_of, spans_of,
+    Deletion, Fragments, Gap, LIMIT, Listener, Piece, Run, Span, Spans, Texts, hash_of, order_of,
+    spans_of,
 };
 use crate::{
     ApplyError, Delta, Dot, FullState, Live, LiveEvent, MergeReport, Path, Record, ReplicaId,
@@ -193,6 +195,41 @@ impl Store {
             texts.kill(&deletion, ignore);
         }
         Ok(core::mem::replace(&mut self.texts, texts))
+    }
+
+    /// The dots of all live events and characters.
+    pub(crate) fn live_spans(&self) -> Spans {
+        let mut spans = Vec::<Span>::new();
+        for Live { dot, .. } in self.iter_by_dot() {
+            match spans.last_mut() {
+                Some(span) if span.end() == Dot::new(dot.replica, dot.counter - 1) => {
+                    span.last = dot.counter;
+                }
+                _ => spans.push(Span::of(dot)),
+            }
+        }
+        for (_, layers) in self.texts.under(&Path::root()) {
+            spans.extend_from_slice(&layers.spans());
+        }
+        Spans::new(&spans)
+    }
+
+    /// The hash and the approximate size of the live events and characters with these dots.
+    pub(crate) fn summarize(&self, spans: &Spans) -> (u64, usize) {
+        let mut hash = 0_u64;
+        let mut bytes = 0;
+        for live in self.iter_by_dot() {
+            if spans.has(live.dot) {
+                hash = hash.wrapping_add(hashes(live).1);
+                bytes += live.path.as_bytes().len() + live.payload.len();
+            }
+        }
+        for (path, layers) in self.texts.under(&Path::root()) {
+            let pieces = layers.select(spans);
+            hash = hash.wrapping_add(hash_of(path, &pieces));
+            bytes += pieces.iter().map(|piece| piece.text.len()).sum::<usize>();
+        }
+        (hash, bytes)
     }
 
     /// What was seen here of the replicas that these dots belong to.

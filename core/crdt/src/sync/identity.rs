@@ -5,17 +5,53 @@
 use super::SyncedDoc;
 use crate::{Dot, ReplicaId, Replicated, VersionVector};
 
+/// The incarnation of an alias has this bit, then the counter of the last event, and then the real incarnation.
+const ALIAS: u64 = 1 << 52;
+const INCARNATIONS: u64 = 1 << 28;
+
+/// Releases up to 0.2.0 would overwrite the labelled events of an ID. To them, its alias is an unused ID.
+fn to_alias(
+    Dot {
+        mut replica,
+        counter,
+    }: Dot,
+) -> Option<Dot> {
+    (replica.incarnation < INCARNATIONS && counter < ALIAS / INCARNATIONS).then(|| {
+        replica.incarnation += ALIAS + counter * INCARNATIONS;
+        Dot {
+            replica,
+            counter: 0,
+        }
+    })
+}
+
+fn resolve_alias(mut last: Dot) -> Dot {
+    if last.counter == 0 && last.replica.incarnation / ALIAS == 1 {
+        last.counter = last.replica.incarnation % ALIAS / INCARNATIONS;
+        last.replica.incarnation %= INCARNATIONS;
+    }
+    last
+}
+
 impl SyncedDoc {
     /// Releases this document's replica ID so that one other instance of the document can write under it, and returns
-    /// the ID's last event.
+    /// a value for [`take_over`](Self::take_over), which identifies the ID's last event.
     ///
-    /// Later edits use a new ID. Returns `None` if there is no ID to hand over.
+    /// Later edits use a new ID. Returns `None` if there is no ID to hand over, or if an undo history needs it for a
+    /// counter.
     pub fn hand_over(&mut self) -> Option<Dot> {
         self.unused?;
         let replica = self.doc.store().replica();
-        let last = Dot::new(replica, self.doc.context().get(replica));
-        if last.counter == 0 || self.doc.holds_restored_amounts() {
+        let mut last = Dot::new(replica, self.doc.context().get(replica));
+        if last.counter == 0 {
             return None;
+        }
+        // Undo would have to subtract instead, and with a concurrent clearing the amount would go twice.
+        if self.histories.iter().any(|history| history.needs(replica)) {
+            return None;
+        }
+        if self.doc.has_labelled_events() {
+            last = to_alias(last)?;
         }
         self.renew_id(&VersionVector::new());
         Some(last)
@@ -27,6 +63,7 @@ impl SyncedDoc {
     /// Returns `false` if this session has written already, has taken over another ID, or has not seen exactly the
     /// events up to `last`.
     pub fn take_over(&mut self, last: Dot) -> bool {
+        let last = resolve_alias(last);
         let is_taken =
             self.unused == Some(0) && self.has_unused_id() && self.doc.store_mut().take_over(last);
         if is_taken {

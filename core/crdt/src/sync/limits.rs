@@ -25,7 +25,7 @@ impl Link {
 
     /// Decodes an update. A packed one has the limits that it would have as a plain message.
     pub(super) fn decode_update(&self, bytes: &[u8], known: usize) -> Result<Update, SyncError> {
-        Update::decode_checked(bytes, &|size, plain| {
+        Update::decode_received(bytes, &|size, plain| {
             if self.options.role == Role::Server {
                 check_named_replicas(plain, known)?;
             }

@@ -6,7 +6,8 @@ use alloc::vec::Vec;
 use super::error::SyncError;
 use super::event::{Event, LinkId, Origin, Source};
 use super::message::{
-    DECLINED, EXTENDED, HELLO, OFFER, OFFER_WITHOUT_STREAM, PRESENCE, PROBE, STORED, UPDATE, weight,
+    DECLINED, EXTENDED, HELLO, OFFER, OFFER_WITHOUT_STREAM, PRESENCE, PROBE, READS_PARTIAL, STORED,
+    UPDATE, weight,
 };
 use super::outbox::{CHUNK_BYTES, Outbox};
 use super::stream::{Outgoing, Stream};
@@ -127,6 +128,8 @@ pub(super) struct Link {
     /// The revision to confirm, and the revision, version and content hash that the probe in flight asks about.
     pub(super) wanted: Option<u64>,
     probe: Option<(u64, Greeting)>,
+    /// What the other side's updates have added to the content hash since that probe.
+    pub(super) received_content: u64,
     /// Whether something was sent since the last probe.
     is_unverified: bool,
     /// Ticks since the last request, and how many to wait.
@@ -157,6 +160,7 @@ impl Link {
             requests: 0,
             wanted: None,
             probe: None,
+            received_content: 0,
             is_unverified: false,
             waited: 0,
             patience: 1,
@@ -225,7 +229,8 @@ impl Link {
             } else {
                 OFFER
             };
-            self.outbox.push(doc, PRESENCE, [offer, EXTENDED].concat());
+            self.outbox
+                .push(doc, PRESENCE, [offer, EXTENDED, READS_PARTIAL].concat());
         }
     }
 
@@ -276,7 +281,10 @@ impl Link {
 
     /// Sends what a replica with this version lacks.
     pub(super) fn answer(&mut self, doc: &Doc, theirs: &Greeting) {
-        if let Some(answer) = doc.store().answer_bytes(theirs) {
+        if let Some(partial) = self.outbox.partial_state(doc, &theirs.context) {
+            self.is_unverified = true;
+            self.outbox.push(doc, UPDATE, partial);
+        } else if let Some(answer) = doc.store().answer_bytes(theirs) {
             self.is_unverified = true;
             self.outbox.push_encoded(doc, UPDATE, answer.bytes);
         }
@@ -308,6 +316,15 @@ impl Link {
         let differs = theirs.context == ours.context && theirs.content != ours.content;
         if differs || kind != DECLINED && !theirs.context.covers(&ours.context) {
             return self.request_missing(doc).map(|()| None);
+        }
+        // Under a reused ID, a version can cover an edit that the other side does not hold. Only a hash proves that it
+        // does.
+        let is_proven = theirs.context == ours.context
+            || theirs.context == *doc.context()
+            || theirs.content == ours.content.wrapping_add(self.received_content);
+        if !is_proven && kind != DECLINED && !self.options.is_read_only {
+            // Both sides may just have overwritten one value. If a confirmation is wanted, another probe follows.
+            return Ok(None);
         }
         debug_assert!(revision <= doc.revision());
         (self.requests, self.patience) = (0, 1);
@@ -372,6 +389,7 @@ impl Link {
         } else {
             self.request(doc);
         }
+        self.received_content = 0;
         self.probe = Some((doc.revision(), ours));
         (self.is_unverified, self.waited) = (false, 0);
     }

@@ -4,10 +4,12 @@ use alloc::vec;
 use alloc::vec::Vec;
 
 use super::event::Source;
-use super::message::{Update, event_weight};
+use super::message::{PARTIAL_FLAG, Update, event_weight};
 use super::pending::Pending;
-use super::{Origin, SyncError, SyncedDoc};
+use super::{Origin, SyncError, SyncedDoc, partial};
 use crate::Micros;
+use crate::codec::Kind;
+use crate::doc::decode_store;
 use crate::{
     AnswerError, ApplyError, Delta, FullState, Greeting, News, Replicated, Store, VersionVector,
 };
@@ -32,7 +34,13 @@ impl SyncedDoc {
     /// Returns this replica's encoded version vector and content hash. Pass it to [`update_for`](Self::update_for) on
     /// another replica.
     pub fn version(&self) -> Vec<u8> {
-        self.doc.greeting().encode()
+        // An empty replica needs the whole document in any case.
+        let flags = if self.doc.context().is_empty() {
+            0
+        } else {
+            PARTIAL_FLAG
+        };
+        self.doc.greeting().encode_with_features(flags)
     }
 
     /// Returns the update that a replica at this [`version`](Self::version) lacks, or `None` if it lacks nothing.
@@ -41,8 +49,12 @@ impl SyncedDoc {
     ///
     /// Fails if `version` cannot be decoded.
     pub fn update_for(&self, version: &[u8]) -> Result<Option<Vec<u8>>, SyncError> {
-        let answer = self.doc.store().answer_bytes(&Greeting::decode(version)?);
-        Ok(answer.map(|answer| answer.bytes))
+        let (theirs, flags) = Greeting::decode_with_features(version)?;
+        let partial =
+            (flags & PARTIAL_FLAG != 0).then(|| partial::encode(&self.doc, &theirs.context));
+        Ok(partial
+            .flatten()
+            .or_else(|| Some(self.doc.store().answer_bytes(&theirs)?.bytes)))
     }
 
     /// Returns the whole document as an update.
@@ -50,7 +62,7 @@ impl SyncedDoc {
         self.doc.store().news_since(None).bytes
     }
 
-    /// Merges an update. Updates may arrive late, twice and in any order.
+    /// Merges an update or a saved document. Updates may arrive late, twice and in any order.
     ///
     /// Returns `false` if something is missing: the update builds on one that has not arrived and waits for it, or
     /// more than 64 MiB were waiting and some were dropped. Ask the sender with [`version`](Self::version) then.
@@ -60,7 +72,12 @@ impl SyncedDoc {
     /// Fails if the update cannot be decoded, is invalid for this document, or shows that
     /// [a replica ID was reused](SyncError::is_reused_id).
     pub fn apply(&mut self, now: Micros, update: &[u8], origin: Origin) -> Result<bool, SyncError> {
-        let is_merged = self.merge_or_park(now, Update::decode(update)?, origin.into())?;
+        let update = if update.get(2) == Some(&(Kind::Image as u8)) {
+            Update::Plain(News::Full(decode_store(update)?.full_state()))
+        } else {
+            Update::decode_received::<SyncError>(update, &|_, _| Ok(()))?
+        };
+        let is_merged = self.merge_or_park(now, update, origin.into())?;
         Ok(is_merged && self.doc.context().covers(&self.pending.dropped))
     }
 
@@ -162,12 +179,14 @@ impl SyncedDoc {
 
     pub(super) fn join(&mut self, update: &Update) -> Result<(), SyncError> {
         self.finish_template();
+        let completed = update.complete(&self.doc)?;
+        let update = completed.as_ref().unwrap_or(update);
         self.give_way(update.news().context());
         match update {
             Update::Answer(answer) => self.doc.check_answer(answer)?,
             // None of its dots is known here.
             Update::Plain(News::Delta(delta)) if self.is_all_new(delta) => {}
-            Update::Plain(_) => self.doc.check_clash(update.live())?,
+            Update::Plain(_) | Update::Partial(..) => self.doc.check_clash(update.live())?,
             Update::Stored(news) => return Ok(self.doc.join_stored(news).map(drop)?),
         }
         // The end of the step repairs, after the update was passed on.

@@ -7,9 +7,12 @@
 
 use alloc::vec::Vec;
 
-use crate::codec::Kind;
-use crate::doc::PackedUpdate;
-use crate::{Answer, Delta, EncodingError, Live, LiveEvent, News};
+use super::partial::{self, Remainder};
+use crate::codec::{Kind, Reader};
+use crate::doc::{Doc, PackedUpdate};
+use crate::{
+    Answer, AnswerError, ApplyError, Delta, EncodingError, Live, LiveEvent, News, Replicated,
+};
 
 /// A sync request, with a version. The receiver replies with what is missing and with [`VERSION`].
 pub(super) const HELLO: u8 = 1;
@@ -47,6 +50,11 @@ pub(super) const OFFER_WITHOUT_STREAM: &[u8] = b"[]\t";
 /// Follows either offer if the side reads the extended encodings. Version 0.1.1 ignores it.
 pub(super) const EXTENDED: &[u8] = b" ";
 
+/// Follows that if the side reads [partial states](super::partial). Earlier versions ignore it.
+pub(super) const READS_PARTIAL: &[u8] = b"\n";
+/// The same as a feature flag, in a version that the application carries itself.
+pub(super) const PARTIAL_FLAG: u64 = 1;
+
 /// An update as it arrives.
 #[derive(Debug)]
 pub(super) enum Update {
@@ -55,6 +63,8 @@ pub(super) enum Update {
     Plain(News),
     /// A stored record. It has no sender to reconcile with, so events whose IDs were seen are skipped.
     Stored(News),
+    /// A partial state, with its delta. It has to be [completed](Self::complete) before it is merged.
+    Partial(News, Remainder),
 }
 
 type Check<'a, E> = &'a dyn Fn(usize, &[u8]) -> Result<(), E>;
@@ -64,8 +74,45 @@ impl Update {
         Self::decode_checked(bytes, &|_, _| Ok(()))
     }
 
+    /// Decodes an update from another replica. Unlike a stored one, it may be a partial state.
+    pub(super) fn decode_received<E: From<EncodingError>>(
+        bytes: &[u8],
+        check: Check<'_, E>,
+    ) -> Result<Self, E> {
+        let Some((delta, rest)) = partial::open(bytes).map_err(EncodingError::from)? else {
+            return Self::decode_checked(bytes, check);
+        };
+        // Each range stands for at least one event or character, which counts for more than this.
+        check(rest.rest().saturating_mul(4), delta)?;
+        let news = Self::decode_checked(delta, check)?.into_news();
+        let remainder = match &news {
+            News::Delta(delta) => Remainder::read(rest, delta),
+            News::Full(_) => None,
+        };
+        let remainder =
+            remainder.ok_or(EncodingError::from(Reader::bad_value(4, "a partial state")))?;
+        Ok(Self::Partial(news, remainder))
+    }
+
+    /// Returns the full state for a partial state, and `None` for any other update.
+    pub(super) fn complete(&self, doc: &Doc) -> Result<Option<Self>, AnswerError> {
+        let Self::Partial(News::Delta(delta), remainder) = self else {
+            return Ok(None);
+        };
+        if !doc.context().covers(&delta.since) {
+            return Err(ApplyError::Gap {
+                since: delta.since.clone(),
+                have: doc.context().clone(),
+            }
+            .into());
+        }
+        Ok(Some(Self::Plain(News::Full(
+            remainder.complete(doc, delta)?,
+        ))))
+    }
+
     /// Decodes an update. If it is packed, `check` can refuse its unpacked size, and then its plain part.
-    pub(super) fn decode_checked<E: From<EncodingError>>(
+    fn decode_checked<E: From<EncodingError>>(
         bytes: &[u8],
         check: Check<'_, E>,
     ) -> Result<Self, E> {
@@ -76,8 +123,10 @@ impl Update {
         let (rest, items) = packed.unpack().map_err(EncodingError::from)?;
         check(0, &rest)?;
         let mut update = Self::decode_plain(&rest)?;
-        let (Self::Answer(Answer { news, .. }) | Self::Plain(news) | Self::Stored(news)) =
-            &mut update;
+        let (Self::Answer(Answer { news, .. })
+        | Self::Plain(news)
+        | Self::Stored(news)
+        | Self::Partial(news, _)) = &mut update;
         items.add_to(news)?;
         Ok(update)
     }
@@ -97,13 +146,19 @@ impl Update {
 
     pub(super) fn news(&self) -> &News {
         match self {
-            Self::Answer(Answer { news, .. }) | Self::Plain(news) | Self::Stored(news) => news,
+            Self::Answer(Answer { news, .. })
+            | Self::Plain(news)
+            | Self::Stored(news)
+            | Self::Partial(news, _) => news,
         }
     }
 
     pub(super) fn into_news(self) -> News {
         match self {
-            Self::Answer(Answer { news, .. }) | Self::Plain(news) | Self::Stored(news) => news,
+            Self::Answer(Answer { news, .. })
+            | Self::Plain(news)
+            | Self::Stored(news)
+            | Self::Partial(news, _) => news,
         }
     }
 

@@ -52,6 +52,7 @@ pub mod log;
 mod merge;
 mod message;
 mod outbox;
+mod partial;
 mod pending;
 mod presence;
 mod protocol;
@@ -89,6 +90,9 @@ pub const TICK: Micros = Micros::from_secs(5);
 
 /// How many tombstones are kept by default.
 const TOMBSTONES: usize = 5_000;
+/// About what a tombstone takes in a saved document, and how many are always saved.
+const TOMBSTONE_BYTES: usize = 4;
+const FEW_TOMBSTONES: usize = 64;
 
 /// A [`Doc`] with the sync protocol, presence, undo history, automatic pruning and storage.
 ///
@@ -122,7 +126,6 @@ pub struct SyncedDoc {
     published: (VersionVector, u64),
     /// Whether a step is open.
     is_in_step: bool,
-    has_edited: bool,
     tombstones: usize,
     reports: Subscriptions,
     events: VecDeque<Event>,
@@ -170,6 +173,8 @@ impl SyncedDoc {
         // Under a membership table an ID has to be admitted before it can take part.
         if !synced.doc.store().table().is_managed() {
             synced.renew_id(&VersionVector::new());
+            // A fresh ID can always write.
+            let _ = synced.doc.restamp_late_writes();
         }
         synced
     }
@@ -185,7 +190,6 @@ impl SyncedDoc {
             random,
             unused: None,
             is_in_step: false,
-            has_edited: false,
             tombstones: TOMBSTONES,
             reports: Subscriptions::default(),
             events: VecDeque::new(),
@@ -206,16 +210,15 @@ impl SyncedDoc {
 
     /// Encodes the document for [`load`](Self::load).
     ///
-    /// Unlike [`Replicated::encode`], it leaves out the tombstones of overwritten values once they outweigh the
-    /// contents. The loaded document then sends its full state to a replica that lacks those overwrites.
+    /// Unlike [`Replicated::encode`], it leaves out the tombstones once they outweigh the contents.
     pub fn encode(&self) -> Vec<u8> {
-        let horizon = self.doc.horizon_for_saving();
+        let horizon = self.horizon_for_saving();
         self.doc.store().encode_above(&horizon)
     }
 
     /// Encodes the document like [`encode`](Self::encode), in the smallest format. See [`Doc::encode_packed`].
     pub fn encode_packed(&self) -> Vec<u8> {
-        self.doc.encode_packed_above(&self.doc.horizon_for_saving())
+        self.doc.encode_packed_above(&self.horizon_for_saving())
     }
 
     /// Runs `edits` as one step (transaction), which produces one update, one change event and one undo entry.
@@ -235,10 +238,7 @@ impl SyncedDoc {
     /// Opens a step (transaction), or continues the open one, and returns the document for editing. Updates that are
     /// merged before [`commit`](Self::commit) are reported with the step, but undo does not revert them.
     pub fn begin(&mut self) -> &mut Doc {
-        if core::mem::replace(&mut self.is_in_step, true) {
-            // An edit would discard the contents of a container that a merge in this step has yet to restore.
-            self.doc.repair_merge();
-        }
+        self.is_in_step = true;
         &mut self.doc
     }
 
@@ -269,13 +269,14 @@ impl SyncedDoc {
     }
 
     /// Sets how many tombstones are kept, 5,000 by default. Up to 50% more can accumulate between two prunings. A
-    /// replica that lacks a pruned tombstone is sent the whole document.
+    /// replica that lacks a pruned tombstone is sent a list of the events that remain.
     pub fn keep_tombstones(&mut self, count: usize) {
         self.tombstones = count;
     }
 
-    /// Prunes all tombstones now, and returns how many there were. Offline replicas can still merge: they are sent the
-    /// whole document instead of a delta.
+    /// Prunes all tombstones now, and returns how many there were. Offline replicas can still merge.
+    ///
+    /// The next write to each store replaces it, which removes the deleted contents from there too.
     pub fn prune_all(&mut self) -> usize {
         // The tombstones of an open step have not been sent yet.
         let mut floor = VersionVector::new();
@@ -287,7 +288,11 @@ impl SyncedDoc {
         {
             floor.raise(record.dot.replica, record.dot.counter);
         }
-        self.doc.store_mut().raise_floor(&floor)
+        let count = self.doc.store_mut().raise_floor(&floor);
+        if count > 0 {
+            self.writers.iter_mut().for_each(Writer::purge);
+        }
+        count
     }
 
     /// Returns the approximate size in bytes of the contents, the tombstones and the presence data.
@@ -319,6 +324,17 @@ impl SyncedDoc {
         }
     }
 
+    /// Tombstones only make a delta smaller than the full state. Once they outweigh the contents, they no longer do.
+    fn horizon_for_saving(&self) -> VersionVector {
+        let store = self.doc.store();
+        let size = store.size();
+        let mut horizon = store.floor().clone();
+        if store.journal_len() > FEW_TOMBSTONES.max((size.content + size.dots) / TOMBSTONE_BYTES) {
+            horizon.raise_all(&store.journal().map(|record| record.dot).collect::<Vec<_>>());
+        }
+        horizon
+    }
+
     fn watch(&mut self) {
         self.doc
             .watch(self.reports.changes || self.reports.text || !self.histories.is_empty());
@@ -334,15 +350,7 @@ impl SyncedDoc {
         if self.is_in_step || self.published.1 == self.doc.revision() {
             return;
         }
-        self.publish(source);
-        // A document refuses edits only while its ID is in dispute, and reports that with the next edit.
-        let _ = self.doc.repair(now);
-        // A session that only reads should add no replica ID to the document.
-        if self.has_edited && self.has_too_many_tombstones() {
-            let _ = self.doc.sweep(now);
-        }
-        // These edits are this replica's own, so the link that caused them needs them too.
-        self.publish(Origin::NONE.into());
+        self.publish(now, source);
         let (undo, origin) = (
             (!self.histories.is_empty()).then(|| self.doc.undone()),
             source.origin,
@@ -382,39 +390,55 @@ impl SyncedDoc {
         }
     }
 
-    /// Passes what is new to listeners and to every link except its source.
-    fn publish(&mut self, source: Source) {
-        let (earlier, revision) = &mut self.published;
-        if *revision == self.doc.revision() {
-            return;
-        }
-        *revision = self.doc.revision();
-        if earlier == self.doc.context() {
-            return;
-        }
-        let own = self.doc.store().replica();
-        self.has_edited |= self.doc.context().get(own) > earlier.get(own);
+    /// Repairs, and passes what is new to listeners and to every link except its source.
+    fn publish(&mut self, now: Micros, source: Source) {
+        let mut earlier = core::mem::take(&mut self.published.0);
         let is_target = |link: &Link| Some(link.id) != source.link;
-        if self.reports.updates || self.links.iter().any(is_target) {
-            let update = self.doc.update_since(earlier);
-            if self.reports.updates {
-                let (bytes, origin) = (message::encode_update(&update), source.origin);
-                self.events.push_back(Event::Update { bytes, origin });
-            }
-            let mut targets = self.links.iter().filter(|link| is_target(link));
-            let texts = targets
-                .any(|link| link.outbox.is_extended)
-                .then_some(&self.doc.store().texts);
-            let delta = match update {
-                News::Delta(delta) if !self.links.is_empty() => {
-                    Some(Arc::new(Outgoing::new(delta, texts, earlier)))
-                }
-                _ => None,
-            };
-            for link in self.links.iter_mut().filter(|link| is_target(link)) {
-                link.relay(delta.as_ref(), earlier, *revision);
-            }
+        if self.doc.may_need_repair() {
+            self.send_since(&earlier, Some(source.origin), &|_| false);
+            let merged = self.doc.context().clone();
+            // A document refuses edits only while its ID is in dispute, and reports that with the next edit.
+            let _ = self.doc.repair(now);
+            self.send_since(&merged, Some(Origin::NONE), &|link| !is_target(link));
+            // The others get the repair together with its cause. Otherwise each of them would write one too.
+            self.send_since(&earlier, None, &is_target);
+        } else {
+            self.send_since(&earlier, Some(source.origin), &is_target);
         }
         earlier.clone_from(self.doc.context());
+        self.published = (earlier, self.doc.revision());
+    }
+
+    /// Passes what happened since a version to the selected links and, with an origin, to listeners.
+    fn send_since(
+        &mut self,
+        earlier: &VersionVector,
+        origin: Option<Origin>,
+        is_target: &dyn Fn(&Link) -> bool,
+    ) {
+        let origin = origin.filter(|_| self.reports.updates);
+        if origin.is_none() && !self.links.iter().any(is_target) || earlier == self.doc.context() {
+            return;
+        }
+        // Below the pruning horizon, each link works out what to send.
+        let is_needed = origin.is_some() || earlier.covers(self.doc.store().floor());
+        let update = is_needed.then(|| self.doc.update_since(earlier));
+        if let (Some(origin), Some(update)) = (origin, &update) {
+            let bytes = message::encode_update(update);
+            self.events.push_back(Event::Update { bytes, origin });
+        }
+        let mut targets = self.links.iter().filter(|link| is_target(link));
+        let texts = targets
+            .any(|link| link.outbox.is_extended)
+            .then_some(&self.doc.store().texts);
+        let delta = match update {
+            Some(News::Delta(delta)) if !self.links.is_empty() => {
+                Some(Arc::new(Outgoing::new(delta, texts, earlier)))
+            }
+            _ => None,
+        };
+        for link in self.links.iter_mut().filter(|link| is_target(link)) {
+            link.relay(delta.as_ref(), earlier, self.doc.revision());
+        }
     }
 }

@@ -22,6 +22,7 @@ const MOST_MESSAGES: usize = 2_048;
 const SPARE_BYTES: usize = 16 << 20;
 
 #[derive(Debug, Default)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub(super) struct Outbox {
     queue: VecDeque<Entry>,
     /// How much of the first message was sent in chunks.
@@ -35,6 +36,7 @@ pub(super) struct Outbox {
     pub(super) uses_stream: bool,
     pub(super) uses_chunks: bool,
     pub(super) is_extended: bool,
+    pub(super) uses_partial: bool,
 }
 
 #[derive(Debug)]
@@ -75,6 +77,11 @@ impl Outbox {
     /// The same for an update or a full state, which is packed if the other side can read that.
     pub(super) fn push_encoded(&mut self, doc: &Doc, kind: u8, update: Vec<u8>) {
         self.push(doc, kind, pack(doc, update, self.is_extended));
+    }
+
+    /// The partial state for the other side, if it needs one and can read it.
+    pub(super) fn partial_state(&self, doc: &Doc, theirs: &VersionVector) -> Option<Vec<u8>> {
+        (self.is_extended && self.uses_partial).then(|| super::partial::encode(doc, theirs))?
     }
 
     pub(super) fn takes_presence(&self) -> bool {
@@ -148,7 +155,7 @@ impl Outbox {
                 self.queue.pop_front();
                 return Some(self.stream.encode(&outgoing, self.is_extended));
             }
-            first.content = pack(doc, outgoing.delta.encode(), self.is_extended).into();
+            first.content = pack(doc, outgoing.delta.encode_step(), self.is_extended).into();
         }
         let rest = &first.content[self.sent..];
         let message = if self.sent == 0 && (rest.len() <= CHUNK_BYTES || !self.uses_chunks) {
@@ -199,7 +206,9 @@ impl Outbox {
 
     fn catch_up(&mut self, doc: &Doc) {
         if let Some(earlier) = self.lag.take() {
-            let update = pack(doc, doc.update_since(&earlier).encode(), self.is_extended);
+            let update = self.partial_state(doc, &earlier).unwrap_or_else(|| {
+                pack(doc, doc.update_since(&earlier).encode(), self.is_extended)
+            });
             self.push_at(doc.revision(), UPDATE, update.into(), None);
         }
     }

@@ -10,7 +10,8 @@ use super::limits::check_named_replicas;
 use super::link::{Awaits, Link, Peer};
 use super::message::{
     ALL, ASK_ALL, CHUNK, DECLINED, EXTENDED, HELLO, LAST_CHUNK, LAST_STREAM, OFFER,
-    OFFER_WITHOUT_STREAM, PRESENCE, PROBE, REPORT, STORED, STREAM, UPDATE, Update, VERSION,
+    OFFER_WITHOUT_STREAM, PRESENCE, PROBE, READS_PARTIAL, REPORT, STORED, STREAM, UPDATE, Update,
+    VERSION,
 };
 use super::stream::Incoming;
 use super::{Event, LinkId, LinkOptions, Role, SyncError, SyncedDoc};
@@ -204,6 +205,11 @@ impl SyncedDoc {
                 if role != Role::Broadcast {
                     let is_extended = content[OFFER.len()..].starts_with(EXTENDED)
                         || !doc.keeps(DocRule::EncodingsAreNegotiated);
+                    let reads_partial = content
+                        .get(OFFER.len() + EXTENDED.len()..)
+                        .is_some_and(|rest| rest.starts_with(READS_PARTIAL));
+                    link.outbox.uses_partial =
+                        reads_partial && (link.peer == Peer::Unknown || link.outbox.uses_partial);
                     link.meet(Peer::Current, content.starts_with(OFFER), is_extended);
                     link.is_offered = true;
                 }
@@ -311,7 +317,7 @@ impl SyncedDoc {
 
     fn on_update(&mut self, now: Micros, index: usize, update: Update) -> Result<(), SyncError> {
         let link = &mut self.links[index];
-        link.note_update(matches!(update, Update::Answer(_)));
+        link.note_update(matches!(update, Update::Answer(_) | Update::Partial(..)));
         let (options, source, revision) = (link.options, link.source(), self.doc.revision());
         if link.ignores_updates(&self.doc) {
             return Ok(());
@@ -321,6 +327,8 @@ impl SyncedDoc {
             return self.links[index].request_missing(&self.doc);
         }
         self.check_not_deleted(update.news().context())?;
+        // The checks below need the full state. If there is none, merging reports why.
+        let update = update.complete(&self.doc).ok().flatten().unwrap_or(update);
         if let Some(limit) = options.document_bytes {
             self.check_added_replicas(&update, limit)?;
             self.check_size(&update, limit)?;
@@ -328,6 +336,7 @@ impl SyncedDoc {
         if options.role.leads() && self.is_behind_own_id(update.news().context()) {
             self.renew_id(update.news().context());
         }
+        let content = self.doc.store().content_hash();
         // A server keeps no early updates, which would escape its limits. Its sync request fetches them.
         let merged = if options.role == Role::Server {
             self.check_tombstones(&update)
@@ -337,6 +346,8 @@ impl SyncedDoc {
             self.merge_or_park(now, update, source)
         };
         let (doc, link) = (&self.doc, &mut self.links[index]);
+        let change = doc.store().content_hash().wrapping_sub(content);
+        link.received_content = link.received_content.wrapping_add(change);
         match merged {
             Ok(true) if doc.revision() > revision => link.requests = 0,
             Ok(true) => {}

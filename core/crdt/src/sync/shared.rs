@@ -124,6 +124,8 @@ pub struct SharedLog {
     state: State,
     wants_refresh: bool,
     slack: usize,
+    /// About the largest size of the document since this process last compacted the log.
+    peak: usize,
 }
 
 #[derive(Debug)]
@@ -150,6 +152,7 @@ impl SharedLog {
             version: VersionVector::new(),
             state: State::Behind,
             wants_refresh: false,
+            peak: 0,
             slack: 64 << 10,
         }
     }
@@ -270,7 +273,10 @@ impl SharedLog {
         }
         // Each append compacts with a probability in proportion to its size, so processes need no shared counter.
         let interval = doc.store().size().total().saturating_add(self.slack);
-        let compacts = random.index(interval.max(1)) < bytes.len() + ROW_OVERHEAD;
+        let compacts = random.index(interval.max(1)) < bytes.len() + ROW_OVERHEAD
+            // A deletion is a short row, however much it frees.
+            || self.peak / 2 > interval;
+        self.peak = if compacts { 0 } else { self.peak.max(interval) };
         let stamp = random.next_u64() >> 11;
         self.state = State::Appending {
             stamp,
@@ -294,6 +300,7 @@ impl SharedLog {
         origin: Origin,
     ) -> Result<(), SyncError> {
         let mut merged = rows.iter().try_for_each(|row| self.merge(doc, row));
+        self.peak = self.peak.max(doc.doc.store().size().total());
         if self.cursor.number == 0 {
             merged = merged.and(Err(SyncError::MissingRow));
         }

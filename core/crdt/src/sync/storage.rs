@@ -12,7 +12,7 @@ use crate::Micros;
 use crate::doc::{Doc, DocRule};
 use crate::{ApplyError, News, Replicated, VersionVector};
 
-/// A log is rewritten when it is this many times as large as its snapshot, and at least this large.
+/// A log is rewritten when it is this many times as large as its snapshot or its document, and at least this large.
 const GROWTH: usize = 4;
 const SMALL_LOG: usize = 256 << 10;
 
@@ -63,6 +63,14 @@ impl Writer {
         (self.version, self.written) = (None, 0);
     }
 
+    /// The same, and nothing counts as stored until then.
+    pub(super) fn purge(&mut self) {
+        if !self.is_shared {
+            self.rewrite();
+            self.stored = 0;
+        }
+    }
+
     pub(super) fn check_invariants(&self, doc: &Doc) {
         assert!(self.written <= doc.revision() && self.stored <= doc.revision());
         assert!(
@@ -111,11 +119,36 @@ impl SyncedDoc {
     ///
     /// The rest is a torn last write. Truncate the file to that length and sync it before you continue.
     ///
+    /// The next write replaces the log, and only then do its contents count as stored.
+    /// After a failed fsync, Linux keeps the data readable but never writes it, so a power failure would leave a hole.
+    ///
     /// # Errors
     ///
     /// Fails if the log is damaged or in a newer format, or if a record cannot be merged. Leave the file as it is:
     /// [`log::recover`] extracts what is readable.
     pub fn load_log(
+        &mut self,
+        now: Micros,
+        store: StoreId,
+        bytes: &[u8],
+        origin: Origin,
+    ) -> Result<usize, SyncError> {
+        let intact = self.load_closed_log(now, store, bytes, origin)?;
+        let rewrites = self.doc.keeps(DocRule::LoadedLogIsRewritten);
+        if let Some(writer) = self.writer(store).filter(|_| rewrites && intact > 0) {
+            writer.rewrite();
+            writer.stored = 0;
+        }
+        Ok(intact)
+    }
+
+    /// Like [`load_log`](Self::load_log), but continues the log without replacing it first. Use it only if you know
+    /// that the last program to open the log ended with everything [stored](Self::is_stored).
+    ///
+    /// # Errors
+    ///
+    /// Fails in the same cases as [`load_log`](Self::load_log).
+    pub fn load_closed_log(
         &mut self,
         now: Micros,
         store: StoreId,
@@ -192,7 +225,12 @@ impl SyncedDoc {
             .as_ref()
             .map(|version| doc.update_since(version));
         let update = update.filter(|update| !is_log || matches!(update, News::Delta(_)));
-        let room = writer.snapshot_size.saturating_mul(GROWTH).max(SMALL_LOG);
+        // The document may have shrunk since the snapshot.
+        let room = writer
+            .snapshot_size
+            .min(doc.store().size().total())
+            .saturating_mul(GROWTH)
+            .max(SMALL_LOG);
         let update = update.map(|update| doc.pack_update(encode_update(&update)));
         let update = update.filter(|update| !is_log || writer.size + update.len() <= room);
         let replaces = update.is_none();

@@ -53,6 +53,7 @@ impl SyncedDoc {
     pub fn template(key: &[u8], seed: u64) -> Self {
         let node = node_of(key);
         let mut synced = Self::with_doc(Doc::new(ReplicaId::first(node)), node.0);
+        synced.doc.is_template = true;
         synced.template = Some((node, seed));
         synced
     }
@@ -70,6 +71,7 @@ impl SyncedDoc {
         let Some((node, seed)) = self.template.take() else {
             return;
         };
+        self.doc.is_template = false;
         let replica = ReplicaId {
             node,
             incarnation: self.doc.greeting().content >> 16 | 1,

@@ -24,7 +24,6 @@ pub(crate) struct Fragment {
     pub(crate) path: Path,
     pub(crate) layers: Layers,
     pub(crate) spans: Spans,
-    pub(super) newest_writer: u64,
 }
 
 /// The text events of a message, decoded.
@@ -99,8 +98,7 @@ impl Fragments {
         let (mut all, mut listed) = (Vec::new(), Vec::new());
         for event in events.iter().filter(|event| event.is_text()) {
             let malformed = || event.refusal("well-formed text");
-            let (layers, newest_writer) =
-                format::decode(event.payload, event.dot.replica).ok_or_else(malformed)?;
+            let layers = format::decode(event.payload, event.dot.replica).ok_or_else(malformed)?;
             let spans = disjoint(&layers.spans())?;
             if spans[0].start() != event.dot {
                 return Err(malformed());
@@ -110,7 +108,6 @@ impl Fragments {
                 path: event.path.to_path(),
                 layers,
                 spans,
-                newest_writer,
             });
         }
         let spans = match &all[..] {

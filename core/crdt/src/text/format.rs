@@ -69,10 +69,10 @@ pub(super) fn encode(layers: &[Vec<Piece>], replica: ReplicaId) -> Vec<u8> {
     out
 }
 
-/// Decodes the payload of an event of `replica`. Also returns the highest number of a writer in it.
+/// Decodes the payload of an event of `replica`.
 ///
 /// Each layer is in order, but nothing is checked between layers.
-pub(super) fn decode(payload: &[u8], replica: ReplicaId) -> Option<(Layers, u64)> {
+pub(super) fn decode(payload: &[u8], replica: ReplicaId) -> Option<Layers> {
     let (mut reader, mut writers) = (Reader::new(payload), Writers::new(replica));
     let mut layers = Vec::with_capacity(1);
     while reader.rest() > 0 {
@@ -83,7 +83,7 @@ pub(super) fn decode(payload: &[u8], replica: ReplicaId) -> Option<(Layers, u64)
         }
         layers.push(layer);
     }
-    Some((Layers(layers), *writers.numbers.iter().max()?))
+    (!layers.is_empty()).then_some(Layers(layers))
 }
 
 /// The string that the payload of a whole text reads as.

@@ -9,7 +9,6 @@ mod chunk;
 mod events;
 mod format;
 mod layers;
-mod middle;
 mod position;
 mod reference;
 mod run;
@@ -21,10 +20,9 @@ pub use check::StoredCharacter;
 pub(super) use events::{Deletion, Fragments, SEGMENT, is_text_path};
 pub(super) use format::visible_text;
 pub(super) use layers::{Layers, Observer, spans_of};
-pub(super) use middle::Side;
 pub(super) use position::{LIMIT, Position};
 pub(super) use reference::Reference;
-pub(super) use run::{Piece, Run, is_boundary};
+pub(super) use run::{Piece, Run};
 pub(super) use sequence::{Gap, Parts, Sequence, Totals};
 pub(super) use spans::{Span, Spans, order_of};
 pub(super) use writer::Writer;
@@ -49,8 +47,6 @@ pub(super) struct Texts {
     /// The entries of every text's `newest`, sorted by dot, to find the texts that have news.
     by_dot: Sorted<(Dot, Path)>,
     totals: Totals,
-    /// The highest number of any writer seen.
-    pub(super) newest_writer: u64,
     /// Set by the first edit. A program without documents then does not link the encoder.
     exporter: Option<fn(&Self, &VersionVector, &mut Vec<LiveEvent>)>,
 }
@@ -127,6 +123,14 @@ impl Texts {
                 visit(path, run, text);
             }
         }
+    }
+
+    /// The highest number among the writers of the live characters. Deleted ones do not count, because whether a
+    /// replica has ever held them depends on pruning.
+    pub(super) fn newest_writer(&self) -> u64 {
+        let mut newest = 0;
+        self.each(&mut |_, run, _| newest = newest.max(run.at(0).group.lane.unsigned_abs()));
+        newest
     }
 
     /// The characters of a text that have one of these dots.
@@ -221,7 +225,6 @@ impl Texts {
     }
 
     fn join(&mut self, mut fragment: Fragment, seen: &Spans, listener: Listener<'_>) {
-        self.newest_writer = self.newest_writer.max(fragment.newest_writer);
         let spans = if seen.is_empty() {
             fragment.spans
         } else {
@@ -267,15 +270,20 @@ impl Texts {
     }
 
     fn add_events(&self, since: &VersionVector, events: &mut Vec<LiveEvent>) {
-        let (spans, others) = (self.beyond(since), events.len());
-        for path in self.candidates(&spans) {
+        self.export_spans(&self.beyond(since), events);
+    }
+
+    /// Like [`export`](Self::export), for the characters with these dots.
+    pub(super) fn export_spans(&self, spans: &Spans, events: &mut Vec<LiveEvent>) {
+        let others = events.len();
+        for path in self.candidates(spans) {
             let (mut layers, mut lowest) = (Vec::new(), None);
             for layer in self
                 .by_path
                 .get(&path)
                 .map_or(&[][..], |text| &text.layers.0)
             {
-                let pieces = layer.select(&spans);
+                let pieces = layer.select(spans);
                 for dot in pieces.iter().map(|piece| piece.run.span().start()) {
                     lowest = Some(lowest.map_or(dot, |lowest| dot.min(lowest)));
                 }

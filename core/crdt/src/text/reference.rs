@@ -29,13 +29,19 @@ pub(crate) struct Reference {
 }
 
 impl Texts {
-    /// Encodes a text event that holds the characters beyond `since`. Returns `None` if that saves nothing.
-    pub(crate) fn refer(&self, event: &LiveEvent, since: &VersionVector) -> Option<Reference> {
+    /// Encodes a text event that holds the characters `new`, which lie beyond `since`. Returns `None` if that saves
+    /// nothing.
+    pub(crate) fn refer(
+        &self,
+        event: &LiveEvent,
+        new: &Spans,
+        since: &VersionVector,
+    ) -> Option<Reference> {
         let mut reader = Reader::new(&event.payload);
         let front = read_front(&mut reader).ok()?;
         let own = Some(reader.ahead()).filter(|own| own.len() > FEWEST_SHARED + 2)?;
         let text = self.visible(&event.path);
-        let first = text.select(&self.beyond(since)).into_iter().next()?.run;
+        let first = text.select(new).into_iter().next()?.run;
         let (neighbour, position) = text.closest_neighbour(&first, since)?;
         let steps = steps_of(&position);
         let shared = Some(common_prefix(&steps, own)).filter(|&shared| shared >= FEWEST_SHARED)?;

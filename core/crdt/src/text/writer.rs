@@ -7,7 +7,6 @@
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use super::middle::{Middle, Side, member};
 use super::position::{At, Group, LIMIT, Position};
 use super::run::{Piece, Run, first_char_len};
 use crate::{Dot, Path, ReplicaId};
@@ -31,7 +30,6 @@ pub(crate) struct Writer {
     /// The first position of each recent deletion. A replacement goes before it, because other writers may be typing
     /// after the deleted text.
     deletions: Vec<(Path, Position)>,
-    pub(crate) middle: Middle,
 }
 
 impl Writer {
@@ -42,37 +40,21 @@ impl Writer {
             number: (generation << 32 | random >> 32).cast_signed(),
             passage: (0, 0),
             deletions: Vec::new(),
-            middle: Middle::default(),
         }
     }
 
-    pub(crate) fn number(&self) -> u64 {
-        self.number.cast_unsigned()
-    }
-
-    /// A run between two adjacent characters for the start of `text`, which is removed from `text`. `side` is set
-    /// while the writer inserts in the [middle](Middle).
+    /// A run between two adjacent characters for the start of `text`, which is removed from `text`.
     pub(crate) fn write<'a>(
         &mut self,
         path: &Path,
         (left, right): (Option<At<'_>>, Option<At<'_>>),
-        side: Option<Side>,
         dot: Dot,
         text: &mut &'a [u8],
     ) -> (Run, &'a [u8]) {
         let counter = dot.counter.cast_signed();
         let [follows, precedes] =
             [left, right].map(|at| at.is_some_and(|at| self.is_in_passage(at)));
-        let continued = match side {
-            Some(side) => self.middle.group(side).cloned(),
-            None => self.continued(left, right, counter),
-        };
-        let continued = continued.filter(|group| {
-            let end = member(group, LIMIT.cast_signed());
-            side.is_none()
-                || is_between(left, member(group, counter), right) && is_between(left, end, right)
-        });
-        let group = continued.unwrap_or_else(|| {
+        let group = self.continued(left, right, counter).unwrap_or_else(|| {
             let mut right = right;
             self.deletions.retain(|(text, deleted)| {
                 // A deletion must not come between a passage and what is typed in front of it, now or later.
@@ -83,12 +65,7 @@ impl Writer {
                     right = Some(deleted.at());
                 }
             }
-            let group = self.group_between(left, right, counter);
-            side.and_then(|side| {
-                self.middle.open(member(&group, counter).into());
-                self.middle.group(side).cloned()
-            })
-            .unwrap_or(group)
+            self.group_between(left, right, counter)
         });
         // Ranks fall in a left lane, so only the first character can go there.
         let mut fitting = if group.lane < 0 {
@@ -111,7 +88,6 @@ impl Writer {
     /// typo would lengthen the path.
     pub(crate) fn note_deletion(&mut self, path: &Path, deleted: &[Piece], right: Option<At<'_>>) {
         let first = deleted[0].run.at(0);
-        self.middle.interrupt();
         if deleted
             .iter()
             .all(|piece| self.is_in_passage(piece.run.at(0)))
@@ -240,7 +216,6 @@ mod tests {
         let (run, _) = writer.write(
             &Path::of([text]),
             gap.into(),
-            None,
             dot(1, counter),
             &mut &b"x"[..],
         );
@@ -267,7 +242,10 @@ mod tests {
             (last, last),
         ] {
             let writer = Writer::new(ReplicaId::default(), (newest << 32) + 9, u64::MAX);
-            assert_eq!(writer.number(), (generation << 32) + 0xffff_ffff);
+            assert_eq!(
+                writer.number.cast_unsigned(),
+                (generation << 32) + 0xffff_ffff
+            );
         }
     }
 

@@ -127,7 +127,11 @@ fn first_misfit<'a, T: Layout + ?Sized>(
 }
 
 /// What should be at the path of a live event instead; `None` if it may be there.
-fn misfit<T: Layout + ?Sized>(dot: Dot, path: PathRef<'_>, payload: &[u8]) -> Option<&'static str> {
+pub(crate) fn misfit<T: Layout + ?Sized>(
+    dot: Dot,
+    path: PathRef<'_>,
+    payload: &[u8],
+) -> Option<&'static str> {
     if !T::fits(path, payload) {
         return Some(T::EVENT);
     }
@@ -140,7 +144,7 @@ fn trespasses<T: Layout + ?Sized>(dot: Dot, path: PathRef<'_>) -> bool {
 }
 
 /// The first record at a path where the type kills nothing, or where its replica may not.
-fn misplaced<'a, T: Layout + ?Sized>(
+pub(crate) fn misplaced<'a, T: Layout + ?Sized>(
     records: impl IntoIterator<Item = &'a Record>,
 ) -> Option<ForeignEvent> {
     records.into_iter().find_map(|record| {

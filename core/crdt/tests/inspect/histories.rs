@@ -283,7 +283,7 @@ fn check_losses(docs: &[Doc; 2], comparison: &Comparison) {
 #[test]
 fn comparisons_and_inspections_agree_with_the_json_of_random_histories() {
     let mut rules = BTreeSet::<ConflictRule>::new();
-    let seeds = scaled(400);
+    let seeds = scaled(1_600);
     for seed in 0..seeds {
         println!("seed {seed}");
         let docs = copies(seed);

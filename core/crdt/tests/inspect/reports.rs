@@ -168,3 +168,42 @@ fn every_character_has_the_dot_with_which_it_was_typed() {
         ["an1.1", "zn2.3", "yn2.2", "xn2.1", "én1.2", "😀n1.3"]
     );
 }
+
+#[test]
+fn a_packed_file_blames_what_does_not_compress_and_sums_each_field() {
+    let now = Micros(1);
+    let mut doc = Doc::new(id(1));
+    let mut random = quorate::Random::new(1);
+    let mut noise = |len| {
+        (0..len)
+            .map(|_| random.next_u64().to_le_bytes()[0])
+            .collect::<Vec<u8>>()
+    };
+    let files = place("files", Shape::Map);
+    doc.put(now, &files, Key::Name("photo"), Held::Bytes(&noise(20_000)))
+        .unwrap();
+    let cards = place("cards", Shape::List);
+    let status = format!("{:?}", "waiting for review, ".repeat(10));
+    for index in 0..200 {
+        let thumb = noise(if index == 7 { 500 } else { 30 });
+        doc.insert_map(
+            now,
+            &cards,
+            index,
+            &[
+                ("status", Held::Json(&status)),
+                ("thumb", Held::Bytes(&thumb)),
+            ],
+        )
+        .unwrap();
+    }
+    for (file, largest, field) in [
+        (doc.encode(), "/cards", "/cards/*/status"),
+        (doc.encode_packed(), "/files/photo", "/cards/*/thumb"),
+    ] {
+        let inspection = Inspection::new(doc.clone(), Some(file.len()));
+        assert_eq!(inspection.largest(5)[0].path, largest);
+        assert_eq!(inspection.fields("", 5)[0].path, field);
+        assert_eq!(inspection.largest_children("/cards", 5)[0].path, "/cards/7");
+    }
+}

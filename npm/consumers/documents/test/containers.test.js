@@ -89,3 +89,41 @@ test("an inserted map keeps every kind of key and value, and its handle edits it
     assert.deepEqual(list.get(map.id), { ...fields, inner: { zero: 0 } });
   }
 });
+
+function letters() {
+  const doc = new Doc();
+  doc.list("l").push(..."abcde");
+  return { doc, list: doc.list("l"), contents: () => doc.list("l").toJSON().join("") };
+}
+
+test("a list deletes a range as one step", () => {
+  const { doc, list, contents } = letters();
+  const [history, updates] = [doc.keepHistory(), updatesOf(doc)];
+  assert.deepEqual([list.delete(0, 0), list.delete(5, 0), updates.length], [false, false, 0]);
+  assert.deepEqual([list.delete(1, 3), contents(), updates.length], [true, "ae", 1]);
+  history.undo();
+  list.delete(-2, 2);
+  assert.equal(contents(), "abc");
+});
+
+test("an invalid range deletes nothing", () => {
+  const { list, contents } = letters();
+  for (const range of [[3, 3], [5, 1], [-1, 2], [-6, 2], [0, -1], [0, 1.5], [0, NaN], [0, "2"], [0, 2 ** 32 - 1]]) {
+    assert.throws(() => list.delete(...range), { code: "bad-argument" }, String(range));
+    assert.equal(contents(), "abcde");
+  }
+});
+
+test("as a callback, `delete` deletes one item for each call", () => {
+  for (const use of [
+    (list, ids) => ids.forEach(list.delete, list),
+    (list, ids) => new Set(ids).forEach(list.delete, list),
+    (list, ids) => Array.from(ids, list.delete, list),
+    (list) => [2, 0].forEach(list.delete, list),
+    (list) => [2, 0].forEach((index) => list.delete.bind(list, index)(new Event("click"))),
+  ]) {
+    const { list, contents } = letters();
+    use(list, [list.idOf(0), list.idOf(2)]);
+    assert.equal(contents(), "bde", String(use));
+  }
+});

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { constants } from "node:fs";
-import { appendFile, mkdir, readFile, readdir, rm, stat, symlink, utimes, writeFile } from "node:fs/promises";
+import { appendFile, cp, mkdir, readFile, readdir, rm, stat, symlink, utimes, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { before, test } from "node:test";
 
@@ -118,24 +118,40 @@ test("close() on a full disk rejects, and leaves neither a lock nor a temporary 
   doc.map("m").set("during", 1);
   await assert.rejects(log.close(), { code: "storage-failed" });
   await assert.rejects(log.saved, { code: "storage-failed" });
-  assert.deepEqual((await readdir(dir)).sort(), ["ids", "journal"]);
+  assert.deepEqual((await readdir(dir)).sort(), ["journal"]);
   freeDisk();
   assert.deepEqual(await read(dir), { m: { before: 1 } });
 });
 
-test("a replica ID that cannot be removed from the disk is not used", async (t) => {
-  const [dir, first, second] = [await scratch(t), new Doc(), new Doc()];
-  const log = await storeInDirectory(first, dir);
-  first.map("m").set("a", 1);
-  const { replica } = first;
-  await log.close();
-  const freeDisk = await fillDisk(t);
-  const next = await storeInDirectory(second, dir);
-  freeDisk();
-  assert.notEqual(second.replica, replica);
-  second.map("m").set("b", 1);
-  await next.close();
-  assert.deepEqual(await read(dir), { m: { a: 1, b: 1 } });
+test("a restored backup does not lend a replica ID a second time", async (t) => {
+  const [dir, backup, doc] = [await scratch(t), await scratch(t), new Doc()];
+  const first = await storeInDirectory(doc, dir);
+  doc.map("m").set("a", 1);
+  await first.close();
+  await cp(dir, backup, { recursive: true });
+  const lent = [];
+  for (let start = 0; start < 2; start++) {
+    const log = await storeInDirectory(new Doc(), dir, { lendsIds: true });
+    lent.push(typeof (await log.ids.take()));
+    await log.close();
+    await cp(backup, dir, { recursive: true });
+  }
+  assert.deepEqual(lent, ["string", "undefined"]);
+});
+
+test("a log is replaced on opening unless it was closed", async (t) => {
+  const [dir, doc] = [await scratch(t), new Doc()];
+  doc.map("m").set("a", 1);
+  await (await storeInDirectory(doc, dir)).close();
+  const inode = async () => (await stat(join(dir, "journal"))).ino;
+  for (const wasClosed of [true, false]) {
+    if (!wasClosed) await rm(join(dir, "closed"));
+    const before = await inode();
+    const log = await storeInDirectory(new Doc(), dir);
+    await log.saved;
+    assert.equal((await inode()) === before, wasClosed);
+    await log.close();
+  }
 });
 
 test("long and relative paths are locked like others", async (t) => {
@@ -148,7 +164,7 @@ test("long and relative paths are locked like others", async (t) => {
     for (const path of [dir, "alias"]) await assert.rejects(read(path), { code: "directory-in-use" });
     await assert.rejects(recoverDirectory(dir), { code: "directory-in-use" });
     await log.close();
-    assert.deepEqual(await readdir(dir), ["journal"]);
+    assert.deepEqual(await readdir(dir), ["closed", "journal"]);
     await rm("alias");
   }
 });
@@ -169,7 +185,7 @@ test("the lock of another machine holds until it is no longer renewed", async (t
   await assert.rejects(read(dir), { code: "directory-in-use", message: /another machine/ });
   await utimes(foreign, new Date(0), new Date(0));
   await read(dir);
-  assert.deepEqual(await readdir(dir), ["journal"]);
+  assert.deepEqual(await readdir(dir), ["closed", "journal"]);
 });
 
 test("the owner renews its lock", async (t) => {

@@ -57,6 +57,21 @@ for (const [owner, tokens] of Object.entries({ user: ["ada:1", "ada:2"], token: 
   });
 }
 
+test("presence follows a client with a new token, even while its last connection is open", async (t) => {
+  const server = await serve(t, { authorize });
+  const bob = await enter(t, server, "/board", { token: "bob:1" });
+  const ada = await enter(t, server, "/board", { token: () => "first" });
+  ada.doc.presence.set("Ada");
+  const { id } = ada.doc.presence;
+  await sees(bob, id, "Ada");
+  for (const [firstToken, expected] of Object.entries({ guess: "Ada", first: "moved" })) {
+    const socket = await admitted(t, server, "/board", "second");
+    socket.send(`first-token ${firstToken}`);
+    socket.send(presence([id, 50, "moved"], [firstToken, 1, "done"]));
+    await until(bob.doc, () => bob.doc.presence.all.has(firstToken) && bob.doc.presence.all.get(id) === expected);
+  }
+});
+
 test("presence that a tab relays belongs to the tab's user", async (t) => {
   const server = await serve(t, { authorize });
   const [connected, other] = [new Doc(), new Doc()];

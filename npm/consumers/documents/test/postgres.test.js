@@ -186,7 +186,7 @@ test("after a failover to a standby that lags, open documents are stored again, 
   t.mock.timers.enable({ apis: ["setInterval"] });
   let port = database.port;
   const route = await proxy(t, () => port);
-  const { servers, postgres, schema } = await pair(t, { postgres: database.newSchema(route.port) });
+  const { servers, postgres } = await pair(t, { postgres: database.newSchema(route.port) });
   const ended = await servers[0].open("ids");
   const { replica } = ended.doc;
   ended.doc.counter("c").add(1);
@@ -195,6 +195,9 @@ test("after a failover to a standby that lags, open documents are stored again, 
   const standby = await Postgres.create({ primary: database });
   t.after(() => standby.remove());
   await standby.promote();
+  const holder = await enter(t, servers[0], "/ids");
+  await holder.connection.saved;
+  assert.equal(holder.doc.replica, replica);
   const bob = await enter(t, servers[1], "/new");
   await Promise.all([save(ada, "tent"), save(bob, "tent")]);
   // This takes the number of the lost row.
@@ -208,7 +211,6 @@ test("after a failover to a standby that lags, open documents are stored again, 
   const fresh = await serve(t, { postgres });
   for (const name of ["trip", "new"]) assert.deepEqual(await contentsOf(fresh, name), { m: { map: true, tent: true } });
   const heir = await enter(t, fresh, "/ids");
-  await standby.until(`SELECT FROM ${schema}.free_ids HAVING count(*) = 0`);
   await heir.connection.saved;
   assert.notEqual(heir.doc.replica, replica);
 });

@@ -4,10 +4,11 @@ import assert from "node:assert/strict";
 import { before, test } from "node:test";
 
 import { Doc, init } from "quorate";
+import { connectTabs } from "quorate/tabs";
 import { connect } from "quorate/websocket";
 import { WebSocket } from "ws";
 
-import { Recorder, TOKEN, fakePage, serve, until, visit } from "../hosts.js";
+import { Recorder, TOKEN, enter, fakePage, save, serve, until, visit } from "../hosts.js";
 
 before(() => init());
 
@@ -216,4 +217,77 @@ test("`status` is current in listeners, which can be added and removed at any ti
   connection.close();
   await statuses.find((status) => status === "closed");
   assert.deepEqual([...heard, connection.status], ["connecting", "open", "open", "closed"]);
+});
+
+/** Resolves with the first state of a connection, from now on, that satisfies the predicate. */
+function reaches(connection, predicate) {
+  const states = new Recorder();
+  states.add(connection.state);
+  const stop = connection.watch(states.add);
+  return states.find(predicate).finally(stop);
+}
+
+const isSaved = (state) => !state.hasUnsavedEdits;
+
+test("edits from before the connection, and from during a confirmation, are unsaved until confirmed", async (t) => {
+  const [server, doc] = [await serve(t), new Doc()];
+  doc.counter("c").add();
+  const { connection } = visit(t, server, "/a", { doc });
+  assert.ok(!isSaved(connection.state));
+  await connection.synced;
+  assert.ok(isSaved(connection.state));
+  const first = save({ doc, connection }, "first");
+  doc.counter("c").add();
+  await first;
+  assert.ok(!isSaved(connection.state));
+  await reaches(connection, isSaved);
+});
+
+test("remote updates and presence leave the state alone, and offline edits are saved later", async (t) => {
+  const server = await serve(t);
+  const [{ doc, connection, statuses }, other] = [await enter(t, server, "/a"), await enter(t, server, "/a")];
+  const { state } = connection;
+  const { dir, port } = server;
+  doc.presence.set("Ada");
+  await save(other, "remote");
+  await until(doc, () => doc.map("m").has("remote"));
+  assert.equal(connection.state, state);
+  await server.close();
+  await statuses.find((status) => status === "closed");
+  assert.ok(isSaved(connection.state));
+  doc.map("m").delete("remote");
+  assert.ok(!isSaved(connection.state));
+  await serve(t, { dir, port });
+  await reaches(connection, isSaved);
+});
+
+test("an update from another tab is not an unsaved edit", async (t) => {
+  const { doc, connection } = await enter(t, await serve(t), "/a");
+  const other = new Doc();
+  const tabs = [doc, other].map((each) => connectTabs(each, "unsaved"));
+  t.after(() => tabs.forEach((tab) => tab.close()));
+  other.counter("c").add();
+  await until(doc, () => doc.counter("c").value === 1);
+  assert.ok(isSaved(connection.state));
+});
+
+test("a reader's stored copy is saved, but its edits are not", async (t) => {
+  const server = await serve(t, { authorize: ({ token }) => (token === TOKEN ? "write" : "read") });
+  const writer = await enter(t, server, "/a");
+  await save(writer, "stored");
+  const reader = await enter(t, server, "/a", { token: "reader", doc: Doc.load(writer.doc.encode()) });
+  const expected = { status: "open", error: undefined, isReadOnly: true, hasUnsavedEdits: false };
+  assert.deepEqual(reader.connection.state, expected);
+  await assert.rejects(save(reader, "ignored"), { code: "read-only" });
+  assert.ok(!isSaved(reader.connection.state));
+});
+
+test("the state keeps the last error until the connection is in sync again", async (t) => {
+  let calls = 0;
+  const token = () => (calls++ === 0 ? Promise.reject(new Error("no token")) : TOKEN);
+  const { connection } = visit(t, await serve(t), "/a", { token });
+  const seen = [];
+  connection.watch(({ status, error }) => seen.push(`${status} ${error?.code}`));
+  await connection.synced;
+  assert.deepEqual(seen, ["closed unavailable", "connecting unavailable", "open unavailable", "open undefined"]);
 });

@@ -1,7 +1,15 @@
 // Tests of the hooks, under StrictMode.
 
 import { Doc, shared } from "quorate";
-import { useConnectionStatus, useHistory, usePresence, useSnapshot, useTextarea } from "quorate/react";
+import {
+  useConnectionState,
+  useConnectionStatus,
+  useHistory,
+  usePresence,
+  useSnapshot,
+  useTextarea,
+} from "quorate/react";
+import { connect } from "quorate/websocket";
 import { StrictMode, act, createElement as h, memo } from "react";
 import { createRoot } from "react-dom/client";
 import { renderToString } from "react-dom/server";
@@ -49,6 +57,29 @@ export const hooks = {
     await render(null);
     other.text("t").clear();
     equal(input.value, "other");
+  },
+
+  async "reports unsaved edits from before and after mounting, but none on a server"() {
+    const [[, edited], empty, [element, render]] = [textOf("a"), new Doc(), newRoot()];
+    class NeverOpens {
+      close() {}
+    }
+    const [one, other] = [edited, empty].map((doc) => connect(doc, "", { WebSocket: NeverOpens }));
+    function Status({ connection }) {
+      const { status, hasUnsavedEdits } = useConnectionState(connection);
+      return `${status} ${hasUnsavedEdits}`;
+    }
+    equal(renderToString(h(Status, { connection: one })), "closed false");
+    for (const [action, expected] of [
+      [() => render(h(Status)), "closed false"],
+      [() => render(h(Status, { connection: one })), "connecting true"],
+      [() => render(h(Status, { connection: other })), "connecting false"],
+      [() => step(() => empty.counter("c").add()), "connecting true"],
+      [() => step(() => [one.close(), other.close()]), "closed true"],
+    ]) {
+      await action();
+      equal(element.textContent, expected);
+    }
   },
 
   async "reports the document, presence and history, also on a server"() {

@@ -67,11 +67,11 @@ test("a document counts the tombstones that `prune` discards", () => {
   doc.map("map").set("key", 2);
   doc.map("map").delete("key");
   const counts = () => [Doc.load(doc.encode()).tombstoneCount, doc.tombstoneCount];
-  // The overwrite's tombstone outweighs this empty document, so `encode()` leaves it out.
-  assert.deepEqual(counts(), [1, 2]);
-  doc.map("map").set("other", "x".repeat(1_000));
   assert.deepEqual(counts(), [2, 2]);
-  assert.deepEqual([doc.prune(), doc.tombstoneCount], [2, 0]);
+  for (let value = 0; value <= 500; value += 1) doc.map("map").set("other", value);
+  // These tombstones outweigh the document, so `encode()` leaves them out.
+  assert.deepEqual(counts(), [0, 502]);
+  assert.deepEqual([doc.prune(), doc.tombstoneCount], [502, 0]);
   doc.free();
   assert.throws(() => doc.tombstoneCount, { code: "freed" });
 });

@@ -33,6 +33,7 @@ const PAGES = {
   "./raft/node": ["raft"],
   "./autoscale": ["autoscaling", "controller"],
   "./manifests": ["autoscaling"],
+  "./advise": ["autoscaling"],
   "./legacy": ["legacy"],
   "./simulation": ["simulation"],
 };

@@ -1,7 +1,7 @@
 // One open document in PostgreSQL: its log, its reusable replica IDs, and its presence in other processes.
 
 import { sessionOf } from "../../doc/session.js";
-import { LAST_EVENT } from "../../sync/wire.js";
+import { Ids } from "../../sync/ids.js";
 import { PostgresLog } from "./log.js";
 
 export class PostgresStore {
@@ -14,8 +14,6 @@ export class PostgresStore {
   #onClose;
   /** @type {"loading" | "open" | "ended"} */
   #state = "loading";
-  /** Resolves when the IDs given so far are stored or dropped. */
-  #given = Promise.resolve();
   /** @type {Promise<void> | undefined} */
   #closed;
 
@@ -31,6 +29,7 @@ export class PostgresStore {
     this.#tables = tables;
     this.#bus = bus;
     this.#onClose = onClose;
+    this.ids = new Ids(entry.id);
     this.#log = new PostgresLog(doc, tables, entry.id, {
       onAppend: () => bus.announce(entry.id),
       onError: (error) => this.#state === "open" && onError(error),
@@ -77,26 +76,6 @@ export class PostgresStore {
     this.#log.hurry();
   }
 
-  /** A lost ID only costs a few bytes in the document, so errors are not reported. */
-  ids = {
-    take: async () => {
-      try {
-        await this.#given;
-        const last = await this.#tables.takeId(this.#entry.id);
-        // The client can use the ID only with every event under it.
-        if (last) await this.refresh();
-        return last;
-      } catch {
-        return undefined;
-      }
-    },
-    give: async (/** @type {string} */ last) => {
-      if (!LAST_EVENT.test(last)) return;
-      const stored = Promise.all([this.#given, this.#log.saved]);
-      await (this.#given = stored.then(() => this.#tables.giveId(this.#entry.id, last)).catch(() => {}));
-    },
-  };
-
   /** @param {string} prefix */
   async recordPrefix(prefix) {
     return (this.#entry.prefix ??= await this.#tables.recordPrefix(this.#entry.id, prefix));
@@ -131,7 +110,7 @@ export class PostgresStore {
       if (this.#state === "ended") return;
       await this.#log.saved;
       const last = this.#doc.handOver();
-      await (last ? this.ids.give(last) : this.#given);
+      if (last) await this.ids.give(last);
     } finally {
       this.#stop();
     }

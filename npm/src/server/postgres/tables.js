@@ -3,7 +3,6 @@
 
 import { randomInt } from "node:crypto";
 
-import { MOST_IDS } from "../../sync/ids.js";
 import { Appends } from "./appends.js";
 import { Reads } from "./reads.js";
 import { SEEN_DELETIONS, UNSEEN_DELETION } from "./revisions.js";
@@ -198,39 +197,6 @@ export class Tables {
   async recordPrefix(id, prefix) {
     const text = `UPDATE ${this.#schema}.documents SET prefix = coalesce(prefix, $2) WHERE id = $1 RETURNING prefix`;
     return (await this.#query(text, [id, prefix]))[0]?.prefix ?? prefix;
-  }
-
-  /**
-   * A backup or a standby may hold IDs that have been lent since. An ID is therefore lent only by the same run of the
-   * database that received it.
-   *
-   * @param {string} id
-   * @returns {Promise<string | undefined>}
-   */
-  async takeId(id) {
-    const text = `
-      DELETE FROM ${this.#schema}.free_ids WHERE document = $1 AND (
-        database_start <> pg_postmaster_start_time() OR last_event = (
-          SELECT last_event FROM ${this.#schema}.free_ids
-          WHERE document = $1 AND database_start = pg_postmaster_start_time()
-          ORDER BY given_at LIMIT 1 FOR UPDATE SKIP LOCKED
-        )
-      ) RETURNING last_event, database_start = pg_postmaster_start_time() AS usable`;
-    return (await this.#query(text, [id])).find((row) => row.usable)?.last_event;
-  }
-
-  /**
-   * Never retry this: the first attempt may have succeeded, and the ID may have been lent.
-   *
-   * @param {string} id
-   * @param {string} last
-   */
-  async giveId(id, last) {
-    const text = `
-      INSERT INTO ${this.#schema}.free_ids (document, last_event) SELECT $1, $2
-      WHERE (SELECT count(*) FROM ${this.#schema}.free_ids WHERE document = $1) < ${MOST_IDS}
-      ON CONFLICT DO NOTHING`;
-    await this.#query(text, [id, last]);
   }
 
   /**

@@ -239,8 +239,19 @@ fn contents(inspection: &Inspection) -> Vec<Table> {
             it.rule.to_string(),
         ]
     });
+    let fields = inspection.fields("", 10);
     vec![
         sizes(inspection),
+        table(
+            "Largest fields".to_owned(),
+            "Each field is summed over all items, for which * stands.",
+            &["Field", "Bytes"],
+            fields
+                .iter()
+                .map(|field| vec![path(&field.path), amount(field.bytes)])
+                .collect(),
+            fields.len(),
+        ),
         table(
             "Writers".to_owned(),
             note,

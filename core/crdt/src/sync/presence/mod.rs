@@ -110,7 +110,7 @@ impl SyncedDoc {
         let mut entries = parse_list(bytes)?;
         for entry in &mut entries {
             entry.is_echo |= role == Role::Client;
-            let claim = owner.map(|owner| Claim { owner, since: now });
+            let claim = owner.map(|owner| Claim::new(owner, now));
             entry.claim = claim.filter(|_| !entry.is_echo);
         }
         let authority = owner.map_or(Authority::Trusted, |_| Authority::Client);
@@ -188,6 +188,7 @@ impl SyncedDoc {
                 if let (Verdict::Compare, Some(first)) = (verdict, known.claim) {
                     let claim = new.claim.get_or_insert(first);
                     claim.since = claim.since.min(first.since);
+                    claim.first_owner = first.first_owner;
                 }
                 new.put(&mut relayed, true);
                 *known = new;

@@ -1,6 +1,6 @@
 //! Ownership of participants, which restricts who may change their presence.
 //!
-//! The first owner whose link announces an ID claims it, until the participant is forgotten. Entries under that ID
+//! The first owner whose link announces an ID claims it, until the participant leaves. Entries under that ID
 //! from other owners are ignored without an error, because honest tabs pass on what they hear of other users.
 //! Servers of one document tell each other their claims, and the earlier of two claims wins.
 
@@ -16,14 +16,21 @@ use crate::sync::{LinkId, Origin, SyncError, SyncedDoc};
 pub(super) struct Claim {
     pub(super) owner: u64,
     pub(super) since: Micros,
+    /// The owner that announced the ID first. It takes the ID back from anyone who claimed it while it was away.
+    pub(super) first_owner: u64,
 }
 
 impl Claim {
     /// A server's claim to its own participant.
-    pub(super) const OWN: Self = Self {
-        owner: 0,
-        since: Micros::ZERO,
-    };
+    pub(super) const OWN: Self = Self::new(0, Micros::ZERO);
+
+    pub(super) const fn new(owner: u64, since: Micros) -> Self {
+        Self {
+            owner,
+            since,
+            first_owner: owner,
+        }
+    }
 }
 
 /// What vouches for the entries of a message.
@@ -53,6 +60,13 @@ impl Authority {
             (Self::Server, None, Some(_)) => Verdict::Replace,
             (Self::Trusted, ..) | (_, None, _) => Verdict::Compare,
             (_, Some(known), Some(new)) if new.owner == known.owner => Verdict::Compare,
+            (_, Some(known), Some(new)) if new.owner == known.first_owner => Verdict::Replace,
+            // A participant that has left may return under another token.
+            (_, Some(claim), Some(_))
+                if known.state.is_none() && claim.owner != Claim::OWN.owner =>
+            {
+                Verdict::Compare
+            }
             // A claim keeps its time when it passes to another owner.
             (Self::Server, Some(known), Some(new)) if new.since == known.since => Verdict::Compare,
             (Self::Server, Some(known), Some(new)) if new.since < known.since => Verdict::Replace,
@@ -65,7 +79,7 @@ impl SyncedDoc {
     /// Sets which user owns the presence state announced on a connection, so that other users cannot change it: a
     /// number shared by all of that user's connections.
     ///
-    /// A participant belongs to the first owner that announces it, until about 30 seconds after it has left. Links of
+    /// A participant belongs to the first owner that announces it, until it leaves, and again when it returns. Links of
     /// other owners cannot change or remove it. Links without an owner can. If you change a link's owner, its
     /// participants pass to the new one.
     pub fn set_presence_owner(&mut self, link: LinkId, owner: u64) {
@@ -77,6 +91,9 @@ impl SyncedDoc {
                 participant.source.link == Some(link),
                 &mut participant.claim,
             ) {
+                if claim.first_owner == claim.owner {
+                    claim.first_owner = owner;
+                }
                 claim.owner = owner;
             }
         }
@@ -127,8 +144,5 @@ impl SyncedDoc {
 
 fn parse_claim(text: &str) -> Option<Claim> {
     let mut numbers = text.split(' ').map(|number| number.parse().ok());
-    Some(Claim {
-        owner: numbers.next()??,
-        since: Micros(numbers.next()??),
-    })
+    Some(Claim::new(numbers.next()??, Micros(numbers.next()??)))
 }

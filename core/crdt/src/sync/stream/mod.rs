@@ -21,7 +21,7 @@ use crate::Micros;
 use crate::codec::{self, DecodeError, Reader, put_bytes, put_varint};
 use crate::encoding::{put_replica, read_replica, unzigzag, zigzag};
 use crate::path_order::common_prefix;
-use crate::text::{Reference, Texts};
+use crate::text::{Reference, Spans, Texts};
 use crate::{Delta, Dot, LiveEvent, Path, Record, ReplicaId, VersionVector};
 
 /// Flags of the kind: the stream starts here, and the update is the next event of one replica.
@@ -85,7 +85,11 @@ impl Outgoing {
         let mut references = Vec::new();
         if let Some(texts) = texts.filter(|_| Stream::fits(&delta, true)) {
             for event in delta.live.iter().filter(|event| event.is_text()) {
-                references.extend(texts.refer(event, earlier));
+                references.extend(texts.refer(
+                    event,
+                    &Spans::between(&delta.since, &delta.upto),
+                    earlier,
+                ));
             }
         }
         Self { delta, references }

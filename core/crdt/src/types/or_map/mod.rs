@@ -139,6 +139,7 @@ impl<K: Element> Replicated for OrMap<K> {
         Self::check_full(theirs).map_err(ApplyError::from)?;
         let amounts = Amounts {
             are_at: |path| Kind::of_path(path) == Some(Kind::Counter),
+            is_left_out: |_| false,
             under: |path, _| path.to_path(),
             of_others: self.store.news_of_others(&theirs.context),
         };

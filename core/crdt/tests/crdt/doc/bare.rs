@@ -85,7 +85,7 @@ fn a_concurrent_edit_brings_an_undone_container_back() {
 }
 
 #[test]
-fn a_synced_document_repairs_only_at_the_end_of_a_step() {
+fn a_synced_document_shows_a_merge_before_the_end_of_its_step() {
     let votes = place("votes", Shape::Counter);
     let [adder, clearer] = adder_and_clearer(&votes);
     let mut synced = SyncedDoc::with_doc(adder, 1);
@@ -93,7 +93,7 @@ fn a_synced_document_repairs_only_at_the_end_of_a_step() {
     synced
         .apply(Micros(3), &clearer.full_state().encode(), Origin::REMOTE)
         .unwrap();
-    assert_eq!(synced.doc().count(&votes), 11);
+    assert_eq!(synced.doc().count(&votes), 1);
     synced.commit(Micros(3), Origin::NONE);
     assert_eq!(synced.doc().count(&votes), 1);
 }

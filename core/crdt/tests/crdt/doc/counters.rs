@@ -6,7 +6,8 @@ use quorate::crdt::{ReplicaId, Replicated};
 use quorate::{Micros, NodeId};
 
 use super::peers::{Steps, at, sync};
-use super::{Shape, doc, exchange, place, reopen, test};
+use super::undone::User;
+use super::{Place, Shape, doc, exchange, place, reopen, test, within};
 
 fn votes(doc: &SyncedDoc) -> i128 {
     doc.doc().count(&place("votes", Shape::Counter))
@@ -101,4 +102,137 @@ fn undo_subtracts_each_addition_of_a_step_that_another_undo_interrupted() {
     assert_eq!(votes(&doc), 23);
     doc.undo(at(4), history, Origin::NONE).unwrap();
     assert_eq!(votes(&doc), 0);
+}
+
+/// The counter under the key `card`.
+fn nested() -> Place {
+    within(&place("map", Shape::Map), "card", Shape::Counter)
+}
+
+/// Runs a script for the users `a`, `b` and `c`, who prune after each step. Returns the counter after a last sync.
+fn run(counter: &Place, script: &str) -> i128 {
+    let mut users = [1, 2, 3].map(User::new);
+    let mut handed_over = None;
+    for (line, time) in script.split(", ").chain(["sync"]).zip(10..) {
+        let Some((name, call)) = line.split_once(' ') else {
+            let [a, b, c] = &mut users;
+            a.sync(b);
+            a.sync(c);
+            a.sync(b);
+            continue;
+        };
+        let user = &mut users["abc".find(name).expect("a user")];
+        match call {
+            "clear" => user.doc.step(time, |doc, now| doc.clear(now, counter)),
+            "delete" => user.doc.delete(time, "card"),
+            "undo" => user.undo(),
+            "redo" => user.redo(),
+            "reload" => *user = user.copy(time),
+            "hands over" => handed_over = user.doc.hand_over(),
+            "takes over" => assert!(user.doc.take_over(handed_over.expect("an ID"))),
+            "meets c" => {
+                let [a, _, c] = &mut users;
+                a.sync(c);
+            }
+            amount => user.doc.step(time, |doc, now| {
+                doc.increment(now, counter, amount.parse().unwrap())
+            }),
+        }
+    }
+    users[0].doc.doc().count(counter)
+}
+
+#[test]
+fn clearing_undoing_and_handing_over_count_each_amount_once() {
+    for (script, expected) in [
+        ("a 7, sync, b clear, a 1, a reload", 1),
+        ("a 3, a 4, sync, b clear, a 1, a 1, a reload", 2),
+        ("a 7, sync, b clear, c clear, a 1", 1),
+        ("a 7, sync, a 1, a meets c, b clear, c clear, a 2", 2),
+        (
+            "a 7, sync, a 1, a meets c, b clear, c clear, b undo, c undo",
+            8,
+        ),
+        (
+            "a 7, sync, a 1, a meets c, b clear, c clear, sync, c undo",
+            1,
+        ),
+        ("a 7, a 2, sync, b clear, a undo", 0),
+        ("a 7, a 2, sync, b clear, a undo, a 1", 1),
+        ("a 7, a 2, sync, b clear, a undo, a undo", 0),
+        ("a 7, a 2, sync, b clear, sync, a undo, b undo", 7),
+        ("a 7, a 2, a undo, a undo, a redo, a redo, a undo, a 1", 8),
+        (
+            "a 7, sync, a hands over, b takes over, a undo, b 1, b 1, b reload",
+            2,
+        ),
+        ("a 7, a 2, sync, a hands over, a undo, b clear, b 1", 1),
+        (
+            "a 7, sync, a hands over, b takes over, a undo, c clear, b 1",
+            1,
+        ),
+    ] {
+        for counter in [place("votes", Shape::Counter), nested()] {
+            assert_eq!(run(&counter, script), expected, "{script}");
+        }
+    }
+}
+
+#[test]
+fn deleting_and_restoring_count_each_amount_once() {
+    for (script, expected) in [
+        ("a 7, sync, b delete, b undo, a 1, a reload", 8),
+        ("a 3, a 4, sync, b delete, a 1, sync, b undo", 8),
+        (
+            "a 7, sync, a 1, a meets c, b delete, c delete, b undo, c undo",
+            8,
+        ),
+        ("a 7, sync, b delete, b undo, a undo, a redo", 7),
+        ("a 7, a 2, sync, b delete, b undo, a undo, sync, a redo", 9),
+        ("a 7, sync, b delete, b undo, c clear", 0),
+        ("a 7, sync, b delete, b 100, a 1", 101),
+        ("a 3, a 4, sync, b delete, b 100, a 1", 100),
+        ("a 7, sync, b delete, b 100, c clear", 100),
+        ("a 7, a 2, sync, b delete, sync, a undo, a 1", 1),
+        ("a 7, a 2, sync, b delete, b undo, sync, a undo", 7),
+    ] {
+        assert_eq!(run(&nested(), script), expected, "{script}");
+    }
+}
+
+#[test]
+fn a_counter_stays_small_and_exact_beyond_the_last_version_of_a_sum() {
+    let counter = place("votes", Shape::Counter);
+    let [mut adder, mut clearer] = [1, 2].map(doc);
+    for added in 1..=66_000 {
+        adder.increment(at(1), &counter, 1).unwrap();
+        if added % 10_000 == 0 {
+            exchange(&mut adder, &mut clearer);
+            clearer.clear(at(2), &counter).unwrap();
+        }
+    }
+    exchange(&mut adder, &mut clearer);
+    assert_eq!(
+        (adder.count(&counter), adder.store().live_len()),
+        (6_000, 5)
+    );
+}
+
+#[test]
+fn a_reconciled_undo_does_not_hide_the_later_additions_of_the_other_session() {
+    let [mut left, mut right] = [1, 1].map(SyncedDoc::new);
+    for doc in [&mut left, &mut right] {
+        doc.vote(1, 1);
+    }
+    left.set(2, "key", "1");
+    right.vote(2, 100);
+    let history = right.keep_history(HistoryOptions::default());
+    right.vote(3, 1_000);
+    right.undo(at(4), history, Origin::NONE).unwrap();
+    right
+        .reconcile(at(5), &left.full_update(), Origin::NONE)
+        .unwrap();
+    sync(&mut left, &mut right);
+    left.vote(6, 10);
+    assert_eq!(votes(&left), 111);
 }

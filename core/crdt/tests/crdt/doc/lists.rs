@@ -212,8 +212,9 @@ fn dragging_random_items_to_the_middle_never_runs_out_of_positions() {
         let ([own, other], from) = (&mut docs, random.index(10));
         let before = own.context().clone();
         own.shift(Micros(round), &list, from, 5).unwrap();
+        // Positions are not rewritten, so each of these moves makes the next one a few bits longer.
         assert!(
-            own.delta_since(&before).unwrap().encode().len() < 1_200,
+            own.delta_since(&before).unwrap().encode().len() as u64 <= 250 + round / 2,
             "round {round}"
         );
         other.merge(own).unwrap();

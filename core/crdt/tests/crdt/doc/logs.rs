@@ -89,7 +89,7 @@ impl Log {
 fn open(bytes: &[u8]) -> Result<(SyncedDoc, StoreId, usize), SyncError> {
     let mut doc = SyncedDoc::new(bytes.len() as u64);
     let store = doc.attach_store(StoreLayout::Log);
-    let intact = doc.load_log(at(0), store, bytes, Origin::NONE)?;
+    let intact = doc.load_closed_log(at(0), store, bytes, Origin::NONE)?;
     Ok((doc, store, intact))
 }
 
@@ -251,10 +251,11 @@ fn recovery_leaves_dependent_updates_to_the_next_sync() {
 
 #[test]
 fn recovery_can_reapply_overwrites_deletions_and_counters() {
-    let expected = json!({"list": [10], "map": {"overwritten": 3}, "votes": 11_111});
     for is_old in [false, true] {
         let log = Log::of(&HISTORY, is_old);
-        for damaged in [&[1][..], &[1, 5], &[0, 1]] {
+        // Only the first record holds the first vote.
+        for (damaged, votes) in [(&[1][..], 11_111), (&[1, 5], 11_111), (&[0, 1], 11_110)] {
+            let expected = json!({"list": [10], "map": {"overwritten": 3}, "votes": votes});
             assert_eq!(
                 shown(&log.recover(damaged, true).1),
                 expected,
@@ -339,6 +340,16 @@ fn a_log_that_has_grown_is_replaced_by_a_snapshot() {
     }
     assert_eq!(replacements, 3);
     assert_eq!(outcome(&file), Ok((shown(&doc), file.len())));
+}
+
+#[test]
+fn a_log_that_was_not_closed_counts_as_stored_only_once_it_is_replaced() {
+    let mut doc = SyncedDoc::new(1);
+    let store = doc.attach_store(StoreLayout::Log);
+    doc.load_log(at(0), store, &Log::of(&HISTORY, false).bytes, Origin::NONE)
+        .unwrap();
+    assert!(!doc.is_stored());
+    assert!(write(&mut doc, store).replaces && doc.is_stored());
 }
 
 #[test]

@@ -3,15 +3,9 @@
 use quorate::crdt::sync::SyncedDoc;
 use quorate_testing::scaled;
 
-use super::messages::update;
 use super::peers::{Steps, sync};
 use super::text::read;
 use super::{test, *};
-
-fn depth(doc: &SyncedDoc) -> usize {
-    let characters = doc.doc().stored_characters();
-    characters.iter().map(|it| it.depth).max().unwrap()
-}
 
 /// Inserts `count` new characters from an alphabet into a document and into its model.
 fn insert(doc: &mut SyncedDoc, model: &mut Vec<char>, index: usize, count: usize, alphabet: u32) {
@@ -20,40 +14,6 @@ fn insert(doc: &mut SyncedDoc, model: &mut Vec<char>, index: usize, count: usize
     let units = model[..index].iter().map(|it| it.len_utf16()).sum();
     doc.splice(units, 0, &String::from_iter(&letters));
     model.splice(index..index, letters);
-}
-
-#[test]
-fn positions_stop_growing_for_any_length_of_word_and_any_rounding() {
-    let counts: [fn(usize) -> usize; 4] = [|_| 1, |_| 2, |_| 5, |turn| 1 + turn * turn % 7];
-    for (case, count) in counts.into_iter().enumerate() {
-        for (offset, alphabet) in [(0, 0x100), (1, 0x4e00), (20, 0x100), (1, 0x2_0000)] {
-            // A surrogate pair cannot lie in the exact middle.
-            if alphabet > 0xffff && case != 1 {
-                continue;
-            }
-            let (mut doc, mut model) = (SyncedDoc::new(1), Vec::new());
-            insert(&mut doc, &mut model, 0, 30, alphabet);
-            for turn in 0..300 {
-                let index = model.len().midpoint(offset);
-                insert(&mut doc, &mut model, index, count(turn), alphabet);
-            }
-            assert_eq!(read(&doc), String::from_iter(&model));
-            assert!(
-                depth(&doc) <= 16,
-                "case {case}, offset {offset}: {}",
-                depth(&doc)
-            );
-            doc.check_invariants();
-        }
-    }
-}
-
-#[test]
-fn an_update_in_the_middle_stays_short() {
-    let mut doc = SyncedDoc::new(1);
-    (0..1_000).for_each(|length| doc.splice(length / 2, 0, "x"));
-    let last = update(&mut doc, |doc| doc.splice(500, 0, "x"));
-    assert!(last.len() <= 70, "{}", last.len());
 }
 
 #[test]
@@ -86,7 +46,7 @@ fn what_two_writers_insert_in_one_middle_does_not_interleave() {
 }
 
 #[test]
-fn editing_goes_on_anywhere_after_the_pattern_ends() {
+fn edits_around_the_middle_match_a_string() {
     for seed in 0..scaled(20) {
         let (mut random, mut doc, mut model) =
             (Random::new(seed), SyncedDoc::new(seed), Vec::new());

@@ -117,7 +117,7 @@ fn a_preview_needs_1024_bytes_to_skip_and_32_for_each_event() {
 fn a_preview_reads_only_containers_that_exist_and_only_texts_as_text() {
     let (map, list) = (place("map", Shape::Map), place("list", Shape::List));
     let [shown, hidden] = ["shown", "hidden"].map(|key| within(&map, key, Shape::Text));
-    let (mut doc, mut other) = (with_list("list", 100, "1234567890123"), doc(2));
+    let (mut doc, mut other) = (with_list("list", 1_000, "1"), doc(2));
     doc.insert_text(NOW, &shown, 0, "a").unwrap();
     doc.insert_text(NOW, &hidden, 0, "b").unwrap();
     other.merge(&doc).unwrap();

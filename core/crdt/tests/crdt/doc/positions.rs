@@ -112,9 +112,9 @@ fn an_index_takes_one_byte_from_minus_100_to_100() {
 }
 
 #[test]
-fn a_position_over_512_bytes_spreads_out_the_neighbours_over_64_bytes() {
+fn a_position_over_4096_bytes_spreads_out_the_neighbours_over_64_bytes() {
     // A position between two items of another replica is nine bytes longer than theirs.
-    for (len, expected) in [(503, &[][..]), (504, &[2, 3, 4, 5])] {
+    for (len, expected) in [(4_087, &[][..]), (4_088, &[2, 3, 4, 5])] {
         let positions = [
             of_length(65, 100, ZERO),
             of_length(64, 110, ZERO),
@@ -128,7 +128,7 @@ fn a_position_over_512_bytes_spreads_out_the_neighbours_over_64_bytes() {
         let mut doc = with_items(&positions).unwrap();
         let new = doc.insert(NOW, &list(), 4, VALUE).unwrap();
         assert!(if expected.is_empty() {
-            new.len() == 512
+            new.len() == 4_096
         } else {
             new.len() <= 64
         });
@@ -196,12 +196,67 @@ fn the_positions_of_common_editing_patterns_are_stable() {
     assert_eq!(
         actual,
         [
-            (42_174, 0x8e42_9f23_7a63_88b0),
-            (41_992, 0xcb75_9b76_e49b_6b77),
-            (54_901, 0xfda3_eb1d_d36a_da20),
-            (54_108, 0x4db6_2d65_8a6b_4310),
-            (351_627, 0x67a5_c9fc_9440_73b5),
-            (55_344, 0x15ce_76cb_e6a0_2de6)
+            (42_590, 0x901f_d1c3_c859_90bd),
+            (42_414, 0x4dae_d054_d081_fb5b),
+            (55_079, 0x1b32_e36b_45f5_59bf),
+            (54_301, 0x51e0_be24_c549_5148),
+            (180_257, 0x80dc_14ae_6654_6aeb),
+            (53_856, 0x013b_89a6_566c_448d)
         ]
     );
+}
+
+/// The next session of a document.
+fn next_session(doc: &Doc, node: u64) -> Doc {
+    Doc::load(&doc.encode(), ReplicaId::first(NodeId(node))).unwrap()
+}
+
+#[test]
+fn items_stay_between_their_neighbours_after_hundreds_of_sessions_at_one_spot() {
+    // Each session inserts two items between those of the one before, or between them and the item that it moved.
+    for (moves, longest) in [(false, 1_100), (true, 100)] {
+        let mut doc = doc(1);
+        let list = list();
+        doc.insert(NOW, &list, 0, VALUE).unwrap();
+        for day in 1..=300 {
+            doc = next_session(&doc, 10 + day as u64);
+            doc.insert(NOW, &list, day, VALUE).unwrap();
+            doc.insert(NOW, &list, day + 1, VALUE).unwrap();
+            if moves {
+                doc.shift(NOW, &list, 0, day + 1).unwrap();
+            }
+        }
+        let length = doc.item(&list, 300).unwrap().len();
+        assert!(length <= longest, "{length}");
+        assert!(
+            doc.store().iter().all(|event| event.at == NOW),
+            "items were spread out"
+        );
+
+        let [mut forwards, mut backwards] = [2, 3].map(|node| next_session(&doc, node));
+        for offset in 0..5 {
+            forwards
+                .insert(NOW, &list, 301 + offset, Held::Json("2"))
+                .unwrap();
+            backwards.insert(NOW, &list, 301, Held::Json("3")).unwrap();
+        }
+        forwards.merge(&backwards).unwrap();
+        let merged = forwards.json(&list).text.replace(['[', ','], "");
+        assert!(
+            ["2222233333", "3333322222"].contains(&&merged[301..311]),
+            "{merged}"
+        );
+    }
+}
+
+#[test]
+fn undo_does_not_revert_a_spreading() {
+    let positions = [0, 1, 2].map(|index| of_length(4_096, ZERO, ZERO + index));
+    let mut doc = with_items(&positions).unwrap();
+    doc.watch(true);
+    doc.insert(NOW, &list(), 2, VALUE).unwrap();
+    let undo = doc.changes().1;
+    doc.insert(NOW, &list(), 1, Held::Json("2")).unwrap();
+    doc.undo(NOW, &undo).unwrap();
+    assert_eq!(doc.json(&list()).text, "[1,2,1,1]");
 }

@@ -56,6 +56,7 @@ fn only_the_owner_changes_a_participant_at_any_server() {
         let mut links: Vec<(usize, u64, LinkId)> = Vec::new();
         // For each ID: its owner, its state, and the connection that sent it.
         let mut model = [None::<(u64, Option<String>, (usize, LinkId))>, None, None];
+        let mut first_owners = [None; 3];
         for time in 1..60 {
             if links.is_empty() || random.chance(200) {
                 let (server, owner) = (random.index(2), 1 + random.below(3));
@@ -76,7 +77,11 @@ fn only_the_owner_changes_a_participant_at_any_server() {
                 let json = state.as_deref().unwrap_or("null");
                 let list = format!("[[\"{}\",{time},{json}]]", spelling[random.index(2)]);
                 send(&mut servers[server], time, link, &list).unwrap();
-                if model[id].as_ref().is_none_or(|known| known.0 == owner) {
+                if *first_owners[id].get_or_insert(owner) == owner
+                    || model[id]
+                        .as_ref()
+                        .is_some_and(|known| known.0 == owner || known.1.is_none())
+                {
                     model[id] = Some((owner, state, (server, link)));
                 }
             }

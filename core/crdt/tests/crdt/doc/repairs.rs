@@ -1,4 +1,4 @@
-//! The exact events of undo and of the corrections that follow a merge.
+//! The exact events of undo and reconciliation.
 
 use std::fmt::Write as _;
 
@@ -31,33 +31,18 @@ fn step(doc: &mut Doc, edits: impl FnOnce(&mut Doc)) -> Undo {
 }
 
 #[test]
-fn a_clearing_is_subtracted_while_its_sum_is_among_the_last_1024_to_2048() {
-    for (cleared, added, expected) in [
-        (1, 2_048, 2_047),
-        (1_024, 2_049, 2_049),
-        (1_025, 2_049, 1_024),
-    ] {
-        let ([mut adder, mut clearer], votes) = ([1, 2].map(doc), votes());
-        for sum in 1..=added {
-            adder.increment(NOW, &votes, 1).unwrap();
-            if sum == cleared {
-                clearer.merge(&adder).unwrap();
-            }
-        }
-        clearer.clear(NOW, &votes).unwrap();
-        adder.merge(&clearer).unwrap();
-        assert_eq!(adder.count(&votes), expected, "{cleared} of {added}");
-    }
-}
-
-#[test]
 fn a_restored_amount_has_the_documented_time_and_keeps_it() {
     for node in 1..9 {
         let mut doc = Doc::new(ReplicaId {
             node: NodeId(node),
             incarnation: 5,
         });
+        // An older release wrote this sum, so it has no name.
         doc.increment(NOW, &votes(), 3).unwrap();
+        let mut state = doc.full_state();
+        state.live[0].at = NOW;
+        doc = super::doc(9);
+        doc.apply_full(&state).unwrap();
         let name = [node, 5, 1].map(u64::to_le_bytes);
         let time = Micros((1 << 62) + hash(name.as_flattened()) % (1 << 62));
         for _ in 0..2 {
@@ -279,8 +264,8 @@ fn the_updates_and_patches_of_concurrent_edits_and_undo_are_stable() {
     assert_eq!(
         actual,
         [
-            (561_163, 0xe118_9b89_ace1_e60a),
-            (9_530, 0x08fd_d651_3ad1_8418)
+            (641_776, 0x4e45_5810_48a0_cbdf),
+            (9_507, 0x4cfb_a435_bb2a_d6f5)
         ]
     );
 }

@@ -279,6 +279,100 @@ fn a_reply_with_the_version_of_the_probe_and_other_contents_confirms_nothing() {
 }
 
 #[test]
+fn a_reply_confirms_only_what_its_sender_holds_although_both_sides_have_changed() {
+    for is_reused in [false, true] {
+        let (mut end, twin) = in_conflict(Client);
+        let mut server = SyncedDoc::new(3);
+        merge(
+            &mut server,
+            &if is_reused {
+                twin
+            } else {
+                end.doc.full_update()
+            },
+        );
+        end.doc.confirm(end.link);
+        end.doc.set(3, "later", "3");
+        end.drain();
+        end.hear(
+            UPDATE,
+            &update(&mut server, |doc| doc.splice(0, 0, "theirs")),
+        );
+        let sent = end.hear(REPORT, &server.version());
+        let is_confirmed = std::iter::from_fn(|| end.doc.next_event())
+            .any(|event| matches!(event, Event::Confirmed { .. }));
+        assert_eq!(
+            (is_confirmed, &*sent),
+            (!is_reused, if is_reused { "probe" } else { "" })
+        );
+    }
+}
+
+#[test]
+fn a_tombstone_with_a_reused_dot_loses_no_other_edit() {
+    for prunes in [false, true] {
+        let [mut one, mut twin] = [1, 1].map(SyncedDoc::new);
+        for doc in [&mut one, &mut twin] {
+            doc.set(1, "shared", "1");
+        }
+        one.delete(2, "shared");
+        twin.set(3, "twin", "2");
+        if prunes {
+            one.prune_all();
+        }
+        let mut server = copy(&one, 2);
+        Wire::to_server(&mut twin, &mut server)
+            .run(&mut twin, &mut server)
+            .unwrap();
+        assert_eq!(shown(&server), json!({"map": {"shared": 1, "twin": 2}}));
+        assert_eq!(shown(&twin), shown(&server));
+    }
+}
+
+#[test]
+fn a_reconciliation_keeps_the_part_of_a_tombstone_that_is_not_in_dispute() {
+    let mut other = SyncedDoc::new(2);
+    other.set(1, "other", "1");
+    let [mut one, mut twin] = [1, 1].map(|seed| copy(&other, seed));
+    one.set(2, "one", "1");
+    twin.set(3, "twin", "1");
+    twin.set(3, "more", "1");
+    merge(&mut other, &twin.full_update());
+    merge(
+        &mut twin,
+        &update(&mut other, |doc| {
+            doc.step(4, |doc, now| doc.clear(now, &place("map", Shape::Map)));
+        }),
+    );
+    twin.reconcile(at(5), &one.full_update(), Origin::NONE)
+        .unwrap();
+    twin.check_invariants();
+    merge(&mut one, &twin.full_update());
+    assert_eq!(shown(&one), json!({"map": {"one": 1, "other": 1}}));
+}
+
+#[test]
+fn a_store_with_a_reused_id_and_a_pruned_tombstone_keeps_the_later_edits() {
+    let [mut one, mut twin] = [1, 1].map(SyncedDoc::new);
+    one.set(1, "one", "1");
+    twin.set(1, "twin", "1");
+    twin.set(2, "brief", "1");
+    twin.delete(3, "brief");
+    twin.set(4, "later", "1");
+    twin.prune_all();
+    let mut doc = SyncedDoc::new(2);
+    let store = doc.attach_store(StoreLayout::Records);
+    doc.load_records(
+        at(5),
+        store,
+        &[&one.full_update(), &twin.full_update()],
+        Origin::NONE,
+    )
+    .unwrap();
+    assert_eq!(shown(&doc), json!({"map": {"later": 1, "one": 1}}));
+}
+
+#[test]
 fn a_side_that_leads_or_has_not_written_gives_up_an_id_that_others_use() {
     for (role, has_written, gives_way) in [
         (Server, true, true),

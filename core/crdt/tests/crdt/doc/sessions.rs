@@ -23,7 +23,7 @@ fn tombstones(doc: &SyncedDoc) -> usize {
 fn open(bytes: &[u8]) -> Result<(SyncedDoc, StoreId, usize), SyncError> {
     let mut doc = SyncedDoc::new(bytes.len() as u64);
     let store = doc.attach_store(StoreLayout::Log);
-    let intact = doc.load_log(at(0), store, bytes, Origin::NONE)?;
+    let intact = doc.load_closed_log(at(0), store, bytes, Origin::NONE)?;
     Ok((doc, store, intact))
 }
 
@@ -103,8 +103,8 @@ fn tombstones_are_pruned_to_5000_when_there_are_more_than_7500() {
 }
 
 #[test]
-fn only_a_session_that_has_edited_sweeps_when_it_prunes() {
-    for (has_edited, keep, sweeps) in [(false, 0, false), (true, 100, false), (true, 0, true)] {
+fn pruning_makes_no_event() {
+    for (has_edited, keep) in [(false, 0), (true, 100), (true, 0)] {
         let mut deleter = SyncedDoc::new(1);
         deleter.set_in(1, "inner", "a", "1");
         let (mut writer, mut doc) = (copy(&deleter, 2), copy(&deleter, 3));
@@ -122,8 +122,8 @@ fn only_a_session_that_has_edited_sweeps_when_it_prunes() {
             &update(&mut deleter, |doc| doc.delete(3, "inner")),
         );
         assert_eq!(
-            doc.doc().context().get(id(&doc)) > written,
-            sweeps,
+            doc.doc().context().get(id(&doc)),
+            written,
             "{has_edited} {keep}"
         );
     }

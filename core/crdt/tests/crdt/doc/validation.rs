@@ -150,7 +150,7 @@ fn a_delta_is_refused_if_any_event_or_tombstone_is_foreign() {
 
     // Only its owner may leave a tombstone at a row, even beside an event of the owner at the same path.
     let (mut doc, counter) = (super::doc(1), place("a", Shape::Counter));
-    (0..2).for_each(|_| doc.increment(Micros(1), &counter, 1).unwrap());
+    (0..3).for_each(|_| doc.increment(Micros(1), &counter, 1).unwrap());
     let mut delta = doc.delta_since(super::doc(2).context()).unwrap();
     assert_eq!(Doc::check_delta(&delta), Ok(()));
     delta.records[0].dot.replica.incarnation += 1;

@@ -80,6 +80,19 @@ impl DocState {
                 })
             }
             Err(refused) => {
+                // An update that holds a whole document is as good as a saved one.
+                let mut synced = SyncedDoc::new(draw.seed());
+                match synced.apply(Micros::ZERO, &bytes, Origin::NONE) {
+                    Ok(true) if bytes[2] != Kind::Image as u8 => {
+                        return Ok(Self::of(synced, &draw));
+                    }
+                    Ok(false) => {
+                        return Err(QuorateError::bad_argument(
+                            "this update is only a part of a document. Pass it to apply()",
+                        ));
+                    }
+                    _ => {}
+                }
                 let adopted = Doc::adopt(&bytes, draw.replica(NodeId(draw.node()), 0), name);
                 let doc = adopted.unwrap_or(Err(refused))?;
                 Ok(Self::of(SyncedDoc::with_fresh_id(doc, draw.seed()), &draw))
@@ -205,6 +218,12 @@ impl DocState {
     pub fn prune(&mut self) -> usize {
         self.loaded = None;
         self.synced.prune_all()
+    }
+
+    /// Deletes the edits that are hidden in deleted containers, within the open step.
+    pub fn sweep(&mut self) -> Result<bool, QuorateError> {
+        let now = self.now();
+        Ok(self.synced.begin().sweep(now)?)
     }
 
     /// The number of tombstones.

@@ -31,10 +31,20 @@ impl DocState {
 
     /// Merges a log, and returns how many of its bytes are intact.
     #[wasm_bindgen(js_name = loadLog)]
-    pub fn load_log(&mut self, store: u32, bytes: &[u8], origin: u32) -> Result<usize, JsValue> {
-        let loaded = self
-            .synced
-            .load_log(self.now(), StoreId(store), bytes, Origin(origin));
+    pub fn load_log(
+        &mut self,
+        store: u32,
+        bytes: &[u8],
+        was_closed: bool,
+        origin: u32,
+    ) -> Result<usize, JsValue> {
+        let loaded = if was_closed {
+            self.synced
+                .load_closed_log(self.now(), StoreId(store), bytes, Origin(origin))
+        } else {
+            self.synced
+                .load_log(self.now(), StoreId(store), bytes, Origin(origin))
+        };
         loaded.map_err(|error| {
             let thrown = JsValue::from(QuorateError::from(error.clone()));
             if let SyncError::Log { offset, .. } = error {

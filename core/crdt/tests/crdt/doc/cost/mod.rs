@@ -1,8 +1,8 @@
 //! The cost of merging an update at a server.
 //!
-//! No test reads a clock. Each full size takes a second or two if merging is linear. Where a loop is quadratic, it
-//! takes minutes or exhausts the memory.
+//! No test reads a clock. [`growth`] counts the instructions of each merge at two sizes.
 
+mod growth;
 mod shapes;
 
 use quorate::codec::put_varint;
@@ -40,8 +40,12 @@ fn version_of(update: &[u8]) -> VersionVector {
     news.unwrap().context().clone()
 }
 
+type Build = fn(usize) -> Case;
+
 macro_rules! merges {
-    ($($shape:ident: $size:literal,)*) => {$(
+    ($($shape:ident: $size:literal,)*) => {
+    const SHAPES: &[(&str, Build, usize)] = &[$((stringify!($shape), shapes::$shape, $size)),*];
+    $(
         #[test]
         fn $shape() {
             let case = shapes::$shape(scaled($size));

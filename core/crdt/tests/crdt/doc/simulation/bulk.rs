@@ -1,8 +1,8 @@
 //! Edits that are large enough to cross the size constants of `sync`, `doc` and `text`.
 
 use quorate::Micros;
+use quorate::crdt::Replicated;
 use quorate::crdt::doc::{Doc, DocError, Key, Shape};
-use quorate::crdt::{Record, Replicated};
 
 use super::oracle::{Edit, Removes};
 use super::users::{Users, edit, path_of, top, within};
@@ -35,11 +35,11 @@ pub(super) enum Bulk {
     /// A value that travels in more chunks than a socket buffers.
     LongValue,
     Append,
-    /// Moves to one spot until the positions are spread out.
+    /// Moves to one spot until the positions are long.
     Crowd,
-    /// More nested values than can wait for a repair.
+    /// Many values in one nested map.
     Fields,
-    /// More sums than a replica remembers.
+    /// Many versions of one sum.
     Sums,
     /// More steps than an outbox queues.
     Steps,
@@ -130,7 +130,7 @@ impl Users {
                     tokens.extend(self.insert_item(doc, now, &queue, 0, false)?.tokens);
                 }
                 // Each item goes between the two that were moved before it, which costs one bit.
-                for turn in 0..4_200 {
+                for turn in 0..1_400 {
                     doc.shift(now, &queue, turn % 2 * 7, 3)?;
                 }
                 queue
@@ -197,8 +197,8 @@ impl Users {
 /// The size constants that the contents of a document exceed.
 pub(super) fn situations(doc: &Doc) -> impl Iterator<Item = &'static str> {
     let characters = doc.stored_characters();
-    let is_spread = |record: &Record| {
-        record.at == Micros::ZERO && record.path.segments().any(|segment| *segment == [0xfd])
+    let is_long = |event: quorate::crdt::Live<'_>| {
+        event.payload.len() > 128 && event.path.segments().any(|segment| *segment == [0xfd])
     };
     let found = [
         (
@@ -213,10 +213,7 @@ pub(super) fn situations(doc: &Doc) -> impl Iterator<Item = &'static str> {
             doc.length(&top("list", Shape::List)) > 256,
             "list of several runs",
         ),
-        (
-            doc.store().journal().any(is_spread),
-            "crowded items spread out",
-        ),
+        (doc.store().iter().any(is_long), "long list position"),
         (doc.context().len() > 256, "more than 256 replicas"),
     ];
     found

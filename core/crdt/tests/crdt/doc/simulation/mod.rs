@@ -2,9 +2,9 @@
 //!
 //! It drives [`SyncedDoc`](quorate::crdt::sync::SyncedDoc), the code that the npm package runs. Users edit, move,
 //! delete, undo, redo and reload. Messages are lost, repeated and reordered, connections stall and break, clocks are
-//! wrong, processes crash between any two steps, and disks fill up, tear writes and flip bits. Some sessions run
-//! an older [`release`]. Then the faults stop.
-//! A second topology, in [`cluster`], has several servers on one database. The seed chooses what is large in a run.
+//! wrong, processes crash between any two steps, and disks fill up, fail an fsync, tear writes and flip bits. Some
+//! sessions run an older [`release`]. Then the faults stop. A second topology, in [`cluster`], has several servers on
+//! one database. The seed chooses what is large in a run.
 //!
 //! `DOCUMENT_SEEDS=0..100000` selects other seeds. With a single seed, a violation comes with the oracle's ledger.
 
@@ -61,7 +61,7 @@ fn without_panic(run: impl FnOnce() -> Verdict<Losses>) -> Verdict<Losses> {
     })
 }
 
-fn chosen_seeds() -> Option<std::ops::Range<u64>> {
+pub(super) fn chosen_seeds() -> Option<std::ops::Range<u64>> {
     let range = std::env::var("DOCUMENT_SEEDS").ok()?;
     let (from, to) = range.split_once("..").expect("a range such as 0..1000");
     Some(from.parse().expect("a seed")..to.parse().expect("a seed"))
@@ -75,35 +75,6 @@ fn no_seed_violates_a_property_with_one_server() {
 #[test]
 fn no_seed_violates_a_property_with_many_servers() {
     sweep(many_servers, cluster::SITUATIONS);
-}
-
-#[cfg(not(target_arch = "wasm32"))]
-#[test]
-fn the_oracle_accepts_rare_outcomes_that_the_conflict_rules_allow() {
-    for (seed, case) in [
-        (
-            2_928,
-            "an undo subtracts from a counter in a deleted container",
-        ),
-        (
-            6_640,
-            "the author of an undo prunes its tombstone before an edit arrives",
-        ),
-        (
-            7_535,
-            "a store holds a reused ID, and a commit prunes a tombstone",
-        ),
-        (16_271, "a tombstone has a reused dot"),
-        (18_182, "a reconciliation keeps a part of a tombstone"),
-        (
-            19_190,
-            "an undo removes the sum of an ID that was handed over",
-        ),
-    ] {
-        let verdict = one_server(seed, None).0;
-        let is_right = verdict.as_ref().is_ok_and(|losses| losses.excused == 0);
-        assert!(is_right, "seed {seed}, in which {case}: {verdict:?}");
-    }
 }
 
 fn sweep(topology: Topology, expected: &[&str]) {
@@ -178,7 +149,7 @@ fn every_mutant_violates_its_property() {
             DocRule::UndoIsLocal | DocRule::TextUndoIsLocal | DocRule::UndoKeepsOthersEdits => {
                 Property::OwnUndo
             }
-            DocRule::UndoneContainerReturns | DocRule::SavingKeepsRemovals => Property::Conflicts,
+            DocRule::UndoneContainerReturns => Property::Conflicts,
             DocRule::TextReturnsToItsPosition => Property::TextOrder,
             DocRule::IndicesAreSequential => Property::ChangeEvents,
             DocRule::LinksRetry => Property::Liveness,
@@ -201,18 +172,18 @@ fn every_mutant_violates_its_property() {
         };
         let theme = match rule {
             DocRule::UnresolvedTextIsRequested => bulk::Theme::Text,
-            DocRule::SavingKeepsRemovals => bulk::Theme::Bursts,
             _ => bulk::Theme::Small,
         };
         let has_theme = |&seed: &u64| bulk::Theme::of(seed) == theme;
         let recorded = match rule {
-            DocRule::OrderFollowsMerges => 446,
+            DocRule::OrderFollowsMerges => 436,
             DocRule::UnresolvedTextIsRequested => 271,
-            DocRule::UndoKeepsOthersEdits => 21,
+            DocRule::UndoKeepsOthersEdits => 216,
+            DocRule::LaterWriteWins => 21,
             DocRule::LostRowsAreAppendedAgain | DocRule::ReconciliationKeepsText => 17,
-            DocRule::IndicesAreSequential => 16,
-            DocRule::SavingKeepsRemovals => 14,
-            DocRule::LinksRetry | DocRule::TextReturnsToItsPosition => 7,
+            DocRule::IndicesAreSequential => 24,
+            DocRule::LinksRetry => 13,
+            DocRule::TextReturnsToItsPosition => 7,
             DocRule::OnlyCommitsCount => 6,
             DocRule::StoreBeforeSend
             | DocRule::AuthorsConflict
@@ -220,7 +191,7 @@ fn every_mutant_violates_its_property() {
             | DocRule::TextUndoIsLocal => 3,
             _ => 2,
         };
-        let others = (0..).filter(has_theme).zip(0..SEEDS).map(|it| it.0);
+        let others = (0..).filter(has_theme).zip(0..4 * SEEDS).map(|it| it.0);
         if quorate_testing::catch_bug(rule, recorded, others, kills).is_none() {
             survivors.push(rule);
         }

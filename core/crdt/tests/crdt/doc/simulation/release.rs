@@ -16,6 +16,8 @@ pub(super) enum Release {
     First,
     /// Version 0.1.1: no packed updates, and no extended stream.
     Second,
+    /// Version 0.2.0: no partial states.
+    Third,
     Current,
 }
 
@@ -24,6 +26,7 @@ impl Release {
         match hash(&seed.to_le_bytes()) % 12 {
             0 => Self::First,
             1..4 => Self::Second,
+            4 => Self::Third,
             _ => Self::Current,
         }
     }
@@ -33,15 +36,17 @@ impl Release {
         match (self, message) {
             (Self::First, [PRESENCE, b'[', b']', b' ' | b'\t', ..]) => None,
             (Self::Second, [PRESENCE, b'[', b']', b' ' | b'\t', ..]) => Some(&message[..4]),
+            (Self::Third, [PRESENCE, b'[', b']', b' ' | b'\t', b' ', ..]) => Some(&message[..5]),
             _ => Some(message),
         }
     }
 
     pub(super) fn reads(self, message: &[u8]) -> bool {
         match self {
+            Self::First | Self::Second | Self::Third if is_partial(message) => false,
             Self::First => message[0] <= PRESENCE && !is_packed(message),
             Self::Second => !is_packed(message) && !starts_extended_stream(message),
-            Self::Current => true,
+            Self::Third | Self::Current => true,
         }
     }
 }
@@ -49,6 +54,11 @@ impl Release {
 pub(super) fn is_packed(message: &[u8]) -> bool {
     let message = message.strip_prefix(&[CHUNK]).unwrap_or(message);
     matches!(message, [UPDATE | ALL, b'Q', b'R', _, 129, ..])
+}
+
+pub(super) fn is_partial(message: &[u8]) -> bool {
+    let message = message.strip_prefix(&[CHUNK]).unwrap_or(message);
+    matches!(message, [UPDATE, b'Q', b'R', 11, 0..128, 18, ..])
 }
 
 pub(super) fn starts_extended_stream(message: &[u8]) -> bool {

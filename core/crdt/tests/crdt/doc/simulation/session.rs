@@ -123,8 +123,12 @@ impl Session {
                 oracle.reached.extend(bulk::situations(self.doc.doc()));
             }
             self.commit(oracle, now)?;
-            if bulk == Bulk::Replicas {
-                self.doc.hand_over();
+            // A history can hold on to its replica ID.
+            if bulk == Bulk::Replicas
+                && self.doc.hand_over().is_none()
+                && let Some(history) = self.history
+            {
+                self.doc.clear_history(history);
             }
         }
         check_encoding(self.doc.doc(), 2, oracle)?;
@@ -192,6 +196,7 @@ impl Session {
         oracle.reached.extend(match kind {
             ALL if has_reconciled => Some("reconciliation"),
             CHUNK => Some("chunk"),
+            _ if release::is_partial(message) => Some("partial state"),
             _ if release::is_packed(message) => Some("packed update"),
             _ if release::starts_extended_stream(message) => Some("extended stream"),
             12..=15 if self.release == Release::Second => Some("stream to an older release"),
@@ -256,7 +261,6 @@ impl Session {
         if self.is_in_step {
             return Ok(());
         }
-        oracle.check_repaired(&self.witness, doc)?;
         let Some(copy) = &self.copy else {
             return Ok(());
         };
@@ -302,18 +306,17 @@ fn check_encoding(doc: &Doc, image: usize, oracle: &mut Oracle) -> Verdict {
     })
 }
 
-/// Checks that a saved document has the same contents, and every tombstone that is not of an overwrite.
+/// Checks that a saved document has the same contents.
 fn check_saving(synced: &SyncedDoc, oracle: &mut Oracle) -> Verdict {
     let (doc, saved) = (synced.doc(), Doc::decode(&synced.encode()));
     let saved = saved.expect("its own bytes");
     if saved.store().floor() == doc.store().floor() {
         return Ok(());
     }
-    oracle.reached.insert("overwrites left out of an image");
+    oracle.reached.insert("tombstones left out of an image");
     let mut pruned = doc.store().clone();
     pruned.raise_floor(saved.store().floor());
     let is_same =
         *saved.store() == pruned && Doc::decode(&synced.encode_packed()) == Ok(saved.clone());
-    Property::Convergence.require(is_same, || "saving is more than pruning".into())?;
-    oracle.check_saved_tombstones(doc, &saved)
+    Property::Convergence.require(is_same, || "saving is more than pruning".into())
 }

@@ -17,6 +17,8 @@ pub(super) struct Store {
     /// The writes that have begun, in order, each with its process.
     pub(super) in_flight: VecDeque<(usize, StoreWrite)>,
     pub(super) is_full: bool,
+    /// The part of the log whose fsync has failed. It stays readable, but no later fsync writes it.
+    pub(super) unwritten: Option<std::ops::Range<usize>>,
 }
 
 impl Store {
@@ -31,6 +33,7 @@ impl Store {
             records: Vec::new(),
             in_flight: VecDeque::new(),
             is_full: false,
+            unwritten: None,
         }
     }
 
@@ -44,10 +47,27 @@ impl Store {
         match (self.is_full, self.is_log()) {
             (false, true) => self.write_log(write),
             (false, false) => self.write_record(write),
+            (true, true) if !write.replaces && random.chance(500) => {
+                self.unwritten = Some(self.log.len()..self.log.len() + write.bytes.len());
+                self.write_log(write);
+            }
             (true, true) => _ = self.interrupt_log(write, random),
             (true, false) => {}
         }
         !self.is_full
+    }
+
+    pub(super) fn lose_power(&mut self) {
+        self.log = self.durable_log();
+        self.unwritten = None;
+    }
+
+    fn durable_log(&self) -> Vec<u8> {
+        let mut log = self.log.clone();
+        if let Some(hole) = self.unwritten.clone().and_then(|range| log.get_mut(range)) {
+            hole.fill(0);
+        }
+        log
     }
 
     /// Ends the writes of a process that has crashed. Returns whether one tore.
@@ -64,17 +84,17 @@ impl Store {
         id: StoreId,
         now: Micros,
     ) -> Result<(), SyncError> {
-        let intact = self.read(doc, id, now)?;
+        let intact = self.read(&self.log, doc, id, now)?;
         self.log.truncate(intact);
         Ok(())
     }
 
-    /// What a restart would load now, before any repair.
+    /// What a restart after a power failure would load now, before any repair.
     pub(super) fn contents(&self) -> Verdict<SyncedDoc> {
         let mut doc = SyncedDoc::new(0);
         let id = doc.attach_store(self.layout);
         doc.begin();
-        let loaded = self.read(&mut doc, id, Micros::ZERO);
+        let loaded = self.read(&self.durable_log(), &mut doc, id, Micros::ZERO);
         Property::Durability.require(loaded.is_ok(), || {
             format!("a store cannot be loaded: {loaded:?}")
         })?;
@@ -94,9 +114,15 @@ impl Store {
         self.layout == StoreLayout::Log
     }
 
-    fn read(&self, doc: &mut SyncedDoc, id: StoreId, now: Micros) -> Result<usize, SyncError> {
+    fn read(
+        &self,
+        log: &[u8],
+        doc: &mut SyncedDoc,
+        id: StoreId,
+        now: Micros,
+    ) -> Result<usize, SyncError> {
         if self.is_log() {
-            doc.load_log(now, id, &self.log, Origin::NONE)
+            doc.load_log(now, id, log, Origin::NONE)
         } else {
             doc.load_records(now, id, &self.slices(), Origin::NONE)
                 .map(|()| 0)
@@ -106,6 +132,7 @@ impl Store {
     fn write_log(&mut self, write: &StoreWrite) {
         if write.replaces {
             self.log.clear();
+            self.unwritten = None;
         }
         self.log.extend_from_slice(&write.bytes);
     }

@@ -417,7 +417,10 @@ fn clear(doc: &mut Doc, now: Micros, container: &Place) -> Done {
     doc.clear(now, container)?;
     let removes = match container.shape() {
         Shape::Map => Removes::Keys(0..=0xfb),
-        Shape::Counter => Removes::Keys(0xfe..=0xfe),
+        Shape::Counter => {
+            assert_eq!(doc.count(container), 0);
+            Removes::Baselines
+        }
         Shape::List => Removes::Keys(0xff..=0xff),
         _ => Removes::Everything,
     };

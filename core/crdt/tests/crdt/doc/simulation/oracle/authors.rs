@@ -6,7 +6,7 @@ use quorate::Micros;
 use quorate::crdt::Path;
 
 use super::ledger::{ChangeId, Kind, Ledger, View, WriteId};
-use super::write::{Content, FIRST_VALUE, Token, Write};
+use super::write::{BASELINE, Content, FIRST_VALUE, Token, Write};
 use super::{Property, Verdict};
 
 /// What a user asked for.
@@ -33,6 +33,8 @@ pub(in super::super) enum Removes {
     Tokens(BTreeSet<Token>),
     /// At most sums, which the new sum replaces.
     Sums,
+    /// At most baselines, which new ones replace.
+    Baselines,
 }
 
 impl Edit {
@@ -41,7 +43,7 @@ impl Edit {
             return false;
         };
         match &self.removes {
-            Removes::Nothing | Removes::Sums => false,
+            Removes::Nothing | Removes::Sums | Removes::Baselines => false,
             Removes::Everything => true,
             Removes::Value => write.content != Content::Position || rest.segments().count() > 3,
             Removes::Keys(range) => range.contains(&rest.as_bytes()[0]),
@@ -63,13 +65,20 @@ impl Ledger {
             let (write, is_gone) = (self.write(id), !after.holds(id));
             // Creating a container discards what a deleted one left there.
             let is_leftover = || {
-                self.is_discarded(before, id)
-                    && self
-                        .obstacle(before, id)
-                        .is_some_and(|(entry, _)| self.winner(after, entry).is_some())
+                let mut around = write
+                    .enclosing
+                    .iter()
+                    .map(|&(entry, _)| entry)
+                    .chain(write.entry);
+                around.any(|entry| {
+                    self.winner(before, entry).is_none() && self.winner(after, entry).is_some()
+                })
             };
             let is_replaced = || match write.content {
                 Content::Position => write.path.is_under(&edit.target),
+                Content::Sum(_) if matches!(edit.removes, Removes::Baselines) => {
+                    write.path.is_under(&edit.target) && write.time.0.to_be_bytes()[0] == BASELINE
+                }
                 Content::Sum(_) => {
                     matches!(edit.removes, Removes::Sums)
                         && write.path.is_under(&edit.target)
@@ -121,9 +130,6 @@ impl Ledger {
     ) -> Verdict {
         let Some(own) = own else { return Ok(()) };
         for id in before.writes().filter(|&id| !after.holds(id)) {
-            if self.is_discarded(before, id) {
-                self.changes[own].leftovers.push(id);
-            }
             self.remove(id, own);
         }
         let session = self.changes[own].session;
@@ -139,21 +145,46 @@ impl Ledger {
             let time = self.write(id).time;
             all.filter(move |copy| copy.write.time == time)
         };
+        // Whether this change repeats the session's deletion of the container in an entry.
+        let is_deleted_again = |entry| {
+            let mut values = self
+                .writes_at(entry)
+                .filter(|&id| before.holds(id) && !after.holds(id));
+            let mut removals = self
+                .writes_at(entry)
+                .flat_map(|id| &self.records[id].removed_by);
+            values.any(|id| {
+                self.changes[self.records[id].change].kind != Kind::Edit
+                    || self.write(id).is_in_row()
+            }) && removals.any(|&change| is_own(change) && self.changes[change].kind == Kind::Edit)
+        };
         for id in before.writes() {
-            // The undo can uncover a concurrent value further out, which discards the write.
-            let is_covered = || {
-                matches!(self.obstacle(after, id), Some((_, Some(_))))
-                    && self.is_discarded(after, id)
-            };
+            let write = self.write(id);
+            if write.is_in_row()
+                || write
+                    .enclosing
+                    .iter()
+                    .any(|&(entry, _)| is_deleted_again(entry))
+            {
+                continue;
+            }
+            if let Some(entry) = write
+                .entry
+                .filter(|_| write.is_container() && !after.holds(id))
+            {
+                let is_creation = self.changes[self.records[id].change].kind == Kind::Edit;
+                let is_marked = self.writes_at(entry).any(|other| after.holds(other));
+                Property::Conflicts.require(
+                    is_marked || !is_creation || !self.is_visible(before, id) || self.has_reuse,
+                    || format!("change {own} would lose a concurrent edit in {write:?}"),
+                )?;
+            }
             let is_right = if after.holds(id) {
                 self.obstacle(before, id).is_some()
                     || !matches!(self.obstacle(after, id), Some((_, None)))
-                    || self.write(id).content == Content::Position
+                    || write.content == Content::Position
             } else {
-                self.write(id).is_sum()
-                    || copies(id).any(|copy| is_own(copy.change))
-                    || self.is_discarded(before, id)
-                    || is_covered()
+                copies(id).any(|copy| is_own(copy.change))
             };
             Property::OwnUndo.require(is_right, || {
                 format!("change {own} undid {:?}", self.write(id))
@@ -161,7 +192,7 @@ impl Ledger {
         }
         for &id in &self.changes[own].added {
             let was_removed = copies(id).any(|copy| copy.removed_by.iter().copied().any(is_own));
-            Property::OwnUndo.require(was_removed || self.write(id).is_sum(), || {
+            Property::OwnUndo.require(was_removed || self.write(id).is_in_row(), || {
                 format!("change {own} restored {:?}", self.write(id))
             })?;
         }
@@ -187,57 +218,16 @@ impl Ledger {
         Ok(())
     }
 
-    /// A repair corrects sums, restores containers that undo removed, and removes what deleted containers left.
-    /// Returns the rare situations among these.
-    pub(super) fn check_repair(
-        &mut self,
-        before: &View,
-        after: &View,
-        own: Option<ChangeId>,
-    ) -> Verdict<Vec<&'static str>> {
-        let (Some(own), mut reached) = (own, Vec::new()) else {
-            return Ok(Vec::new());
-        };
-        for &id in &self.changes[own].added {
-            let write = self.write(id);
-            // An undo of several steps can restore a container and remove it again, so its tombstone is not seen here.
-            let has_undone = |session| {
-                let mut changes = self.changes.iter().enumerate();
-                changes.any(|(id, change)| {
-                    change.kind == Kind::Undo && change.session == session && after.has_part_of(id)
-                })
-            };
-            let was_undone = |entry| {
-                let mut removals = self
-                    .writes_at(entry)
-                    .flat_map(|value| &self.records[value].removed_by);
-                removals.any(|&change| has_undone(self.changes[change].session))
-            };
-            let is_restored = write.is_container()
-                && write.time == Micros::ZERO
-                && write.entry.is_some_and(was_undone);
-            Property::Intention.require(is_restored || write.is_sum(), || {
-                format!("a repair wrote {write:?}")
-            })?;
-            reached.push(if is_restored {
-                "undone container restored"
-            } else {
-                "sum corrected"
-            });
-        }
-        if self.record_repair_removals(before, after, own) {
-            reached.push("leftover removed");
-        }
-        Ok(reached)
+    /// A repair writes nothing that this release reads. It is credited with no removal, so any would be reported.
+    pub(super) fn check_repair(&self, own: Option<ChangeId>) -> Verdict {
+        let added = own
+            .and_then(|own| self.changes[own].added.first())
+            .map(|&id| self.write(id));
+        Property::Intention.require(added.is_none(), || format!("a merge wrote {added:?}"))
     }
 
     /// A reconciliation keeps a copy of everything that its replica held.
-    pub(super) fn check_reconciliation(
-        &mut self,
-        before: &View,
-        after: &View,
-        own: Option<ChangeId>,
-    ) -> Verdict {
+    pub(super) fn check_reconciliation(&mut self, before: &View, after: &View) -> Verdict {
         self.has_reuse = true;
         for (id, change) in self.changes.iter_mut().enumerate() {
             change.is_renamed |=
@@ -248,67 +238,16 @@ impl Ledger {
                 self.records[id].has_lost_tombstone = true;
             }
         }
-        if let Some(own) = own {
-            self.record_repair_removals(before, after, own);
-        }
         for id in before.writes() {
             let copies = self.copies[self.records[id].original].iter().copied();
             let kept: Vec<WriteId> = copies.filter(|&copy| after.holds(copy)).collect();
-            if self.write(id).is_sum() || !kept.is_empty() {
-                self.records[id]
-                    .replaced_by
-                    .extend(kept.iter().filter(|_| !after.holds(id)));
-                continue;
-            }
-            // The end of the step may have removed the copy as a leftover.
-            let own = own.filter(|_| self.is_discarded(after, id));
-            Property::Durability.require(own.is_some(), || {
+            Property::Durability.require(self.write(id).is_in_row() || !kept.is_empty(), || {
                 format!("reconciling lost {:?}", self.write(id))
             })?;
-            self.records[id].has_lost_tombstone = true;
+            self.records[id]
+                .replaced_by
+                .extend(kept.iter().filter(|_| !after.holds(id)));
         }
         Ok(())
-    }
-
-    /// Attributes to a repair the removals that it may make. Returns whether it removed a leftover.
-    fn record_repair_removals(&mut self, before: &View, after: &View, own: ChangeId) -> bool {
-        let mut has_swept = false;
-        self.changes[own].floor.clone_from(&after.floor);
-        for id in 0..self.records.len() {
-            let write = self.write(id);
-            let is_new = before.holds(id)
-                || !before.version.contains(write.dot)
-                || self.changes[own].kind == Kind::Reconciliation;
-            if after.holds(id) || !is_new || !after.version.contains(write.dot) {
-                continue;
-            }
-            let is_own_sum = write.is_sum() && write.dot.replica == self.changes[own].replica;
-            // A later update in the same call may have filled the entry again.
-            let is_refilled = |&(entry, _): &(usize, _)| {
-                self.writes_at(entry)
-                    .all(|value| !after.holds(value) || !before.holds(value))
-            };
-            let is_leftover =
-                write.enclosing.iter().any(is_refilled) && !self.must_return(after, id);
-            if is_own_sum || is_leftover {
-                if self.is_missing(after, id) {
-                    has_swept |= !is_own_sum;
-                    if let Some((entry, None)) = self.obstacle(after, id) {
-                        self.changes[own].swept.push(entry);
-                    }
-                    self.remove(id, own);
-                } else {
-                    self.records[id].perhaps_removed_by.push(own);
-                }
-            }
-        }
-        has_swept
-    }
-
-    /// Whether a write lies in a container that was deleted.
-    fn is_discarded(&self, view: &View, id: WriteId) -> bool {
-        let mut enclosing = self.write(id).enclosing.iter();
-        enclosing.any(|&(entry, _)| self.winner(view, entry).is_none())
-            && !self.must_return(view, id)
     }
 }

@@ -7,8 +7,8 @@ use quorate::crdt::Path;
 use quorate::crdt::doc::Json;
 use serde_json::Value;
 
-use super::ledger::{ChangeId, Kind, Ledger, View, WriteId};
-use super::write::{Content, Token, token_in};
+use super::ledger::{Ledger, View};
+use super::write::{BASELINE, Content, FIRST, FIRST_COPY, Token, Write, token_in};
 use super::{Oracle, Property, Verdict};
 
 /// What replicas have shown so far.
@@ -37,6 +37,13 @@ impl Oracle {
             self.history.check_order(text)?;
         }
         shown.sort_unstable();
+        let is_back = |id| {
+            matches!(self.ledger.write(id).content, Content::Undone(_))
+                && self.ledger.is_visible(view, id)
+        };
+        if view.writes().any(is_back) {
+            self.reached.insert("undone container restored");
+        }
         self.ledger
             .check_shown(view, &shown, parsed["total"].as_i64().unwrap_or(0).into())?;
         let (version, contents) = (
@@ -76,7 +83,7 @@ impl Ledger {
             .filter(|(_, change)| change.amount != 0)
         {
             if view.has_part_of(id) {
-                added += change.amount + self.uncorrected(view, id);
+                added += change.amount;
                 // After a session has changed its ID, a redo can arrive before the undo.
                 is_exact &= !incomplete.contains(&change.session);
             } else {
@@ -94,35 +101,6 @@ impl Ledger {
         )
     }
 
-    /// What an undo took out of `total` that still counts. It removed the sum of an ID that its session had handed
-    /// over, while the new owner added to that sum. The owner corrects its sum when it receives the undo.
-    fn uncorrected(&self, view: &View, id: ChangeId) -> i128 {
-        let undo = &self.changes[id];
-        let amount = |&sum: &WriteId| {
-            let (write, removals) = (self.write(sum), &self.records[sum].removed_by);
-            let Content::Sum(amount) = write.content else {
-                return None;
-            };
-            let is_by_owner = |other: ChangeId| {
-                self.changes[other].replica == write.dot.replica && view.has_part_of(other)
-            };
-            let corrects = |other: ChangeId| {
-                let change = &self.changes[other];
-                let mut rows = change.added.iter().map(|&row| &self.write(row).path);
-                change.kind == Kind::Repair
-                    && is_by_owner(other)
-                    && rows.any(|row| *row == write.path)
-            };
-            let still_counts = undo.kind == Kind::Undo
-                && undo.replica != write.dot.replica
-                && write.path.is_under(&Path::of(["total"]))
-                && removals.iter().copied().any(is_by_owner)
-                && !(id..self.changes.len()).any(corrects);
-            still_counts.then_some(i128::from(amount))
-        };
-        undo.removed.iter().filter_map(amount).sum()
-    }
-
     /// Sorted. A character that two replicas restored counts once.
     pub(super) fn visible_tokens(&self, view: &View) -> Vec<Token> {
         let visible = view.writes().filter(|&id| self.is_visible(view, id));
@@ -132,19 +110,43 @@ impl Ledger {
         tokens
     }
 
-    /// The value of the counter `total`. Restored amounts with one identity count once.
+    /// The value of the counter `total`.
     pub(super) fn total(&self, view: &View) -> i128 {
-        let (counter, mut restored, mut total) = (Path::of(["total"]), BTreeSet::new(), 0);
-        for write in view.writes().map(|id| self.write(id)) {
-            if let Content::Sum(amount) = write.content
-                && write.path.is_under(&counter)
-                && (write.time.0 < 1 << 62 || restored.insert(write.time))
-            {
-                total += i128::from(amount);
-            }
-        }
-        total
+        let counter = Path::of(["total"]);
+        count(
+            view.writes()
+                .map(|id| self.write(id))
+                .filter(|write| write.path.is_under(&counter)),
+        )
     }
+}
+
+/// The value of a counter with these events.
+pub(super) fn count<'a>(writes: impl Iterator<Item = &'a Write>) -> i128 {
+    let mut sums = BTreeMap::<u64, [Option<(u64, i64)>; 3]>::new();
+    let mut is_top_level = false;
+    for write in writes {
+        if let Content::Sum(amount) = write.content {
+            let part = match write.time.0.to_be_bytes()[0] {
+                FIRST | FIRST_COPY => 0,
+                BASELINE => 2,
+                _ => 1,
+            };
+            let newest = &mut sums.entry(write.time.0 << 8 >> 24).or_default()[part];
+            *newest = Some((write.time.0 & 0xffff, amount)).max(*newest);
+            is_top_level = write.enclosing.is_empty();
+        }
+    }
+    let value = |[first, rest, baseline]: [Option<(u64, i64)>; 3]| {
+        let (version, rest) = rest.unwrap_or_default();
+        match (first, baseline) {
+            (_, Some((cleared, _))) if cleared >= version => 0,
+            (Some((_, first)), _) => first + rest + baseline.unwrap_or_default().1,
+            (None, _) if version == 1 || is_top_level => rest,
+            (None, _) => 0,
+        }
+    };
+    sums.into_values().map(value).map(i128::from).sum()
 }
 
 impl History {

@@ -141,12 +141,7 @@ impl Ledger {
                 .rivals
                 .iter()
                 .filter(|&&rival| self.rival_write(id, rival).is_none());
-            record
-                .removed_by
-                .iter()
-                .chain(&record.perhaps_removed_by)
-                .chain(transient)
-                .any(is_new)
+            record.removed_by.iter().chain(transient).any(is_new)
         };
         let is_lost = |&id: &WriteId| {
             !after.holds(id)
@@ -188,7 +183,7 @@ impl Ledger {
         for &write in change
             .added
             .iter()
-            .filter(|&&write| !self.write(write).is_sum())
+            .filter(|&&write| !self.write(write).is_in_row())
         {
             let mut copies = self.copies[self.records[write].original].iter();
             let is_kept = copies.any(|&copy| {
@@ -206,7 +201,7 @@ impl Ledger {
     /// Whether a user removed a write after the change `made`. A reconciliation drops the tombstone of that.
     fn is_removed_after(&self, view: &View, id: WriteId, made: ChangeId) -> bool {
         let record = &self.records[id];
-        let mut removals = record.removed_by.iter().chain(&record.perhaps_removed_by);
+        let mut removals = record.removed_by.iter();
         record.has_lost_tombstone
             || record
                 .replaced_by

@@ -8,7 +8,7 @@ use quorate::Micros;
 use quorate::crdt::doc::Doc;
 use quorate::crdt::{Dot, Path, PathRef, ReplicaId, Replicated, VersionVector};
 
-use super::write::{EntryId, Write};
+use super::write::{EntryId, Write, is_repair};
 use super::{Property, Verdict, Violation};
 
 pub(super) type ChangeId = usize;
@@ -32,15 +32,8 @@ pub(super) struct Change {
     pub(super) counters: RangeInclusive<u64>,
     /// The version of its replica beforehand.
     pub(super) seen: VersionVector,
-    /// The container or entry that an edit was made at.
-    pub(super) target: Option<Path>,
     pub(super) added: Vec<WriteId>,
     pub(super) removed: Vec<WriteId>,
-    /// Those of `removed` that the end of an undo's step found in deleted containers.
-    pub(super) leftovers: Vec<WriteId>,
-    /// The empty entries whose contents a repair removed, and the pruning horizon of its replica afterwards.
-    pub(super) swept: Vec<EntryId>,
-    pub(super) floor: VersionVector,
     /// What it adds to the counter `total`.
     pub(super) amount: i128,
     /// Whether another change has one of its dots.
@@ -57,8 +50,6 @@ pub(super) struct Record {
     pub(super) write: Write,
     pub(super) change: ChangeId,
     pub(super) removed_by: Vec<ChangeId>,
-    /// Repairs that may have removed it as well, which cannot be seen if its tombstone came in the same call.
-    pub(super) perhaps_removed_by: Vec<ChangeId>,
     /// The other changes that have its dot.
     pub(super) rivals: Vec<ChangeId>,
     /// The copies that a reconciliation kept in its place. An older deletion of one of them wins over it.
@@ -79,6 +70,8 @@ pub(super) struct Ledger {
     pub(super) copies: Vec<Vec<WriteId>>,
     pub(super) by_dot: BTreeMap<Dot, Vec<WriteId>>,
     pub(super) by_entry: BTreeMap<EntryId, Vec<WriteId>>,
+    /// The writes directly in each nested container.
+    pub(super) by_container: BTreeMap<(EntryId, Option<u8>), Vec<WriteId>>,
     /// What any replica has pruned.
     pub(super) pruned: VersionVector,
     pub(super) reuses_ids: bool,
@@ -146,7 +139,6 @@ impl Ledger {
         &mut self,
         session: usize,
         kind: Kind,
-        target: Option<Path>,
         seen: &VersionVector,
         doc: &Doc,
     ) -> Option<ChangeId> {
@@ -154,7 +146,7 @@ impl Ledger {
         let counters = seen.get(replica) + 1..=doc.context().get(replica);
         (!counters.is_empty()).then_some(())?;
         let id = self.push_change(session, kind, replica, counters);
-        (self.changes[id].seen, self.changes[id].target) = (seen.clone(), target);
+        self.changes[id].seen.clone_from(seen);
         Some(id)
     }
 
@@ -166,7 +158,7 @@ impl Ledger {
     /// Identifies everything that a document holds. New writes must be from its `own` change.
     pub(super) fn read(&mut self, doc: &Doc, own: Option<ChangeId>) -> Verdict<View> {
         let mut ids = Vec::new();
-        for live in doc.store().iter() {
+        for live in doc.store().iter().filter(|&live| !is_repair(live)) {
             ids.push(self.identify((live.dot, live.at, live.path, live.payload), own)?);
         }
         for stored in doc.stored_characters() {
@@ -194,17 +186,6 @@ impl Ledger {
             version,
             held,
         })
-    }
-
-    /// Whether the event of a tombstone wrote a value. The ledger lacks sums and moves that their own call replaced.
-    pub(super) fn may_be_write(&self, tombstone: &quorate::crdt::Record) -> bool {
-        let is_replaced = |change: &Change| {
-            let mut added = change.added.iter().map(|&id| self.write(id));
-            change.has(tombstone.dot)
-                && (change.kind != Kind::Edit && change.counters.clone().count() > 1
-                    || added.any(|later| later.path == tombstone.path && later.dot > tombstone.dot))
-        };
-        self.by_dot.contains_key(&tombstone.dot) || self.changes.iter().any(is_replaced)
     }
 
     /// A write, its copies and the other writes with its dot, each with what a view has of it.
@@ -294,39 +275,21 @@ impl Ledger {
         let change = own
             .or_else(|| self.unobserved_author(&write))
             .ok_or_else(unknown)?;
-        let is_swept = own.is_none() && self.changes[change].kind == Kind::Undo;
-        let id = self.push_write(write, change);
-        if is_swept {
-            self.remove(id, change);
-        }
-        Ok(id)
+        Ok(self.push_write(write, change))
     }
 
     /// The change of a write that the oracle could not see at its author.
     fn unobserved_author(&mut self, write: &Write) -> Option<ChangeId> {
-        let is_copy = write.is_sum()
+        let is_copy = write.is_in_row()
             || self
                 .originals
                 .contains_key(&(write.path.clone(), write.payload.clone()));
         is_copy.then_some(())?;
-        match self.changes.iter().position(|change| change.has(write.dot)) {
-            // One call made it, sent it, and removed it again.
-            Some(id) => match self.changes[id].kind {
-                Kind::Repair | Kind::Reconciliation => Some(id),
-                // It subtracted from a counter in a deleted container, and the end of its step removed that row.
-                Kind::Undo => {
-                    let mut leftovers = self.changes[id].leftovers.iter();
-                    let is_swept = leftovers.any(|&other| self.write(other).path == write.path);
-                    (write.is_sum() && is_swept).then_some(id)
-                }
-                Kind::Edit => None,
-            },
-            // Compacting records reconciles in a document of its own.
-            None => self.has_reuse.then(|| {
-                let Dot { replica, counter } = write.dot;
-                self.push_change(0, Kind::Reconciliation, replica, counter..=counter)
-            }),
-        }
+        // Compacting records reconciles in a document of its own.
+        let Dot { replica, counter } = write.dot;
+        let is_new = !self.changes.iter().any(|change| change.has(write.dot));
+        (self.has_reuse && is_new)
+            .then(|| self.push_change(0, Kind::Reconciliation, replica, counter..=counter))
     }
 
     fn push_change(
@@ -358,12 +321,8 @@ impl Ledger {
             replica,
             counters,
             seen: VersionVector::new(),
-            target: None,
             added: Vec::new(),
             removed: Vec::new(),
-            leftovers: Vec::new(),
-            swept: Vec::new(),
-            floor: VersionVector::new(),
             amount: 0,
             is_contested,
             is_renamed: false,
@@ -385,6 +344,9 @@ impl Ledger {
         if let Some(entry) = write.entry {
             self.by_entry.entry(entry).or_default().push(id);
         }
+        if let Some(&container) = write.enclosing.last() {
+            self.by_container.entry(container).or_default().push(id);
+        }
         let mut rivals = Vec::new();
         if self.changes[change].is_contested {
             rivals.extend(
@@ -397,7 +359,6 @@ impl Ledger {
             write,
             change,
             removed_by: Vec::new(),
-            perhaps_removed_by: Vec::new(),
             rivals,
             replaced_by: Vec::new(),
             original,

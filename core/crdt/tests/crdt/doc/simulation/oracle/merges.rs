@@ -1,9 +1,7 @@
 //! Derives the writes that a replica must hold from its version, by the rules of `docs/guides/conflicts.md`.
 
-use quorate::crdt::ReplicaId;
-
-use super::ledger::{Change, ChangeId, Kind, Ledger, View, WriteId};
-use super::write::EntryId;
+use super::ledger::{Change, ChangeId, Ledger, View, WriteId};
+use super::write::{Content, EntryId};
 use super::{Property, Verdict};
 
 impl Ledger {
@@ -24,24 +22,6 @@ impl Ledger {
             }
         }
         Ok(())
-    }
-
-    /// No write is hidden in a container that has to come back. A replica whose ID is in dispute cannot repair.
-    pub(super) fn check_repaired(&self, view: &View, session: usize, own: ReplicaId) -> Verdict {
-        if self
-            .changes
-            .iter()
-            .any(|change| self.reuses_ids && change.replica == own && change.session != session)
-        {
-            return Ok(());
-        }
-        let hidden = view.writes().find(|&id| self.must_return(view, id));
-        Property::Conflicts.require(hidden.is_none(), || {
-            format!(
-                "the container of {:?} has not come back",
-                hidden.map(|id| self.write(id))
-            )
-        })
     }
 
     /// Whether a write is absent without a reason.
@@ -78,7 +58,7 @@ impl Ledger {
 
     pub(super) fn is_removed(&self, view: &View, id: WriteId) -> bool {
         let record = &self.records[id];
-        let mut removals = record.removed_by.iter().chain(&record.perhaps_removed_by);
+        let mut removals = record.removed_by.iter();
         record.has_lost_tombstone || removals.any(|&change| view.has_part_of(change))
     }
 
@@ -107,16 +87,44 @@ impl Ledger {
             .find(|&other| self.records[other].change == rival)
     }
 
-    /// The value of an entry: of the writes that a document holds, the one with the latest time.
+    /// The value of an entry: of the writes that a document holds, the one with the latest time. Without any, the
+    /// marker of an undone container that has contents.
     pub(super) fn winner(&self, view: &View, entry: EntryId) -> Option<WriteId> {
-        let held = self.writes_at(entry).filter(|&id| view.holds(id));
-        held.max_by_key(|&id| {
-            (
-                self.write(id).time,
-                self.write(id).dot.replica,
-                &self.write(id).payload,
-            )
+        let held = || self.writes_at(entry).filter(|&id| view.holds(id));
+        let latest = held()
+            .filter(|&id| !self.write(id).is_in_row())
+            .max_by_key(|&id| {
+                (
+                    self.write(id).time,
+                    self.write(id).dot.replica,
+                    &self.write(id).payload,
+                )
+            });
+        latest.or_else(|| {
+            held().find(|&id| match self.write(id).content {
+                Content::Undone(shape) => self.has_contents(view, entry, shape),
+                _ => false,
+            })
         })
+    }
+
+    fn has_contents(&self, view: &View, entry: EntryId, shape: u8) -> bool {
+        let inside = self
+            .by_container
+            .get(&(entry, Some(shape)))
+            .into_iter()
+            .flatten();
+        let inside = inside
+            .filter(|&&id| view.holds(id))
+            .map(|&id| self.write(id));
+        inside
+            .clone()
+            .any(|write| match (write.content, write.entry) {
+                (Content::Sum(_), _) => false,
+                (_, Some(inner)) => self.winner(view, inner).is_some(),
+                _ => true,
+            })
+            || super::contents::count(inside) != 0
     }
 
     /// The outermost entry around a write that does not hold its container, and the value that it holds instead.
@@ -125,7 +133,8 @@ impl Ledger {
             let winner = self.winner(view, entry);
             let fits = |winner| {
                 shape.is_none_or(|shape| {
-                    self.write(winner).content == super::write::Content::Container(shape)
+                    [Content::Container(shape), Content::Undone(shape)]
+                        .contains(&self.write(winner).content)
                 })
             };
             (!winner.is_some_and(fits)).then_some((entry, winner))
@@ -137,73 +146,8 @@ impl Ledger {
         view.holds(id) && self.write(id).entry.is_none_or(wins) && self.obstacle(view, id).is_none()
     }
 
-    /// Whether a write lies in a missing container that only undo removed, while the tombstone of that undo is kept.
-    pub(super) fn must_return(&self, view: &View, id: WriteId) -> bool {
-        let Some((entry, None)) = self.obstacle(view, id) else {
-            return false;
-        };
-        // A move does not save an item.
-        if self.write(id).enclosing.last() == Some(&(entry, None)) {
-            return false;
-        }
-        let (seen, mut is_undone) = (&self.changes[self.records[id].change].seen, false);
-        // A deletion further out discards the write too, even if that container has been created again.
-        for &(around, _) in &self.write(id).enclosing {
-            let is_known = |&value: &WriteId| view.version.contains(self.write(value).dot);
-            for value in self.writes_at(around).filter(is_known) {
-                let record = &self.records[value];
-                let is_concurrent = |&&change: &&ChangeId| {
-                    view.has_part_of(change) && !seen.contains(self.changes[change].last())
-                };
-                let mut removals = record.removed_by.iter().filter(is_concurrent).peekable();
-                is_undone |= around == entry && removals.peek().is_some();
-                let is_undo = |&change: &ChangeId| {
-                    record.write.is_container() && self.is_standing_undo(view, change, value)
-                };
-                if !record.rivals.is_empty() || record.has_lost_tombstone || !removals.all(is_undo)
-                {
-                    return false;
-                }
-            }
-            if around == entry {
-                break;
-            }
-        }
-        is_undone
-    }
-
     pub(super) fn writes_at(&self, entry: EntryId) -> impl Iterator<Item = WriteId> {
         self.by_entry.get(&entry).into_iter().flatten().copied()
-    }
-
-    /// Whether a change is an undo that removed a container and left its entry empty, and its tombstone still counts.
-    fn is_standing_undo(&self, view: &View, id: ChangeId, container: WriteId) -> bool {
-        let is_leftover = self.changes[id].leftovers.contains(&container);
-        let (undo, container) = (&self.changes[id], self.write(container));
-        let deletes_around = |(other, later): (ChangeId, &Change)| {
-            let is_around = later
-                .target
-                .as_ref()
-                .is_some_and(|target| container.path.is_under(target));
-            // Having pruned the undo's tombstone, its author deleted what arrived in the container.
-            let has_swept = later.floor.contains(undo.first())
-                && container
-                    .entry
-                    .is_some_and(|entry| later.swept.contains(&entry));
-            other > id
-                && later.replica == undo.replica
-                && view.has_part_of(other)
-                && (is_around && !later.removed.is_empty() || has_swept)
-        };
-        undo.kind == Kind::Undo
-            && !is_leftover
-            && self.is_certain(id)
-            && !view.floor.contains(undo.first())
-            && undo
-                .added
-                .iter()
-                .all(|&added| self.write(added).entry != container.entry)
-            && !self.changes.iter().enumerate().any(deletes_around)
     }
 
     /// Under a reused ID, a store cannot tell what pruned tombstones have removed, so deleted data can come back.

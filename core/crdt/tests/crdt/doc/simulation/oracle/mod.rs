@@ -14,8 +14,8 @@ mod write;
 
 use std::collections::BTreeSet;
 
+use quorate::crdt::Replicated;
 use quorate::crdt::doc::Doc;
-use quorate::crdt::{Path, Replicated};
 
 pub(super) use authors::{Edit, Removes};
 pub(super) use durability::Losses;
@@ -33,7 +33,7 @@ pub(super) enum Property {
     Merge,
     /// A replica shows what the conflict rules make of the writes that it holds.
     Conflicts,
-    /// An edit writes and removes what its user asked for, and a repair loses nothing.
+    /// An edit writes and removes what its user asked for, and a merge writes nothing that shows.
     Intention,
     /// A change that was acknowledged is in the store, or at the peer, when the acknowledgement arrives and ever after.
     Durability,
@@ -130,15 +130,15 @@ impl Oracle {
             }
             return Ok(false);
         }
-        let (kind, target) = match call {
-            Call::Edit(edit) => (Kind::Edit, Some(Path::clone(&edit.target))),
-            Call::UndoOrRedo => (Kind::Undo, None),
-            Call::Reconcile => (Kind::Reconciliation, None),
-            Call::Other => (Kind::Repair, None),
+        let kind = match call {
+            Call::Edit(_) => Kind::Edit,
+            Call::UndoOrRedo => Kind::Undo,
+            Call::Reconcile => Kind::Reconciliation,
+            Call::Other => Kind::Repair,
         };
         self.ledger.reuses_ids = self.reuses_ids;
         let (ledger, before) = (&mut self.ledger, &witness.view);
-        let own = ledger.add_change(witness.session, kind, target, &before.version, doc);
+        let own = ledger.add_change(witness.session, kind, &before.version, doc);
         Property::Merge.require(self.reuses_ids || !ledger.has_reuse, || {
             "two events have one dot".into()
         })?;
@@ -147,10 +147,12 @@ impl Oracle {
         match call {
             Call::Edit(edit) => ledger.check_edit(edit, before, &after, own)?,
             Call::UndoOrRedo => ledger.check_undo(before, &after, own)?,
-            Call::Reconcile => ledger.check_reconciliation(before, &after, own)?,
-            Call::Other => self
-                .reached
-                .extend(ledger.check_repair(before, &after, own)?),
+            Call::Reconcile => ledger.check_reconciliation(before, &after)?,
+            Call::Other => {
+                ledger.check_repair(own)?;
+                self.reached
+                    .extend(own.map(|_| "repair for older releases"));
+            }
         }
         ledger
             .check_held(&after)
@@ -166,20 +168,6 @@ impl Oracle {
         }
         (witness.view, witness.revision) = (after, doc.revision());
         Ok(true)
-    }
-
-    /// Checks that a session whose step has ended has made the repairs that are due.
-    pub(super) fn check_repaired(&self, witness: &Witness, doc: &Doc) -> Verdict {
-        self.ledger
-            .check_repaired(&witness.view, witness.session, doc.store().replica())
-    }
-
-    /// Checks that saving a document has dropped only tombstones of events that wrote a value.
-    pub(super) fn check_saved_tombstones(&self, doc: &Doc, saved: &Doc) -> Verdict {
-        let mut dropped =
-            (doc.store().journal()).filter(|it| saved.store().floor().contains(it.dot));
-        let removal = dropped.find(|record| !self.ledger.may_be_write(record));
-        Property::Conflicts.require(removal.is_none(), || format!("saving drops {removal:?}"))
     }
 
     /// Whether two different events have had one dot.

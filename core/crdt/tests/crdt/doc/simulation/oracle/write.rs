@@ -4,13 +4,21 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use quorate::Micros;
-use quorate::crdt::{Dot, Path};
+use quorate::crdt::{Dot, Live, Path};
 
 /// What makes a value, an element or a character unique in a run. A character's token is its code point.
 pub(in super::super) type Token = u32;
 
 /// The token of the value `#0`.
 pub(in super::super) const FIRST_VALUE: Token = 1 << 21;
+
+// The highest byte of the time of an event in a row.
+pub(super) const FIRST: u8 = 0x20;
+pub(super) const FIRST_COPY: u8 = 0x21;
+pub(super) const BASELINE: u8 = 0x23;
+const UNDONE: u8 = 0x24;
+const KEPT: u8 = 0x25;
+const CORRECTION: u8 = 0x26;
 
 /// The number of a map key or a list item, by its path.
 pub(super) type EntryId = usize;
@@ -24,7 +32,10 @@ pub(super) enum Content {
     /// Where an item was moved to.
     Position,
     Flag,
-    /// What one replica has added to a counter.
+    /// The marker of an undone container, and the one that keeps such a container.
+    Undone(u8),
+    Kept,
+    /// An amount in a counter.
     Sum(i64),
 }
 
@@ -69,6 +80,7 @@ impl Write {
         let [.., key, kind] = &segments[..] else {
             return None;
         };
+        let [label, .., letter] = time.0.to_be_bytes();
         let mut entry = None;
         let content = match (&key[..], &kind[..], payload) {
             (b"S", element, []) => Content::Token(token_in(element)?),
@@ -76,6 +88,16 @@ impl Write {
                 Content::Token(str::from_utf8(payload).ok()?.chars().next()?.into())
             }
             (_, b"F", []) => Content::Flag,
+            (_, b"C", _) if matches!(label, UNDONE | KEPT) => {
+                let (marked, _) = enclosing.pop()?;
+                if label == UNDONE {
+                    entry = Some(marked);
+                    Content::Undone(letter)
+                } else {
+                    enclosing.push((marked, Some(letter)));
+                    Content::Kept
+                }
+            }
             (_, b"C", _) => Content::Sum(i64::from_le_bytes(payload.try_into().ok()?)),
             ([0xfd], b"R", _) => Content::Position,
             (_, b"R", [0, 0, value @ ..]) => {
@@ -106,8 +128,12 @@ impl Write {
         }
     }
 
-    pub(super) fn is_sum(&self) -> bool {
-        matches!(self.content, Content::Sum(_))
+    /// Whether it is in a row. A copy of it has another path.
+    pub(super) fn is_in_row(&self) -> bool {
+        matches!(
+            self.content,
+            Content::Sum(_) | Content::Undone(_) | Content::Kept
+        )
     }
 
     pub(super) fn is_container(&self) -> bool {
@@ -123,6 +149,12 @@ impl fmt::Debug for Write {
             self.dot, self.content, self.path, self.time.0
         )
     }
+}
+
+/// Whether an event is only for older releases. The ledger leaves those out, so nothing may depend on them.
+pub(super) fn is_repair(live: Live<'_>) -> bool {
+    live.at == Micros::ZERO && matches!(live.payload, [0, 0x80..=0xff, ..])
+        || live.at.0.to_be_bytes()[0] == CORRECTION
 }
 
 /// The token of a value that has `#` and a number in it.

@@ -21,7 +21,7 @@ pub(super) const SITUATIONS: &[&str] = &[
     "ID taken over",
     "chunk",
     "confirmation asked for during another",
-    "crowded items spread out",
+    "long list position",
     "deep position",
     "edit before a store has loaded",
     "edit refused while the disk is full",
@@ -32,21 +32,22 @@ pub(super) const SITUATIONS: &[&str] = &[
     "full run typed",
     "grown log replaced",
     "insertions in the middle",
-    "leftover removed",
     "list of several runs",
     "message in an open step",
     "more than 128 queued updates",
     "more than 2,048 sums",
     "more than 256 nested values",
     "more than 256 replicas",
-    "overwrites left out of an image",
+    "tombstones left out of an image",
     "packed update",
+    "partial state",
     "preview",
     "reconciliation",
+    "restart after a failed fsync",
     "second store",
     "stream to an older release",
     "stream update",
-    "sum corrected",
+    "repair for older releases",
     "sync request during a long message",
     "text of several chunks",
     "torn write",
@@ -180,7 +181,16 @@ impl World {
                 session.observe(oracle, Call::Other)?;
             }
             39 | 40 => self.start_again(process),
-            41..58 => self.finish_writes(process)?,
+            41..58 => {
+                self.finish_writes(process)?;
+                // By default, a failed write ends the process.
+                let mut stores = self.stores_of(process).into_iter();
+                if stores.any(|store| self.stores[store].unwritten.is_some())
+                    && self.random.chance(300)
+                {
+                    self.crash(process);
+                }
+            }
             _ => {
                 let channel = self.random.index(self.channels.len());
                 let most = if self.random.chance(50) { 200 } else { 8 };
@@ -198,7 +208,13 @@ impl World {
     fn fault(&mut self, process: usize) -> Verdict {
         let (device, channel) = (device(process), self.random.index(self.channels.len()));
         match self.random.below(22) {
-            0..3 => self.crash(process),
+            0 | 1 => self.crash(process),
+            2 => {
+                self.crash(process);
+                for store in self.stores_of(process) {
+                    self.stores[store].lose_power();
+                }
+            }
             3..6 => {
                 // A reload, or a session that gives up its ID and goes on.
                 let last = self.session(process).doc.hand_over();

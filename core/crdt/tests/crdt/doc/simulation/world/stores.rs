@@ -62,6 +62,9 @@ impl World {
         self.oracle
             .reached
             .extend((store >= self.skews.len()).then_some("second store"));
+        if self.stores[store].unwritten.is_some() {
+            self.oracle.reached.insert("restart after a failed fsync");
+        }
         let mut loaded = None;
         if let Some(damaged) = self.stores[store].damaged_log(&mut self.random) {
             self.oracle.reached.insert("flipped bit");

@@ -1,0 +1,165 @@
+//! The value of a counter, which follows from its live events alone.
+//!
+//! A counter is a set of named sums. Only the replica that began a sum adds to it, and each addition makes a new
+//! version. Clearing writes a baseline, and undo writes copies. However many of these there are, a sum counts once: its
+//! newest version, less its newest baseline.
+
+use alloc::vec::Vec;
+
+use super::label::Label;
+use super::layout::{ROW, amount};
+use crate::numbers::{narrow, sort};
+use crate::{Live, Path, Store};
+
+/// The name under which all unnamed sums are added up.
+pub(super) const UNNAMED: u64 = u64::MAX;
+
+/// An amount at one version of a sum. The newer is the greater.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Versioned {
+    pub(super) version: u16,
+    pub(super) amount: i64,
+}
+
+/// What the live events say about one sum.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Sum {
+    pub(super) name: u64,
+    /// `None` if the sum was deleted.
+    pub(super) first: Option<i128>,
+    /// Whether the first addition is the original event, and no copy.
+    pub(super) is_original: bool,
+    pub(super) rest: Versioned,
+    /// The tag of the session that wrote `rest`.
+    pub(super) session: Option<u8>,
+    /// Whether undo has put an earlier version back. The next number may have been used, so nobody adds to the sum.
+    pub(super) is_closed: bool,
+    pub(super) baseline: Option<Versioned>,
+}
+
+impl Sum {
+    /// Whether the addition with this version was cleared.
+    pub(super) fn is_cleared(&self, version: u16) -> bool {
+        self.baseline
+            .is_some_and(|baseline| baseline.version >= version)
+    }
+
+    /// What the sum adds to its counter, or `None` if nothing of it is left.
+    pub(super) fn value(&self, counter: &Path) -> Option<i128> {
+        if self.is_cleared(self.rest.version) {
+            return None;
+        }
+        let rest = i128::from(self.rest.amount);
+        let cleared = self.baseline.map_or(0, |baseline| baseline.amount);
+        match (self.first, self.rest.version) {
+            (Some(first), _) => Some(first + rest - i128::from(cleared)),
+            (None, 0) => None,
+            // The sum was deleted while its owner added to it. The deleter cannot have seen any of this amount.
+            (None, 1) => Some(rest),
+            // This one may include deleted additions, so it goes with its container. A top-level counter has none: an
+            // older release has cleared it, and that must not discard an addition.
+            (None, _) => counter.as_ref().below(3).is_none().then_some(rest),
+        }
+    }
+
+    fn include(&mut self, label: Label, amount: i64) {
+        match label {
+            // Two originals are two additions, even if their names collide.
+            Label::Unnamed | Label::First { is_copy: false, .. } => {
+                let others = self.first.filter(|_| self.is_original).unwrap_or(0);
+                self.first = Some(others + i128::from(amount));
+                self.is_original = true;
+            }
+            Label::Restored(_) | Label::First { .. } => _ = self.first.get_or_insert(amount.into()),
+            Label::Rest {
+                version, session, ..
+            } => {
+                let rest = Versioned { version, amount };
+                self.is_closed |= session.is_none();
+                if rest > self.rest {
+                    self.rest = rest;
+                    self.session = session;
+                }
+            }
+            Label::Baseline { version, .. } => {
+                let amount = amount.wrapping_neg();
+                self.baseline = self.baseline.max(Some(Versioned { version, amount }));
+            }
+            Label::Undone(_) | Label::Kept(_) | Label::Correction => {}
+        }
+    }
+}
+
+/// The events in the rows under a counter's path. A map or a list of the same name lies under that path too.
+pub(super) fn rows<'a>(store: &'a Store, counter: &Path) -> Vec<Live<'a>> {
+    let mut rows = Vec::new();
+    for event in store.live_from(&counter.child(&[ROW])) {
+        if !is_in_counter(event, counter) {
+            break;
+        }
+        rows.push(event);
+    }
+    rows
+}
+
+pub(super) fn is_in_counter(event: Live<'_>, counter: &Path) -> bool {
+    let key = event.path.relative_to(counter.as_ref());
+    key.is_some_and(|key| key.as_bytes().first() == Some(&ROW))
+}
+
+/// The sums in the events of one counter, sorted by name.
+pub(super) fn sums(rows: &[Live<'_>]) -> Vec<Sum> {
+    let mut ranks = Vec::new();
+    for (index, row) in rows.iter().enumerate() {
+        let name = match Label::from_time(row.at) {
+            Label::Unnamed => UNNAMED,
+            Label::Restored(name)
+            | Label::First { name, .. }
+            | Label::Rest { name, .. }
+            | Label::Baseline { name, .. } => name,
+            Label::Undone(_) | Label::Kept(_) | Label::Correction => continue,
+        };
+        ranks.push(u128::from(name) << 64 | index as u128);
+    }
+    sort(&mut ranks);
+    let mut sums = Vec::new();
+    for same in ranks.chunk_by(|one, next| one >> 64 == next >> 64) {
+        let mut sum = Sum {
+            name: narrow(same[0] >> 64),
+            ..Sum::default()
+        };
+        for rank in same {
+            let row = rows[narrow::<_, usize>(rank & u128::from(u64::MAX))];
+            sum.include(Label::from_time(row.at), amount_of(row));
+        }
+        sums.push(sum);
+    }
+    sums
+}
+
+/// The sum with a name, which is empty if it is not among these.
+pub(super) fn find(sums: &[Sum], name: u64) -> Sum {
+    let index = sums.binary_search_by_key(&name, |sum| sum.name);
+    index.map_or(
+        Sum {
+            name,
+            ..Sum::default()
+        },
+        |index| sums[index],
+    )
+}
+
+/// The value of a counter with these events, or `None` if all its sums are cleared.
+pub(super) fn total(counter: &Path, rows: &[Live<'_>]) -> Option<i128> {
+    let mut total = None;
+    for sum in sums(rows) {
+        if let Some(value) = sum.value(counter) {
+            *total.get_or_insert(0) += value;
+        }
+    }
+    total
+}
+
+pub(super) fn amount_of(row: Live<'_>) -> i64 {
+    amount(row.payload).unwrap_or(0)
+}

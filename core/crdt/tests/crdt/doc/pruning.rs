@@ -1,0 +1,281 @@
+//! What a document shows depends only on the edits that it has received.
+//!
+//! Each seeded history runs twice, with the same calls, replica IDs and clocks. One run keeps every tombstone in
+//! memory. The other prunes, saves and loads at random points. Every replica must show the same in both runs after
+//! every step.
+
+use quorate::crdt::doc::DocError;
+use quorate::crdt::sync::{
+    Event, HistoryId, HistoryOptions, LinkOptions, Origin, Role, StoreLayout, SyncedDoc, records,
+};
+use quorate_testing::scaled;
+
+use super::peers::{Wire, at, events};
+use super::simulation::chosen_seeds;
+use super::{test, *};
+
+const WRITERS: usize = 3;
+/// The last replica is a read-only client of any of the writers.
+const REPLICAS: usize = WRITERS + 1;
+const STEPS: u64 = 150;
+const SHAPES: [Shape; 6] = [
+    Shape::Map,
+    Shape::List,
+    Shape::Counter,
+    Shape::Text,
+    Shape::Set,
+    Shape::Flag,
+];
+
+struct Session {
+    doc: SyncedDoc,
+    history: HistoryId,
+}
+
+struct Run {
+    /// Decides what the users do.
+    users: Random,
+    /// Decides when to prune and how to save. `None` in the run that does neither.
+    pruning: Option<Random>,
+    /// The kinds of container in this history. Few kinds make many conflicts.
+    shapes: Vec<Shape>,
+    sessions: Vec<Session>,
+    skews: [u64; REPLICAS],
+    /// Every update that a writer made.
+    updates: Vec<Vec<u8>>,
+}
+
+impl Session {
+    fn new(mut doc: SyncedDoc) -> Self {
+        doc.subscribe(true, false);
+        let history = doc.keep_history(HistoryOptions::default());
+        Self { doc, history }
+    }
+}
+
+impl Run {
+    fn new(seed: u64, prunes: bool) -> Self {
+        let mut users = Random::new(seed);
+        Self {
+            pruning: prunes.then(|| Random::new(!seed)),
+            shapes: (0..3).map(|_| SHAPES[users.index(6)]).collect(),
+            sessions: (0..REPLICAS)
+                .map(|_| Session::new(SyncedDoc::new(users.next_u64())))
+                .collect(),
+            skews: [0; REPLICAS],
+            updates: Vec::new(),
+            users,
+        }
+    }
+
+    fn step(&mut self, time: u64) {
+        let index = self.users.index(REPLICAS);
+        let other = (index + 1 + self.users.index(WRITERS - 1)) % WRITERS;
+        let now = at(time / 2 + self.skews[index]);
+        let Session { doc, history } = &mut self.sessions[index];
+        match self.users.below(40) {
+            0 | 1 => self.reopen(index),
+            _ if index == WRITERS => self.pull(index, other),
+            2 => self.skews[index] = [0, 60_000, 86_400_000][self.users.index(3)],
+            3..13 => self.pull(index, other),
+            13..20 => _ = doc.undo(now, *history, Origin::NONE).unwrap(),
+            20..23 => _ = doc.redo(now, *history, Origin::NONE).unwrap(),
+            _ => doc.transact(now, Origin::NONE, |doc| {
+                for _ in 0..[1, 1, 1, 3][self.users.index(4)] {
+                    match edit(doc, &mut self.users, &self.shapes, now) {
+                        Ok(()) | Err(DocError::Occupied { .. }) => {}
+                        Err(error) => panic!("{error}"),
+                    }
+                }
+            }),
+        }
+        self.collect_updates();
+        if let Some(random) = &mut self.pruning {
+            let doc = &mut self.sessions[random.index(REPLICAS)].doc;
+            match random.below(4) {
+                0 => _ = doc.prune_all(),
+                1 => doc.keep_tombstones(random.index(6)),
+                _ => {}
+            }
+        }
+    }
+
+    fn collect_updates(&mut self) {
+        for session in &mut self.sessions[..WRITERS] {
+            for event in events(&mut session.doc) {
+                if let Event::Update { bytes, origin } = event
+                    && origin == Origin::NONE
+                {
+                    self.updates.push(bytes);
+                }
+            }
+        }
+    }
+
+    fn pull(&mut self, to: usize, from: usize) {
+        let [receiver, sender] = self.sessions.get_disjoint_mut([to, from]).unwrap();
+        if to == WRITERS {
+            let mut options = [Role::Client, Role::Server].map(LinkOptions::new);
+            options[1].is_read_only = true;
+            let wire = Wire::new(&mut receiver.doc, &mut sender.doc, options);
+            wire.run(&mut receiver.doc, &mut sender.doc).unwrap();
+            receiver.doc.disconnect(wire.left);
+            sender.doc.disconnect(wire.right);
+        } else if let Some(update) = sender.doc.update_for(&receiver.doc.version()).unwrap() {
+            assert_eq!(receiver.doc.apply(at(0), &update, Origin::REMOTE), Ok(true));
+        }
+    }
+
+    /// Ends a session with its undo history, and begins the next one, under the same ID or a new one.
+    fn reopen(&mut self, index: usize) {
+        let old = &mut self.sessions[index].doc;
+        let last = self.users.chance(500).then(|| old.hand_over()).flatten();
+        let seed = self.users.next_u64();
+        let mut doc = SyncedDoc::with_fresh_id(Doc::new(old.doc().store().replica()), seed);
+        match self.pruning.as_mut().map(|random| random.below(4)) {
+            None => {
+                _ = doc
+                    .apply(at(0), &old.full_update(), Origin::REMOTE)
+                    .unwrap();
+            }
+            Some(0) => doc = SyncedDoc::load(&old.encode(), seed).unwrap(),
+            Some(1) => doc = SyncedDoc::load(&old.encode_packed(), seed).unwrap(),
+            Some(2) => {
+                let stored = records::compact(&[&old.full_update()]).unwrap();
+                let store = doc.attach_store(StoreLayout::Records);
+                doc.load_records(at(0), store, &[&stored[0]], Origin::REMOTE)
+                    .unwrap();
+                doc.detach_store(store);
+            }
+            Some(_) => {
+                let store = old.attach_store(StoreLayout::Log);
+                old.load_log(at(0), store, &[], Origin::REMOTE).unwrap();
+                let log = old
+                    .next_write(store)
+                    .map(|write| write.bytes)
+                    .unwrap_or_default();
+                let store = doc.attach_store(StoreLayout::Log);
+                doc.load_log(at(0), store, &log, Origin::REMOTE).unwrap();
+                doc.detach_store(store);
+            }
+        }
+        assert_eq!(doc.doc().to_json(), old.doc().to_json());
+        assert!(last.is_none_or(|last| doc.take_over(last)));
+        self.sessions[index] = Session::new(doc);
+    }
+
+    fn shown(&self) -> Vec<String> {
+        let docs = self.sessions.iter().map(|session| session.doc.doc());
+        docs.map(|doc| doc.to_json().text).collect()
+    }
+}
+
+/// Edits a random container, up to three levels deep.
+fn edit(doc: &mut Doc, random: &mut Random, shapes: &[Shape], now: Micros) -> Result<(), DocError> {
+    let top = [Shape::Map, Shape::List, shapes[0]][random.index(3)];
+    let mut container = place(&top.to_string(), top);
+    let number = random.below(1_000).to_string();
+    for depth in 0.. {
+        let len = doc.len(&container);
+        let index = random.index(len.max(1));
+        let shape = shapes[random.index(shapes.len())];
+        let value = [Held::Json(&number), Held::Container(shape)][random.index(2)];
+        let name = ["a", "b"][random.index(2)];
+        let item = doc
+            .item(&container, index)
+            .filter(|_| container.shape() == Shape::List)
+            .map(<[u8]>::to_vec);
+        let key = item.as_deref().map_or(Key::Name(name), Key::Item);
+        return match (container.shape(), random.below(24)) {
+            (_, 0) | (Shape::Counter, 1..5) => doc.clear(now, &container),
+            (Shape::Counter, amount) => doc.increment(now, &container, amount.cast_signed() - 8),
+            (Shape::Text, 1..8) => doc.delete_text(now, &container, index, len.min(1)),
+            (Shape::Text, _) => doc.insert_text(now, &container, index, &number),
+            (Shape::Set, 1..8) => doc.discard(now, &container, name).map(drop),
+            (Shape::Set, _) => doc.add(now, &container, name),
+            (Shape::Flag, choice) => doc.raise(now, &container, choice > 8),
+            (Shape::List, choice) if len == 0 || choice > 20 => doc
+                .insert(now, &container, random.index(len + 1), value)
+                .map(drop),
+            (Shape::List, 20) => doc.shift(now, &container, index, random.index(len)),
+            (_, 1..4) => doc.remove(now, &container, key).map(drop),
+            (_, choice) if choice < 7 || depth == 2 => doc.put(now, &container, key, value),
+            _ => {
+                let shape = match doc.get(&container, key) {
+                    Some(Held::Container(found)) => found,
+                    _ => shape,
+                };
+                container = container.within(key, shape).expect("not deep");
+                continue;
+            }
+        };
+    }
+    unreachable!("the depth is limited")
+}
+
+/// Checks that a release up to 0.2.0 shows the same. It takes a stand-in for a write, and adds up all amounts.
+fn check_older_releases(current: &Doc, seed: u64) {
+    let mut state = current.full_state();
+    for event in &mut state.live {
+        if event.at >= Micros(1 << 56)
+            || event.at == Micros::ZERO && event.path.last() == Some(b"R".into())
+        {
+            event.at = Micros(1);
+        }
+    }
+    let mut older = doc(0);
+    older.apply_full(&state).unwrap();
+    for top in SHAPES.map(|shape| place(&shape.to_string(), shape)) {
+        assert_eq!(older.json(&top), current.json(&top), "seed {seed}");
+    }
+}
+
+fn check(seed: u64) {
+    let mut kept = Run::new(seed, false);
+    let mut pruned = Run::new(seed, true);
+    // Only a document of some size is sent as a partial state.
+    for run in [&mut kept, &mut pruned]
+        .into_iter()
+        .filter(|_| seed.is_multiple_of(2))
+    {
+        super::messages::fill(&mut run.sessions[0].doc, "photo", 1_100);
+        run.collect_updates();
+    }
+    for time in 0..STEPS {
+        kept.step(time);
+        pruned.step(time);
+        assert_eq!(pruned.shown(), kept.shown(), "seed {seed}, step {time}");
+        if time % 10 == 9 {
+            check_older_releases(pruned.sessions[0].doc.doc(), seed);
+        }
+    }
+
+    // This replica receives the same edits in another order, and none of the events that the final merges make.
+    let mut observer = SyncedDoc::new(!seed);
+    while !kept.updates.is_empty() {
+        let update = kept
+            .updates
+            .swap_remove(kept.users.index(kept.updates.len()));
+        observer.apply(at(0), &update, Origin::REMOTE).unwrap();
+    }
+    observer.check_invariants();
+    let expected = vec![observer.doc().to_json().text; REPLICAS];
+    for mut run in [kept, pruned] {
+        (1..WRITERS).for_each(|from| run.pull(0, from));
+        (1..REPLICAS).for_each(|to| run.pull(to, 0));
+        assert_eq!(run.shown(), expected, "seed {seed}");
+        run.sessions
+            .iter()
+            .for_each(|session| session.doc.check_invariants());
+    }
+}
+
+#[test]
+fn no_seed_shows_other_contents_after_pruning_saving_or_loading() {
+    let full = if cfg!(target_arch = "wasm32") {
+        20
+    } else {
+        2_000
+    };
+    chosen_seeds().unwrap_or(0..scaled(full)).for_each(check);
+}

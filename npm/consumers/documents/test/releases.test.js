@@ -1,0 +1,111 @@
+// Random histories shared with released packages, which are not part of the repository.
+
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { existsSync, readFileSync, readdirSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
+import { pathToFileURL } from "node:url";
+
+import { Doc, init } from "quorate";
+
+import { scratch } from "../hosts.js";
+import { generator, send } from "../replicas.js";
+
+await init();
+const folder = join(process.env.QUORATE_ROOT ?? "../../..", "../shared/compat/packages");
+const seeds = 10 * Number(process.env.QUORATE_EFFORT ?? 5);
+
+async function unpack(t, file) {
+  const dir = await scratch(t);
+  execFileSync("tar", ["xzf", join(folder, file), "-C", dir, "--strip-components=1"]);
+  let entry = JSON.parse(readFileSync(join(dir, "package.json"))).exports["."];
+  while (typeof entry !== "string") entry = entry.node ?? entry.import ?? entry.default;
+  const release = await import(pathToFileURL(join(dir, entry)));
+  await release.init();
+  return release;
+}
+
+const shown = (doc) => [doc.list("cards").toJSON(), doc.map("days").toJSON(), doc.counter("votes").value];
+
+/** Version 0.1.0 counts an amount twice if two users restore it. A correction would make later versions wrong. */
+function withoutVotes(doc) {
+  return JSON.parse(JSON.stringify(shown(doc).slice(0, 2)), (key, value) => (key === "votes" ? 0 : value));
+}
+
+function act({ doc, history }, random) {
+  const cards = doc.list("cards");
+  const day = `day ${random(2)}`;
+  const map = () => (cards.length > 0 && random(2) ? cards.map(random(cards.length)) : doc.map("days").map(day));
+  const counter = () => (random(2) ? doc.counter("votes") : map().counter("votes"));
+  const edits = [
+    () => cards.pushMap({ title: random(100) }),
+    () => cards.length > 0 && cards.delete(random(cards.length)),
+    () => doc.map("days").delete(day),
+    () => map().set(`field ${random(2)}`, random(100)),
+    () => counter().add(1 + random(9)),
+    () => counter().add(1 + random(9)),
+    () => counter().clear(),
+    () => history.undo(),
+    () => history.undo(),
+    () => history.redo(),
+    () => doc.prune?.(),
+  ];
+  try {
+    edits[random(edits.length)]();
+  } catch (error) {
+    // Until the next sync, an earlier release can show an undone container as a counter.
+    if (doc instanceof Doc || error.code !== "occupied") throw error;
+  }
+}
+
+for (const file of existsSync(folder) ? readdirSync(folder) : []) {
+  test(`${file} shows the same contents once everything has arrived`, async (t) => {
+    const release = await unpack(t, file);
+    for (let seed = 1; seed <= seeds; seed++) {
+      const random = generator(seed);
+      const docs = [new release.Doc(), new Doc(), new Doc()];
+      const users = docs.map((doc) => ({ doc, history: doc.keepHistory() }));
+      for (let step = 0; step < 80; step++) {
+        if (random(4) === 0) send(docs[random(3)], docs[random(3)]);
+        else act(users[random(3)], random);
+      }
+      for (let round = 0; round < 4; round++) for (const from of docs) for (const to of docs) send(from, to);
+      for (const doc of docs) {
+        assert.ok(!doc.deltaSince(docs[0].version()), `seed ${seed}: the updates never end`);
+        const view = doc === docs[0] && file.includes("c41ac2e") ? withoutVotes : shown;
+        assert.deepEqual(view(doc), view(docs[1]), `seed ${seed}`);
+      }
+      for (const doc of docs) doc.free();
+    }
+  });
+
+  test(`${file} hides no edit if it undoes a container together with this release`, async (t) => {
+    const release = await unpack(t, file);
+    const [older, current, editor] = [new release.Doc(), new Doc(), new Doc()];
+    for (const doc of [older, current]) {
+      const history = doc.keepHistory();
+      doc.map("days").map("monday").set("draft", 1);
+      if (doc === current) send(current, editor);
+      history.undo();
+    }
+    editor.map("days").map("monday").set("kept", 2);
+    send(current, older);
+    send(older, editor);
+    send(editor, older);
+    for (const doc of [older, editor]) assert.deepEqual(doc.map("days").toJSON(), { monday: { kept: 2 } });
+  });
+
+  test(`${file} takes over an ID without overwriting its sums`, async (t) => {
+    const release = await unpack(t, file);
+    const [author, older, current] = [new Doc(), new release.Doc(), new Doc()];
+    for (const amount of [1, 2]) author.counter("votes").add(amount);
+    for (const doc of [older, current]) send(author, doc);
+    const last = author.handOver();
+    assert.deepEqual([older.takeOver(last), current.takeOver(last)], [true, true]);
+    older.counter("votes").add(10);
+    current.counter("votes").add(100);
+    for (const doc of [older, current]) send(doc, author);
+    assert.equal(author.counter("votes").value, 113);
+  });
+}
