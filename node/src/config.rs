@@ -8,7 +8,7 @@ use std::time::Duration;
 use quorate_base::{Micros, NodeId};
 use quorate_host::Options;
 
-/// The settings of a [`Node`](crate::Node). None of them is stored, so pass them on every start.
+/// The settings of a [`Node`](crate::Node). Pass them on every start.
 ///
 /// ```
 /// use quorate_node::{Config, NodeId};
@@ -21,7 +21,13 @@ use quorate_host::Options;
 #[must_use]
 pub struct Config {
     pub(crate) directory: PathBuf,
-    pub(crate) secret: Secret,
+    /// The first is the node's own.
+    pub(crate) secrets: Vec<Secret>,
+    pub(crate) advertise: Option<String>,
+    pub(crate) verifies_snapshots: bool,
+    #[cfg(feature = "tls")]
+    pub(crate) tls: Option<crate::tls::Pem>,
+    version: u32,
     pub(crate) listen: String,
     pub(crate) peers: BTreeMap<NodeId, String>,
     pub(crate) request_timeout: Duration,
@@ -38,7 +44,12 @@ impl Config {
     pub fn new(id: NodeId, directory: impl Into<PathBuf>, secret: impl Into<Vec<u8>>) -> Self {
         Self {
             directory: directory.into(),
-            secret: Secret(secret.into()),
+            secrets: vec![Secret(secret.into())],
+            advertise: None,
+            verifies_snapshots: true,
+            #[cfg(feature = "tls")]
+            tls: None,
+            version: 0,
             listen: "127.0.0.1:0".into(),
             peers: BTreeMap::new(),
             request_timeout: Duration::from_secs(10),
@@ -55,12 +66,67 @@ impl Config {
         self
     }
 
-    /// Adds the `host:port` of other nodes. The node's own ID is ignored, so all nodes can use the same list.
+    /// Adds the `host:port` of other nodes. The list may include the node itself, so all nodes can use the same one.
     ///
-    /// Of any two nodes, at least one needs the address of the other.
+    /// Founders need each other's addresses, and a joining node needs the leader's. Members learn the rest from the
+    /// group. An address in this list takes precedence over a learned one.
     pub fn peers(mut self, peers: impl IntoIterator<Item = (NodeId, impl Into<String>)>) -> Self {
         let peers = peers.into_iter().map(|(id, address)| (id, address.into()));
         self.peers.extend(peers);
+        self
+    }
+
+    /// Sets the `host:port` that the other members learn for this node. If it is empty, they learn none.
+    ///
+    /// The default is the node's own entry in [`Config::peers`], or else the address on which it listens. In place of
+    /// `0.0.0.0`, it uses the local address of its first connection.
+    pub fn advertise(mut self, address: impl Into<String>) -> Self {
+        self.advertise = Some(address.into());
+        self
+    }
+
+    /// Also accepts peers that use `secret`.
+    ///
+    /// To rotate the secret, restart the nodes one at a time, three times: accept the new secret, then use it and
+    /// accept the old one, and then drop the old one.
+    pub fn accept_secret(mut self, secret: impl Into<Vec<u8>>) -> Self {
+        self.secrets.push(Secret(secret.into()));
+        self
+    }
+
+    /// Encrypts all connections with TLS 1.3. It needs the feature `tls`, and must be set on all nodes or on none.
+    ///
+    /// The arguments are PEM: this node's certificate chain and private key, and the authorities that sign the
+    /// certificates of its peers. Each certificate must name the host at which its node is dialed.
+    /// It uses the default crypto provider of `rustls` if you have installed one, and otherwise `ring`.
+    #[cfg(feature = "tls")]
+    pub fn tls(
+        mut self,
+        chain: impl Into<Vec<u8>>,
+        key: impl Into<Vec<u8>>,
+        authorities: impl Into<Vec<u8>>,
+    ) -> Self {
+        self.tls = Some(crate::tls::Pem {
+            chain: chain.into(),
+            key: key.into(),
+            authorities: authorities.into(),
+        });
+        self
+    }
+
+    /// Sets the version of your application, which is 0 by default. Raise it when you add a command or a field, and use
+    /// those only once [`Status::version`](crate::Status::version) has reached it.
+    pub fn version(mut self, version: u32) -> Self {
+        self.version = version;
+        self
+    }
+
+    /// Sets whether each snapshot is loaded once before it replaces the log, as it is by default.
+    ///
+    /// The check briefly needs memory for a second copy of the state. Without it, a snapshot that your type cannot read
+    /// is noticed only at the next start, when the log is gone.
+    pub fn verify_snapshots(mut self, verifies: bool) -> Self {
+        self.verifies_snapshots = verifies;
         self
     }
 
@@ -96,6 +162,7 @@ impl Config {
 
     pub(crate) fn options(&self, seed: u64) -> Options {
         let mut options = Options::new(self.id, seed);
+        options.version = self.version;
         options.snapshot_bytes = self.snapshot_bytes.unwrap_or(options.snapshot_bytes);
         options.max_requests = self.max_requests.unwrap_or(options.max_requests);
         match self.election_timeout {

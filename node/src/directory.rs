@@ -1,7 +1,9 @@
 //! A node's directory: its creation, its lock, and access to its files.
 
+use std::fmt::Display;
 use std::fs::{self, TryLockError};
 use std::io;
+use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
 use std::path::{Path, PathBuf};
 use std::sync::{PoisonError, RwLock};
 
@@ -60,7 +62,7 @@ impl Directory {
         Ok(started)
     }
 
-    pub(crate) fn path_of(&self, file: File) -> PathBuf {
+    pub(crate) fn path_of(&self, file: impl Display) -> PathBuf {
         self.path.join(file.to_string())
     }
 
@@ -82,7 +84,7 @@ impl Directory {
     }
 
     pub(crate) fn create_file(&self, file: File) -> io::Result<fs::File> {
-        self.while_locked(|_| fs::File::create(self.path_of(file)))
+        self.while_locked(|_| create_private(&self.path_of(file)))
     }
 
     pub(crate) fn remove_file(&self, file: File) -> io::Result<()> {
@@ -96,13 +98,13 @@ impl Directory {
         let _ = handle.take().map(|handle| handle.unlock());
     }
 
-    fn names(&self) -> io::Result<Vec<String>> {
+    pub(crate) fn names(&self) -> io::Result<Vec<String>> {
         let name = |entry: fs::DirEntry| entry.file_name().to_string_lossy().into_owned();
         let entries = fs::read_dir(&self.path)?;
         entries.map(|entry| entry.map(name)).collect()
     }
 
-    fn read(&self, file: File) -> io::Result<Option<Vec<u8>>> {
+    pub(crate) fn read(&self, file: impl Display) -> io::Result<Option<Vec<u8>>> {
         match fs::read(self.path_of(file)) {
             Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
             result => result.map(Some),
@@ -130,16 +132,30 @@ fn create_durably(path: &Path) -> io::Result<()> {
     if !parent.is_dir() {
         create_durably(parent)?;
     }
-    fs::create_dir_all(path)?;
+    fs::DirBuilder::new()
+        .recursive(true)
+        .mode(0o700)
+        .create(path)?;
     fs::File::open(parent)?.sync_all()
 }
 
-fn unusable(path: &Path, reason: io::Error) -> StartError {
+/// Creates or empties a file that only this user can read. The directory may be a volume that everyone can list.
+pub(crate) fn create_private(path: &Path) -> io::Result<fs::File> {
+    fs::File::options()
+        .read(true)
+        .write(true)
+        .create(true)
+        .truncate(true)
+        .mode(0o600)
+        .open(path)
+}
+
+pub(crate) fn unusable(path: &Path, reason: io::Error) -> StartError {
     let directory = path.into();
     StartError::Directory { directory, reason }
 }
 
-fn rejected(path: &Path, reason: OpenError) -> StartError {
+pub(crate) fn rejected(path: &Path, reason: OpenError) -> StartError {
     let directory = path.into();
     StartError::Rejected { directory, reason }
 }

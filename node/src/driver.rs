@@ -1,8 +1,9 @@
 //! The task that owns the host: it passes events in, and carries out what comes back.
 
 use std::collections::BTreeMap;
+use std::net::SocketAddr;
 use std::pin::pin;
-use std::time::Duration;
+use std::time::{Duration, UNIX_EPOCH};
 
 use quorate_base::{Micros, NodeId};
 use quorate_host::{
@@ -30,6 +31,8 @@ pub(crate) enum Event {
     Authenticated(Box<Connection>),
     /// Sets or removes the address of a peer.
     Address(NodeId, Option<String>),
+    SnapshotFailed(String),
+    Backup(oneshot::Sender<host::Backup>),
 }
 
 impl From<Input> for Event {
@@ -52,16 +55,29 @@ impl Events {
         let _ = self.0.send(event.into()).await;
     }
 
-    pub(crate) fn blocking_send(&self, input: Input) {
-        let _ = self.0.blocking_send(input.into());
+    pub(crate) fn blocking_send(&self, event: impl Into<Event>) {
+        let _ = self.0.blocking_send(event.into());
     }
 }
 
 /// A request on its way from a handle to the driver.
 pub(crate) struct Submission<M> {
-    pub(crate) request: Request,
+    pub(crate) action: Action,
     pub(crate) timeout: Duration,
     pub(crate) caller: Caller<M>,
+}
+
+pub(crate) enum Action {
+    Request(Request),
+    LocalRead,
+    /// It shares the queue of the requests, so that it comes after those that were already made.
+    Drain,
+}
+
+impl From<Request> for Action {
+    fn from(request: Request) -> Self {
+        Self::Request(request)
+    }
 }
 
 pub(crate) struct Caller<M> {
@@ -95,6 +111,8 @@ pub(crate) struct Driver<M> {
     pub(crate) machine: std::sync::mpsc::Sender<Work<M>>,
     pub(crate) callers: BTreeMap<RequestId, Caller<M>>,
     pub(crate) last_request: u64,
+    /// Set while the node listens on all interfaces, and does not know which of them its peers reach.
+    pub(crate) unadvertised_port: Option<u16>,
     pub(crate) status: watch::Sender<Status>,
     pub(crate) lifecycle: watch::Sender<Lifecycle>,
 }
@@ -108,6 +126,8 @@ impl<M> Driver<M> {
         let mut timer = pin!(time::sleep_until(self.epoch));
         let reason = loop {
             let now = self.now();
+            self.host
+                .set_clock(now, micros(UNIX_EPOCH.elapsed().unwrap_or_default()));
             for event in std::iter::from_fn(|| events.try_recv().ok()).take(MAX_EVENTS) {
                 self.handle(now, event);
             }
@@ -149,7 +169,15 @@ impl<M> Driver<M> {
     fn handle(&mut self, now: Micros, event: Event) {
         let input = match event {
             Event::Host(input) => input,
-            Event::Authenticated(connection) => self.network.start_link(*connection),
+            Event::Authenticated(connection) => {
+                if let Some(port) = self.unadvertised_port.take() {
+                    self.host
+                        .advertise(SocketAddr::new(connection.local_ip, port).to_string());
+                }
+                self.network.start_link(*connection)
+            }
+            Event::SnapshotFailed(reason) => return self.host.abandon_snapshot(now, reason),
+            Event::Backup(respond) => return drop(respond.send(self.host.backup())),
             Event::Address(peer, address) => return self.network.set_address(peer, address),
         };
         if let Input::Disconnected(link) = input {
@@ -162,12 +190,19 @@ impl<M> Driver<M> {
         self.last_request += 1;
         let id = RequestId(self.last_request);
         self.callers.insert(id, submission.caller);
-        let input = Input::Request {
-            id,
-            request: submission.request,
-            deadline: Micros(now.0.saturating_add(micros(submission.timeout).0)),
-        };
-        self.host.handle(now, input);
+        let deadline = now + micros(submission.timeout);
+        match submission.action {
+            Action::Request(request) => self.host.handle(
+                now,
+                Input::Request {
+                    id,
+                    request,
+                    deadline,
+                },
+            ),
+            Action::LocalRead => self.assign(Task::Read(vec![id])),
+            Action::Drain => self.host.drain(id, deadline),
+        }
     }
 
     /// Carries out all of the host's outputs, and returns the reason if it has stopped.
@@ -179,6 +214,7 @@ impl<M> Driver<M> {
         while let Some(output) = self.host.poll(now) {
             stopped = stopped.or(self.perform(output));
         }
+        self.network.learn(self.host.profiles());
         self.publish_status();
         stopped
     }

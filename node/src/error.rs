@@ -23,6 +23,12 @@ pub enum Error {
         "the read timed out behind a slow `apply`, read or snapshot: try again, or use another node"
     )]
     MachineBusy,
+    /// The state did not meet the condition of [`Node::wait_for`](crate::Node::wait_for) in time.
+    #[error("the state did not meet the condition in time: wait again, or raise the timeout")]
+    ConditionNotMet,
+    /// A backup could not be written.
+    #[error("the backup failed ({0}): try again with a new directory")]
+    Backup(String),
     /// The command cannot be encoded and decoded again, so it was not sent.
     #[error("the command cannot be encoded, so nothing was done: {0}")]
     InvalidCommand(EncodingError),
@@ -87,6 +93,11 @@ pub enum StartError {
         /// The error of the operating system.
         reason: io::Error,
     },
+    /// A certificate or the key is invalid.
+    #[error(
+        "cannot set up TLS ({0}): pass the certificate chain, its key and the authorities as PEM"
+    )]
+    Tls(String),
     /// The operating system did not supply a thread or random numbers.
     #[error("cannot start a thread or draw a random number ({0}): check the process limits")]
     System(io::Error),

@@ -39,8 +39,8 @@
 //! # }
 //! ```
 //!
-//! `examples/kv.rs` runs three processes. The guide `docs/guides/replicated-service.md` explains it, and covers
-//! membership changes, upgrades and limits.
+//! `examples/kv.rs` runs three processes. The guide `docs/guides/replicated-service.md` explains it, and
+//! `docs/guides/operating-raft.md` covers membership changes, upgrades and backups.
 //!
 //! # Tasks and threads
 //!
@@ -50,7 +50,7 @@
 //! |---|---|
 //! | tasks on your Tokio runtime | the protocol, timers and connections |
 //! | the thread `quorate-machine` | `apply`, reads, and snapshots of a state that is not frozen |
-//! | the thread `quorate-snapshot` | snapshots of a [frozen](StateMachine::freeze) state |
+//! | the thread `quorate-snapshot` | snapshots of a [frozen](StateMachine::freeze) state, and snapshot checks |
 //! | the thread `quorate-journal` | writes and syncs of the log |
 //! | Tokio's blocking pool | all other file operations |
 //!
@@ -61,6 +61,7 @@
 #![forbid(unsafe_code)]
 #![warn(clippy::missing_errors_doc)]
 
+mod backup;
 mod config;
 mod directory;
 mod driver;
@@ -70,11 +71,15 @@ mod net;
 mod node;
 mod start;
 mod storage;
+#[cfg(feature = "tls")]
+mod tls;
 
 pub use config::Config;
 pub use error::{Error, StartError};
 pub use node::{Node, SessionId};
-pub use quorate_base::NodeId;
+pub use quorate_base::{Micros, NodeId};
 pub use quorate_host::machine::{EncodingError, Snapshot, StateMachine};
-pub use quorate_host::{Divergence, OpenError, Refusal, Status, Stop, Uncertainty};
+pub use quorate_host::{
+    Context, Divergence, Follower, OpenError, Refusal, Status, Stop, Uncertainty,
+};
 pub use quorate_raft::{Membership, Role};

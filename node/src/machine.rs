@@ -1,18 +1,19 @@
-//! The thread that owns the state machine, and the one that writes a frozen state to a snapshot.
+//! The thread that owns the state machine, and the one that finishes and checks a snapshot.
 
 use std::panic::{self, AssertUnwindSafe};
 use std::sync::{Arc, mpsc};
 use std::{io, thread};
 
-use quorate_host::machine::{Executor, StateMachine};
+use quorate_host::machine::{Executor, StateMachine, panic_message, verify_snapshot};
 use quorate_host::{Batch, File, Input, Report, Stop};
 
 use crate::directory::Directory;
-use crate::driver::Events;
+use crate::driver::{Event, Events};
 use crate::storage::PacedFile;
 
-/// A read, which passes its result to the caller by itself.
-pub(crate) type Query<M> = Box<dyn FnOnce(&M) + Send>;
+/// A read, which passes its result to the caller by itself. It returns whether it has finished, and otherwise runs
+/// again after the next change.
+pub(crate) type Query<M> = Box<dyn FnMut(&M) -> bool + Send>;
 
 /// The host's tasks, with each read replaced by its query.
 ///
@@ -24,94 +25,146 @@ pub(crate) enum Work<M> {
     Read(Vec<Query<M>>),
 }
 
+struct Worker<M> {
+    executor: Executor<M>,
+    waiting: Vec<Query<M>>,
+    directory: Arc<Directory>,
+    events: Events,
+    verifies_snapshots: bool,
+}
+
 /// Starts the thread. It ends when the sender is dropped, or after its first failure.
 pub(crate) fn start<M: StateMachine + Send + 'static>(
     directory: Arc<Directory>,
     events: Events,
+    verifies_snapshots: bool,
 ) -> io::Result<mpsc::Sender<Work<M>>> {
     let (sender, queue) = mpsc::channel();
-    spawn("quorate-machine", events.clone(), move || {
-        let mut executor = Executor::default();
-        for work in queue {
-            if let Some(report) = perform(&mut executor, work, &directory, &events)? {
-                events.blocking_send(Input::Report(report));
-            }
-        }
-        Ok(())
-    })?;
-    Ok(sender)
-}
-
-fn perform<M: StateMachine + Send + 'static>(
-    executor: &mut Executor<M>,
-    work: Work<M>,
-    directory: &Directory,
-    events: &Events,
-) -> Result<Option<Report>, Stop> {
-    match work {
-        Work::Apply(batch) => match executor.apply(&batch) {
-            Ok(report) => Ok(Some(report)),
-            Err(error) => Err(Stop::Machine(error.to_string())),
-        },
-        Work::Snapshot(name) => {
-            let failure = failure("write", directory, name);
-            let mut file = PacedFile::create(directory, name).map_err(&failure)?;
-            let Some(frozen) = executor.freeze() else {
-                let report = executor.write_snapshot(&mut file);
-                return report.map(Some).map_err(failure);
-            };
-            let events = events.clone();
-            let spawned = spawn("quorate-snapshot", events.clone(), move || {
-                let report = frozen.write_snapshot(&mut file).map_err(failure)?;
-                events.blocking_send(Input::Report(report));
-                Ok(())
-            });
-            spawned.map_err(|error| Stop::Machine(format!("cannot start a thread: {error}")))?;
-            Ok(None)
-        }
-        Work::Restore(index) => {
-            let name = File::Snapshot(index);
-            let file = directory.open_file(name);
-            let report = file.and_then(|mut file| executor.restore(index, &mut file));
-            report.map(Some).map_err(failure("load", directory, name))
-        }
-        Work::Read(queries) => {
-            for query in queries {
-                query(executor.machine());
-            }
-            Ok(None)
-        }
-    }
-}
-
-/// Runs the application's code on a new thread, and stops the node if it fails or panics.
-fn spawn(
-    name: &str,
-    events: Events,
-    work: impl FnOnce() -> Result<(), Stop> + Send + 'static,
-) -> io::Result<()> {
     let run = move || {
-        let result = panic::catch_unwind(AssertUnwindSafe(work)).unwrap_or_else(|panic| {
-            let text = panic.downcast_ref::<String>().map(String::as_str);
-            let text = text.or_else(|| panic.downcast_ref::<&str>().copied());
-            let text = text.unwrap_or("no message");
-            Err(Stop::Machine(format!(
-                "it panicked ({text}); fix it, and restart the node"
-            )))
+        let result = guarded(|| {
+            let mut worker = Worker {
+                executor: Executor::default(),
+                waiting: Vec::new(),
+                directory,
+                events: events.clone(),
+                verifies_snapshots,
+            };
+            Ok(queue.iter().try_for_each(|work| worker.perform(work)))
         });
-        if let Err(reason) = result {
+        let panicked = |error| {
+            Err(Stop::Machine(format!(
+                "{error}; fix it, and restart the node"
+            )))
+        };
+        if let Err(reason) = result.unwrap_or_else(panicked) {
             events.blocking_send(Input::Stop(reason));
         }
     };
-    thread::Builder::new().name(name.into()).spawn(run)?;
-    Ok(())
+    thread::Builder::new()
+        .name("quorate-machine".into())
+        .spawn(run)?;
+    Ok(sender)
 }
 
-/// Blames the disk for an error of the operating system, and the state machine for any other.
-fn failure(verb: &str, directory: &Directory, file: File) -> impl Fn(io::Error) -> Stop + use<> {
-    let context = format!("cannot {verb} {}", directory.path_of(file).display());
-    move |error| match error.raw_os_error() {
-        Some(_) => Stop::Storage(format!("{context}: {error}")),
-        None => Stop::Machine(format!("{context}: {error}")),
+impl<M: StateMachine + Send + 'static> Worker<M> {
+    fn perform(&mut self, work: Work<M>) -> Result<(), Stop> {
+        match work {
+            Work::Apply(batch) => {
+                let report = self.executor.apply(&batch);
+                self.changed(report.map_err(|error| Stop::Machine(error.to_string()))?);
+            }
+            Work::Snapshot(name) => {
+                if let Err(error) = guarded(|| self.snapshot(name)) {
+                    self.events
+                        .blocking_send(Event::SnapshotFailed(error.to_string()));
+                }
+            }
+            Work::Restore(index) => {
+                let report = self.restore(index)?;
+                self.changed(report);
+            }
+            Work::Read(mut queries) => {
+                queries.retain_mut(|query| !query(self.executor.machine()));
+                // In an idle group, nothing else would drop the queries whose callers have left.
+                if !queries.is_empty() && self.waiting.len().is_power_of_two() {
+                    self.run_waiting();
+                }
+                self.waiting.extend(queries);
+            }
+        }
+        Ok(())
     }
+
+    fn changed(&mut self, report: Report) {
+        self.events.blocking_send(Input::Report(report));
+        self.run_waiting();
+    }
+
+    fn run_waiting(&mut self) {
+        self.waiting
+            .retain_mut(|query| !query(self.executor.machine()));
+    }
+
+    fn snapshot(&self, name: File) -> io::Result<()> {
+        let mut file = PacedFile::create(&self.directory, name)?;
+        if let Some(frozen) = self.executor.freeze() {
+            return self.finish_snapshot(file, move |file| frozen.write_snapshot(file));
+        }
+        let report = self.executor.write_snapshot(&mut file)?;
+        self.finish_snapshot(file, |_| Ok(report))
+    }
+
+    fn finish_snapshot(
+        &self,
+        mut file: PacedFile,
+        write: impl FnOnce(&mut PacedFile) -> io::Result<Report> + Send + 'static,
+    ) -> io::Result<()> {
+        let (events, verifies) = (self.events.clone(), self.verifies_snapshots);
+        let finish = move || {
+            let report = write(&mut file)?;
+            // Every node writes the same state, so a snapshot that cannot be read would destroy all copies of the data.
+            if verifies && let Err(error) = Executor::<M>::default().restore(0, file.contents()) {
+                return Err(io::Error::other(format!(
+                    "it cannot be read again: {error}"
+                )));
+            }
+            Ok(report)
+        };
+        let run = move || match guarded(finish) {
+            Ok(report) => events.blocking_send(Input::Report(report)),
+            Err(error) => events.blocking_send(Event::SnapshotFailed(error.to_string())),
+        };
+        thread::Builder::new()
+            .name("quorate-snapshot".into())
+            .spawn(run)
+            .map(drop)
+    }
+
+    fn restore(&mut self, index: u64) -> Result<Report, Stop> {
+        let name = File::Snapshot(index);
+        let context = format!("cannot load {}", self.directory.path_of(name).display());
+        let unreadable = |error| Stop::Storage(format!("{context}: {error}"));
+        let mut file = self.directory.open_file(name).map_err(unreadable)?;
+        self.executor.restore(index, &mut file).map_err(|error| {
+            if error.raw_os_error().is_some() {
+                unreadable(error)
+            } else if verify_snapshot(&mut file).is_err() {
+                Stop::DamagedSnapshot(index)
+            } else {
+                Stop::Machine(format!(
+                    "{context}: {error}; undo the change of type, or upgrade this node"
+                ))
+            }
+        })
+    }
+}
+
+/// Runs the application's code, and turns a panic into an error.
+fn guarded<T>(work: impl FnOnce() -> io::Result<T>) -> io::Result<T> {
+    panic::catch_unwind(AssertUnwindSafe(work)).unwrap_or_else(|panic| {
+        Err(io::Error::other(format!(
+            "it panicked ({})",
+            panic_message(&*panic)
+        )))
+    })
 }

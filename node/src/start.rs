@@ -1,11 +1,12 @@
 //! Starts a node: recovers its directory, and connects the driver, the threads and the first handle.
 
 use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
 use quorate_base::{Micros, NodeId};
-use quorate_host::machine::StateMachine;
+use quorate_host::machine::{StateMachine, decode, encode_command};
 use quorate_host::{self as host, Options};
 use tokio::net::TcpListener;
 use tokio::sync::{Semaphore, mpsc, watch};
@@ -13,33 +14,44 @@ use tokio::time::Instant;
 use tracing::Instrument;
 
 use crate::config::{Config, Secret};
-use crate::directory::Directory;
+use crate::directory::{Directory, rejected};
 use crate::driver::{Driver, Events, Lifecycle};
 use crate::error::StartError;
-use crate::machine;
 use crate::net::Network;
 use crate::node::Shared;
 use crate::storage::{Storage, blocking};
+use crate::{backup, machine};
 
 pub(crate) enum Mode {
     /// Founds a group with these voters, or joins one if there are none.
     Create(Vec<NodeId>),
     Open,
+    /// Founds a group of one from the data in this directory.
+    Restore(PathBuf),
 }
 
 pub(crate) async fn start<M: StateMachine + Send + 'static>(
     config: Config,
     mode: Mode,
 ) -> Result<Shared<M>, StartError> {
-    if config.secret.0.len() < Secret::MIN_BYTES {
+    if config
+        .secrets
+        .iter()
+        .any(|it| it.0.len() < Secret::MIN_BYTES)
+    {
         return Err(StartError::ShortSecret);
     }
     let seed = getrandom::u64().map_err(|error| StartError::System(error.into()))?;
-    let options = config.options(seed);
+    let mut options = config.options(seed);
+    options.legacy_command = Some(|bytes| {
+        decode::<M::Command>(bytes)
+            .and_then(|command| encode_command(&command))
+            .map_err(|error| error.to_string())
+    });
     let (id, max_requests) = (options.raft.id, options.max_requests);
     let election_timeout = Duration::from_micros(options.raft.election_timeout.0);
     let path = config.directory.clone();
-    let (directory, host) = blocking(move || recover(&path, options, &mode)).await?;
+    let (directory, mut host) = blocking(move || recover(&path, options, &mode)).await?;
 
     let listener = TcpListener::bind(&config.listen).await;
     let bound = listener.and_then(|listener| Ok((listener.local_addr()?, listener)));
@@ -48,18 +60,30 @@ pub(crate) async fn start<M: StateMachine + Send + 'static>(
         reason,
     })?;
 
+    let is_specific = !local_addr.ip().is_unspecified();
+    let address = config
+        .advertise
+        .as_ref()
+        .or(config.peers.get(&id))
+        .cloned()
+        .or(is_specific.then(|| local_addr.to_string()));
+    let unadvertised_port = address.is_none().then_some(local_addr.port());
+    host.advertise(address.unwrap_or_default());
+
     let (events, event_queue) = Events::channel();
     let (requests, request_queue) = mpsc::channel(max_requests);
-    let storage = Storage::start(Arc::clone(&directory), events.clone());
-    let machine = machine::start(Arc::clone(&directory), events.clone());
+    let verifies_snapshots = config.verifies_snapshots;
+    // If this fails, no thread may hold the directory yet, or the next attempt would find it locked.
     let network = Network::new(
         listener,
         config,
         host.identity(),
         election_timeout,
-        directory,
+        Arc::clone(&directory),
         events.clone(),
-    );
+    )?;
+    let storage = Storage::start(Arc::clone(&directory), events.clone());
+    let machine = machine::start(Arc::clone(&directory), events.clone(), verifies_snapshots);
     let driver = Driver {
         status: watch::Sender::new(host.status()),
         lifecycle: watch::Sender::new(Lifecycle::default()),
@@ -70,9 +94,11 @@ pub(crate) async fn start<M: StateMachine + Send + 'static>(
         machine: machine.map_err(StartError::System)?,
         callers: BTreeMap::new(),
         last_request: 0,
+        unadvertised_port,
     };
     let shared = Shared {
         local_addr,
+        directory: Arc::downgrade(&directory),
         election_timeout,
         requests,
         events,
@@ -97,17 +123,23 @@ pub(crate) async fn start<M: StateMachine + Send + 'static>(
 }
 
 fn recover(
-    path: &std::path::Path,
+    path: &Path,
     options: Options,
     mode: &Mode,
 ) -> Result<(Arc<Directory>, host::Node), StartError> {
     let directory = match mode {
         Mode::Create(_) => Directory::create(path)?,
         Mode::Open => Directory::lock(path)?,
+        Mode::Restore(source) => {
+            let (directory, stored) = backup::restore(source, path, &options)?;
+            let host = host::Node::open(options, stored, Micros::ZERO)
+                .map_err(|reason| rejected(path, reason))?;
+            return Ok((Arc::new(directory), host));
+        }
     };
     let host = directory.recover(|stored| match mode {
         Mode::Create(voters) => host::Node::create(options, stored, voters, Micros::ZERO),
-        Mode::Open => host::Node::open(options, stored, Micros::ZERO),
+        _ => host::Node::open(options, stored, Micros::ZERO),
     })?;
     Ok((Arc::new(directory), host))
 }

@@ -2,12 +2,13 @@
 
 use std::fs::{self, OpenOptions};
 use std::io::{self, Seek, SeekFrom, Write};
+use std::os::unix::fs::MetadataExt;
 use std::sync::{Arc, mpsc};
 use std::thread;
 
 use quorate_host::{File, Input, Job, Operation};
 
-use crate::directory::Directory;
+use crate::directory::{Directory, create_private};
 use crate::driver::Events;
 
 #[derive(Debug)]
@@ -66,6 +67,10 @@ impl PacedFile {
             file: directory.create_file(name)?,
             unsynced_bytes: 0,
         })
+    }
+
+    pub(crate) fn contents(&mut self) -> &mut fs::File {
+        &mut self.file
     }
 }
 
@@ -141,11 +146,19 @@ impl Worker {
     fn perform(&mut self, operation: &Operation, directory: &fs::File) -> io::Result<()> {
         match operation {
             Operation::Write { file, bytes } => {
-                fs::File::create(self.directory.path_of(*file))?;
+                create_private(&self.directory.path_of(*file))?;
                 self.handle(*file)?.write_all(bytes)
             }
             Operation::Append { file, bytes } => self.handle(*file)?.write_all(bytes),
-            Operation::Sync(file) => self.handle(*file)?.sync_data(),
+            Operation::Sync(file) => {
+                let handle = self.handle(*file)?;
+                handle.sync_data()?;
+                // A deleted file accepts writes until it is closed, and then they are lost.
+                match handle.metadata()?.nlink() {
+                    0 => Err(io::Error::other("the file was deleted")),
+                    _ => Ok(()),
+                }
+            }
             Operation::Rename { from, to } => {
                 self.open = None;
                 fs::rename(self.directory.path_of(*from), self.directory.path_of(*to))

@@ -17,9 +17,18 @@ pub enum OpenError {
     AlreadyCreated,
     /// The directory holds no node.
     #[error(
-        "the directory holds no node: check the path, or create the node if this is its first start"
+        "the directory holds no node: check the path; create the node only if this is its first start; if its \
+         disk was lost, {REPLACE}"
     )]
     NotCreated,
+    /// A file of a backup is damaged or missing.
+    #[error("the backup is damaged or incomplete: copy it again, or use another")]
+    DamagedBackup,
+    /// The source of a restore holds no log.
+    #[error(
+        "there is nothing to restore: pass a complete backup, or the directory of a stopped member"
+    )]
+    NothingToRestore,
     /// The directory belongs to another node.
     #[error("this is the directory of node {}, not of node {}", found.0, expected.0)]
     OtherNode {
@@ -67,9 +76,19 @@ pub enum Stop {
     /// The node was removed from its group, or has lost data.
     #[error("{0}: add a node with a new ID")]
     Excluded(String),
-    /// The state machine could not apply a command, or could not save or load a snapshot.
+    /// The state machine could not apply a command, or could not load a snapshot.
     #[error("the state machine failed: {0}")]
     Machine(String),
+    /// The snapshot file at this index does not match its hash.
+    #[error("snapshot-{0} is damaged: {REPLACE}")]
+    DamagedSnapshot(u64),
+    /// The leader's log contradicts the entry that this node has committed at this index.
+    #[error(
+        "the group has lost the committed entry {0}, probably because a node was started from an old copy of its \
+         directory: keep this directory, which has the lost writes, and restore a new group from it or replace \
+         this node"
+    )]
+    Contradicted(u64),
     /// The driver ended without stopping the node, because it panicked or its runtime was shut down.
     #[error("the node's driver panicked, or its runtime was shut down: restart the node")]
     Aborted,
@@ -99,6 +118,17 @@ pub enum Warning {
         /// The reason for the rejection.
         error: StepError,
     },
+    /// A node that is not a member has tried to exclude this one.
+    #[error("ignored node {}, which is not a member: stop it, or check its addresses", .0.0)]
+    Stranger(NodeId),
+    /// A snapshot could not be written, or could not be read again.
+    #[error("a snapshot failed, and will be retried; the log grows until one succeeds: {0}")]
+    SnapshotFailed(String),
+    /// The state machine has fallen too far behind the log.
+    #[error(
+        "the state machine is {0} bytes behind; this node accepts no entries until it catches up"
+    )]
+    Backlog(u64),
     /// The current snapshot file cannot be read.
     #[error("the snapshot at index {index} cannot be sent ({reason}); taking a new one")]
     UnreadableSnapshot {

@@ -25,7 +25,7 @@ pub struct Identity {
     pub id: NodeId,
     /// The random ID of its storage.
     pub disk: DiskId,
-    /// The ID of its group, which is a hash of the initial voters. A joining node learns it from its first peer.
+    /// A hash of its group's initial voters. A joining node learns it from the leader that adds it.
     pub group: Option<u64>,
     /// Whether it understands [`Frame::Batch`].
     pub batches: bool,
@@ -86,7 +86,7 @@ pub enum Input {
     },
     /// All operations of a job have succeeded.
     Stored(JobId),
-    /// An operation of a job has failed. This stops the node.
+    /// An operation of a job has failed. This stops the node, unless it can take the snapshot again later.
     StorageFailed {
         /// The job.
         job: JobId,

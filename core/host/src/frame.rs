@@ -9,6 +9,7 @@ use quorate_raft::Message;
 use quorate_raft::audit::Digest;
 use quorate_raft::roster::Disk;
 
+use crate::announcement::{Announcement, Profile};
 use crate::roster_file::{disks_from_json, disks_to_json};
 
 // Types 1 and 2 are reserved for the driver's snapshot transfers.
@@ -17,6 +18,10 @@ const EXCLUDED: u8 = 3;
 const BATCH: u8 = 4;
 const ROSTER: u8 = 5;
 const DIGESTS: u8 = 6;
+const ANNOUNCEMENT: u8 = 7;
+const PROFILES: u8 = 8;
+const PIECE: u8 = 9;
+const PIECE_RECEIVED: u8 = 10;
 
 /// What a digest is a hash of.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -45,6 +50,19 @@ pub enum Frame {
     Roster(Vec<(NodeId, Disk)>),
     /// The sender's recent digests.
     Digests(AuditKind, Vec<Digest>),
+    /// The sender's current condition.
+    Announcement(Announcement),
+    /// The addresses and versions that the sender knows of.
+    Profiles(Vec<Profile>),
+    /// A part of a large Raft message.
+    Piece {
+        /// Whether it completes the message.
+        is_last: bool,
+        /// The next bytes of the message.
+        bytes: Vec<u8>,
+    },
+    /// The sender has received one more piece.
+    PieceReceived,
 }
 
 /// A frame that cannot be decoded. Close the link on which it arrived.
@@ -68,6 +86,10 @@ impl Frame {
             Self::Excluded(_) => EXCLUDED,
             Self::Roster(_) => ROSTER,
             Self::Digests(..) => DIGESTS,
+            Self::Announcement(_) => ANNOUNCEMENT,
+            Self::Profiles(_) => PROFILES,
+            Self::Piece { .. } => PIECE,
+            Self::PieceReceived => PIECE_RECEIVED,
         }
     }
 
@@ -86,6 +108,13 @@ impl Frame {
             }
             Self::Excluded(reason) => out.extend_from_slice(reason.as_bytes()),
             Self::Roster(disks) => out.extend_from_slice(disks_to_json(disks).as_bytes()),
+            Self::Announcement(announcement) => announcement.encode_into(out),
+            Self::Profiles(profiles) => out.extend(Profile::list_to_json(profiles).bytes()),
+            Self::Piece { is_last, bytes } => {
+                out.push(u8::from(*is_last));
+                out.extend_from_slice(bytes);
+            }
+            Self::PieceReceived => {}
             Self::Digests(kind, digests) => {
                 out.push(*kind as u8);
                 for digest in digests {
@@ -130,6 +159,16 @@ impl Frame {
                 }
                 Self::Digests(kind, digests)
             }
+            ANNOUNCEMENT => Self::Announcement(Announcement::decode(&mut reader)?),
+            PROFILES => {
+                let json = serde_json::from_slice(contents).map_err(|_| FrameError::Roster)?;
+                Self::Profiles(Profile::list_from_json(&json).ok_or(FrameError::Roster)?)
+            }
+            PIECE => Self::Piece {
+                is_last: reader.byte()? != 0,
+                bytes: reader.ahead().into(),
+            },
+            PIECE_RECEIVED => Self::PieceReceived,
             _ => return Ok(None),
         }))
     }

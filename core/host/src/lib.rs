@@ -17,6 +17,9 @@
 //! 4. Call [`Node::poll`] until it returns `None`, and carry out each [`Output`].
 //! 5. Wait for the next event, or until [`Node::deadline`], and continue with step 3.
 //!
+//! Also give the node its [address](Node::advertise) and the [time of day](Node::set_clock), and dial the addresses in
+//! [`Node::profiles`].
+//!
 //! This driver runs a group of one node. Its files are in memory, and its state machine echoes each command:
 //!
 //! ```
@@ -72,8 +75,9 @@
 //! | `node.json` | The IDs of the node, its disk and its group, and the [roster](quorate_raft::roster). |
 //! | `snapshot-INDEX` | The SHA-256 of the rest, the [session table](Replicated::encode), and the machine's state. |
 //!
-//! A file is replaced by writing a temporary file, syncing it, renaming it, and syncing the directory. Any storage
-//! failure stops the node, because the contents of a file are unknown after a failed sync.
+//! A file is replaced by writing a temporary file, syncing it, renaming it, and syncing the directory. A storage
+//! failure stops the node, because the contents of a file are unknown after a failed sync. Only a snapshot that has not
+//! been renamed yet is discarded and taken again.
 #![no_std]
 #![forbid(unsafe_code)]
 #![warn(clippy::missing_errors_doc)]
@@ -83,6 +87,10 @@ extern crate alloc;
 #[cfg(feature = "machine")]
 extern crate std;
 
+mod announcement;
+mod backup;
+#[doc(hidden)]
+pub mod entry;
 mod error;
 mod events;
 mod files;
@@ -98,14 +106,16 @@ mod roster_file;
 mod stored;
 mod task;
 
+pub use announcement::{Announcement, Profile};
+pub use backup::Backup;
 pub use error::{OpenError, Stop, Warning};
 pub use events::{Divergence, Identity, Input, LinkId, Output};
 pub use files::{File, Job, JobId, Operation, TEMPORARY_PREFIX};
 pub use frame::{AuditKind, Frame, FrameError};
 pub use framing::Framing;
-pub use node::{Node, Status};
+pub use node::{Follower, Node, Status};
 pub use options::{Laboratory, Options, Rule};
-pub use replicated::{ApplyError, Execution, Replicated};
+pub use replicated::{ApplyError, Context, Execution, Replicated};
 pub use request::{Change, Refusal, Request, RequestError, RequestId, Uncertainty};
 pub use stored::Stored;
 pub use task::{Applied, Batch, Report, Task};

@@ -1,5 +1,8 @@
 //! The settings of a node, and the rules that a mutation test can make it break.
 
+use alloc::string::String;
+use alloc::vec::Vec;
+
 use quorate_base::{Micros, NodeId, Random};
 use quorate_raft::Config;
 
@@ -25,6 +28,16 @@ pub struct Options {
     pub max_queued_bytes: usize,
     /// Whether the node compares digests of its results and snapshots with its peers, as it does by default.
     pub audits: bool,
+    /// The version of the application, 0 by default. [`Status::version`](crate::Status::version) is the lowest in the
+    /// group.
+    pub version: u32,
+    /// The size of the pieces in which a large entry travels, so that heartbeats can pass: 8 KiB by default.
+    pub piece_bytes: usize,
+    /// The size of the committed but unapplied entries at which the node asks for no more: 64 MiB by default, and at
+    /// least the size of the previous snapshot.
+    pub max_backlog_bytes: u64,
+    /// Converts each command while the group has members of version 0.2.0.
+    pub legacy_command: Option<Conversion>,
     /// The settings with which `quorate-sim` runs the node.
     #[doc(hidden)]
     pub laboratory: Option<Laboratory>,
@@ -32,6 +45,8 @@ pub struct Options {
     #[cfg(feature = "mutants")]
     pub broken_rule: Option<Rule>,
 }
+
+type Conversion = fn(&[u8]) -> Result<Vec<u8>, String>;
 
 /// The settings of a node in `quorate-sim`. Such a node has no roster and proposes no checkpoints. It has a link to
 /// every peer, with the ID of that peer.
@@ -63,6 +78,10 @@ impl Options {
             max_requests: 1 << 16,
             max_queued_bytes: 64 << 20,
             audits: true,
+            version: 0,
+            piece_bytes: 8 << 10,
+            max_backlog_bytes: 64 << 20,
+            legacy_command: None,
             laboratory: None,
             #[cfg(feature = "mutants")]
             broken_rule: None,
@@ -109,6 +128,14 @@ pub enum Rule {
     UniqueReadIds,
     /// A command whose outcome is unknown is retried only with its original session and sequence number.
     RetriesInSession,
+    /// A node that is not a member cannot stop or exclude one.
+    IgnoresStrangers,
+    /// A group has a random ID, on which its session IDs depend.
+    RandomGroupId,
+    /// A learner becomes a voter only when its state machine has caught up.
+    PromotesAfterLoading,
+    /// A command is not proposed again after all of its callers have left.
+    AbandonsCommands,
 }
 
 impl Rule {
@@ -121,5 +148,9 @@ impl Rule {
         Self::RestoresSnapshots,
         Self::UniqueReadIds,
         Self::RetriesInSession,
+        Self::IgnoresStrangers,
+        Self::RandomGroupId,
+        Self::PromotesAfterLoading,
+        Self::AbandonsCommands,
     ];
 }

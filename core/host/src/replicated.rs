@@ -1,30 +1,36 @@
-//! The session table that surrounds a state machine, and the layout of a log entry.
-//!
-//! An entry is an 8-byte mark, by which the proposing node recognizes it, and a session [`Command`]. The payload of a
-//! call is a list of the application's commands.
+//! The replicated state that surrounds a state machine: its sessions, the ID of its group, and the time.
 
 use alloc::string::{String, ToString};
-use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use quorate_base::codec::DecodeError;
-use quorate_raft::sessions::{Command, Limits, Sessions};
+use quorate_base::Micros;
+use quorate_base::codec::{DecodeError, Reader, put_varint};
+use quorate_raft::sessions::{Call, Command, Limits, Outcome, SessionError, Sessions};
 
+use crate::entry::{Contents, Entry, is_restored};
 use crate::task::{Applied, Batch, Report};
 
-const MARK_BYTES: usize = 8;
+/// Precedes the sessions in the snapshot of a group that has an ID.
+const GROUP_HEADER: &[u8] = b"group\x01";
 
-/// A checkpoint closes a session that cannot exist, which has no effect on a node that predates checkpoints.
-pub(crate) const ROUTINE_CHECKPOINT: Command<'static> = Command::Close { session: 0 };
-pub(crate) const FORCED_CHECKPOINT: Command<'static> = Command::Close { session: 1 };
+/// Session IDs from this one on depend on the ID of the group. They stay below 2^53, for JavaScript.
+pub(crate) const FIRST_SCRAMBLED: u64 = 1 << 52;
+/// An odd number, and its inverse modulo 2^64.
+const SCRAMBLE: u64 = 0x9e37_79b9_7f4a_7c15;
+const UNSCRAMBLE: u64 = 0xf1de_83e1_9937_733d;
 
-pub(crate) fn encode_entry(mark: u64, command: Command<'_>) -> Arc<[u8]> {
-    [&mark.to_be_bytes(), &*command.encode()].concat().into()
-}
-
-pub(crate) fn decode_entry(entry: &[u8]) -> Option<(u64, Command<'_>)> {
-    let (mark, command) = entry.split_first_chunk::<MARK_BYTES>()?;
-    Some((u64::from_be_bytes(*mark), Command::decode(command).ok()?))
+/// Where and when a command is executed. It is the same on every node, also after a restart.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Context {
+    /// The index of the log entry. Concurrent commands can share an entry.
+    pub index: u64,
+    /// The position of the command in its entry, from 0. Each command has a greater `(index, position)` than the last.
+    pub position: u64,
+    /// The time since the Unix epoch at which the leader received the command. It never goes back.
+    ///
+    /// It is zero while the group has members of version 0.2.0.
+    pub time: Micros,
 }
 
 /// What a state machine returns for the commands of one log entry.
@@ -53,7 +59,37 @@ pub struct ApplyError {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Replicated {
     sessions: Sessions,
+    group: Option<Group>,
+    time: Micros,
 }
+
+/// Maps session IDs to the indexes of the entries that opened them.
+///
+/// Indexes repeat when a group is created again or restored. If they were the IDs, a client of the earlier group could
+/// use up a sequence number of another client, whose command would then be answered without being executed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct Group {
+    id: u64,
+    /// Sessions from before this index keep their index as their ID, so that they survive an upgrade.
+    plain_before: u64,
+}
+
+impl Group {
+    fn session_id(self, index: u64) -> u64 {
+        FIRST_SCRAMBLED + (index.wrapping_mul(SCRAMBLE) ^ self.id) % FIRST_SCRAMBLED
+    }
+
+    /// No session has the index 0.
+    fn session_index(self, id: u64) -> u64 {
+        match id / FIRST_SCRAMBLED {
+            0 if id < self.plain_before => id,
+            1 => (id ^ self.id).wrapping_mul(UNSCRAMBLE) % FIRST_SCRAMBLED,
+            _ => 0,
+        }
+    }
+}
+
+type Execute<'a> = dyn FnMut(&[u8], Context) -> Result<Execution, String> + 'a;
 
 impl Default for Replicated {
     fn default() -> Self {
@@ -63,6 +99,8 @@ impl Default for Replicated {
         };
         Self {
             sessions: Sessions::new(limits),
+            group: None,
+            time: Micros::ZERO,
         }
     }
 }
@@ -78,26 +116,23 @@ impl Replicated {
         batch: &Batch,
         mut execute: impl FnMut(&[u8]) -> Result<Execution, String>,
     ) -> Result<Report, ApplyError> {
+        self.apply_with_context(batch, |commands, _| execute(commands))
+    }
+
+    /// Applies a batch like [`Replicated::apply`], and also passes the context of the first command of each list.
+    ///
+    /// # Errors
+    ///
+    /// As for [`Replicated::apply`].
+    pub fn apply_with_context(
+        &mut self,
+        batch: &Batch,
+        mut execute: impl FnMut(&[u8], Context) -> Result<Execution, String>,
+    ) -> Result<Report, ApplyError> {
         let mut entries = Vec::with_capacity(batch.entries.len());
-        for &(index, ref entry) in &batch.entries {
-            let fail = |reason| ApplyError { index, reason };
-            let (mark, command) = decode_entry(entry)
-                .ok_or_else(|| fail("its format is unknown; upgrade this node".to_string()))?;
-            let mut digest = Ok(None);
-            let outcome = self.sessions.apply(index, command, |commands| {
-                let mut replies = Vec::new();
-                digest = execute(commands).map(|execution| {
-                    replies = execution.replies;
-                    execution.digest
-                });
-                replies.into()
-            });
-            entries.push(Applied {
-                index,
-                mark,
-                outcome,
-                digest: digest.map_err(fail)?,
-            });
+        for &(index, ref bytes) in &batch.entries {
+            let applied = self.apply_entry(index, bytes, &mut execute);
+            entries.push(applied.map_err(|reason| ApplyError { index, reason })?);
         }
         Ok(Report::Applied {
             last_index: batch.last_index,
@@ -105,9 +140,95 @@ impl Replicated {
         })
     }
 
+    fn apply_entry(
+        &mut self,
+        index: u64,
+        bytes: &[u8],
+        execute: &mut Execute<'_>,
+    ) -> Result<Applied, String> {
+        let entry = Entry::decode(bytes)
+            .ok_or_else(|| "its format is unknown; upgrade this node".to_string())?;
+        // A new leader's clock may be behind that of the last.
+        self.time = self.time.max(entry.time.unwrap_or_default());
+        let context = Context {
+            index,
+            position: 0,
+            time: self.time,
+        };
+        let mut digest = Ok(None);
+        let outcome = match entry.contents {
+            Contents::Session(command) => self.apply_command(index, command, |commands| {
+                let mut replies = Vec::new();
+                digest = execute(commands, context).map(|execution| {
+                    replies = execution.replies;
+                    execution.digest
+                });
+                replies
+            }),
+            Contents::Founding(id) => {
+                if is_restored(id) {
+                    self.group = Some(Group {
+                        id,
+                        plain_before: 0,
+                    });
+                } else {
+                    // Successive leaders may each have proposed an ID.
+                    self.group.get_or_insert(Group {
+                        id,
+                        plain_before: index,
+                    });
+                }
+                Ok(Outcome::Closed)
+            }
+        };
+        Ok(Applied {
+            index,
+            mark: entry.mark,
+            outcome,
+            digest: digest?,
+            group: self.group(),
+            time: self.time,
+        })
+    }
+
+    fn apply_command(
+        &mut self,
+        index: u64,
+        mut command: Command<'_>,
+        execute: impl FnOnce(&[u8]) -> Vec<u8>,
+    ) -> Result<Outcome, SessionError> {
+        let mut id = 0;
+        if let Command::Call(Call { session, .. }) | Command::Close { session } = &mut command {
+            id = *session;
+            *session = self.group.map_or(id, |group| group.session_index(id));
+        }
+        match self
+            .sessions
+            .apply(index, command, |list| execute(list).into())
+        {
+            Ok(Outcome::Opened { expired, .. }) => Ok(Outcome::Opened {
+                session: self.group.map_or(index, |group| group.session_id(index)),
+                expired,
+            }),
+            Err(SessionError::Expired { .. }) => Err(SessionError::Expired { session: id }),
+            outcome => outcome,
+        }
+    }
+
+    pub(crate) fn group(&self) -> Option<u64> {
+        self.group.map(|group| group.id)
+    }
+
     /// Encodes the table for a snapshot file: its length as 4 big-endian bytes, and then its contents.
     pub fn encode(&self) -> Vec<u8> {
-        let sessions = self.sessions.encode();
+        let mut sessions = Vec::new();
+        if let Some(group) = self.group {
+            sessions.extend_from_slice(GROUP_HEADER);
+            for number in [group.id, group.plain_before, self.time.0] {
+                put_varint(&mut sessions, number);
+            }
+        }
+        sessions.extend(self.sessions.encode());
         let length = u32::try_from(sessions.len()).expect("a session table is smaller than 4 GiB");
         [&length.to_be_bytes(), &*sessions].concat()
     }
@@ -118,6 +239,20 @@ impl Replicated {
     ///
     /// If `contents` is not a session table.
     pub fn decode(contents: &[u8]) -> Result<Self, DecodeError> {
-        Sessions::decode(contents).map(|sessions| Self { sessions })
+        let Some(rest) = contents.strip_prefix(GROUP_HEADER) else {
+            return Ok(Self {
+                sessions: Sessions::decode(contents)?,
+                ..Self::default()
+            });
+        };
+        let mut reader = Reader::new(rest);
+        Ok(Self {
+            group: Some(Group {
+                id: reader.varint()?,
+                plain_before: reader.varint()?,
+            }),
+            time: Micros(reader.varint()?),
+            sessions: Sessions::decode(reader.ahead())?,
+        })
     }
 }

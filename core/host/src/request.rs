@@ -117,6 +117,15 @@ pub enum Refusal {
         /// The voters that do not respond.
         silent: Vec<NodeId>,
     },
+    /// A member was to be replaced with itself.
+    #[error("node {} cannot replace itself: start the replacement with a new ID", .0.0)]
+    SameMember(NodeId),
+    /// The snapshot of a checkpoint could not be written, or could not be read again.
+    #[error("the snapshot failed, so the log was kept: {0}")]
+    SnapshotFailed(String),
+    /// The command cannot be sent in the encoding of version 0.2.0, which some members still need.
+    #[error("the command cannot be sent until all members are upgraded: {0}")]
+    NeedsUpgrade(String),
     /// Raft rejected the membership change or the leadership transfer.
     #[error(transparent)]
     Invalid(StepError),
@@ -151,8 +160,8 @@ pub enum Uncertainty {
     ReplyDiscarded(u64),
 }
 
-const CHECK: &str = "it may have taken effect or may do so later: read the state to find out, or use \
-                     a session, in which you can safely repeat a command";
+const CHECK: &str = "it may have taken effect or may do so later: repeat a command only in a session, \
+                     with the same sequence number";
 
 fn list(nodes: &[NodeId]) -> String {
     let numbers: Vec<_> = nodes.iter().map(|node| node.0.to_string()).collect();

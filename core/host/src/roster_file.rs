@@ -1,7 +1,7 @@
 //! The format of `node.json`.
 //!
 //! `id`, `disk` and `peers` are what version 0.1.0 reads. `peers` maps each node to its disk, or to `null` if it was
-//! removed. `disks`, `hasLog`, `checksum` and `group` came later, and may be missing.
+//! removed. The other fields came later, and may be missing.
 
 use alloc::format;
 use alloc::string::String;
@@ -12,11 +12,16 @@ use quorate_raft::roster::{Disk, DiskId};
 use serde_json::Value;
 use sha2::{Digest, Sha256};
 
+use crate::announcement::Profile;
+
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct RosterFile {
     pub(crate) id: NodeId,
     pub(crate) disk: DiskId,
+    /// The hash of the initial voters.
     pub(crate) group: Option<u64>,
+    pub(crate) random_id: Option<u64>,
+    pub(crate) profiles: Vec<Profile>,
     pub(crate) disks: Vec<(NodeId, Disk)>,
     pub(crate) removed: Vec<NodeId>,
     /// Whether the journal has ever held a record.
@@ -37,7 +42,14 @@ impl RosterFile {
         let group = self
             .group
             .map(|group| format!(r#","group":"{group:016x}""#));
-        let group = group.unwrap_or_default();
+        let mut group = group.unwrap_or_default();
+        group.extend(
+            self.random_id
+                .map(|id| format!(r#","groupId":"{id:016x}""#)),
+        );
+        if !self.profiles.is_empty() {
+            group.extend([r#","profiles":"#, &Profile::list_to_json(&self.profiles)]);
+        }
         let identity = format!(r#""id":{id},"disk":"{disk:016x}"{group}"#);
         format!(
             r#"{{{identity},"peers":{{{peers}}},"disks":{disks},"hasLog":{has_log},"checksum":"{checksum:016x}"}}"#
@@ -71,12 +83,17 @@ impl RosterFile {
                 disks.push((node, disk));
             }
         }
-        let group = json.get("group");
-        let group = group.map(|group| hex(group).ok_or("the group ID is invalid"));
+        let [group, random_id] = ["group", "groupId"].map(|name| {
+            json.get(name)
+                .map(|id| hex(id).ok_or("the group ID is invalid"))
+        });
         Ok(Self {
             id,
             disk,
             group: group.transpose()?,
+            random_id: random_id.transpose()?,
+            // The peers send them again.
+            profiles: Profile::list_from_json(&json["profiles"]).unwrap_or_default(),
             disks,
             removed,
             has_log: has_log == Some(true),

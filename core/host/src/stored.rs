@@ -2,8 +2,10 @@
 
 use alloc::collections::BTreeSet;
 
+use quorate_base::NodeId;
 use quorate_raft::Restored;
 
+use crate::entry::{founded_group, is_restored};
 use crate::error::OpenError;
 use crate::roster_file::RosterFile;
 
@@ -71,6 +73,22 @@ impl Stored {
     /// Returns the size of a last write that a crash interrupted. It was never acknowledged, and is discarded.
     pub fn torn_bytes(&self) -> usize {
         self.torn_bytes
+    }
+
+    /// Returns the ID of the node, if the directory has a roster.
+    pub fn id(&self) -> Option<NodeId> {
+        Some(self.roster.as_ref()?.id)
+    }
+
+    /// Returns the random ID of the group, if the directory has one.
+    pub fn group(&self) -> Option<u64> {
+        match &self.roster {
+            Some(roster) => roster.random_id,
+            // A restore writes the journal before the roster.
+            None => {
+                founded_group(self.restored.entries.last()?.payload()).filter(|id| is_restored(*id))
+            }
+        }
     }
 
     /// Returns the Raft state that the journal holds.

@@ -3,6 +3,7 @@
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
+use quorate_base::Micros;
 use quorate_raft::sessions::{Outcome, SessionError};
 
 use crate::files::File;
@@ -10,7 +11,8 @@ use crate::request::RequestId;
 
 /// Work for the state machine. Perform tasks in order, on another thread if they can be slow.
 ///
-/// If a task fails, pass [`Input::Stop`](crate::Input::Stop) to the node. Never skip one.
+/// If a snapshot cannot be written, call [`Node::abandon_snapshot`](crate::Node::abandon_snapshot). If another task
+/// fails, pass [`Input::Stop`](crate::Input::Stop) to the node. Never skip one.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Task {
     /// Applies committed entries. [`Replicated::apply`](crate::Replicated::apply) does that and returns the report.
@@ -77,4 +79,7 @@ pub struct Applied {
     pub(crate) mark: u64,
     pub(crate) outcome: Result<Outcome, SessionError>,
     pub(crate) digest: Option<u64>,
+    /// The ID of the group and its time, as of this entry.
+    pub(crate) group: Option<u64>,
+    pub(crate) time: Micros,
 }

@@ -1,12 +1,15 @@
 //! Accepts connections and dials peers, and passes the authenticated connections to the driver.
 
 use std::collections::VecDeque;
+use std::fmt::Debug;
 use std::io;
+use std::net::IpAddr;
 use std::sync::Arc;
 
 use quorate_base::NodeId;
 use quorate_host::Identity;
-use tokio::net::{TcpListener, TcpStream};
+use tokio::io::{AsyncRead, AsyncWrite};
+use tokio::net::{TcpListener, TcpStream, lookup_host};
 use tokio::sync::oneshot;
 use tokio::task::{AbortHandle, JoinSet};
 use tokio::time::{self, Instant};
@@ -18,11 +21,17 @@ use crate::driver::Event;
 /// The most connections that wait for authentication. The oldest makes room, so that idle ones cannot block a peer.
 const MAX_HANDSHAKES: usize = 64;
 
+/// A socket, with or without TLS.
+pub(super) trait Stream: AsyncRead + AsyncWrite + Debug + Send + Unpin {}
+
+impl<T: AsyncRead + AsyncWrite + Debug + Send + Unpin> Stream for T {}
+
 /// A connection to a peer that knows the secret.
 #[derive(Debug)]
 pub(crate) struct Connection {
     pub(super) peer: Identity,
-    pub(super) stream: TcpStream,
+    pub(crate) local_ip: IpAddr,
+    pub(super) stream: Box<dyn Stream>,
     pub(super) keys: Keys,
     /// Dropping it tells the dialer that the connection has ended.
     pub(super) dialer: Option<oneshot::Sender<()>>,
@@ -47,7 +56,7 @@ pub(super) async fn accept(listener: TcpListener, context: Arc<Context>) {
         }
         let context = Arc::clone(&context);
         handshakes.push_back(spawn(&mut tasks, async move {
-            match authenticate(async { Ok(stream) }, Side::Listener, &context).await {
+            match authenticate(stream, None, &context).await {
                 Ok(connection) => context.events.send(Event::Authenticated(connection)).await,
                 Err(error) if error.kind() == io::ErrorKind::InvalidData => {
                     tracing::warn!("refused a connection from {address}: {error}");
@@ -89,7 +98,7 @@ pub(super) async fn dial(peer: NodeId, address: String, context: Arc<Context>) {
 }
 
 async fn dial_once(peer: NodeId, address: &str, context: &Context) -> io::Result<Box<Connection>> {
-    let connection = authenticate(TcpStream::connect(address), Side::Dialer, context).await?;
+    let connection = authenticate(open(address, context).await?, Some(address), context).await?;
     match connection.peer.id {
         found if found == peer => Ok(connection),
         NodeId(found) => Err(io::Error::other(format!(
@@ -98,18 +107,46 @@ async fn dial_once(peer: NodeId, address: &str, context: &Context) -> io::Result
     }
 }
 
+/// Tries each address of a name with its own timeout, so that a silent one does not hide the others.
+async fn open(address: &str, context: &Context) -> io::Result<TcpStream> {
+    let mut failure = io::Error::other("the name has no address");
+    for address in lookup_host(address).await? {
+        match time::timeout(
+            context.election_timeout * SILENT_TIMEOUTS,
+            TcpStream::connect(address),
+        )
+        .await
+        {
+            Ok(Ok(stream)) => return Ok(stream),
+            Ok(Err(error)) => failure = error,
+            Err(elapsed) => failure = elapsed.into(),
+        }
+    }
+    Err(failure)
+}
+
+/// `dialed` is the address of the peer, if this node has opened the connection.
 async fn authenticate(
-    stream: impl Future<Output = io::Result<TcpStream>>,
-    side: Side,
+    socket: TcpStream,
+    dialed: Option<&str>,
     context: &Context,
 ) -> io::Result<Box<Connection>> {
     let attempt = async {
-        let mut stream = stream.await?;
-        stream.set_nodelay(true)?;
+        socket.set_nodelay(true)?;
+        let local_ip = socket.local_addr()?.ip().to_canonical();
+        #[cfg(feature = "tls")]
+        let mut stream: Box<dyn Stream> = match &context.tls {
+            Some(tls) => Box::new(tls.wrap(socket, dialed).await?),
+            None => Box::new(socket),
+        };
+        #[cfg(not(feature = "tls"))]
+        let mut stream = Box::new(socket);
         let own = *context.identity.borrow();
-        let (peer, keys) = handshake(&mut stream, side, own, &context.secret).await?;
+        let side = dialed.map_or(Side::Listener, |_| Side::Dialer);
+        let (peer, keys) = handshake(&mut stream, side, own, &context.secrets).await?;
         Ok(Box::new(Connection {
             peer,
+            local_ip,
             stream,
             keys,
             dialer: None,

@@ -39,18 +39,20 @@ pub(super) struct Keys {
 }
 
 /// Returns the identity of a peer that knows the secret, and the keys of this connection.
+///
+/// A dialer uses the first secret. A listener accepts any, and answers with the same.
 pub(super) async fn handshake(
     stream: &mut (impl AsyncRead + AsyncWrite + Unpin),
     side: Side,
     own: Identity,
-    secret: &Secret,
+    secrets: &[Secret],
 ) -> io::Result<(Identity, Keys)> {
     let (ours, mut theirs) = (hello(own)?, Hello::default());
-    stream.write_all(ours.as_flattened()).await?;
+    send(stream, ours.as_flattened()).await?;
     stream.read_exact(&mut theirs[0]).await?;
     if theirs[0] != PROTOCOL {
         return Err(invalid(
-            "the other side is not a node, or uses another version of the protocol",
+            "the other side is not a node, or only one side uses TLS",
         ));
     }
     stream.read_exact(theirs[1..].as_flattened_mut()).await?;
@@ -59,25 +61,33 @@ pub(super) async fn handshake(
         Side::Dialer => ("dialer", "listener"),
         Side::Listener => ("listener", "dialer"),
     };
-    let mut keys = Keys {
+    let keys_of = |secret| Keys {
         sending: derive(secret, own_label, &ours, &theirs),
         receiving: derive(secret, their_label, &theirs, &ours),
     };
-    let (proof, mut their_proof) = (keys.sending.next().finish(), [0; TAG_BYTES]);
+    let (mut keys, mut their_proof) = (keys_of(&secrets[0]), [0; TAG_BYTES]);
     match side {
         Side::Dialer => {
-            stream.write_all(&proof).await?;
+            send(stream, &keys.sending.next().finish()).await?;
             let answer = stream.read_exact(&mut their_proof).await;
             answer.map_err(|_| invalid("it hung up; check that all nodes use the same secret"))?;
             keys.receiving.next().verify(&their_proof)?;
         }
         Side::Listener => {
             stream.read_exact(&mut their_proof).await?;
-            keys.receiving.next().verify(&their_proof)?;
-            stream.write_all(&proof).await?;
+            let mut others = secrets[1..].iter();
+            while let Err(error) = keys.receiving.next().verify(&their_proof) {
+                keys = keys_of(others.next().ok_or(error)?);
+            }
+            send(stream, &keys.sending.next().finish()).await?;
         }
     }
     Ok((identity(theirs), keys))
+}
+
+async fn send(stream: &mut (impl AsyncWrite + Unpin), bytes: &[u8]) -> io::Result<()> {
+    stream.write_all(bytes).await?;
+    stream.flush().await
 }
 
 fn hello(own: Identity) -> io::Result<Hello> {
@@ -129,7 +139,7 @@ mod tests {
         own: Identity,
         secret: &str,
     ) -> io::Result<Identity> {
-        let result = handshake(&mut stream, side, own, &Secret(secret.into())).await;
+        let result = handshake(&mut stream, side, own, &[Secret(secret.into())]).await;
         result.map(|(peer, _)| peer)
     }
 

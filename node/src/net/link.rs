@@ -7,8 +7,7 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 
 use quorate_host::{Frame, Input, LinkId};
 use quorate_raft::Message;
-use tokio::io::{AsyncWriteExt, BufReader, BufWriter};
-use tokio::net::tcp::{ReadHalf, WriteHalf};
+use tokio::io::{AsyncRead, AsyncWrite, AsyncWriteExt, BufReader, BufWriter};
 use tokio::sync::{Semaphore, mpsc, watch};
 use tokio::time;
 
@@ -115,7 +114,10 @@ impl Task {
     ) {
         let peer = connection.peer.id.0;
         tracing::debug!("connected to node {peer}");
-        let ((input, output), keys) = (connection.stream.split(), &mut connection.keys);
+        let ((input, output), keys) = (
+            tokio::io::split(&mut connection.stream),
+            &mut connection.keys,
+        );
         // One more than the window, for the packet that starts a snapshot.
         let (pieces, arrived) = mpsc::channel(transfer::MAX_WINDOW + 1);
         let mut receiver = Receiver::new(&self);
@@ -142,7 +144,7 @@ impl Task {
 
     async fn write(
         &self,
-        output: WriteHalf<'_>,
+        output: impl AsyncWrite + Unpin,
         key: &mut Key,
         mut queue: mpsc::UnboundedReceiver<Option<Packet>>,
     ) -> io::Result<Infallible> {
@@ -163,7 +165,7 @@ impl Task {
 
     async fn read(
         &self,
-        input: ReadHalf<'_>,
+        input: impl AsyncRead + Unpin,
         key: &mut Key,
         pieces: mpsc::Sender<Packet>,
     ) -> io::Result<Infallible> {

@@ -14,7 +14,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use quorate_base::NodeId;
-use quorate_host::{Frame, Identity, Input, LinkId};
+use quorate_host::{Frame, Identity, Input, LinkId, Profile};
 use quorate_raft::Message;
 use tokio::net::TcpListener;
 use tokio::sync::watch;
@@ -27,6 +27,9 @@ use self::link::Link;
 use crate::config::{Config, Secret};
 use crate::directory::Directory;
 use crate::driver::Events;
+use crate::error::StartError;
+#[cfg(feature = "tls")]
+use crate::tls::Tls;
 
 /// A connection that is silent for this many election timeouts is dead.
 const SILENT_TIMEOUTS: u32 = 8;
@@ -35,11 +38,14 @@ const SILENT_TIMEOUTS: u32 = 8;
 #[derive(Debug)]
 pub(crate) struct Network {
     context: Arc<Context>,
-    /// The listener and the configured addresses, until the host is ready.
-    waiting: Option<(TcpListener, BTreeMap<NodeId, String>)>,
+    /// The listener, until the host is ready.
+    listener: Option<TcpListener>,
+    /// These take precedence over the learned addresses. An empty one is not dialed.
+    configured: BTreeMap<NodeId, String>,
+    learned: Vec<Profile>,
     /// The tasks that accept and dial.
     connectors: JoinSet<()>,
-    dialers: BTreeMap<NodeId, AbortHandle>,
+    dialers: BTreeMap<NodeId, (String, AbortHandle)>,
     link_tasks: JoinSet<()>,
     links: BTreeMap<LinkId, Link>,
     last_link: u64,
@@ -48,7 +54,9 @@ pub(crate) struct Network {
 /// What the tasks of the transport share.
 #[derive(Debug)]
 struct Context {
-    secret: Secret,
+    secrets: Vec<Secret>,
+    #[cfg(feature = "tls")]
+    tls: Option<Tls>,
     election_timeout: Duration,
     directory: Arc<Directory>,
     events: Events,
@@ -57,6 +65,10 @@ struct Context {
 }
 
 impl Network {
+    #[cfg_attr(
+        not(feature = "tls"),
+        expect(clippy::unnecessary_wraps, reason = "only TLS can fail")
+    )]
     pub(crate) fn new(
         listener: TcpListener,
         config: Config,
@@ -64,43 +76,77 @@ impl Network {
         election_timeout: Duration,
         directory: Arc<Directory>,
         events: Events,
-    ) -> Self {
+    ) -> Result<Self, StartError> {
         let context = Context {
-            secret: config.secret,
+            secrets: config.secrets,
+            #[cfg(feature = "tls")]
+            tls: config
+                .tls
+                .as_ref()
+                .map(Tls::new)
+                .transpose()
+                .map_err(|error| StartError::Tls(error.to_string()))?,
             election_timeout,
             directory,
             events,
             identity: watch::Sender::new(identity),
             connected: watch::Sender::default(),
         };
-        Self {
+        Ok(Self {
             context: Arc::new(context),
-            waiting: Some((listener, config.peers)),
+            listener: Some(listener),
+            configured: config.peers,
+            learned: Vec::new(),
             connectors: JoinSet::new(),
             dialers: BTreeMap::new(),
             link_tasks: JoinSet::new(),
             links: BTreeMap::new(),
             last_link: 0,
-        }
+        })
     }
 
     /// Starts to accept and to dial.
     pub(crate) fn start(&mut self) {
-        let (listener, peers) = self.waiting.take().expect("the host gets ready once");
+        let listener = self.listener.take().expect("the host gets ready once");
         let accept = connect::accept(listener, Arc::clone(&self.context));
         spawn(&mut self.connectors, accept);
-        for (peer, address) in peers {
-            self.set_address(peer, Some(address));
-        }
+        self.update_dialers();
     }
 
     pub(crate) fn set_address(&mut self, peer: NodeId, address: Option<String>) {
-        if let Some(dialer) = self.dialers.remove(&peer) {
-            dialer.abort();
+        self.configured.insert(peer, address.unwrap_or_default());
+        self.update_dialers();
+    }
+
+    /// Dials the addresses that the host has learned from its group.
+    pub(crate) fn learn(&mut self, profiles: &[Profile]) {
+        if self.listener.is_none() && self.learned != profiles {
+            self.learned = profiles.to_vec();
+            self.update_dialers();
         }
-        if let Some(address) = address.filter(|_| peer != self.context.identity.borrow().id) {
-            let dial = connect::dial(peer, address, Arc::clone(&self.context));
-            self.dialers.insert(peer, spawn(&mut self.connectors, dial));
+    }
+
+    fn update_dialers(&mut self) {
+        let own = self.context.identity.borrow().id;
+        let mut wanted: BTreeMap<_, _> = self
+            .learned
+            .iter()
+            .map(|it| (it.id, it.address.clone()))
+            .collect();
+        wanted.extend(self.configured.clone());
+        wanted.retain(|peer, address| *peer != own && !address.is_empty());
+        self.dialers.retain(|peer, (address, dialer)| {
+            let is_wanted = wanted.get(peer) == Some(address);
+            if !is_wanted {
+                dialer.abort();
+            }
+            is_wanted
+        });
+        for (peer, address) in wanted {
+            self.dialers.entry(peer).or_insert_with(|| {
+                let dial = connect::dial(peer, address.clone(), Arc::clone(&self.context));
+                (address, spawn(&mut self.connectors, dial))
+            });
         }
     }
 

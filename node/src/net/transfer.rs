@@ -8,7 +8,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use quorate_host::machine::verify_snapshot;
-use quorate_host::{File, Input, Stop};
+use quorate_host::{File, Input};
 use quorate_raft::Message;
 use tokio::fs;
 use tokio::io::AsyncReadExt;
@@ -201,7 +201,7 @@ impl<'a> Receiver<'a> {
         let file = blocking(move || PacedFile::create(&directory, name)).await;
         Ok(Some(Incoming {
             message,
-            file: self.or_stop(file).await?,
+            file: or_hang_up(file)?,
             missing,
         }))
     }
@@ -214,7 +214,7 @@ impl<'a> Receiver<'a> {
         let missing = incoming.missing.checked_sub(piece.len() as u64);
         incoming.missing = missing.ok_or_else(|| invalid("it sent too many snapshot bytes"))?;
         let written = blocking(move || incoming.file.write_all(&piece).map(|()| incoming)).await;
-        let incoming = self.or_stop(written).await?;
+        let incoming = or_hang_up(written)?;
         self.link.outbox.push(kind::PIECE_WRITTEN, Vec::new());
         if incoming.missing > 0 {
             return Ok(Some(incoming));
@@ -232,15 +232,11 @@ impl<'a> Receiver<'a> {
         self.link.tell(received).await;
         self.unfinished = None;
     }
+}
 
-    /// Stops the node if its disk has failed.
-    async fn or_stop<T>(&self, result: io::Result<T>) -> io::Result<T> {
-        if let Err(error) = &result {
-            let reason = format!("cannot write the leader's snapshot: {error}");
-            self.link.tell(Input::Stop(Stop::Storage(reason))).await;
-        }
-        result
-    }
+/// The error closes the link, and the leader sends the snapshot again on the next one.
+fn or_hang_up<T>(result: io::Result<T>) -> io::Result<T> {
+    result.map_err(|error| io::Error::other(format!("cannot write its snapshot: {error}")))
 }
 
 #[cfg(test)]

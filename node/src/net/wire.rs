@@ -2,7 +2,7 @@
 //!
 //! A packet is a type byte, the length of its contents in 4 big-endian bytes, the contents, and a tag. The tag is the
 //! first half of an HMAC-SHA256 over the packet's number and all of that, so a packet cannot be forged, changed,
-//! dropped or replayed. Packets are not encrypted.
+//! dropped or replayed. Only TLS encrypts them.
 
 use std::io;
 use std::sync::atomic::{AtomicBool, Ordering};

@@ -1,6 +1,6 @@
 //! State machines that are slow, panic, differ or are out of date.
 
-use quorate_node::{Error, Node, NodeId, Refusal, StateMachine, Stop};
+use quorate_node::{Error, Node, NodeId, Refusal, Role, StateMachine, Stop};
 use serde::{Deserialize, Serialize};
 
 use crate::support::{Command, Gate, Group, SHORT, Store, eventually, get, put, wait_for};
@@ -57,7 +57,13 @@ async fn a_panic_in_apply_stops_the_node_and_ends_its_requests() {
     let error = node.propose(Command::Panic).await.unwrap_err();
     assert!(!error.had_no_effect());
     let reason = eventually(node.closed()).await;
-    assert!(matches!(&reason, Stop::Machine(text) if text.contains("as requested")));
+    assert!(
+        matches!(&reason, Stop::Machine(text) if text.starts_with("entry 4 ") && text.contains("as requested"))
+    );
+    assert_eq!(
+        (node.status().role, node.status().leader),
+        (Role::Follower, None)
+    );
     assert_eq!(node.close().await, Err(reason));
 }
 

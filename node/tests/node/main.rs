@@ -1,6 +1,7 @@
 //! Tests of real nodes, with files and loopback connections. They wait for events, and never judge by elapsed time.
 #![cfg(test)]
 
+mod backups;
 mod chaos;
 mod machine;
 mod members;
@@ -8,5 +9,7 @@ mod requests;
 mod snapshots;
 mod starting;
 mod support;
+#[cfg(feature = "tls")]
+mod tls;
 mod transport;
 mod tutorial;

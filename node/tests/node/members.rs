@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
-use quorate_node::{Error, Node, NodeId, Refusal, Stop};
+use quorate_node::{Config, Error, Node, NodeId, Refusal, Stop};
 
-use crate::support::{Group, Store, eventually, get, put, wait_for};
+use crate::support::{ELECTION_TIMEOUT, Group, SECRET, Store, eventually, get, put, wait_for};
 
 #[tokio::test]
 async fn a_failed_member_is_replaced_by_a_node_that_dials_in() {
@@ -65,4 +65,33 @@ async fn leadership_is_transferred_on_request_and_on_close() {
     }
     group.close(2).await;
     assert_eq!(get(&group.node(3), "a").await.unwrap(), "1");
+}
+
+#[tokio::test]
+async fn members_learn_addresses_and_versions_and_keep_them_over_a_restart() {
+    let group = Group::empty();
+    let config = |id, version| {
+        Config::new(NodeId(id), group.directory(id), SECRET)
+            .election_timeout(ELECTION_TIMEOUT)
+            .version(version)
+    };
+    let leader = Node::<Store>::create(config(1, 7), [NodeId(1)])
+        .await
+        .unwrap();
+    wait_for(&leader, |it| it.group.is_some()).await;
+    let join = async |id, version| {
+        let peers = [(NodeId(1), leader.local_addr().to_string())];
+        let node = Node::<Store>::join(config(id, version).peers(peers)).await;
+        leader.add_learner(NodeId(id)).await.unwrap();
+        node.unwrap()
+    };
+    let (second, third) = (join(2, 8).await, join(3, 6).await);
+    wait_for(&third, |it| it.connected.len() == 2).await;
+    wait_for(&second, |it| it.version == 6).await;
+    third.close().await.unwrap();
+    let _third = Node::<Store>::open(config(3, 8)).await.unwrap();
+    wait_for(&second, |it| it.version == 7).await;
+
+    let same = leader.replace_member(NodeId(2), NodeId(2)).await;
+    assert_eq!(same, Err(Refusal::SameMember(NodeId(2)).into()));
 }

@@ -109,3 +109,35 @@ async fn a_full_queue_refuses_requests() {
     let expected = [Refusal::NoLeader, Refusal::NoLeader, Refusal::QueueFull];
     assert_eq!([first, second, third], expected.map(|it| Err(it.into())));
 }
+
+#[tokio::test]
+async fn closing_finishes_the_commands_in_flight() {
+    let group = Group::empty();
+    let config = group
+        .config(1)
+        .election_timeout(std::time::Duration::from_secs(1));
+    let node = Node::<Store>::create(config, [NodeId(1)]).await.unwrap();
+    node.propose(put("a", "1")).await.unwrap();
+    let results = tokio::join!(biased; node.propose(put("a", "2")), node.close(), node.propose(put("a", "3")));
+    assert_eq!(
+        results,
+        (Ok(Some("1".into())), Ok(()), Err(Refusal::Stopped.into()))
+    );
+}
+
+#[tokio::test]
+async fn a_node_waits_for_a_condition_and_reads_locally_without_a_majority() {
+    let mut group = Group::new(2).await;
+    let (node, other) = (group.node(1), group.node(2));
+    let has_key = |store: &Store| store.values.contains_key("a");
+    assert_eq!(
+        node.with_timeout(SHORT).wait_for(has_key).await,
+        Err(Error::ConditionNotMet)
+    );
+    assert_eq!(
+        tokio::join!(node.wait_for(has_key), other.propose(put("a", "1"))),
+        (Ok(()), Ok(None))
+    );
+    group.close(2).await;
+    assert_eq!(node.read_local(has_key).await, Ok(true));
+}

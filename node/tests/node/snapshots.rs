@@ -163,3 +163,35 @@ async fn commands_continue_while_a_frozen_state_is_written() {
     let node = Node::<Counter>::open(group.config(1)).await.unwrap();
     assert_eq!(node.propose(()).await, Ok(3));
 }
+
+#[tokio::test]
+async fn an_unreadable_snapshot_keeps_the_log_and_is_retried() {
+    /// It cannot be read while the list is empty, because the field has no default.
+    #[derive(Default, serde::Serialize, serde::Deserialize)]
+    struct Queue {
+        #[serde(skip_serializing_if = "Vec::is_empty")]
+        jobs: Vec<u8>,
+    }
+
+    impl StateMachine for Queue {
+        type Command = u8;
+        type Reply = ();
+
+        fn apply(&mut self, job: u8) {
+            self.jobs.push(job);
+        }
+    }
+
+    let group = Group::empty();
+    let node = Node::<Queue>::create(group.config(1), [NodeId(1)])
+        .await
+        .unwrap();
+    let error = node.checkpoint().await.unwrap_err();
+    assert!(
+        error.to_string().contains("missing field `jobs`"),
+        "{error}"
+    );
+    assert_eq!(node.status().snapshot_index, 0);
+    node.propose(7).await.unwrap();
+    wait_for(&node, |it| it.snapshot_index > 0).await;
+}

@@ -1,6 +1,7 @@
 //! Creating, opening and closing a node.
 
 use std::fs;
+use std::os::unix::fs::MetadataExt;
 
 use quorate_node::{Config, Node, NodeId, OpenError, StartError, Stop};
 
@@ -96,4 +97,17 @@ async fn a_node_that_is_created_again_after_losing_its_disk_is_excluded() {
     let node = Node::<Store>::create(group.config(3), [1, 2, 3].map(NodeId)).await;
     let reason = eventually(node.unwrap().closed()).await;
     assert!(matches!(reason, Stop::Excluded(_)), "{reason}");
+}
+
+#[tokio::test]
+async fn the_files_are_private_and_deleting_them_stops_the_node() {
+    let group = Group::new(1).await;
+    let (node, directory) = (group.node(1), group.directory(1));
+    node.propose(put("a", "1")).await.unwrap();
+    for name in [".", "journal", "node.json"] {
+        assert_eq!(directory.join(name).metadata().unwrap().mode() & 0o077, 0);
+    }
+    fs::remove_dir_all(directory).unwrap();
+    node.propose(put("a", "2")).await.unwrap_err();
+    assert!(matches!(node.closed().await, Stop::Storage(_)));
 }

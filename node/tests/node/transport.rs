@@ -19,7 +19,9 @@ async fn assert_refused(group: &Group, stranger: &Node<Store>) {
 }
 
 fn without_peers(group: &Group, secret: &str) -> Config {
-    Config::new(NodeId(2), group.directory(2), secret).election_timeout(ELECTION_TIMEOUT)
+    Config::new(NodeId(2), group.directory(2), secret)
+        .advertise("")
+        .election_timeout(ELECTION_TIMEOUT)
 }
 
 #[tokio::test]
@@ -69,4 +71,19 @@ async fn silent_connections_are_replaced() {
     group.switch.silence();
     group.node(1).propose(put("a", "1")).await.unwrap();
     assert_eq!(get(&group.node(2), "a").await.unwrap(), "1");
+}
+
+#[tokio::test]
+async fn the_secret_is_rotated_one_node_at_a_time() {
+    const NEW: &str = "the next secret of the tests";
+    let mut group = Group::new(2).await;
+    for (own, accepted) in [(SECRET, NEW), (NEW, SECRET), (NEW, NEW)] {
+        for id in [2, 1] {
+            group.close(id).await;
+            let config = group.config_with_secret(id, own).accept_secret(accepted);
+            let node = group.insert(Node::open(config).await.unwrap());
+            node.propose(put("a", "1")).await.unwrap();
+        }
+    }
+    assert_eq!(group.node(2).read(|it| it.written.len()).await, Ok(6));
 }

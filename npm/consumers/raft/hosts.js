@@ -26,7 +26,7 @@ class Member {
   constructor(id) {
     const settings = { id, voters: [1, 2], seed: BigInt(id), electionTimeout: 500_000, snapshotBytes: 1 << 20 };
     this.id = id;
-    this.host = new Host({ ...settings, audits: false }, { names: [] });
+    this.host = new Host({ ...settings, audits: false, version: 0, restores: false }, { names: [] });
   }
 
   /** Returns when the next turn is due, in milliseconds. */
@@ -52,14 +52,14 @@ export class Hosts {
   /** The value of `performance.now()`. */
   now = 0;
 
-  /** Starts a group of two, and waits until it has a leader and is idle. */
+  /** Starts a group of two, and waits until it has its ID and is idle. */
   static pair(t, { batches = true } = {}) {
     const hosts = new Hosts();
     t.mock.method(performance, "now", () => hosts.now);
     const [a, b] = (hosts.members = [new Member(1), new Member(2)]);
     hosts.settle();
     for (const [own, other] of [[a, b], [b, a]]) own.host.connected(own.link, other.id, other.host.disk, batches);
-    for (; a.host.status().leader === undefined; hosts.settle()) hosts.now += 10;
+    for (; a.host.group === undefined || b.host.group === undefined; hosts.settle()) hosts.now += 10;
     const [leader, follower] = a.host.status().role === "leader" ? [a, b] : [b, a];
     return { hosts, leader, follower };
   }

@@ -38,12 +38,12 @@ export class Nodes {
     return join(this.directory, `${id}`);
   }
 
-  /** Starts a node. One beyond the first waits to be added. */
-  async open(id, options) {
+  /** Starts a node. One beyond the first waits to be added. With `source`, it founds a restored group. */
+  async open(id, options, source) {
     const scheme = this.options.tls ? "wss" : "ws";
     const urls = this.ports.map((port, at) => [at + 1, `${scheme}://127.0.0.1:${port}`]);
     const peers = urls.filter(([peer]) => peer !== id);
-    const node = await RaftNode.open({
+    const all = {
       id,
       peers: Object.fromEntries(peers),
       join: id > this.ports.length,
@@ -54,7 +54,8 @@ export class Nodes {
       warn: (text) => this.#heard(this.#warnings.push(`${id}: ${text}`)),
       ...this.options,
       ...options,
-    });
+    };
+    const node = await (source ? RaftNode.restore(all, source) : RaftNode.open(all));
     this.#open.add(node);
     node.closed.catch(() => {});
     return node;

@@ -18,9 +18,10 @@ pub struct Faults {
     pub pauses: bool,
     /// Disks fill up, and syncs fail. The data of a failed sync stays readable, but never becomes durable.
     pub disk_errors: bool,
-    /// A node of a group of three or more restarts with an empty disk, and is then replaced.
+    /// A node of a group of three or more restarts with an empty disk, and is then replaced. At the end, the group may
+    /// be restored from a backup.
     pub lost_disks: bool,
-    /// Members are replaced, and leadership is transferred.
+    /// Members are replaced, leadership is transferred, and nodes and clients of an earlier group return.
     pub membership_changes: bool,
 }
 

@@ -28,7 +28,8 @@
 //!    that every reply and read is linearizable, that a refused command never runs, and that the group recovers.
 //! 2. The node treats commands as opaque bytes, so the same run is valid for any state machine. [`check`] repeats it
 //!    with yours: it starts, snapshots, restores and feeds one instance for each process of the run. After every
-//!    command, it compares each instance's reply and state with an instance that never restarts.
+//!    command, it compares each instance's reply and state with an instance that never restarts, and with a restored
+//!    copy.
 //! 3. If they differ, it removes commands and restarts until the failure is small, and explains it.
 //!
 //! The test cannot find a value that is equal on all instances in one process but differs between machines, such as the
@@ -44,11 +45,12 @@ mod group;
 mod run;
 mod world;
 
-pub use check::{Failure, Problem, Subject, check};
+pub use check::{Failure, Problem, Subject, check, check_long};
 pub use faults::{Faults, Setup};
 #[cfg(feature = "machine")]
 pub use group::Group;
 pub use quorate_base::Random;
+pub use quorate_host::Context;
 #[cfg(feature = "machine")]
 pub use quorate_host::machine::{Snapshot, StateMachine};
 pub use run::{Coverage, Run, Violation};

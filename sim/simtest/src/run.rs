@@ -59,6 +59,12 @@ pub struct Coverage {
     pub installed_snapshots: usize,
     /// Membership changes that succeeded.
     pub membership_changes: usize,
+    /// Snapshots that could not be written.
+    pub failed_snapshots: usize,
+    /// Nodes that stopped accepting entries because their state machine was behind.
+    pub backlogs: usize,
+    /// Groups that were restored from a backup.
+    pub restores: usize,
 }
 
 /// A guarantee that the simulated nodes have broken. It is a bug in Quorate, whatever the state machine.

@@ -47,7 +47,7 @@ impl Node {
         let image = self.raft_disk.flush();
         image.remove_temporary_files();
         let mut host = host::Node::open(options, image.recover()?, now)?;
-        let outputs: Vec<_> = std::iter::from_fn(|| host.poll(now)).collect();
+        let outputs: Vec<_> = std::iter::from_fn(|| host.poll_in_laboratory(now)).collect();
         for output in outputs {
             let done = match output {
                 Output::Store(job) => {
@@ -64,7 +64,7 @@ impl Node {
                 }
                 other => unreachable!("a host that opens has no reason for {other:?}"),
             };
-            host.handle(now, done);
+            host.handle_in_laboratory(now, done);
         }
         self.host = Some(host);
         Ok(())
@@ -73,7 +73,7 @@ impl Node {
     /// Passes an event to the host, if the process runs.
     pub(crate) fn tell_host(&mut self, env: &mut Environment, input: Input) {
         if let Some(host) = &mut self.host {
-            host.handle(self.clock.local(env.now), input);
+            host.handle_in_laboratory(self.clock.local(env.now), input);
             self.observe_step(env);
         }
     }
@@ -83,7 +83,7 @@ impl Node {
         let now = self.clock.local(env.now);
         loop {
             let host = self.host.as_mut().filter(|_| !self.pause.is_paused())?;
-            let output = host.poll(now);
+            let output = host.poll_in_laboratory(now);
             self.observe_step(env);
             let Some(output) = output else {
                 self.arm_raft_timer(env);

@@ -1,35 +1,43 @@
-//! Encodes values with `postcard`, in memory and as streams.
+//! Encodes commands and replies. Each value shows which of the two encodings it has.
 
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
-use std::io::{self, Read, Write};
 
-use bumpalo::Bump;
-use postcard::{de_flavors, ser_flavors};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
+
+use super::{cbor, positional};
+
+/// Starts a value with names: CBOR's self-description tag in its longest form. `postcard` starts no number, length or
+/// variant with these bytes.
+const NAMED: [u8; 9] = [0xdb, 0, 0, 0, 0, 0, 0, 0xd9, 0xf7];
 
 /// A value that cannot be encoded or decoded.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{0}")]
-pub struct EncodingError(String);
+pub struct EncodingError(pub(super) String);
 
-impl From<postcard::Error> for EncodingError {
-    fn from(error: postcard::Error) -> Self {
-        use postcard::Error::{SerializeSeqLengthUnknown, WontImplement};
-        Self(match error {
-            WontImplement | SerializeSeqLengthUnknown => {
-                "the type needs a self-describing format, as `serde_json::Value` and serde's `untagged`, `tag` and \
-                 `flatten` do; use plain structs and enums, or store JSON as a string"
-                    .into()
-            }
-            error => error.to_string(),
-        })
+impl From<cbor::Error> for EncodingError {
+    fn from(error: cbor::Error) -> Self {
+        Self(error.to_string())
     }
 }
 
-/// Encodes a command or a reply.
+/// Encodes a command or a reply with its field and variant names, and checks that it can be decoded. In the log, a
+/// command that cannot would stop every node.
+///
+/// Version 0.2.0 cannot read the result, so set [`Options::legacy_command`](crate::Options::legacy_command).
+///
+/// # Errors
+///
+/// If the value cannot be encoded, or cannot be decoded again.
+pub fn encode_named<T: Serialize + DeserializeOwned>(value: &T) -> Result<Vec<u8>, EncodingError> {
+    let bytes = named(value)?;
+    decode::<T>(&bytes).map(|_| bytes)
+}
+
+/// Encodes a command or a reply without names, as version 0.2.0 did. A changed type can misread the result.
 ///
 /// # Errors
 ///
@@ -38,7 +46,7 @@ pub fn encode<T: Serialize>(value: &T) -> Result<Vec<u8>, EncodingError> {
     Ok(postcard::to_allocvec(value)?)
 }
 
-/// Encodes a command, and checks that it can be decoded. In the log, a command that cannot would stop every node.
+/// Encodes a command like [`encode`], and checks that it can be decoded.
 ///
 /// # Errors
 ///
@@ -49,155 +57,39 @@ pub fn encode_command<T: Serialize + DeserializeOwned>(
     let bytes = encode(value)?;
     match decode::<T>(&bytes) {
         Ok(_) => Ok(bytes),
-        Err(error) => Err(EncodingError(format!("{error}{ATTRIBUTES}"))),
+        Err(error) => Err(EncodingError(format!("{error}{}", positional::ATTRIBUTES))),
     }
 }
 
-/// Decodes a command or a reply.
+/// Decodes a command or a reply in either encoding.
 ///
 /// # Errors
 ///
 /// If `bytes` is not exactly one value of this type.
 pub fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, EncodingError> {
-    match postcard::take_from_bytes(bytes)? {
-        (value, []) => Ok(value),
-        _ => Err(EncodingError("the value has unknown fields".into())),
-    }
-}
-
-/// Writes a state. A small one is decoded again, so that an unsuitable type fails while the log still exists.
-pub(super) fn write<T>(value: &T, out: &mut dyn Write) -> io::Result<()>
-where
-    T: Serialize + DeserializeOwned,
-{
-    let mut failure = None;
-    let sink = Sink {
-        out: &mut *out,
-        buffer: Vec::new(),
-        has_drained: false,
-        failure: &mut failure,
+    let Some(mut rest) = bytes.strip_prefix(&NAMED) else {
+        return positional::decode(bytes);
     };
-    let written = postcard::serialize_with_flavor(value, sink);
-    let (rest, is_whole) = written.map_err(|error| cause(failure, error))?;
-    if is_whole && let Err(error) = decode::<T>(&rest) {
-        let message = format!("the state cannot be decoded again ({error}){ATTRIBUTES}");
-        return Err(io::Error::new(io::ErrorKind::InvalidData, message));
-    }
-    out.write_all(&rest)
-}
-
-pub(super) fn read<T: DeserializeOwned>(input: &mut dyn Read) -> io::Result<T> {
-    let (arena, mut failure) = (Bump::new(), None);
-    let source = Source {
-        input,
-        arena: &arena,
-        scratch: Vec::new(),
-        failure: &mut failure,
-    };
-    let value = T::deserialize(&mut postcard::Deserializer::from_flavor(source));
-    value.map_err(|error| cause(failure, error))
-}
-
-fn cause(failure: Option<io::Error>, error: postcard::Error) -> io::Error {
-    failure
-        .unwrap_or_else(|| io::Error::new(io::ErrorKind::InvalidData, EncodingError::from(error)))
-}
-
-const BUFFER_BYTES: usize = 1 << 20;
-const ATTRIBUTES: &str =
-    "; check its serde attributes, because `skip_serializing_if`, for example, is not supported";
-
-/// Unlike `postcard::to_io`, this keeps the I/O error, and needs no dynamic call for each byte.
-struct Sink<'a> {
-    out: &'a mut dyn Write,
-    buffer: Vec<u8>,
-    has_drained: bool,
-    failure: &'a mut Option<io::Error>,
-}
-
-impl Sink<'_> {
-    fn drain(&mut self, tail: &[u8]) -> postcard::Result<()> {
-        let written = self.out.write_all(&self.buffer);
-        self.buffer.clear();
-        self.has_drained = true;
-        *self.failure = written.and_then(|()| self.out.write_all(tail)).err();
-        match self.failure {
-            None => Ok(()),
-            Some(_) => Err(postcard::Error::SerializeBufferFull),
-        }
+    match cbor::read(&mut rest)? {
+        value if rest.is_empty() => Ok(value),
+        _ => Err(EncodingError("more bytes follow the value".into())),
     }
 }
 
-impl ser_flavors::Flavor for Sink<'_> {
-    /// The bytes that are not written yet, and whether they are all.
-    type Output = (Vec<u8>, bool);
-
-    #[inline]
-    fn try_push(&mut self, byte: u8) -> postcard::Result<()> {
-        self.try_extend(&[byte])
-    }
-
-    #[inline]
-    fn try_extend(&mut self, bytes: &[u8]) -> postcard::Result<()> {
-        if self.buffer.len() + bytes.len() > BUFFER_BYTES {
-            return self.drain(bytes);
-        }
-        self.buffer.extend_from_slice(bytes);
-        Ok(())
-    }
-
-    fn finalize(self) -> postcard::Result<Self::Output> {
-        Ok((self.buffer, !self.has_drained))
+/// Encodes a reply as its command was encoded, so that nodes of both versions store and compare the same bytes.
+pub(super) fn encode_reply<T: Serialize>(
+    reply: &T,
+    command: &[u8],
+) -> Result<Vec<u8>, EncodingError> {
+    if command.starts_with(&NAMED) {
+        named(reply)
+    } else {
+        encode(reply)
     }
 }
 
-/// Unlike `postcard::from_io`, this needs no scratch buffer of a known size.
-struct Source<'a> {
-    input: &'a mut dyn Read,
-    /// Holds the strings of the few types that ask for borrowed data.
-    arena: &'a Bump,
-    scratch: Vec<u8>,
-    failure: &'a mut Option<io::Error>,
-}
-
-impl Source<'_> {
-    fn fail(&mut self, error: io::Error) -> postcard::Error {
-        *self.failure = Some(error);
-        postcard::Error::DeserializeUnexpectedEnd
-    }
-}
-
-impl<'de> de_flavors::Flavor<'de> for Source<'de> {
-    type Remainder = ();
-    type Source = ();
-
-    #[inline]
-    fn pop(&mut self) -> postcard::Result<u8> {
-        let mut byte = [0];
-        let read = self.input.read_exact(&mut byte);
-        read.map(|()| byte[0]).map_err(|error| self.fail(error))
-    }
-
-    fn try_take_n(&mut self, count: usize) -> postcard::Result<&'de [u8]> {
-        let arena = self.arena;
-        Ok(arena.alloc_slice_copy(self.try_take_n_temp(count)?))
-    }
-
-    fn try_take_n_temp<'a>(&'a mut self, count: usize) -> postcard::Result<&'a [u8]>
-    where
-        'de: 'a,
-    {
-        // The buffer grows with the input, because `count` is nonsense if the type has changed.
-        self.scratch.clear();
-        let mut input = (&mut *self.input).take(count as u64);
-        match input.read_to_end(&mut self.scratch) {
-            Ok(length) if length == count => Ok(&self.scratch),
-            Ok(_) => Err(self.fail(io::ErrorKind::UnexpectedEof.into())),
-            Err(error) => Err(self.fail(error)),
-        }
-    }
-
-    fn finalize(self) -> postcard::Result<()> {
-        Ok(())
-    }
+fn named<T: Serialize>(value: &T) -> Result<Vec<u8>, EncodingError> {
+    let mut bytes = NAMED.to_vec();
+    cbor::write(value, &mut bytes)?;
+    Ok(bytes)
 }

@@ -4,12 +4,14 @@ use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use std::io::{self, Read, Seek, Write};
+use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use quorate_base::codec::{hash, put_bytes};
 
-use super::{StateMachine, decode, encode, snapshot_file};
+use super::encoding::encode_reply;
+use super::{StateMachine, decode, snapshot_file};
 use crate::framing::Framing;
-use crate::replicated::{ApplyError, Execution, Replicated};
+use crate::replicated::{ApplyError, Context, Execution, Replicated};
 use crate::task::{Batch, Report};
 
 /// A state machine together with its session table. The node must use [`Framing::Binary`].
@@ -22,7 +24,7 @@ pub struct Executor<M> {
 /// A copy of an [`Executor`]'s state, from which a snapshot is written while commands continue.
 #[derive(Debug)]
 pub struct Frozen<M> {
-    sessions: Vec<u8>,
+    sessions: Replicated,
     machine: M,
 }
 
@@ -36,18 +38,20 @@ impl<M: StateMachine> Executor<M> {
     ///
     /// # Errors
     ///
-    /// If a command cannot be decoded, or a reply cannot be encoded.
+    /// If a command cannot be decoded, the state machine panics, or a reply cannot be encoded.
     pub fn apply(&mut self, batch: &Batch) -> Result<Report, ApplyError> {
         let machine = &mut self.machine;
         self.sessions
-            .apply(batch, |commands| execute(machine, commands))
+            .apply_with_context(batch, |commands, context| {
+                execute(machine, commands, context)
+            })
     }
 
     /// Returns a copy for [`Task::Snapshot`](crate::Task::Snapshot), if the state machine supplies one.
     pub fn freeze(&self) -> Option<Frozen<M>> {
         Some(Frozen {
             machine: self.machine.freeze()?,
-            sessions: self.sessions.encode(),
+            sessions: self.sessions.clone(),
         })
     }
 
@@ -57,7 +61,7 @@ impl<M: StateMachine> Executor<M> {
     ///
     /// If the file cannot be written, or the state cannot be encoded.
     pub fn write_snapshot(&self, file: &mut (impl Write + Seek)) -> io::Result<Report> {
-        snapshot_file::write(file, &self.sessions.encode(), &self.machine).map(written)
+        snapshot_file::write(file, &self.sessions, &self.machine).map(written)
     }
 
     /// Performs [`Task::Restore`](crate::Task::Restore). The old state is dropped first, so that memory does not
@@ -91,16 +95,39 @@ fn written(bytes: u64) -> Report {
     Report::SnapshotWritten { bytes, digest }
 }
 
-fn execute<M: StateMachine>(machine: &mut M, commands: &[u8]) -> Result<Execution, String> {
+fn execute<M: StateMachine>(
+    machine: &mut M,
+    commands: &[u8],
+    mut context: Context,
+) -> Result<Execution, String> {
     let mut replies = Vec::new();
-    for command in Framing::split_binary(commands).map_err(|error| error.to_string())? {
-        let command = decode(command).map_err(|error| {
-            format!("this program does not know the command ({error}); upgrade this node")
+    for bytes in Framing::split_binary(commands).map_err(|error| error.to_string())? {
+        let position = context.position;
+        let command = decode(bytes).map_err(|error| {
+            format!("its command {position} cannot be read ({error}); restore the old type, or upgrade this node")
         })?;
-        let reply = encode(&machine.apply(command));
-        let reply = reply.map_err(|error| format!("the reply cannot be encoded ({error})"))?;
-        put_bytes(&mut replies, &reply);
+        let apply = AssertUnwindSafe(|| {
+            machine.before_apply(context);
+            machine.apply(command)
+        });
+        let reply = catch_unwind(apply).map_err(|panic| {
+            let text = panic_message(&*panic);
+            format!("its command {position} panicked ({text}); see it with `quorate inspect`, fix `apply`, and restart")
+        })?;
+        let encoded = encode_reply(&reply, bytes)
+            .map_err(|error| format!("the reply cannot be encoded ({error})"))?;
+        put_bytes(&mut replies, &encoded);
+        context.position += 1;
     }
     let digest = Some(hash(&replies));
     Ok(Execution { replies, digest })
+}
+
+/// Returns the message in the payload of a panic.
+#[doc(hidden)]
+pub fn panic_message(payload: &dyn core::any::Any) -> &str {
+    let formatted = payload.downcast_ref::<String>().map(String::as_str);
+    formatted
+        .or_else(|| payload.downcast_ref::<&str>().copied())
+        .unwrap_or("no message")
 }

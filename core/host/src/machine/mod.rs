@@ -1,10 +1,12 @@
 //! State machines written in Rust.
 //!
 //! Implement [`StateMachine`]. A driver wraps it in an [`Executor`], which performs the node's [tasks](crate::Task).
-//! Commands, replies and snapshots are encoded with `postcard`.
+//! Commands, replies and snapshots are encoded in CBOR, with their field and variant names.
 
+mod cbor;
 mod encoding;
 mod executor;
+mod positional;
 mod snapshot_file;
 
 use std::io::{self, Read, Write};
@@ -12,8 +14,10 @@ use std::io::{self, Read, Write};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-pub use encoding::{EncodingError, decode, encode, encode_command};
-pub use executor::{Executor, Frozen};
+use crate::replicated::Context;
+
+pub use encoding::{EncodingError, decode, encode, encode_command, encode_named};
+pub use executor::{Executor, Frozen, panic_message};
 pub use snapshot_file::{HASH_BYTES, verify_snapshot};
 
 /// The state that a group replicates, and the commands that change it. Every node starts with the default value.
@@ -40,17 +44,24 @@ pub use snapshot_file::{HASH_BYTES, verify_snapshot};
 pub trait StateMachine: Default + Snapshot {
     /// A request to change the state.
     ///
-    /// Commands stay in the log across upgrades. Add new enum variants at the end, and change no existing one. Propose
-    /// a new variant only when all nodes know it, because a node stops at a command that it cannot decode.
+    /// Commands stay in the log across upgrades, so do not change what an existing one does. Use a new variant or field
+    /// only when all nodes know it, because a node stops at a command that it cannot decode.
     type Command: Serialize + DeserializeOwned;
     /// The result of a command. Use a `Result` to reject commands.
     type Reply: Serialize + DeserializeOwned;
 
     /// Executes a command.
     ///
-    /// It must be deterministic: no clock, no randomness, no I/O, and no iteration over a `HashMap`. Put times and
-    /// random numbers into the command instead.
+    /// It must be deterministic: no clock, no randomness, no I/O, and no iteration over a `HashMap`. Put random
+    /// numbers into the command, and take the time from [`StateMachine::before_apply`].
     fn apply(&mut self, command: Self::Command) -> Self::Reply;
+
+    /// Receives the log index and the time of the command that [`StateMachine::apply`] gets next.
+    ///
+    /// Store what `apply` needs, and expire what is due. It must be deterministic too. By default, it does nothing.
+    fn before_apply(&mut self, context: Context) {
+        let _ = context;
+    }
 
     /// Returns a cheap copy of the state, from which a snapshot is written while commands continue.
     ///
@@ -62,14 +73,15 @@ pub trait StateMachine: Default + Snapshot {
 
 /// A state that can be streamed to and from a snapshot.
 ///
-/// Every type that implements `Serialize` and `Deserialize` has this trait. The encoding has no field names, so a
-/// changed type cannot read old snapshots. To choose your own format, implement this trait in place of those two.
+/// Every type that implements `Serialize` and `Deserialize` has this trait, and a node stores it with its field and
+/// variant names. To choose your own format, implement this trait in place of those two. Do not build that format on
+/// these methods of a serde type, which keep the encoding of version 0.2.0, without names.
 pub trait Snapshot: Sized {
     /// Writes the whole state.
     ///
     /// # Errors
     ///
-    /// If `out` fails, or the state cannot be encoded. The node then stops.
+    /// If `out` fails, or the state cannot be encoded. The node then keeps its log, and tries again later.
     fn write_snapshot(&self, out: &mut dyn Write) -> io::Result<()>;
 
     /// Reads a state that [`Snapshot::write_snapshot`] wrote. It must read `input` to its end.
@@ -78,14 +90,42 @@ pub trait Snapshot: Sized {
     ///
     /// If `input` fails, or does not hold a state. The node then stops.
     fn read_snapshot(input: &mut dyn Read) -> io::Result<Self>;
+
+    /// Writes the state of a group whose members all read names.
+    #[doc(hidden)]
+    fn write_named(&self, out: &mut dyn Write) -> io::Result<()> {
+        self.write_snapshot(out)
+    }
+
+    /// Reads a state that `write_named` wrote.
+    #[doc(hidden)]
+    fn read_named(input: &mut dyn Read) -> io::Result<Self> {
+        Self::read_snapshot(input)
+    }
 }
 
 impl<T: Serialize + DeserializeOwned> Snapshot for T {
     fn write_snapshot(&self, out: &mut dyn Write) -> io::Result<()> {
-        encoding::write(self, out)
+        positional::write(self, out)
     }
 
     fn read_snapshot(input: &mut dyn Read) -> io::Result<Self> {
-        encoding::read(input)
+        positional::read(input).map_err(|error| match error.raw_os_error() {
+            Some(_) => error,
+            None => io::Error::new(
+                error.kind(),
+                alloc::format!(
+                    "{error}; only the type that wrote a snapshot of version 0.2.0 can read it"
+                ),
+            ),
+        })
+    }
+
+    fn write_named(&self, out: &mut dyn Write) -> io::Result<()> {
+        Ok(cbor::write(self, out)?)
+    }
+
+    fn read_named(input: &mut dyn Read) -> io::Result<Self> {
+        Ok(cbor::read(input)?)
     }
 }

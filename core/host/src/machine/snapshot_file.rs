@@ -31,16 +31,19 @@ pub fn verify_snapshot(file: &mut (impl Read + Seek)) -> io::Result<u64> {
     Ok(HASH_BYTES as u64 + bytes)
 }
 
-/// Writes an empty file, and returns its size. `sessions` is the encoded session table.
+/// Writes an empty file, and returns its size.
 pub(super) fn write(
     file: &mut (impl Write + Seek),
-    sessions: &[u8],
+    sessions: &Replicated,
     state: &impl Snapshot,
 ) -> io::Result<u64> {
     file.write_all(&[0; HASH_BYTES])?;
     let mut out = BufWriter::with_capacity(BUFFER_BYTES, Hashing(Sha256::new(), &mut *file));
-    out.write_all(sessions)?;
-    state.write_snapshot(&mut out)?;
+    out.write_all(&sessions.encode())?;
+    match sessions.group() {
+        Some(_) => state.write_named(&mut out)?,
+        None => state.write_snapshot(&mut out)?,
+    }
     let Hashing(hash, _) = out.into_inner().map_err(io::IntoInnerError::into_error)?;
     let bytes = file.stream_position()?;
     file.rewind()?;
@@ -58,7 +61,10 @@ pub(super) fn read<M: Snapshot>(file: &mut (impl Read + Seek)) -> io::Result<(Re
     let length = u32::from_be_bytes(length).into();
     (&mut input).take(length).read_to_end(&mut sessions)?;
     let sessions = Replicated::decode(&sessions).map_err(invalid)?;
-    let state = M::read_snapshot(&mut input)?;
+    let state = match sessions.group() {
+        Some(_) => M::read_named(&mut input)?,
+        None => M::read_snapshot(&mut input)?,
+    };
     if input.read(&mut [0])? > 0 {
         return Err(invalid(
             "the state machine read only a part of the snapshot; check that its type has not changed",

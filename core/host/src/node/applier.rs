@@ -9,7 +9,7 @@ use super::Node;
 use crate::events::Output;
 use crate::frame::AuditKind;
 use crate::options::Rule;
-use crate::task::{Applied, Batch, Report, Task};
+use crate::task::{Batch, Report, Task};
 
 /// Limits a batch, so that a long backlog is reported in steps.
 const BATCH_ENTRIES: u64 = 1024;
@@ -19,7 +19,7 @@ pub(super) struct Applier {
     /// The last index that can be applied.
     pub(super) committed: u64,
     /// The index that the state machine will have after the tasks in flight.
-    assigned: u64,
+    pub(super) assigned: u64,
     /// The index that the state machine has reported.
     pub(super) applied: u64,
     /// The index of the last snapshot that it was told to load.
@@ -53,7 +53,6 @@ impl Node {
     }
 
     pub(super) fn advance_machine(&mut self) {
-        self.propose_checkpoint();
         self.start_snapshot();
         let applier = &self.applier;
         if !applier.is_idle() || self.snapshots.is_due() || applier.assigned >= applier.committed {
@@ -86,26 +85,29 @@ impl Node {
             Report::Applied {
                 last_index,
                 entries,
-            } => self.finish_batch(last_index, entries),
+            } => {
+                self.finish_batch(last_index);
+                for entry in entries {
+                    self.adopt_group(entry.group);
+                    self.clock.observe(self.now, entry.time);
+                    self.audit(AuditKind::Result, entry.index, entry.digest);
+                    self.finish_entry(entry);
+                }
+            }
             Report::SnapshotWritten { bytes, digest } => self.commit_snapshot(bytes, digest),
             Report::Restored { index, bytes } => {
-                self.applier.applied = index;
                 self.finish_restore(index, bytes);
                 self.skipped_entries();
             }
         }
     }
 
-    fn finish_batch(&mut self, last_index: u64, entries: Vec<Applied>) {
+    pub(super) fn finish_batch(&mut self, last_index: u64) {
         self.applier.applied = self.applier.applied.max(last_index);
         // A leader's snapshot may have replaced these entries meanwhile.
         if last_index > self.applier.restoring {
             let applied = self.step(raft::Input::Applied { index: last_index });
             applied.expect("the state machine reports each batch once, in order");
-        }
-        for entry in entries {
-            self.audit(AuditKind::Result, entry.index, entry.digest);
-            self.finish_entry(entry);
         }
     }
 }

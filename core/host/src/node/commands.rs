@@ -15,19 +15,23 @@ use quorate_raft::sessions::{Call, Command, Outcome, SessionError};
 
 use super::Node;
 use super::requests::Requests;
+use crate::entry;
 use crate::events::Output;
 use crate::options::Rule;
-use crate::replicated::encode_entry;
+use crate::replicated::FIRST_SCRAMBLED;
 use crate::request::{RequestId, Uncertainty};
 use crate::task::Applied;
 
 /// The most bytes of commands in one call. A single command may have more.
-const CALL_BYTES: usize = 1 << 20;
+pub(super) const CALL_BYTES: usize = 1 << 20;
 /// The first and the longest wait before an entry is proposed again, in election timeouts.
 const FIRST_WAIT: usize = 2;
 const LONGEST_WAIT: usize = 16;
 /// An entry waits one more election timeout for each multiple of this size, because it may still be in transit.
 const BYTES_PER_WAIT: usize = 64 << 10;
+
+/// An entry ages this many times more slowly while a large message is in transit, which may hold it or delay it.
+const TRANSIT_PATIENCE: usize = 8;
 
 type Proposal = (RequestId, Vec<u8>);
 
@@ -56,7 +60,7 @@ pub(super) struct Commands {
 struct Submitted {
     entry: Arc<[u8]>,
     waiter: Waiter,
-    /// The retry intervals since it was sent, and after how many it counts as lost.
+    /// The time since it was sent, and after how many retry intervals it counts as lost.
     age: usize,
     wait: usize,
 }
@@ -67,6 +71,7 @@ pub(super) enum Waiter {
     OwnSession,
     OwnCall(Vec<Proposal>),
     OwnCheckpoint,
+    OwnClose,
     Session(RequestId),
     Call(RequestId, u64),
     Checkpoint(RequestId),
@@ -76,7 +81,7 @@ impl Waiter {
     fn request(&self) -> Option<RequestId> {
         match self {
             Self::Session(id) | Self::Call(id, _) | Self::Checkpoint(id) => Some(*id),
-            Self::OwnSession | Self::OwnCall(_) | Self::OwnCheckpoint => None,
+            Self::OwnSession | Self::OwnCall(_) | Self::OwnCheckpoint | Self::OwnClose => None,
         }
     }
 }
@@ -95,7 +100,7 @@ impl Commands {
         self.queue.push_back((request, command));
     }
 
-    /// Forgets the requests that have timed out. The node's own call stays, because its session allows no gap.
+    /// Forgets the requests that have timed out.
     pub(super) fn retain_open(&mut self, requests: &Requests) {
         self.queue.retain(|(id, _)| requests.is_open(*id));
         self.submitted
@@ -108,6 +113,14 @@ impl Commands {
     /// Returns whether commands wait, and no call is in flight.
     pub(super) fn can_call(&self) -> bool {
         !self.is_calling && !self.queue.is_empty()
+    }
+
+    /// Returns whether the application waits for any entry.
+    pub(super) fn has_callers(&self) -> bool {
+        let is_awaited = |it: &Submitted| {
+            matches!(it.waiter, Waiter::OwnCall(_)) || it.waiter.request().is_some()
+        };
+        !self.queue.is_empty() || self.submitted.values().any(is_awaited)
     }
 
     fn take_call(&mut self) -> Vec<Proposal> {
@@ -138,6 +151,10 @@ impl Node {
             return;
         }
         (commands.is_calling, commands.has_skipped) = (true, false);
+        // A client of an earlier group could have the ID of a session from before the upgrade.
+        commands
+            .session
+            .take_if(|(id, _)| self.group.id.is_some() && *id < FIRST_SCRAMBLED);
         let Some((session, acknowledged)) = commands.session else {
             return self.submit(Command::Open, Waiter::OwnSession);
         };
@@ -157,6 +174,30 @@ impl Node {
         self.submit(Command::Call(call), Waiter::OwnCall(proposals));
     }
 
+    /// Stops proposing the node's call once all of its callers have left.
+    ///
+    /// A session allows no gap, so it is closed. That also keeps a delayed copy of the call from being executed later.
+    pub(super) fn abandon_call(&mut self) {
+        let is_abandoned = |waiter: &Waiter| match waiter {
+            Waiter::OwnCall(proposals) => {
+                !proposals.iter().any(|(id, _)| self.requests.is_open(*id))
+            }
+            _ => false,
+        };
+        let commands = &mut self.commands;
+        if self.options.keeps(Rule::AbandonsCommands)
+            && let Some((&mark, _)) = commands
+                .submitted
+                .iter()
+                .find(|(_, it)| is_abandoned(&it.waiter))
+            && let Some((session, _)) = commands.session.take()
+        {
+            commands.remove(mark);
+            commands.is_calling = false;
+            self.submit(Command::Close { session }, Waiter::OwnClose);
+        }
+    }
+
     /// Submits a checkpoint unless the node's last one is in flight, and returns whether it did.
     pub(super) fn submit_checkpoint(&mut self, checkpoint: Command<'_>) -> bool {
         let is_new = !core::mem::replace(&mut self.commands.is_checkpointing, true);
@@ -171,7 +212,7 @@ impl Node {
         let commands = &mut self.commands;
         let mark = commands.last_mark.wrapping_add(1);
         let submitted = Submitted {
-            entry: encode_entry(mark, command),
+            entry: entry::encode(mark, command),
             waiter,
             age: 0,
             wait: 0,
@@ -202,8 +243,12 @@ impl Node {
         self.ask_again();
         let mut lost = Vec::new();
         for (mark, submitted) in &mut self.commands.submitted {
-            submitted.age += 1;
-            if submitted.age >= submitted.wait {
+            submitted.age += if self.peers.is_transferring() {
+                1
+            } else {
+                TRANSIT_PATIENCE
+            };
+            if submitted.age >= submitted.wait * TRANSIT_PATIENCE {
                 // The waits double, so that copies do not fill a slow link.
                 lost.push((*mark, LONGEST_WAIT.min(2 * submitted.wait)));
             }
@@ -241,14 +286,18 @@ impl Node {
             return;
         };
         let index = applied.index;
+        let session = match applied.outcome {
+            Ok(Outcome::Opened { session, .. }) => session,
+            _ => 0,
+        };
         match waiter {
             Waiter::OwnSession => {
-                (self.commands.session, self.commands.is_calling) = (Some((index, 0)), false);
+                (self.commands.session, self.commands.is_calling) = (Some((session, 0)), false);
             }
             Waiter::OwnCall(proposals) => self.finish_call(proposals, applied.outcome),
             Waiter::OwnCheckpoint => self.commands.is_checkpointing = false,
+            Waiter::OwnClose => {}
             Waiter::Session(request) => {
-                let session = index;
                 self.succeed(request, Output::SessionOpened { request, session });
             }
             Waiter::Call(request, sequence) => match applied.outcome {
@@ -304,7 +353,8 @@ impl Node {
 
     /// Proposes a submitted entry. It counts as lost after `wait` retry intervals.
     fn propose(&mut self, mark: u64, wait: usize) {
-        let payload = Arc::clone(&self.commands.submitted[&mark].entry);
+        let mut payload = Arc::clone(&self.commands.submitted[&mark].entry);
+        self.stamp(&mut payload);
         let wait = wait + payload.len() / BYTES_PER_WAIT;
         let is_accepted = self.step(raft::Input::Propose { payload }).is_ok();
         if let Some(submitted) = self.commands.submitted.get_mut(&mark) {

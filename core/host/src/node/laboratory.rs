@@ -8,8 +8,70 @@ use quorate_base::Micros;
 use quorate_raft::{self as raft, StepError};
 
 use super::Node;
+use super::peers::snapshot_index;
+use super::storage::Purpose;
+use crate::events::{Input, LinkId, Output};
+use crate::files::File;
+use crate::frame::Frame;
+use crate::task::Report;
 
 impl Node {
+    /// The part of [`Node::handle`] that a laboratory needs. The page does not download the code for the rest.
+    #[doc(hidden)]
+    pub fn handle_in_laboratory(&mut self, now: Micros, input: Input) {
+        self.now = self.now.max(now);
+        self.needs_turn = true;
+        match input {
+            Input::Stored(job) => self.finish_job(job),
+            Input::SnapshotReceived {
+                link,
+                message,
+                file,
+            } => self.receive_snapshot(self.peers.sender(link), message, file),
+            Input::Report(Report::Applied { last_index, .. }) => self.finish_batch(last_index),
+            Input::Report(Report::Restored { index, bytes }) => self.finish_restore(index, bytes),
+            Input::Report(Report::SnapshotWritten { .. }) => {
+                let (index, file) = self.snapshots.saving.expect("a snapshot was requested");
+                self.start_job(
+                    Purpose::OwnSnapshot(index),
+                    self.commit_file(file, File::Snapshot(index)),
+                );
+            }
+            _ => unreachable!("a laboratory has no links and no requests"),
+        }
+    }
+
+    /// The part of [`Node::poll`] that a laboratory needs.
+    #[doc(hidden)]
+    pub fn poll_in_laboratory(&mut self, now: Micros) -> Option<Output> {
+        self.now = self.now.max(now);
+        if self.outputs.is_empty()
+            && (core::mem::take(&mut self.needs_turn) || self.deadline() <= self.now)
+            && self.tick()
+        {
+            self.advance_machine();
+            let is_held = self.pace(|_| {});
+            for message in self.outbox.take(is_held) {
+                let link = LinkId(message.to.0);
+                self.outputs.push_back(match snapshot_index(&message) {
+                    Some(index) => Output::SendSnapshot {
+                        link,
+                        index,
+                        message,
+                    },
+                    None => Output::Send {
+                        link,
+                        frame: Frame::Message(message),
+                    },
+                });
+            }
+            if !is_held || self.is_round_unwritten() {
+                self.flush_journal();
+            }
+        }
+        self.outputs.pop_front()
+    }
+
     /// Steps Raft directly. Its effects stay readable through [`Node::raft`], but the node carries them out.
     ///
     /// # Errors
@@ -31,7 +93,7 @@ impl Node {
 
     /// Returns whether Raft was stepped since the last call.
     ///
-    /// In a laboratory, each call of `handle`, `poll` or `step_raft` makes at most one step that has effects.
+    /// In a laboratory, each call of the methods above makes at most one step that has effects.
     #[doc(hidden)]
     pub fn take_stepped(&mut self) -> bool {
         core::mem::take(&mut self.has_stepped)

@@ -1,7 +1,7 @@
 //! Membership changes and leadership transfers, with the waiting that makes them safe.
 //!
 //! Changes are made one at a time, none leaves the group without a responsive majority, and no node votes before it
-//! has the log.
+//! has loaded the state.
 
 use alloc::vec::Vec;
 
@@ -10,6 +10,7 @@ use quorate_raft::{self as raft, MemberChange, MembershipChange, Role, Standing,
 
 use super::Node;
 use crate::events::Output;
+use crate::options::Rule;
 use crate::request::{Change, Refusal, RequestError, RequestId, Uncertainty};
 
 #[derive(Clone, Copy, Debug)]
@@ -23,10 +24,10 @@ enum Stage {
     /// The change seems to be made already. A linearizable read shows whether this node's view is current.
     Confirming(Change),
     /// Waits until the leader accepts a change, and a majority of the new voters has answered since this time.
-    Proposing(Change, Micros),
+    Proposing(Change, MemberChange, Micros),
     /// Waits until this step of the change is applied.
     Applying(Change, MemberChange),
-    /// Waits until a learner has the log up to an index. Rounds are repeated until one is short.
+    /// Waits until a learner has applied the log up to an index. Rounds are repeated until one is short.
     CatchingUp {
         node: NodeId,
         index: u64,
@@ -104,18 +105,27 @@ impl Node {
                 let is_done = to.map_or(leader.is_some() && !leads, |to| leader == Some(to));
                 is_done.then_some(Stage::Done)
             }
-            Stage::Applying(change, step) if self.next_step(change) != Some(step) => {
+            // An earlier request may have added the learner meanwhile. It still has to catch up.
+            Stage::Applying(change, step) | Stage::Proposing(change, step, _)
+                if self.next_step(change) != Some(step) =>
+            {
                 Some(self.next_stage(change))
             }
             Stage::Applying(..) if leads => None,
             Stage::Applying(..) => return Err(Uncertainty::LeaderChanged { leader }.into()),
             _ if !leads => return Err(leader.map_or(Refusal::NoLeader, Refusal::NotLeader).into()),
-            Stage::Proposing(change, since) => self.propose_change(request, change, since)?,
+            Stage::Proposing(change, step, since) => {
+                self.propose_change(request, change, step, since)?
+            }
             Stage::CatchingUp { node, index, since } => match self.raft.progress(node) {
-                Some(progress) if progress.match_index < index => None,
-                Some(_) if self.now.since(since) < self.options.raft.election_timeout => {
-                    Some(Stage::Proposing(Change::Voter(node), self.now))
+                Some(progress)
+                    if progress.match_index < index || !self.has_applied(node, index) =>
+                {
+                    None
                 }
+                Some(_) if self.now.since(since) < self.options.raft.election_timeout => Some(
+                    Stage::Proposing(Change::Voter(node), MemberChange::AddVoter(node), self.now),
+                ),
                 _ => Some(self.next_stage(Change::Voter(node))),
             },
         })
@@ -125,11 +135,9 @@ impl Node {
         &mut self,
         request: RequestId,
         goal: Change,
+        step: MemberChange,
         since: Micros,
     ) -> Result<Option<Stage>, Refusal> {
-        let Some(step) = self.next_step(goal) else {
-            return Ok(Some(Stage::Done));
-        };
         if let Change::Voter(node) | Change::Learner(node) = goal {
             self.roster.check_id(node).map_err(Refusal::Excluded)?;
         }
@@ -149,7 +157,7 @@ impl Node {
             Ok(None) => Ok(None),
             // The change before this one, and the first entry of a new leader, have to be applied first.
             Err(StepError::MembershipPending { .. } | StepError::TooMuchUncommitted { .. }) => {
-                Ok((since < self.now).then_some(Stage::Proposing(goal, self.now)))
+                Ok((since < self.now).then_some(Stage::Proposing(goal, step, self.now)))
             }
             Err(error) => Err(refusal(error)),
         }
@@ -189,18 +197,38 @@ impl Node {
             None => Stage::Done,
             Some(MemberChange::AddVoter(node)) => Stage::CatchingUp {
                 node,
-                index: self.raft.commit_index(),
+                // A new leader's commit index may be out of date.
+                index: self.raft.last_index(),
                 since: self.now,
             },
-            Some(_) => Stage::Proposing(change, self.now),
+            Some(step) => Stage::Proposing(change, step, self.now),
         }
     }
 
     /// Returns the responsive voter with the longest log, if this node leads.
-    fn best_successor(&self) -> Option<NodeId> {
+    pub(super) fn best_successor(&self) -> Option<NodeId> {
         let voters = self.raft.membership().voters().into_iter();
         let others = voters.filter(|voter| *voter != self.identity.id && self.responds(*voter));
-        others.max_by_key(|voter| self.raft.progress(*voter).map(|it| it.match_index))
+        others
+            .filter(|voter| {
+                !self
+                    .peers
+                    .announced(*voter)
+                    .is_some_and(|it| it.is_backlogged)
+            })
+            .max_by_key(|voter| self.raft.progress(*voter).map(|it| it.match_index))
+    }
+
+    /// A voter that cannot load the state stops, and may take the majority with it.
+    fn has_applied(&self, node: NodeId, index: u64) -> bool {
+        match self.peers.newest(node) {
+            _ if !self.options.keeps(Rule::PromotesAfterLoading) => true,
+            // Version 0.2.0 does not report its progress.
+            Some(link) => link
+                .announced
+                .map_or(link.has_spoken, |it| it.applied >= index),
+            None => false,
+        }
     }
 
     fn responds(&self, node: NodeId) -> bool {

@@ -3,17 +3,23 @@
 //! Inputs only step Raft and collect its effects. A *turn* then carries out the effects of all steps together, so that
 //! they share one packet for each peer and one sync.
 
+mod admission;
 mod applier;
 mod audits;
+mod backlog;
+mod clock;
 mod commands;
+mod group;
 mod laboratory;
 mod members;
 mod outbox;
 mod pacer;
 mod peers;
+mod pieces;
 mod reads;
 mod requests;
 mod snapshots;
+mod status;
 mod storage;
 
 use alloc::collections::VecDeque;
@@ -23,11 +29,14 @@ use alloc::vec::Vec;
 
 use quorate_base::{Micros, NodeId, Random};
 use quorate_raft::roster::{DiskId, Roster};
-use quorate_raft::{self as raft, Membership, Raft, Restored, Role, StepError};
+use quorate_raft::{self as raft, Membership, Raft, Restored, StepError};
 
 use self::applier::Applier;
 use self::audits::Audits;
+use self::backlog::Backlog;
+use self::clock::Clock;
 use self::commands::Commands;
+use self::group::Group;
 use self::members::Pending;
 use self::outbox::Outbox;
 use self::pacer::Pacer;
@@ -35,7 +44,9 @@ use self::peers::Peers;
 use self::reads::Reads;
 use self::requests::Requests;
 use self::snapshots::Snapshots;
+pub use self::status::{Follower, Status};
 use self::storage::Storage;
+use crate::backup::Backup;
 use crate::error::{OpenError, Stop};
 use crate::events::{Identity, Input, Output};
 use crate::options::{Options, Rule};
@@ -57,6 +68,9 @@ pub struct Node {
     outputs: VecDeque<Output>,
     raft: Raft,
     roster: Roster,
+    group: Group,
+    clock: Clock,
+    backlog: Backlog,
     storage: Storage,
     peers: Peers,
     outbox: Outbox,
@@ -75,30 +89,6 @@ enum Phase {
     Opening,
     Running,
     Stopped,
-}
-
-/// A summary of a node's state.
-#[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
-pub struct Status {
-    /// The ID of the node.
-    pub id: NodeId,
-    /// Its role in the current term.
-    pub role: Role,
-    /// The latest term that it has seen.
-    pub term: u64,
-    /// The leader, if one is known.
-    pub leader: Option<NodeId>,
-    /// The highest index that it knows to be committed.
-    pub commit_index: u64,
-    /// The last index that its state machine has applied.
-    pub applied_index: u64,
-    /// The index of its latest snapshot.
-    pub snapshot_index: u64,
-    /// The members of the group, as of the applied index.
-    pub membership: Membership,
-    /// The peers to which it has a link, in ascending order.
-    pub connected: Vec<NodeId>,
 }
 
 impl Node {
@@ -147,6 +137,7 @@ impl Node {
         let snapshot = &stored.restored.snapshot;
         let (index, voters) = (snapshot.position.index, snapshot.membership.voters());
         let founded = (index == 0 && !voters.is_empty()).then(|| group_id(&voters));
+        let random_id = stored.group().filter(|_| stored.is_created());
         let (disk, group) = match &stored.roster {
             Some(file) if file.id != id => {
                 let (found, expected) = (file.id, id);
@@ -154,12 +145,16 @@ impl Node {
             }
             Some(file) if stored.is_created() => (file.disk, file.group),
             Some(file) => (file.disk, founded),
+            // The members of the group from which this one was restored may not compare random IDs yet.
+            None if random_id.is_some() => (DiskId(new_disk), random_id),
             None if options.keeps(Rule::ExcludesLostDisks) => (DiskId(new_disk), founded),
             None => (DiskId(id.0), founded),
         };
         let raft = Raft::new(options.raft.clone(), stored.restored, now)?;
         let mut roster = Roster::new(&raft, disk);
+        let mut profiles = Vec::new();
         if let Some(file) = stored.roster {
+            profiles = file.profiles;
             for (node, disk) in file.disks {
                 roster.learn(node, disk);
             }
@@ -181,6 +176,9 @@ impl Node {
             outputs: VecDeque::new(),
             raft,
             roster,
+            group: Group::new(random_id, profiles, random.next_u64()),
+            clock: Clock::default(),
+            backlog: Backlog::default(),
             storage: Storage::default(),
             peers: Peers::new(options.laboratory.is_some()),
             outbox: Outbox::default(),
@@ -220,16 +218,20 @@ impl Node {
                 link,
                 message,
                 file,
-            } => self.receive_snapshot(link, message, file),
+            } => {
+                let sender = self
+                    .peers
+                    .sender(link)
+                    .filter(|it| self.trust(*it, Some(&message)));
+                self.receive_snapshot(sender, message, file);
+            }
             Input::SnapshotUnreadable {
                 link,
                 index,
                 reason,
             } => self.replace_snapshot(link, index, reason),
-            Input::StorageFailed { reason, .. } if self.options.keeps(Rule::StopsOnFailure) => {
-                self.stop(Stop::Storage(reason));
-            }
-            Input::Stored(job) | Input::StorageFailed { job, .. } => self.finish_job(job),
+            Input::StorageFailed { job, reason } => self.fail_job(job, reason),
+            Input::Stored(job) => self.finish_job(job),
             Input::Report(report) => self.take_report(report),
             Input::Stop(reason) => self.stop(reason),
         }
@@ -258,11 +260,13 @@ impl Node {
             self.retry_deadline(),
             self.round_deadline(),
             self.audits.deadline(),
+            self.group.report_due,
+            self.snapshots.planned,
         ];
         timers.into_iter().flatten().fold(requests, Micros::min)
     }
 
-    /// Returns what this node presents to its peers. The group ID of a joining node appears after its first connection.
+    /// Returns what this node presents to its peers. The group of a joining node appears when it is added.
     pub fn identity(&self) -> Identity {
         self.identity
     }
@@ -272,46 +276,37 @@ impl Node {
         &self.raft
     }
 
-    /// Returns a summary of the node's state.
-    pub fn status(&self) -> Status {
-        let raft = &self.raft;
-        Status {
-            id: raft.id(),
-            role: raft.role(),
-            term: raft.term(),
-            leader: raft.leader(),
-            commit_index: raft.commit_index(),
-            applied_index: self.applier.applied,
-            snapshot_index: raft.snapshot().position.index,
-            membership: raft.membership().clone(),
-            connected: self.peers.connected(),
-        }
+    /// Returns what this node knows to be committed. Perform a read first, to include every acknowledged command.
+    pub fn backup(&self) -> Backup {
+        Backup::of(&self.raft)
     }
 
     fn turn(&mut self) {
         self.needs_turn = false;
         self.expire_requests();
-        if self.phase == Phase::Opening && self.storage.is_open && !self.applier.is_restoring() {
-            self.phase = Phase::Running;
-            self.outputs.push_back(Output::Ready);
-            // The first step hands out the entries that were committed before the restart.
-            self.tell(raft::Input::Tick);
-        }
-        if self.phase != Phase::Running {
+        if !self.tick() {
             return;
         }
-        if self.raft.next_deadline().is_some_and(|at| at <= self.now) {
-            self.tell(raft::Input::Tick);
+        if let Some(index) = self.peers.contradicted {
+            return self.stop(Stop::Contradicted(index));
         }
+        self.learn_rosters();
+        self.update_profiles();
+        self.propose_group_id();
+        self.release_requests();
         self.retry();
         self.advance_changes();
+        self.plan_snapshot();
+        self.measure_backlog();
+        // This precedes the task of a snapshot, which may block the driver.
+        self.announce();
         self.advance_machine();
-        let is_held = self.pace();
+        let is_held = self.pace(Self::propose_commands);
         self.ask_for_reads();
         self.serve_reads();
         self.save_roster();
         // Messages wait for the roster, because it must be durable and must reach each peer before them.
-        if self.roster.is_saved() {
+        if self.is_roster_saved() {
             self.send_messages(is_held);
         }
         if !is_held || self.is_round_unwritten() {
@@ -320,11 +315,28 @@ impl Node {
         if self.audits.deadline().is_some_and(|at| at <= self.now) {
             self.send_digests();
         }
-        if self.roster.is_saved()
+        if self.is_roster_saved()
             && let Err(reason) = self.roster.check_self(&self.raft)
         {
             self.stop(Stop::Excluded(reason.to_string()));
         }
+    }
+
+    /// Finishes opening, and runs the timers of Raft. Returns whether the node is running.
+    fn tick(&mut self) -> bool {
+        if self.phase == Phase::Opening && self.storage.is_open && !self.applier.is_restoring() {
+            self.phase = Phase::Running;
+            self.outputs.push_back(Output::Ready);
+            // The first step hands out the entries that were committed before the restart.
+            self.tell(raft::Input::Tick);
+        }
+        if self.phase != Phase::Running {
+            return false;
+        }
+        if self.raft.next_deadline().is_some_and(|at| at <= self.now) {
+            self.tell(raft::Input::Tick);
+        }
+        true
     }
 
     /// Steps Raft, and collects the effects for the next turn.

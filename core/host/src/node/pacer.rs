@@ -23,13 +23,13 @@ pub(super) struct Pacer {
 
 impl Node {
     /// Proposes the waiting commands if it is time. Returns whether this turn holds back appends and their records.
-    pub(super) fn pace(&mut self) -> bool {
+    pub(super) fn pace(&mut self, propose_commands: fn(&mut Self)) -> bool {
         if self.raft.role() != Role::Leader {
             self.pacer.until = None;
             self.flush_journal();
             // A journal under load is never idle.
             if !self.storage.is_writing || self.storage.syncs > self.pacer.syncs {
-                self.propose_commands();
+                propose_commands(self);
             }
             self.pacer.syncs = self.storage.syncs;
             return false;
@@ -41,7 +41,7 @@ impl Node {
         if self.pacer.until.is_some() {
             return true;
         }
-        self.propose_commands();
+        propose_commands(self);
         if self.raft.last_index() != self.pacer.last_index {
             self.pacer.last_index = self.raft.last_index();
             self.pacer.until = Some(self.now + LONGEST_ROUND);

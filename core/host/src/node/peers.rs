@@ -1,15 +1,17 @@
-//! Links: which peers are admitted, and the frames that go to and come from them.
+//! Links, and the frames that go to and come from them.
 
 use alloc::collections::{BTreeMap, VecDeque};
-use alloc::string::ToString;
 use alloc::vec::Vec;
 
 use quorate_base::NodeId;
-use quorate_raft::roster::{DiskId, ReceiveError};
-use quorate_raft::{self as raft, Body, Message, SnapshotOutcome, StepError};
+use quorate_raft::roster::{Disk, DiskId, ReceiveError};
+use quorate_raft::{self as raft, Body, EntryKind, Message, SnapshotOutcome, StepError};
 
 use super::Node;
-use crate::error::{Stop, Warning};
+use super::commands::CALL_BYTES;
+use super::pieces::{Pieces, approximate_bytes};
+use crate::announcement::{Announcement, Profile};
+use crate::error::Warning;
 use crate::events::{Identity, LinkId, Output};
 use crate::frame::Frame;
 
@@ -21,17 +23,66 @@ const MAX_DEFERRED: usize = 1024;
 #[derive(Clone, Debug, Default)]
 pub(super) struct Peers {
     /// Oldest first. Two nodes that dial each other at the same time have two links.
-    links: Vec<Link>,
+    pub(super) links: Vec<Link>,
     deferred: VecDeque<(Sender, Message)>,
+    /// The index of a committed entry that the leader lacks. The node stops in its next turn.
+    pub(super) contradicted: Option<u64>,
     /// Whether every peer has a link with its own ID, and is admitted. Only a laboratory is like that.
     is_implicit: bool,
 }
 
-#[derive(Clone, Copy, Debug)]
-struct Link {
-    sender: Sender,
+#[derive(Clone, Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
+pub(super) struct Link {
+    pub(super) sender: Sender,
+    /// The peer's hash of the initial voters.
+    pub(super) founders: Option<u64>,
     batches: bool,
     is_congested: bool,
+    /// The last announcement in each direction. A peer that has spoken without one has version 0.2.0 or earlier.
+    pub(super) announced: Option<Announcement>,
+    pub(super) told: Announcement,
+    pub(super) has_spoken: bool,
+    pub(super) is_trusted: bool,
+    /// What the peer has sent, until it is trusted.
+    pub(super) disks: Vec<(NodeId, Disk)>,
+    pub(super) profiles: Vec<Profile>,
+    pieces: Pieces,
+}
+
+impl Link {
+    pub(super) fn new(link: LinkId, peer: Identity, told: Announcement) -> Self {
+        Self {
+            sender: Sender {
+                link,
+                id: peer.id,
+                disk: peer.disk,
+            },
+            founders: peer.group,
+            batches: peer.batches,
+            is_congested: false,
+            announced: None,
+            told,
+            has_spoken: false,
+            is_trusted: false,
+            disks: Vec::new(),
+            profiles: Vec::new(),
+            pieces: Pieces::new(),
+        }
+    }
+
+    pub(super) fn group(&self) -> Option<u64> {
+        self.announced?.group
+    }
+
+    fn accepts(&self, message: &Message) -> bool {
+        let is_backlogged = self.announced.is_some_and(|it| it.is_backlogged);
+        match message.body {
+            Body::Snapshot { .. } => !is_backlogged,
+            Body::Append { .. } => !is_backlogged && !self.is_congested,
+            _ => !self.is_congested,
+        }
+    }
 }
 
 /// The origin of a frame.
@@ -39,7 +90,7 @@ struct Link {
 pub(super) struct Sender {
     pub(super) link: LinkId,
     pub(super) id: NodeId,
-    disk: DiskId,
+    pub(super) disk: DiskId,
 }
 
 impl Peers {
@@ -76,59 +127,34 @@ impl Peers {
     }
 
     pub(super) fn congest(&mut self, id: LinkId, is_congested: bool) {
-        if let Some(link) = self.links.iter_mut().find(|link| link.sender.link == id) {
+        if let Some(link) = self.link_mut(id) {
             link.is_congested = is_congested;
         }
     }
 
-    fn newest(&self, peer: NodeId) -> Option<Link> {
-        if self.is_implicit {
-            return self.sender(LinkId(peer.0)).map(|sender| Link {
-                sender,
-                batches: false,
-                is_congested: false,
-            });
-        }
-        self.links
-            .iter()
-            .rfind(|link| link.sender.id == peer)
-            .copied()
+    pub(super) fn link(&self, id: LinkId) -> Option<&Link> {
+        self.links.iter().find(|link| link.sender.link == id)
+    }
+
+    pub(super) fn link_mut(&mut self, id: LinkId) -> Option<&mut Link> {
+        self.links.iter_mut().find(|link| link.sender.link == id)
+    }
+
+    pub(super) fn newest(&self, peer: NodeId) -> Option<&Link> {
+        self.links.iter().rfind(|link| link.sender.id == peer)
+    }
+
+    pub(super) fn announced(&self, peer: NodeId) -> Option<Announcement> {
+        self.newest(peer)?.announced
+    }
+
+    /// Returns whether a large message is on its way to or from a peer.
+    pub(super) fn is_transferring(&self) -> bool {
+        self.links.iter().any(|link| link.pieces.is_busy())
     }
 }
 
 impl Node {
-    pub(super) fn connect(&mut self, link: LinkId, peer: Identity) {
-        // This comes before the roster, or two groups that use the same node IDs would exclude each other's nodes.
-        if let (Some(own), Some(other)) = (self.identity.group, peer.group)
-            && own != other
-        {
-            return self.refuse(link, Warning::OtherGroup(peer.id));
-        }
-        if peer.id == self.identity.id {
-            return self.refuse(link, Warning::Protocol(peer.id));
-        }
-        let (id, disk) = (peer.id, peer.disk);
-        let sender = Sender { link, id, disk };
-        if !self.admit(sender) {
-            return;
-        }
-        if self.raft.last_index() == 0 {
-            self.identity.group = self.identity.group.or(peer.group);
-        }
-        self.peers.links.push(Link {
-            sender,
-            batches: peer.batches,
-            is_congested: false,
-        });
-        if self.roster.is_saved() {
-            self.send_roster(link);
-        }
-        self.send_all_digests(link);
-        if self.raft.leader().is_none_or(|leader| leader == id) {
-            self.resend();
-        }
-    }
-
     pub(super) fn forget_link(&mut self, link: LinkId) {
         let Some(sender) = self.peers.sender(link) else {
             return;
@@ -148,8 +174,8 @@ impl Node {
 
     /// Continues after the roster was saved: sends it ahead of all later messages, and processes those that waited.
     pub(super) fn resume_links(&mut self) {
-        for link in self.peers.links.clone() {
-            self.send_roster(link.sender.link);
+        for at in 0..self.peers.links.len() {
+            self.send_roster(self.peers.links[at].sender.link);
         }
         for (sender, message) in core::mem::take(&mut self.peers.deferred) {
             self.receive_message(sender, message);
@@ -159,37 +185,57 @@ impl Node {
     pub(super) fn send_messages(&mut self, hold_appends: bool) {
         let mut batches = BTreeMap::<LinkId, Vec<Message>>::new();
         let mut failures = Vec::new();
+        let piece_bytes = self.options.piece_bytes;
         for message in self.outbox.take(hold_appends) {
             let (peer, outcome) = (message.to, SnapshotOutcome::Failed);
-            match (self.peers.newest(peer), snapshot_index(&message)) {
+            let link = self
+                .peers
+                .links
+                .iter_mut()
+                .rfind(|link| link.sender.id == peer);
+            match (
+                link.filter(|link| link.accepts(&message)),
+                snapshot_index(&message),
+            ) {
                 (None, Some(_)) => failures.push(raft::Input::SnapshotSent { to: peer, outcome }),
+                (None, None) => failures.push(raft::Input::Unreachable { peer }),
                 (Some(link), Some(index)) => self.outputs.push_back(Output::SendSnapshot {
                     link: link.sender.link,
                     index,
                     message,
                 }),
-                (Some(link), None) if !link.is_congested && link.batches => {
-                    batches.entry(link.sender.link).or_default().push(message);
+                (Some(link), None) => {
+                    let whole = if link.announced.is_some() || self.group.id.is_some() {
+                        link.pieces.offer(message, piece_bytes)
+                    } else {
+                        Some(message)
+                    };
+                    batches.entry(link.sender.link).or_default().extend(whole);
                 }
-                (Some(link), None) if !link.is_congested => self.outputs.push_back(Output::Send {
-                    link: link.sender.link,
-                    frame: Frame::Message(message),
-                }),
-                (_, None) => failures.push(raft::Input::Unreachable { peer }),
             }
         }
         for (link, messages) in batches {
             self.send_batch(link, messages);
+        }
+        for link in &mut self.peers.links {
+            while let Some(frame) = link.pieces.next(self.now, piece_bytes) {
+                self.outputs.push_back(Output::Send {
+                    link: link.sender.link,
+                    frame,
+                });
+            }
         }
         for failure in failures {
             self.tell(failure);
         }
     }
 
-    pub(super) fn receive_frame(&mut self, link: LinkId, frame: Frame) {
-        let Some(sender) = self.peers.sender(link) else {
+    pub(super) fn receive_frame(&mut self, id: LinkId, frame: Frame) {
+        let Some(link) = self.peers.link_mut(id) else {
             return;
         };
+        let sender = link.sender;
+        link.has_spoken = true;
         match frame {
             Frame::Message(message) => self.receive_plain(sender, message),
             Frame::Batch(messages) => {
@@ -197,32 +243,59 @@ impl Node {
                     self.receive_plain(sender, message);
                 }
             }
-            _ if !self.admit(sender) => {}
-            Frame::Excluded(reason) => self.stop(Stop::Excluded(reason)),
-            Frame::Roster(disks) => {
-                for (node, disk) in disks {
-                    self.roster.learn(node, disk);
+            Frame::Piece { is_last, bytes } => {
+                link.pieces.received.extend(bytes);
+                let is_too_large =
+                    link.pieces.received.len() / 2 > self.options.max_command_bytes.max(CALL_BYTES);
+                let whole = is_last.then(|| core::mem::take(&mut link.pieces.received));
+                self.send(id, Frame::PieceReceived);
+                match whole.as_deref().map(Message::decode) {
+                    Some(Ok(message)) => self.receive_plain(sender, message),
+                    None if !is_too_large => {}
+                    _ => self.refuse(id, Warning::Protocol(sender.id)),
                 }
             }
+            Frame::PieceReceived => link
+                .pieces
+                .acknowledge(self.now, self.options.raft.heartbeat_interval),
+            Frame::Announcement(announcement) => {
+                link.announced = Some(announcement);
+                self.refuse_other_groups();
+            }
+            Frame::Excluded(reason) => self.receive_exclusion(sender, reason),
+            Frame::Roster(disks) => {
+                link.disks = disks;
+                self.trust(sender, None);
+            }
+            Frame::Profiles(profiles) => link.profiles = profiles,
             Frame::Digests(kind, digests) => {
-                for digest in digests {
-                    self.compare(kind, sender.id, digest);
+                if self.trust(sender, None) {
+                    for digest in digests {
+                        self.compare(kind, sender.id, digest);
+                    }
                 }
             }
         }
     }
 
-    /// Steps Raft with a message. If it announces a snapshot, the file must be durable.
-    pub(super) fn receive_message(&mut self, sender: Sender, message: Message) {
+    /// Steps Raft with a trusted peer's message. If it announces a snapshot, the file must be durable.
+    pub(super) fn receive_message(&mut self, sender: Sender, mut message: Message) {
         let is_snapshot = snapshot_index(&message).is_some();
         if message.from != sender.id {
             return self.refuse(sender.link, Warning::Protocol(sender.id));
         }
-        if !self.roster.is_saved() {
+        if !self.is_roster_saved() {
             if is_snapshot || self.peers.deferred.len() < MAX_DEFERRED {
                 self.peers.deferred.push_back((sender, message));
             }
             return;
+        }
+        if let Body::Propose {
+            kind: EntryKind::Command,
+            payload,
+        } = &mut message.body
+        {
+            self.stamp(payload);
         }
         let (raft, disk) = (&mut self.raft, sender.disk);
         let result = if self.peers.is_implicit {
@@ -235,6 +308,16 @@ impl Node {
             return self.collect();
         };
         if self.peers.sender(sender.link).is_none() || !self.admit(sender) {
+            return;
+        }
+        // This node could never follow again, and its directory may have the only copy of acknowledged writes.
+        if let ReceiveError::Step(
+            StepError::OverwritesCommitted { index, .. } | StepError::PrefixHashMismatch { index },
+        ) = error
+            && index <= self.raft.commit_index()
+            && !self.peers.is_implicit
+        {
+            self.peers.contradicted = Some(index);
             return;
         }
         if let ReceiveError::Step(error) = error
@@ -250,19 +333,6 @@ impl Node {
         if is_snapshot {
             self.disconnect(sender.link);
         }
-    }
-
-    /// Returns whether the roster admits a peer. If not, tells the peer why, and closes the link.
-    pub(super) fn admit(&mut self, sender: Sender) -> bool {
-        if self.peers.is_implicit {
-            return true;
-        }
-        let Err(reason) = self.roster.admit(&self.raft, sender.id, sender.disk) else {
-            return true;
-        };
-        self.send(sender.link, Frame::Excluded(reason.to_string()));
-        self.refuse(sender.link, Warning::Excluded(reason));
-        false
     }
 
     pub(super) fn refuse(&mut self, link: LinkId, warning: Warning) {
@@ -283,14 +353,19 @@ impl Node {
     fn receive_plain(&mut self, sender: Sender, message: Message) {
         if snapshot_index(&message).is_some() {
             self.refuse(sender.link, Warning::Protocol(sender.id));
-        } else {
+        } else if self.trust(sender, Some(&message))
+            && !(matches!(message.body, Body::Propose { .. }) && self.sheds_proposal())
+        {
             self.receive_message(sender, message);
         }
     }
 
     fn send_batch(&mut self, link: LinkId, messages: Vec<Message>) {
         let bytes: usize = messages.iter().map(approximate_bytes).sum();
-        if messages.len() > 1 && bytes <= BATCH_BYTES {
+        if messages.len() > 1
+            && bytes <= BATCH_BYTES
+            && self.peers.link(link).is_some_and(|it| it.batches)
+        {
             return self.send(link, Frame::Batch(messages));
         }
         for message in messages {
@@ -298,10 +373,13 @@ impl Node {
         }
     }
 
-    fn send_roster(&mut self, link: LinkId) {
+    pub(super) fn send_roster(&mut self, link: LinkId) {
         // An excluded node may be running on the wrong directory, and must stay able to return with the right one.
         if self.roster.check_self(&self.raft).is_ok() {
             self.send(link, Frame::Roster(self.roster.disks().to_vec()));
+            if !self.group.profiles.is_empty() {
+                self.send(link, Frame::Profiles(self.group.profiles.clone()));
+            }
         }
     }
 }
@@ -312,19 +390,6 @@ pub(super) fn snapshot_index(message: &Message) -> Option<u64> {
         Body::Snapshot { snapshot, .. } => Some(snapshot.position.index),
         _ => None,
     }
-}
-
-fn approximate_bytes(message: &Message) -> usize {
-    const OVERHEAD: usize = 32;
-    OVERHEAD
-        + match &message.body {
-            Body::Append { entries, .. } => {
-                let sizes = entries.iter().map(|entry| OVERHEAD + entry.payload().len());
-                sizes.sum()
-            }
-            Body::Propose { payload, .. } => payload.len(),
-            _ => 0,
-        }
 }
 
 /// Returns whether a healthy peer can cause this rejection, for example by forwarding a request during an election.

@@ -1,20 +1,26 @@
 //! The open requests. Each ends exactly once: with a result, at its deadline, or when the node stops.
 
 use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::vec::Vec;
 
 use quorate_base::Micros;
 use quorate_raft::sessions::{Call, Command};
 
 use super::commands::Waiter;
 use super::{Node, Phase};
+use crate::entry::CHECKPOINT;
 use crate::events::Output;
-use crate::replicated::FORCED_CHECKPOINT;
 use crate::request::{Refusal, Request, RequestError, RequestId, Uncertainty};
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Requests {
     open: BTreeMap<RequestId, Open>,
     deadlines: BTreeSet<(Micros, RequestId)>,
+    /// The requests that wait until the formats of the group are known, and the size of their commands.
+    held: Vec<(RequestId, Request)>,
+    held_bytes: usize,
+    /// The requests of `Node::drain`. They stay here when they have ended.
+    draining: Vec<RequestId>,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -39,6 +45,17 @@ impl Requests {
         }
     }
 
+    fn insert(&mut self, id: RequestId, deadline: Micros) {
+        self.open.insert(
+            id,
+            Open {
+                deadline,
+                is_sent: false,
+            },
+        );
+        self.deadlines.insert((deadline, id));
+    }
+
     /// Ends a request, and returns whether it was open.
     pub(super) fn close(&mut self, id: RequestId) -> bool {
         let open = self.open.remove(&id);
@@ -47,14 +64,65 @@ impl Requests {
 }
 
 impl Node {
+    /// Prepares a planned stop: refuses further commands, and ends the request `id` with [`Output::Done`] once those in
+    /// flight have their replies.
+    pub fn drain(&mut self, id: RequestId, deadline: Micros) {
+        self.requests.insert(id, deadline);
+        self.requests.draining.push(id);
+        self.needs_turn = true;
+        if self.phase == Phase::Stopped {
+            self.fail_requests();
+        }
+    }
+
     pub(super) fn request(&mut self, id: RequestId, request: Request, deadline: Micros) {
-        if let Err(refusal) = self.check_request(&request) {
+        let mut checked = self.check_request(&request);
+        if checked.is_ok() && is_command(&request) && self.sheds_proposal() {
+            checked = Err(Refusal::QueueFull);
+        }
+        if let Err(refusal) = checked {
             let (request, error) = (id, refusal.into());
             return self.outputs.push_back(Output::Failed { request, error });
         }
-        let is_sent = false;
-        self.requests.open.insert(id, Open { deadline, is_sent });
-        self.requests.deadlines.insert((deadline, id));
+        self.requests.insert(id, deadline);
+        let needs_entry = is_command(&request) || request == Request::Checkpoint;
+        if needs_entry && (self.group.id.is_none() || !self.requests.held.is_empty()) {
+            self.requests.held_bytes += command_bytes(&request);
+            self.requests.held.push((id, request));
+        } else {
+            self.start_request(id, request);
+        }
+    }
+
+    /// Starts the requests that waited for the formats of the group, and ends those that waited for the others.
+    pub(super) fn release_requests(&mut self) {
+        if !self.requests.held.is_empty() && (self.group.id.is_some() || self.is_legacy()) {
+            self.requests.held_bytes = 0;
+            for (id, mut request) in core::mem::take(&mut self.requests.held) {
+                match self.convert(&mut request) {
+                    Ok(()) => self.start_request(id, request),
+                    Err(refusal) => self.fail(id, refusal.into()),
+                }
+            }
+        }
+        if !self.requests.draining.is_empty() && !self.commands.has_callers() {
+            for id in self.requests.draining.clone() {
+                self.succeed(id, Output::Done(id));
+            }
+        }
+    }
+
+    fn convert(&self, request: &mut Request) -> Result<(), Refusal> {
+        if self.group.id.is_none()
+            && let Some(convert) = self.options.legacy_command
+            && let Request::Propose(command) | Request::Call { command, .. } = request
+        {
+            *command = convert(command).map_err(Refusal::NeedsUpgrade)?;
+        }
+        Ok(())
+    }
+
+    fn start_request(&mut self, id: RequestId, request: Request) {
         match request {
             Request::Propose(command) => self.commands.enqueue(id, command),
             Request::OpenSession => self.submit(Command::Open, Waiter::Session(id)),
@@ -72,7 +140,7 @@ impl Node {
                 self.submit(Command::Call(call), Waiter::Call(id, sequence));
             }
             Request::Read => self.reads.enqueue(id),
-            Request::Checkpoint => self.submit(FORCED_CHECKPOINT, Waiter::Checkpoint(id)),
+            Request::Checkpoint => self.submit(CHECKPOINT, Waiter::Checkpoint(id)),
             Request::ChangeMembers(change) => self.start_change(id, change),
             Request::TransferLeadership(to) => self.start_transfer(id, to),
         }
@@ -106,6 +174,15 @@ impl Node {
             self.fail(id, error);
         }
         if self.requests.open.len() < open {
+            let Requests {
+                open,
+                held,
+                held_bytes,
+                ..
+            } = &mut self.requests;
+            held.retain(|(id, _)| open.contains_key(id));
+            *held_bytes = held.iter().map(|(_, request)| command_bytes(request)).sum();
+            self.abandon_call();
             self.commands.retain_open(&self.requests);
             self.reads.retain_open(&self.requests);
         }
@@ -123,22 +200,38 @@ impl Node {
     }
 
     fn check_request(&self, request: &Request) -> Result<(), Refusal> {
-        let bytes = match request {
-            Request::Call { sequence: 0, .. } => return Err(Refusal::ZeroSequence),
-            Request::Propose(command) | Request::Call { command, .. } => command.len(),
-            _ => 0,
-        };
+        if let Request::Call { sequence: 0, .. } = request {
+            return Err(Refusal::ZeroSequence);
+        }
+        let bytes = command_bytes(request);
         let limit = self.options.max_command_bytes;
-        if self.phase == Phase::Stopped {
+        if self.phase == Phase::Stopped
+            || (is_command(request) && !self.requests.draining.is_empty())
+        {
             Err(Refusal::Stopped)
         } else if bytes > limit {
             Err(Refusal::TooLarge { bytes, limit })
         } else if self.requests.open.len() >= self.options.max_requests
-            || (bytes > 0 && self.commands.bytes >= self.options.max_queued_bytes)
+            || (bytes > 0
+                && self.commands.bytes + self.requests.held_bytes >= self.options.max_queued_bytes)
         {
             Err(Refusal::QueueFull)
         } else {
             Ok(())
         }
+    }
+}
+
+fn is_command(request: &Request) -> bool {
+    matches!(
+        request,
+        Request::Propose(_) | Request::Call { .. } | Request::OpenSession
+    )
+}
+
+fn command_bytes(request: &Request) -> usize {
+    match request {
+        Request::Propose(command) | Request::Call { command, .. } => command.len(),
+        _ => 0,
     }
 }

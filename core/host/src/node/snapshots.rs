@@ -1,23 +1,26 @@
 //! When snapshots are taken, how they become durable, and what is removed afterwards.
 //!
-//! Snapshots are taken at checkpoint entries, so that all nodes take them at the same index and can compare them.
+//! The nodes take routine snapshots in turn, because a state machine may stand still during one. Only at a checkpoint
+//! entry do all take one at the same index, which lets them compare their states.
 
 use alloc::collections::BTreeSet;
 use alloc::string::String;
+use alloc::vec;
 use alloc::vec::Vec;
 
+use quorate_base::Micros;
 use quorate_raft::{self as raft, Message};
 
-use super::peers::snapshot_index;
+use super::peers::{Sender, snapshot_index};
 use super::storage::Purpose;
 use super::{Node, Phase};
+use crate::entry::{CHECKPOINT, Contents, Entry};
 use crate::error::Warning;
 use crate::events::{LinkId, Output};
 use crate::files::{File, Operation};
 use crate::frame::AuditKind;
 use crate::options::{Laboratory, Options};
-use crate::replicated::{FORCED_CHECKPOINT, ROUTINE_CHECKPOINT, decode_entry};
-use crate::request::RequestId;
+use crate::request::{Refusal, RequestId};
 use crate::task::Task;
 
 /// The approximate size of an entry in the journal, apart from its payload.
@@ -26,18 +29,25 @@ const ENTRY_OVERHEAD: u64 = 64;
 const LOG_SHARE: u64 = 4;
 /// The log that a leader keeps for a member that is catching up, unless the snapshot is larger.
 const CATCH_UP_BYTES: u64 = 64 << 20;
+/// How often the pause after a failed snapshot doubles, starting from the election timeout.
+const MAX_DOUBLINGS: u32 = 7;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Snapshots {
     /// The indexes of the snapshot files.
     files: BTreeSet<u64>,
     /// The size of the last snapshot, and of the entries since.
-    bytes: u64,
+    pub(super) bytes: u64,
     growth: u64,
+    /// When the next routine snapshot starts, and how many have failed in a row.
+    pub(super) planned: Option<Micros>,
+    failures: u32,
+    /// Whether the last snapshot was a routine one of this node, at an index of its own.
+    is_staggered: bool,
     /// The index of a checkpoint whose snapshot has not been started. Nothing after it is applied until then.
     due: Option<u64>,
     /// The snapshot that is being written or synced.
-    saving: Option<(u64, File)>,
+    pub(super) saving: Option<(u64, File)>,
     /// The index of the latest snapshot from which the journal starts.
     compacted: u64,
     /// Checkpoint requests, each with the index of its entry.
@@ -56,29 +66,34 @@ impl Snapshots {
         self.due.is_some()
     }
 
+    pub(super) fn is_saving(&self) -> bool {
+        self.saving.is_some() || self.is_due()
+    }
+
     /// Accounts for an entry that is about to be applied, and returns whether a snapshot follows it.
     pub(super) fn count(&mut self, index: u64, entry: &[u8], options: &Options) -> bool {
-        let is_due = match decode_entry(entry) {
-            _ if options.laboratory.is_some() => false,
-            Some((_, FORCED_CHECKPOINT)) => true,
-            // Several nodes propose a routine checkpoint at about the same time. Only the first finds enough growth.
-            Some((_, ROUTINE_CHECKPOINT)) => {
-                self.saving.is_none() && self.growth > self.threshold(options) / 2
-            }
+        if options.laboratory.is_some() {
+            return false;
+        }
+        let is_due = match Entry::decode(entry).map(|it| it.contents) {
+            Some(Contents::Session(CHECKPOINT)) => true,
+            // The data of an upgraded group stays in the old encoding until a snapshot replaces it.
+            Some(Contents::Founding(_)) => self.growth > 0 || self.bytes > 0,
             _ => {
                 self.growth += entry.len() as u64 + ENTRY_OVERHEAD;
                 false
             }
         };
         if is_due {
-            (self.due, self.growth) = (Some(index), 0);
+            (self.due, self.growth, self.is_staggered) = (Some(index), 0, false);
         }
         is_due
     }
 
     /// Starts to count again, because the state is about to be replaced.
     pub(super) fn restart(&mut self) {
-        (self.due, self.growth) = (None, 0);
+        (self.due, self.growth, self.failures) = (None, 0, 0);
+        self.is_staggered = false;
     }
 
     pub(super) fn add_file(&mut self, index: u64) {
@@ -99,10 +114,64 @@ impl Snapshots {
 }
 
 impl Node {
-    pub(super) fn propose_checkpoint(&mut self) {
-        let snapshots = &self.snapshots;
-        if snapshots.saving.is_none() && snapshots.growth > snapshots.threshold(&self.options) {
-            self.submit_checkpoint(ROUTINE_CHECKPOINT);
+    /// Reports that a [`Task::Snapshot`] has failed. The node removes the file, keeps its log, and tries again later.
+    pub fn abandon_snapshot(&mut self, now: Micros, reason: String) {
+        let snapshots = &mut self.snapshots;
+        let Some((index, file)) = snapshots.saving.take_if(|_| self.phase != Phase::Stopped) else {
+            return;
+        };
+        self.needs_turn = true;
+        snapshots.failures = MAX_DOUBLINGS.min(snapshots.failures + 1);
+        snapshots.planned = Some(
+            now + self
+                .options
+                .raft
+                .election_timeout
+                .times(1 << snapshots.failures),
+        );
+        let failed: Vec<_> = snapshots
+            .waiting
+            .extract_if(.., |(at, _)| *at <= index)
+            .collect();
+        for (_, request) in failed {
+            self.fail(request, Refusal::SnapshotFailed(reason.clone()).into());
+        }
+        self.start_job(Purpose::Cleanup, vec![Operation::Remove(file)]);
+        self.outputs
+            .push_back(Output::Warning(Warning::SnapshotFailed(reason)));
+    }
+
+    /// Starts a routine snapshot once it is this node's turn.
+    pub(super) fn plan_snapshot(&mut self) {
+        let snapshots = &mut self.snapshots;
+        let threshold = snapshots.threshold(&self.options);
+        let ids = self.raft.membership().members();
+        let rank = ids.iter().filter(|id| **id < self.identity.id).count() as u64;
+        // All logs grow together. Each node shortens its first interval by another amount, so that few must wait.
+        let interval = if snapshots.is_staggered {
+            threshold
+        } else {
+            threshold / (ids.len() as u64).max(rank + 1) * (rank + 1)
+        };
+        let is_wanted = snapshots.growth > interval || snapshots.failures > 0;
+        if !is_wanted || snapshots.is_saving() || self.applier.is_restoring() {
+            snapshots.planned = None;
+            return;
+        }
+        // If several nodes are due, the delay lets a lower ID announce its snapshot first.
+        let members = || self.peers.links.iter().filter(|link| link.is_trusted);
+        let delay = self.options.raft.heartbeat_interval.times(rank);
+        let planned = snapshots.planned.get_or_insert(self.now + delay);
+        if members().any(|link| link.announced.is_some_and(|it| it.is_saving_snapshot)) {
+            *planned = (*planned).max(self.now + delay + self.options.raft.heartbeat_interval);
+        }
+        // A peer whose snapshot hangs must not make this log grow without limit.
+        let is_overdue =
+            snapshots.failures == 0 && snapshots.growth > threshold.saturating_mul(2 + rank);
+        if *planned <= self.now || is_overdue {
+            snapshots.due = Some(self.applier.assigned);
+            (snapshots.growth, snapshots.planned) = (0, None);
+            snapshots.is_staggered = true;
         }
     }
 
@@ -130,13 +199,15 @@ impl Node {
         let (index, file) = self.snapshots.saving.expect("a snapshot was requested");
         self.snapshots.bytes = bytes;
         self.audit(AuditKind::Snapshot, index, digest);
-        let operations = self.commit_file(file, File::Snapshot(index));
-        self.start_job(Purpose::OwnSnapshot(index), operations);
+        self.start_job(
+            Purpose::SnapshotContents(index, file),
+            vec![Operation::Sync(file)],
+        );
     }
 
     /// Drops the entries that a durable snapshot covers, unless a later snapshot was installed meanwhile.
     pub(super) fn compact(&mut self, index: u64) {
-        self.snapshots.saving = None;
+        (self.snapshots.saving, self.snapshots.failures) = (None, 0);
         self.snapshots.add_file(index);
         if index > self.raft.snapshot().position.index {
             let taken = self.step(raft::Input::SnapshotTaken { index });
@@ -153,6 +224,7 @@ impl Node {
     }
 
     pub(super) fn finish_restore(&mut self, index: u64, bytes: u64) {
+        self.applier.applied = index;
         self.snapshots.bytes = bytes;
         if self.phase == Phase::Running {
             self.storage.request_rewrite(index);
@@ -179,8 +251,12 @@ impl Node {
     }
 
     /// Makes a leader's snapshot durable, and only then shows Raft the message that announces it.
-    pub(super) fn receive_snapshot(&mut self, link: LinkId, message: Message, file: Option<File>) {
-        let sender = self.peers.sender(link).filter(|sender| self.admit(*sender));
+    pub(super) fn receive_snapshot(
+        &mut self,
+        sender: Option<Sender>,
+        message: Message,
+        file: Option<File>,
+    ) {
         match (sender, snapshot_index(&message), file) {
             (Some(sender), Some(0), None) => return self.receive_message(sender, message),
             (Some(sender), Some(index @ 1..), Some(file)) => {
@@ -188,7 +264,7 @@ impl Node {
                 let purpose = Purpose::ReceivedSnapshot(index, sender, message);
                 return self.start_job(purpose, operations);
             }
-            (Some(sender), ..) => self.refuse(link, Warning::Protocol(sender.id)),
+            (Some(sender), ..) => self.refuse(sender.link, Warning::Protocol(sender.id)),
             (None, ..) => {}
         }
         let removal = file.map(Operation::Remove);
@@ -197,10 +273,10 @@ impl Node {
 
     /// Takes a new snapshot in place of one that cannot be sent.
     pub(super) fn replace_snapshot(&mut self, link: LinkId, index: u64, reason: String) {
-        let is_replaced = self.snapshots.saving.is_some() || self.snapshots.is_due();
+        let is_replaced = self.snapshots.is_saving() || self.snapshots.failures > 0;
         if index == self.raft.snapshot().position.index
             && !is_replaced
-            && self.submit_checkpoint(FORCED_CHECKPOINT)
+            && self.submit_checkpoint(CHECKPOINT)
         {
             let warning = Warning::UnreadableSnapshot { index, reason };
             self.outputs.push_back(Output::Warning(warning));

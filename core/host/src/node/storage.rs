@@ -1,6 +1,7 @@
 //! Everything that a node writes, and the order that makes it survive a crash.
 
 use alloc::collections::BTreeMap;
+use alloc::string::String;
 use alloc::vec;
 use alloc::vec::Vec;
 
@@ -8,6 +9,7 @@ use quorate_raft::{self as raft, Message, Persist};
 
 use super::Node;
 use super::peers::Sender;
+use crate::error::Stop;
 use crate::events::Output;
 use crate::files::{File, Job, JobId, Operation};
 use crate::options::Rule;
@@ -35,7 +37,12 @@ pub(super) struct Storage {
 pub(super) enum Purpose {
     Open(RosterFile),
     Roster(RosterFile),
-    Journal { io: u64, rewrite: Option<u64> },
+    Journal {
+        io: u64,
+        rewrite: Option<u64>,
+    },
+    /// Syncs a new snapshot under its temporary name.
+    SnapshotContents(u64, File),
     OwnSnapshot(u64),
     ReceivedSnapshot(u64, Sender, Message),
     Cleanup,
@@ -104,9 +111,13 @@ impl Node {
         self.start_job(Purpose::Journal { io, rewrite }, operations);
     }
 
-    /// Starts to save the roster if it has changed, which happens about twice in the life of each member.
+    pub(super) fn is_roster_saved(&self) -> bool {
+        self.roster.is_saved() && !self.group.has_changed
+    }
+
+    /// Starts to save the roster if it has changed, which happens a few times in the life of each member.
     pub(super) fn save_roster(&mut self) {
-        if self.roster.is_saved() || self.storage.is_saving_roster {
+        if self.is_roster_saved() || self.storage.is_saving_roster {
             return;
         }
         self.storage.is_saving_roster = true;
@@ -117,7 +128,13 @@ impl Node {
 
     /// Returns the operations that durably give a complete file its final name.
     pub(super) fn commit_file(&self, from: File, to: File) -> Vec<Operation> {
-        let mut operations = vec![Operation::Sync(from), Operation::Rename { from, to }];
+        let mut operations = vec![Operation::Sync(from)];
+        operations.extend(self.rename_file(from, to));
+        operations
+    }
+
+    fn rename_file(&self, from: File, to: File) -> Vec<Operation> {
+        let mut operations = vec![Operation::Rename { from, to }];
         if self.options.keeps(Rule::SyncsDirectory) || !self.storage.is_open {
             operations.push(Operation::SyncDirectory);
         }
@@ -135,12 +152,25 @@ impl Node {
             .push_back(Output::Store(Job { id, operations }));
     }
 
+    pub(super) fn fail_job(&mut self, job: JobId, reason: String) {
+        if let Some(Purpose::SnapshotContents(..)) = self.storage.jobs.get(&job) {
+            // Nothing refers to that file yet.
+            self.storage.jobs.remove(&job);
+            self.abandon_snapshot(self.now, reason);
+        } else if self.options.keeps(Rule::StopsOnFailure) {
+            self.stop(Stop::Storage(reason));
+        } else {
+            self.finish_job(job);
+        }
+    }
+
     pub(super) fn finish_job(&mut self, job: JobId) {
         match self.storage.jobs.remove(&job) {
             Some(Purpose::Open(saved) | Purpose::Roster(saved)) => {
                 (self.storage.is_open, self.storage.is_saving_roster) = (true, false);
                 if saved == self.roster_file() {
                     self.roster.saved();
+                    self.group.has_changed = false;
                     self.resume_links();
                 }
             }
@@ -152,6 +182,12 @@ impl Node {
                 if let Some(index) = rewrite {
                     self.finish_compaction(index);
                 }
+            }
+            Some(Purpose::SnapshotContents(index, file)) => {
+                self.start_job(
+                    Purpose::OwnSnapshot(index),
+                    self.rename_file(file, File::Snapshot(index)),
+                );
             }
             Some(Purpose::OwnSnapshot(index)) => self.compact(index),
             Some(Purpose::ReceivedSnapshot(index, sender, message)) => {
@@ -174,6 +210,8 @@ impl Node {
             id: self.identity.id,
             disk: self.identity.disk,
             group: self.identity.group,
+            random_id: self.group.id,
+            profiles: self.group.profiles.clone(),
             disks: self.roster.disks().to_vec(),
             removed: self.roster.removed().to_vec(),
             has_log: true,

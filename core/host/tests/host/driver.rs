@@ -19,6 +19,9 @@ pub(crate) struct Driver {
     pub(crate) executions: usize,
     /// While it is set, tasks are not performed.
     pub(crate) is_stuck: bool,
+    /// While it is set, snapshot tasks are returned instead of performed.
+    pub(crate) holds_snapshots: bool,
+    pub(crate) time: Micros,
     sessions: Replicated,
     requests: u64,
 }
@@ -42,6 +45,8 @@ impl Driver {
             now: Micros::ZERO,
             executions: 0,
             is_stuck: false,
+            holds_snapshots: false,
+            time: Micros::ZERO,
             sessions: Replicated::default(),
             requests: 0,
         };
@@ -106,14 +111,17 @@ impl Driver {
                 }
                 Output::Task(_) if self.is_stuck => continue,
                 Output::Task(Task::Apply(batch)) => {
-                    let report = self.sessions.apply(&batch, |commands| {
-                        self.executions += 1;
-                        let (replies, digest) = (commands.to_vec(), None);
-                        Ok(Execution { replies, digest })
-                    });
+                    let report = self
+                        .sessions
+                        .apply_with_context(&batch, |commands, context| {
+                            self.time = context.time;
+                            self.executions += 1;
+                            let (replies, digest) = (commands.to_vec(), None);
+                            Ok(Execution { replies, digest })
+                        });
                     Input::Report(report.unwrap())
                 }
-                Output::Task(Task::Snapshot { file, .. }) => {
+                Output::Task(Task::Snapshot { file, .. }) if !self.holds_snapshots => {
                     self.files.insert(file, self.sessions.encode());
                     let (bytes, digest) = (0, None);
                     Input::Report(Report::SnapshotWritten { bytes, digest })

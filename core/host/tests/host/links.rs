@@ -1,10 +1,10 @@
 //! Which peers a node admits, and the frames on a link.
 
 use quorate_base::NodeId;
-use quorate_host::{AuditKind, Frame, Identity, Input, LinkId, Output, Warning};
+use quorate_host::{AuditKind, Frame, Identity, Input, LinkId, Output, Stop, Warning};
 use quorate_raft::audit::Digest;
 use quorate_raft::roster::{Disk, DiskId, Exclusion};
-use quorate_raft::{Body, Message};
+use quorate_raft::{Body, Entries, Entry, EntryKind, Message};
 
 use crate::driver::{Driver, options};
 
@@ -12,6 +12,10 @@ const LINK: LinkId = LinkId(1);
 
 fn connect(driver: &mut Driver, peer: Identity) -> Vec<Output> {
     driver.handle(Input::Connected { link: LINK, peer })
+}
+
+fn receive(driver: &mut Driver, frame: Frame) -> Vec<Output> {
+    driver.handle(Input::Frame { link: LINK, frame })
 }
 
 fn identity(id: u64, voters: &[u64]) -> Identity {
@@ -44,18 +48,51 @@ fn a_node_of_another_group_is_refused_without_being_recorded() {
 }
 
 #[test]
-fn a_joining_node_adopts_the_group_of_its_first_peer() {
-    let (mut driver, founder) = (Driver::create(options(4), &[]), identity(1, &[1, 2, 3]));
-    assert_eq!(driver.node.identity().group, None);
+fn a_joining_node_believes_only_the_group_that_adds_it() {
+    let (mut driver, founder) = (Driver::create(options(1), &[]), identity(2, &[2, 3]));
+    let (link, peer) = (LinkId(2), identity(3, &[3]));
+    driver.handle(Input::Connected { link, peer });
+    let frame = Frame::Roster(vec![(NodeId(2), Disk::Lost)]);
+    driver.handle(Input::Frame { link, frame });
     connect(&mut driver, founder);
-    assert!(founder.group.is_some());
+    assert_eq!(driver.node.identity().group, None);
+
+    let body = Body::Commit { commit_index: 0 };
+    receive(&mut driver, Frame::Message(Message { body, ..message(2) }));
     assert_eq!(driver.node.identity().group, founder.group);
+    assert_eq!(driver.node.status().connected, [NodeId(2)]);
+}
+
+#[test]
+fn a_node_stops_if_its_leader_lacks_a_committed_entry() {
+    let mut driver = Driver::create(options(1), &[1, 2]);
+    connect(&mut driver, identity(2, &[1, 2]));
+    let mut append = |term| {
+        let entry = Entry::new(0, term, EntryKind::NoOp, [].into());
+        let body = Body::Append {
+            previous_index: 0,
+            previous_term: 0,
+            entries: Entries::new(0, vec![entry]).unwrap(),
+            commit_index: 1,
+        };
+        receive(
+            &mut driver,
+            Frame::Message(Message {
+                body,
+                term,
+                ..message(2)
+            }),
+        )
+    };
+    append(1);
+    assert_eq!(append(2), [Output::Stopped(Stop::Contradicted(1))]);
 }
 
 #[test]
 fn a_peer_that_returns_with_another_disk_is_told_why_it_is_refused() {
     let (mut driver, peer) = (Driver::create(options(1), &[1, 2]), identity(2, &[1, 2]));
     connect(&mut driver, peer);
+    receive(&mut driver, Frame::Roster(Vec::new()));
     driver.handle(Input::Disconnected(LINK));
     let reason = Exclusion::OtherDisk(NodeId(2));
     let frame = Frame::Excluded(reason.to_string());
@@ -65,7 +102,10 @@ fn a_peer_that_returns_with_another_disk_is_told_why_it_is_refused() {
         Output::Disconnect(LINK),
     ];
     let disk = DiskId(0xbad);
-    assert_eq!(connect(&mut driver, Identity { disk, ..peer }), expected);
+    assert_eq!(
+        connect(&mut driver, Identity { disk, ..peer })[1..],
+        expected
+    );
 }
 
 #[test]

@@ -3,6 +3,9 @@
 
 mod directories;
 mod driver;
+#[cfg(feature = "machine")]
+mod evolution;
+mod groups;
 mod links;
 #[cfg(feature = "machine")]
 mod machines;

@@ -125,3 +125,15 @@ fn a_repeated_call_returns_the_stored_reply_until_the_next_call() {
     );
     assert_eq!(driver.executions, 2);
 }
+
+#[test]
+fn a_leader_with_a_backlog_refuses_its_own_clients() {
+    let mut options = options(1);
+    options.max_backlog_bytes = 100;
+    let mut driver = Driver::leader(options);
+    driver.is_stuck = true;
+    for _ in 0..20 {
+        driver.request(Request::OpenSession);
+    }
+    assert_eq!(driver.request(propose()), [failed(21, Refusal::QueueFull)]);
+}

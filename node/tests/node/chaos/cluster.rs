@@ -19,6 +19,9 @@ use crate::support::{Switch, eventually};
 
 pub(super) struct Cluster {
     pub(super) switch: Switch,
+    /// What the next child runs.
+    pub(super) program: PathBuf,
+    pub(super) is_upgraded: bool,
     slots: [Slot; 3],
     root: TempDir,
 }
@@ -39,7 +42,7 @@ impl Drop for Process {
 }
 
 impl Cluster {
-    pub(super) async fn found() -> Self {
+    pub(super) async fn found(program: PathBuf) -> Self {
         let slots = [1, 2, 3].map(|id| Slot {
             id,
             process: None,
@@ -48,6 +51,8 @@ impl Cluster {
         let mut cluster = Self {
             switch: Switch::default(),
             slots,
+            program,
+            is_upgraded: false,
             root: tempfile::tempdir().unwrap(),
         };
         for slot in 0..3 {
@@ -78,9 +83,10 @@ impl Cluster {
         // a paused child in a group of its own gets `SIGHUP`.
         let mut child = Command::new("sh")
             .args(["-c", r#"trap "" XFSZ; exec "$@""#, "sh"])
-            .arg(std::env::current_exe().unwrap())
+            .arg(&self.program)
             .args([TEST, "--exact", "--nocapture"])
             .env(child::ARGUMENTS, arguments)
+            .envs(self.is_upgraded.then_some((child::UPGRADED, "yes")))
             .process_group(0)
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
@@ -116,10 +122,15 @@ impl Cluster {
         self.process(slot).wait().unwrap().code().unwrap()
     }
 
+    /// Gives a slot an unused ID, and returns the old and the new one.
+    pub(super) fn renumber(&mut self, slot: usize) -> (u64, u64) {
+        let new = self.slots.iter().map(|it| it.id).max().unwrap() + 1;
+        (std::mem::replace(&mut self.slots[slot].id, new), new)
+    }
+
     /// Puts a node with a new ID in place of a stopped one.
     pub(super) async fn replace(&mut self, slot: usize) {
-        let new = self.slots.iter().map(|it| it.id).max().unwrap() + 1;
-        let old = std::mem::replace(&mut self.slots[slot].id, new);
+        let (old, new) = self.renumber(slot);
         self.start(slot, "join").await;
         let request = format!("replace {old} {new}");
         eventually(async {
@@ -155,7 +166,7 @@ impl Cluster {
     }
 
     pub(super) async fn ask(&self, slot: usize, request: &str) -> Option<String> {
-        let address = self.slots[slot].address.borrow().unwrap();
+        let address = (*self.slots[slot].address.borrow())?;
         let stream = TcpStream::connect(address).await;
         let mut stream = BufReader::new(stream.expect("the node has stopped unexpectedly"));
         let (kind, text) = exchange(&mut stream, request).await?;

@@ -5,6 +5,7 @@
 mod child;
 mod clients;
 mod cluster;
+mod drill;
 
 use std::collections::BTreeSet;
 use std::{env, fs};
@@ -39,7 +40,7 @@ async fn no_acknowledged_write_is_lost() {
         child::run(&arguments).await;
     }
     let rounds = env::var("QUORATE_CHAOS_ROUNDS").map_or(1, |it| it.parse().unwrap());
-    let mut cluster = Cluster::found().await;
+    let mut cluster = Cluster::found(env::current_exe().unwrap()).await;
     let (clients, mut random) = (Clients::start(&cluster), Random::new(rounds));
     for round in 0..rounds {
         for fault in [Kill, Pause, Cut, FullDisk, KillAll, WipedDisk] {
@@ -53,11 +54,15 @@ async fn no_acknowledged_write_is_lost() {
     }
     cluster.leader().await;
     let record = clients.stop().await;
-    if let Ok(path) = env::var("QUORATE_CHAOS_HISTORY") {
-        fs::write(path, &record.history).unwrap();
-    }
     for slot in 0..3 {
         check_writes(&record, &cluster.insist(slot, "written").await);
+    }
+    check_history(&record);
+}
+
+fn check_history(record: &Record) {
+    if let Ok(path) = env::var("QUORATE_CHAOS_HISTORY") {
+        fs::write(path, &record.history).unwrap();
     }
     let history = Recorded::read(record.history.as_bytes(), Format::JsonLines).unwrap();
     let verdict = history.check(DEFAULT_STEPS).verdict;

@@ -64,10 +64,16 @@ impl Group {
         self.root.path().join("data").join(id.to_string())
     }
 
-    /// Each node has the addresses of those with lower IDs, so a new node dials in.
+    /// Each node has the addresses of those with lower IDs, so a new node dials in. A learned address would bypass the
+    /// switch.
     pub(crate) fn config(&self, id: u64) -> Config {
-        Config::new(NodeId(id), self.directory(id), SECRET)
+        self.config_with_secret(id, SECRET)
+    }
+
+    pub(crate) fn config_with_secret(&self, id: u64, secret: &str) -> Config {
+        Config::new(NodeId(id), self.directory(id), secret)
             .peers((1..id).map(|peer| (NodeId(peer), self.switch.route(id, peer))))
+            .advertise("")
             .election_timeout(ELECTION_TIMEOUT)
             .request_timeout(PATIENCE)
             .snapshot_bytes(1 << 20)

@@ -27,11 +27,11 @@ test("a command that fails on one node is reported on all, and none stops", LIMI
   await nodes.all[2].read(() => {});
 });
 
-test("routine snapshots are compared, and only the outvoted node stops", LIMIT, async (t) => {
-  const nodes = await withOddNode(t, { snapshot: () => Buffer.from("0") }, { divergence: "stop", snapshotBytes: 500 });
-  let [count, isRunning] = [0, true];
-  nodes.all[2].closed.catch(() => (isRunning = false));
-  while (isRunning) count = await nodes.all[0].propose(1);
+test("the snapshots of a checkpoint are compared, and only the outvoted node stops", LIMIT, async (t) => {
+  const nodes = await withOddNode(t, { snapshot: () => Buffer.from("0") }, { divergence: "stop" });
+  const count = await nodes.all[0].propose(1);
+  await nodes.all[2].read(() => {});
+  await nodes.all[0].checkpoint();
   await assert.rejects(nodes.all[2].closed, { code: "diverged", message: /the snapshot at index/ });
   assert.equal(await nodes.all[1].propose(1), count + 1);
 });

@@ -78,11 +78,11 @@ test("a read never sees a partly restored state", LIMIT, async (t) => {
   const node = await nodes.open(2, { machine });
   await paused;
   await until(leader, () => leader.status().progress[0].matchIndex > 0);
-  const read = node.read(() => machine.count);
+  const reads = Promise.all([node.read(() => machine.count), node.readLocal(() => machine.count)]);
   // The answer to the read travels ahead of the heartbeats for these.
   for (let count = 0; count < 20; count += 1) await leader.read(() => {});
   resumed.resolve();
-  assert.equal(await read, 5);
+  assert.deepEqual(await reads, [5, 5]);
 });
 
 test("a leader replaces a damaged snapshot instead of sending it", LIMIT, async (t) => {
@@ -94,10 +94,17 @@ test("a leader replaces a damaged snapshot instead of sending it", LIMIT, async 
   assert.equal(await node.propose(1), 6);
 });
 
-test("a snapshot that fails stops the node and leaves no file", LIMIT, async (t) => {
-  const failure = new Error("cannot serialize");
-  const nodes = await Nodes.start(t, 1, { machine: streamingCounter(() => Promise.reject(failure)) });
-  await assert.rejects(nodes.all[0].checkpoint(), { code: "closed" });
-  await assert.rejects(nodes.all[0].closed, failure);
-  assert.deepEqual((await readdir(nodes.path(1))).toSorted(), ["journal", "node.json"]);
+test("a snapshot that fails leaves no file, and is retried while the node keeps running", LIMIT, async (t) => {
+  let isBroken = true;
+  const machine = streamingCounter(() => isBroken && Promise.reject(new Error("cannot serialize")));
+  const nodes = await Nodes.start(t, 1, { machine });
+  const [node] = nodes.all;
+  await assert.rejects(node.checkpoint(), { code: "snapshot-failed", message: /cannot serialize/ });
+  assert.equal(node.status().snapshotIndex, 0);
+  assert.equal(await node.propose(1), 1);
+  isBroken = false;
+  await until(node, () => node.status().snapshotIndex > 0);
+  await node.close();
+  const snapshot = `snapshot-${node.status().snapshotIndex}`;
+  assert.deepEqual((await readdir(nodes.path(1))).toSorted(), ["journal", "node.json", snapshot]);
 });

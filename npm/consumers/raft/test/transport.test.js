@@ -21,7 +21,7 @@ mock.timers.enable({ apis: ["setInterval"] });
 async function end(t, id, peers) {
   const link = signal();
   const options = { secret: "a secret", host: "127.0.0.1", port: 0, peers, electionTimeout: 1, warn() {} };
-  const owner = { accept: (_, accepted) => void link.resolve(accepted), isConnected: () => false };
+  const owner = { accept: (_, accepted) => void link.resolve(accepted), isConnected: () => false, advertise() {} };
   const transport = new Transport({ id, disk: `${id}` }, options, owner);
   t.after(() => transport.close());
   await transport.open();

@@ -24,8 +24,10 @@ export async function checkMachine(options) {
   const { nodes = 3, faults = {} } = options;
   const subject = new Subject(options);
   let commands = 0;
-  for (let seed = from; seed < to; seed += 1) {
-    const result = await checkSeed(subject, nodes, faults, seed);
+  for (let run = from; run <= to; run += 1) {
+    // The long run comes last, because a failure in a short one is easier to read.
+    const seed = run === to ? from : run;
+    const result = await checkSeed(subject, nodes, faults, seed, run === to);
     if (typeof result === "string") {
       const report = `${result}\nTo repeat this run, pass \`seeds: [${seed}, ${seed + 1}]\`.`;
       throw Object.assign(new QuorateError("check-failed", report), { seed });
@@ -63,11 +65,11 @@ class Subject {
     this.#options = options;
   }
 
-  /** @param {() => number} fraction */
-  generate(fraction) {
+  /** @param {() => number} fraction @param {Instance} instance */
+  generate(fraction, instance) {
     const random = { fraction: () => fraction(), below: (/** @type {number} */ end) => Math.floor(fraction() * end) };
     try {
-      const command = this.#options.commands(random);
+      const command = this.#options.commands(random, instance.machine);
       const text = command instanceof Promise ? undefined : JSON.stringify(command);
       refuse(text === undefined, "a command must be a JSON value");
       return /** @type {string} */ (text);
@@ -85,10 +87,13 @@ class Subject {
     }
   }
 
-  /** @param {Instance} instance @param {string} command */
-  apply(instance, command) {
+  /**
+   * @param {Instance} instance @param {string} command
+   * @param {number} index @param {number} position @param {number} time
+   */
+  apply(instance, command, index, position, time) {
     instance.state = undefined;
-    const answer = this.#atAnotherTime(() => execute(instance.machine, JSON.parse(command)));
+    const answer = this.#atAnotherTime(() => execute(instance.machine, JSON.parse(command), { index, position, time }));
     if (!isError(answer)) this.hasAccepted = true;
     else {
       const { error, executed } = JSON.parse(answer);

@@ -3,11 +3,20 @@
 import { QuorateError } from "../../error.js";
 
 /**
+ * Where and when a command is executed. It is the same on every node, also after a restart.
+ *
+ * @typedef {object} ApplyContext
+ * @property {number} index The index of the log entry. Concurrent commands can share an entry.
+ * @property {number} position The position of the command in its entry, from 0.
+ * @property {import("../../types.js").Micros} time The leader's time since the Unix epoch. It never goes back, and is 0
+ *   while the group has members of version 0.2.0 or earlier.
+ */
+/**
  * The state machine to replicate. All methods must be synchronous, and `apply` must be deterministic.
  *
  * @template Command, Result
  * @typedef {object} StateMachine
- * @property {(command: Command) => Result} apply Executes a command. Commands and results are JSON values. To reject
+ * @property {Apply<Command, Result>} apply Executes a command. Commands and results are JSON values. To reject
  *   a command, throw deterministically before you change the state.
  * @property {() => Uint8Array} snapshot Serializes the whole state.
  * @property {(state: Uint8Array) => void} restore Replaces the state with a snapshot.
@@ -17,11 +26,17 @@ import { QuorateError } from "../../error.js";
  *
  * @template Command, Result
  * @typedef {object} StreamingStateMachine
- * @property {(command: Command) => Result} apply As in `StateMachine`.
+ * @property {Apply<Command, Result>} apply As in `StateMachine`.
  * @property {() => Iterable<Uint8Array | string> | AsyncIterable<Uint8Array | string>} snapshotStream Yields the
  *   whole state. Strings are encoded as UTF-8.
  * @property {(stream: import("node:stream").Readable) => Promise<unknown>} restoreStream Replaces the state with a
  *   snapshot. The stream has the same bytes, in chunks of other sizes.
+ */
+/**
+ * A node always passes the context. It is optional so that your own code can call `apply` without one.
+ *
+ * @template Command, Result
+ * @typedef {{ apply(command: Command, context?: ApplyContext): Result }["apply"]} Apply
  */
 /**
  * What `apply` returned or threw. With `executed`, it returned something that is not a JSON value.
@@ -34,12 +49,12 @@ export const ASYNCHRONOUS = "`machine.apply` must not be asynchronous";
 /**
  * Executes a command, and returns an `Answer` as JSON.
  *
- * @param {{ apply(command: any): unknown }} machine @param {unknown} command
+ * @param {{ apply: Apply<any, unknown> }} machine @param {unknown} command @param {ApplyContext} context
  */
-export function execute(machine, command) {
+export function execute(machine, command, context) {
   let executed;
   try {
-    const value = machine.apply(command);
+    const value = machine.apply(command, context);
     executed = true;
     if (value instanceof Promise) throw new Error(ASYNCHRONOUS);
     return JSON.stringify({ value });

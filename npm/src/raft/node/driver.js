@@ -7,16 +7,16 @@ import { randomBytes } from "node:crypto";
 
 import { QuorateError } from "../../error.js";
 import { Host } from "../../quorate_host.js";
+import { BACKUP, copySnapshot, lockSource, readSource, requireUnused, writeBackup } from "./backup.js";
+import { Conditions, LONGEST_TIMER } from "./conditions.js";
 import { Divergences } from "./divergences.js";
 import { Machine } from "./machine.js";
+import { refuse } from "./options.js";
 import { Peers } from "./peers.js";
 import { Requests } from "./requests.js";
 import { SnapshotFiles } from "./snapshot-files.js";
 import { Storage } from "./storage.js";
 import { Transport } from "./transport.js";
-
-/** Node fires a longer timer at once. In milliseconds. */
-const LONGEST_TIMER = 2 ** 31 - 1;
 
 /** @typedef {import("./options.js").Options} Options */
 
@@ -34,12 +34,12 @@ export class Driver {
   #ready = deferred();
   #stopped = deferred();
 
-  /** Starts a node from its directory. @param {Options} options */
-  static async open(options) {
+  /** Starts a node, or a new group from `source`. @param {Options} options @param {string} [source] */
+  static async open(options, source) {
     const storage = await Storage.open(options.dir);
     let driver;
     try {
-      const host = new Host(settings(options), await storage.read());
+      const host = await (source === undefined ? openHost(options, storage) : restoreHost(options, storage, source));
       const torn = host.tornBytes;
       if (torn > 0) options.warn(`discarded ${torn} bytes in ${options.dir}: a crash interrupted the last write`);
       driver = new Driver(options, storage, host);
@@ -68,19 +68,22 @@ export class Driver {
     this.#peers = new Peers(options, { host, files, signal, schedule, fail });
     const disk = host.disk.toString(16).padStart(16, "0");
     this.#transport = new Transport({ id: options.id, disk }, options, this.#peers);
-    this.#outputs = this.#routeOutputs(options, new Machine(options.machine, { host, files, signal }));
+    const machine = new Machine(options.machine, { host, files, signal });
+    this.conditions = new Conditions(machine, signal);
+    this.#outputs = this.#routeOutputs(options, machine);
   }
 
   /** @param {Options} options @param {Machine} machine @returns {import("../../quorate_host.js").Driver} */
   #routeOutputs(options, machine) {
-    const [{ host, requests, divergences }, storage, peers] = [this, this.#storage, this.#peers];
+    const [{ requests, divergences }, peers] = [this, this.#peers];
     return {
       ready: () => this.#ready.resolve(),
-      store: (job, operations) => this.#start(storage.run(operations).then(() => host.stored(job))),
+      store: (job, operations) => this.#start(this.#store(job, operations)),
       send: (link, type, contents) => peers.send(link, type, contents),
       sendSnapshot: (link, index, message) => void peers.sendSnapshot(link, index, message),
       disconnect: (link) => peers.disconnect(link),
-      execute: (commands) => machine.execute(commands),
+      learn: (peer, url) => this.#transport.learn(peer, url),
+      execute: (commands, index, time) => machine.execute(commands, index, time),
       writeSnapshot: (file, sessions) => this.#start(machine.writeSnapshot(file, sessions)),
       restore: (index) => this.#start(machine.restore(index)),
       read: (ids) => requests.read(ids),
@@ -100,6 +103,25 @@ export class Driver {
 
   get port() {
     return this.#transport.port;
+  }
+
+  get isStopped() {
+    return this.#stopping.signal.aborted;
+  }
+
+  /** @param {string} directory */
+  backup(directory) {
+    return writeBackup(this.host, this.#storage.path("."), directory);
+  }
+
+  /** @param {number} job @param {import("./storage.js").Operation[]} operations */
+  async #store(job, operations) {
+    try {
+      await this.#storage.run(operations);
+      this.host.stored(job);
+    } catch (error) {
+      if (!this.host.storageFailed(job, String(error))) throw error;
+    }
   }
 
   /** Requests a turn after some work, or stops the node if the work fails. @param {Promise<unknown>} work */
@@ -135,6 +157,7 @@ export class Driver {
   #takeOutputs() {
     this.#peers.checkQueues();
     const deadline = this.host.turn(this.#outputs);
+    this.conditions.check();
     if (deadline >= this.#dueAt || this.#stopping.signal.aborted) return;
     clearTimeout(this.#timer);
     this.#dueAt = deadline;
@@ -169,11 +192,33 @@ export class Driver {
   }
 }
 
+/** @param {Options} options @param {Storage} storage */
+async function openHost(options, storage) {
+  const contents = await storage.read();
+  const isBackup = !contents.journal && contents.names.includes(BACKUP);
+  refuse(isBackup, `${options.dir} holds a backup: pass it to RaftNode.restore`);
+  return new Host(settings(options), contents);
+}
+
+/** @param {Options} options @param {Storage} storage @param {string} source */
+async function restoreHost(options, storage, source) {
+  await requireUnused(storage);
+  const held = await lockSource(source);
+  try {
+    const host = new Host({ ...settings(options), restores: true }, await readSource(source));
+    await copySnapshot(source, storage, host.status().snapshotIndex);
+    return host;
+  } finally {
+    await held?.release();
+  }
+}
+
 /** @param {Options} options @returns {import("../../quorate_host.js").Settings} */
-function settings({ id, peers, join, electionTimeout, snapshotBytes, divergence }) {
+function settings({ id, peers, join, electionTimeout, snapshotBytes, divergence, version }) {
   const voters = join ? [] : [id, ...Object.keys(peers).map(Number)];
   const seed = randomBytes(8).readBigUInt64BE();
-  return { id, voters, seed, electionTimeout, snapshotBytes, audits: divergence !== "ignore" };
+  const audits = divergence !== "ignore";
+  return { id, voters, seed, electionTimeout, snapshotBytes, audits, version, restores: false };
 }
 
 /** Like `Promise.withResolvers`, which Node 20 lacks. */

@@ -49,6 +49,16 @@ const TIMEOUTS = {
  * @typedef {import("./commands.js").StreamingStateMachine<Command, Result>} StreamingStateMachine
  */
 /** @typedef {import("./divergences.js").Divergence} Divergence */
+/** @typedef {import("./commands.js").ApplyContext} ApplyContext */
+/** @typedef {import("../types.js").RaftStatus} RaftStatus */
+/**
+ * @typedef {object} GroupStatus
+ * @property {string} [group] The random ID of the group. It is missing at the first start, and while a member has
+ *   version 0.2.0 or earlier.
+ * @property {number} version The lowest application version among the members. An unknown version counts as 0.
+ * @property {{ node: number, lag: number, applyLag?: number }[]} followers On the leader, the committed entries that
+ *   each other member has not stored, and has not applied.
+ */
 
 /**
  * A complete Raft node for Node.js, with storage and networking. It replicates your state machine.
@@ -85,6 +95,24 @@ export class RaftNode {
     return new RaftNode(await Driver.open(all), all);
   }
 
+  /**
+   * Starts a new group from a backup, or from the directory of a stopped member, which is not changed.
+   *
+   * This node is the only voter, and needs a new directory. Add the others with `join` and `changeMembers`, and use
+   * `open` for every later start. The members and sessions of the old group are refused.
+   *
+   * @template Command, Result
+   * @param {RaftNodeOptions<Command, Result> | StreamingRaftNodeOptions<Command, Result>} options
+   * @param {string} source
+   * @returns {Promise<RaftNode<Command, Result>>}
+   */
+  static async restore(options, source) {
+    const all = checked(options);
+    refuse(typeof source !== "string" || source === "", "the source must name a directory");
+    await Promise.all([loadHost(), init()]);
+    return new RaftNode(await Driver.open(all, source), all);
+  }
+
   /** @private @param {Driver} driver @param {import("./options.js").Options} options */
   constructor(driver, options) {
     this.#driver = driver;
@@ -108,10 +136,28 @@ export class RaftNode {
   /**
    * Returns the node's role, the leader, log indices and the membership.
    *
-   * @returns {import("../types.js").RaftStatus}
+   * @returns {RaftStatus & GroupStatus}
    */
   status() {
-    return this.#driver.host.status();
+    const { host, isStopped } = this.#driver;
+    const status = host.status();
+    if (isStopped) Object.assign(status, { role: "follower", leader: undefined, progress: [] });
+    const followers = status.progress.map(({ node, matchIndex }) => {
+      return { node, lag: Math.max(0, status.commitIndex - matchIndex), applyLag: host.applyLag(node) };
+    });
+    return { ...status, group: host.group?.toString(16).padStart(16, "0"), version: host.version, followers };
+  }
+
+  /**
+   * Writes a backup to a new directory, for `RaftNode.restore`. It includes every command that has finished.
+   *
+   * @param {string} directory
+   * @returns {Promise<void>}
+   */
+  async backup(directory) {
+    refuse(typeof directory !== "string" || directory === "", "a backup needs the name of a directory");
+    await this.read(() => {});
+    await this.#driver.backup(directory);
   }
 
   /** Returns the differences between this node's state machine and its peers' that were found since it started. */
@@ -174,6 +220,31 @@ export class RaftNode {
   }
 
   /**
+   * Calls `view` on this node's current state, which may be out of date but is never partly restored.
+   *
+   * @template T
+   * @param {() => T} view
+   * @returns {Promise<Awaited<T>>}
+   */
+  async readLocal(view) {
+    const { result } = await this.waitFor(() => ({ result: view() }));
+    return await result;
+  }
+
+  /**
+   * Resolves with the first truthy result of `condition`, which runs now and after each batch of commands.
+   *
+   * @template T
+   * @param {() => T} condition Must be synchronous.
+   * @param {{ timeout?: Micros }} [options]
+   * @returns {Promise<NonNullable<T>>}
+   */
+  async waitFor(condition, { timeout = this.#options.timeout } = {}) {
+    refuse(!(timeout >= 0), "timeout must be a number of microseconds");
+    return this.#driver.conditions.add(condition, timeout);
+  }
+
+  /**
    * Changes one member, and resolves when the change is applied. Call it on the leader. `{ learner: 4 }` adds a
    * non-voting member, `{ voter: 4 }` adds a voter once it has caught up, and `{ remove: 4 }` removes a member
    * permanently. It rejects with `unsafe-change` if the voters that respond would no longer be a majority.
@@ -190,10 +261,11 @@ export class RaftNode {
     return requests.add(timeout, (id, time) => host.changeMembers(id, time, kind, node), TIMEOUTS.change);
   }
 
-  /** Stops the node. A leader first tries to transfer leadership. Every acknowledged entry is already on disk. */
+  /** Finishes the commands in flight, tries to transfer leadership if this node leads, and stops the node. */
   async close() {
     const { host, requests } = this.#driver;
-    // If that takes longer than an election, the others elect a leader.
+    await requests.add(4 * this.#options.electionTimeout, (id, time) => host.drain(id, time)).catch(() => {});
+    // If the transfer takes longer than an election, the others elect a leader.
     await requests.add(this.#options.electionTimeout, (id, time) => host.transferLeadership(id, time)).catch(() => {});
     await this.#driver.stop();
     await this.closed.catch(() => {});

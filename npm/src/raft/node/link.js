@@ -10,6 +10,7 @@ const VERSION = 1;
 const CODE_BYTES = 16;
 
 /**
+ * @typedef {import("node:crypto").KeyObject} Key
  * @typedef {{ id: number, disk: string }} Identity
  * @typedef {{ frame(type: number, contents: Buffer): void, closed(): void }} Receiver
  * @typedef {object} LinkEvents
@@ -20,11 +21,13 @@ const CODE_BYTES = 16;
 
 export class Link {
   #socket;
-  #secret;
+  #secrets;
   #handshake;
   #isDialer;
-  /** @type {import("node:crypto").KeyObject | string} */
+  /** @type {Key | string} */
   #key = "";
+  /** The keys with which the peer may sign: one for each secret, until its first frame. @type {Key[]} */
+  #peerKeys = [];
   #sent = 0;
   #received = 0;
   /** @type {Receiver | undefined} */
@@ -34,7 +37,7 @@ export class Link {
   #lastPing = 0;
   #bytesRead = 0;
   #silentProbes = 0;
-  /** The connection under the WebSocket. @type {{ bytesRead: number } | undefined} */
+  /** The connection under the WebSocket. @type {{ bytesRead: number, localAddress?: string } | undefined} */
   stream;
   /** @type {Identity & { batches: boolean } | undefined} */
   peer;
@@ -42,11 +45,12 @@ export class Link {
   /**
    * @param {import("ws").WebSocket} socket
    * @param {boolean} isDialer Whether this end has opened the connection.
-   * @param {string} secret @param {Identity} own @param {LinkEvents} events
+   * @param {string[]} secrets This end signs with the first, and accepts any.
+   * @param {Identity} own @param {LinkEvents} events
    */
-  constructor(socket, isDialer, secret, own, events) {
+  constructor(socket, isDialer, secrets, own, events) {
     this.#socket = socket;
-    this.#secret = secret;
+    this.#secrets = secrets;
     this.#isDialer = isDialer;
     const random = randomBytes(16).toString("hex");
     this.#handshake = JSON.stringify({ version: VERSION, ...own, batches: true, random });
@@ -78,14 +82,18 @@ export class Link {
     if (!Number.isSafeInteger(id) || typeof disk !== "string") throw new Error("the peer's handshake is invalid");
     this.peer = { id, disk, batches: batches === true };
     const both = this.#isDialer ? [this.#handshake, handshake] : [handshake, this.#handshake];
-    this.#key = createSecretKey(createHmac("sha256", this.#secret).update(JSON.stringify(both)).digest());
+    const text = JSON.stringify(both);
+    this.#peerKeys = this.#secrets.map((secret) => createSecretKey(createHmac("sha256", secret).update(text).digest()));
+    this.#key = this.#peerKeys[0] ?? "";
     this.#signAndSend(Buffer.alloc(CODE_BYTES));
   }
 
   /** @param {Buffer} bytes @param {LinkEvents} events */
   #receive(bytes, events) {
-    const code = this.#code(!this.#isDialer, this.#received, bytes);
-    if (!this.peer || bytes.length < CODE_BYTES || !timingSafeEqual(code, bytes.subarray(0, CODE_BYTES))) {
+    const code = bytes.subarray(0, CODE_BYTES);
+    const expected = (/** @type {Key} */ key) => this.#code(key, !this.#isDialer, this.#received, bytes);
+    this.#peerKeys = this.#peerKeys.filter((key) => code.length === CODE_BYTES && timingSafeEqual(expected(key), code));
+    if (!this.peer || this.#peerKeys.length === 0) {
       throw new Error("authentication failed; check that all nodes use the same secret");
     }
     this.#received += 1;
@@ -93,9 +101,9 @@ export class Link {
     else this.#receiver?.frame(bytes.readUInt8(CODE_BYTES), bytes.subarray(CODE_BYTES + 1));
   }
 
-  /** @param {boolean} byDialer @param {number} number @param {Buffer} frame */
-  #code(byDialer, number, frame) {
-    const hmac = createHmac("sha256", this.#key).update(`${byDialer ? "dialer" : "listener"} ${number} `);
+  /** @param {Key | string} key @param {boolean} byDialer @param {number} number @param {Buffer} frame */
+  #code(key, byDialer, number, frame) {
+    const hmac = createHmac("sha256", key).update(`${byDialer ? "dialer" : "listener"} ${number} `);
     return hmac.update(frame.subarray(CODE_BYTES)).digest().subarray(0, CODE_BYTES);
   }
 
@@ -123,7 +131,7 @@ export class Link {
 
   /** @param {Buffer} frame It starts with room for the code. */
   #signAndSend(frame) {
-    frame.set(this.#code(this.#isDialer, this.#sent, frame));
+    frame.set(this.#code(this.#key, this.#isDialer, this.#sent, frame));
     this.#sent += 1;
     this.#socket.send(frame);
   }

@@ -14,6 +14,10 @@ export class Machine {
   #machine;
   #parts;
   #isAsync;
+  /** Counts the changes of the state. */
+  changes = 0;
+  /** While this is set, the state is incomplete. */
+  isRestoring = false;
 
   /**
    * @param {import("./options.js").Options["machine"]} machine
@@ -28,26 +32,32 @@ export class Machine {
   /**
    * Executes a JSON list of commands. Nodes do not compare error messages, which vary with Node's version.
    *
-   * @param {Uint8Array} list @returns {import("../../quorate_host.js").Executed}
+   * @param {Uint8Array} list @param {number} index @param {number} time
+   * @returns {import("../../quorate_host.js").Executed}
    */
-  execute(list) {
+  execute(list, index, time) {
+    this.changes += 1;
     /** @type {unknown[]} */
     const commands = JSON.parse(text(list));
-    const answers = commands.map((command) => this.#apply(command));
+    const answers = commands.map((command, position) => this.#apply(command, { index, position, time }));
     const compared = answers.some(isError) ? answers.map((it) => (isError(it) ? "error" : it)).join() : undefined;
     return { answers: answers.join(), compared };
   }
 
-  /** @param {unknown} command @returns {string} An `Answer` as JSON. */
-  #apply(command) {
-    return this.#isAsync ? JSON.stringify({ error: ASYNCHRONOUS }) : execute(this.#machine, command);
+  /** Returns an `Answer` as JSON. @param {unknown} command @param {import("./commands.js").ApplyContext} context */
+  #apply(command, context) {
+    return this.#isAsync ? JSON.stringify({ error: ASYNCHRONOUS }) : execute(this.#machine, command, context);
   }
 
   /** @param {string} file @param {Uint8Array} sessions The session table, after its length. */
   async writeSnapshot(file, sessions) {
     const [{ host, files, signal }, hash] = [this.#parts, createHash("sha256")];
-    const size = await files.write(file, this.#serialize(sessions, hash));
-    if (!signal.aborted) host.snapshotWritten(size, hash.digest("hex"));
+    try {
+      const size = await files.write(file, this.#serialize(sessions, hash));
+      if (!signal.aborted) host.snapshotWritten(size, hash.digest("hex"));
+    } catch (error) {
+      if (!signal.aborted) host.abandonSnapshot(String(error));
+    }
   }
 
   /**
@@ -72,7 +82,10 @@ export class Machine {
       await snapshot.verify();
       const length = (await snapshot.fill(Buffer.alloc(LENGTH_BYTES), 0)).readUInt32BE();
       const sessions = await snapshot.fill(Buffer.alloc(length), LENGTH_BYTES);
+      this.isRestoring = true;
       await this.#restoreState(snapshot, LENGTH_BYTES + length);
+      this.isRestoring = false;
+      this.changes += 1;
       if (!signal.aborted) host.restored(index, snapshot.size, sessions);
     });
   }

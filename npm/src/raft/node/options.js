@@ -15,6 +15,11 @@ import { requireMethods } from "./commands.js";
  *   forms a new group with its peers.
  * @property {string} [host] Where to listen: `127.0.0.1` by default, which other machines cannot reach.
  * @property {number} [port] 7000 by default; 0 for one that the system picks.
+ * @property {string} [advertise] The URL that the other members learn for this node, or "" for none. By default, it is
+ *   where the node listens; in place of `0.0.0.0`, the local address of its first connection.
+ * @property {string[]} [acceptSecrets] Further secrets that peers may use, while you rotate the secret.
+ * @property {number} [version] The version of your application, 0 by default. `status().version` is the lowest in the
+ *   group.
  * @property {{ cert: string | Buffer, key: string | Buffer, ca?: string | Buffer }} [tls] The certificate of this
  *   node, and the authority that signed the certificates of its peers.
  * @property {import("../../types.js").Micros} [timeout] How long `propose`, `read` and `openSession` wait: 10 seconds
@@ -40,6 +45,9 @@ const DEFAULTS = {
   host: "127.0.0.1",
   port: 7000,
   tls: undefined,
+  advertise: undefined,
+  acceptSecrets: undefined,
+  version: 0,
   timeout: 10_000_000,
   electionTimeout: 500_000,
   snapshotBytes: 16 << 20,
@@ -65,14 +73,19 @@ export function checked(options) {
   const { id, peers, dir, secret, machine } = all;
   refuse(!isWhole(id), `options.id must be a whole number, not ${id}`);
   refuse(typeof dir !== "string" || dir === "", "options.dir must name a directory");
-  refuse(typeof secret !== "string" || secret.length < SHORTEST_SECRET, "options.secret must have at least 16 characters");
+  refuse(!isSecret(secret), "options.secret must have at least 16 characters");
   const isList = typeof peers !== "object" || peers === null || Array.isArray(peers);
   refuse(isList, 'options.peers must be an object such as { 2: "ws://b:7000" }');
+  const schemes = all.tls ? "wss://" : "ws:// or wss://";
   for (const [peer, url] of Object.entries(peers)) {
     refuse(!isWhole(Number(peer)) || Number(peer) === id, `options.peers: \`${peer}\` is not the ID of another node`);
-    const scheme = all.tls ? /^wss:\/\// : /^wss?:\/\//;
-    refuse(!scheme.test(url), `options.peers[${peer}] must begin with ${all.tls ? "" : "ws:// or "}wss://, not ${url}`);
+    refuse(!isPeerUrl(url, all), `options.peers[${peer}] must begin with ${schemes}, not ${url}`);
   }
+  const { advertise, acceptSecrets = [], version } = all;
+  refuse(advertise && !isPeerUrl(advertise, all), `options.advertise must be a URL that begins with ${schemes}`);
+  refuse(!Array.isArray(acceptSecrets), "options.acceptSecrets must be an array");
+  refuse(!acceptSecrets.every(isSecret), "each of options.acceptSecrets must have at least 16 characters");
+  refuse(!isWhole(version) || version >= 2 ** 32, `options.version must be a whole number below 2^32, not ${version}`);
   requireMethods(machine, "options.machine");
   for (const key of /** @type {const} */ (["port", "timeout", "electionTimeout", "snapshotBytes"])) {
     if (key === "timeout" && all.timeout === Infinity) continue;
@@ -80,6 +93,16 @@ export function checked(options) {
   }
   refuse(!["warn", "stop", "ignore"].includes(all.divergence), "options.divergence must be warn, stop or ignore");
   return all;
+}
+
+/** A node with TLS never dials without it. @param {string} url @param {{ tls?: unknown }} options */
+export function isPeerUrl(url, { tls }) {
+  return (tls ? /^wss:\/\/[^#]*$/ : /^wss?:\/\/[^#]*$/).test(url) && URL.canParse(url);
+}
+
+/** @param {unknown} secret */
+function isSecret(secret) {
+  return typeof secret === "string" && secret.length >= SHORTEST_SECRET;
 }
 
 /** @param {unknown} number */

@@ -31,6 +31,11 @@ export class Peers {
     parts.signal.addEventListener("abort", () => this.#connections.forEach(({ transfer }) => transfer.cancel()));
   }
 
+  /** @param {string} url */
+  advertise(url) {
+    this.#parts.host.advertise(url);
+  }
+
   /** @param {number} peer */
   isConnected(peer) {
     return [...this.#connections.values()].some((connection) => connection.peer === peer);
@@ -95,8 +100,10 @@ export class Peers {
     const { host, signal, schedule, fail } = this.#parts;
     if (signal.aborted) return;
     if (type === PIECE) transfer.receivePiece(contents);
-    else if (type === SNAPSHOT) transfer.receive(contents).then((it) => it && this.#install(id, it)).catch(fail);
-    else {
+    else if (type === SNAPSHOT) {
+      const received = transfer.receive(contents).catch((error) => this.#discard(id, error));
+      received.then((it) => it && this.#install(id, it)).catch(fail);
+    } else {
       host.receive(id, type, contents);
       schedule();
     }
@@ -111,10 +118,15 @@ export class Peers {
       schedule();
     } catch (error) {
       if (!(error instanceof QuorateError)) throw error;
-      const connection = this.#connections.get(id);
-      this.#options.warn(`rejected a snapshot from node ${connection?.peer}: ${error.message}`);
-      // The leader would wait for an answer.
-      connection?.link.close();
+      this.#discard(id, error);
     }
+  }
+
+  /** @param {number} id @param {Error} error @returns {undefined} */
+  #discard(id, error) {
+    const connection = this.#connections.get(id);
+    this.#options.warn(`rejected a snapshot from node ${connection?.peer}: ${error.message}`);
+    // The leader would wait for an answer. On a new link, it sends the snapshot again.
+    connection?.link.terminate();
   }
 }

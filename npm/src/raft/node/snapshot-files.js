@@ -5,9 +5,8 @@ import { open, rm } from "node:fs/promises";
 
 import { QuorateError } from "../../error.js";
 import { Host } from "../../quorate_host.js";
-import { REPLACE } from "./storage.js";
+import { PRIVATE, REPLACE } from "./storage.js";
 
-const PREFIX = "snapshot-";
 const HASH_BYTES = 32;
 const READ_BYTES = 1 << 20;
 
@@ -27,7 +26,7 @@ export class SnapshotFiles {
    */
   async write(name, pieces) {
     const [path, hash] = [this.#storage.path(name), createHash("sha256")];
-    const file = await open(path, "wx");
+    const file = await open(path, "wx", PRIVATE);
     let size = 0;
     try {
       await file.writeFile(Buffer.alloc(HASH_BYTES));
@@ -60,14 +59,23 @@ export class SnapshotFiles {
    *
    * @param {number} index @param {(snapshot: SnapshotReader) => Promise<void>} use
    */
-  async read(index, use) {
-    const path = this.#storage.path(PREFIX + index);
-    const file = await open(path);
-    try {
-      await use(new SnapshotReader(path, file, (await file.stat()).size - HASH_BYTES));
-    } finally {
-      await file.close();
-    }
+  read(index, use) {
+    return readSnapshot(this.#storage.path(snapshotName(index)), use);
+  }
+}
+
+/** @param {number} index */
+export function snapshotName(index) {
+  return `snapshot-${index}`;
+}
+
+/** @param {string} path @param {(snapshot: SnapshotReader) => Promise<void>} use */
+export async function readSnapshot(path, use) {
+  const file = await open(path);
+  try {
+    await use(new SnapshotReader(path, file, (await file.stat()).size - HASH_BYTES));
+  } finally {
+    await file.close();
   }
 }
 

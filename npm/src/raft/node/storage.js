@@ -3,7 +3,9 @@
 // Operations on the page cache block, which is cheaper than a trip through the thread pool. That also keeps a save of
 // the roster short, during which the node is silent. Syncs do not block, and neither does freeing the space of a file.
 
-import { close, closeSync, constants, fdatasync, fsync, openSync, renameSync, writeFileSync, writeSync } from "node:fs";
+import {
+  close, closeSync, constants, fdatasync, fstatSync, fsync, openSync, renameSync, writeFileSync, writeSync,
+} from "node:fs";
 import { readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
@@ -12,6 +14,8 @@ import { Directory } from "../../disk/directory.js";
 
 /** What the operator does about a node that cannot run again. */
 export const REPLACE = "remove this node from its group, and add one with a new ID";
+/** The mode of every file: only this user can read it. */
+export const PRIVATE = 0o600;
 
 const closeDescriptor = promisify(close);
 const syncData = promisify(fdatasync);
@@ -64,7 +68,7 @@ export class Storage {
       case "sync":
         return this.#sync(operation.file);
       case "write":
-        return writeFileSync(this.path(operation.file), operation.bytes);
+        return writeFileSync(this.path(operation.file), operation.bytes, { mode: PRIVATE });
       case "rename":
         return this.#rename(operation.file, operation.to);
       case "remove":
@@ -82,9 +86,14 @@ export class Storage {
   }
 
   /** @param {string} file */
-  #sync(file) {
+  async #sync(file) {
     const descriptor = this.#appending.get(file);
-    return descriptor === undefined ? sync(this.path(file), "r+") : syncData(descriptor);
+    if (descriptor === undefined) return sync(this.path(file), "r+");
+    await syncData(descriptor);
+    // A deleted file accepts writes until it is closed, and then they are lost.
+    if (fstatSync(descriptor).nlink === 0) {
+      throw Object.assign(new Error(`${this.path(file)} was deleted: ${REPLACE}`), { code: "ENOENT" });
+    }
   }
 
   /** @param {string} from @param {string} to */

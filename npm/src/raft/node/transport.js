@@ -3,9 +3,11 @@
 import { once } from "node:events";
 import { createServer as createPlainServer } from "node:http";
 import { createServer as createSecureServer } from "node:https";
+import { isIPv6 } from "node:net";
 import { WebSocket, WebSocketServer } from "ws";
 
 import { Link } from "./link.js";
+import { isPeerUrl } from "./options.js";
 
 /** The largest frame: an append with one large command. */
 export const MOST_BYTES = 8 << 20;
@@ -18,12 +20,14 @@ const PAUSE = 200;
 const LONGEST_PAUSE = 5_000;
 /** What happens while a peer is down. */
 const DOWN = ["ECONNREFUSED", "ECONNRESET"];
+const ANY_HOST = ["0.0.0.0", "::", "", undefined];
 
 /**
  * @typedef {import("./link.js").Identity} Identity
  * @typedef {object} Owner
  * @property {(peer: Identity, link: Link) => import("./link.js").Receiver | undefined} accept
  * @property {(peer: number) => boolean} isConnected
+ * @property {(url: string) => void} advertise
  */
 
 export class Transport {
@@ -35,6 +39,11 @@ export class Transport {
   #links = new Set();
   #probes;
   #isClosed = false;
+  /** The URLs that the group has passed on. A configured one takes precedence. @type {Map<number, string>} */
+  #learned = new Map();
+  /** @type {Set<number>} */
+  #dialing = new Set();
+  #isAdvertised = false;
 
   /** @param {Identity} own @param {import("./options.js").Options} options @param {Owner} owner */
   constructor(own, options, owner) {
@@ -61,7 +70,29 @@ export class Transport {
       if (error.code === "EADDRINUSE") error.message += `; set options.port to a free port${hint}`;
       throw error;
     });
-    for (const [peer, url] of Object.entries(peers)) this.#dial(Number(peer), url);
+    if (this.#options.advertise !== undefined || !ANY_HOST.includes(host)) this.#advertise(host);
+    for (const peer of [...Object.keys(peers), ...this.#learned.keys()]) this.#startDialing(Number(peer));
+  }
+
+  /** Sets the URL that the group has passed on for a peer, or removes it. @param {number} peer @param {string} url */
+  learn(peer, url) {
+    if (isPeerUrl(url, this.#options)) this.#learned.set(peer, url);
+    else this.#learned.delete(peer);
+    if (this.#server.listening) this.#startDialing(peer);
+  }
+
+  /** @param {string} host */
+  #advertise(host) {
+    const { advertise, tls } = this.#options;
+    this.#isAdvertised = true;
+    this.#owner.advertise(advertise ?? `${tls ? "wss" : "ws"}://${isIPv6(host) ? `[${host}]` : host}:${this.port}`);
+  }
+
+  /** @param {number} peer */
+  #startDialing(peer) {
+    if (peer === this.#own.id || this.#dialing.has(peer)) return;
+    this.#dialing.add(peer);
+    this.#dial(peer);
   }
 
   /** The port that it listens on. */
@@ -70,10 +101,11 @@ export class Transport {
     return address && typeof address === "object" ? address.port : this.#options.port;
   }
 
-  /** @param {number} peer @param {string} url @param {number} [pause] */
-  #dial(peer, url, pause = PAUSE) {
-    if (this.#isClosed) return;
-    if (this.#owner.isConnected(peer)) return void setTimeout(() => this.#dial(peer, url), PAUSE).unref();
+  /** @param {number} peer @param {number} [pause] */
+  #dial(peer, pause = PAUSE) {
+    const url = this.#options.peers[peer] ?? this.#learned.get(peer);
+    if (this.#isClosed || !url) return void this.#dialing.delete(peer);
+    if (this.#owner.isConnected(peer)) return void setTimeout(() => this.#dial(peer), PAUSE).unref();
     const { tls, warn } = this.#options;
     const socket = new WebSocket(url, { maxPayload: MOST_BYTES, perMessageDeflate: false, ca: tls?.ca });
     socket.on("error", (/** @type {NodeJS.ErrnoException} */ { code, message }) => {
@@ -83,7 +115,7 @@ export class Transport {
     socket.on("upgrade", (response) => (link.stream = response.socket));
     socket.on("close", () => {
       const next = link.isProven ? PAUSE : Math.min(2 * pause, LONGEST_PAUSE);
-      setTimeout(() => this.#dial(peer, url, next), pause).unref();
+      setTimeout(() => this.#dial(peer, next), pause).unref();
     });
   }
 
@@ -92,12 +124,14 @@ export class Transport {
    * @param {number} [dialed] Which node is expected at the other end, if this one has opened the connection.
    */
   #link(socket, dialed) {
-    const { secret, warn } = this.#options;
+    const { secret, acceptSecrets = [], warn } = this.#options;
     const name = dialed === undefined ? "a connection" : `a connection to node ${dialed}`;
     /** @type {Link} */
-    const link = new Link(socket, dialed !== undefined, secret, this.#own, {
+    const link = new Link(socket, dialed !== undefined, [secret, ...acceptSecrets], this.#own, {
       refused: (reason) => warn(`${name} was refused: ${reason}`),
       open: (peer) => {
+        // The node listens on all interfaces, and this one reaches its peers.
+        if (!this.#isAdvertised && link.stream?.localAddress) this.#advertise(link.stream.localAddress);
         if (dialed === undefined || dialed === peer.id) return this.#owner.accept(peer, link);
         throw new Error(`the address belongs to node ${peer.id}; check options.peers`);
       },

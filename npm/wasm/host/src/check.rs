@@ -1,18 +1,20 @@
 //! Checks a state machine that is written in JavaScript. `check-machine.js` wraps it in the subject that this calls.
 
 use quorate_base::Random;
-use quorate_simtest::{Setup, Subject, check};
+use quorate_simtest::{Context, Setup, Subject, check, check_long};
 use quorate_wasm::argument::{self, Fields};
 use quorate_wasm::error::QuorateError;
 use wasm_bindgen::prelude::wasm_bindgen;
 use wasm_bindgen::{JsCast, JsValue};
 
+use crate::numbers::number;
+
 #[wasm_bindgen(typescript_custom_section)]
 const TYPES: &str = r"
 export interface Subject<Instance = any> {
-  generate(fraction: () => number): string;
+  generate(fraction: () => number, instance: Instance): string;
   start(): Instance;
-  apply(instance: Instance, command: string): string;
+  apply(instance: Instance, command: string, index: number, position: number, time: number): string;
   copy(instance: Instance): Promise<Instance>;
   /** Resolves with descriptions of both states if they differ. */
   compare(first: Instance, second: Instance): Promise<{ first: string; second: string } | undefined>;
@@ -25,11 +27,22 @@ extern "C" {
     #[wasm_bindgen(typescript_type = "Subject")]
     pub type Script;
     #[wasm_bindgen(method, catch)]
-    fn generate(this: &Script, fraction: &mut dyn FnMut() -> f64) -> Result<String, JsValue>;
+    fn generate(
+        this: &Script,
+        fraction: &mut dyn FnMut() -> f64,
+        instance: &JsValue,
+    ) -> Result<String, JsValue>;
     #[wasm_bindgen(method, catch)]
     fn start(this: &Script) -> Result<JsValue, JsValue>;
     #[wasm_bindgen(method, catch)]
-    fn apply(this: &Script, instance: &JsValue, command: &str) -> Result<String, JsValue>;
+    fn apply(
+        this: &Script,
+        instance: &JsValue,
+        command: &str,
+        index: f64,
+        position: f64,
+        time: f64,
+    ) -> Result<String, JsValue>;
     #[wasm_bindgen(method, catch)]
     async fn copy(this: &Script, instance: &JsValue) -> Result<JsValue, JsValue>;
     #[wasm_bindgen(method, catch)]
@@ -46,16 +59,23 @@ extern "C" {
     fn message(this: &Thrown) -> String;
 }
 
-/// Runs one seed. Resolves with the number of commands, or with the report of a failure.
+/// Runs one seed, or its long run. Resolves with the number of commands, or with the report of a failure.
 #[wasm_bindgen(js_name = checkSeed, unchecked_return_type = "number | string")]
 pub async fn check_seed(
     script: Script,
     nodes: JsValue,
     faults: JsValue,
     seed: JsValue,
+    is_long: bool,
 ) -> Result<JsValue, QuorateError> {
     let (setup, seed) = (setup(&nodes, &faults)?, argument::whole(&seed, "a seed")?);
-    Ok(match check(&mut Machine(script), setup, seed).await {
+    let mut machine = Machine(script);
+    let result = if is_long {
+        check_long(&mut machine, seed).await.map(|()| 0)
+    } else {
+        check(&mut machine, setup, seed).await
+    };
+    Ok(match result {
         Ok(commands) => commands.into(),
         Err(failure) => failure.to_string().into(),
     })
@@ -95,9 +115,14 @@ impl Subject for Machine {
     type Command = String;
 
     fn generate(&mut self, random: &mut Random) -> Result<String, String> {
+        let instance = self.start()?;
+        self.generate_for(&instance, random)
+    }
+
+    fn generate_for(&mut self, instance: &JsValue, random: &mut Random) -> Result<String, String> {
         // The 52 random bits become the mantissa of a number from 1 to 2.
         let mut fraction = || f64::from_bits(1f64.to_bits() | random.next_u64() >> 12) - 1.0;
-        self.0.generate(&mut fraction).map_err(message)
+        self.0.generate(&mut fraction, instance).map_err(message)
     }
 
     fn start(&mut self) -> Result<JsValue, String> {
@@ -105,7 +130,17 @@ impl Subject for Machine {
     }
 
     fn apply(&mut self, instance: &mut JsValue, command: &String) -> Result<Vec<u8>, String> {
-        let reply = self.0.apply(instance, command);
+        self.apply_in(instance, command, Context::default())
+    }
+
+    fn apply_in(
+        &mut self,
+        instance: &mut JsValue,
+        command: &String,
+        context: Context,
+    ) -> Result<Vec<u8>, String> {
+        let [index, position, time] = [context.index, context.position, context.time.0].map(number);
+        let reply = self.0.apply(instance, command, index, position, time);
         reply.map(String::into_bytes).map_err(message)
     }
 

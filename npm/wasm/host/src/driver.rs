@@ -18,7 +18,8 @@ export interface Driver {
   send(link: number, type: number, view: Uint8Array): void;
   sendSnapshot(link: number, index: number, message: Uint8Array): void;
   disconnect(link: number): void;
-  execute(view: Uint8Array): Executed;
+  learn(peer: number, address: string): void;
+  execute(view: Uint8Array, index: number, time: number): Executed;
   writeSnapshot(file: string, sessions: Uint8Array): void;
   restore(index: number): void;
   read(requests: Float64Array): void;
@@ -58,7 +59,14 @@ extern "C" {
     #[wasm_bindgen(method, catch)]
     fn disconnect(this: &Driver, link: f64) -> Result<(), JsValue>;
     #[wasm_bindgen(method, catch)]
-    pub(crate) fn execute(this: &Driver, commands: &[u8]) -> Result<Executed, JsValue>;
+    fn learn(this: &Driver, peer: f64, address: &str) -> Result<(), JsValue>;
+    #[wasm_bindgen(method, catch)]
+    pub(crate) fn execute(
+        this: &Driver,
+        commands: &[u8],
+        index: f64,
+        time: f64,
+    ) -> Result<Executed, JsValue>;
     #[wasm_bindgen(method, catch, js_name = writeSnapshot)]
     pub(crate) fn write_snapshot(
         this: &Driver,
@@ -96,6 +104,20 @@ extern "C" {
 }
 
 impl Host {
+    /// Tells the driver the addresses that the node has learned. That of a removed member is empty.
+    pub(crate) fn report_addresses(&self, driver: &Driver) -> Result<(), JsValue> {
+        if *self.dialed.borrow() == self.node.borrow().profiles() {
+            return Ok(());
+        }
+        let current = self.node.borrow().profiles().to_vec();
+        for old in self.dialed.replace(current.clone()) {
+            driver.learn(number(old.id.0), "")?;
+        }
+        current
+            .iter()
+            .try_for_each(|it| driver.learn(number(it.id.0), &it.address))
+    }
+
     pub(crate) fn perform(&self, driver: &Driver, output: Output) -> Result<(), JsValue> {
         match output {
             Output::Ready => driver.ready(),
@@ -138,7 +160,9 @@ impl Host {
                 driver.diverged(kind, index, peer, found.is_outvoted)
             }
             Output::Warning(warning) => driver.warn(&warning.to_string()),
-            Output::Stopped(reason @ Stop::Excluded(_)) => driver.excluded(&reason.to_string()),
+            Output::Stopped(reason @ (Stop::Excluded(_) | Stop::Contradicted(_))) => {
+                driver.excluded(&reason.to_string())
+            }
             // The driver has asked for every other stop.
             Output::Stopped(_) => Ok(()),
         }

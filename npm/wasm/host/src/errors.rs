@@ -29,6 +29,7 @@ pub(crate) fn of_request(error: &RequestError) -> (&'static str, String) {
             Refusal::NoLeader => "no-leader",
             Refusal::NotLeader(_) => "not-leader",
             Refusal::TimedOut { .. } | Refusal::QueueFull => "busy",
+            Refusal::SnapshotFailed(_) => "snapshot-failed",
             Refusal::Stopped => "closed",
             Refusal::UnsafeChange { .. } => "unsafe-change",
             Refusal::Invalid(error) => QuorateError::from(error.clone()).code().as_str(),

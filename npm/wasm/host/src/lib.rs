@@ -4,11 +4,12 @@
 //! Each input is a method of [`Host`]. [`Host::turn`] passes the outputs to the methods of a JavaScript driver. The
 //! driver runs the user's code, which may call the host again, so the node is never borrowed during such a call.
 //!
-//! - `open`, `requests` and `links`: the inputs.
+//! - `open`, `requests` and `links`: the inputs; `backup`: what a backup holds.
 //! - `driver`: the outputs; `tasks`: the work of the state machine.
 //! - `errors`: error codes; `numbers`: IDs and times; `heap`: growth of the memory.
 //! - `check`: the simulation behind `checkMachine`, which runs the same compiled node.
 
+mod backup;
 mod check;
 mod driver;
 mod errors;
@@ -22,7 +23,7 @@ mod tasks;
 use std::cell::RefCell;
 
 use quorate_base::Micros;
-use quorate_host::{Input, JobId, Node, Output, Stop};
+use quorate_host::{Input, JobId, Node, Output, Profile, Stop};
 use quorate_wasm::error::QuorateError;
 use quorate_wasm::plain::plain;
 use quorate_wasm::raft::status;
@@ -32,7 +33,7 @@ use wasm_bindgen::prelude::wasm_bindgen;
 pub use check::{Script, check_seed};
 
 use driver::Driver;
-use numbers::{now, number, whole};
+use numbers::{now, number, unix_time, whole};
 use tasks::Tasks;
 
 #[wasm_bindgen(typescript_custom_section)]
@@ -47,6 +48,8 @@ pub struct Host {
     /// The buffer in which frames are encoded.
     frame: RefCell<Vec<u8>>,
     torn_bytes: usize,
+    /// The profiles whose addresses the driver has been given.
+    dialed: RefCell<Vec<Profile>>,
 }
 
 #[wasm_bindgen]
@@ -57,6 +60,7 @@ impl Host {
         heap::reserve();
         // Time stands still during a turn, or a slow `apply` would look like the silence of the peers.
         let now = now();
+        self.node.borrow_mut().set_clock(now, unix_time());
         loop {
             let output = self.node.borrow_mut().poll(now);
             match output {
@@ -68,6 +72,7 @@ impl Host {
                 None => break,
             }
         }
+        self.report_addresses(driver)?;
         Ok(match self.node.borrow().deadline() {
             Micros::MAX => f64::INFINITY,
             Micros(deadline) => number(deadline),
@@ -77,6 +82,37 @@ impl Host {
     /// Reports that all operations of a job have succeeded.
     pub fn stored(&self, job: f64) {
         self.handle(Input::Stored(JobId(whole(job))));
+    }
+
+    /// Reports that an operation of a job has failed, and returns whether the node can continue.
+    #[wasm_bindgen(js_name = storageFailed)]
+    pub fn storage_failed(&self, job: f64, reason: String) -> bool {
+        let job = JobId(whole(job));
+        self.handle(Input::StorageFailed { job, reason });
+        !self.node.borrow().is_stopped()
+    }
+
+    /// The lowest application version among the members.
+    #[wasm_bindgen(getter)]
+    pub fn version(&self) -> u32 {
+        self.node.borrow().status().version
+    }
+
+    /// The random ID of the group.
+    #[wasm_bindgen(getter)]
+    pub fn group(&self) -> Option<u64> {
+        self.node.borrow().status().group
+    }
+
+    /// Returns the number of committed entries that a follower has not applied, if this node leads and knows that.
+    #[wasm_bindgen(js_name = applyLag)]
+    pub fn apply_lag(&self, peer: f64) -> Option<f64> {
+        let followers = self.node.borrow().status().followers;
+        followers
+            .iter()
+            .find(|it| it.id.0 == whole(peer))?
+            .apply_lag
+            .map(number)
     }
 
     /// Stops the node. One more turn sends its last frames.

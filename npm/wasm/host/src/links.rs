@@ -20,6 +20,11 @@ impl Host {
         self.node.borrow().identity().disk.0
     }
 
+    /// Sets the URL that the other members learn for this node.
+    pub fn advertise(&self, url: String) {
+        self.node.borrow_mut().advertise(url);
+    }
+
     /// Reports an authenticated link, with what the peer has presented.
     pub fn connected(&self, link: f64, peer: f64, disk: u64, batches: bool) {
         let peer = Identity {

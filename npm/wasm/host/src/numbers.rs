@@ -7,6 +7,12 @@ use wasm_bindgen::prelude::wasm_bindgen;
 extern "C" {
     #[wasm_bindgen(js_namespace = performance, js_name = now)]
     fn monotonic_millis() -> f64;
+    #[wasm_bindgen(js_namespace = Date, js_name = now)]
+    fn unix_millis() -> f64;
+}
+
+pub(crate) fn unix_time() -> Micros {
+    Micros(whole(unix_millis() * 1000.0))
 }
 
 pub(crate) fn now() -> Micros {

@@ -22,11 +22,15 @@ export interface Settings {
   electionTimeout: number;
   snapshotBytes: number;
   audits: boolean;
+  version: number;
+  /** Whether the contents are those of another directory, from which this node founds a new group. */
+  restores: boolean;
 }
 export interface Contents {
   names: string[];
   journal?: Uint8Array;
   roster?: Uint8Array;
+  backup?: Uint8Array;
 }
 ";
 
@@ -46,6 +50,10 @@ extern "C" {
     fn snapshot_bytes(this: &Settings) -> f64;
     #[wasm_bindgen(method, getter)]
     fn audits(this: &Settings) -> bool;
+    #[wasm_bindgen(method, getter)]
+    fn version(this: &Settings) -> u32;
+    #[wasm_bindgen(method, getter)]
+    fn restores(this: &Settings) -> bool;
 
     #[wasm_bindgen(typescript_type = "Contents")]
     pub type Contents;
@@ -53,6 +61,8 @@ extern "C" {
     fn names(this: &Contents) -> Vec<String>;
     #[wasm_bindgen(method, getter)]
     fn journal(this: &Contents) -> Option<Vec<u8>>;
+    #[wasm_bindgen(method, getter)]
+    fn backup(this: &Contents) -> Option<Vec<u8>>;
     #[wasm_bindgen(method, getter)]
     fn roster(this: &Contents) -> Option<Vec<u8>>;
 }
@@ -64,7 +74,11 @@ impl Host {
     pub fn new(settings: &Settings, contents: &Contents) -> Result<Host, JsValue> {
         let (options, stored) = (options(settings), read(contents)?);
         let torn_bytes = stored.torn_bytes();
-        let node = if stored.is_unused() {
+        let node = if settings.restores() {
+            stored
+                .into_new_group(&options)
+                .and_then(|stored| Node::open(options, stored, now()))
+        } else if stored.is_unused() {
             let voters = settings.voters().into_iter().map(whole).map(NodeId);
             Node::create(options, stored, &voters.collect::<Vec<_>>(), now())
         } else {
@@ -75,6 +89,7 @@ impl Host {
             tasks: Tasks::default(),
             frame: RefCell::default(),
             torn_bytes,
+            dialed: RefCell::default(),
         })
     }
 
@@ -90,6 +105,7 @@ fn options(settings: &Settings) -> Options {
         .with_election_timeout(Micros(whole(settings.election_timeout())));
     options.framing = Framing::Json;
     options.snapshot_bytes = whole(settings.snapshot_bytes());
+    options.version = settings.version();
     options.audits = settings.audits();
     // `RaftNode` queues any number of requests, and only their timeouts end them.
     (options.max_requests, options.max_queued_bytes) = (usize::MAX, usize::MAX);
@@ -99,8 +115,11 @@ fn options(settings: &Settings) -> Options {
 fn read(contents: &Contents) -> Result<Stored, JsValue> {
     let (names, journal, roster) = (contents.names(), contents.journal(), contents.roster());
     let snapshots = names.iter().filter_map(|name| File::snapshot_index(name));
-    let stored =
-        Stored::read(journal.as_deref(), roster.as_deref(), snapshots).map_err(errors::of_open)?;
+    let stored = match contents.backup() {
+        Some(backup) => Stored::read_backup(&backup, snapshots),
+        None => Stored::read(journal.as_deref(), roster.as_deref(), snapshots),
+    }
+    .map_err(errors::of_open)?;
     exact::check_restored(stored.raft())?;
     Ok(stored)
 }

@@ -64,6 +64,13 @@ impl Host {
         self.request(id, timeout, Request::ChangeMembers(change));
     }
 
+    /// Refuses further commands, and ends when those in flight have their replies.
+    pub fn drain(&self, id: f64, timeout: f64) {
+        self.node
+            .borrow_mut()
+            .drain(RequestId(whole(id)), now() + Micros(whole(timeout)));
+    }
+
     /// Transfers leadership to the voter with the longest log, if this node leads.
     #[wasm_bindgen(js_name = transferLeadership)]
     pub fn transfer_leadership(&self, id: f64, timeout: f64) {

@@ -4,7 +4,7 @@ use std::cell::{Cell, RefCell};
 use std::collections::VecDeque;
 
 use quorate_base::Micros;
-use quorate_host::{Batch, Execution, Input, Replicated, Report, Task};
+use quorate_host::{Batch, Context, Execution, Input, Replicated, Report, Task};
 use quorate_raft::audit::Digest;
 use quorate_wasm::error::QuorateError;
 use wasm_bindgen::JsValue;
@@ -13,7 +13,7 @@ use wasm_bindgen::prelude::wasm_bindgen;
 use crate::Host;
 use crate::driver::{Driver, request_numbers};
 use crate::errors::bad_bytes;
-use crate::numbers::{number, whole};
+use crate::numbers::{now, number, whole};
 
 #[derive(Debug, Default)]
 pub(crate) struct Tasks {
@@ -31,6 +31,13 @@ impl Host {
             bytes: whole(bytes),
             digest: Some(digest(hash)),
         });
+    }
+
+    /// Reports that `driver.writeSnapshot` has failed.
+    #[wasm_bindgen(js_name = abandonSnapshot)]
+    pub fn abandon_snapshot(&self, reason: String) {
+        self.tasks.is_paused.set(false);
+        self.node.borrow_mut().abandon_snapshot(now(), reason);
     }
 
     /// Reports the end of `driver.restore`, with the size of the file and its session table.
@@ -86,12 +93,16 @@ impl Host {
 
     fn apply(&self, driver: &Driver, batch: &Batch) -> Result<Report, JsValue> {
         let mut thrown = None;
-        let report = self.tasks.sessions.borrow_mut().apply(batch, |commands| {
-            execute(driver, commands).map_err(|error| {
-                thrown = Some(error);
-                String::new()
-            })
-        });
+        let report =
+            self.tasks
+                .sessions
+                .borrow_mut()
+                .apply_with_context(batch, |commands, context| {
+                    execute(driver, commands, context).map_err(|error| {
+                        thrown = Some(error);
+                        String::new()
+                    })
+                });
         report.map_err(|error| thrown.unwrap_or_else(|| bad_bytes(error).into()))
     }
 
@@ -101,8 +112,8 @@ impl Host {
     }
 }
 
-fn execute(driver: &Driver, commands: &[u8]) -> Result<Execution, JsValue> {
-    let executed = driver.execute(commands)?;
+fn execute(driver: &Driver, commands: &[u8], context: Context) -> Result<Execution, JsValue> {
+    let executed = driver.execute(commands, number(context.index), number(context.time.0))?;
     let answers = executed.answers();
     Ok(Execution {
         digest: Some(digest(executed.compared().as_ref().unwrap_or(&answers))),

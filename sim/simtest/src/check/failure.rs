@@ -7,6 +7,8 @@ use crate::run::Step;
 
 /// The characters that are shown on each side of the first difference between two values.
 const CONTEXT: usize = 100;
+/// The steps that are shown at each end of a long list.
+const SHOWN_STEPS: usize = 20;
 
 /// The kind of a [`Failure`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -22,6 +24,8 @@ pub enum Problem {
     Command,
     /// Quorate's own node broke a guarantee.
     Node,
+    /// The state machine cannot read what an earlier version stored, or gets another result from it.
+    Upgrade,
 }
 
 /// A failed seed. It displays as a report with the shrunk steps, the values that differ, and the likely cause.
@@ -38,7 +42,7 @@ pub struct Failure {
 }
 
 impl Failure {
-    pub(super) fn without_steps(seed: u64, problem: Problem, details: &str) -> Self {
+    pub(crate) fn without_steps(seed: u64, problem: Problem, details: &str) -> Self {
         Self {
             seed,
             problem,
@@ -72,7 +76,11 @@ impl Failure {
         let mut details =
             format!("\nSteps ({count} of {original} commands remain after shrinking):\n");
         for (number, line) in (1..).zip(&lines) {
-            let _ = writeln!(details, "  {number}. {line}");
+            if number <= SHOWN_STEPS || lines.len() - number < SHOWN_STEPS {
+                let _ = writeln!(details, "  {number}. {line}");
+            } else if number == SHOWN_STEPS + 1 {
+                details += "  …\n";
+            }
         }
         let when = lines.last().map_or("At the start".into(), |_| {
             format!("After step {}", lines.len())
@@ -98,8 +106,8 @@ impl fmt::Display for Failure {
             Problem::Nondeterminism => (
                 "the state machine is not deterministic",
                 "The same commands must give the same replies and state on every node. Look for a clock, a random \
-                 number, iteration over a hash map, or state outside the machine. Put times and random numbers into \
-                 the command.",
+                 number, iteration over a hash map, or state outside the machine. Put random numbers into the \
+                 command, and take the time from its context.",
             ),
             Problem::Snapshot => (
                 "a snapshot does not restore the whole state",
@@ -114,6 +122,11 @@ impl fmt::Display for Failure {
             Problem::Command => (
                 "a generated command cannot be used",
                 "Check the generator, and that each command can be encoded and decoded.",
+            ),
+            Problem::Upgrade => (
+                "the state machine does not agree with the data of an earlier version",
+                "An upgraded node loads old snapshots and replays old commands. Give added fields a default, keep old \
+                 names as aliases, and add a new command instead of changing one.",
             ),
             Problem::Node => (
                 "Quorate's node broke a guarantee",
@@ -157,7 +170,7 @@ fn show(symptom: &Symptom) -> String {
     text
 }
 
-fn excerpts(values: &[String; 2]) -> [String; 2] {
+pub(crate) fn excerpts(values: &[String; 2]) -> [String; 2] {
     let pairs = values[0].chars().zip(values[1].chars());
     let start = pairs
         .take_while(|(a, b)| a == b)

@@ -1,6 +1,7 @@
 //! Advances all instances of a state machine together, and compares each with one that never restarts.
 
 use quorate_base::NodeId;
+use quorate_host::Context;
 
 use super::Subject;
 use crate::run::{Instance, Step};
@@ -26,13 +27,10 @@ impl From<String> for Symptom {
     }
 }
 
-impl Found {
-    pub(super) fn commands(&self) -> usize {
-        let steps = self.steps.iter();
-        steps
-            .filter(|step| matches!(step, Step::Command(_)))
-            .count()
-    }
+pub(super) struct Script<Command> {
+    pub(super) commands: Vec<(Command, Context)>,
+    /// States are compared after every command whose number is a multiple of this, and after the last step.
+    pub(super) stride: usize,
 }
 
 struct Replicas<S: Subject> {
@@ -42,7 +40,7 @@ struct Replicas<S: Subject> {
 
 pub(super) async fn replay<S: Subject>(
     subject: &mut S,
-    commands: &[S::Command],
+    script: &Script<S::Command>,
     steps: &[Step],
 ) -> Result<(), Found> {
     let found = |length, symptom| Found {
@@ -54,7 +52,9 @@ pub(super) async fn replay<S: Subject>(
         live: Vec::new(),
     };
     for (at, step) in steps.iter().enumerate() {
-        let result = replicas.advance(subject, commands, *step).await;
+        let result = replicas
+            .advance(subject, script, *step, at + 1 == steps.len())
+            .await;
         result.map_err(|symptom| found(at + 1, symptom))?;
     }
     Ok(())
@@ -64,19 +64,23 @@ impl<S: Subject> Replicas<S> {
     async fn advance(
         &mut self,
         subject: &mut S,
-        commands: &[S::Command],
+        script: &Script<S::Command>,
         step: Step,
+        is_last: bool,
     ) -> Result<(), Symptom> {
         match step {
             Step::Command(number) => {
-                let expected = subject.apply(&mut self.reference, &commands[number])?;
+                let (command, context) = &script.commands[number];
+                let expected = subject.apply_in(&mut self.reference, command, *context)?;
                 for (_, node, state) in &mut self.live {
-                    let reply = subject.apply(state, &commands[number])?;
+                    let reply = subject.apply_in(state, command, *context)?;
                     if reply != expected {
                         let replies = [&expected, &reply].map(|it| subject.describe_reply(it));
                         return Err(Symptom::Replies(*node, replies));
                     }
-                    if let Some(states) = subject.compare([&self.reference, state]).await? {
+                    if (is_last || number % script.stride == 0)
+                        && let Some(states) = subject.compare([&self.reference, state]).await?
+                    {
                         return Err(Symptom::States(*node, states));
                     }
                 }

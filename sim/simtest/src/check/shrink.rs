@@ -3,7 +3,7 @@
 use quorate_base::NodeId;
 
 use super::Subject;
-use super::replay::{Found, Symptom, replay};
+use super::replay::{Found, Script, Symptom, replay};
 use crate::run::Step;
 
 /// A nondeterministic machine can agree with itself by luck, so each candidate is tried several times.
@@ -13,19 +13,19 @@ const MAX_STEPS: usize = 200_000;
 
 pub(super) async fn shrink<S: Subject>(
     subject: &mut S,
-    commands: &[S::Command],
+    script: &Script<S::Command>,
     mut found: Found,
 ) -> Found {
     let mut shrinker = Shrinker {
         subject,
-        commands,
+        script,
         is_error: matches!(found.symptom, Symptom::Error(_)),
         budget: MAX_STEPS,
     };
     // If one node fails without any snapshot, `apply` is at fault, and the report must not blame snapshots.
     let (instance, node) = (0, NodeId(1));
     let mut plain = vec![Step::Start { instance, node }];
-    plain.extend((0..commands.len()).map(Step::Command));
+    plain.extend((0..script.commands.len()).map(Step::Command));
     found = shrinker.fails(&plain).await.unwrap_or(found);
     let mut size = found.steps.len().div_ceil(2);
     while size > 0 {
@@ -47,7 +47,7 @@ pub(super) async fn shrink<S: Subject>(
 
 struct Shrinker<'a, S: Subject> {
     subject: &'a mut S,
-    commands: &'a [S::Command],
+    script: &'a Script<S::Command>,
     /// Without an earlier command, a later one may panic. That must not replace a difference.
     is_error: bool,
     budget: usize,
@@ -57,7 +57,7 @@ impl<S: Subject> Shrinker<'_, S> {
     async fn fails(&mut self, steps: &[Step]) -> Option<Found> {
         for _ in 0..ATTEMPTS {
             self.budget = self.budget.checked_sub(steps.len())?;
-            if let Err(found) = replay(self.subject, self.commands, steps).await {
+            if let Err(found) = replay(self.subject, self.script, steps).await {
                 return (matches!(found.symptom, Symptom::Error(_)) == self.is_error)
                     .then_some(found);
             }

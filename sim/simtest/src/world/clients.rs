@@ -58,6 +58,17 @@ impl World {
         }
     }
 
+    /// Each client first tries its session from before the restore.
+    pub(super) fn restart_clients(&mut self, founder: NodeId) {
+        for (session, sequence) in std::mem::take(&mut self.clients)
+            .into_iter()
+            .filter_map(|it| it.session)
+        {
+            self.call_stale(founder, session, sequence);
+        }
+        self.add_clients();
+    }
+
     pub(super) fn send_request(&mut self, number: usize) {
         let node = self.pick_node();
         let client = &mut self.clients[number];
@@ -121,7 +132,11 @@ impl World {
             .and_then(|it| it.requests.remove(&request));
         match open.ok_or_else(|| format!("{} ended a request twice", life.node))? {
             (Caller::Client(client), _) => return self.finish_client(client, outcome),
-            (Caller::Operator, _) => self.finish_change(matches!(outcome, Outcome::Done)),
+            (Caller::Operator, _) if matches!(outcome, Outcome::Done) => {
+                self.check_promotion()?;
+                self.finish_change(true);
+            }
+            (Caller::Operator, _) => self.finish_change(false),
             (Caller::Fault, _) => {}
         }
         Ok(())
@@ -166,7 +181,12 @@ impl World {
                         self.oracle.refused(command)?;
                         self.coverage.refusals += 1;
                     }
-                    (RequestError::Unknown(_), Some(_)) => self.coverage.unknown_outcomes += 1,
+                    (RequestError::Unknown(_), Some(command)) => {
+                        self.coverage.unknown_outcomes += 1;
+                        if client.session.is_none() {
+                            self.oracle.abandoned(command);
+                        }
+                    }
                     _ => {}
                 }
                 self.abandon(Caller::Client(number));

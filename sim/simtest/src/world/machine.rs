@@ -4,9 +4,7 @@ use std::collections::VecDeque;
 
 use quorate_base::Micros;
 use quorate_base::codec::{DecodeError, Reader, hash, put_varint};
-use quorate_host::{
-    Batch, Execution, File, Framing, Input, Operation, Replicated, Report, Stop, Task,
-};
+use quorate_host::{Batch, Execution, File, Framing, Input, Operation, Replicated, Report, Task};
 
 use super::clients::Outcome;
 use super::process::Life;
@@ -115,36 +113,51 @@ impl World {
     pub(super) fn write_snapshot(&mut self, life: Life, file: File, contents: Vec<u8>) {
         let (bytes, digest) = (contents.len() as u64, None);
         let report = Report::SnapshotWritten { bytes, digest };
-        self.write_file(life, file, contents, Input::Report(report));
+        let now = self.now;
+        if let Err(reason) = self.write_file(life, file, contents, Input::Report(report))
+            && let Some(process) = self.process(life)
+        {
+            process.node.abandon_snapshot(now, reason.into());
+            self.wake_at(life, now);
+        }
     }
 
     /// Writes a file as a driver does, without a sync, and passes `done` to the node if that succeeds.
-    pub(super) fn write_file(&mut self, life: Life, file: File, bytes: Vec<u8>, done: Input) {
-        if self.process(life).is_none() {
-            return;
+    pub(super) fn write_file(
+        &mut self,
+        life: Life,
+        file: File,
+        bytes: Vec<u8>,
+        done: Input,
+    ) -> Result<(), &'static str> {
+        if self.process(life).is_some() {
+            self.server_mut(life.node)
+                .disk
+                .perform(Operation::Write { file, bytes })?;
+            self.input(life, done);
         }
-        let disk = &mut self.server_mut(life.node).disk;
-        let input = match disk.perform(Operation::Write { file, bytes }) {
-            Ok(()) => done,
-            Err(reason) => Input::Stop(Stop::Storage(reason.into())),
-        };
-        self.input(life, input);
+        Ok(())
     }
 
     fn apply(&mut self, life: Life, batch: &Batch) -> Checked {
         let machine = &mut self.process(life).expect("it runs").machine;
         let (instance, first, mut commands) = (machine.instance, machine.executed, Vec::new());
-        let report = machine.sessions.apply(batch, |list| {
+        let report = machine.sessions.apply_with_context(batch, |list, context| {
             let start = first + commands.len();
-            commands.extend(decode_list(list)?);
+            commands.extend(
+                decode_list(list)?
+                    .into_iter()
+                    .map(|command| (command, context)),
+            );
             let positions: Vec<_> = (start..first + commands.len()).map(encode).collect();
             let replies = Framing::Binary.join(positions.iter().map(Vec::as_slice));
             let digest = Some(hash(&replies));
             Ok(Execution { replies, digest })
         });
         machine.executed += commands.len();
-        for (position, command) in (first..).zip(commands) {
+        for (position, (command, context)) in (first..).zip(commands) {
             self.oracle.execute(instance, position, command)?;
+            self.oracle.timed(position, context)?;
         }
         let report = report.map_err(|error| format!("on {}, {error}", life.node))?;
         self.input(life, Input::Report(report));

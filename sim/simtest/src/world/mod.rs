@@ -1,6 +1,7 @@
 //! The event loop of a simulated group. A run has a period of faults, and then one in which the group must recover.
 
 mod clients;
+mod leftovers;
 mod machine;
 mod nemesis;
 mod network;
@@ -135,7 +136,13 @@ impl World {
                 Event::Client(client) => self.send_request(client),
                 Event::Fault => self.inject_fault(),
                 Event::Repair(repair) => self.repair(repair),
-                Event::Operator if self.has_recovered() => return Ok(()),
+                Event::Operator if self.has_recovered() => {
+                    if !std::mem::take(&mut self.nemesis.restores) {
+                        return Ok(());
+                    }
+                    self.restore_group()?;
+                    self.operate();
+                }
                 Event::Operator => self.operate(),
             }
         }

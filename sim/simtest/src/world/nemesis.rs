@@ -7,7 +7,7 @@ use quorate_host::{Change, File, Operation, Request};
 use quorate_raft::Role;
 
 use super::clients::Caller;
-use super::{ELECTION_TIMEOUT, Event, FAULTS_END, World};
+use super::{Checked, ELECTION_TIMEOUT, Event, FAULTS_END, World};
 use crate::disk::Disk;
 use crate::faults::Setup;
 
@@ -22,6 +22,10 @@ pub(super) struct Nemesis {
     pub(super) members: Vec<NodeId>,
     changes: VecDeque<Change>,
     is_changing: bool,
+    /// The oracle's floor when the first of the changes was planned.
+    floor: usize,
+    /// Whether the run ends with a restore.
+    pub(super) restores: bool,
 }
 
 #[derive(Clone, Copy)]
@@ -43,6 +47,8 @@ enum Fault {
     Replace,
     Transfer,
     Checkpoint,
+    Stranger,
+    StaleSessions,
 }
 
 /// The second half of a fault.
@@ -65,7 +71,10 @@ impl Nemesis {
             (allowed.pauses, &[F::Pause, F::SlowDisk, F::SlowMachine]),
             (allowed.disk_errors, &[F::FullDisk, F::FailedSync]),
             (allowed.lost_disks && setup.nodes >= 3, &[F::LostDisk]),
-            (allowed.membership_changes, &[F::Replace, F::Transfer]),
+            (
+                allowed.membership_changes,
+                &[F::Replace, F::Transfer, F::Stranger, F::StaleSessions],
+            ),
         ];
         let mut faults = vec![F::Checkpoint];
         for (_, kind) in kinds.iter().filter(|(is_allowed, _)| *is_allowed) {
@@ -79,6 +88,8 @@ impl Nemesis {
             members: (1..=setup.nodes as u64).map(NodeId).collect(),
             changes: VecDeque::new(),
             is_changing: false,
+            floor: 0,
+            restores: allowed.lost_disks && setup.nodes >= 3 && random.chance(300),
         }
     }
 
@@ -136,6 +147,8 @@ impl World {
                 let to = self.random.chance(500).then_some(other);
                 self.request(node, Request::TransferLeadership(to), Caller::Fault);
             }
+            (Fault::Stranger, _) => self.meet_stranger(node, other),
+            (Fault::StaleSessions, _) => self.use_stale_sessions(node),
             (Fault::Checkpoint, _) => self.request(node, Request::Checkpoint, Caller::Fault),
         }
         self.after(self.nemesis.interval, Event::Fault);
@@ -187,10 +200,28 @@ impl World {
         }
     }
 
+    /// Checks that a new voter had loaded the state before it was promoted.
+    pub(super) fn check_promotion(&self) -> Checked {
+        match self.nemesis.changes.front() {
+            Some(Change::Voter(node)) => self.oracle.promoted(*node, self.nemesis.floor),
+            _ => Ok(()),
+        }
+    }
+
+    pub(super) fn grow_from(&mut self, founder: NodeId) {
+        self.nemesis.members = vec![founder];
+        self.nemesis.changes = [Change::Voter(self.add_successor())].into();
+    }
+
+    fn add_successor(&mut self) -> NodeId {
+        self.nemesis.floor = self.oracle.floor;
+        self.add_server()
+    }
+
     fn replace(&mut self, node: NodeId) {
         if self.nemesis.is_idle() && self.nemesis.members.contains(&node) {
             self.server_mut(node).is_doomed = true;
-            let successor = self.add_server();
+            let successor = self.add_successor();
             self.nemesis.changes = [Change::Voter(successor), Change::Remove(node)].into();
         }
     }
@@ -201,7 +232,7 @@ impl World {
             self.isolate(laggard, until);
             self.at(until, Event::Repair(Repair::SwapDisk(node)));
             self.server_mut(node).is_doomed = true;
-            let successor = self.add_server();
+            let successor = self.add_successor();
             self.nemesis.changes = [Change::Remove(node), Change::Voter(successor)].into();
             // The operator waits for the swap.
             self.nemesis.is_changing = true;

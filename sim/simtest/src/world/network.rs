@@ -112,7 +112,11 @@ impl World {
                     file: contents.as_ref().map(|_| file),
                 };
                 match contents {
-                    Some(bytes) => self.write_file(to, file, bytes, input),
+                    Some(bytes) => {
+                        if self.write_file(to, file, bytes, input).is_err() {
+                            self.close_link(link);
+                        }
+                    }
                     None => self.input(to, input),
                 }
             }
@@ -163,6 +167,18 @@ impl World {
         for end in link.ends {
             self.after(ELECTION_TIMEOUT, Event::Packet(end, id, Packet::Close));
         }
+    }
+
+    /// Returns a link on which everything that the process sends is lost.
+    pub(super) fn dead_end(&mut self, life: Life) -> LinkId {
+        let id = LinkId(self.next_number());
+        let link = Link {
+            ends: [life; 2],
+            last_arrival: [self.now; 2],
+            state: State::Closed,
+        };
+        self.network.links.insert(id, link);
+        id
     }
 
     fn connect(&mut self, a: (Life, Identity), b: (Life, Identity)) {

@@ -3,10 +3,13 @@
 use std::collections::BTreeMap;
 
 use quorate_base::NodeId;
-use quorate_host::Frame;
+use quorate_host::entry::{Contents, Entry};
+use quorate_host::{Context, Frame};
 use quorate_raft::Body;
+use quorate_raft::sessions::Command;
 
 use super::Checked;
+use super::machine::decode_list;
 use super::process::Life;
 use crate::run::{Coverage, Instance, Step};
 
@@ -14,6 +17,9 @@ use crate::run::{Coverage, Instance, Step};
 pub(super) struct Oracle {
     /// The one order in which commands are executed.
     order: Vec<usize>,
+    contexts: Vec<Context>,
+    /// The commands whose callers have left, with the first term in which each was forwarded since.
+    abandoned: BTreeMap<usize, Option<u64>>,
     /// By command number.
     fates: Vec<Fate>,
     /// The most executed commands that any finished request has seen. No later request may see fewer.
@@ -46,6 +52,48 @@ impl Oracle {
     pub(super) fn new_command(&mut self) -> usize {
         self.fates.push(Fate::Open);
         self.fates.len() - 1
+    }
+
+    /// Returns a command that must never be executed.
+    pub(super) fn forbidden_command(&mut self) -> usize {
+        self.fates.push(Fate::Refused);
+        self.fates.len() - 1
+    }
+
+    pub(super) fn abandoned(&mut self, command: usize) {
+        self.abandoned.insert(command, None);
+    }
+
+    pub(super) fn timed(&mut self, position: usize, context: Context) -> Checked {
+        let last = self.contexts.last().copied().unwrap_or_default();
+        match self.contexts.get(position) {
+            Some(other) if *other == context => Ok(()),
+            None if last.time <= context.time && last.index <= context.index => {
+                self.contexts.push(context);
+                Ok(())
+            }
+            _ => Err(format!(
+                "the index or the time at position {position} differs between nodes, or has gone back"
+            )),
+        }
+    }
+
+    pub(super) fn promoted(&self, node: NodeId, floor: usize) -> Checked {
+        if self
+            .spans
+            .iter()
+            .any(|span| span.node == node && span.end >= floor)
+        {
+            return Ok(());
+        }
+        Err(format!(
+            "{node} became a voter before it had loaded the state"
+        ))
+    }
+
+    /// A restored group has its own terms.
+    pub(super) fn forget_leaders_after(&mut self, term: u64) {
+        self.leaders.retain(|other, _| *other <= term);
     }
 
     pub(super) fn start(&mut self, node: NodeId) -> Instance {
@@ -122,11 +170,33 @@ impl Oracle {
             _ => &[],
         };
         for message in messages {
+            if let Body::Propose { payload, .. } = &message.body {
+                self.forwarded(life.node, message.term, payload)?;
+            }
             if let Body::Read { id } = message.body
                 && *self.read_ids.entry((life.node, id)).or_insert(life) != life
             {
                 return Err(format!("{} reused read ID {id} after a restart", life.node));
             }
+        }
+        Ok(())
+    }
+
+    /// A proposal may have been waiting in the node when its callers left, but not in two terms.
+    fn forwarded(&mut self, node: NodeId, term: u64, entry: &[u8]) -> Checked {
+        if let Some(Contents::Session(Command::Call(call))) =
+            Entry::decode(entry).map(|it| it.contents)
+            && let commands = decode_list(call.payload)?
+            && commands
+                .iter()
+                .all(|command| self.abandoned.contains_key(command))
+            && let Some(first_term) = self.abandoned.get_mut(&commands[0])
+            && *first_term.get_or_insert(term) != term
+        {
+            return Err(format!(
+                "{node} keeps proposing command {}, whose caller has left",
+                commands[0]
+            ));
         }
         Ok(())
     }

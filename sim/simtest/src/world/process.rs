@@ -28,6 +28,8 @@ pub(super) struct Server {
     pub(super) is_doomed: bool,
     /// Whether it stays down.
     pub(super) is_retired: bool,
+    /// What it starts from, if it founds a restored group.
+    pub(super) restored: Option<Stored>,
     pub(super) disk_stalled_until: Micros,
     /// The power fails just before this operation, the next time that it comes.
     pub(super) fatal_operation: Option<Operation>,
@@ -80,8 +82,12 @@ impl World {
         } else {
             &[]
         };
-        let stored = read(&mut self.server_mut(id).disk);
-        let node = stored.and_then(|stored| {
+        let server = self.server_mut(id);
+        let stored = server
+            .restored
+            .take()
+            .map_or_else(|| read(&mut server.disk), Ok);
+        let started = stored.and_then(|stored| {
             self.coverage.torn_writes += usize::from(stored.torn_bytes() > 0);
             if stored.is_created() {
                 Node::open(options, stored, now)
@@ -89,14 +95,22 @@ impl World {
                 Node::create(options, stored, voters, now)
             }
         });
+        let mut node = started.map_err(|error| format!("{id} cannot start: {error}"))?;
+        // Each process has another clock, and sometimes another address.
+        node.set_clock(now, now + self.delay(Micros::from_secs(60)));
+        node.advertise(self.random.below(2).to_string());
+        let mut machine = Machine::new(self.oracle.start(id));
+        if voters.is_empty() && self.setup.faults.pauses {
+            machine.stalled_until = now + self.delay(ELECTION_TIMEOUT.times(5));
+        }
         let life = Life {
             node: id,
             number: self.next_number(),
         };
         self.server_mut(id).process = Some(Process {
             life,
-            node: node.map_err(|error| format!("{id} cannot start: {error}"))?,
-            machine: Machine::new(self.oracle.start(id)),
+            node,
+            machine,
             is_ready: false,
             paused_until: Micros::ZERO,
             requests: BTreeMap::new(),
@@ -212,6 +226,9 @@ impl World {
             Output::Failed { request, error } => {
                 self.finish(life, request, Outcome::Failed(error))?;
             }
+            Output::Warning(Warning::SnapshotFailed(_)) => self.coverage.failed_snapshots += 1,
+            Output::Warning(Warning::Backlog(_)) => self.coverage.backlogs += 1,
+            Output::Warning(Warning::OtherGroup(_)) if self.coverage.restores > 0 => {}
             Output::Warning(warning) if is_expected(&warning) => {}
             Output::Warning(warning) => return Err(format!("{} {warning}", life.node)),
             Output::Diverged(found) => {
@@ -244,7 +261,7 @@ impl World {
         self.at(start + delay, Event::Operation(life, job));
     }
 
-    fn wake_at(&mut self, life: Life, at: Micros) {
+    pub(super) fn wake_at(&mut self, life: Life, at: Micros) {
         let Some(process) = self.process(life) else {
             return;
         };
@@ -255,10 +272,12 @@ impl World {
         }
     }
 
-    fn options(&mut self, id: NodeId) -> Options {
+    pub(super) fn options(&mut self, id: NodeId) -> Options {
         let options = Options::new(id, self.random.next_u64());
         let mut options = options.with_election_timeout(ELECTION_TIMEOUT);
         options.snapshot_bytes = self.nemesis.snapshot_bytes;
+        options.piece_bytes = [48, 8 << 10][self.random.index(2)];
+        options.max_backlog_bytes = [500, 64 << 20][self.random.index(2)];
         options.raft.max_append_entries = [1, 4, 1024][self.random.index(3)];
         #[cfg(feature = "mutants")]
         {
@@ -284,7 +303,7 @@ fn read(disk: &mut Disk) -> Result<Stored, quorate_host::OpenError> {
 fn is_expected(warning: &Warning) -> bool {
     match warning {
         Warning::Rejected { error, .. } => matches!(error, StepError::UnknownSender { .. }),
-        warning => matches!(warning, Warning::Excluded(_)),
+        warning => matches!(warning, Warning::Excluded(_) | Warning::Stranger(_)),
     }
 }
 

@@ -212,3 +212,121 @@ fn check_panics_with_the_seed() {
     machine!(Dice {}, |_dice, _| vec![RandomState::new().hash_one(0)]);
     Group::<Dice>::new(3, command).check(4..9);
 }
+
+#[test]
+fn an_omitted_field_that_lasts_for_one_command_is_found() {
+    machine!(
+        Brief {
+            count: u64,
+            #[serde(skip)]
+            is_marked: bool
+        },
+        |state, _| {
+            state.count += 1;
+            state.is_marked = state.count == 3;
+            Vec::new()
+        }
+    );
+    let failure = failure::<Brief>();
+    assert_eq!(
+        (failure.problem, failure.commands.len()),
+        (Problem::Snapshot, 3)
+    );
+}
+
+#[test]
+fn a_bug_beyond_the_length_of_a_seed_is_found() {
+    machine!(
+        Cache {
+            size: u64,
+            evicted: u64
+        },
+        |cache, _| {
+            cache.size += 1;
+            if cache.size > 2_000 {
+                cache.evicted = RandomState::new().hash_one(0);
+            }
+            Vec::new()
+        }
+    );
+    let failure = failure::<Cache>();
+    assert_eq!(failure.problem, Problem::Nondeterminism);
+    assert!(failure.to_string().lines().count() < 60);
+}
+
+#[test]
+fn a_clock_in_seconds_is_found() {
+    machine!(Stamps { at: u64 }, |state, _| {
+        state.at = UNIX_EPOCH.elapsed().unwrap().as_secs();
+        Vec::new()
+    });
+    assert!(
+        failure::<Stamps>()
+            .to_string()
+            .contains("the states differ")
+    );
+}
+
+#[test]
+fn a_generator_that_sees_the_state_reaches_a_valid_token() {
+    machine!(Lock { token: u64 }, |lock, command| {
+        assert!(
+            !matches!(command, Command::Remove(token) if token == lock.token && token > 0),
+            "released"
+        );
+        lock.token = 987_654;
+        Vec::new()
+    });
+    let group = Group::with_state(3, |_, lock: &Lock| Command::Remove(lock.token));
+    assert!(
+        group
+            .try_check(0..1)
+            .unwrap_err()
+            .to_string()
+            .contains("panicked: released")
+    );
+}
+
+#[test]
+fn an_upgrade_is_checked_against_recorded_data() {
+    fn add(count: &mut u64, amount: u64) -> Vec<u64> {
+        *count += amount;
+        Vec::new()
+    }
+    machine!(Old { count: u64 }, |it, _| add(&mut it.count, 1));
+    machine!(
+        Added {
+            #[serde(default)]
+            note: String,
+            count: u64
+        },
+        |it, _| add(&mut it.count, 1)
+    );
+    machine!(
+        Renamed {
+            #[serde(default)]
+            total: u64
+        },
+        |it, _| add(&mut it.total, 1)
+    );
+    machine!(Changed { count: u64 }, |it, _| add(&mut it.count, 2));
+    let recorded = Group::<Old>::new(3, command).record().unwrap();
+    assert_eq!(
+        Group::<Added>::new(3, command).check_upgrade(&recorded),
+        Ok(())
+    );
+    for (result, expected) in [
+        (
+            Group::<Renamed>::new(3, command).check_upgrade(&recorded),
+            "at /count: ",
+        ),
+        (
+            Group::<Changed>::new(3, command).check_upgrade(&recorded),
+            "replayed  Changed { count: 20 }",
+        ),
+    ] {
+        let failure = result.unwrap_err();
+        assert_eq!(failure.problem, Problem::Upgrade);
+        assert!(failure.to_string().contains(expected), "{failure}");
+    }
+}

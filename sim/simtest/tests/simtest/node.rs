@@ -33,7 +33,7 @@ fn no_seed_breaks_a_guarantee_and_every_situation_occurs() {
         }
     }
     assert!(failures.is_empty(), "{}", failures.join("\n"));
-    let situations: [(&str, Count); 10] = [
+    let situations: [(&str, Count); 13] = [
         ("commands", |it| it.commands),
         ("reads", |it| it.reads),
         ("refusals", |it| it.refusals),
@@ -41,6 +41,9 @@ fn no_seed_breaks_a_guarantee_and_every_situation_occurs() {
         ("torn writes", |it| it.torn_writes),
         ("lost renames", |it| it.lost_renames),
         ("storage failures", |it| it.storage_failures),
+        ("failed snapshots", |it| it.failed_snapshots),
+        ("backlogs", |it| it.backlogs),
+        ("restores", |it| it.restores),
         ("lost disks", |it| it.lost_disks),
         ("installed snapshots", |it| it.installed_snapshots),
         ("membership changes", |it| it.membership_changes),
@@ -85,7 +88,9 @@ fn every_broken_rule_is_caught() {
         setup.broken_rule = Some(*rule);
         let recorded = match rule {
             Rule::SyncsBeforeReporting => 3,
-            Rule::StopsOnFailure | Rule::ExcludesLostDisks => 1,
+            Rule::ExcludesLostDisks | Rule::RetriesInSession => 1,
+            Rule::RandomGroupId => 5,
+            Rule::AbandonsCommands => 24,
             _ => 0,
         };
         let caught = quorate_testing::catch_bug(rule, recorded, 0..SEEDS, |seed| {

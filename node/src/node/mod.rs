@@ -1,25 +1,29 @@
 //! The handle through which an application uses its node.
 
+mod reads;
+
 use std::fmt;
 use std::net::SocketAddr;
-use std::panic::{self, AssertUnwindSafe};
-use std::sync::Arc;
+use std::path::PathBuf;
+use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use quorate_base::NodeId;
-use quorate_host::machine::{StateMachine, decode, encode_command};
+use quorate_host::machine::{StateMachine, decode, encode_named};
 use quorate_host::{
     Change, Divergence, Input, OpenError, Refusal, Request, Status, Stop, Uncertainty,
 };
 use tokio::sync::mpsc::error::TrySendError;
 use tokio::sync::{Semaphore, mpsc, oneshot, watch};
-use tokio::time::{self, Instant};
 
+use crate::backup;
 use crate::config::Config;
-use crate::driver::{Caller, Event, Events, Lifecycle, Response, Submission};
+use crate::directory::Directory;
+use crate::driver::{Action, Caller, Event, Events, Lifecycle, Response, Submission};
 use crate::error::{Error, StartError};
 use crate::machine::Query;
 use crate::start::{Mode, start};
+use crate::storage::blocking;
 
 /// A handle to a running node, whose replicated state is an `M`.
 ///
@@ -81,6 +85,21 @@ impl<M: StateMachine + Send + 'static> Node<M> {
         Self::start(config, Mode::Open).await
     }
 
+    /// Starts a new group from a [backup](Node::backup), or from the directory of a stopped member, which is not
+    /// changed.
+    ///
+    /// This node is the only voter, and needs a new directory. Add the others with [`Node::join`] and
+    /// [`Node::add_voter`], and use [`Node::open`] for every later start. The members and sessions of the old group are
+    /// refused. If a majority of the old group can still run, stop it first, or there are two services.
+    ///
+    /// # Errors
+    ///
+    /// If `source` is missing, damaged or in use, the node's directory already holds a node, or the directory or the
+    /// address cannot be used.
+    pub async fn restore(config: Config, source: impl Into<PathBuf>) -> Result<Self, StartError> {
+        Self::start(config, Mode::Restore(source.into())).await
+    }
+
     async fn start(config: Config, mode: Mode) -> Result<Self, StartError> {
         let timeout = config.request_timeout;
         let shared = Arc::new(start(config, mode).await?);
@@ -88,7 +107,7 @@ impl<M: StateMachine + Send + 'static> Node<M> {
     }
 }
 
-/// Commands and reads. Any node accepts them.
+/// Commands. Any node accepts them.
 impl<M: StateMachine> Node<M> {
     /// Executes a command on all nodes, and returns its reply once a majority has stored it durably.
     ///
@@ -99,7 +118,7 @@ impl<M: StateMachine> Node<M> {
     /// If no majority answers in time, the queue is full, the command is too large, or the node stops. The command may
     /// still be executed, unless [`Error::had_no_effect`] says otherwise.
     pub async fn propose(&self, command: M::Command) -> Result<M::Reply, Error> {
-        let command = encode_command(&command).map_err(Error::InvalidCommand)?;
+        let command = encode_named(&command).map_err(Error::InvalidCommand)?;
         self.execute(Request::Propose(command)).await
     }
 
@@ -132,44 +151,9 @@ impl<M: StateMachine> Node<M> {
         let request = Request::Call {
             session: session.0,
             sequence,
-            command: encode_command(&command).map_err(Error::InvalidCommand)?,
+            command: encode_named(&command).map_err(Error::InvalidCommand)?,
         };
         self.execute(request).await
-    }
-
-    /// Runs `query` on a state that includes every command that has finished before this call, on any node.
-    ///
-    /// The query runs on the state machine's thread, so commands wait for it. If it panics, this call panics, and the
-    /// node keeps running.
-    ///
-    /// # Errors
-    ///
-    /// If no majority answers in time, the state machine is busy for too long, the queue is full, or the node stops.
-    pub async fn read<T: Send + 'static>(
-        &self,
-        query: impl FnOnce(&M) -> T + Send + 'static,
-    ) -> Result<T, Error> {
-        let start = Instant::now();
-        let permit = Arc::clone(&self.shared.reads).try_acquire_owned();
-        let permit = permit.map_err(|_| Refusal::QueueFull)?;
-        let (sender, result) = oneshot::channel();
-        let query = move |machine: &M| {
-            if !sender.is_closed() {
-                let result = panic::catch_unwind(AssertUnwindSafe(|| query(machine)));
-                drop(permit);
-                let _ = sender.send(result);
-            }
-        };
-        self.request(Request::Read, Some(Box::new(query))).await?;
-        tokio::select! {
-            biased;
-            result = result => match result {
-                Ok(result) => Ok(result.unwrap_or_else(|panic| panic::resume_unwind(panic))),
-                Err(_) => Err(Refusal::Stopped.into()),
-            },
-            _ = self.closed() => Err(Refusal::Stopped.into()),
-            () = time::sleep(self.timeout.saturating_sub(start.elapsed())) => Err(Error::MachineBusy),
-        }
     }
 
     async fn execute(&self, request: Request) -> Result<M::Reply, Error> {
@@ -182,7 +166,7 @@ impl<M: StateMachine> Node<M> {
 
 /// Membership. Call these methods on the leader. You can safely repeat each of them.
 impl<M> Node<M> {
-    /// Sends a [joining](Node::join) node the state, waits until it has caught up, and makes it a voter.
+    /// Sends a [joining](Node::join) node the state, waits until it has loaded it and caught up, and makes it a voter.
     ///
     /// For a large state, allow more time with [`Node::with_timeout`].
     ///
@@ -219,6 +203,9 @@ impl<M> Node<M> {
     /// As for [`Node::add_voter`] and [`Node::remove_member`]. An error describes only the step that failed, so `new`
     /// may have been added. Repeat the call to finish the replacement.
     pub async fn replace_member(&self, old: NodeId, new: NodeId) -> Result<(), Error> {
+        if old == new {
+            return Err(Refusal::SameMember(old).into());
+        }
         self.add_voter(new).await?;
         self.remove_member(old).await
     }
@@ -257,7 +244,7 @@ impl<M> Node<M> {
         self.shared.events.send(event).await;
     }
 
-    /// Stops dialing a peer, for example after it was removed from the group. An open connection stays open.
+    /// Stops dialing a peer until this node is restarted. An open connection stays open.
     pub async fn remove_peer(&self, id: NodeId) {
         self.shared.events.send(Event::Address(id, None)).await;
     }
@@ -269,6 +256,39 @@ impl<M> Node<M> {
     /// If no majority answers, the snapshot is not written in time, or the node stops.
     pub async fn checkpoint(&self) -> Result<(), Error> {
         self.perform(Request::Checkpoint).await
+    }
+
+    /// Writes a backup to a new or empty directory, for [`Node::restore`]. Commands continue meanwhile.
+    ///
+    /// It includes every command that has finished before this call, on any node. The timeout does not limit the
+    /// copying.
+    ///
+    /// # Errors
+    ///
+    /// If no majority answers in time, the node stops, or the directory is not empty or cannot be written.
+    pub async fn backup(&self, directory: impl Into<PathBuf>) -> Result<(), Error> {
+        let path = directory.into();
+        let name = path.display().to_string();
+        let failed = |error| Error::Backup(format!("{name}: {error}"));
+        self.perform(Request::Read).await?;
+        let mut last_index = None;
+        loop {
+            let (respond, response) = oneshot::channel();
+            self.shared.events.send(Event::Backup(respond)).await;
+            let backup = response.await.map_err(|_| Refusal::Stopped)?;
+            let source = self.shared.directory.upgrade().ok_or(Refusal::Stopped)?;
+            let index = backup.snapshot_index;
+            match blocking(move || backup::open_snapshot(&source, index)).await {
+                Ok(snapshot) => {
+                    return blocking(move || backup::write(&path, &backup, snapshot))
+                        .await
+                        .map_err(failed);
+                }
+                Err(error) if last_index == Some(index) => return Err(failed(error)),
+                // A newer snapshot may have replaced it.
+                Err(_) => last_index = Some(index),
+            }
+        }
     }
 
     /// Returns the node's role, leader, log indexes and members.
@@ -300,14 +320,20 @@ impl<M> Node<M> {
         self.shared.closed().await
     }
 
-    /// Hands over leadership if this node leads, fails the open requests, and releases the directory and the port.
+    /// Finishes the commands in flight, hands over leadership if this node leads, and releases the directory and the
+    /// port.
     ///
-    /// It does not wait for an `apply` that is still running.
+    /// New commands are refused. After four election timeouts, it fails the requests that are still open, and does not
+    /// wait for an `apply` that is still running.
     ///
     /// # Errors
     ///
     /// If the node had already stopped because of a failure.
     pub async fn close(&self) -> Result<(), Stop> {
+        let _ = self
+            .with_timeout(4 * self.shared.election_timeout)
+            .request(Action::Drain, None)
+            .await;
         let impatient = self.with_timeout(2 * self.shared.election_timeout);
         // If no other node takes over, they hold an election later.
         let _ = impatient.perform(Request::TransferLeadership(None)).await;
@@ -322,10 +348,14 @@ impl<M> Node<M> {
         self.request(request, None).await.map(drop)
     }
 
-    async fn request(&self, request: Request, query: Option<Query<M>>) -> Result<Response, Error> {
+    async fn request(
+        &self,
+        action: impl Into<Action>,
+        query: Option<Query<M>>,
+    ) -> Result<Response, Error> {
         let (respond, response) = oneshot::channel();
         let submitted = self.shared.requests.try_send(Submission {
-            request,
+            action: action.into(),
             timeout: self.timeout,
             caller: Caller { respond, query },
         });
@@ -352,6 +382,7 @@ impl<M> fmt::Debug for Node<M> {
 /// What all handles of a node share.
 pub(crate) struct Shared<M> {
     pub(crate) local_addr: SocketAddr,
+    pub(crate) directory: Weak<Directory>,
     pub(crate) election_timeout: Duration,
     pub(crate) requests: mpsc::Sender<Submission<M>>,
     pub(crate) events: Events,

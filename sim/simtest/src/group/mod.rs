@@ -1,15 +1,19 @@
 //! The test of a state machine that is written in Rust.
 
+mod recording;
+
 use std::fmt::{self, Debug};
 use std::ops::Range;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::pin::pin;
-use std::task::{Context, Poll, Waker};
+use std::task::{self, Poll, Waker};
+use std::time::{Duration, Instant};
 
 use quorate_base::Random;
-use quorate_host::machine::{StateMachine, decode, encode, encode_command};
+use quorate_host::Context;
+use quorate_host::machine::{StateMachine, decode, encode_named, panic_message};
 
-use crate::check::{Failure, Subject, check};
+use crate::check::{Failure, Problem, Subject, check, check_long};
 use crate::faults::{Faults, Setup};
 
 /// A simulated group that runs the state machine `M`. The [crate documentation](crate) has an example.
@@ -20,9 +24,9 @@ pub struct Group<'a, M: StateMachine> {
     commands: Generator<'a, M>,
 }
 
-struct Generator<'a, M: StateMachine>(Generate<'a, M::Command>);
+struct Generator<'a, M: StateMachine>(Generate<'a, M, M::Command>);
 
-type Generate<'a, Command> = Box<dyn FnMut(&mut Random) -> Command + 'a>;
+type Generate<'a, M, Command> = Box<dyn FnMut(&mut Random, &M) -> Command + 'a>;
 
 impl<'a, M> Group<'a, M>
 where
@@ -31,7 +35,17 @@ where
     /// Creates a group of `nodes` voters, from 1 to 9, whose clients send what `commands` generates.
     ///
     /// Draw keys from a small range, so that commands affect each other. A seed executes a few hundred commands.
-    pub fn new(nodes: usize, commands: impl FnMut(&mut Random) -> M::Command + 'a) -> Self {
+    pub fn new(nodes: usize, mut commands: impl FnMut(&mut Random) -> M::Command + 'a) -> Self {
+        Self::with_state(nodes, move |random, _| commands(random))
+    }
+
+    /// Creates a group like [`Group::new`], whose generator also sees the current state.
+    ///
+    /// Use it if commands refer to something that the machine has issued, such as a token or the ID of a job.
+    pub fn with_state(
+        nodes: usize,
+        commands: impl FnMut(&mut Random, &M) -> M::Command + 'a,
+    ) -> Self {
         Self {
             setup: Setup::new(nodes),
             commands: Generator(Box::new(commands)),
@@ -45,7 +59,7 @@ where
         self
     }
 
-    /// Runs each seed.
+    /// Runs each seed. It also runs the first one for longer, and again a second later.
     ///
     /// # Panics
     ///
@@ -58,7 +72,7 @@ where
         }
     }
 
-    /// Runs each seed, and returns the total number of executed commands.
+    /// Runs the checks of [`Group::check`], and returns the total number of commands in the seeds.
     ///
     /// # Errors
     ///
@@ -69,13 +83,51 @@ where
     /// If `seeds` is empty, or the number of nodes is out of range.
     pub fn try_check(mut self, seeds: Range<u64>) -> Result<usize, Failure> {
         assert!(!seeds.is_empty(), "the range {seeds:?} has no seed");
-        let mut context = Context::from_waker(Waker::noop());
-        let run = |seed| match pin!(check(&mut self.commands, self.setup, seed)).poll(&mut context)
-        {
-            Poll::Ready(result) => result,
-            Poll::Pending => unreachable!("a Rust state machine never waits"),
-        };
-        seeds.map(run).sum()
+        let first = seeds.start;
+        let early = recording::record(&mut self.commands, first);
+        let recorded_at = Instant::now();
+        let count = seeds
+            .map(|seed| finish(check(&mut self.commands, self.setup, seed)))
+            .sum::<Result<_, _>>()?;
+        finish(check_long(&mut self.commands, first))?;
+        // All instances so far ran almost together, so they would agree on a clock that counts seconds.
+        std::thread::sleep(Duration::from_secs(1).saturating_sub(recorded_at.elapsed()));
+        recording::replay(&mut self.commands, &early?).map_err(|error| {
+            Failure::without_steps(
+                first,
+                Problem::Nondeterminism,
+                &format!("A second later, {error}"),
+            )
+        })?;
+        Ok(count)
+    }
+
+    /// Returns the commands, replies and snapshots of a short run. Keep them in a file with each release, for
+    /// [`Group::check_upgrade`].
+    ///
+    /// # Errors
+    ///
+    /// If the state machine fails.
+    pub fn record(mut self) -> Result<Vec<u8>, Failure> {
+        recording::record(&mut self.commands, 0)
+    }
+
+    /// Checks that this state machine reads what an earlier version has [recorded](Group::record), and that the
+    /// commands still lead to the same replies and snapshots.
+    ///
+    /// # Errors
+    ///
+    /// The first value that cannot be read, or differs.
+    pub fn check_upgrade(mut self, recorded: &[u8]) -> Result<(), Failure> {
+        recording::replay(&mut self.commands, recorded)
+            .map_err(|error| Failure::without_steps(0, Problem::Upgrade, &error))
+    }
+}
+
+fn finish<T>(future: impl Future<Output = T>) -> T {
+    match pin!(future).poll(&mut task::Context::from_waker(Waker::noop())) {
+        Poll::Ready(result) => result,
+        Poll::Pending => unreachable!("a Rust state machine never waits"),
     }
 }
 
@@ -101,8 +153,16 @@ where
     type Command = Vec<u8>;
 
     fn generate(&mut self, random: &mut Random) -> Result<Vec<u8>, String> {
-        let command = (self.0)(random);
-        encode_command(&command).map_err(|error| format!("{command:?}: {error}"))
+        self.generate_for(&Replica::default(), random)
+    }
+
+    fn generate_for(
+        &mut self,
+        replica: &Replica<M>,
+        random: &mut Random,
+    ) -> Result<Vec<u8>, String> {
+        let command = (self.0)(random, &replica.machine);
+        encode_named(&command).map_err(|error| format!("{command:?}: {error}"))
     }
 
     fn start(&mut self) -> Result<Replica<M>, String> {
@@ -121,8 +181,17 @@ where
                 "the result of `freeze` has changed: it must share no mutable state".into(),
             );
         }
-        let bytes = encode(&reply).and_then(|bytes| decode::<M::Reply>(&bytes).map(|_| bytes));
-        bytes.map_err(|error| format!("the reply {reply:?} cannot be sent: {error}"))
+        encode_named(&reply).map_err(|error| format!("the reply {reply:?} cannot be sent: {error}"))
+    }
+
+    fn apply_in(
+        &mut self,
+        replica: &mut Replica<M>,
+        command: &Vec<u8>,
+        context: Context,
+    ) -> Result<Vec<u8>, String> {
+        guard("`before_apply`", || replica.machine.before_apply(context))?;
+        self.apply(replica, command)
     }
 
     async fn copy(&mut self, replica: &mut Replica<M>) -> Result<Replica<M>, String> {
@@ -152,11 +221,18 @@ where
 }
 
 fn round_trip<M: StateMachine>(machine: &M) -> Result<M, String> {
+    load(&save(machine)?)
+}
+
+fn save<M: StateMachine>(machine: &M) -> Result<Vec<u8>, String> {
     let mut bytes = Vec::new();
-    let written = guard("`write_snapshot`", || machine.write_snapshot(&mut bytes))?;
+    let written = guard("`write_snapshot`", || machine.write_named(&mut bytes))?;
     written.map_err(|error| format!("the snapshot cannot be written: {error}"))?;
-    let mut rest = bytes.as_slice();
-    let copy = guard("`read_snapshot`", || M::read_snapshot(&mut rest))?;
+    Ok(bytes)
+}
+
+fn load<M: StateMachine>(mut rest: &[u8]) -> Result<M, String> {
+    let copy = guard("`read_snapshot`", || M::read_named(&mut rest))?;
     match copy.map_err(|error| format!("the snapshot cannot be read: {error}"))? {
         copy if rest.is_empty() => Ok(copy),
         _ => Err(format!(
@@ -167,9 +243,6 @@ fn round_trip<M: StateMachine>(machine: &M) -> Result<M, String> {
 }
 
 fn guard<T>(name: &str, call: impl FnOnce() -> T) -> Result<T, String> {
-    catch_unwind(AssertUnwindSafe(call)).map_err(|payload| {
-        let text = payload.downcast_ref::<String>().map(String::as_str);
-        let text = text.or_else(|| payload.downcast_ref::<&str>().copied());
-        format!("{name} panicked: {}", text.unwrap_or("no message"))
-    })
+    catch_unwind(AssertUnwindSafe(call))
+        .map_err(|payload| format!("{name} panicked: {}", panic_message(&*payload)))
 }

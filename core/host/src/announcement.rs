@@ -1,0 +1,93 @@
+//! What nodes tell each other about themselves, outside the log.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use quorate_base::NodeId;
+use quorate_base::codec::{DecodeError, Reader, put_varint};
+use serde_json::Value;
+
+/// A node's current condition. It is the first frame on a link, and is sent again when it changes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Announcement {
+    /// The random ID of its group, once it knows it.
+    pub(crate) group: Option<u64>,
+    /// Its applied index if the receiver is its leader, and otherwise 0.
+    pub(crate) applied: u64,
+    /// Whether it leads a group that has to keep the formats of version 0.2.0.
+    pub(crate) is_legacy: bool,
+    pub(crate) is_saving_snapshot: bool,
+    /// Whether its state machine is so far behind that it wants no more entries.
+    pub(crate) is_backlogged: bool,
+}
+
+impl Announcement {
+    pub(crate) fn encode_into(&self, out: &mut Vec<u8>) {
+        let flags = [
+            self.group.is_some(),
+            self.is_legacy,
+            self.is_saving_snapshot,
+            self.is_backlogged,
+        ];
+        out.push(
+            flags
+                .iter()
+                .rfold(0, |byte, flag| byte << 1 | u8::from(*flag)),
+        );
+        put_varint(out, self.group.unwrap_or(0));
+        put_varint(out, self.applied);
+    }
+
+    /// Ignores the flags and fields of later releases.
+    pub(crate) fn decode(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
+        let flags = reader.byte()?;
+        Ok(Self {
+            group: (flags & 1 != 0).then_some(reader.varint()?),
+            applied: reader.varint()?,
+            is_legacy: flags & 2 != 0,
+            is_saving_snapshot: flags & 4 != 0,
+            is_backlogged: flags & 8 != 0,
+        })
+    }
+}
+
+/// The address and the application version of a node. Members store these, and pass them on.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Profile {
+    /// The ID of the node.
+    pub id: NodeId,
+    /// Where its peers can dial it, in the notation of the driver. It is empty if they cannot.
+    pub address: String,
+    /// Its [application version](crate::Options::version).
+    pub version: u32,
+    /// The node raises this with every change, so that an old copy never replaces a newer one.
+    pub(crate) revision: u64,
+}
+
+impl Profile {
+    pub(crate) fn list_to_json(profiles: &[Self]) -> String {
+        let item = |it: &Self| {
+            let address = serde_json::to_string(&it.address).expect("a string is valid JSON");
+            format!("[{},{},{},{address}]", it.id.0, it.revision, it.version)
+        };
+        format!(
+            "[{}]",
+            profiles.iter().map(item).collect::<Vec<_>>().join(",")
+        )
+    }
+
+    pub(crate) fn list_from_json(json: &Value) -> Option<Vec<Self>> {
+        let profile = |item: &Value| {
+            Some(Self {
+                id: NodeId(item[0].as_u64()?),
+                revision: item[1].as_u64()?,
+                version: item[2].as_u64()?.try_into().ok()?,
+                address: item[3].as_str()?.into(),
+            })
+        };
+        json.as_array()?.iter().map(profile).collect()
+    }
+}

@@ -1,0 +1,123 @@
+//! Backups, and how the data of one node becomes a new group.
+
+use alloc::sync::Arc;
+use alloc::vec::Vec;
+
+use quorate_base::Random;
+use quorate_base::codec::hash;
+use quorate_raft::{Entries, Entry, EntryKind, HardState, Membership, Raft, Record};
+
+use crate::entry::encode_founding;
+use crate::error::OpenError;
+use crate::options::Options;
+use crate::stored::Stored;
+
+/// The committed state of a running node. A backup is a directory with a copy of its snapshot, and its journal.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Backup {
+    /// The index of the [snapshot file](crate::File::Snapshot) to copy first, or 0 if there is none.
+    ///
+    /// If the node has removed that file before you open it, ask for another backup.
+    pub snapshot_index: u64,
+    /// The contents of the file [`Backup::JOURNAL`]. Create it last, and atomically.
+    pub journal: Vec<u8>,
+}
+
+impl Backup {
+    /// The name of a backup's journal. It differs from a node's, because a node that starts from an old copy of its
+    /// journal has forgotten its votes.
+    pub const JOURNAL: &str = "backup";
+
+    pub(crate) fn of(raft: &Raft) -> Self {
+        let snapshot = raft.snapshot().as_ref().clone();
+        let position = snapshot.position;
+        let first_index = position.index + 1;
+        let committed = raft.log().range(first_index..raft.commit_index() + 1);
+        let entries: Vec<_> = committed.map(|(_, entry)| entry.clone()).collect();
+        let mut journal = Record::Snapshot(snapshot).encode();
+        if !entries.is_empty() {
+            let entries =
+                Entries::new(position.prefix_hash, entries).expect("a log is a chain of hashes");
+            Record::Entries {
+                first_index,
+                entries,
+            }
+            .encode_into(&mut journal);
+        }
+        raft.seal().encode_into(&mut journal);
+        // Without the hash, a truncated copy would pass for a write that a crash interrupted.
+        journal.extend(hash(&journal).to_be_bytes());
+        Self {
+            snapshot_index: position.index,
+            journal,
+        }
+    }
+}
+
+impl Stored {
+    /// Checks the contents of [`Backup::JOURNAL`]. `snapshots` are the indexes of the snapshot files beside it.
+    ///
+    /// # Errors
+    ///
+    /// If the backup is damaged or incomplete.
+    pub fn read_backup(
+        contents: &[u8],
+        snapshots: impl IntoIterator<Item = u64>,
+    ) -> Result<Self, OpenError> {
+        let (journal, _) = contents
+            .split_last_chunk()
+            .filter(|(journal, expected)| hash(journal).to_be_bytes() == **expected)
+            .ok_or(OpenError::DamagedBackup)?;
+        Self::read(Some(journal), None, snapshots).map_err(|_| OpenError::DamagedBackup)
+    }
+
+    /// Turns a backup, or the directory of a stopped node, into a new group whose only voter is the node of `options`.
+    ///
+    /// Durably copy the snapshot that [`Stored::raft`] names to an empty directory, and pass the result to
+    /// [`Node::open`](crate::Node::open). The new group has its own ID, so the old members and sessions are refused.
+    ///
+    /// # Errors
+    ///
+    /// If the source holds no log.
+    pub fn into_new_group(mut self, options: &Options) -> Result<Self, OpenError> {
+        let log = &mut self.restored;
+        if log.entries.is_empty() && log.snapshot.position.index == 0 {
+            return Err(OpenError::NothingToRestore);
+        }
+        let position = log.snapshot.position;
+        let last_term = log.entries.last().map_or(position.term, Entry::term);
+        let term = log.hard_state.term.max(last_term) + 1;
+        let group = Random::new(options.seed.rotate_left(32)).next_u64() | 1;
+        let founding = Entry::new(0, term, EntryKind::Command, encode_founding(group));
+
+        // Entries beyond the commit index are kept, because the leader may have acknowledged them.
+        let old = core::mem::take(&mut log.entries)
+            .into_iter()
+            .chain([founding]);
+        let mut hash = position.prefix_hash;
+        for (index, entry) in (log.boundary.index + 1..).zip(old) {
+            if index <= position.index {
+                continue;
+            }
+            // A membership change would bring old members back.
+            let (kind, payload) = match entry.kind() {
+                EntryKind::Membership => (EntryKind::NoOp, Arc::default()),
+                kind => (kind, Arc::clone(entry.payload())),
+            };
+            let entry = Entry::new(hash, entry.term(), kind, payload);
+            hash = entry.prefix_hash();
+            log.entries.push(entry);
+        }
+        log.boundary = position;
+        log.snapshot.membership = Membership::of_voters([options.raft.id])?;
+        log.hard_state = HardState {
+            term,
+            vote: None,
+            commit_index: position.index + log.entries.len() as u64,
+        };
+        self.snapshots.retain(|index| *index == position.index);
+        self.roster = None;
+        Ok(self)
+    }
+}

@@ -1,0 +1,153 @@
+//! Timing within a group: three nodes on links with a limited bandwidth, in simulated time.
+
+use std::collections::VecDeque;
+
+use quorate_base::{Micros, NodeId};
+use quorate_host::{Frame, Input, LinkId, Options, Output, Request, RequestId, Task, Warning};
+
+use crate::driver::{Driver, options};
+
+const BYTES_PER_MILLI: u64 = 100;
+
+/// The ID of a node is its position, and also the ID of each link to it.
+struct Group {
+    nodes: [Driver; 3],
+    /// The frames from one node to another, with their arrival times.
+    links: [[VecDeque<(Micros, Frame)>; 3]; 3],
+    sent_bytes: u64,
+}
+
+impl Group {
+    /// Node 0 leads.
+    fn new(configure: impl Fn(&mut Options)) -> Self {
+        let mut nodes = [0, 1, 2].map(|id| {
+            let mut options = options(id);
+            configure(&mut options);
+            Driver::create(options, &[0, 1, 2])
+        });
+        for (own, other) in [(0, 1), (1, 0), (0, 2), (2, 0), (1, 2), (2, 1)] {
+            let (link, peer) = (LinkId(other as u64), nodes[other].node.identity());
+            nodes[own]
+                .node
+                .handle(Micros::ZERO, Input::Connected { link, peer });
+        }
+        let mut group = Self {
+            nodes,
+            links: Default::default(),
+            sent_bytes: 0,
+        };
+        group.run(2_000);
+        group.nodes[0].enqueue(Request::TransferLeadership(Some(NodeId(0))));
+        group.run(100);
+        group
+    }
+
+    /// Returns all outputs except frames.
+    fn run(&mut self, millis: u64) -> Vec<Output> {
+        let mut others = Vec::new();
+        for own in (0..millis).flat_map(|_| 0..3) {
+            let driver = &mut self.nodes[own];
+            driver.now = driver.now + Micros::from_millis(1);
+            for (link, from) in (0..).map(LinkId).zip(&mut self.links) {
+                let arrived = from[own].partition_point(|(at, _)| *at <= driver.now);
+                for (_, frame) in from[own].drain(..arrived) {
+                    driver.node.handle(driver.now, Input::Frame { link, frame });
+                }
+            }
+            for output in driver.settle() {
+                let Output::Send { link, frame } = output else {
+                    others.push(output);
+                    continue;
+                };
+                let mut bytes = Vec::new();
+                frame.encode_into(&mut bytes);
+                self.sent_bytes += bytes.len() as u64;
+                let queue = &mut self.links[own][usize::try_from(link.0).unwrap()];
+                let start = queue.back().map_or(driver.now, |(at, _)| *at);
+                queue.push_back((
+                    start + Micros(bytes.len() as u64 * 1_000 / BYTES_PER_MILLI),
+                    frame,
+                ));
+            }
+        }
+        others
+    }
+
+    fn write(&mut self, node: usize, count: usize) -> Vec<Output> {
+        let write = |_| {
+            self.nodes[node].enqueue(Request::Propose(vec![0; 100]));
+            self.run(50)
+        };
+        (0..count).flat_map(write).collect()
+    }
+}
+
+#[test]
+fn a_large_command_on_a_slow_link_travels_once_and_causes_no_election() {
+    let mut group = Group::new(|_| {});
+    let term = group.nodes[0].node.status().term;
+    let input = Input::Request {
+        id: RequestId(99),
+        request: Request::Propose(vec![0; 1_000_000]),
+        deadline: Micros::MAX,
+    };
+    group.nodes[1].node.handle(Micros::ZERO, input);
+    assert!(matches!(group.run(30_000)[..], [Output::Executed { .. }]));
+    assert_eq!(group.nodes[0].node.status().term, term);
+    assert!(group.sent_bytes < 3_200_000, "{}", group.sent_bytes);
+}
+
+#[test]
+fn a_node_waits_for_the_snapshot_of_another_but_not_forever() {
+    let mut group = Group::new(|options| options.snapshot_bytes = 10_000);
+    group.nodes[0].holds_snapshots = true;
+    let has_snapshot =
+        |group: &Group| [1, 2].map(|id| group.nodes[id].node.status().snapshot_index > 0);
+    let outputs = group.write(1, 100);
+    assert!(
+        outputs
+            .iter()
+            .any(|it| matches!(it, Output::Task(Task::Snapshot { .. })))
+    );
+    assert_eq!(has_snapshot(&group), [false, false]);
+    group.write(1, 80);
+    assert_eq!(has_snapshot(&group), [true, false]);
+}
+
+#[test]
+fn a_blocked_state_machine_bounds_its_log_and_does_not_block_the_group() {
+    for blocked in [0, 2] {
+        let mut group = Group::new(|options| options.max_backlog_bytes = 2_000);
+        group.nodes[blocked].is_stuck = true;
+        let outputs = group.write(1, 100);
+        assert!(
+            outputs
+                .iter()
+                .any(|it| matches!(it, Output::Warning(Warning::Backlog(_))))
+        );
+        assert!(group.nodes[blocked].node.raft().last_index() < 30);
+        let mut followers = group.nodes.iter().flat_map(|it| it.node.status().followers);
+        let follower = followers.find(|it| it.id.0 == blocked as u64).unwrap();
+        assert!(
+            follower.lag > 50 && follower.apply_lag > Some(50),
+            "{follower:?}"
+        );
+    }
+}
+
+#[test]
+fn time_is_the_leaders_and_keeps_passing_under_a_slower_clock() {
+    let mut group = Group::new(|_| {});
+    for (driver, seconds) in group.nodes.iter_mut().zip([5_000, 9_000, 1_000]) {
+        driver
+            .node
+            .set_clock(driver.now, Micros::from_secs(seconds));
+    }
+    let seconds = |group: &Group| group.nodes.each_ref().map(|it| it.time.0 / 1_000_000);
+    group.write(1, 1);
+    assert_eq!(seconds(&group), [5_000; 3]);
+    group.nodes[0].enqueue(Request::TransferLeadership(Some(NodeId(2))));
+    group.run(3_000);
+    group.write(1, 1);
+    assert_eq!(seconds(&group), [5_003; 3]);
+}

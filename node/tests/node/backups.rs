@@ -1,0 +1,68 @@
+//! Backups, and new groups that start from them.
+
+use std::fs;
+
+use quorate_node::{Error, Node, NodeId, StartError, Uncertainty};
+
+use crate::support::{Group, Store, put};
+
+#[tokio::test]
+async fn a_restored_group_has_the_backup_and_refuses_old_members_and_sessions() {
+    for has_snapshot in [false, true] {
+        let mut group = Group::new(2).await;
+        let (node, backup) = (group.node(1), group.directory(100));
+        let session = node.open_session().await.unwrap();
+        node.call(session, 1, put("a", "1")).await.unwrap();
+        if has_snapshot {
+            group.node(2).checkpoint().await.unwrap();
+        }
+        node.propose(put("a", "2")).await.unwrap();
+        group.node(2).backup(&backup).await.unwrap();
+        assert!(matches!(node.backup(&backup).await, Err(Error::Backup(_))));
+        node.propose(put("a", "after")).await.unwrap();
+        group.close(1).await;
+        Node::<Store>::open(group.config(100)).await.unwrap_err();
+        Node::<Store>::restore(group.config(1), &backup)
+            .await
+            .unwrap_err();
+        fs::remove_dir_all(group.directory(1)).unwrap();
+        let running = Node::<Store>::restore(group.config(1), group.directory(2)).await;
+        assert!(matches!(running, Err(StartError::DirectoryInUse(_))));
+
+        let restored = group.insert(Node::restore(group.config(1), &backup).await.unwrap());
+        group.switch.wait_for_redials().await;
+        let stale = restored.call(session, 2, put("a", "stale")).await;
+        assert!(matches!(
+            stale,
+            Err(Error::Unknown(Uncertainty::Session(_)))
+        ));
+        let joined = group.join(3).await;
+        restored.add_voter(NodeId(3)).await.unwrap();
+        assert_eq!(joined.read(Store::clone).await.unwrap().written, ["1", "2"]);
+        assert_ne!(joined.status().group, node.status().group);
+    }
+}
+
+#[tokio::test]
+async fn a_damaged_backup_is_refused() {
+    let group = Group::new(1).await;
+    let (node, backup) = (group.node(1), group.directory(100));
+    node.checkpoint().await.unwrap();
+    node.propose(put("a", &"x".repeat(1_000))).await.unwrap();
+    node.backup(&backup).await.unwrap();
+    for path in fs::read_dir(&backup).unwrap().map(|it| it.unwrap().path()) {
+        let intact = fs::read(&path).unwrap();
+        let mut flipped = intact.clone();
+        flipped[intact.len() / 2] ^= 1;
+        for damaged in [&flipped, &intact[..intact.len() / 2]] {
+            fs::write(&path, damaged).unwrap();
+            Node::<Store>::restore(group.config(2), &backup)
+                .await
+                .unwrap_err();
+        }
+        fs::write(&path, intact).unwrap();
+    }
+    Node::<Store>::restore(group.config(2), &backup)
+        .await
+        .unwrap();
+}

@@ -1,0 +1,74 @@
+// Copies files to a backup, and from a backup or a surviving directory to a new group.
+
+import { readFile, readdir } from "node:fs/promises";
+import { join, resolve } from "node:path";
+
+import { JOURNAL } from "../../disk/directory.js";
+import { lock } from "../../disk/lock.js";
+import { refuse } from "./options.js";
+import { SnapshotFiles, readSnapshot, snapshotName } from "./snapshot-files.js";
+import { Storage } from "./storage.js";
+
+/** The name of a backup's journal. */
+export const BACKUP = "backup";
+const TEMPORARY = "new-0";
+const COPY_BYTES = 1 << 20;
+
+/** @param {import("../../quorate_host.js").Host} host @param {string} from @param {string} to */
+export async function writeBackup(host, from, to) {
+  const target = await Storage.open(to);
+  try {
+    await requireUnused(target);
+    for (;;) {
+      const { index, journal } = host.backup();
+      try {
+        await copySnapshot(from, target, index);
+      } catch (error) {
+        // A newer snapshot may have replaced it.
+        if (Object(error).code === "ENOENT" && host.status().snapshotIndex > index) continue;
+        throw error;
+      }
+      return await target.run([{ do: "write", file: TEMPORARY, bytes: journal }, ...commit(BACKUP)]);
+    }
+  } finally {
+    await target.close();
+  }
+}
+
+/** Locks a surviving directory, which shows that its node has stopped. @param {string} source */
+export async function lockSource(source) {
+  if (!(await readdir(source)).includes(JOURNAL)) return undefined;
+  // A failing disk is often read-only or full, and no node can run on it.
+  return lock(resolve(source)).catch((error) => {
+    if (error.code !== "EROFS" && error.code !== "ENOSPC") throw error;
+    return undefined;
+  });
+}
+
+/** @param {string} source @returns {Promise<import("../../quorate_host.js").Contents>} */
+export async function readSource(source) {
+  const names = await readdir(source);
+  const read = (/** @type {string} */ name) => (names.includes(name) ? readFile(join(source, name)) : undefined);
+  return { names, backup: await read(BACKUP), journal: (await read(JOURNAL)) ?? new Uint8Array() };
+}
+
+/** @param {Storage} target */
+export async function requireUnused(target) {
+  const names = await readdir(target.path("."));
+  refuse(names.includes(JOURNAL) || names.includes(BACKUP), `${target.path(".")} holds data: choose a new directory`);
+}
+
+/** Verifies a snapshot, and copies it durably. @param {string} from @param {Storage} target @param {number} index */
+export async function copySnapshot(from, target, index) {
+  if (index === 0) return;
+  await readSnapshot(join(from, snapshotName(index)), async (snapshot) => {
+    await snapshot.verify();
+    await new SnapshotFiles(target).write(TEMPORARY, snapshot.pieces(0, COPY_BYTES));
+  });
+  await target.run(commit(snapshotName(index)));
+}
+
+/** @param {string} to @returns {import("./storage.js").Operation[]} */
+function commit(to) {
+  return [{ do: "sync", file: TEMPORARY }, { do: "rename", file: TEMPORARY, to }, { do: "syncDirectory" }];
+}

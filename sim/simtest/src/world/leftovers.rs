@@ -1,0 +1,96 @@
+//! What remains of an earlier group: its nodes, its clients and its backup.
+
+use quorate_base::NodeId;
+use quorate_host::{File, Frame, Identity, Input, Operation, Request, Stored};
+use quorate_raft::roster::{Disk, DiskId};
+
+use super::clients::Caller;
+use super::machine::encode;
+use super::{Checked, ELECTION_TIMEOUT, World};
+
+const STRANGER: NodeId = NodeId(1_000);
+
+impl World {
+    /// A node of an earlier group with the same founders connects. It remembers other disks under their IDs.
+    pub(super) fn meet_stranger(&mut self, node: NodeId, victim: NodeId) {
+        let Some(process) = self.server(node).process.as_ref().filter(|it| it.is_ready) else {
+            return;
+        };
+        let (life, is_member) = (process.life, process.node.raft().last_index() > 0);
+        let peer = Identity {
+            id: STRANGER,
+            disk: DiskId(0),
+            ..process.node.identity()
+        };
+        let link = self.dead_end(life);
+        self.input(life, Input::Connected { link, peer });
+        let mut frames = vec![Frame::Roster(vec![(victim, Disk::Known(DiskId(0)))])];
+        frames.extend(is_member.then(|| Frame::Excluded("a stranger says so".into())));
+        for frame in frames {
+            self.input(life, Input::Frame { link, frame });
+        }
+        self.input(life, Input::Disconnected(link));
+    }
+
+    /// Clients of an earlier group continue their sessions, which were opened at the same indexes as this group's.
+    pub(super) fn use_stale_sessions(&mut self, node: NodeId) {
+        let process = self.server(node).process.as_ref();
+        let last = process.map_or(0, |it| it.node.raft().last_index());
+        for session in last.saturating_sub(8)..last {
+            let sequence = 1 + self.random.below(2);
+            self.call_stale(node, session, sequence);
+        }
+    }
+
+    pub(super) fn call_stale(&mut self, node: NodeId, session: u64, sequence: u64) {
+        let command = encode(self.oracle.forbidden_command());
+        self.request(
+            node,
+            Request::Call {
+                session,
+                sequence,
+                command,
+            },
+            Caller::Fault,
+        );
+    }
+
+    /// Starts a new group from a backup, and adds a voter. One old member keeps running.
+    pub(super) fn restore_group(&mut self) -> Checked {
+        let survivor = self.nemesis.members[self.random.index(self.nemesis.members.len())];
+        let server = self.server(survivor);
+        let source = &server
+            .process
+            .as_ref()
+            .expect("the group has recovered")
+            .node;
+        let (backup, term) = (source.backup(), source.raft().term());
+        let file = File::Snapshot(backup.snapshot_index);
+        let snapshot = server.disk.read(file).map(<[u8]>::to_vec);
+        for node in (1..=self.servers.len() as u64).map(NodeId) {
+            self.server_mut(node).is_retired = true;
+            self.kill(node, ELECTION_TIMEOUT);
+        }
+        self.oracle.forget_leaders_after(term);
+        self.coverage.restores += 1;
+
+        let founder = self.add_server();
+        let options = self.options(founder);
+        let stored = Stored::read_backup(&backup.journal, [backup.snapshot_index])
+            .and_then(|stored| stored.into_new_group(&options))
+            .map_err(|error| format!("the backup of {survivor} cannot be restored: {error}"))?;
+        if let Some(bytes) = snapshot {
+            self.server_mut(founder)
+                .disk
+                .perform(Operation::Write { file, bytes })?;
+        }
+        self.server_mut(founder).restored = Some(stored);
+        self.start(founder)?;
+        self.server_mut(survivor).is_retired = false;
+        self.start(survivor)?;
+        self.server_mut(survivor).is_retired = true;
+        self.grow_from(founder);
+        self.restart_clients(founder);
+        Ok(())
+    }
+}
