@@ -1,6 +1,8 @@
 // Passes dropped files to the page that can open them. They stay in IndexedDB until that page has loaded.
 
 const WORKBENCH = "workbench.html";
+const KEPT = "quorate-workbench-files";
+const KEPT_MS = 24 * 3_600_000;
 
 /** Passes on files that were dropped on the laboratory, except for a scenario and for a trace that it has asked for. */
 export async function routeDrop(files, awaitsTrace) {
@@ -58,18 +60,55 @@ async function handOver(files, page) {
   location.assign(isStored ? `${page}?files` : page);
 }
 
+/**
+ * Stores the workbench's files for a reload of this tab.
+ *
+ * @param {Map<string, unknown>} files
+ */
+export async function keep(files) {
+  try {
+    // Keys sort by time, so that those of closed tabs can expire.
+    const key = `${Date.now()} ${Math.random()}`;
+    await transact((store) => {
+      const previous = sessionStorage.getItem(KEPT);
+      if (previous) store.delete(previous);
+      store.delete(IDBKeyRange.bound("", String(Date.now() - KEPT_MS)));
+      sessionStorage.setItem(KEPT, key);
+      return store.put(files, key);
+    });
+  } catch {
+    // Without storage, the page asks for the files again after a reload.
+  }
+}
+
+/** @returns {Promise<Map<string, unknown> | undefined>} What `keep` stored, unless the page was opened afresh. */
+export async function takeKept() {
+  if (performance.getEntriesByType("navigation")[0]?.type === "navigate") return undefined;
+  return transact((store) => store.get(sessionStorage.getItem(KEPT) ?? "")).catch(() => undefined);
+}
+
 /** Replaces the stored files, and returns the previous ones. */
-function exchange(files) {
-  return new Promise((resolve, reject) => {
+async function exchange(files) {
+  const previous = await transact((store) => {
+    const request = store.get(0);
+    store.put(files, 0);
+    return request;
+  });
+  return previous ?? [];
+}
+
+/** @param {(store: IDBObjectStore) => IDBRequest} work */
+async function transact(work) {
+  const database = await new Promise((resolve, reject) => {
     const opening = indexedDB.open("quorate-handover");
     opening.onupgradeneeded = () => opening.result.createObjectStore("files");
     opening.onerror = () => reject(opening.error);
-    opening.onsuccess = () => {
-      const transaction = opening.result.transaction("files", "readwrite");
-      const previous = transaction.objectStore("files").get(0);
-      transaction.objectStore("files").put(files, 0);
-      transaction.oncomplete = () => resolve(previous.result ?? []);
-      transaction.onabort = () => reject(transaction.error);
-    };
+    opening.onsuccess = () => resolve(opening.result);
+  });
+  const transaction = database.transaction("files", "readwrite");
+  const request = work(transaction.objectStore("files"));
+  return new Promise((resolve, reject) => {
+    transaction.oncomplete = () => resolve(request.result);
+    transaction.onabort = () => reject(transaction.error);
   });
 }

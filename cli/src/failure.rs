@@ -33,6 +33,9 @@ pub(crate) enum Failure {
     /// A file that is not a readable document.
     #[error("{path}: {1}", path = .0.display())]
     Document(PathBuf, inspect::OpenError),
+    /// The directory of a Raft node cannot be read.
+    #[error("{path}: {1}", path = .0.display())]
+    RaftDirectory(PathBuf, String),
     /// Two copies of a document cannot be merged.
     #[error("{0}")]
     Copies(inspect::CompareError),
@@ -55,7 +58,7 @@ pub(crate) enum Failure {
     #[error("{path}: {1}", path = .0.display())]
     State(PathBuf, String),
     /// The recording, the policies and the options do not make a study.
-    #[error("{0}")]
+    #[error("{0}{hint}", hint = option_for(.0))]
     Study(#[from] StudyError),
     /// The policies cannot be compared.
     #[error("{0}")]
@@ -75,4 +78,13 @@ pub(crate) enum Failure {
     /// The cluster could not be set up.
     #[error("{0}")]
     SetUp(ScenarioError),
+}
+
+const fn option_for(error: &StudyError) -> &'static str {
+    match error {
+        StudyError::NoCpuRequest => " with --cpu-request",
+        StudyError::NoUnit => " with --unit requests, --unit cores or --unit millicores",
+        StudyError::Cpu(_) => " (--cpu-request, --cpu-limit, --slo)",
+        _ => "",
+    }
 }

@@ -8,8 +8,8 @@ use std::sync::Arc;
 use clap::{Args, ValueEnum};
 use quorate_advisor::study::Columns;
 use quorate_traces::{
-    BadRows, Choice, Choices, DateOrder, DecimalSign, Meaning, OpenError, Opened, ReadReport,
-    TimeUnit, Trace,
+    BadRows, Choice, Choices, DateOrder, DecimalSign, LoadUnit, Meaning, OpenError, Opened,
+    ReadReport, TimeUnit, Trace,
 };
 
 use crate::failure::Failure;
@@ -96,17 +96,19 @@ const READING: &str = "reading {bar:32} {percent:>3} %  {bytes_per_sec}, {eta} l
 impl LoadArguments {
     /// Reads a file, and prints what the user must know about it.
     pub(crate) fn open(&self, path: &Path) -> Result<Opened, Failure> {
-        Ok(self.open_with_columns(path)?.0)
+        let mut source = Source::new(path, self.choices()?)?;
+        source.open(path, false)
     }
 
-    /// Like [`Self::open`], and also returns the file's other columns.
-    pub(crate) fn open_with_columns(&self, path: &Path) -> Result<(Opened, Source), Failure> {
+    /// Like [`Self::open`], but recognizes CPU usage, and also returns the file for its other columns.
+    pub(crate) fn open_with_unit(
+        &self,
+        path: &Path,
+        unit: Option<LoadUnit>,
+    ) -> Result<(Opened, Source), Failure> {
         let mut source = Source::new(path, self.choices()?)?;
-        let opened = source.open(path)?;
-        for note in &opened.notes {
-            eprintln!("note: {note}");
-        }
-        tell_skipped(&opened.report);
+        source.choices.unit = unit;
+        let opened = source.open(path, true)?;
         Ok((opened, source))
     }
 
@@ -190,29 +192,27 @@ impl Source {
         })
     }
 
-    fn open(&mut self, path: &Path) -> Result<Opened, Failure> {
+    fn open(&mut self, path: &Path, has_unit: bool) -> Result<Opened, Failure> {
         let name = path.file_name().unwrap_or_default().to_string_lossy();
         let progress = Progress::new(READING, "");
         let mut show = |done| progress.show(done, self.length);
-        Trace::open(&name, &mut self.bytes, &self.choices, &mut show)
-            .map_err(|error| Failure::Load(path.into(), error))
+        let opened = if has_unit {
+            Trace::open_with_unit(&name, &mut self.bytes, &self.choices, &mut show)
+        } else {
+            Trace::open(&name, &mut self.bytes, &self.choices, &mut show)
+        }
+        .map_err(|error| Failure::Load(path.into(), error))?;
+        drop(progress);
+        for note in &opened.notes {
+            eprintln!("note: {note}");
+        }
+        tell_skipped(&opened.report);
+        Ok(opened)
     }
-}
 
-/// The other columns of an opened file.
-pub(crate) struct FileColumns<'a>(pub(crate) &'a Opened, pub(crate) Source);
-
-impl Columns for FileColumns<'_> {
-    fn names(&self) -> &[String] {
-        self.0.columns()
-    }
-
-    fn read(&mut self, name: &str) -> Result<Vec<Option<u64>>, String> {
-        let Self(opened, Source { bytes, choices, .. }) = self;
-        bytes.rewind().map_err(|error| error.to_string())?;
-        opened
-            .column(name, bytes, choices)
-            .map_err(|error| error.to_string())
+    /// The other columns of the opened file.
+    pub(crate) fn columns(&mut self, opened: &Opened) -> impl Columns {
+        (opened, &mut self.bytes, &self.choices)
     }
 }
 

@@ -21,6 +21,7 @@ mod mutant;
 mod mutants;
 mod policy;
 mod progress;
+mod prometheus;
 mod run;
 mod scale;
 mod seeds;
@@ -73,11 +74,14 @@ enum Command {
     /// List the built-in scenarios.
     #[command(after_help = "Example:\n  quorate scenarios")]
     Scenarios,
-    /// Find better settings for your autoscaler, from its manifest and a load trace.
+    /// Find better settings for your autoscalers, from their manifests and their recorded load.
     #[command(
-        after_help = "The advice is for the first --policy [default: hpa]. The other policies, \
-        quorate and hpa are tuned alike for comparison.\n\n\
-        Example:\n  quorate advise requests.csv --policy hpa.yaml --capacity 200 --write-cheapest new.yaml"
+        after_help = "With a recording, the advice is for the first --policy [default: hpa]. Further \
+        policies are tuned alike for comparison.\n\n\
+        Examples:\n  \
+        kubectl get deploy,sts,hpa -o yaml | quorate advise --prometheus http://localhost:9090\n  \
+        quorate advise cpu.csv --policy web.yaml --write-cheapest new.yaml\n  \
+        quorate advise requests.csv --policy hpa.yaml --capacity 200"
     )]
     Advise(scale::AdviseArguments),
     /// Replay a load trace against autoscaling policies and compare them.
@@ -105,11 +109,13 @@ enum Command {
     /// Check whether a history of client operations is linearizable.
     #[command(after_help = "Example:\n  quorate lincheck history.edn")]
     Lincheck(lincheck::LincheckArguments),
-    /// Show a saved document's size, writers and deleted or hidden edits, or compare two copies.
+    /// Show a saved document's size, writers and deleted or hidden edits, compare two copies, or show a Raft node's
+    /// log.
     #[command(after_help = "Examples:\n  \
         quorate inspect trip.doc\n  \
         quorate inspect data/trip --path /todos\n  \
-        quorate inspect phone.doc laptop.doc")]
+        quorate inspect phone.doc laptop.doc\n  \
+        quorate inspect kv-data/1 --entry 42")]
     Inspect(inspect::InspectArguments),
 }
 

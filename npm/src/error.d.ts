@@ -78,6 +78,8 @@ export type LaterErrorCode =
   | "bad-result"
   /** The membership change would leave no majority among the voters that respond. It was not made. */
   | "unsafe-change"
+  /** The snapshot of a checkpoint could not be written. The node keeps running. */
+  | "snapshot-failed"
   /** The node's state machine disagrees with a majority of the voters, and the node has stopped. */
   | "diverged"
   /** `checkMachine` found a fault in the state machine. The message is the report. */

@@ -364,8 +364,8 @@ export interface InvariantView {
 export interface CheckMachineOptions<Command = any> {
   /** Returns a new state machine in its initial state, as `RaftNode.open` takes it. */
   machine: () => CheckedMachine<Command>;
-  /** Returns the next command. Draw keys from a small range, so that commands affect each other. */
-  commands: (random: SeededRandom) => Command;
+  /** Returns the next command for `machine`. Draw keys from a small range, so that commands affect each other. */
+  commands: (random: SeededRandom, machine?: any) => Command;
   /** The number of voters, from 1 to 9. The default is 3. */
   nodes?: number;
   /** How many seeds to run from 0, or a range that excludes its end. The default is 100. */
@@ -375,7 +375,7 @@ export interface CheckMachineOptions<Command = any> {
 }
 
 /** A `StateMachine` or a `StreamingStateMachine` of `quorate/raft/node`. */
-export type CheckedMachine<Command = any> = { apply(command: Command): unknown } & (
+export type CheckedMachine<Command = any> = { apply(command: Command, context?: any): unknown } & (
   | { snapshot(): Uint8Array; restore(state: Uint8Array): void }
   | {
       snapshotStream(): Iterable<Uint8Array | string> | AsyncIterable<Uint8Array | string>;

@@ -90,6 +90,9 @@ pub struct Job {
 pub struct Reading {
     pub name: String,
     pub sample: Option<Sample>,
+    /// The text after a value of the load.
+    pub unit: String,
+    pub is_cpu: bool,
     pub rows: usize,
     pub step: Micros,
     pub duration: Micros,
@@ -135,6 +138,9 @@ pub struct Scores {
     pub oracle: Option<OracleRow>,
     pub sizes: Sizes,
     pub capacity: Fact,
+    pub cpu_limit: Option<Fact>,
+    /// The comparison with the recorded replicas.
+    pub fit: Option<String>,
     /// Present if a metric depends on it.
     pub request_duration: Option<Fact>,
     pub metrics: Vec<Metric>,
@@ -153,6 +159,9 @@ pub struct Sizes {
     /// The requests per second that fully use a replica, in thousandths.
     pub rate_milli: u64,
     pub request_millis: u64,
+    pub cpu_request_milli: Option<u64>,
+    pub cpu_limit_milli: Option<u64>,
+    pub overload_percent: u32,
     pub peak_nodes: u32,
     pub min_nodes: u32,
     pub max_nodes: u32,
@@ -183,7 +192,9 @@ pub struct Warning {
 /// The findings of a tuning.
 #[derive(Default, Serialize, Deserialize)]
 pub struct Tuned {
-    pub headline: Vec<String>,
+    pub headline: Option<String>,
+    /// The comparison of the policies at equal overload.
+    pub verdict: Option<String>,
     /// The warnings that the scores lack.
     pub warnings: Vec<String>,
     pub advice: Option<Advice>,
@@ -196,17 +207,20 @@ pub struct Tuned {
 pub struct Advice {
     /// Says on which parts of the recording the settings were chosen and tested.
     pub method: String,
-    pub today: Spot,
-    /// The cheapest, the safest, and perhaps a trade-off.
+    /// The heading of the table, which names the tested part.
+    pub period: String,
+    pub today: Outcome,
+    /// The headline describes the first.
     pub suggestions: Vec<Suggestion>,
 }
 
-#[derive(Clone, Default, Serialize, Deserialize)]
+#[derive(Clone, Serialize, Deserialize)]
 pub struct Suggestion {
-    pub text: String,
-    /// The new settings and their result on the tested part, unless no change is advised.
-    pub point: Option<Point>,
-    pub changes: Vec<String>,
+    pub kind: String,
+    /// The new settings, and their result on the tested part.
+    pub entry: Entry,
+    pub tested: Outcome,
+    /// A unified diff, or a list of changes.
     pub diff: String,
     /// The name and the bytes of the changed manifest.
     pub file: Option<(String, Vec<u8>)>,
@@ -262,6 +276,9 @@ pub struct Chart {
     /// The requests per second that a node serves within the service level.
     pub rate_per_node: f64,
     pub demand: String,
+    /// The recorded replicas, and those of the first proposal. Either may be empty.
+    pub recorded: String,
+    pub proposed: String,
     pub lines: Vec<Line>,
     pub columns: Vec<Column>,
 }

@@ -3,6 +3,7 @@
 use quorate::autoscale::{Guards, Policy, Strategy};
 use quorate_advisor::MetricMapping;
 use quorate_advisor::study::Inputs;
+use quorate_manifests::Pod;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -59,6 +60,11 @@ pub struct Entry {
     /// The metrics that the importer recognized.
     pub mappings: Vec<MetricMapping>,
     pub notes: Vec<String>,
+    /// The name in the manifest, with its namespace.
+    #[serde(default)]
+    pub title: Option<String>,
+    #[serde(default)]
+    pub pod: Pod,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -83,6 +89,8 @@ impl Entry {
             keeps_maximum: false,
             mappings: Vec::new(),
             notes: Vec::new(),
+            title: None,
+            pod: Pod::default(),
         }
     }
 
@@ -92,6 +100,7 @@ impl Entry {
         Self {
             mappings: self.mappings.clone(),
             notes: self.notes.clone(),
+            pod: self.pod,
             ..Self::new(&name, description, Origin::Sweep, policy)
         }
     }

@@ -1,5 +1,5 @@
 // Compiles the workbench's module once, and starts it in a worker and in the page.
-import { takeOver } from "./handover.js";
+import { keep, takeKept, takeOver } from "./handover.js";
 import init from "./quorate-workbench.js";
 
 const WORKER = "workbench-worker.js";
@@ -19,7 +19,10 @@ await new Promise((ready) => worker.addEventListener("message", ready, { once: t
 
 window.quorateWorker = worker;
 window.quorateFiles = await takeOver();
+const kept = await takeKept();
+worker.addEventListener("message", ({ data }) => data instanceof Map && keep(data));
 await init({ module_or_path: module });
+if (kept) worker.postMessage(kept);
 document.getElementById("loading")?.remove();
 
 try {

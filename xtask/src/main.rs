@@ -52,7 +52,7 @@ enum Command {
     Check,
     /// `test`, then `check` and further tests: what must pass before a change lands
     Ci(test::CiOptions),
-    /// `test --full`, then what only a release needs: optimized builds, bundlers, budgets
+    /// `test --full`, then what only a release needs: optimized builds, bundlers, platforms, budgets
     ReleaseCheck,
     /// Check the rules of ARCHITECTURE.md that a program can check
     Tidy,

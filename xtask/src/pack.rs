@@ -47,7 +47,7 @@ struct Module {
 }
 
 /// The slowest to build comes first: `wasm-opt` works on it while the others are compiled.
-const MODULES: [Module; 7] = [
+const MODULES: [Module; 8] = [
     // Whole campaigns may run in it. Higher levels make it a fifth faster, but double its build time.
     Module {
         name: "quorate_simulation",
@@ -74,6 +74,13 @@ const MODULES: [Module; 7] = [
     Module {
         name: "quorate_manifests",
         directory: "manifests",
+        compiled: "'z'",
+        inlined: None,
+        optimised: &["-Oz"],
+    },
+    Module {
+        name: "quorate_advise",
+        directory: "advise",
         compiled: "'z'",
         inlined: None,
         optimised: &["-Oz"],

@@ -57,14 +57,14 @@ enum Part {
     Named(fn(&str) -> bool),
 }
 
-const BUDGETS: [Budget; 10] = [
+const BUDGETS: [Budget; 11] = [
     Budget {
         what: "npm package, documents (wasm and scripts)",
         directory: "npm/dist",
         part: Part::Entry("index.js"),
         // Text takes a sixth of it, and so do sync, undo, presence and the log format together. Paths of the machine
         // that builds it are in it, and not always as short.
-        bytes: 239_000,
+        bytes: 246_400,
     },
     Budget {
         what: "npm package, autoscaling (wasm and scripts)",
@@ -78,6 +78,12 @@ const BUDGETS: [Budget; 10] = [
         directory: "npm/dist",
         part: Part::Entry("manifests/index.js"),
         bytes: 225_000,
+    },
+    Budget {
+        what: "npm package, advise (wasm and scripts)",
+        directory: "npm/dist",
+        part: Part::Entry("advise/index.js"),
+        bytes: 520_000,
     },
     Budget {
         what: "npm package, legacy formats (wasm and scripts)",
@@ -97,7 +103,7 @@ const BUDGETS: [Budget; 10] = [
         directory: "npm/dist",
         part: Part::Entry("quorate_host.js"),
         // A quarter of it is the simulation behind `checkMachine`.
-        bytes: 187_000,
+        bytes: 209_600,
     },
     Budget {
         what: "npm package, simulator (wasm and scripts)",
@@ -126,7 +132,7 @@ const BUDGETS: [Budget; 10] = [
         directory: "dist",
         part: Part::Named(is_workbench),
         // One module serves as its page and as its worker.
-        bytes: 870_000,
+        bytes: 910_000,
     },
 ];
 

@@ -23,6 +23,8 @@ pub(super) fn document(report: &Report<'_>) -> Value {
             "other_bytes": summary.other_bytes,
         },
         "largest": largest.collect::<Value>(),
+        "fields": report.fields.iter().map(|it| json!({ "path": it.path, "bytes": it.bytes })).collect::<Value>(),
+        "largest_children": report.largest_children.iter().map(node).collect::<Value>(),
         "writers": summary.writers.iter().map(|it| writer(it, summary)).collect::<Value>(),
         "path": report.path,
         "node": report.node.as_ref().map(node),

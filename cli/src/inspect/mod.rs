@@ -1,6 +1,8 @@
 //! `quorate inspect`: what a saved document holds, why it is large, and how two copies differ.
 
 mod json;
+mod raft;
+mod raft_commands;
 mod text;
 
 use std::fmt::Write as _;
@@ -24,7 +26,7 @@ const READER: ReplicaId = ReplicaId::first(NodeId(0));
 /// Which files to inspect, and how much to list.
 #[derive(Debug, Args)]
 pub(crate) struct InspectArguments {
-    /// A saved document, a log, or a directory of the directory store.
+    /// A saved document, a log, a directory of the directory store, or the directory or backup of a Raft node.
     file: PathBuf,
     /// Another copy of the document, to compare with the first.
     other: Option<PathBuf>,
@@ -37,6 +39,9 @@ pub(crate) struct InspectArguments {
     /// Skip this many rows of the contents.
     #[arg(long, value_name = "N", default_value_t = 0, conflicts_with = "other")]
     offset: usize,
+    /// Show this entry of a Raft log in full, instead of the last ones.
+    #[arg(long, value_name = "INDEX", conflicts_with_all = ["other", "path", "offset"])]
+    entry: Option<u64>,
     /// Print the result as one JSON object.
     #[arg(long)]
     json: bool,
@@ -56,6 +61,8 @@ struct Report<'a> {
     inspection: &'a Inspection,
     path: &'a str,
     largest: Vec<Part>,
+    fields: Vec<Part>,
+    largest_children: Vec<Node>,
     node: Option<Node>,
     /// `None` if nothing is visible at the path.
     children: Option<Page<Node>>,
@@ -65,6 +72,9 @@ struct Report<'a> {
 
 /// Prints the facts about one document, or the comparison of two.
 pub(crate) fn run(arguments: &InspectArguments) -> Result<ExitCode, Failure> {
+    if raft::is_directory(&arguments.file) || arguments.entry.is_some() {
+        return raft::run(arguments);
+    }
     let (source, first) = open(&arguments.file)?;
     let (path, limit) = (arguments.path.as_deref().unwrap_or(""), arguments.limit);
     if let Some(other) = &arguments.other {
@@ -86,6 +96,8 @@ pub(crate) fn run(arguments: &InspectArguments) -> Result<ExitCode, Failure> {
         inspection,
         path,
         largest: inspection.largest(limit),
+        fields: inspection.fields(path, limit),
+        largest_children: inspection.largest_children(path, limit),
         node: inspection.node(path),
         children: inspection.children(path, arguments.offset, limit),
         tombstones: inspection.tombstones(path, limit),

@@ -20,7 +20,11 @@ pub(super) fn document(report: &Report<'_>, limit: usize) {
     if report.path.is_empty() {
         size(summary, report.source.encoding);
         largest(report);
+        fields(report);
         writers(summary, limit);
+    } else {
+        largest_children(report);
+        fields(report);
     }
     contents(report);
     heading("Tombstones, newest first", &report.tombstones);
@@ -135,6 +139,28 @@ fn largest(report: &Report<'_>) {
         path => (part.bytes, path.into()),
     });
     shares(parts.collect(), report.source.bytes);
+}
+
+fn fields(report: &Report<'_>) {
+    if !report.fields.is_empty() {
+        println!("\nLargest fields, summed over all items (estimated)");
+        let parts = report
+            .fields
+            .iter()
+            .map(|part| (part.bytes, part.path.clone()));
+        shares(parts.collect(), report.source.bytes);
+    }
+}
+
+fn largest_children(report: &Report<'_>) {
+    if report.largest_children.len() > 1 {
+        println!("\nLargest paths (estimated)");
+        let parts = report
+            .largest_children
+            .iter()
+            .map(|node| (node.bytes, node.path.clone()));
+        shares(parts.collect(), report.source.bytes);
+    }
 }
 
 fn shares(parts: Vec<(usize, String)>, total: usize) {

@@ -6,11 +6,13 @@ use std::process::ExitCode;
 
 use quorate_advisor::decimal;
 use quorate_advisor::study::{
-    Advice, Basis, Capacity, Findings, Offer, Study, Subject, Topic, Tuning, Warning, WarningKind,
+    self, Advice, Basis, Capacity, Findings, Offer, Topic, Tuning, Warning, WarningKind,
 };
+use quorate_traces::LoadUnit;
 
 use super::study::{Prepared, subjects};
-use super::{AdviseArguments, Outcome, compare_all, words};
+use super::table::Table;
+use super::{AdviseArguments, Outcome, compare_all, namespace, words};
 use crate::atomic;
 use crate::failure::Failure;
 use crate::progress::Progress;
@@ -18,11 +20,21 @@ use crate::progress::Progress;
 /// Tunes the policies, prints the advice for the first, and writes the files that were asked for.
 pub(crate) fn advise(arguments: &AdviseArguments) -> Result<ExitCode, Failure> {
     let common = &arguments.study;
-    let prepared = Prepared::new(common, with_rivals(subjects(&common.policy)?)?)?;
+    let Some(path) = &arguments.trace else {
+        return namespace::advise(common, &arguments.source);
+    };
+    let subjects = match &common.policy[..] {
+        [] => subjects(&["hpa"])?,
+        named => subjects(named)?,
+    };
+    let prepared = Prepared::new(common, path, &subjects, Some(&subjects[0].policy))?;
     prepared.require_first()?;
     let comparison = compare_all(common, &prepared)?;
     let advised = prepared.subjects[0].name.as_str();
     let mut tuning = Tuning::new(&prepared.study, &prepared.opened.trace, Some(advised))?;
+    if subjects.len() == 1 && !common.json && common.html.is_none() {
+        tuning = tuning.advice_only();
+    }
     let progress = Progress::new("tuning {bar:32} {percent:>3} %  {eta} left", "");
     while tuning.advance() {
         let now = tuning.progress();
@@ -44,8 +56,9 @@ pub(crate) fn advise(arguments: &AdviseArguments) -> Result<ExitCode, Failure> {
     let advice = advice.expect("the tuning was asked for advice");
     let code = outcome.publish(common, &Text(&outcome, advice))?;
     for (path, offer) in [
-        (&arguments.write_cheapest, &advice.cheapest),
-        (&arguments.write_safest, &advice.safest),
+        (&arguments.write_cheapest, Some(&advice.cheapest)),
+        (&arguments.write_safest, Some(&advice.safest)),
+        (&arguments.write_trade_off, advice.trade_off.as_ref()),
     ] {
         if let Some(path) = path {
             save(path, offer, &prepared)?;
@@ -54,29 +67,13 @@ pub(crate) fn advise(arguments: &AdviseArguments) -> Result<ExitCode, Failure> {
     Ok(code)
 }
 
-/// Adds a default HPA and our own strategy, unless a policy of that kind is there.
-fn with_rivals(mut policies: Vec<Subject>) -> Result<Vec<Subject>, Failure> {
-    for mut rival in subjects(&["hpa", "quorate"])? {
-        if policies
-            .iter()
-            .all(|it| it.policy.strategy().kind() != rival.name)
-        {
-            while policies.iter().any(|it| it.name == rival.name) {
-                rival.name.insert_str(0, "built-in ");
-            }
-            policies.push(rival);
-        }
-    }
-    Ok(policies)
-}
-
 /// Writes the changed manifest, or the changed policy as JSON if the user gave one.
 ///
 /// `path` may be the original file, so a failed write must leave it whole.
-fn save(path: &Path, offer: &Offer, prepared: &Prepared) -> Result<(), Failure> {
+fn save(path: &Path, offer: Option<&Offer>, prepared: &Prepared) -> Result<(), Failure> {
     let shown = path.display();
-    let Some(proposal) = &offer.proposal else {
-        eprintln!("note: {shown} was not written, because no change is advised");
+    let Some(proposal) = offer.and_then(|it| it.proposal.as_ref()) else {
+        eprintln!("note: {shown} was not written, because there is no such proposal");
         return Ok(());
     };
     match (&proposal.manifest, &prepared.subjects[0].manifest) {
@@ -94,20 +91,26 @@ fn save(path: &Path, offer: &Offer, prepared: &Prepared) -> Result<(), Failure> 
     }
     eprintln!(
         "wrote {shown}; to check it, repeat this command with it as the policy{}",
-        missing_options(&prepared.study)
+        missing_options(prepared)
     );
     Ok(())
 }
 
 /// A clause with the options that fix what the study may have derived from the manifest. Empty if the user gave them.
-fn missing_options(study: &Study) -> String {
+fn missing_options(prepared: &Prepared) -> String {
+    let study = &prepared.study;
+    let is_cpu = prepared
+        .opened
+        .trace
+        .unit()
+        .is_some_and(|unit| unit != LoadUnit::Requests);
     let findings = study.findings();
     let is_missing = |topic| {
         let mut assumptions = findings.assumptions.iter();
         assumptions.any(|it| it.topic == topic && it.basis != Basis::Given)
     };
     let mut options = Vec::new();
-    if is_missing(Topic::Capacity) {
+    if is_missing(Topic::Capacity) && !is_cpu {
         options.push(match study.capacity() {
             Capacity::PeakNodes(nodes) => format!("--peak-nodes {nodes}"),
             _ => format!("--capacity {}", decimal(study.rate_per_replica_milli())),
@@ -129,89 +132,88 @@ struct Text<'a>(&'a Outcome<'a>, &'a Advice);
 impl fmt::Display for Text<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self(outcome, advice) = self;
-        writeln!(f, "{}\n", outcome.findings.headline.join("\n"))?;
-        words::caveats(f, &outcome.findings)?;
-        let (cost, overload) = (
-            advice.today.billed_node_hours,
-            advice.today.under_provisioned_min,
+        let findings = &outcome.findings;
+        writeln!(f, "{}\n", findings.headline[0].replacen(". ", ".\n", 1))?;
+        if findings.fit.as_ref().is_none_or(study::Fit::is_close) {
+            proposals(f, advice)?;
+        }
+        if let Some(fit) = &findings.fit {
+            words::fit(f, fit)?;
+        }
+        writeln!(f, "read    {}", outcome.prepared.opened.form)?;
+        words::caveats(f, findings)?;
+        match findings.headline.get(1) {
+            Some(verdict) => write!(f, "{verdict}\n{}", equal_overload(findings)),
+            None => Ok(()),
+        }
+    }
+}
+
+fn table(first: &str) -> Table<7> {
+    Table::new([
+        first,
+        "replica-hours",
+        "most replicas",
+        "overload",
+        "above capacity",
+        "flips",
+        "change",
+    ])
+}
+
+fn row(name: &str, outcome: study::Outcome, change: String) -> [String; 7] {
+    [
+        name.to_owned(),
+        format!("{:.1}", outcome.billed_node_hours),
+        outcome.largest_fleet.to_string(),
+        format!("{:.1} min", outcome.under_provisioned_min),
+        format!("{:.2}%", outcome.above_capacity_percent),
+        outcome.flips.to_string(),
+        change,
+    ]
+}
+
+/// One table of today and the proposals, and the diff of the first.
+fn proposals(f: &mut fmt::Formatter<'_>, advice: &Advice) -> fmt::Result {
+    let mut table = table(&format!("last {:.0} h", advice.tested_on.hours));
+    table.0.push(row("today", advice.today, String::new()));
+    table.0.extend(
+        advice
+            .proposals()
+            .map(|(kind, it)| row(kind, it.tested, it.summary.clone())),
+    );
+    writeln!(f, "{table}")?;
+    let Some((_, first)) = advice.proposals().next() else {
+        return Ok(());
+    };
+    if let Some(diff) = &first.diff {
+        let options: Vec<_> = advice
+            .proposals()
+            .map(|(kind, _)| format!("--write-{kind} FILE"))
+            .collect();
+        return writeln!(
+            f,
+            "{diff}\nTo save the patched manifest, add {}.\n",
+            options.join(" or ")
         );
-        writeln!(
-            f,
-            "Today\n  On the second half of the recording: {cost:.1} node-hours and {overload:.1} min of overload."
-        )?;
-        writeln!(
-            f,
-            "  In the whole recording, it runs up to {} replicas. If yours differs, change the capacity.\n",
-            outcome.comparison.policies[0].score.largest_fleet
-        )?;
-        let flips = advice.today.flips;
-        offer(f, "Cheapest with no more overload", &advice.cheapest, flips)?;
-        offer(f, "Safest with no more cost", &advice.safest, flips)?;
-        if let Some(trade_off) = &advice.trade_off {
-            offer(f, "Much safer, at a price", trade_off, flips)?;
-        }
-        equal_overload(f, &outcome.findings)?;
-        outcome.load(f)?;
-        writeln!(
-            f,
-            "        advice chosen on the load before {}, and tested on the rest",
-            advice.tested_on.start
-        )
     }
-}
-
-fn offer(f: &mut fmt::Formatter<'_>, title: &str, offer: &Offer, flips_today: u64) -> fmt::Result {
-    writeln!(f, "{title}\n  {}", offer.text)?;
-    if let Some(proposal) = &offer.proposal {
-        if proposal.tested.flips > flips_today {
-            writeln!(
-                f,
-                "  It reverses its last change more often: {} flips, against {flips_today} today.",
-                proposal.tested.flips
-            )?;
-        }
-        for change in &proposal.changes {
-            writeln!(f, "  Change {change}.")?;
-        }
-        if let Some(diff) = &proposal.diff {
-            write!(f, "\n{diff}")?;
-        }
+    for change in &first.changes {
+        writeln!(f, "Change {change}.")?;
     }
     writeln!(f)
 }
 
-fn equal_overload(f: &mut fmt::Formatter<'_>, findings: &Findings) -> fmt::Result {
-    let names = findings
-        .frontiers
-        .iter()
-        .map(|it| it.policy.chars().count());
-    let width = names.max().unwrap_or(0).max("policy".len());
-    writeln!(
-        f,
-        "Cost at equal overload, tuned on the whole recording (overload in minutes)"
-    )?;
-    writeln!(
-        f,
-        "  {:width$} {:>10} {:>9} {:>6}  settings",
-        "policy", "billed-h", "overload", "flips"
-    )?;
-    for frontier in &findings.frontiers {
-        write!(f, "  {:width$} ", frontier.policy)?;
-        match &frontier.matched {
-            Some(point) => {
-                let (cost, overload) = (
-                    point.outcome.billed_node_hours,
-                    point.outcome.under_provisioned_min,
-                );
-                writeln!(
-                    f,
-                    "{cost:>10.1} {overload:>9.1} {:>6}  {}",
-                    point.outcome.flips,
-                    point.settings()
-                )?;
-            }
-            None => writeln!(f, "no setting that was tried has so little overload")?,
-        }
-    }
-    writeln!(f)
+fn equal_overload(findings: &Findings) -> Table<7> {
+    let mut table = table("whole recording");
+    table
+        .0
+        .extend(findings.frontiers.iter().map(|it| match &it.matched {
+            Some(point) => row(&it.policy, point.outcome, point.settings()),
+            None => row(
+                &it.policy,
+                it.current,
+                "none has so little overload".to_owned(),
+            ),
+        }));
+    table
 }

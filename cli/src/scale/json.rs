@@ -6,7 +6,7 @@ use quorate_advisor::Timing;
 use quorate_advisor::comparison::{Figures, OracleRow};
 use quorate_advisor::study::{Findings, Subject};
 use quorate_advisor::sweep::Sweep;
-use quorate_traces::{GapRule, Interpolation};
+use quorate_traces::{GapRule, Interpolation, LoadUnit};
 use serde::Serialize;
 
 use super::Outcome;
@@ -53,6 +53,7 @@ struct TraceFacts<'a> {
     series: &'a [String],
     partial: u64,
     hash: String,
+    unit: Option<&'static str>,
     read_as: String,
     notes: &'a [String],
 }
@@ -77,6 +78,7 @@ impl<'a> TraceFacts<'a> {
             series: &read.series,
             partial: read.partial,
             hash: trace.hash().to_string(),
+            unit: trace.unit().map(LoadUnit::name),
             read_as: opened.form.to_string(),
             notes: &opened.notes,
         }

@@ -2,8 +2,11 @@
 
 mod advice;
 mod json;
+mod namespace;
 mod options;
+mod overview;
 mod study;
+mod table;
 mod words;
 
 pub(crate) use advice::advise;
@@ -42,7 +45,13 @@ pub(crate) fn run(arguments: &ScaleArguments) -> Result<ExitCode, Failure> {
         [] => study::subjects(&Strategy::KINDS)?,
         named => study::subjects(named)?,
     };
-    let prepared = Prepared::new(common, subjects)?;
+    let own = subjects.iter().find(|it| it.manifest.is_some());
+    let prepared = Prepared::new(
+        common,
+        &arguments.trace,
+        &subjects,
+        own.map(|it| &it.policy),
+    )?;
     if prepared.study.contenders().is_empty() || !arguments.sweep.is_empty() {
         prepared.require_first()?;
     }

@@ -2,26 +2,37 @@
 
 use std::path::PathBuf;
 
+use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::{Args, ValueEnum};
-use quorate_advisor::study::{Capacity, Inputs};
+use quorate::autoscale::Policy;
+use quorate_advisor::study::{Capacity, Inputs, own_period};
 use quorate_advisor::sweep::{Refusals, Search, Setting, Split, SweepOptions};
 use quorate_advisor::{MetricMapping, Model, Timing, thousandths};
-use quorate_traces::{GapRule, Interpolation, Refinement};
+use quorate_manifests::Quantity;
+use quorate_traces::{GapRule, Interpolation, LoadUnit, Refinement, Trace};
 
 use crate::input::{Delay, Span};
 use crate::load::LoadArguments;
+use crate::prometheus::queries;
 
 /// The recording, the policies and the service, which both commands take.
 #[derive(Debug, Args)]
 pub(crate) struct StudyArguments {
-    /// The load trace: a CSV file, a monitoring export or an access log.
-    pub(crate) trace: PathBuf,
     /// A strategy name, a policy file (JSON) or a manifest. Can be repeated
     #[arg(long, value_name = "NAME|FILE")]
     pub(crate) policy: Vec<String>,
     /// The requests per second that fully use one replica [default: derived or assumed]
     #[arg(long, value_name = "RPS", value_parser = rate, conflicts_with = "peak_nodes")]
     capacity: Option<u64>,
+    /// The CPU request of a pod, such as 250m [default: from the Deployment or StatefulSet]
+    #[arg(long, value_name = "CPU", value_parser = millicores)]
+    cpu_request: Option<u64>,
+    /// The CPU limit of a pod [default: from the Deployment or StatefulSet, or else the request]
+    #[arg(long, value_name = "CPU", value_parser = millicores)]
+    cpu_limit: Option<u64>,
+    /// The unit of the load [default: from its name]
+    #[arg(long, value_parser = units())]
+    pub(crate) unit: Option<LoadUnit>,
     /// Set the capacity so that the busiest tick uses N nodes at 100%. If you run 24 at a CPU target
     /// of 60%, that is 14.
     #[arg(long, value_name = "N")]
@@ -36,8 +47,8 @@ pub(crate) struct StudyArguments {
     /// The time from ordering a node until it serves requests [default: 120s]
     #[arg(long, value_name = "TIME")]
     start_up: Option<Delay>,
-    /// The highest node utilization that meets the service level objective (SLO) [default: 80]
-    #[arg(long, value_name = "PERCENT", value_parser = clap::value_parser!(u32).range(1..=100))]
+    /// The utilization above which replicas count as overloaded, in percent of their CPU request [default: 80]
+    #[arg(long, value_name = "PERCENT", value_parser = clap::value_parser!(u32).range(1..=100_000))]
     slo: Option<u32>,
     /// The minimum fleet size [default: 1, or 0 if a policy allows it]
     #[arg(long, value_name = "N")]
@@ -48,7 +59,7 @@ pub(crate) struct StudyArguments {
     /// When a decision takes effect.
     #[arg(long, value_enum, default_value_t = When::Exact)]
     timing: When,
-    /// The time between decisions (one tick) [default: the trace's time step]
+    /// The time between decisions (one tick) [default: your autoscaler's period, or the trace's time step]
     #[arg(long, value_name = "TIME")]
     interval: Option<Span>,
     /// How to distribute a row's requests when ticks are shorter than the time step.
@@ -73,6 +84,12 @@ pub(crate) struct StudyArguments {
 /// The options of `quorate advise`.
 #[derive(Debug, Args)]
 pub(crate) struct AdviseArguments {
+    /// The recording of CPU usage or requests: a CSV file, a monitoring export or an access log.
+    #[arg(
+        required_unless_present = "prometheus",
+        conflicts_with = "PrometheusArguments"
+    )]
+    pub(crate) trace: Option<PathBuf>,
     #[command(flatten)]
     pub(crate) study: StudyArguments,
     /// Write the manifest with the cheapest advised settings to this file.
@@ -81,11 +98,56 @@ pub(crate) struct AdviseArguments {
     /// Write the manifest with the safest advised settings to this file.
     #[arg(long, value_name = "FILE")]
     pub(crate) write_safest: Option<PathBuf>,
+    /// Write the manifest with the advised trade-off or higher maximum to this file.
+    #[arg(long, value_name = "FILE")]
+    pub(crate) write_trade_off: Option<PathBuf>,
+    #[command(flatten)]
+    pub(crate) source: PrometheusArguments,
+}
+
+/// The options of `quorate advise --prometheus`.
+#[derive(Debug, Args)]
+#[command(next_help_heading = "Prometheus")]
+pub(crate) struct PrometheusArguments {
+    /// Advise on every HPA in standard input or in --policy, with recordings from this server.
+    #[arg(long, value_name = "URL", conflicts_with_all = [
+        "html", "write_cheapest", "write_safest", "write_trade_off", "unit", "capacity", "peak_nodes", "LoadArguments",
+    ])]
+    pub(crate) prometheus: Option<String>,
+    /// Send this HTTP header, or those in the lines of @FILE. Can be repeated.
+    #[arg(long, value_name = "NAME: VALUE")]
+    pub(crate) header: Vec<String>,
+    /// The number of days to fetch.
+    #[arg(long, value_name = "N", default_value_t = 14, value_parser = clap::value_parser!(u16).range(1..=366))]
+    pub(crate) days: u16,
+    /// The end of those days, such as 2026-03-01T00:00:00Z [default: now]
+    #[arg(long, value_name = "TIME", value_parser = timestamp)]
+    pub(crate) end: Option<i64>,
+    /// The namespace of objects that name none.
+    #[arg(long, value_name = "NAME", default_value = "default")]
+    pub(crate) namespace: String,
+    /// The time limit of each request.
+    #[arg(long, value_name = "TIME", default_value = "60s")]
+    pub(crate) timeout: Span,
+    /// The query for the cores that all pods of a workload use.
+    #[arg(long, value_name = "PROMQL", default_value = queries::CPU, hide_default_value = true)]
+    pub(crate) cpu_query: String,
+    /// The query for the number of replicas.
+    #[arg(long, value_name = "PROMQL", default_value = queries::REPLICAS, hide_default_value = true)]
+    pub(crate) replicas_query: String,
+    /// Print the query templates, and each query that is sent, to standard error.
+    #[arg(long)]
+    pub(crate) show_queries: bool,
+    /// Save each HPA's recording, manifest and patched manifests in this directory.
+    #[arg(long, value_name = "DIRECTORY")]
+    pub(crate) save: Option<PathBuf>,
 }
 
 /// The options of `quorate scale`.
 #[derive(Debug, Args)]
 pub(crate) struct ScaleArguments {
+    /// The load trace: a CSV file, a monitoring export or an access log.
+    pub(crate) trace: PathBuf,
     #[command(flatten)]
     pub(crate) study: StudyArguments,
     /// Try several values for a setting of the first policy, as a list (/strategy/cover=500,1000) or
@@ -119,7 +181,7 @@ enum When {
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
 enum Spread {
-    /// Refuse ticks that are shorter than the time step.
+    /// Refuse an --interval that is shorter than the time step.
     None,
     /// Evenly.
     Hold,
@@ -145,13 +207,37 @@ fn rate(text: &str) -> Result<u64, &'static str> {
         .ok_or("expected requests per second above zero, with at most three decimals")
 }
 
+fn millicores(text: &str) -> Result<u64, &'static str> {
+    match text.parse::<Quantity>() {
+        Ok(Quantity { milli: milli @ 1.. }) => Ok(milli.unsigned_abs()),
+        _ => Err("expected cores above zero, such as 2, 0.5 or 250m"),
+    }
+}
+
+fn units() -> impl TypedValueParser<Value = LoadUnit> {
+    PossibleValuesParser::new(LoadUnit::ALL.iter().map(|unit| unit.name()))
+        .try_map(|name| LoadUnit::named(&name).ok_or("unknown unit"))
+}
+
+fn timestamp(text: &str) -> Result<i64, &'static str> {
+    let time = text
+        .parse()
+        .map_or_else(|_| text.parse(), jiff::Timestamp::from_second);
+    time.map(jiff::Timestamp::as_second)
+        .map_err(|_| "expected a time such as 2026-03-01T00:00:00Z, or Unix seconds")
+}
+
 impl StudyArguments {
-    /// How the trace is cut into ticks.
-    pub(crate) fn refinement(&self) -> Refinement {
+    /// How the trace is cut into ticks. By default, they have the period of the user's `own` autoscaler.
+    pub(crate) fn refinement(&self, trace: &Trace, own: Option<&Policy>) -> Refinement {
+        // The other timings exist to reproduce results that were computed on whole rows.
+        let default = own
+            .filter(|_| self.interval.is_none() && matches!(self.timing, When::Exact))
+            .map_or_else(Refinement::default, |policy| own_period(trace, policy));
         Refinement {
-            tick: self.interval.map(|Span(tick)| tick),
+            tick: self.interval.map(|Span(tick)| tick).or(default.tick),
             within: match self.interpolate {
-                Spread::None => Interpolation::None,
+                Spread::None => default.within,
                 Spread::Hold => Interpolation::Hold,
                 Spread::Linear => Interpolation::Linear,
                 Spread::Poisson => Interpolation::Poisson { seed: self.seed },
@@ -170,6 +256,8 @@ impl StudyArguments {
         let peak_nodes = self.peak_nodes.map(Capacity::PeakNodes);
         inputs.capacity = self.capacity.map(Capacity::RateMilli).or(peak_nodes);
         inputs.request_duration = self.request_duration.map(|Span(time)| time);
+        inputs.cpu_request_milli = self.cpu_request;
+        inputs.cpu_limit_milli = self.cpu_limit;
         inputs.mappings.clone_from(&self.metric);
         inputs.slo_utilization = self.slo.map(|percent| percent * 10);
         inputs.start_up = self.start_up.map(|Delay(time)| time);

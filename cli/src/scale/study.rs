@@ -1,5 +1,8 @@
 //! Reads the policies and the recording, and sets up their study.
 
+use std::path::Path;
+
+use quorate::autoscale::Policy;
 use quorate_advisor::comparison::Recording;
 use quorate_advisor::study::{Study, Subject, Unscored};
 use quorate_manifests::hpa::NodeSize;
@@ -7,7 +10,6 @@ use quorate_traces::{Opened, Refinement};
 
 use super::options::StudyArguments;
 use crate::failure::Failure;
-use crate::load::FileColumns;
 use crate::policy;
 
 /// A study with its recording.
@@ -19,15 +21,26 @@ pub(super) struct Prepared {
 }
 
 impl Prepared {
-    pub(super) fn new(arguments: &StudyArguments, subjects: Vec<Subject>) -> Result<Self, Failure> {
-        let (opened, source) = arguments.reading.open_with_columns(&arguments.trace)?;
-        let (refinement, inputs) = (arguments.refinement(), arguments.inputs());
-        let mut columns = FileColumns(&opened, source);
-        let study = Study::new(&opened.trace, refinement, &mut columns, &subjects, &inputs)?;
+    /// `own` is the policy whose period is the default tick.
+    pub(super) fn new(
+        arguments: &StudyArguments,
+        path: &Path,
+        subjects: &[Subject],
+        own: Option<&Policy>,
+    ) -> Result<Self, Failure> {
+        let (opened, mut source) = arguments.reading.open_with_unit(path, arguments.unit)?;
+        let refinement = arguments.refinement(&opened.trace, own);
+        let study = Study::new(
+            &opened.trace,
+            refinement,
+            &mut source.columns(&opened),
+            subjects,
+            &arguments.inputs(),
+        )?;
         Ok(Self {
             opened,
             refinement,
-            subjects,
+            subjects: subjects.to_vec(),
             study,
         })
     }

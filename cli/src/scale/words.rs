@@ -4,7 +4,7 @@ use std::fmt;
 
 use quorate::Micros;
 use quorate_advisor::comparison::{Comparison, ScoreRow};
-use quorate_advisor::study::{Basis, Findings, Topic};
+use quorate_advisor::study::{Assumption, Basis, Findings, Fit, Topic};
 use quorate_advisor::sweep::{Axes, Point, Sweep};
 
 use super::Outcome;
@@ -45,6 +45,9 @@ impl fmt::Display for Outcome<'_> {
         self.load(f)?;
         self.fleet(f)?;
         caveats(f, &self.findings)?;
+        if let Some(it) = &self.findings.fit {
+            fit(f, it)?;
+        }
         scores(f, &self.comparison)?;
         f.write_str(LEGEND)?;
         match &self.sweep {
@@ -55,7 +58,7 @@ impl fmt::Display for Outcome<'_> {
 }
 
 impl Outcome<'_> {
-    pub(super) fn load(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+    fn load(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let opened = &self.prepared.opened;
         let (trace, read, gaps) = (&opened.trace, &opened.report, opened.trace.gaps());
         writeln!(
@@ -113,22 +116,47 @@ impl Outcome<'_> {
     }
 }
 
-/// The assumptions, each with the option that changes it, and the warnings.
+/// An assumption after its basis, with the option that changes it.
+pub(super) fn assumption(it: &Assumption) -> String {
+    let option = match it.topic {
+        Topic::Capacity => "--capacity",
+        Topic::CpuLimit => "--cpu-limit",
+        Topic::RequestDuration => "--request-duration",
+        Topic::Metric => "--metric",
+        Topic::StartUp => "--start-up",
+        Topic::ServiceLevel => "--slo",
+        _ => "--interval",
+    };
+    match it.basis {
+        Basis::Given => format!("given   {}", it.text),
+        Basis::Derived => format!("derived {} ({option})", it.text),
+        _ => format!("assumed {} ({option})", it.text),
+    }
+}
+
+/// The recorded replicas above the replayed ones, as bars of one scale.
+pub(super) fn fit(f: &mut fmt::Formatter<'_>, fit: &Fit) -> fmt::Result {
+    writeln!(f, "{}", fit.text)?;
+    let top = fit.periods.iter().flatten().copied().fold(1.0, f64::max);
+    for (index, label) in ["recorded", "replayed"].into_iter().enumerate() {
+        let bar = |period: &[f64; 2]| {
+            let mut bars = (1..).zip("▁▂▃▄▅▆▇".chars());
+            bars.find(|&(eighths, _)| period[index] * 8.0 <= top * f64::from(eighths))
+                .map_or('█', |(_, bar)| bar)
+        };
+        writeln!(
+            f,
+            "  {label} {}",
+            fit.periods.iter().map(bar).collect::<String>()
+        )?;
+    }
+    writeln!(f)
+}
+
+/// The assumptions and the warnings.
 pub(super) fn caveats(f: &mut fmt::Formatter<'_>, findings: &Findings) -> fmt::Result {
     for it in &findings.assumptions {
-        let option = match it.topic {
-            Topic::Capacity => "--capacity",
-            Topic::RequestDuration => "--request-duration",
-            Topic::Metric => "--metric",
-            Topic::StartUp => "--start-up",
-            Topic::ServiceLevel => "--slo",
-            _ => "--interval",
-        };
-        match it.basis {
-            Basis::Given => writeln!(f, "given   {}", it.text)?,
-            Basis::Derived => writeln!(f, "derived {} ({option})", it.text)?,
-            _ => writeln!(f, "assumed {} ({option})", it.text)?,
-        }
+        writeln!(f, "{}", assumption(it))?;
     }
     for warning in &findings.warnings {
         writeln!(f, "warning {}", warning.text)?;

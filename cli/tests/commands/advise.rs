@@ -21,7 +21,7 @@ spec:
       threshold: '20' # requests per second
 ";
 
-/// Two even days, in which every replica served 20 requests per second at 40% CPU.
+/// Half an even day, in which every replica served 20 requests per second at 40% CPU.
 fn recording() -> String {
     // Tests run side by side, and must not rewrite a file that another is reading.
     static PATH: LazyLock<String> = LazyLock::new(write_recording);
@@ -30,17 +30,17 @@ fn recording() -> String {
 
 fn write_recording() -> String {
     let mut text = "time,requests,replicas,cpu,parcels\n".to_owned();
-    for row in 0..192_u64 {
+    for row in 0..96_u64 {
         let replicas = 44 - (row % 96).abs_diff(48) / 2;
         writeln!(
             text,
             "{},{},{replicas},40,300",
-            1_740_960_000 + row * 900,
-            replicas * 20 * 900
+            1_740_960_000 + row * 450,
+            replicas * 20 * 450
         )
         .unwrap();
     }
-    file("two-days.csv", &text)
+    file("half-day.csv", &text)
 }
 
 #[test]
@@ -70,18 +70,18 @@ fn the_written_manifest_gives_the_promised_numbers() {
     );
     for sentence in [
         &first["headline"][0],
-        &first["headline"][1],
+        &first["fit"]["text"],
         &first["assumptions"][0]["text"],
     ] {
         let sentence = sentence.as_str().unwrap();
         assert!(
-            page.contains(sentence) && text.contains(sentence),
+            page.contains(sentence) && text.replace('\n', " ").contains(sentence),
             "{sentence}"
         );
     }
     assert!(text.contains(proposal["diff"].as_str().unwrap()), "{text}");
-    // The peak would need 44 at the target, but the HPA tolerates a deviation of 10%.
-    assert!(text.contains("it runs up to 42 replicas"), "{text}");
+    assert_eq!(first["policies"].as_array().unwrap().len(), 1);
+    assert_eq!(first["replay"]["interval_s"], 15.0);
 }
 
 #[test]
@@ -134,7 +134,7 @@ fn a_missing_metric_leaves_no_score_and_names_the_option() {
         "--json",
     ]);
     let hours = mapped["policies"][0]["node_hours"].as_f64().unwrap();
-    assert!((14.5 * 48.0..15.5 * 48.0).contains(&hours), "{hours}");
+    assert!((14.5 * 12.0..15.5 * 12.0).contains(&hours), "{hours}");
     assert!(refusal(&["scale", &load, "--metric", "x=requests"]).contains("METRIC=SOURCE"));
 }
 

@@ -7,16 +7,19 @@
 
 mod advise;
 mod build_id;
+mod cluster;
 mod common;
 mod decide;
 mod export;
 mod fuzz;
 mod fuzz_merge;
 mod inspect;
+mod inspect_raft;
 mod lincheck;
 mod manual;
 mod package;
 mod pipes;
+mod prometheus;
 mod run;
 mod scale;
 mod seeds;

@@ -20,6 +20,8 @@ pub(crate) type Values = Arc<[Option<u64>]>;
 pub(crate) struct Feed {
     pub(crate) formulas: Vec<Formula>,
     pub(crate) request_duration: Micros,
+    /// The utilization of a replica at its CPU limit, per mille.
+    pub(crate) ceiling: u32,
     /// Present if a formula reads a column, or the policy follows a schedule.
     pub(crate) rows: Option<Rows>,
 }
@@ -29,6 +31,7 @@ impl Default for Feed {
         Self {
             formulas: Vec::new(),
             request_duration: DEFAULT_REQUEST_DURATION,
+            ceiling: 1_000,
             rows: None,
         }
     }
@@ -50,7 +53,13 @@ impl Formula {
     }
 
     /// The metric in thousandths, or `None` if the column has no value in `row`.
-    pub(crate) fn value(&self, tick: &Tick, request_duration: Micros, row: usize) -> Option<u64> {
+    pub(crate) fn value(
+        &self,
+        tick: &Tick,
+        request_duration: Micros,
+        cpu: u64,
+        row: usize,
+    ) -> Option<u64> {
         let factor = self.mapping.factor_milli;
         let arrived = tick.load / tick.work_per_request;
         // The factor comes first, so that a low rate is not rounded to zero.
@@ -62,7 +71,7 @@ impl Formula {
                 let waiting = scaled(tick.queue / tick.work_per_request, factor, 1_000);
                 during(request_duration.0).saturating_add(waiting)
             }
-            Source::Cpu => scaled(utilization(tick), factor, 10),
+            Source::Cpu => scaled(cpu, factor, 10),
             Source::Column(_) => scaled((*self.column.as_ref()?.get(row)?)?, factor, 1_000),
             Source::Constant => factor,
             _ => unreachable!("the scaling crates have one version, so every source is listed"),
@@ -77,10 +86,10 @@ impl Formula {
 
 /// The utilization of the ready nodes at the end of a tick, per mille.
 #[inline]
-pub(crate) fn utilization(tick: &Tick) -> u64 {
+pub(crate) fn utilization(tick: &Tick, ceiling: u32) -> u64 {
     // Nodes that became ready during the tick did less than a tick's work, but they are busy while work waits.
     if tick.queue > 0 {
-        return 1_000;
+        return ceiling.into();
     }
     scaled(tick.served, 1_000, tick.capacity().max(1))
 }

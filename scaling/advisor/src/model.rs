@@ -45,6 +45,9 @@ pub enum Timing {
 /// More nodes than this would leave no room for exact arithmetic.
 pub(crate) const MAX_NODES: u32 = 10_000;
 
+/// The highest utilization, per mille. A pod can use many times the CPU that it requests.
+pub(crate) const MAX_UTILIZATION: u32 = 1_000_000;
+
 impl Default for Model {
     /// 40 nodes at the peak, 80 % utilization, two minutes to start, 1 to 100 nodes, flips within
     /// a quarter of an hour.
@@ -66,13 +69,22 @@ impl Model {
         if self.peak_nodes == 0 || self.peak_nodes > MAX_NODES {
             return Err(ModelError::PeakNodes(self.peak_nodes));
         }
-        if self.slo_utilization == 0 || self.slo_utilization > 1_000 {
+        if self.slo_utilization == 0 || self.slo_utilization > MAX_UTILIZATION {
             return Err(ModelError::SloUtilization(self.slo_utilization));
         }
         if self.bounds.max_nodes() == 0 || self.bounds.max_nodes() > MAX_NODES {
             return Err(ModelError::Bounds(self.bounds));
         }
         Ok(())
+    }
+
+    /// The nodes with which a replay starts. They stay below their CPU request, even if the service level allows more.
+    pub(super) fn first_fleet(&self, load: u64, capacity: u64) -> u32 {
+        let mut model = *self;
+        if model.slo_utilization > 1_000 {
+            model.slo_utilization = Self::default().slo_utilization;
+        }
+        model.demanded(load, capacity)
     }
 
     /// The fewest nodes that hold `load` within the service level, where one node does `capacity`
@@ -91,8 +103,8 @@ pub enum ModelError {
     /// `peak_nodes` is not between 1 and 10,000.
     #[error("peak_nodes must be from 1 to {MAX_NODES}, not {0}")]
     PeakNodes(u32),
-    /// `slo_utilization` is not between 1 and 1,000 per mille.
-    #[error("slo_utilization must be from 1 to 1000 per mille, not {0}")]
+    /// `slo_utilization` is not between 1 and 1,000,000 per mille.
+    #[error("slo_utilization must be from 1 to {MAX_UTILIZATION} per mille, not {0}")]
     SloUtilization(u32),
     /// The maximum fleet size is not between 1 and 10,000.
     #[error("the fleet's maximum must be from 1 to {MAX_NODES} nodes, but its bounds are {0}")]

@@ -34,6 +34,7 @@ pub struct PolicyScaler {
     /// The metrics that each ready node reports. Memory has no name.
     per_node: Vec<(Option<MetricName>, Formula)>,
     request_duration: Micros,
+    ceiling: u32,
     rows: Option<Rows>,
     /// The time in the recording at which this replay began.
     origin: Micros,
@@ -95,6 +96,7 @@ impl PolicyScaler {
             fleet: fleet.into_values().collect(),
             per_node,
             request_duration: feed.request_duration,
+            ceiling: feed.ceiling,
             rows: feed.rows.clone(),
             origin: Micros::ZERO,
             played: Micros::ZERO,
@@ -140,9 +142,10 @@ impl PolicyScaler {
         self.played = self.played + tick.interval;
         let last_moment = self.played.since(Micros(1));
         let row = self.rows.as_ref().map_or(0, |rows| rows.row(last_moment));
-        let value = |formula: &Formula| formula.value(tick, self.request_duration, row);
+        let cpu = utilization(tick, self.ceiling);
+        let value = |formula: &Formula| formula.value(tick, self.request_duration, cpu, row);
         let updated = self.observation.update(|nodes, metrics| {
-            if let Some(sample) = report_nodes(nodes, tick) {
+            if let Some(sample) = report_nodes(nodes, tick, cpu) {
                 for (name, formula) in &self.per_node {
                     match name {
                         Some(name) => {
@@ -204,7 +207,11 @@ fn built_in(policy: &Policy) -> BTreeMap<MetricName, FleetMetric> {
 
 /// Updates the samples of the ready and the starting nodes, and returns the former if there are any.
 #[inline]
-fn report_nodes<'a>(nodes: &'a mut Vec<NodeSample>, tick: &Tick) -> Option<&'a mut NodeSample> {
+fn report_nodes<'a>(
+    nodes: &'a mut Vec<NodeSample>,
+    tick: &Tick,
+    cpu: u64,
+) -> Option<&'a mut NodeSample> {
     let (has_ready, has_starting) = (tick.ready > 0, tick.starting() > 0);
     let starting = || NodeSample::unmeasured(NodeId(0), NodeState::Starting);
     if !has_ready {
@@ -222,7 +229,7 @@ fn report_nodes<'a>(nodes: &'a mut Vec<NodeSample>, tick: &Tick) -> Option<&'a m
     let waiting = tick.queue / tick.work_per_request;
     sample.state = NodeState::Ready;
     sample.count = tick.ready;
-    sample.cpu = read(Some(utilization(tick)));
+    sample.cpu = read(Some(cpu));
     // The work of the model takes no memory. That is known, not missing.
     sample.memory = Metric::Fresh(0);
     sample.queue = read(Some(waiting / u64::from(tick.ready)));

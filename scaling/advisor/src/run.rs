@@ -34,6 +34,9 @@ pub struct Replay {
     interval: Micros,
     /// What one node does in a tick; at least one.
     capacity: u64,
+    /// What one node does in a tick at its CPU limit.
+    limit: u64,
+    largest_first_fleet: u32,
     /// When the next tick begins.
     at: Micros,
     /// Work that waits.
@@ -68,11 +71,22 @@ impl Replay {
             model,
             interval,
             capacity: peak_milli.max(1),
+            limit: peak_milli.max(1),
+            largest_first_fleet: u32::MAX,
             at: Micros::ZERO,
             queue: 0,
             tally: Tally::default(),
             running: None,
         })
+    }
+
+    /// Lets nodes work up to a utilization of `ceiling` per mille, and starts with at most `max_nodes`.
+    pub(crate) fn within(self, ceiling: u32, max_nodes: u32) -> Self {
+        Self {
+            limit: scaled(self.capacity, ceiling.into(), 1_000),
+            largest_first_fleet: self.model.bounds.clamp(max_nodes),
+            ..self
+        }
     }
 
     /// Simulates one time step in which `count_milli` thousandths of a request arrive, and lets `scaler` resize the
@@ -83,7 +97,12 @@ impl Replay {
         let demanded = model.demanded(load, self.capacity);
         let Running { fleet, oracle } = self.running.get_or_insert_with(|| Running {
             // Kubernetes does not scale a workload that starts without replicas.
-            fleet: Fleet::ready_with(demanded.max(1)),
+            fleet: Fleet::ready_with(
+                model
+                    .first_fleet(load, self.capacity)
+                    .min(self.largest_first_fleet)
+                    .max(1),
+            ),
             oracle: Oracle::starting_with(demanded, model.start_up),
         });
         fleet.advance(self.at);
@@ -104,7 +123,7 @@ impl Replay {
                 fleet.advance(from);
                 let until = fleet.next_due().map_or(next, |due| due.min(next));
                 let within = |total| share(total, until) - share(total, from);
-                let capacity = within(product(self.capacity, fleet.ready()));
+                let capacity = within(product(self.limit, fleet.ready()));
                 self.queue = self
                     .queue
                     .saturating_add(within(load))
@@ -116,7 +135,7 @@ impl Replay {
             self.tally.end_tick(sizes(fleet));
         } else {
             self.tally.count(sizes(fleet), self.interval);
-            self.queue = work.saturating_sub(product(self.capacity, fleet.ready()));
+            self.queue = work.saturating_sub(product(self.limit, fleet.ready()));
         }
         let (ready, nodes) = (fleet.ready(), fleet.nodes());
         let served = work.saturating_sub(self.queue);
@@ -146,6 +165,10 @@ impl Replay {
         let fleet = &mut self.running.as_mut()?.fleet;
         fleet.advance(self.at);
         Some(fleet.ready())
+    }
+
+    pub(crate) const fn overload(&self) -> Micros {
+        self.tally.under
     }
 
     /// Returns how well the autoscaler has done in the ticks replayed so far, such as its under-provisioned time and

@@ -62,3 +62,12 @@ impl Tick {
         scaled(work, 1_000, self.node_capacity)
     }
 }
+
+/// A closure as a scaler.
+pub(crate) struct FromFn<F>(pub(crate) F);
+
+impl<F: FnMut(&Tick) -> u32> Scaler for FromFn<F> {
+    fn decide(&mut self, tick: &Tick) -> u32 {
+        self.0(tick)
+    }
+}

@@ -83,11 +83,20 @@ pub(super) fn objects(text: &str) -> Result<Vec<Node>, CloudError> {
     let documents = yaml::documents(text)
         .map_err(|(place, fault)| CloudError::at(place, CloudFault::Yaml(fault)))?;
     let items = |mut document: Node| {
-        let is_list = document
+        let items = document.take("items").map(|items| items.value);
+        let kind = document
             .text_at(&["kind"])
-            .is_some_and(|kind| kind.ends_with("List"));
-        match document.take("items").map(|items| items.value) {
-            Some(Value::Sequence(items)) if is_list => items,
+            .and_then(|kind| kind.strip_suffix("List"));
+        match (items, kind) {
+            (Some(Value::Sequence(mut items)), Some(kind)) => {
+                // The API server names the kind and the version only once, on the list.
+                for item in items.iter_mut().filter(|item| item.field("kind").is_none()) {
+                    let version = document.text_at(&["apiVersion"]).unwrap_or_default();
+                    item.put("kind", Node::text(item.place, kind));
+                    item.put("apiVersion", Node::text(item.place, version));
+                }
+                items
+            }
             _ => vec![document],
         }
     };

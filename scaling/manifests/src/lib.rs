@@ -18,17 +18,21 @@ pub mod vmss;
 
 mod choose;
 mod error;
+mod excerpt;
 mod guards;
 mod import;
 mod meaning;
 mod note;
+mod pod;
 mod quantity;
 mod sketch;
 mod yaml;
 
 pub use error::{CloudError, CloudFault};
+pub use excerpt::{Excerpt, excerpts};
 pub use import::{Found, is_manifest, is_policy, names, read, recognize};
 pub use note::Note;
+pub use pod::Pod;
 pub use quantity::{Quantity, QuantityError};
 pub use yaml::{Place, YamlFault};
 

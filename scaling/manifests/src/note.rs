@@ -21,6 +21,16 @@ impl Note {
         self.message.contains("you must supply") && !self.is_unmodelled()
     }
 
+    /// Returns whether the note is about bookkeeping, other objects or the size of a pod, which a study states itself.
+    #[doc(hidden)]
+    pub fn is_incidental(&self) -> bool {
+        !self.is_unmodelled()
+            && (self.path.starts_with("metadata")
+                || self.path == "status"
+                || self.message.ends_with("not an autoscaler")
+                || self.message.contains("share of a node"))
+    }
+
     /// Creates a warning that an import or export dropped or approximated the autoscaler setting at `path`.
     pub fn new(path: impl Into<String>, message: impl Into<String>) -> Self {
         Self {

@@ -32,10 +32,14 @@ pub use file::{
 pub use spec::{LoadSpec, TraceSpec};
 pub use synthetic::{Diurnal, FlashCrowd};
 pub use trace::{
-    BadRows, Column, Combine, FieldFault, GapRule, Gaps, Interpolation, Limits, MAX_PARTS,
-    MAX_REPORTED, MAX_TICKS, Numbers, ReadOptions, ReadReport, Reading, Refinement,
+    BadRows, Column, Combine, FieldFault, GapRule, Gaps, Interpolation, Limits, LoadUnit,
+    MAX_PARTS, MAX_REPORTED, MAX_TICKS, Numbers, ReadOptions, ReadReport, Reading, Refinement,
     RefinementError, Row, SeriesChoice, Ticks, Trace, TraceError, TraceHash,
 };
+
+// The advisor looks for the same column.
+#[doc(hidden)]
+pub use file::counts_replicas;
 
 // Manifests parse their quantities with these.
 #[doc(hidden)]

@@ -2,6 +2,7 @@
 
 use js_sys::{Array, Uint8Array};
 use leptos::prelude::*;
+use quorate_advisor::study::Outcome;
 use quorate_engine::format::thousands;
 use quorate_web::download;
 use quorate_web::icon::IconName;
@@ -10,21 +11,8 @@ use web_sys::Blob;
 use super::controls::{button, live, row, table};
 use super::state::State;
 use super::tuning::Phase;
-use crate::protocol::{Point, Spot, Suggestion};
+use crate::protocol::{Advice, Suggestion};
 use crate::text;
-
-const TITLES: [&str; 3] = [
-    "Cheapest with no more overload",
-    "Safest with no more cost",
-    "Much safer, at a price",
-];
-const COLUMNS: [&str; 5] = [
-    "Settings",
-    "Minutes overloaded",
-    "Billed node-hours",
-    "Cost",
-    "Flaps",
-];
 
 pub fn card(state: State) -> impl IntoView {
     let is_absent = move || {
@@ -33,16 +21,28 @@ pub fn card(state: State) -> impl IntoView {
             .read()
             .as_ref()
             .is_some_and(|it| it.of(&state.settings.read().own).is_some());
-        !is_scored || state.phase.get() == Phase::Stopped || state.error.read().is_some()
+        let is_empty = state.phase.get() == Phase::Done
+            && state
+                .tuned
+                .read()
+                .advice
+                .as_ref()
+                .is_none_or(|it| it.suggestions.is_empty());
+        is_empty
+            || !is_scored
+            || state.phase.get() == Phase::Stopped
+            || state.error.read().is_some()
     };
     let price = state.setting(|it| it.price);
     let content = move || {
         let tuned = state.tuned.read();
         let advice = tuned.advice.as_ref()?;
-        let offers = TITLES.into_iter().zip(&advice.suggestions);
-        let offers =
-            offers.map(|(title, it)| offer(state, title, it.clone(), advice.today, price.get()));
-        let view = view! { {offers.collect_view()} <p class="sub">{advice.method.clone()}</p> };
+        let offers = advice.suggestions.iter().map(|it| offer(state, it.clone()));
+        let view = view! {
+            {outcomes(advice, price.get())}
+            <p class="sub">{advice.method.clone()}</p>
+            {offers.collect_view()}
+        };
         Some(view.into_any())
     };
     // Outdated advice is invisible but keeps its space, so that the controls below do not move during a drag.
@@ -55,54 +55,58 @@ pub fn card(state: State) -> impl IntoView {
     }
 }
 
-fn offer(
-    state: State,
-    title: &'static str,
-    suggestion: Suggestion,
-    today: Spot,
-    price: f64,
-) -> AnyView {
+/// One table of today and the proposals.
+fn outcomes(advice: &Advice, price: f64) -> AnyView {
+    let numbers = |class, heading: &str, outcome: Outcome| {
+        let cells = [
+            text::decimal(outcome.under_provisioned_min, 1),
+            text::decimal(outcome.billed_node_hours, 1),
+            text::cost(outcome.billed_node_hours, price),
+            thousands(outcome.flips),
+            text::decimal(outcome.above_capacity_percent, 2) + "%",
+        ];
+        row(class, heading.to_owned().into_any(), &cells, None)
+    };
+    let mut rows = vec![numbers("", "Today", advice.today)];
+    rows.extend(
+        advice
+            .suggestions
+            .iter()
+            .map(|it| numbers("better", &it.kind, it.tested)),
+    );
+    let titles = [
+        &advice.period,
+        "Minutes overloaded",
+        "Replica-hours",
+        "Cost",
+        "Flips",
+        "Work above capacity",
+    ];
+    table("Before and after", &titles, rows)
+}
+
+fn offer(state: State, suggestion: Suggestion) -> AnyView {
     let Suggestion {
-        text,
-        point,
-        changes,
+        kind,
+        entry,
         diff,
         file,
+        ..
     } = suggestion;
-    let numbers = |class, heading: &'static str, spot: Spot| {
-        let cells = [
-            text::fractional_minutes(spot.minutes),
-            text::decimal(spot.hours, 1),
-            text::cost(spot.hours, price),
-            thousands(spot.flips),
-        ];
-        row(class, heading.into_any(), &cells, None)
-    };
-    let (mut rows, mut parts, mut buttons) =
-        (vec![numbers("", "Today", today)], Vec::new(), Vec::new());
+    let title = format!("{kind}: {}", entry.description);
+    let mut buttons = Vec::new();
     if let Some((name, bytes)) = file {
         buttons.push(button(IconName::Down, &format!("Save {name}"), move || {
-            save(&name, &bytes);
+            save(&name, &bytes)
         }));
     }
-    if let Some(Point { entry, spot }) = point {
-        rows.push(numbers("better", "After the change", spot));
-        buttons.push(button(IconName::Plus, "Compare", move || {
-            state.adopt(&entry);
-        }));
-        parts.push(listing(&if diff.is_empty() {
-            changes.join("\n")
-        } else {
-            diff
-        }));
-    } else {
-        parts.push(view! { <p><b>"No change. "</b>{text}</p> }.into_any());
-    }
+    buttons.push(button(IconName::Plus, "Compare", move || {
+        state.adopt(&entry)
+    }));
     view! {
-        <div class="offer" role="group" aria-label=title>
+        <div class="offer" role="group" aria-label=kind>
             <header><h2>{title}</h2><div class="end">{buttons}</div></header>
-            {table("Before and after", &COLUMNS, rows)}
-            {parts}
+            {listing(&diff)}
         </div>
     }
     .into_any()

@@ -5,7 +5,7 @@ use quorate::Micros;
 use quorate_advisor::study::{Capacity, Inputs};
 use quorate_advisor::{Model, Timing};
 
-use super::controls::{fact, live, number, select, slider, text_button};
+use super::controls::{fact, live, marked, number, select, slider, text_button};
 use super::state::State;
 use crate::parameters::{NODES, PER_MILLE, SECONDS};
 use crate::protocol::{Fact, Scores, Sizes};
@@ -44,6 +44,7 @@ pub fn sizes(state: State) -> AnyView {
             it.inputs.request_duration = Some(Micros::from_millis(millis.round().max(1.0) as u64));
         });
     };
+    let is_cpu = move || state.reading.read().as_ref().is_some_and(|it| it.is_cpu);
     let has_duration = move || {
         let scores = state.scores.read();
         scores
@@ -52,8 +53,14 @@ pub fn sizes(state: State) -> AnyView {
     };
     view! {
         <div class="sizes">
-            {number("Capacity of a replica", "requests/s", capacity, Callback::new(set_capacity))}
+            <div hidden=is_cpu>{number("Capacity of a replica", "requests/s", capacity, Callback::new(set_capacity))}</div>
             {origin(state, |it| Some(&it.capacity), |it| it.capacity.take().is_some())}
+            <div hidden=move || !is_cpu()>
+                {cpu(state, "CPU request", |it| it.cpu_request_milli, |it| &mut it.cpu_request_milli)}
+                {cpu(state, "CPU limit", |it| it.cpu_limit_milli, |it| &mut it.cpu_limit_milli)}
+            </div>
+            {origin(state, |it| it.cpu_limit.as_ref(), |it| it.cpu_limit_milli.take().or(it.cpu_request_milli.take()).is_some())}
+            {live(Box::new(move || Some(marked("badge", "checked", state.scores.read().as_ref()?.fit.as_ref()?))))}
             <div hidden=move || !has_duration()>
                 {number("Request duration", "ms", duration, Callback::new(set_duration))}
                 {origin(state, |it| it.request_duration.as_ref(), |it| it.request_duration.take().is_some())}
@@ -61,6 +68,24 @@ pub fn sizes(state: State) -> AnyView {
         </div>
     }
     .into_any()
+}
+
+/// A field for millicores. Zero stands for a value that is not set.
+fn cpu(
+    state: State,
+    label: &str,
+    used: fn(Sizes) -> Option<u64>,
+    given: fn(&mut Inputs) -> &mut Option<u64>,
+) -> AnyView {
+    let value = state.setting(move |it| {
+        given(&mut it.inputs.clone())
+            .or(used(state.sizes()))
+            .unwrap_or(0) as f64
+    });
+    let set = move |value: f64| {
+        state.edit(|it| *given(&mut it.inputs) = Some(value as u64).filter(|&milli| milli > 0))
+    };
+    number(label, "millicores", value, Callback::new(set))
 }
 
 /// The sentence on a size. `clear` removes the user's value, and says whether there was one.
@@ -87,7 +112,7 @@ pub fn settings(state: State) -> impl IntoView {
         slider(label, scale, value, Callback::new(set))
     };
     let sliders = [
-        field("Peak, in full nodes", NODES, peak_nodes, |it, nodes| {
+        field("Peak, in full replicas", NODES, peak_nodes, |it, nodes| {
             it.capacity = Some(Capacity::PeakNodes(nodes.clamp(1, FLEET_LIMIT)));
         }),
         field(
@@ -101,8 +126,11 @@ pub fn settings(state: State) -> impl IntoView {
         field(
             "Overloaded above",
             PER_MILLE,
-            |it, _| overload_percent(it),
-            |it, percent| it.slo_utilization = Some(percent.clamp(1, 100) * 10),
+            |it, used| {
+                it.slo_utilization
+                    .map_or(used.overload_percent, |level| level / 10)
+            },
+            |it, percent| it.slo_utilization = Some(percent.clamp(1, 100_000) * 10),
         ),
         field(
             "Fleet minimum",
@@ -132,17 +160,10 @@ pub fn settings(state: State) -> impl IntoView {
                 <div class="end">{text_button("Reset", reset)}</div>
             </header>
             {sliders.collect_view()}
-            {number("Price per node-hour", "$", state.setting(|it| it.price), Callback::new(set_price))}
+            {number("Price per replica-hour", "$", state.setting(|it| it.price), Callback::new(set_price))}
             {timing(state)}
         </section>
     }
-}
-
-pub fn overload_percent(inputs: &Inputs) -> u32 {
-    inputs
-        .slo_utilization
-        .unwrap_or(Model::default().slo_utilization)
-        / 10
 }
 
 const fn peak_nodes(inputs: &Inputs, used: Sizes) -> u32 {
@@ -198,19 +219,19 @@ pub fn model(state: State) -> impl IntoView {
                 <li>
                     <b>"Time. "</b>{interval}
                     " Bursts within a row are invisible. "
-                    "With exact timing, a decision takes effect at the end of its row."
+                    "With exact timing, a decision takes effect at the end of its period."
                 </li>
                 <li>
-                    <b>"Nodes. "</b>"All nodes are equal and never fail. CPU is proportional to requests. "
+                    <b>"Replicas. "</b>"All replicas are equal and never fail. CPU is proportional to requests. "
                     "Requests that cannot be served wait in a queue."
                 </li>
                 <li>
-                    <b>"Cost. "</b>"You pay for a node from the moment it is ordered. A removed node stops at once. "
+                    <b>"Cost. "</b>"You pay for a replica from the moment it is ordered. A removed replica stops at once. "
                     "The oracle knows the future, and pays the least that avoids all overload."
                 </li>
             </ul>
             <p class="sub">
-                "This command gives the same numbers. "<code>"quorate scale"</code>" prints the table of scores."
+                "This command gives the same advice. With "<code>"--json"</code>", it also prints the scores."
                 {exports}
             </p>
             <code class="command">{command}</code>

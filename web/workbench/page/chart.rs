@@ -6,7 +6,6 @@ use quorate_web::icon::IconName;
 use quorate_web::width;
 use web_sys::{KeyboardEvent, MouseEvent, PointerEvent, WheelEvent};
 
-use super::assumptions::overload_percent;
 use super::controls::{button, icon_button, mark, policy_name, selection_menu};
 use super::state::{State, send};
 use crate::protocol::{Chart, Column, EXTENT, Request};
@@ -40,7 +39,7 @@ pub fn card(state: State) -> impl IntoView {
             .map(|&nodes| mark("bottom", height(&chart, nodes), label(&chart, nodes)))
             .collect_view()
     };
-    let limit = move || overload_percent(&state.settings.read().inputs);
+    let limit = move || state.sizes().overload_percent;
     let nodes = move || values(|_, nodes| nodes.to_string());
     let rates = move || values(|chart, nodes| text::rate(nodes as f64 * chart.rate_per_node));
     view! {
@@ -61,16 +60,18 @@ pub fn card(state: State) -> impl IntoView {
                 </div>
             </header>
             <div class="frame">
-                <div class="axis y" aria-hidden="true"><b>"nodes"</b>{nodes}</div>
+                <div class="axis y" aria-hidden="true"><b>"replicas"</b>{nodes}</div>
                 {move || drawing(state)}
-                <div class="axis y right" aria-hidden="true"><b>"requests/s"</b>{rates}</div>
+                <div class="axis y right" aria-hidden="true"><b>{move || state.unit()}</b>{rates}</div>
                 <div class="axis x" aria-hidden="true">{times}</div>
                 {move || strips(state)}
                 {overlay(state)}
             </div>
             <p class="legend">
-                <span><i class="key demand"></i>"Nodes needed"</span>
-                <span><i class="key ready"></i>"Nodes ready"</span>
+                <span><i class="key demand"></i>"Replicas needed"</span>
+                <span><i class="key ready"></i>"Replicas ready"</span>
+                <span hidden=move || state.chart.read().proposed.is_empty()><i class="key proposed"></i>"With the advice"</span>
+                <span hidden=move || state.chart.read().recorded.is_empty()><i class="key recorded"></i>"Recorded"</span>
                 <span><i class="key overload"></i>"Overloaded: above "{limit}"% utilization"</span>
                 <span class="end">"Click a moment to see each decision. Drag to zoom."</span>
             </p>
@@ -103,6 +104,8 @@ fn drawing(state: State) -> impl IntoView {
             <path class="grid" d=grid />
             <path class="demand" d=chart.demand.clone() />
             {lines.collect_view()}
+            <path class="recorded" d=chart.recorded.clone() />
+            <path class="proposed" d=chart.proposed.clone() />
         </svg>
     }
 }
@@ -139,6 +142,7 @@ fn keep_current(state: State, element: NodeRef<Div>) {
     };
     Effect::new(move || {
         state.scores.track();
+        state.tuned.track();
         let _ = time_marks.get();
         request();
     });
@@ -240,7 +244,7 @@ fn tooltip(state: State, position: f64) -> Option<impl IntoView> {
     Some(view! {
         <div class="tooltip" style=format!("{edge}:{}%", distance * 100.0)>
             <b>{column.time.clone()}</b><span>{text::rate(column.rate)}"/s"</span>
-            <span>"Nodes needed"</span><b>{column.needed}</b>
+            <span>"Replicas needed"</span><b>{column.needed}</b>
             {rows.collect_view()}
         </div>
     })

@@ -145,10 +145,10 @@ pub fn live(render: Box<dyn Fn() -> Option<AnyView> + Send + Sync>) -> AnyView {
 }
 
 /// A table with a heading for each column and each row.
-pub fn table(label: &'static str, titles: &[&'static str], rows: Vec<AnyView>) -> AnyView {
+pub fn table(label: &'static str, titles: &[&str], rows: Vec<AnyView>) -> AnyView {
     let titles = titles
         .iter()
-        .map(|&title| view! { <th scope="col">{title}</th> });
+        .map(|&title| view! { <th scope="col">{title.to_owned()}</th> });
     view! {
         <div class="scroll-x" tabindex="0" role="group" aria-label=label>
             <table class="table">

@@ -43,8 +43,9 @@ pub fn card(state: State) -> impl IntoView {
     let title = move || {
         let moment = state.moment.get()?;
         let demand = format!(
-            "{} requests/s, nodes needed: {}",
+            "{} {}, replicas needed: {}",
             text::rate(moment.rate),
+            state.unit(),
             moment.needed
         );
         Some(view! { <h2>"Decisions at "{moment.time}</h2><span class="sub">{demand}</span> })

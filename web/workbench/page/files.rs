@@ -38,7 +38,7 @@ pub fn drop_zone(state: State) -> impl IntoView {
             <label>
                 <Icon name=IconName::Up />
                 <b>"Drop or "<u>"choose"</u>" your files"</b>
-                <span class="sub">"A traffic recording (CSV, JSON or log) and any manifests. They stay on your machine."</span>
+                <span class="sub">"A recording of CPU usage or requests (CSV, JSON or log), and any manifests. They stay on your machine."</span>
                 <input
                     class="sr"
                     type="file"

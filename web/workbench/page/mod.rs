@@ -53,15 +53,18 @@ fn page(state: State) -> impl IntoView {
             <div class="results" class:stale=is_stale>
                 {verdict::card(state)}
                 {metrics::card(state)}
+                <Show when=move || has_scores.get()>{advice::card(state)}</Show>
+                {verdict::caveats(state)}
                 <Show when=move || has_scores.get()>
-                    {advice::card(state)}
                     {chart::card(state)}
                     {decisions::card(state)}
-                    {scatter::card(state)}
-                    {sweep::card(state)}
                     {scores::card(state)}
                 </Show>
                 {assumptions::settings(state)}
+                <Show when=move || has_scores.get()>
+                    {scatter::card(state)}
+                    {sweep::card(state)}
+                </Show>
                 {assumptions::model(state)}
                 <Show when=move || has_result.get()>{export::card(state)}</Show>
             </div>

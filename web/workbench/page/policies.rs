@@ -51,7 +51,7 @@ fn item(state: State, entry: Entry) -> impl IntoView {
         let parts = [
             Some(entry.description.clone()),
             main.as_ref().map(|it| it.describe(&entry.policy)),
-            limit.map(|max| format!("Up to {max} nodes")),
+            limit.map(|max| format!("Up to {max} replicas")),
         ];
         Some(parts.into_iter().flatten().collect::<Vec<_>>().join(" · "))
     });

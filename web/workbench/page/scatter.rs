@@ -9,7 +9,7 @@ use super::tuning::Phase;
 use crate::protocol::{Frontier, Point, Scores, Spot, Tuned};
 use crate::text;
 
-const COLUMNS: [&str; 5] = ["Policy", "Cost", "Minutes overloaded", "Flaps", "Settings"];
+const COLUMNS: [&str; 5] = ["Policy", "Cost", "Minutes overloaded", "Flips", "Settings"];
 
 pub fn card(state: State) -> impl IntoView {
     let has_tuned = Memo::new(move |_| state.phase.get() == Phase::Done);
@@ -31,6 +31,7 @@ pub fn card(state: State) -> impl IntoView {
             </div>
             <div>
                 <header><h2>"Cost at equal overload"</h2></header>
+                <p class="comparison" class:outdated=move || !has_tuned.get()>{move || state.tuned.read().verdict.clone()}</p>
                 <p class="sub">{caption}</p>
                 <div class:outdated=move || !has_tuned.get()>{live(Box::new(move || equal_overload(state)))}</div>
             </div>

@@ -11,11 +11,11 @@ use crate::text;
 const COLUMNS: [&str; 7] = [
     "Policy",
     "Minutes overloaded",
-    "Node-hours",
+    "Replica-hours",
     "Cost",
     "Cost vs. yours",
-    "Flaps",
-    "Most nodes",
+    "Flips",
+    "Most replicas",
 ];
 
 pub fn card(state: State) -> impl IntoView {
@@ -25,7 +25,7 @@ pub fn card(state: State) -> impl IntoView {
                 <h2>"Scores"</h2><span class="sub">"Each policy as it is set, on the whole recording."</span>
             </header>
             {live(Box::new(move || Some(table("Table of scores", &COLUMNS, rows(state)?))))}
-            <p class="sub">"Cost includes nodes that are starting. A flap is a change of direction within 15 minutes."</p>
+            <p class="sub">"Cost includes replicas that are starting. A flip is a change of direction within 15 minutes."</p>
         </section>
     }
 }

@@ -122,6 +122,15 @@ impl State {
         Memo::new(move |_| get(&self.settings.read()))
     }
 
+    /// The text after a value of the load.
+    pub fn unit(self) -> String {
+        self.reading
+            .read()
+            .as_ref()
+            .map(|it| it.unit.clone())
+            .unwrap_or_default()
+    }
+
     pub fn sizes(self) -> Sizes {
         self.scores
             .read()
@@ -277,7 +286,13 @@ impl State {
                 let source = reading
                     .sample
                     .map_or_else(|| Source::File(reading.name.clone()), Source::Sample);
-                self.edit(|it| it.recording = source);
+                self.edit(|it| {
+                    // A capacity in requests per second would be read as cores.
+                    if reading.is_cpu && it.recording != source {
+                        it.inputs.capacity = None;
+                    }
+                    it.recording = source;
+                });
                 self.set_reading(Some(reading));
             }
             Reply::Policies(entries) => self.import(entries),

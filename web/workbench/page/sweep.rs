@@ -126,7 +126,7 @@ fn best(state: State) -> Option<AnyView> {
         "Best trade-offs",
         "Minutes overloaded",
         "Cost",
-        "Flaps",
+        "Flips",
         "Add",
     ];
     let view = view! {

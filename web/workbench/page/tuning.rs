@@ -111,7 +111,7 @@ pub fn headline(state: State) -> Vec<String> {
         .filter(|(name, _)| *name == settings.own);
     let mut sentences: Vec<_> = unscored.map(|(_, text)| text.clone()).collect();
     match state.phase.get() {
-        Phase::Done => sentences.extend_from_slice(&state.tuned.read().headline),
+        Phase::Done => sentences.extend(state.tuned.read().headline.clone()),
         Phase::Stopped => {
             sentences.push("The policies have not been tuned, so there is no advice.".into());
         }

@@ -19,7 +19,6 @@ pub fn card(state: State) -> impl IntoView {
             .map(|it| view! { <p>{it}</p> })
             .collect_view()
     };
-    let has_tuned = Memo::new(move |_| state.phase.get() == Phase::Done);
     view! {
         <section class="card verdict" aria-label="Result" aria-busy=move || state.is_busy.get().to_string()>
             <div class="headline" role="status" class:u-bad=move || state.error.read().is_some()>{sentences}</div>
@@ -29,8 +28,12 @@ pub fn card(state: State) -> impl IntoView {
             </div>
             {assumptions::sizes(state)}
         </section>
-        <div class="warnings">{live(Box::new(move || warnings(state, has_tuned.get())))}</div>
     }
+}
+
+pub fn caveats(state: State) -> impl IntoView {
+    let has_tuned = Memo::new(move |_| state.phase.get() == Phase::Done);
+    view! { <div class="warnings">{live(Box::new(move || warnings(state, has_tuned.get())))}</div> }
 }
 
 /// The progress of the current work, and the button that cancels or starts the tuning.

@@ -3,6 +3,7 @@
 use std::fmt::Write as _;
 
 use quorate::Micros;
+use quorate_advisor::comparison::Timeline;
 use quorate_advisor::report::{time_marks, value_marks};
 use quorate_traces::Trace;
 
@@ -30,10 +31,18 @@ pub fn draw(results: &Results, range: Range, most_time_marks: u64) -> Chart {
     let fleets: Vec<_> = results
         .runs
         .iter()
-        .map(|run| fleet(run, &buckets))
+        .map(|run| fleet(&run.timeline, &buckets))
         .collect();
+    let recorded = recorded(results, &buckets);
+    let proposed = results
+        .proposed
+        .borrow()
+        .as_ref()
+        .map(|it| fleet(it, &buckets));
     let largest = fleets
         .iter()
+        .chain(&recorded)
+        .chain(&proposed)
         .flatten()
         .chain(&demand)
         .max()
@@ -41,25 +50,28 @@ pub fn draw(results: &Results, range: Range, most_time_marks: u64) -> Chart {
         .unwrap_or(1);
     let node_marks = value_marks(largest.into(), 7);
     let top = node_marks.last().copied().unwrap_or(1) as f64;
-    let lines = results.runs.iter().zip(&fleets).map(|(run, fleet)| {
-        let (overload, ticks) = overload(run, &buckets);
-        Line {
-            name: run.contender.name.clone(),
-            fleet: staircases(&buckets, fleet, top)
-                .map(|(_, path)| path)
-                .collect(),
-            overload,
-            overloaded: Micros(trace.step().0 * ticks),
-        }
+    let line = |values: &[u32]| {
+        staircases(&buckets, values, top)
+            .map(|(_, path)| path)
+            .collect::<String>()
+    };
+    let rows =
+        buckets.first().map_or(0, |it| it.ticks.start)..buckets.last().map_or(0, |it| it.ticks.end);
+    let lines = results.runs.iter().zip(&fleets).map(|(run, fleet)| Line {
+        name: run.contender.name.clone(),
+        fleet: line(fleet),
+        overload: overload(run, &buckets),
+        overloaded: run.timeline.overload(rows.clone()),
     });
     let areas =
         staircases(&buckets, &demand, top).map(|(left, path)| path + &format!("V{EXTENT}H{left}Z"));
     let caption = match buckets.first().zip(buckets.last()) {
         Some((first, last)) => format!(
-            "{} to {}, peak {} requests/s",
+            "{} to {}, peak {} {}",
             recording.time(first.ticks.start),
             recording.time(last.ticks.end - 1),
-            text::rate(columns.iter().map(|column| column.rate).fold(0.0, f64::max))
+            text::rate(columns.iter().map(|column| column.rate).fold(0.0, f64::max)),
+            recording.unit().label()
         ),
         None => "The recording has no rows in this range".into(),
     };
@@ -72,9 +84,27 @@ pub fn draw(results: &Results, range: Range, most_time_marks: u64) -> Chart {
         rate_per_node: results.capacity() * f64::from(results.setup.study.model().slo_utilization)
             / 1e3,
         demand: areas.collect(),
+        recorded: recorded.as_deref().map(line).unwrap_or_default(),
+        proposed: proposed.as_deref().map(line).unwrap_or_default(),
         lines: lines.collect(),
         columns,
     }
+}
+
+/// The most recorded replicas in each column. A column without a count repeats the last one.
+fn recorded(results: &Results, buckets: &[Bucket]) -> Option<Vec<u32>> {
+    let column = &results.setup.study.findings().fit.as_ref()?.column;
+    let counts = results.recording.column(column).ok()?;
+    let mut last = 0;
+    let largest = |bucket: &Bucket| {
+        last = counts[bucket.ticks.clone()]
+            .iter()
+            .flatten()
+            .max()
+            .map_or(last, |&milli| (milli / 1_000) as u32);
+        last
+    };
+    Some(buckets.iter().map(largest).collect())
 }
 
 fn buckets(trace: &Trace, range: Range) -> Vec<Bucket> {
@@ -116,9 +146,9 @@ fn column(results: &Results, bucket: &Bucket) -> Column {
     }
 }
 
-fn fleet(run: &Run, buckets: &[Bucket]) -> Vec<u32> {
+fn fleet(timeline: &Timeline, buckets: &[Bucket]) -> Vec<u32> {
     let largest = |bucket: &Bucket| {
-        run.timeline.supply()[bucket.ticks.clone()]
+        timeline.supply()[bucket.ticks.clone()]
             .iter()
             .map(|it| it.ready())
             .max()
@@ -126,9 +156,9 @@ fn fleet(run: &Run, buckets: &[Bucket]) -> Vec<u32> {
     buckets.iter().filter_map(largest).collect()
 }
 
-/// A bar for each column with overload, and the number of overloaded ticks. A bar's height grows with their share.
-fn overload(run: &Run, buckets: &[Bucket]) -> (String, u64) {
-    let (mut path, mut total) = (String::new(), 0);
+/// A bar for each column with overload. A bar's height grows with their share.
+fn overload(run: &Run, buckets: &[Bucket]) -> String {
+    let mut path = String::new();
     for bucket in buckets {
         let supply = &run.timeline.supply()[bucket.ticks.clone()];
         let ticks = supply.iter().filter(|it| it.is_overloaded()).count();
@@ -136,10 +166,9 @@ fn overload(run: &Run, buckets: &[Bucket]) -> (String, u64) {
             let (left, right) = (coordinate(bucket.left), coordinate(bucket.right));
             let top = coordinate(0.7 * (1.0 - ticks as f64 / supply.len() as f64));
             let _ = write!(path, "M{left} {top}H{right}V{EXTENT}H{left}Z");
-            total += ticks as u64;
         }
     }
-    (path, total)
+    path
 }
 
 /// One path, with its left edge, for each stretch of the recording without a visible gap.

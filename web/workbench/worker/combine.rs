@@ -7,7 +7,7 @@ use quorate::Micros;
 use quorate_advisor::decimal;
 use quorate_advisor::report::duration_text;
 use quorate_engine::format::thousands;
-use quorate_traces::Trace;
+use quorate_traces::{LoadUnit, Trace};
 
 use super::recording::Recording;
 
@@ -29,6 +29,13 @@ pub struct Combined {
 pub fn method(group: &[Rc<Recording>]) -> Option<Method> {
     let traces = || group.iter().map(|it| it.trace());
     let coarsest = coarsest(group)?;
+    // The result names one unit for all.
+    if group
+        .iter()
+        .any(|it| heading(it).is_none() || it.unit() != group[0].unit())
+    {
+        return None;
+    }
     let begin = traces().map(|it| lead(it, coarsest)).max()?;
     let end = traces()
         .map(|it| lead(it, coarsest) + i128::from(it.duration().0))
@@ -65,7 +72,7 @@ pub fn describe(group: &[Rc<Recording>]) -> String {
         }
         Some(Method::Join) => "They share no period, so they cannot be added up.",
         None => {
-            "They cannot be combined: they neither share a period nor follow each other in equal steps."
+            "They cannot be combined: they need one unit, and must share a period or follow each other in equal steps."
         }
     }
 }
@@ -73,7 +80,7 @@ pub fn describe(group: &[Rc<Recording>]) -> String {
 pub fn all(group: &[Rc<Recording>]) -> Option<Combined> {
     let traces = in_order(group);
     let names: Vec<_> = traces.iter().map(|it| it.name()).collect();
-    let (mut csv, mut notes) = (String::from("time,requests\n"), Vec::new());
+    let (mut csv, mut notes) = (format!("time,{}\n", heading(group.first()?)?), Vec::new());
     let mut write = |trace: &Trace, offset, count_milli| {
         let _ = writeln!(csv, "{},{}", trace.date_time(offset), decimal(count_milli));
     };
@@ -133,6 +140,15 @@ pub fn all(group: &[Rc<Recording>]) -> Option<Combined> {
         csv,
         notes,
     })
+}
+
+/// The name of a column with the counts of such a recording.
+fn heading(recording: &Recording) -> Option<&'static str> {
+    match recording.unit() {
+        LoadUnit::Requests => Some("requests"),
+        LoadUnit::Cores => Some("cpu_seconds"),
+        _ => None,
+    }
 }
 
 fn in_order(group: &[Rc<Recording>]) -> Vec<&Trace> {

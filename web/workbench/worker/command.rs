@@ -62,6 +62,14 @@ pub fn of(results: &Results) -> String {
         "slo",
         inputs.slo_utilization.map(|it| (it / 10).to_string()),
     );
+    option(
+        "cpu-request",
+        inputs.cpu_request_milli.map(|it| format!("{it}m")),
+    );
+    option(
+        "cpu-limit",
+        inputs.cpu_limit_milli.map(|it| format!("{it}m")),
+    );
     option("min-nodes", inputs.min_nodes.map(|it| it.to_string()));
     option("max-nodes", inputs.max_nodes.map(|it| it.to_string()));
     match inputs.timing {

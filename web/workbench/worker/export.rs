@@ -6,7 +6,7 @@ use quorate::autoscale::{Bounds, Policy};
 use quorate_advisor::comparison::{ComparisonOptions, compare};
 use quorate_advisor::report::Report;
 use quorate_advisor::study::Inputs;
-use quorate_manifests::hpa::{self, Identity, NodeSize};
+use quorate_manifests::hpa::{self, Identity};
 use quorate_manifests::{Exported, ec2, vmss};
 use serde_json::Value;
 
@@ -41,7 +41,7 @@ pub fn policy(results: &Results, name: &str, format: Format) -> Option<Export> {
     let (extension, Exported { text, notes }) = match format {
         Format::Hpa => (
             "yaml",
-            hpa::export_back(policy, identity, sources, NodeSize::default()),
+            hpa::export_back(policy, identity, sources, member.entry.pod.size()),
         ),
         Format::Ec2 => (
             "ec2.json",
@@ -114,7 +114,9 @@ fn html(results: &Results, headline: Vec<String>) -> Result<String, Box<dyn Erro
     })?;
     let tuned = results.tuned.borrow();
     let mut findings = tuned.as_ref().unwrap_or(study.findings()).clone();
-    findings.headline = headline;
+    if tuned.is_none() {
+        findings.headline = headline;
+    }
     findings.assumptions.clone_from(&setup.assumptions);
     let report = Report {
         comparison: &comparison,

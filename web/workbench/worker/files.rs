@@ -4,11 +4,12 @@ use std::rc::Rc;
 
 use js_sys::Array;
 use quorate_engine::format::sentence;
-use quorate_traces::{BadRows, Choice, Meaning, OpenError, TraceError};
+use quorate_traces::{BadRows, Choice, LoadUnit, Meaning, OpenError, TraceError};
 use wasm_bindgen::JsCast;
 use web_sys::File;
 
 use super::combine::{self, Method};
+use super::kept::Kept;
 use super::manifests::Manifests;
 use super::recording::{Attempt, Recording};
 use super::send;
@@ -23,6 +24,7 @@ pub struct Files {
     group: Vec<Rc<Recording>>,
     /// Indexed by the ID of an offer.
     offered: Vec<Action>,
+    kept: Kept,
 }
 
 #[derive(Clone)]
@@ -52,7 +54,11 @@ impl Files {
         let (mut entries, mut recordings) = (Vec::new(), Vec::new());
         for file in files.iter().map(JsCast::unchecked_into::<File>) {
             match self.manifests.open(&file) {
-                Some(Ok(found)) => entries.extend(found),
+                Some(Ok(found)) => {
+                    entries.extend(found);
+                    self.kept.manifests.push(file);
+                    self.kept.store();
+                }
                 Some(Err(error)) => send(&Reply::Problem(refusal(&file.name(), &error))),
                 None => recordings.push(Attempt::new(file)),
             }
@@ -70,6 +76,21 @@ impl Files {
             self.group = recordings;
             self.choose();
         }
+    }
+
+    /// Opens the files that the page had before a reload. Its link has restored their policies already.
+    pub fn restore(&mut self, kept: Kept) {
+        for file in &kept.manifests {
+            self.manifests.open(file);
+        }
+        self.kept.manifests = kept.manifests;
+        self.kept.store();
+        self.group = kept
+            .recording
+            .and_then(|attempt| self.read(&attempt))
+            .into_iter()
+            .collect();
+        self.choose();
     }
 
     pub fn accept(&mut self, offer: usize) {
@@ -97,6 +118,7 @@ impl Files {
                     let attempt = generated(&combined.name, &combined.csv)
                         .with(Choice::Numbers(Meaning::Counts));
                     if let Some(mut reading) = self.adopt_generated(&attempt, &combined.csv) {
+                        self.kept.set_recording(Some(attempt));
                         reading.notes.extend(combined.notes);
                         send(&Reply::Recording(reading));
                     }
@@ -108,6 +130,7 @@ impl Files {
 
     pub fn open_sample(&mut self, sample: Sample) {
         self.group.clear();
+        self.kept.set_recording(None);
         let csv = sample.csv();
         if let Some(reading) = self.adopt_generated(&generated(sample.file(), &csv), &csv) {
             send(&Reply::Recording(Reading {
@@ -188,7 +211,19 @@ impl Files {
                 self.offer(label, Action::Read(attempt.with(Choice::Numbers(meaning))))
             })
             .collect();
+        let units = [LoadUnit::Requests, LoadUnit::Cores, LoadUnit::Millicores]
+            .into_iter()
+            .filter(|_| {
+                opened.trace.unit().is_none()
+                    || attempt
+                        .choices
+                        .iter()
+                        .any(|it| matches!(it, Choice::Unit(_)))
+            })
+            .map(|unit| self.offer(unit.name(), Action::Read(attempt.with(Choice::Unit(unit)))))
+            .collect();
         let offers = vec![
+            ("The unit is".into(), units),
             ("Read instead as".into(), readings),
             ("Other files".into(), self.alternatives(Some(&attempt.file))),
         ];
@@ -196,6 +231,7 @@ impl Files {
             offers,
             ..recording.reading()
         }));
+        self.kept.set_recording(Some(attempt.clone()));
         self.recording = Some(recording);
     }
 

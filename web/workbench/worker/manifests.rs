@@ -102,8 +102,10 @@ impl Manifests {
             let subject = Subject::imported(name, found.clone(), manifest);
             let entry = Entry {
                 mappings: subject.mappings,
+                title: subject.title,
+                pod: subject.pod,
                 notes: subject.notes.iter().map(ToString::to_string).collect(),
-                ..Entry::new(name, &description, origin.clone(), &found.policy)
+                ..Entry::new(name, &description, origin.clone(), &subject.policy)
             };
             self.0.push(Rc::new(Imported {
                 found,

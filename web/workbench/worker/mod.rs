@@ -8,6 +8,7 @@ mod combine;
 mod command;
 mod export;
 mod files;
+mod kept;
 mod laboratory;
 mod manifests;
 mod recording;
@@ -57,6 +58,12 @@ pub fn start() {
         Closure::<dyn Fn(MessageEvent)>::new(|event: MessageEvent| {
             match protocol::decode(&event.data()) {
                 Some(request) => worker.handle(request),
+                None if !Array::is_array(&event.data()) => {
+                    worker
+                        .files
+                        .borrow_mut()
+                        .restore(kept::Kept::read(&event.data().unchecked_into()));
+                }
                 None => worker
                     .files
                     .borrow_mut()

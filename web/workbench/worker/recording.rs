@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use quorate_advisor::report::duration_text;
 use quorate_engine::format::{sentence, thousands};
 use quorate_engine::run::file::GivenFile;
-use quorate_traces::{BadRows, Choice, Choices, Meaning, OpenError, Opened, Trace};
+use quorate_traces::{BadRows, Choice, Choices, LoadUnit, Meaning, OpenError, Opened, Trace};
 use web_sys::File;
 
 use super::Slices;
@@ -25,7 +25,11 @@ impl Recording {
         &self.opened.trace
     }
 
-    /// A row's count in requests per second.
+    pub fn unit(&self) -> LoadUnit {
+        self.trace().unit().unwrap_or(LoadUnit::Requests)
+    }
+
+    /// A row's count for each second.
     pub fn rate(&self, count_milli: u64) -> f64 {
         count_milli as f64 * 1e3 / self.trace().step().0 as f64
     }
@@ -66,11 +70,16 @@ impl Recording {
                 "Span",
                 format!("{} from {}", duration_text(trace.duration()), self.time(0)),
             ),
-            ("Peak", format!("{} requests/s", text::rate(peak))),
+            (
+                "Peak",
+                format!("{} {}", text::rate(peak), self.unit().label()),
+            ),
         ];
         Reading {
             name: trace.name().into(),
             sample: None,
+            unit: self.unit().label().into(),
+            is_cpu: self.unit() != LoadUnit::Requests,
             rows: trace.rows().len(),
             step: trace.step(),
             duration: trace.duration(),
@@ -126,7 +135,7 @@ impl Attempt {
         let (name, source) = (self.file.name(), GivenFile::new(self.file.clone().into())?);
         let (activity, length, mut slices) =
             (format!("Reading {name}"), source.length(), Slices::new());
-        let opened = Trace::open(&name, source, &self.choices(), &mut |done| {
+        let opened = Trace::open_with_unit(&name, source, &self.choices(), &mut |done| {
             slices.report(&activity, done, length);
         })?;
         Ok(Recording {

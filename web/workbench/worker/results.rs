@@ -22,6 +22,8 @@ pub struct Results {
     pub runs: Vec<Rc<Run>>,
     /// Present once the policies have been tuned.
     pub tuned: RefCell<Option<Findings>>,
+    /// The replay of the first proposal.
+    pub proposed: RefCell<Option<Timeline>>,
 }
 
 pub struct Run {
@@ -81,6 +83,7 @@ impl Results {
             setup,
             runs,
             tuned: RefCell::default(),
+            proposed: RefCell::default(),
         }))
     }
 
@@ -129,6 +132,13 @@ impl Results {
                 .fact(Topic::Capacity)
                 .expect("a study states its capacity"),
             request_duration: setup.fact(Topic::RequestDuration),
+            cpu_limit: setup.fact(Topic::CpuLimit),
+            fit: setup
+                .study
+                .findings()
+                .fit
+                .as_ref()
+                .map(|it| it.text.clone()),
             metrics: setup.metrics(),
             interval: setup
                 .fact(Topic::Interval)

@@ -56,6 +56,8 @@ impl Member {
                     .all(|other| other.argument.as_ref() != Some(it))
         });
         let mut subject = Subject::new(name, policy);
+        subject.title.clone_from(&entry.title);
+        subject.pod = entry.pod;
         subject.is_built_in = entry.has_default_guards();
         subject.mappings.clone_from(&entry.mappings);
         let notes = entry.notes.iter().filter_map(|it| it.split_once(": "));
@@ -97,7 +99,7 @@ impl Setup {
         let own = members.iter().find(|it| it.subject.manifest.is_some());
         if let Some(first) = job
             .first_version
-            .filter(|it| own.is_none_or(|own| own.entry != *it))
+            .filter(|it| own.is_none_or(|own| own.entry != *it && own.entry.pod == it.pod))
         {
             let first = Member::new(first, manifests, &[])?.subject;
             let earlier = prepare(recording, std::slice::from_ref(&first), &mut inputs.clone())?;
@@ -130,6 +132,8 @@ impl Setup {
                 it.study.model(),
                 it.study.capacity(),
                 it.study.request_duration(),
+                it.fact(Topic::CpuLimit),
+                it.fact(Topic::Interval),
             )
         };
         service(self) == service(other) && self.inputs.mappings == other.inputs.mappings
@@ -137,9 +141,13 @@ impl Setup {
 
     pub fn sizes(&self) -> Sizes {
         let model = self.study.model();
+        let pod = self.members[0].entry.pod;
         Sizes {
             rate_milli: self.study.rate_per_replica_milli(),
             request_millis: self.study.request_duration().as_millis(),
+            cpu_request_milli: self.inputs.cpu_request_milli.or(pod.cpu_request_milli),
+            cpu_limit_milli: self.inputs.cpu_limit_milli.or(pod.cpu_limit_milli),
+            overload_percent: model.slo_utilization / 10,
             peak_nodes: model.peak_nodes,
             min_nodes: model.bounds.min_nodes(),
             max_nodes: model.bounds.max_nodes(),
@@ -178,7 +186,13 @@ impl Setup {
 
     pub fn warnings(&self) -> Vec<Warning> {
         let warnings = self.study.findings().warnings.iter();
+        let is_rival = |name: &String| {
+            self.members[1..]
+                .iter()
+                .any(|it| it.entry.name == *name && it.entry.origin == Origin::BuiltIn)
+        };
         warnings
+            .filter(|it| !it.policy.as_ref().is_some_and(is_rival))
             .map(|it| Warning {
                 text: it.text.clone(),
                 remedy: self.remedy(it),
@@ -189,7 +203,9 @@ impl Setup {
     fn remedy(&self, warning: &study::Warning) -> Option<(String, Inputs)> {
         let mut inputs = self.given.clone();
         let label = match warning.kind {
-            WarningKind::PolicyMaximum => {
+            WarningKind::PolicyMaximum
+                if self.fact(Topic::Capacity)?.basis != study::Basis::Derived =>
+            {
                 let max = self
                     .member(warning.policy.as_ref()?)?
                     .subject
@@ -198,7 +214,7 @@ impl Setup {
                     .max_nodes();
                 let peak_nodes = max.saturating_mul(self.study.model().slo_utilization) / 1_000;
                 inputs.capacity = Some(Capacity::PeakNodes(peak_nodes.max(1)));
-                format!("Fit the peak to {max} nodes")
+                format!("Fit the peak to {max} replicas")
             }
             WarningKind::FleetMaximum => {
                 inputs.max_nodes = None;
@@ -237,14 +253,13 @@ fn prepare(
         Source::Column(name) => columns.contains(name),
         _ => true,
     });
+    // The other timings exist to reproduce results that were computed on whole rows.
+    let ticks = match inputs.timing {
+        Timing::Exact => study::own_period(trace, &subjects[0].policy),
+        _ => Refinement::default(),
+    };
     loop {
-        match Study::new(
-            trace,
-            Refinement::default(),
-            &mut ColumnsOf(recording),
-            subjects,
-            inputs,
-        ) {
+        match Study::new(trace, ticks, &mut ColumnsOf(recording), subjects, inputs) {
             Err(StudyError::UnknownMetric { name, .. }) => {
                 inputs.mappings.retain(|it| it.metric != name);
             }

@@ -2,12 +2,14 @@
 
 use std::cell::Cell;
 
+use quorate_advisor::comparison::{Contender, Timeline};
 use quorate_advisor::study::{self, Findings, Tuning};
+use quorate_engine::format::sentence;
 
 use super::results::Results;
 use super::setup::Member;
 use super::{Slices, pause, send};
-use crate::protocol::{Advice, Frontier, Point, Reply, Suggestion, Tuned};
+use crate::protocol::{Advice, Frontier, Reply, Suggestion, Tuned};
 
 /// Runs for as long as `active` holds its `id`.
 pub async fn run(results: &Results, id: u32, active: &Cell<Option<u32>>) {
@@ -31,6 +33,9 @@ pub async fn run(results: &Results, id: u32, active: &Cell<Option<u32>>) {
         }
     }
     let findings = tuning.finish();
+    results
+        .proposed
+        .replace(replay_proposal(results, &findings));
     send(&Reply::Tuned(id, display(results, &findings)));
     results.tuned.replace(Some(findings));
 }
@@ -57,18 +62,22 @@ fn display(results: &Results, findings: &Findings) -> Tuned {
         } else if own.entry.is_from_manifest() && own.file.is_none() {
             method.push_str(" A link does not contain the manifest. Drop it to get a diff.");
         }
-        let offers = [&advice.cheapest, &advice.safest].into_iter();
         Advice {
             method,
-            today: advice.today.into(),
-            suggestions: offers
-                .chain(&advice.trade_off)
-                .map(|it| suggestion(own, it))
+            period: format!("Last {:.0} h", advice.tested_on.hours),
+            today: advice.today,
+            suggestions: advice
+                .proposals()
+                .map(|(kind, it)| suggestion(own, kind, it))
                 .collect(),
         }
     });
     Tuned {
-        headline: findings.headline.clone(),
+        headline: advice.as_ref().and(findings.headline.first()).cloned(),
+        verdict: findings
+            .headline
+            .get(usize::from(advice.is_some()))
+            .cloned(),
         warnings: warnings.map(|it| it.text.clone()).collect(),
         advice,
         budget: findings.overload_budget_min.unwrap_or_default(),
@@ -76,33 +85,32 @@ fn display(results: &Results, findings: &Findings) -> Tuned {
     }
 }
 
-fn suggestion(own: &Member, offer: &study::Offer) -> Suggestion {
-    let text = offer.text.clone();
-    let Some(proposal) = &offer.proposal else {
-        return Suggestion {
-            text,
-            ..Suggestion::default()
-        };
+fn replay_proposal(results: &Results, findings: &Findings) -> Option<Timeline> {
+    let advice = findings.advice.as_ref()?;
+    let contender = Contender {
+        name: advice.policy.clone(),
+        policy: advice.proposals().next()?.1.policy.clone(),
     };
+    let study = &results.setup.study;
+    let trace = results.recording.trace();
+    let mut timeline =
+        Timeline::of(&study.recording(trace).ok()?, study.model(), &contender).ok()?;
+    while timeline.advance(trace) {}
+    Some(timeline)
+}
+
+fn suggestion(own: &Member, kind: &str, proposal: &study::Proposal) -> Suggestion {
     let changes: Vec<_> = proposal
         .changes
         .iter()
         .map(|it| format!("Change {it}."))
         .collect();
-    let values: Vec<_> = proposal
-        .changes
-        .iter()
-        .map(|it| format!("{} {}", it.setting, it.to))
-        .collect();
     let file = own.file.as_ref().zip(proposal.manifest.as_ref());
     Suggestion {
-        text,
-        point: Some(Point {
-            entry: own.entry.tuned(&values.join(", "), &proposal.policy),
-            spot: proposal.tested.into(),
-        }),
-        changes,
-        diff: proposal.diff.clone().unwrap_or_default(),
+        kind: sentence(kind),
+        entry: own.entry.tuned(&proposal.summary, &proposal.policy),
+        tested: proposal.tested,
+        diff: proposal.diff.clone().unwrap_or_else(|| changes.join("\n")),
         file: file.and_then(|(file, text)| {
             Some((file.manifest.as_ref()?.path.clone(), file.encode(text)))
         }),

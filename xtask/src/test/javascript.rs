@@ -15,6 +15,7 @@ use crate::{pack, process, tools};
 /// The consumers that are suites of their own.
 pub(super) const BUNDLERS: &str = "npm/consumers/bundlers";
 pub(super) const MANUAL: &str = "npm/consumers/manual";
+pub(super) const PLATFORMS: &str = "npm/consumers/platforms";
 pub(super) const RUST_PEER: &str = "npm/consumers/rust-peer";
 
 /// The consumers of the quick tier. Together they load every WebAssembly module.
@@ -32,7 +33,7 @@ pub(super) fn consumers(workspace: &Workspace) -> Vec<PathBuf> {
         .filter_map(|entry| Some(entry.ok()?.path()))
         .filter(|path| path.join("package.json").is_file())
         .filter(|path| {
-            ![BUNDLERS, MANUAL, RUST_PEER]
+            ![BUNDLERS, MANUAL, PLATFORMS, RUST_PEER]
                 .iter()
                 .any(|own| path.ends_with(own))
         })

@@ -6,6 +6,7 @@ mod context;
 mod install;
 mod javascript;
 mod manual;
+mod node_upgrade;
 mod plan;
 mod rust;
 mod suite;
@@ -183,9 +184,13 @@ impl Context<'_> {
             Suite::Bundlers => {
                 javascript::run_consumers(self, &[self.workspace.path(javascript::BUNDLERS)])
             }
+            Suite::Platforms => {
+                javascript::run_consumers(self, &[self.workspace.path(javascript::PLATFORMS)])
+            }
             Suite::RustPeer => {
                 javascript::run_consumers(self, &[self.workspace.path(javascript::RUST_PEER)])
             }
+            Suite::NodeUpgrade => node_upgrade::run(self),
             Suite::Install => install::run(self),
             Suite::Compat => compat::run(self),
             Suite::Manual => manual::run(self),

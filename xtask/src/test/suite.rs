@@ -25,8 +25,12 @@ pub(crate) enum Suite {
     Consumers,
     /// The packed npm package in every supported bundler (release only)
     Bundlers,
+    /// The packed npm package in Deno, Bun, Next.js and workerd (release only)
+    Platforms,
     /// The Rust example `doc_sync` against its Node client (release only)
     RustPeer,
+    /// `quorate-node` with TLS, and a rolling upgrade from processes of version 0.2.0 (release only)
+    NodeUpgrade,
     /// The commands of docs/install.md, outside the checkout (release only)
     Install,
     /// Programs and stored data of released versions, where they lie beside the checkout
@@ -79,8 +83,10 @@ impl Suite {
             Self::Package => "package",
             Self::Consumers => "consumers",
             Self::Bundlers => "bundlers",
+            Self::Platforms => "platforms",
             Self::RustPeer => "rust-peer",
             Self::Install => "install",
+            Self::NodeUpgrade => "node-upgrade",
             Self::Compat => "compat",
             Self::Manual => "manual",
             Self::Page => "page",
@@ -97,8 +103,10 @@ impl Suite {
             self,
             Self::Schema
                 | Self::Bundlers
+                | Self::Platforms
                 | Self::RustPeer
                 | Self::Install
+                | Self::NodeUpgrade
                 | Self::Instructions
                 | Self::WasmPack
                 | Self::Fuzz
@@ -114,10 +122,12 @@ impl Suite {
             | Self::Schema
             | Self::Instructions
             | Self::WasmPack
+            | Self::NodeUpgrade
             | Self::Fuzz => Lane::Native,
             Self::Package
             | Self::Consumers
             | Self::Bundlers
+            | Self::Platforms
             | Self::RustPeer
             | Self::Install
             | Self::Compat
@@ -129,7 +139,8 @@ impl Suite {
 
     pub(crate) fn tools(self, profile: Profile) -> &'static [Tool] {
         match self {
-            Self::Native | Self::Doc | Self::Schema | Self::Size => &[],
+            Self::Native => &[Tool::Prometheus],
+            Self::Doc | Self::Schema | Self::Size | Self::NodeUpgrade => &[],
             Self::Fuzz => &[Tool::Fuzz],
             Self::WasmNode => &[Tool::WasmTarget, Tool::WasmBindgen, Tool::Node],
             Self::WasmChrome => &[
@@ -151,7 +162,7 @@ impl Suite {
             Self::Install | Self::RustPeer => &[Tool::Node],
             Self::Compat => &[Tool::Node, Tool::Python],
             Self::Consumers | Self::Manual => &[Tool::Node, Tool::Browser, Tool::Postgres],
-            Self::Bundlers | Self::E2e => &[Tool::Node, Tool::Browser],
+            Self::Bundlers | Self::Platforms | Self::E2e => &[Tool::Node, Tool::Browser],
         }
     }
 
@@ -160,6 +171,7 @@ impl Suite {
         match self {
             Self::Consumers
             | Self::Bundlers
+            | Self::Platforms
             | Self::RustPeer
             | Self::Install
             | Self::Compat
@@ -182,7 +194,9 @@ impl Suite {
                 has("npm/package.json") && !javascript::consumers(workspace).is_empty()
             }
             Self::Bundlers => has("npm/package.json") && has(javascript::BUNDLERS),
+            Self::Platforms => has("npm/package.json") && has(javascript::PLATFORMS),
             Self::RustPeer => has("npm/package.json") && has(javascript::RUST_PEER),
+            Self::NodeUpgrade => has("node/Cargo.toml") && has(".git"),
             Self::Install => has(install::MANUAL) && has(".git"),
             Self::Compat => has("npm/package.json") && has(compat::PROGRAM),
             Self::Manual => has(javascript::MANUAL) && has(".git"),

@@ -22,7 +22,7 @@ const LAYERS: [(&str, &str); 11] = [
     ("web/engine/src", "protocol builder run"),
     (
         "npm/src",
-        "autoscale manifests legacy doc editors disk sync react server raft",
+        "autoscale manifests advise legacy doc editors disk sync react server raft",
     ),
     ("scaling/advisor/src", "comparison sweep study report"),
     (

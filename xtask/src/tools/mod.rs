@@ -12,6 +12,7 @@ mod conda;
 mod debian;
 mod node;
 mod postgres;
+mod prometheus;
 mod python;
 mod rust_target;
 mod valgrind;
@@ -60,6 +61,8 @@ pub(crate) enum Tool {
     Python,
     /// The Postgres server, for the tests of the document server.
     Postgres,
+    /// Prometheus and `promtool`, for the tests of `quorate advise`.
+    Prometheus,
     /// `cargo-mutants`. Only `cargo xtask mutants` asks for it.
     Mutants,
     /// `cargo-fuzz`. Only the suite `fuzz` asks for it.
@@ -85,6 +88,7 @@ const MINIMAL: &[Tool] = &[
     Tool::WasmBindgen,
     Tool::Trunk,
     Tool::Postgres,
+    Tool::Prometheus,
 ];
 
 /// What release builds and `wasm-pack test` need in addition.
@@ -189,6 +193,7 @@ impl Toolbox {
             Tool::Mutants => self.add_directory(cargo_tool::mutants().ensure()),
             Tool::Fuzz => self.add_directory(cargo_tool::fuzz().ensure()),
             Tool::Valgrind => valgrind::check(),
+            Tool::Prometheus => self.add_directory(prometheus::ensure()),
             Tool::Python => python::check(),
             Tool::Postgres => self.add_directory(postgres::find()),
         }

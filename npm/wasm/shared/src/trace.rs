@@ -58,18 +58,22 @@ pub fn trace(fields: &Fields<'_>) -> Result<Trace, QuorateError> {
         // Without that rule the question has answers.
         opened = open(&said(fields, Choices::default())?);
     }
-    let what = match opened {
-        Ok(opened) => return Ok(opened.trace),
-        Err(OpenError::Refused(error)) => error.to_string(),
-        Err(OpenError::Unclear(question)) => asked(&question),
-        Err(OpenError::Unreadable(what)) => what,
-        Err(_) => "the file cannot be read".to_owned(),
+    opened.map(|opened| opened.trace).map_err(refusal)
+}
+
+/// The reason why a file was not read, with the fields that would settle a question.
+pub fn refusal(error: OpenError) -> QuorateError {
+    let what = match error {
+        OpenError::Refused(error) => error.to_string(),
+        OpenError::Unclear(question) => asked(&question),
+        OpenError::Unreadable(what) => what,
+        _ => "the file cannot be read".to_owned(),
     };
-    Err(QuorateError::new(Code::BadTrace, what))
+    QuorateError::new(Code::BadTrace, what)
 }
 
 /// These choices, and those in the fields.
-fn said(fields: &Fields<'_>, mut choices: Choices) -> Result<Choices, QuorateError> {
+pub fn said(fields: &Fields<'_>, mut choices: Choices) -> Result<Choices, QuorateError> {
     // A replay returns no notes, so a doubt has to be a question.
     choices.strict = true;
     let column = fields.get("column")?;
@@ -123,6 +127,7 @@ fn written(choice: &Choice) -> String {
         Choice::Series { label, value } => {
             format!("series: {{ {}: {} }}", quoted(label), quoted(value))
         }
+        Choice::Unit(unit) => format!("unit: {}", quoted(unit.name())),
         Choice::Sum => "sum: true".to_owned(),
         other => {
             let word = WORDS.iter().find(|(.., choice)| choice == other);

@@ -55,7 +55,7 @@ pub fn explain_each(
             ticks: recording.length(),
         });
     }
-    let mut replay = recording.replay(model)?;
+    let mut replay = recording.replay(model, &contender.policy)?;
     let mut explained = Explained {
         scaler: scaler(contender, recording)?,
         wanted: ticks,

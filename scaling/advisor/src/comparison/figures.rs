@@ -5,7 +5,7 @@
 use quorate_autoscale::Policy;
 use serde::Serialize;
 
-use super::super::{Model, PolicyScaler, Scaler, Tick, replay};
+use super::super::{Model, PolicyScaler, Scaler, Tick};
 use super::{ComparisonError, PolicyRun, Recording, ScoreRow};
 
 /// An autoscaling policy's score from a load replay, in everyday units: minutes, node-hours and percentages.
@@ -65,9 +65,11 @@ impl<'a> Figures<'a> {
             scaler,
             largest_fleet: 0,
         };
-        let (peak, counts) = (recording.full_milli(), recording.counts());
-        let score = replay(model, peak, recording.interval(), counts, &mut watched)?;
-        let row = ScoreRow::new(&score, watched.largest_fleet);
+        let mut replay = recording.replay(model, policy)?;
+        for count in recording.counts() {
+            replay.step(count, &mut watched);
+        }
+        let row = ScoreRow::new(&replay.score(), watched.largest_fleet);
         Ok(Self::new(name, policy, &row))
     }
 

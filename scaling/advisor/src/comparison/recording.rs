@@ -65,8 +65,20 @@ impl<'a> Recording<'a> {
     }
 
     /// A replay that has not begun.
-    pub(crate) fn replay(&self, model: Model) -> Result<Replay, ModelError> {
-        Replay::new(model, self.full_milli, self.interval())
+    pub(crate) fn replay(&self, model: Model, policy: &Policy) -> Result<Replay, ModelError> {
+        let replay = Replay::new(model, self.full_milli, self.interval())?;
+        Ok(match self.feeds.first() {
+            Some((_, feed)) => replay.within(feed.ceiling, policy.bounds().max_nodes()),
+            None => replay,
+        })
+    }
+
+    /// The same recording on replicas that serve a tenth less.
+    pub(crate) fn stressed(&self) -> Self {
+        Self {
+            full_milli: self.full_milli - self.full_milli / 10,
+            ..self.clone()
+        }
     }
 
     /// A scaler for `policy`, with the metrics of the policy called `name`.

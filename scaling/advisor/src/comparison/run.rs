@@ -140,7 +140,7 @@ impl<'a> Comparing<'a> {
         let run = |contender: &Contender| {
             Ok(Run {
                 contender: contender.clone(),
-                replay: recording.replay(model)?,
+                replay: recording.replay(model, &contender.policy)?,
                 watched: Watched::new(
                     scaler(contender, recording)?,
                     Watch {

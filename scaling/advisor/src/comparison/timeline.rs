@@ -1,31 +1,38 @@
 //! One policy's replay at full resolution, for a viewer that zooms in and asks about single decisions.
 
 use quorate_autoscale::Decision;
-use quorate_traces::{Refinement, Trace};
+use quorate_base::Micros;
+use quorate_traces::{Refinement, Row, Trace};
 
 use super::super::{Model, PolicyScaler, Replay, Scaler, Tick};
 use super::contender::{Contender, scaler};
 use super::{ComparisonError, OracleRow, Recording, ScoreRow};
-use quorate_traces::arithmetic::product;
+use crate::scaler::FromFn;
+use quorate_traces::arithmetic::{product, scaled};
 
 /// The number of ticks between two checkpoints.
 const CHECKPOINT_TICKS: usize = 8_192;
 
-/// A replay of a recorded load against one autoscaling policy, with one tick per row of the load, in which you can look
-/// up any past fleet size or decision.
+/// A replay of a recorded load against one autoscaling policy, in which you can look up the fleet size and the
+/// decision at any row.
 ///
-/// It keeps two bytes per tick, and checkpoints from which it can explain any decision in constant time.
+/// It keeps a few bytes per row, and checkpoints from which it can explain any decision in constant time.
 ///
 /// It does not borrow the trace. Pass the same trace to every method.
 #[derive(Clone, Debug)]
 pub struct Timeline {
     model: Model,
-    /// The load of one row that fully uses the model's `peak_nodes`.
+    /// The load of one tick that fully uses the model's `peak_nodes`.
     full_milli: u64,
     replay: Replay,
     scaler: PolicyScaler,
     checkpoints: Vec<(Replay, PolicyScaler)>,
     supply: Vec<Supply>,
+    /// The total overload after each row in which it grew.
+    overloads: Vec<(usize, Micros)>,
+    /// One of these two is 1.
+    ticks_per_row: u64,
+    rows_per_tick: usize,
     largest_fleet: u32,
 }
 
@@ -79,26 +86,31 @@ impl Timeline {
     ///
     /// # Panics
     ///
-    /// Panics unless `recording` has one tick per row.
+    /// Panics if `recording` fills gaps. If its ticks are shorter than its rows, it must spread the load evenly.
     pub fn of(
         recording: &Recording<'_>,
         model: Model,
         contender: &Contender,
     ) -> Result<Self, ComparisonError> {
         let trace = recording.trace();
-        let rows = (trace.step(), trace.rows().len() as u64);
+        let ticks_per_row = (trace.step().0 / recording.interval().0).max(1);
+        let rows_per_tick = (recording.interval().0 / trace.step().0).max(1);
         assert_eq!(
-            (recording.interval(), recording.length()),
-            rows,
-            "a timeline has one tick per row"
+            recording.length(),
+            trace.rows().len() as u64 * ticks_per_row / rows_per_tick,
+            "a timeline skips gaps"
         );
         Ok(Self {
             model,
             full_milli: recording.full_milli().max(1),
-            replay: recording.replay(model)?,
+            replay: recording.replay(model, &contender.policy)?,
             scaler: scaler(contender, recording)?,
             checkpoints: Vec::new(),
             supply: Vec::with_capacity(trace.rows().len()),
+            overloads: Vec::new(),
+            ticks_per_row,
+            rows_per_tick: usize::try_from(rows_per_tick)
+                .expect("a tick has no more rows than the trace"),
             largest_fleet: 0,
         })
     }
@@ -111,25 +123,61 @@ impl Timeline {
     /// Panics if `trace` has fewer rows than have already been replayed.
     pub fn advance(&mut self, trace: &Trace) -> bool {
         let Some(rows) = trace.rows()[self.supply.len()..]
-            .chunks(CHECKPOINT_TICKS)
+            .chunks(self.rows_per_checkpoint())
             .next()
         else {
             return false;
         };
         self.checkpoints
             .push((self.replay.clone(), self.scaler.clone()));
-        for row in rows {
-            let ready_at_start = self.replay.ready_at_start();
-            let mut recorder = FromFn(|tick: &Tick| {
-                let needed = self.model.demanded(tick.load, tick.node_capacity);
-                let ready = ready_at_start.unwrap_or(tick.ready);
-                self.supply.push(Supply::new(ready, ready < needed));
-                self.largest_fleet = self.largest_fleet.max(tick.ready);
-                self.scaler.decide(tick)
-            });
-            self.replay.step(row.count_milli, &mut recorder);
+        for group in rows.chunks(self.rows_per_tick) {
+            let before = self.replay.overload();
+            let mut ready = self.replay.ready_at_start();
+            for count in self.counts(group) {
+                let mut recorder = FromFn(|tick: &Tick| {
+                    ready.get_or_insert(tick.ready);
+                    self.largest_fleet = self.largest_fleet.max(tick.ready);
+                    self.scaler.decide(tick)
+                });
+                self.replay.step(count, &mut recorder);
+            }
+            let is_overloaded = self.replay.overload() > before;
+            if is_overloaded {
+                self.overloads
+                    .push((self.supply.len(), self.replay.overload()));
+            }
+            let supply = Supply::new(ready.unwrap_or(0), is_overloaded);
+            self.supply.extend(group.iter().map(|_| supply));
         }
         true
+    }
+
+    fn rows_per_checkpoint(&self) -> usize {
+        let ticks_per_row = usize::try_from(self.ticks_per_row).unwrap_or(usize::MAX);
+        CHECKPOINT_TICKS.div_ceil(ticks_per_row) * self.rows_per_tick
+    }
+
+    /// The load of each tick in a group of `rows_per_tick` rows. A smaller group at the end is not replayed.
+    fn counts(&self, group: &[Row]) -> impl Iterator<Item = u64> + use<> {
+        let total = group
+            .iter()
+            .map(|row| row.count_milli)
+            .fold(0, u64::saturating_add);
+        let ticks = if group.len() == self.rows_per_tick {
+            self.ticks_per_row
+        } else {
+            0
+        };
+        (0..ticks).map(move |tick| scaled(total, tick + 1, ticks) - scaled(total, tick, ticks))
+    }
+
+    /// Returns the time within `rows` in which fewer nodes were ready than needed.
+    pub fn overload(&self, rows: std::ops::Range<usize>) -> Micros {
+        let before = |end| {
+            let earlier = &self.overloads[..self.overloads.partition_point(|&(row, _)| row < end)];
+            earlier.last().map_or(Micros::ZERO, |&(_, total)| total)
+        };
+        before(rows.end).since(before(rows.start))
     }
 
     /// Returns the number of ready nodes in each time step of the load that has been replayed so far.
@@ -140,7 +188,8 @@ impl Timeline {
     /// Returns the fewest nodes that can serve one row of a recorded load, `count_milli` thousandths of a request,
     /// within the service level.
     pub fn needed(&self, _trace: &Trace, count_milli: u64) -> u32 {
-        let load = product(count_milli, self.model.peak_nodes);
+        let count = scaled(count_milli, self.rows_per_tick as u64, self.ticks_per_row);
+        let load = product(count, self.model.peak_nodes);
         self.model.demanded(load, self.full_milli)
     }
 
@@ -156,27 +205,26 @@ impl Timeline {
         OracleRow::new(&self.replay.score(), self.needed(trace, trace.peak_milli()))
     }
 
-    /// Returns the scaling decision that the policy made in one time step of the replay, or `None` if that tick has not
-    /// been played.
+    /// Returns the policy's decision in the row with the index `tick`, or `None` if that row has not been played. Of
+    /// several decisions, it returns the first that changes the fleet, or else the last.
     pub fn decision(&self, trace: &Trace, tick: usize) -> Option<Decision> {
-        let (mut replay, mut scaler) = self.checkpoints.get(tick / CHECKPOINT_TICKS)?.clone();
-        let rows = trace.rows().get(tick - tick % CHECKPOINT_TICKS..=tick)?;
-        let (last, earlier) = rows.split_last()?;
-        for row in earlier {
-            replay.step(row.count_milli, &mut scaler);
+        self.supply.get(tick)?;
+        let groups = trace.rows().len() / self.rows_per_tick;
+        let row = (tick / self.rows_per_tick).min(groups - 1) * self.rows_per_tick;
+        let period = self.rows_per_checkpoint();
+        let (mut replay, mut scaler) = self.checkpoints.get(row / period)?.clone();
+        let earlier = trace.rows()[row - row % period..row].chunks(self.rows_per_tick);
+        for count in earlier.flat_map(|group| self.counts(group)) {
+            replay.step(count, &mut scaler);
         }
         let mut decision = None;
-        let mut explainer = FromFn(|tick: &Tick| decision.insert(scaler.explain(tick)).target);
-        replay.step(last.count_milli, &mut explainer);
+        for count in self.counts(&trace.rows()[row..row + self.rows_per_tick]) {
+            let mut explainer = FromFn(|tick: &Tick| decision.insert(scaler.explain(tick)).target);
+            replay.step(count, &mut explainer);
+            if decision.as_ref().is_some_and(|it| it.target != it.current) {
+                break;
+            }
+        }
         decision
-    }
-}
-
-/// A closure as a scaler.
-struct FromFn<F>(F);
-
-impl<F: FnMut(&Tick) -> u32> Scaler for FromFn<F> {
-    fn decide(&mut self, tick: &Tick) -> u32 {
-        self.0(tick)
     }
 }

@@ -17,6 +17,9 @@ pub(super) fn summary(findings: &Findings, out: &mut Markup) {
             Escaped(sentence)
         ));
     }
+    if let Some(fit) = &findings.fit {
+        out.put(format_args!("<p>{}</p>", Escaped(&fit.text)));
+    }
     let unscored = findings.unscored.iter().map(|it| &it.text);
     for text in unscored.chain(findings.warnings.iter().map(|it| &it.text)) {
         out.put(format_args!(

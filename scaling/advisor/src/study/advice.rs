@@ -1,37 +1,56 @@
-//! Chooses settings on the first half of a recording, and tests them on the second.
+//! Searches settings on the first half of a recording, selects among them on the third quarter, and reports on the rest.
 
 use quorate_base::Micros;
 use quorate_manifests::edit;
 use quorate_traces::arithmetic::scaled;
 
 use super::dials::{Dial, Dials};
-use super::search::{Bill, Goal, Plan, Player, Search};
+use super::player::{Bill, Player};
+use super::scope::Scope;
+use super::search::{Goal, Plan, Search};
+use super::selection::{Candidate, Selection, is_gain, is_harmless};
 use super::tuning::{follows_load, minimums};
-use super::verdict::{minutes, percent_less};
-use super::{Advice, Findings, Offer, Period, Proposal, Study, Subject, Warning, WarningKind};
+use super::verdict::minutes;
+use super::{
+    Advice, Findings, Offer, Period, Proposal, Study, Subject, Warning, WarningKind, headline,
+};
 use crate::feed::{Feed, Rows};
-use crate::number::{Count, Span};
+use crate::number::Span;
 
 /// The shortest recording that gets advice.
 const MIN_DURATION: Micros = Micros::from_secs(12 * 3_600);
 const MIN_ROWS: usize = 96;
 
-/// Below this, neither half holds a whole day.
-const TWO_DAYS: Micros = Micros::from_secs(48 * 3_600);
+/// Below this, the tested part does not hold a whole day.
+const FOUR_DAYS: Micros = Micros::from_secs(96 * 3_600);
+
+/// The end of each part of the recording, in eighths.
+const EIGHTHS: [u64; 5] = [2, 4, 6, 7, 8];
+/// The parts on which the search runs. Settings must meet their limit in each, which they rarely do by luck.
+const SEARCHED: usize = 2;
+/// The parts that the selection sees at first.
+const SEEN: usize = 3;
+
+const GOALS: &[Goal; 3] = &[Goal::Cheapest, Goal::Safest, Goal::Tenth];
 
 /// The advice for one policy, in progress.
 #[derive(Clone, Debug)]
 pub(super) struct Advising<'a> {
-    study: &'a Study,
-    subject: &'a Subject,
-    /// The number of ticks on which settings are chosen.
-    split: u64,
-    /// The result of today's settings on the chosen and on the tested part.
-    today: (Bill, Bill),
-    /// Whether today's settings are overloaded for at least 1% of the first part.
+    scope: Scope<'a>,
+    /// The tick at which each part ends, and the bill of today's settings for it.
+    ends: [u64; 5],
+    today: Vec<Bill>,
+    /// Whether today's settings are overloaded for at least 1% of the searched parts.
     is_overloaded: bool,
-    /// `None` if the recording is too short.
-    pub(super) search: Option<Search>,
+    /// The search, or the reason why the recording allows no advice.
+    pub(super) search: Result<Search, String>,
+}
+
+/// The first sentence, an offer for each goal, and the number of parts that chose them.
+struct Answer {
+    headline: String,
+    offers: [Offer; 3],
+    seen: usize,
 }
 
 impl<'a> Advising<'a> {
@@ -39,203 +58,200 @@ impl<'a> Advising<'a> {
         study: &'a Study,
         player: &Player<'_>,
         subject: &'a Subject,
-        feed: &Feed,
+        feed: &'a Feed,
     ) -> Self {
-        let recording = &player.recording;
-        let split = recording.length() / 2;
-        // Settings must meet their limit in both halves of the first part. Those that meet it by luck rarely do.
-        let ends = [split / 2, split, recording.length()];
-        let bills = player.play(&subject.name, &subject.policy, &ends);
-        let chosen_today = Bill::sum(&bills[..2]);
-        let is_overloaded = chosen_today.overload.0 >= (duration(player).0 / 200).max(1);
-        let goals = &[Goal::Cheapest, Goal::Safest, Goal::Tenth];
-        let plan = Plan {
-            goals: &goals[..if is_overloaded { 3 } else { 2 }],
-            ends: ends[..2].to_vec(),
-            limits: bills[..2].to_vec(),
-            minimums: minimums(player, subject, split),
-        };
-        let moves = |dial: &Dial| !holds_target(study, subject) && follows_load(dial, feed);
-        let is_long_enough =
-            duration(player) >= MIN_DURATION && recording.trace().rows().len() >= MIN_ROWS;
-        Self {
+        let scope = Scope {
             study,
             subject,
-            split,
-            today: (chosen_today, bills[2]),
+            feed,
+        };
+        let ends = EIGHTHS.map(|eighths| player.recording.length() * eighths / 8);
+        let today = player.play(&subject.name, &subject.policy, &ends);
+        let is_overloaded =
+            Bill::sum(&today[..SEARCHED]).overload.0 >= (player.duration().0 / 200).max(1);
+        let search = check_recording(scope, player).map(|()| {
+            let dials = Dials::of(subject);
+            let plan = Plan {
+                goals: &GOALS[..if is_overloaded { 3 } else { 2 }],
+                ends: ends[..SEARCHED].to_vec(),
+                limits: today[..SEARCHED].to_vec(),
+                minimums: match scope.holds_bounds(&dials) {
+                    Some(_) => Vec::new(),
+                    None => minimums(player, subject, ends[SEARCHED - 1]),
+                },
+                limits_depth: true,
+            };
+            let moves =
+                |dial: &Dial| scope.holds_target(dial).is_none() && follows_load(dial, feed);
+            Search::new(
+                &subject.name,
+                dials,
+                moves,
+                |policy| scope.is_safe(policy),
+                plan,
+                player.recording.interval(),
+            )
+        });
+        Self {
+            scope,
+            ends,
+            today,
             is_overloaded,
-            search: is_long_enough.then(|| {
-                Search::new(
-                    &subject.name,
-                    Dials::of(subject),
-                    moves,
-                    plan,
-                    recording.interval(),
-                )
-            }),
+            search,
         }
     }
 
     /// Adds the advice, its sentence of the headline and its warnings.
     pub(super) fn report(&self, player: &Player<'_>, findings: &mut Findings) {
-        let (name, recording) = (&self.subject.name, &player.recording);
-        let [cheapest, safest] = [Goal::Cheapest, Goal::Safest].map(|goal| match &self.search {
-            Some(search) => self.offer(player, search, goal),
-            None => refusal(format!(
-                "The recording is too short: it has {} in {}, and advice needs 12 h in {MIN_ROWS} rows.",
-                Span(duration(player)),
-                Count(recording.trace().rows().len() as u64, "row")
-            )),
-        });
-        let search = self
-            .search
-            .as_ref()
-            .filter(|_| self.is_overloaded && safest.proposal.is_none());
-        let trade_off = search.map(|search| self.offer(player, search, Goal::Tenth));
-        let trade_off = trade_off.filter(|it| it.proposal.is_some());
-        findings
-            .headline
-            .push(self.headline([Some(&cheapest), Some(&safest), trade_off.as_ref()]));
-        let offers = [&cheapest, &safest].into_iter().chain(&trade_off);
-        let minimums =
-            offers.filter_map(|it| Some(it.proposal.as_ref()?.policy.bounds().min_nodes()));
-        findings
-            .warnings
-            .extend(self.warnings(player, minimums.min()));
-        findings.advice = Some(Advice {
-            policy: name.clone(),
-            file: self.subject.manifest.as_ref().map(|it| it.path.clone()),
-            chosen_on: self.period(player, 0, self.split),
-            tested_on: self.period(player, self.split, recording.length()),
-            today: self.today.1.outcome(),
+        let subject = self.scope.subject;
+        let answer = match &self.search {
+            Ok(search) => self.answer(player, search),
+            Err(reason) => Answer {
+                headline: format!("No advice for {}: {reason}.", subject.title()),
+                offers: GOALS.map(|_| refusal(format!("There is no advice, because {reason}."))),
+                seen: SEEN,
+            },
+        };
+        let [cheapest, safest, trade_off] = answer.offers;
+        let split = self.ends[answer.seen - 1];
+        let advice = Advice {
+            policy: subject.name.clone(),
+            file: subject.manifest.as_ref().map(|it| it.path.clone()),
+            chosen_on: self.period(player, 0, split),
+            tested_on: self.period(player, split, player.recording.length()),
+            today: Bill::sum(&self.today[answer.seen..]).outcome(),
+            trade_off: Some(trade_off)
+                .filter(|it| it.proposal.is_some() && safest.proposal.is_none()),
             cheapest,
             safest,
-            trade_off,
-        });
-    }
-
-    fn warnings(&self, player: &Player<'_>, advised_minimum: Option<u32>) -> Vec<Warning> {
-        let (name, duration) = (&self.subject.name, duration(player));
-        let percent = scaled(
-            Bill::sum(&[self.today.0, self.today.1]).overload.0,
-            100,
-            duration.0,
-        );
-        let overloaded =
-            format!("With today's settings, {name} is overloaded for {percent}% of the recording.");
-        let is_searched = self.search.is_some();
-        let candidates = [
-            (percent >= 10, WarningKind::Overloaded, &overloaded[..]),
-            (
-                is_searched && holds_target(self.study, self.subject),
-                WarningKind::FixedTarget,
-                "The advice leaves the target alone, because the size of a replica or of a request was assumed from \
-                 it. Give the real values to tune it too.",
-            ),
-            (
-                advised_minimum.is_some_and(|it| it < self.subject.policy.bounds().min_nodes()),
-                WarningKind::LowerMinimum,
-                "The advice lowers the minimum. The replay has no failures, so keep the replicas that you need for \
-                 availability.",
-            ),
-            (
-                is_searched && duration < TWO_DAYS,
-                WarningKind::ShortRecording,
-                "The recording is shorter than two days, so the advice was tested on other times of day than it was \
-                 chosen on. A week is better.",
-            ),
-        ];
-        let warning = |(applies, kind, text): (bool, WarningKind, &str)| {
-            applies.then(|| Warning {
-                kind,
-                policy: Some(name.clone()),
-                text: text.to_owned(),
-            })
         };
-        candidates.into_iter().filter_map(warning).collect()
+        findings.headline.push(answer.headline);
+        if let Ok(search) = &self.search {
+            findings
+                .warnings
+                .extend(self.warnings(player, &search.dials, &advice));
+        }
+        findings.advice = Some(advice);
     }
 
-    fn headline(&self, offers: [Option<&Offer>; 3]) -> String {
-        let name = &self.subject.name;
-        let mut offers = [Goal::Cheapest, Goal::Safest, Goal::Tenth]
-            .into_iter()
-            .zip(offers);
-        let best = offers.find_map(|(goal, offer)| Some((goal, offer?.proposal.as_ref()?)));
-        let Some((goal, proposal)) = best else {
-            let reason = match self.search {
-                Some(_) if holds_target(self.study, self.subject) => {
-                    "no other minimum or delay did better, and its target was not tuned"
-                }
-                Some(_) => "no other settings did better on both halves of the recording",
-                None => "the recording is too short for advice",
+    fn answer(&self, player: &Player<'_>, search: &Search) -> Answer {
+        let title = self.scope.subject.title();
+        let dials = &search.dials;
+        let mut selection = Selection {
+            scope: self.scope,
+            player,
+            dials,
+            ends: &self.ends,
+            today: &self.today,
+            seen: SEEN,
+        };
+        if self.scope.holds_bounds(dials).is_none()
+            && let Some(candidate) = selection.higher_maximum()
+        {
+            let [new, old] =
+                [&candidate.bills, &self.today].map(|bills| Bill::sum(bills).outcome());
+            // Measured against a fleet that cannot grow, other settings would look better than they are.
+            let postponed =
+                || refusal("Raise the maximum first, and then record the load again.".to_owned());
+            return Answer {
+                headline: format!(
+                    "{} {}",
+                    headline::instruction(title, dials, &candidate.values),
+                    headline::relief(new, old, "the whole recording")
+                ),
+                offers: [postponed(), postponed(), self.offer(dials, candidate, SEEN)],
+                seen: SEEN,
             };
-            return format!("Keep {name} as it is: {reason}.");
+        }
+        let choose = |selection: &Selection<'_>, goal| {
+            let slack_permille = if goal == Goal::Safest { 50 } else { 5 };
+            let (boldest, _) = search
+                .best(goal, slack_permille)
+                .filter(|_| goal != Goal::Tenth || self.is_overloaded)?;
+            selection.choose(goal, boldest)
         };
-        let (today, tested) = (self.today.1.outcome(), proposal.tested);
-        let (cost, old_cost) = (tested.billed_node_hours, today.billed_node_hours);
-        let relief = percent_less(tested.under_provisioned_min, today.under_provisioned_min);
-        let gain = match goal {
-            Goal::Cheapest => format!(
-                "cost by {}, with no more overload",
-                percent_less(cost, old_cost)
-            ),
-            Goal::Tenth if cost > old_cost => {
-                let percent = ((cost / old_cost - 1.0) * 100.0).max(1.0);
-                return format!(
-                    "Keep {name} as it is, or pay {percent:.0}% more to cut its overload by {relief}."
-                );
+        let mut chosen = GOALS.map(|goal| (goal, choose(&selection, goal)));
+        // If the next part rejects the saving, a smaller one may hold. That part then no longer counts as a test.
+        if let (goal, Some(cheapest)) = &chosen[0]
+            && !is_harmless(*goal, cheapest.bills[SEEN], self.today[SEEN])
+        {
+            selection.seen += 1;
+            chosen = GOALS.map(|goal| (goal, choose(&selection, goal)));
+        }
+        let seen = selection.seen;
+        let today = Bill::sum(&self.today[seen..]);
+        let ticks = player.recording.length() - self.ends[seen - 1];
+        let period = format!(
+            "the last {}",
+            Span(Micros(ticks * player.recording.interval().0))
+        );
+        let mut reason = "none of the settings that were tried did better".to_owned();
+        let mut first = None;
+        let offers = chosen.map(|(goal, candidate)| {
+            let claim = match goal {
+                Goal::Cheapest => "cheaper without more overload",
+                Goal::Safest => "safer without more cost",
+                Goal::Tenth => "much safer",
+            };
+            let Some(candidate) = candidate else {
+                return refusal(format!(
+                    "None of the settings that were tried were {claim} throughout."
+                ));
+            };
+            let tested = Bill::sum(&candidate.bills[seen..]);
+            if !is_gain(goal, tested, today) {
+                reason = format!("the best change did not hold in {period} of the recording");
+                return refusal(format!(
+                    "The best settings were not {claim} in {period}: {}.",
+                    comparison(tested, today)
+                ));
             }
-            Goal::Safest | Goal::Tenth => format!("overload by {relief}, at no more cost"),
-        };
-        let count = Count(proposal.changes.len() as u64, "setting");
-        format!("Change {count} of {name} to cut its {gain}.")
+            let gain = match goal {
+                Goal::Cheapest => headline::saving(tested.outcome(), today.outcome()),
+                _ => headline::relief(tested.outcome(), today.outcome(), &period),
+            };
+            first.get_or_insert(format!(
+                "{} {gain}",
+                headline::instruction(title, dials, &candidate.values)
+            ));
+            self.offer(dials, candidate, seen)
+        });
+        let headline = first.unwrap_or_else(|| {
+            if self.scope.is_safe(&self.scope.subject.policy) {
+                format!("Keep {title} as it is: {reason}.")
+            } else {
+                format!("No advice for {title}: its CPU target is too close to its CPU limit. Lower the target, or raise the limit.")
+            }
+        });
+        Answer {
+            headline,
+            offers,
+            seen,
+        }
     }
 
-    fn offer(&self, player: &Player<'_>, search: &Search, goal: Goal) -> Offer {
-        let (chosen_today, tested_today) = self.today;
-        let (slack_permille, claim) = match goal {
-            Goal::Cheapest => (5, "cheaper without more overload"),
-            Goal::Safest => (50, "safer without more cost"),
-            Goal::Tenth => (5, "much safer"),
-        };
-        if goal == Goal::Safest && tested_today.overload == Micros::ZERO {
-            return refusal(
-                "Today's settings have no overload on the second half of the recording.".to_owned(),
-            );
-        }
-        let best = search.best(goal, slack_permille);
-        let best = best.filter(|&(_, bill)| is_gain(goal, bill, chosen_today));
-        let Some((values, edited)) =
-            best.and_then(|(values, _)| Some((values, search.dials.apply(values)?)))
-        else {
-            return refusal(format!(
-                "No settings were {claim} on the first half of the recording."
-            ));
-        };
-        let bills = player.play(
-            &search.name,
-            &edited.policy,
-            &[self.split, player.recording.length()],
-        );
-        let (tested, today) = (bills[1].outcome(), tested_today.outcome());
-        let result = format!(
-            "{:.1} node-hours and {} of overload, against {:.1} and {} today",
-            tested.billed_node_hours,
-            minutes(tested.under_provisioned_min),
-            today.billed_node_hours,
-            minutes(today.under_provisioned_min)
-        );
-        if !is_gain(goal, bills[1], tested_today) {
-            return refusal(format!(
-                "The best settings of the first half were not {claim} on the second: {result}."
-            ));
-        }
-        let files = self.subject.manifest.as_ref().zip(edited.manifest.as_ref());
+    fn offer(&self, dials: &Dials, candidate: Candidate, seen: usize) -> Offer {
+        let Candidate {
+            values,
+            edited,
+            bills,
+        } = candidate;
+        let tested = Bill::sum(&bills[seen..]);
+        let files = self
+            .scope
+            .subject
+            .manifest
+            .as_ref()
+            .zip(edited.manifest.as_ref());
         Offer {
-            text: format!("On the second half of the recording: {result}."),
+            text: format!(
+                "On the tested part of the recording: {}.",
+                comparison(tested, Bill::sum(&self.today[seen..]))
+            ),
             proposal: Some(Proposal {
-                changes: search.dials.changes(values),
-                tested,
+                summary: headline::summary(dials, &values),
+                changes: dials.changes(&values),
+                tested: tested.outcome(),
                 whole: Bill::sum(&bills).outcome(),
                 diff: files.map(|(old, new)| edit::diff(&old.path, &old.text, new)),
                 manifest: edited.manifest,
@@ -244,10 +260,67 @@ impl<'a> Advising<'a> {
         }
     }
 
+    fn warnings(&self, player: &Player<'_>, dials: &Dials, advice: &Advice) -> Vec<Warning> {
+        let subject = self.scope.subject;
+        let mut warnings = Vec::new();
+        let mut warn = |kind, text: &str| {
+            warnings.push(Warning {
+                kind,
+                policy: Some(subject.name.clone()),
+                text: text.to_owned(),
+            });
+        };
+        if let percent @ 10.. = scaled(Bill::sum(&self.today).overload.0, 100, player.duration().0)
+        {
+            let text = format!(
+                "With today's settings, {} is overloaded for {percent}% of the recording.",
+                subject.title()
+            );
+            warn(WarningKind::Overloaded, &text);
+        }
+        for dial in dials
+            .all
+            .iter()
+            .filter(|dial| follows_load(dial, self.scope.feed))
+        {
+            if let Some(reason) = self.scope.holds_target(dial) {
+                warn(
+                    WarningKind::FixedTarget,
+                    &format!("The {} was not tuned, because {reason}.", dial.noun()),
+                );
+            }
+        }
+        if let Some(reason) = self.scope.holds_bounds(dials) {
+            warn(
+                WarningKind::FixedBounds,
+                &format!("The minimum and the maximum were not tuned, because {reason}."),
+            );
+        }
+        let minimum = subject.policy.bounds().min_nodes();
+        if advice
+            .proposals()
+            .any(|(_, it)| it.policy.bounds().min_nodes() < minimum)
+        {
+            warn(
+                WarningKind::LowerMinimum,
+                "A proposal lowers the minimum. The replay has no failures, so keep the replicas that you need for \
+                 availability.",
+            );
+        }
+        if player.duration() < FOUR_DAYS {
+            warn(
+                WarningKind::ShortRecording,
+                "The advice was tested on less than a day of load. Record two weeks if you can.",
+            );
+        }
+        warnings
+    }
+
     #[expect(clippy::cast_precision_loss, reason = "the figure is for display")]
     fn period(&self, player: &Player<'_>, from: u64, to: u64) -> Period {
         let (trace, interval) = (player.recording.trace(), player.recording.interval().0);
-        let offset = Rows::of(trace, self.study.refinement.gaps).offset(Micros(from * interval));
+        let offset =
+            Rows::of(trace, self.scope.study.refinement.gaps).offset(Micros(from * interval));
         Period {
             start: trace.date_time(offset).to_string(),
             hours: ((to - from) * interval) as f64 / 3.6e9,
@@ -255,30 +328,32 @@ impl<'a> Advising<'a> {
     }
 }
 
-/// Whether the model of the service was guessed from this policy's target.
-fn holds_target(study: &Study, subject: &Subject) -> bool {
-    study.sizing.follows_target && subject.manifest.is_some()
+fn check_recording(scope: Scope<'_>, player: &Player<'_>) -> Result<(), String> {
+    let rows = player.recording.trace().rows().len();
+    match &scope.study.findings.fit {
+        Some(fit) if fit.policy == scope.subject.name && !fit.is_close() => Err(format!(
+            "the replay differs from the recorded replicas by {:.1}%",
+            fit.error_percent
+        )),
+        _ if player.duration() < MIN_DURATION => Err(format!(
+            "the recording is too short. It covers {}, and advice needs 12 h",
+            Span(player.duration())
+        )),
+        _ if rows < MIN_ROWS => Err(format!(
+            "the recording is too coarse. It has {rows} rows, and advice needs {MIN_ROWS}"
+        )),
+        _ => Ok(()),
+    }
 }
 
-/// Whether `bill` is enough better than `today` to be worth a change: by 1% of the cost, or by 5% of the overload and
-/// a minute. A trade-off must halve the overload.
-fn is_gain(goal: Goal, bill: Bill, today: Bill) -> bool {
-    let ((value, limited), (old, limit)) = (goal.measures(bill), goal.measures(today));
-    let least = match goal {
-        Goal::Cheapest => (old / 100).max(1),
-        Goal::Safest => (old / 20).max(Micros::from_secs(60).0),
-        Goal::Tenth => return limit > 0 && limited <= limit / 2,
-    };
-    limited <= limit && old.saturating_sub(value) >= least
-}
-
-fn duration(player: &Player<'_>) -> Micros {
-    Micros(
-        player
-            .recording
-            .interval()
-            .0
-            .saturating_mul(player.recording.length()),
+fn comparison(new: Bill, today: Bill) -> String {
+    let [new, today] = [new, today].map(Bill::outcome);
+    format!(
+        "{:.1} replica-hours and {} of overload, against {:.1} and {} today",
+        new.billed_node_hours,
+        minutes(new.under_provisioned_min),
+        today.billed_node_hours,
+        minutes(today.under_provisioned_min)
     )
 }
 

@@ -1,4 +1,4 @@
-//! The settings that a search may change: the targets, the minimum and the scale-down delay.
+//! The settings that a search may change: the targets, the bounds and the scale-down delay.
 //!
 //! For an HPA, KEDA or Knative manifest, a candidate is the edited file, imported again. The promised numbers are then
 //! those of the file that the user saves. Any other policy is edited as JSON.
@@ -6,12 +6,16 @@
 use std::ops::RangeInclusive;
 
 use quorate_autoscale::{Policy, Strategy};
+use quorate_base::Micros;
+use quorate_manifests::Pod;
 use quorate_manifests::edit::{self, Role, Setting, Unit};
-use quorate_manifests::hpa::NodeSize;
+use quorate_traces::arithmetic::scaled;
 use serde_json::Value;
 
 use super::{Change, Manifest, Subject};
 use crate::decimal;
+use crate::feed::Formula;
+use crate::number::Span;
 
 /// One setting.
 #[derive(Clone, Debug)]
@@ -28,6 +32,53 @@ pub(super) struct Dial {
     pub(super) metric: Option<String>,
     label: String,
     place: Place,
+}
+
+impl Dial {
+    pub(super) fn is_cpu(&self) -> bool {
+        self.metric.as_deref() == Some("cpu")
+    }
+
+    /// The name of the setting in a sentence.
+    pub(super) fn noun(&self) -> String {
+        match (self.role, &self.place, &self.metric) {
+            (Role::Minimum, ..) => "minimum".to_owned(),
+            (Role::Maximum, ..) => "maximum".to_owned(),
+            (Role::ScaleDownDelay, ..) => "scale-down delay".to_owned(),
+            (_, Place::Manifest(_), _) if self.is_cpu() => "CPU target".to_owned(),
+            (_, Place::Manifest(_), Some(metric)) => format!("{metric} target"),
+            _ => self.label.replace("cpu ", "CPU "),
+        }
+    }
+
+    /// A value of the setting in a sentence.
+    pub(super) fn show(&self, value_milli: u64) -> String {
+        match (self.unit, &self.place) {
+            (Unit::Percent, _) => decimal(value_milli) + "%",
+            (Unit::Seconds, _) => Span(Micros::from_millis(value_milli)).to_string(),
+            (Unit::Quantity, Place::Manifest(setting)) => setting.format(value_milli),
+            _ => decimal(value_milli),
+        }
+    }
+
+    /// The value that lies `percent` of the way from today's to `value`, rounded toward today's.
+    pub(super) fn toward(&self, value: u64, percent: u64) -> u64 {
+        if percent == 100 {
+            return value;
+        }
+        let today = self.value_milli;
+        let step = match self.unit {
+            Unit::Seconds => 60_000,
+            Unit::Quantity => 10_u64.pow(today.min(value).max(10).ilog10() - 1),
+            _ => 1_000,
+        };
+        let distance = scaled(today.abs_diff(value), percent, 100) / step * step;
+        if value > today {
+            today + distance
+        } else {
+            today - distance
+        }
+    }
 }
 
 #[derive(Clone, Debug)]
@@ -49,7 +100,7 @@ pub(super) struct Dials {
 
 #[derive(Clone, Debug)]
 enum Base {
-    Manifest(Manifest),
+    Manifest(Manifest, Pod),
     Json(Value),
 }
 
@@ -63,13 +114,13 @@ impl Dials {
     pub(super) fn of(subject: &Subject) -> Self {
         let from_manifest = subject.manifest.as_ref();
         from_manifest
-            .and_then(|manifest| Self::of_manifest(manifest, &subject.policy))
+            .and_then(|manifest| Self::of_manifest(manifest, subject.pod, &subject.policy))
             .unwrap_or_else(|| Self::of_policy(&subject.policy))
     }
 
-    fn of_manifest(manifest: &Manifest, policy: &Policy) -> Option<Self> {
+    fn of_manifest(manifest: &Manifest, pod: Pod, policy: &Policy) -> Option<Self> {
         let settings = edit::settings(&manifest.text, manifest.autoscaler.as_deref()).ok()?;
-        let is_current = import(manifest, &manifest.text)? == *policy;
+        let is_current = manifest.import(&manifest.text, pod)? == *policy;
         // A value that the file shares through a YAML anchor cannot be changed alone.
         let is_editable = |setting: &Setting| {
             let (value, step) = (setting.value_milli, 1_000);
@@ -92,8 +143,15 @@ impl Dials {
             place: Place::Manifest(setting),
         };
         is_usable.then(|| Self {
-            all: settings.into_iter().map(dial).collect(),
-            base: Base::Manifest(manifest.clone()),
+            all: settings
+                .into_iter()
+                .chain(edit::maximum(
+                    &manifest.text,
+                    manifest.autoscaler.as_deref(),
+                ))
+                .map(dial)
+                .collect(),
+            base: Base::Manifest(manifest.clone(), pod),
         })
     }
 
@@ -125,7 +183,7 @@ impl Dials {
     /// The policy with `values`, or `None` if they are invalid together.
     pub(super) fn apply(&self, values: &[u64]) -> Option<Edited> {
         match &self.base {
-            Base::Manifest(manifest) => {
+            Base::Manifest(manifest, pod) => {
                 let changes = self
                     .changed(values)
                     .filter_map(|(dial, value)| match &dial.place {
@@ -136,7 +194,7 @@ impl Dials {
                 let text =
                     edit::apply(&manifest.text, manifest.autoscaler.as_deref(), &changes).ok()?;
                 Some(Edited {
-                    policy: import(manifest, &text)?,
+                    policy: manifest.import(&text, *pod)?,
                     manifest: Some(text),
                 })
             }
@@ -172,15 +230,30 @@ impl Dials {
         self.changed(values).map(change).collect()
     }
 
-    fn changed<'a>(&'a self, values: &'a [u64]) -> impl Iterator<Item = (&'a Dial, u64)> {
+    pub(super) fn changed<'a>(
+        &'a self,
+        values: &'a [u64],
+    ) -> impl Iterator<Item = (&'a Dial, u64)> {
         let pairs = self.all.iter().zip(values.iter().copied());
         pairs.filter(|(dial, value)| dial.value_milli != *value)
     }
 }
 
-fn import(manifest: &Manifest, text: &str) -> Option<Policy> {
-    let found = quorate_manifests::read(text, manifest.autoscaler.as_deref(), NodeSize::default());
-    Some(found.ok()?.policy)
+/// A policy's highest target or threshold for CPU utilization, in thousandths of a percent.
+pub(super) fn highest_cpu_level(policy: &Policy, formulas: &[Formula]) -> Option<u64> {
+    let is_cpu = |dial: &&Dial| match formulas
+        .iter()
+        .find(|it| Some(&it.mapping.metric) == dial.metric.as_ref())
+    {
+        Some(formula) => formula.mapping.formula() == "cpu",
+        None => dial.is_cpu() || dial.label == "cpu_up",
+    };
+    Dials::of_policy(policy)
+        .all
+        .iter()
+        .filter(is_cpu)
+        .map(|dial| dial.value_milli)
+        .max()
 }
 
 /// The value at which a policy tries to keep a metric.
@@ -252,6 +325,7 @@ const FIELDS: &[(&str, Role, &str, &str)] = &[
     ("application_scaling", Role::Target, "/strategy/steps/*/alarms/*/alarm/threshold", "alarm Threshold"),
     ("application_scaling", Role::ScaleDownDelay, "/strategy/targets/*/scale_in_cooldown_micros", "ScaleInCooldown"),
     ("", Role::Minimum, "/guards/bounds/min_nodes", "minimum"),
+    ("", Role::Maximum, "/guards/bounds/max_nodes", "maximum"),
 ];
 
 const WINDOW: &str = "scale-down stabilization window";
@@ -281,7 +355,7 @@ fn json_dial(json: &Value, role: Role, pointer: String, label: &str) -> Option<D
     let metric = metric.map(|it| it.name);
     let is_headroom = pointer.ends_with("/cover");
     let (unit, factor) = match role {
-        Role::Minimum => (Unit::Count, 1e3),
+        Role::Minimum | Role::Maximum => (Unit::Count, 1e3),
         Role::ScaleDownDelay => (Unit::Seconds, 1e-3),
         _ if is_headroom => (Unit::Count, 1e3),
         _ if pointer.contains("_percent") => (Unit::Percent, 1e3),

@@ -33,6 +33,18 @@ pub enum StudyError {
         /// The peak of the recording, in requests per second.
         peak: String,
     },
+    /// The recording is in cores, and the CPU request of a replica is unknown.
+    #[error(
+        "the recording is CPU usage, but the CPU request of a replica is unknown; add the Deployment or StatefulSet \
+         to the manifest, with a request for every container, or give the CPU request"
+    )]
+    NoCpuRequest,
+    /// The recording could be requests or CPU usage.
+    #[error("the recording does not say whether it measures requests or CPU usage; give its unit")]
+    NoUnit,
+    /// The CPU request, the CPU limit and the service level contradict each other.
+    #[error("{0}")]
+    Cpu(&'static str),
     /// The request duration is zero.
     #[error("the request duration must be longer than zero")]
     NoDuration,

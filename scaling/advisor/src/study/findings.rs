@@ -5,6 +5,8 @@
 use quorate_autoscale::Policy;
 use serde::{Deserialize, Serialize};
 
+use super::Fit;
+
 /// Everything that a study has to say, besides the scores of a [comparison](crate::comparison).
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[non_exhaustive]
@@ -17,6 +19,8 @@ pub struct Findings {
     pub warnings: Vec<Warning>,
     /// The policies that lack a metric.
     pub unscored: Vec<Unscored>,
+    /// The replayed replicas beside the recorded ones, if the recording has them.
+    pub fit: Option<Fit>,
     /// The changes to make to one policy.
     pub advice: Option<Advice>,
     /// The overload within which the policies were compared, in minutes.
@@ -67,6 +71,8 @@ pub enum Topic {
     ServiceLevel,
     /// The time between two decisions.
     Interval,
+    /// The most CPU that a replica can use.
+    CpuLimit,
 }
 
 /// The origin of an [`Assumption`].
@@ -115,7 +121,7 @@ pub enum WarningKind {
     Schedule,
     /// The timing lets policies act on load that has not happened yet.
     Lookahead,
-    /// The search left the target alone, because the model of the service was derived from it.
+    /// The search left the target alone, because it rests on an assumption.
     FixedTarget,
     /// The advice rests on less than a day of load in each part of the recording.
     ShortRecording,
@@ -125,6 +131,12 @@ pub enum WarningKind {
     LowerMinimum,
     /// A metric is a constant so close to its target, or above it, that it prevents scaling down.
     ConstantNearTarget,
+    /// Replicas at their CPU limit do not exceed the target by the tolerance, so the policy never scales up.
+    UnreachableTarget,
+    /// The replayed replicas differ too much from the recorded ones.
+    ReplayMismatch,
+    /// The search left the minimum and the maximum alone, because the number of replicas rests on an assumption.
+    FixedBounds,
 }
 
 /// A policy that gets no score, because the replay lacks one of its metrics.
@@ -139,7 +151,7 @@ pub struct Unscored {
     pub text: String,
 }
 
-/// Two ways to improve one policy. Both were chosen on the first part of the recording, and tested on the rest.
+/// Ways to improve one policy. They were chosen on the first part of the recording, and tested on the rest.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Advice {
@@ -159,7 +171,22 @@ pub struct Advice {
     pub safest: Offer,
     /// The cheapest settings with a tenth of today's overload. Present only if `safest` has no proposal, the policy is
     /// overloaded for at least 1% of the time, and these settings at least halved the overload on the tested part.
+    ///
+    /// If the maximum causes the overload, this is a higher maximum instead, and the only proposal.
     pub trade_off: Option<Offer>,
+}
+
+impl Advice {
+    /// Returns each proposal after its kind: `cheapest`, `safest` or `trade-off`. The headline describes the first.
+    pub fn proposals(&self) -> impl Iterator<Item = (&'static str, &Proposal)> {
+        let offers = [&self.cheapest, &self.safest]
+            .into_iter()
+            .chain(&self.trade_off);
+        ["cheapest", "safest", "trade-off"]
+            .into_iter()
+            .zip(offers)
+            .filter_map(|(kind, offer)| Some((kind, offer.proposal.as_ref()?)))
+    }
 }
 
 /// A part of the recording.
@@ -186,6 +213,9 @@ pub struct Offer {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Proposal {
+    /// The changes in brief, such as `CPU target 50% → 58%`.
+    #[serde(default)]
+    pub summary: String,
     /// The values to change.
     pub changes: Vec<Change>,
     /// The result on the tested part.
@@ -222,6 +252,12 @@ pub struct Outcome {
     pub under_provisioned_min: f64,
     /// The number of scaling actions that reversed the previous one within the flip window.
     pub flips: u64,
+    /// The share of the work that exceeded the full capacity of the ready replicas when it arrived.
+    #[serde(default)]
+    pub above_capacity_percent: f64,
+    /// The most replicas that were ready or starting at once.
+    #[serde(default)]
+    pub largest_fleet: u32,
 }
 
 /// The settings of one policy that no other tried setting beats in both cost and overload.

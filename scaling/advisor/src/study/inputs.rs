@@ -1,8 +1,11 @@
 //! The policies and the facts that the user brings to a study.
 
+use std::io::{Read, Seek};
+
 use quorate_autoscale::{Bounds, Guards, Policy};
 use quorate_base::Micros;
-use quorate_manifests::{Found, Note};
+use quorate_manifests::{Found, Note, Pod};
+use quorate_traces::{Choices, Opened};
 use serde::{Deserialize, Serialize};
 
 use crate::{MetricMapping, Timing};
@@ -13,6 +16,10 @@ use crate::{MetricMapping, Timing};
 pub struct Subject {
     /// The display name, which must be unique within the study.
     pub name: String,
+    /// The name in sentences, if the manifest gives one, such as `shop/web`.
+    pub title: Option<String>,
+    /// The resources of a replica, as far as the manifest has them.
+    pub pod: Pod,
     /// The policy.
     pub policy: Policy,
     /// The metrics that the importer recognized. [`Inputs::mappings`] take precedence.
@@ -31,6 +38,8 @@ impl Subject {
     pub fn new(name: impl Into<String>, policy: Policy) -> Self {
         Self {
             name: name.into(),
+            title: None,
+            pod: Pod::default(),
             policy,
             mappings: Vec::new(),
             notes: Vec::new(),
@@ -47,19 +56,48 @@ impl Subject {
         }
     }
 
-    /// Creates a subject from an autoscaler that was found in `manifest`.
+    /// Creates a subject from an autoscaler that was found in `manifest`. If the manifest also has the autoscaler's
+    /// workload, targets in cores or bytes refer to the requests of its pods.
     pub fn imported(name: impl Into<String>, found: Found, manifest: Manifest) -> Self {
-        Self {
+        let pod = Pod::of(&manifest.text, manifest.autoscaler.as_deref());
+        // KEDA names its HPA after the ScaledObject.
+        let own = found.identity.name.trim_start_matches("keda-hpa-");
+        let title = match &found.identity.namespace {
+            Some(namespace) => Some(format!("{namespace}/{own}")),
+            None => (!own.is_empty()).then(|| own.to_owned()),
+        };
+        let mut subject = Self {
+            title,
             mappings: found.mappings,
             // A study says itself which metrics it lacks.
             notes: found
                 .notes
                 .into_iter()
-                .filter(|it| !it.asks_for_metric())
+                .filter(|it| !it.asks_for_metric() && !it.is_incidental())
                 .collect(),
             manifest: Some(manifest),
             ..Self::new(name, found.policy)
+        };
+        subject.resize(pod);
+        subject
+    }
+
+    pub(super) fn title(&self) -> &str {
+        self.title.as_ref().unwrap_or(&self.name)
+    }
+
+    /// Imports the policy again for other pods, unless it has been edited since its import.
+    pub(super) fn resize(&mut self, pod: Pod) {
+        if let Some(manifest) = self
+            .manifest
+            .as_ref()
+            .filter(|_| pod.size() != self.pod.size())
+            && manifest.import(&manifest.text, self.pod).as_ref() == Some(&self.policy)
+            && let Some(policy) = manifest.import(&manifest.text, pod)
+        {
+            self.policy = policy;
         }
+        self.pod = pod;
     }
 
     /// Gives a built-in policy another maximum.
@@ -87,6 +125,12 @@ pub struct Manifest {
 }
 
 impl Manifest {
+    /// The policy in a version of the file.
+    pub(super) fn import(&self, text: &str, pod: Pod) -> Option<Policy> {
+        let found = quorate_manifests::read(text, self.autoscaler.as_deref(), pod.size());
+        Some(found.ok()?.policy)
+    }
+
     /// Describes the autoscaler called `autoscaler` in a file, or its only one.
     pub fn new(path: impl Into<String>, text: impl Into<String>, autoscaler: Option<&str>) -> Self {
         Self {
@@ -104,6 +148,10 @@ impl Manifest {
 pub struct Inputs {
     /// The load that one replica can serve.
     pub capacity: Option<Capacity>,
+    /// A replica's CPU request in millicores, instead of the manifest's.
+    pub cpu_request_milli: Option<u64>,
+    /// A replica's CPU limit in millicores, instead of the manifest's.
+    pub cpu_limit_milli: Option<u64>,
     /// The time that a request takes, from which concurrency and queue lengths follow.
     #[serde(rename = "request_duration_micros")]
     pub request_duration: Option<Micros>,
@@ -126,6 +174,8 @@ impl Default for Inputs {
     fn default() -> Self {
         Self {
             capacity: None,
+            cpu_request_milli: None,
+            cpu_limit_milli: None,
             request_duration: None,
             mappings: Vec::new(),
             slo_utilization: None,
@@ -142,7 +192,7 @@ impl Default for Inputs {
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum Capacity {
-    /// This many thousandths of a request per second.
+    /// This many thousandths of a request per second, or of the unit of a CPU recording.
     RateMilli(u64),
     /// The busiest tick of the recording fully uses this many replicas.
     PeakNodes(u32),
@@ -172,5 +222,20 @@ impl Columns for NoColumns {
 
     fn read(&mut self, _: &str) -> Result<Vec<Option<u64>>, String> {
         Err("the recording has only the load".to_owned())
+    }
+}
+
+/// The columns of a file: the opened recording, its source, and the choices with which it was opened.
+impl<S: Read + Seek> Columns for (&Opened, S, &Choices) {
+    fn names(&self) -> &[String] {
+        self.0.columns()
+    }
+
+    fn read(&mut self, name: &str) -> Result<Vec<Option<u64>>, String> {
+        let (opened, source, choices) = self;
+        source.rewind().map_err(|error| error.to_string())?;
+        opened
+            .column(name, source, choices)
+            .map_err(|error| error.to_string())
     }
 }

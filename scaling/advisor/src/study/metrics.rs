@@ -45,6 +45,7 @@ pub(super) fn resolve(
     subjects: &[Subject],
     given: &[MetricMapping],
     columns: &mut dyn Columns,
+    is_cpu: bool,
 ) -> Result<Vec<Resolved>, StudyError> {
     let mut known: Vec<_> = subjects
         .iter()
@@ -56,7 +57,7 @@ pub(super) fn resolve(
         let name = unknown.metric.clone();
         return Err(StudyError::UnknownMetric { name, known });
     }
-    let resolve_one = |subject| resolve_one(subject, given, columns);
+    let resolve_one = |subject| resolve_one(subject, given, columns, is_cpu);
     subjects.iter().map(resolve_one).collect()
 }
 
@@ -64,6 +65,7 @@ fn resolve_one(
     subject: &Subject,
     given: &[MetricMapping],
     columns: &mut dyn Columns,
+    is_cpu: bool,
 ) -> Result<Resolved, StudyError> {
     let (mut formulas, mut assumptions, mut missing) = (Vec::new(), Vec::new(), Vec::new());
     for metric in mappable(&subject.policy) {
@@ -76,13 +78,28 @@ fn resolve_one(
             "concurrency" => Some(Source::Concurrency),
             _ => None,
         };
+        // CPU usage does not tell how many requests there were.
+        let is_known = |it: &MetricMapping| {
+            !is_cpu
+                || !matches!(
+                    it.source,
+                    Source::Rate | Source::Concurrency | Source::Queue
+                )
+        };
         let map = |source| MetricMapping::new(&metric, source);
         let (mapping, basis) = if let Some(mapping) = find(given) {
             (mapping, Basis::Given)
         } else if let Some(name) = column {
             (map(Source::Column(name)), Basis::Derived)
-        } else if let Some(mapping) = find(&subject.mappings).or_else(|| own.map(map)) {
+        } else if let Some(mapping) = find(&subject.mappings)
+            .or_else(|| own.map(map))
+            .filter(is_known)
+        {
             (mapping, Basis::Derived)
+        } else if let Some(percent) = subject.pod.memory_percent.filter(|_| metric == MEMORY) {
+            let mut mapping = map(Source::Constant);
+            mapping.factor_milli = percent.saturating_mul(1_000);
+            (mapping, Basis::Assumed)
         } else {
             if !is_built_in(subject, &metric) {
                 missing.push(metric);

@@ -6,8 +6,8 @@
 //!
 //! ```
 //! use quorate_manifests::{hpa::NodeSize};
-//! use quorate_traces::{Refinement, Trace};
-//! use quorate_advisor::study::{Inputs, Manifest, NoColumns, Study, Subject, Tuning};
+//! use quorate_traces::Trace;
+//! use quorate_advisor::study::{Inputs, Manifest, NoColumns, Study, Subject, Tuning, own_period};
 //!
 //! let text = "{apiVersion: autoscaling/v1, kind: HorizontalPodAutoscaler, metadata: {name: web},
 //!     spec: {scaleTargetRef: {kind: Deployment, name: web}, minReplicas: 30, maxReplicas: 40}}";
@@ -15,7 +15,8 @@
 //! let subject = Subject::imported("web", found, Manifest::new("web.yaml", text, None));
 //! let trace = Trace::parse("day", include_bytes!("../../../traces/data/flash_day.csv"))?;
 //!
-//! let study = Study::new(&trace, Refinement::default(), &mut NoColumns, &[subject], &Inputs::default())?;
+//! let ticks = own_period(&trace, &subject.policy);
+//! let study = Study::new(&trace, ticks, &mut NoColumns, &[subject], &Inputs::default())?;
 //! let findings = Tuning::new(&study, &trace, Some("web"))?.finish();
 //! assert!(findings.advice.is_some());
 //! println!("{}", findings.headline.join(" "));
@@ -23,12 +24,18 @@
 //! ```
 
 mod advice;
+mod cpu;
 mod dials;
 mod error;
 mod findings;
+mod fit;
+mod headline;
 mod inputs;
 mod metrics;
+mod player;
+mod scope;
 mod search;
+mod selection;
 mod sizing;
 mod tuning;
 mod verdict;
@@ -39,14 +46,17 @@ pub use findings::{
     Advice, Assumption, Basis, Change, Findings, Frontier, Offer, Outcome, Period, Point, Proposal,
     Topic, Unscored, Warning, WarningKind,
 };
+pub use fit::Fit;
 pub use inputs::{Capacity, Columns, Inputs, Manifest, NoColumns, Subject};
 pub use tuning::Tuning;
 
-use quorate_autoscale::Bounds;
+use quorate_autoscale::{Bounds, Policy};
 use quorate_base::Micros;
-use quorate_traces::{Refinement, Trace};
+use quorate_traces::{Interpolation, LoadUnit, MAX_PARTS, Refinement, Trace, counts_replicas};
 
+use self::cpu::Levels;
 use self::metrics::Resolved;
+use self::player::Player;
 use self::sizing::Sizing;
 use crate::comparison::{Contender, Recording};
 use crate::feed::{Feed, Rows};
@@ -61,6 +71,9 @@ pub struct Study {
     refinement: Refinement,
     model: Model,
     sizing: Sizing,
+    levels: Levels,
+    /// The replicas that the peak needs.
+    needed: u32,
     /// The subjects that have all their metrics.
     scored: Vec<(Subject, Feed)>,
     findings: Findings,
@@ -82,10 +95,18 @@ impl Study {
         inputs: &Inputs,
     ) -> Result<Self, StudyError> {
         let recording = Recording::new(trace, refinement)?;
-        let resolved = metrics::resolve(subjects, &inputs.mappings, columns)?;
+        let mut subjects = subjects.to_vec();
+        for subject in &mut subjects {
+            subject.resize(cpu::overridden(subject.pod, inputs));
+        }
+        let is_cpu = trace.unit().is_some_and(|unit| unit != LoadUnit::Requests);
+        let resolved = metrics::resolve(&subjects, &inputs.mappings, columns, is_cpu)?;
         let own = resolved.iter().find(|it| it.subject.manifest.is_some());
-        let sizing = Sizing::of(&recording, columns, own, inputs)?;
-        let model = model(&recording, &sizing, subjects, inputs)?;
+        let first = own.or(resolved.first());
+        let pod = first.map(|it| it.subject.pod).unwrap_or_default();
+        let levels = Levels::of(pod, first.and_then(Resolved::cpu_target), inputs)?;
+        let sizing = Sizing::of(&recording, columns, own, pod, inputs)?;
+        let model = model(&recording, &sizing, levels, &subjects, inputs)?;
         let mut findings = Findings::default();
         findings
             .assumptions
@@ -95,6 +116,7 @@ impl Study {
                 .assumptions
                 .push(sizing.duration_assumption.clone());
         }
+        findings.assumptions.extend(levels.assumption(pod, inputs));
         let mut scored = Vec::new();
         let rows = Rows::of(trace, refinement.gaps);
         let needed = needed(&recording, &sizing, &model);
@@ -104,7 +126,7 @@ impl Study {
             it.subject.limit_to(max_nodes);
             findings
                 .warnings
-                .extend(warnings::of_policy(&it, &model, needed));
+                .extend(warnings::of_policy(&it, &model, levels, needed));
             findings.assumptions.extend(it.assumptions);
             if let Some(unscored) = it.unscored {
                 findings.unscored.push(unscored);
@@ -115,6 +137,7 @@ impl Study {
             let feed = Feed {
                 rows: (has_column || it.subject.policy.reads_clock()).then(|| rows.clone()),
                 formulas: it.formulas,
+                ceiling: levels.ceiling,
                 request_duration: sizing.request_duration,
             };
             scored.push((it.subject, feed));
@@ -125,12 +148,44 @@ impl Study {
             inputs,
         ));
         findings.warnings.extend(warnings::of_model(&model, needed));
-        Ok(Self {
+        let mut study = Self {
             refinement,
             model,
             sizing,
+            levels,
+            needed,
             scored,
             findings,
+        };
+        study.check_replay(trace, &rows, columns)?;
+        Ok(study)
+    }
+
+    /// Compares the replay of the user's own autoscaler with the recorded replicas, if there are any.
+    fn check_replay(
+        &mut self,
+        trace: &Trace,
+        rows: &Rows,
+        columns: &mut dyn Columns,
+    ) -> Result<(), StudyError> {
+        let own = self.scored.iter().find(|(subject, _)| !subject.is_built_in);
+        let column = columns.names().iter().find(|name| counts_replicas(name));
+        if let (Some((subject, _)), Some(column)) = (own, column.cloned()) {
+            let recorded = metrics::read(columns, &column)?;
+            let fit = Fit::of(&self.player(trace)?, subject, rows, column, &recorded);
+            self.findings
+                .warnings
+                .extend(fit.as_ref().and_then(Fit::warning));
+            self.findings.fit = fit;
+        }
+        Ok(())
+    }
+
+    fn player<'a>(&self, trace: &'a Trace) -> Result<Player<'a>, StudyError> {
+        Ok(Player {
+            recording: self.recording(trace)?,
+            model: self.model,
+            levels: self.levels,
         })
     }
 
@@ -182,6 +237,35 @@ impl Study {
     }
 }
 
+/// Returns the ticks that are closest to the period at which `policy` really decides. Each row's load is spread evenly.
+///
+/// A tick must divide a row or consist of whole rows. A recording is cut into no more than four million ticks.
+pub fn own_period(trace: &Trace, policy: &Policy) -> Refinement {
+    const MAX_TICKS: u64 = 4_000_000;
+    let step = trace.step().0;
+    let rows = trace.rows().len() as u64;
+    let period = policy.evaluation_interval().0;
+    let tick = if step > period {
+        let most = ((step + period / 2) / period)
+            .min(MAX_PARTS)
+            .min(MAX_TICKS / rows);
+        step / (1..=most)
+            .rfind(|&parts| step.is_multiple_of(parts))
+            .unwrap_or(1)
+    } else {
+        step * (period / step).min(rows / 2)
+    };
+    Refinement {
+        tick: Some(Micros(tick)),
+        within: if tick < step {
+            Interpolation::Hold
+        } else {
+            Interpolation::None
+        },
+        ..Refinement::default()
+    }
+}
+
 /// The replicas that the peak needs within the service level, regardless of any bounds.
 fn needed(recording: &Recording<'_>, sizing: &Sizing, model: &Model) -> u32 {
     let unbounded = Model {
@@ -196,13 +280,14 @@ fn needed(recording: &Recording<'_>, sizing: &Sizing, model: &Model) -> u32 {
 fn model(
     recording: &Recording<'_>,
     sizing: &Sizing,
+    levels: Levels,
     subjects: &[Subject],
     inputs: &Inputs,
 ) -> Result<Model, StudyError> {
     let default = Model::default();
     let model = Model {
         peak_nodes: sizing.peak_nodes,
-        slo_utilization: inputs.slo_utilization.unwrap_or(default.slo_utilization),
+        slo_utilization: levels.overload,
         start_up: inputs.start_up.unwrap_or(default.start_up),
         timing: inputs.timing,
         ..default

@@ -9,13 +9,11 @@ use std::collections::BTreeMap;
 use quorate_autoscale::Policy;
 use quorate_base::Micros;
 use quorate_manifests::edit::{Role, Unit};
-use quorate_traces::arithmetic::{narrow, scaled};
+use quorate_traces::arithmetic::scaled;
 
-use super::Outcome;
 use super::dials::{Dial, Dials};
+use super::player::{Bill, Player};
 use super::sizing::rounded;
-use crate::comparison::Recording;
-use crate::{Model, Score};
 
 /// The scale-down delays to try besides the policy's own, in seconds. An HPA allows at most an hour.
 const DELAYS: [u64; 4] = [300, 900, 1_800, 3_600];
@@ -23,82 +21,6 @@ const DELAYS: [u64; 4] = [300, 900, 1_800, 3_600];
 /// The ladder has a rung every 2%, from a fifth of today's targets to 2.5 times as much.
 const RUNGS_BELOW: u32 = 81;
 const RUNGS_ABOVE: u32 = 46;
-
-/// The cost and the overload of a replay, or of a part of it.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) struct Bill {
-    pub(super) node_seconds: u64,
-    pub(super) overload: Micros,
-    pub(super) flips: u64,
-}
-
-impl Bill {
-    fn of(score: &Score) -> Self {
-        Self {
-            node_seconds: narrow(score.billed_time / 1_000_000),
-            overload: score.under_provisioned,
-            flips: score.flips,
-        }
-    }
-
-    fn since(self, earlier: Self) -> Self {
-        Self {
-            node_seconds: self.node_seconds - earlier.node_seconds,
-            overload: self.overload - earlier.overload,
-            flips: self.flips - earlier.flips,
-        }
-    }
-
-    pub(super) fn sum(parts: &[Self]) -> Self {
-        parts.iter().fold(Self::default(), |sum, part| Self {
-            node_seconds: sum.node_seconds + part.node_seconds,
-            overload: sum.overload + part.overload,
-            flips: sum.flips + part.flips,
-        })
-    }
-
-    #[expect(clippy::cast_precision_loss, reason = "the figures are for display")]
-    pub(super) fn outcome(self) -> Outcome {
-        Outcome {
-            billed_node_hours: self.node_seconds as f64 / 3_600.0,
-            under_provisioned_min: self.overload.0 as f64 / 1e6 / 60.0,
-            flips: self.flips,
-        }
-    }
-}
-
-/// Replays policies on a recording.
-#[derive(Clone, Debug)]
-pub(super) struct Player<'a> {
-    pub(super) recording: Recording<'a>,
-    pub(super) model: Model,
-}
-
-impl Player<'_> {
-    /// Replays `policy` from the start, with the metrics of the policy called `name`. Returns one bill for each part.
-    /// `ends` has the tick at which each part ends.
-    pub(super) fn play(&self, name: &str, policy: &Policy, ends: &[u64]) -> Vec<Bill> {
-        let mut scaler = self
-            .recording
-            .scaler(name, policy)
-            .expect("a valid policy runs at any interval");
-        let mut replay = self
-            .recording
-            .replay(self.model)
-            .expect("the study validated its model");
-        let (mut counts, mut played, mut before) = (self.recording.counts(), 0, Bill::default());
-        let mut bills = Vec::new();
-        for &end in ends {
-            for (_, count) in (played..end).zip(&mut counts) {
-                replay.step(count, &mut scaler);
-            }
-            let total = Bill::of(&replay.score());
-            bills.push(total.since(before));
-            (played, before) = (end, total);
-        }
-        bills
-    }
-}
 
 /// The measure to minimize. The other one must stay within its limit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -127,7 +49,10 @@ pub(super) struct Plan {
     pub(super) ends: Vec<u64>,
     /// The limit in each part. Settings must meet all of them.
     pub(super) limits: Vec<Bill>,
+    /// Empty to keep the policy's own.
     pub(super) minimums: Vec<u32>,
+    /// Whether the work above full capacity is limited too.
+    pub(super) limits_depth: bool,
 }
 
 /// A search in progress.
@@ -154,15 +79,22 @@ struct Bisection {
 }
 
 impl Search {
-    /// `moves` says which targets the search may change.
+    /// `moves` says which targets the search may change, and `is_safe` how far it may raise them.
     pub(super) fn new(
         name: &str,
         dials: Dials,
         moves: impl Fn(&Dial) -> bool,
+        is_safe: impl Fn(&Policy) -> bool,
         plan: Plan,
         interval: Micros,
     ) -> Self {
-        let ladder = ladder(&dials, &moves);
+        let mut ladder = ladder(&dials, &moves);
+        while ladder
+            .last()
+            .is_some_and(|rung| dials.apply(rung).is_some_and(|it| !is_safe(&it.policy)))
+        {
+            ladder.pop();
+        }
         // The replay cannot judge a delay that spans fewer than two decisions.
         let delays = DELAYS
             .into_iter()
@@ -178,16 +110,21 @@ impl Search {
             delay_milli: None,
             rungs: 0..ladder.len(),
         }];
-        for &minimum in &plan.minimums {
+        let minimums = plan
+            .minimums
+            .iter()
+            .map(|&minimum| Some(u64::from(minimum) * 1_000));
+        for minimum_milli in minimums.chain(plan.minimums.is_empty().then_some(None)) {
             for &delay_milli in &delays {
                 bisections.extend(plan.goals.iter().map(|&goal| Bisection {
                     goal,
-                    minimum_milli: Some(u64::from(minimum) * 1_000),
+                    minimum_milli,
                     delay_milli,
                     rungs: 0..ladder.len(),
                 }));
             }
         }
+        bisections.retain(|it| !it.rungs.is_empty());
         Self {
             name: name.to_owned(),
             dials,
@@ -229,9 +166,10 @@ impl Search {
         }
         let bills = self.try_values(player, values).cloned();
         let goes_cheaper = match bills {
-            Some(bills) => {
-                self.is_within(bisection.goal, &bills) == (bisection.goal != Goal::Safest)
+            Some(bills) if bisection.goal == Goal::Safest => {
+                !self.meets_limits(Goal::Safest, &bills)
             }
+            Some(bills) => self.is_within(bisection.goal, &bills),
             // Invalid values lie at an end of the ladder, so go toward today's.
             None => self.ladder[rung] < self.dials.values(),
         };
@@ -282,6 +220,13 @@ impl Search {
 
     fn is_within(&self, goal: Goal, bills: &[Bill]) -> bool {
         let mut parts = bills.iter().zip(&self.plan.limits);
+        self.meets_limits(goal, bills)
+            && (!self.plan.limits_depth
+                || parts.all(|(bill, &limit)| bill.is_no_deeper_than(limit)))
+    }
+
+    fn meets_limits(&self, goal: Goal, bills: &[Bill]) -> bool {
+        let mut parts = bills.iter().zip(&self.plan.limits);
         let divisor = if goal == Goal::Tenth { 10 } else { 1 };
         parts.all(|(&bill, &limit)| goal.measures(bill).1 <= goal.measures(limit).1 / divisor)
     }
@@ -310,6 +255,7 @@ fn ladder(dials: &Dials, moves: &dyn Fn(&Dial) -> bool) -> Vec<Vec<u64>> {
         let exact = scaled(today, factor, ONE);
         let whole = |value: u64| (value.saturating_add(500) / 1_000).max(1) * 1_000;
         let value = match dial.unit {
+            Unit::Percent if dial.is_cpu() && today >= 100_000 => whole(exact),
             Unit::Percent => whole(exact).min(today.max(95_000)),
             Unit::Count => whole(rounded(exact, 2)),
             _ => rounded(exact, 2).max(1),

@@ -1,8 +1,9 @@
 //! Takes, derives or assumes the capacity of a replica and the duration of a request.
 
 use quorate_base::Micros;
-use quorate_traces::Trace;
+use quorate_manifests::Pod;
 use quorate_traces::arithmetic::{product, scaled, scaled_up};
+use quorate_traces::{LoadUnit, Trace, counts_replicas};
 
 use super::dials;
 use super::metrics::{self, Resolved};
@@ -43,6 +44,7 @@ impl Sizing {
         recording: &Recording<'_>,
         columns: &mut dyn Columns,
         own: Option<&Resolved>,
+        pod: Pod,
         inputs: &Inputs,
     ) -> Result<Self, StudyError> {
         if inputs.request_duration == Some(Micros::ZERO) {
@@ -56,6 +58,8 @@ impl Sizing {
                 .ok()
                 .flatten();
             (capacity, Basis::Given, doubt(capacity, recorded))
+        } else if let Some(estimate) = from_request(recording.trace(), pod)? {
+            estimate
         } else if let Some(estimate) =
             from_columns(recording.trace(), columns, own, target.is_some())?
         {
@@ -86,7 +90,18 @@ impl Sizing {
             duration_reason = ", so that the concurrency target uses 70% of a replica";
         }
         let rate = Milli(rounded(rate_milli, 4));
-        let capacity_text = format!("One replica serves up to {rate} requests per second{reason}.");
+        let capacity_text = match recording.trace().unit() {
+            None | Some(LoadUnit::Requests) => {
+                format!("One replica serves up to {rate} requests per second{reason}.")
+            }
+            Some(LoadUnit::Percent | LoadUnit::Fraction) => {
+                "The load is the CPU utilization times the replicas.".to_owned()
+            }
+            Some(unit) => format!(
+                "The load is CPU usage. One replica is 100% used at {rate} {}.",
+                unit.label()
+            ),
+        };
         let duration_text = format!(
             "A request takes {} s{duration_reason}.",
             decimal(duration.as_millis())
@@ -106,6 +121,26 @@ impl Sizing {
             ),
         })
     }
+}
+
+/// The capacity for a recording of CPU usage, which is the CPU request.
+fn from_request(trace: &Trace, pod: Pod) -> Result<Option<Estimate>, StudyError> {
+    let request = pod.cpu_request_milli.ok_or(StudyError::NoCpuRequest);
+    let rate_milli = match trace.unit() {
+        None if request.is_ok() => return Err(StudyError::NoUnit),
+        Some(LoadUnit::Cores | LoadUnit::CoresPerReplica) => request?,
+        Some(LoadUnit::Millicores | LoadUnit::MillicoresPerReplica) => {
+            request?.saturating_mul(1_000)
+        }
+        Some(LoadUnit::Percent) => 100_000,
+        Some(LoadUnit::Fraction) => 1_000,
+        _ => return Ok(None),
+    };
+    Ok(Some((
+        Capacity::RateMilli(rate_milli),
+        Basis::Derived,
+        String::new(),
+    )))
 }
 
 /// The end of the sentence on a given capacity, which names the recording's own if they differ more than twofold.
@@ -205,7 +240,7 @@ fn from_columns(
         let mut names = columns.names().iter();
         names.find(|name| is_meant(&name.to_lowercase())).cloned()
     };
-    let (Some(replicas_name), cpu_name) = (named(is_replicas), named(is_cpu)) else {
+    let (Some(replicas_name), cpu_name) = (named(counts_replicas), named(is_cpu)) else {
         return Ok(None);
     };
     let replicas = metrics::read(columns, &replicas_name)?;
@@ -255,12 +290,6 @@ fn from_columns(
     )
 }
 
-fn is_replicas(name: &str) -> bool {
-    let is_limit = ["min", "max", "per"].iter().any(|word| name.contains(word));
-    let words = ["replicas", "pods", "instances", "tasks", "nodes"];
-    !is_limit && !is_cpu(name) && words.iter().any(|word| name.contains(word))
-}
-
 fn is_cpu(name: &str) -> bool {
     let is_amount = ["core", "second", "request", "limit"]
         .iter()
@@ -268,7 +297,7 @@ fn is_cpu(name: &str) -> bool {
     name.contains("cpu") && !is_amount
 }
 
-/// The maximum is the one setting that advice never changes, so a changed manifest gets the same capacity.
+/// Advice never changes the bounds under this assumption, so a changed manifest gets the same capacity.
 fn from_maximum(own: Option<&Resolved>) -> Estimate {
     let (nodes, half) = match own {
         Some(own) => {

@@ -6,7 +6,8 @@ use quorate_traces::arithmetic::product;
 use super::advice::Advising;
 use super::dials::{Dial, Dials};
 use super::metrics::MEMORY;
-use super::search::{Bill, Goal, Plan, Player, Search};
+use super::player::{Bill, Player};
+use super::search::{Goal, Plan, Search};
 use super::{Findings, Frontier, Point, Study, StudyError, Subject, verdict};
 use crate::Source;
 use crate::comparison::Progress;
@@ -53,10 +54,7 @@ impl<'a> Tuning<'a> {
             let text = reason.map_or("there is no such policy to tune", |it| &it.text);
             return Err(StudyError::NoScore(text.to_owned()));
         };
-        let player = Player {
-            recording: study.recording(trace)?,
-            model: study.model,
-        };
+        let player = study.player(trace)?;
         let ends = vec![player.recording.length()];
         let limits = player.play(&reference.name, &reference.policy, &ends);
         let plan = Plan {
@@ -64,6 +62,7 @@ impl<'a> Tuning<'a> {
             minimums: minimums(&player, reference, ends[0]),
             ends,
             limits,
+            limits_depth: false,
         };
         let search = |(subject, feed): &(Subject, Feed)| {
             let mut plan = plan.clone();
@@ -75,6 +74,7 @@ impl<'a> Tuning<'a> {
                 &subject.name,
                 dials,
                 |dial| follows_load(dial, feed),
+                |_| true,
                 plan,
                 interval,
             )
@@ -91,9 +91,20 @@ impl<'a> Tuning<'a> {
         Ok(tuning)
     }
 
+    /// Skips the comparison at equal overload, so that the findings have no frontiers.
+    #[must_use]
+    pub fn advice_only(mut self) -> Self {
+        self.searches.clear();
+        self.total = self.ticks_left();
+        self
+    }
+
     /// Runs at most one replay. Returns `false` if none was left.
     pub fn advance(&mut self) -> bool {
-        let advice = self.advising.as_mut().and_then(|it| it.search.as_mut());
+        let advice = self
+            .advising
+            .as_mut()
+            .and_then(|it| it.search.as_mut().ok());
         let mut searches = advice.into_iter().chain(&mut self.searches);
         searches.any(|search| search.advance(&self.player))
     }
@@ -128,7 +139,10 @@ impl<'a> Tuning<'a> {
     }
 
     fn ticks_left(&self) -> u64 {
-        let advice = self.advising.as_ref().and_then(|it| it.search.as_ref());
+        let advice = self
+            .advising
+            .as_ref()
+            .and_then(|it| it.search.as_ref().ok());
         advice
             .into_iter()
             .chain(&self.searches)

@@ -1,15 +1,22 @@
 //! The reasons why the scores of a study could mislead.
 
+use super::cpu::Levels;
 use super::metrics::Resolved;
 use super::{Warning, WarningKind, dials};
 use crate::{Model, Source, Timing, decimal, reads_metric};
 
 /// The warnings on one policy. The peak needs `needed` replicas.
-pub(super) fn of_policy(resolved: &Resolved, model: &Model, needed: u32) -> Vec<Warning> {
-    let (name, policy) = (&resolved.subject.name, &resolved.subject.policy);
+pub(super) fn of_policy(
+    resolved: &Resolved,
+    model: &Model,
+    levels: Levels,
+    needed: u32,
+) -> Vec<Warning> {
+    let name = resolved.subject.title();
+    let policy = &resolved.subject.policy;
     let mut warnings = Vec::new();
     let mut warn = |kind, text| {
-        let policy = Some(name.clone());
+        let policy = Some(resolved.subject.name.clone());
         warnings.push(Warning { kind, policy, text });
     };
     for note in resolved
@@ -25,9 +32,7 @@ pub(super) fn of_policy(resolved: &Resolved, model: &Model, needed: u32) -> Vec<
     }
     let max = policy.bounds().max_nodes();
     if !resolved.subject.is_built_in && max < needed.min(model.bounds.max_nodes()) {
-        let text = format!(
-            "{name} allows {max} replicas, but the peak needs {needed}. Check how much one replica can serve."
-        );
+        let text = format!("{name} allows {max} replicas, but the peak needs {needed}.");
         warn(WarningKind::PolicyMaximum, text);
     }
     if let Some(target) = resolved.cpu_target()
@@ -43,6 +48,16 @@ pub(super) fn of_policy(resolved: &Resolved, model: &Model, needed: u32) -> Vec<
             decimal(target)
         );
         warn(WarningKind::NoHeadroom, text);
+    }
+    if matches!(policy.strategy().kind(), "hpa" | "keda")
+        && resolved
+            .cpu_target()
+            .is_some_and(|target| !levels.can_exceed(target, policy))
+    {
+        let text = format!(
+            "{name} cannot scale up on CPU: replicas at their limit do not exceed its target by the tolerance."
+        );
+        warn(WarningKind::UnreachableTarget, text);
     }
     for mapping in resolved.formulas.iter().map(|it| &it.mapping) {
         if let Source::Column(column) = &mapping.source {

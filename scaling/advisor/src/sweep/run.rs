@@ -259,7 +259,7 @@ impl<'a> Sweeping<'a> {
             .expect("every candidate was validated");
         scaler.skip(Micros(recording.interval().0.saturating_mul(from)));
         let mut replay = recording
-            .replay(self.model)
+            .replay(self.model, policy)
             .expect("the model was validated");
         let places = |ticks| usize::try_from(ticks).unwrap_or(usize::MAX);
         for count in recording.counts().skip(places(from)).take(places(ticks)) {

@@ -59,8 +59,14 @@ fn tune(trace: &Trace, subjects: &[Subject], inputs: &Inputs) -> Findings {
         .finish()
 }
 
+fn known_capacity() -> Inputs {
+    let mut inputs = Inputs::default();
+    inputs.capacity = Some(Capacity::PeakNodes(40));
+    inputs
+}
+
 fn advise(trace: &Trace, subject: Subject) -> Advice {
-    tune(trace, &[subject], &Inputs::default()).advice.unwrap()
+    tune(trace, &[subject], &known_capacity()).advice.unwrap()
 }
 
 #[test]
@@ -105,25 +111,29 @@ fn the_changed_file_keeps_its_comments_and_reproduces_the_promise() {
 }
 
 #[test]
-fn a_gain_that_fails_on_the_second_half_is_not_advised() {
+fn a_gain_that_fails_on_the_tested_part_is_not_advised() {
     // The same load, but later with bursts that only today's generous target absorbs.
     let bursts = (0..)
-        .zip(day().cycle().take(288))
+        .zip(day().skip(72))
         .map(|(row, rate)| if row % 9 == 0 { rate * 3 / 2 } else { rate });
-    let trace = trace(10, day().cycle().take(288).chain(bursts).map(Some));
+    let trace = trace(10, day().cycle().take(504).chain(bursts).map(Some));
     let findings = tune(&trace, &[subject(MANIFEST)], &Inputs::default());
     let cheapest = findings.advice.unwrap().cheapest;
     assert_eq!(cheapest.proposal, None);
-    assert!(cheapest.text.contains("on the second"), "{}", cheapest.text);
+    assert!(
+        cheapest.text.contains("in the last 1 d"),
+        "{}",
+        cheapest.text
+    );
     assert!(findings.headline[0].starts_with("Keep web as it is"));
 }
 
 #[test]
-fn the_second_half_does_not_influence_the_choice() {
+fn the_tested_part_does_not_influence_the_choice() {
     let mut inputs = Inputs::default();
     inputs.capacity = Some(Capacity::RateMilli(40_000));
     let changes = |later: &mut dyn Iterator<Item = u64>| {
-        let trace = trace(10, day().cycle().take(288).chain(later.take(288)).map(Some));
+        let trace = trace(10, day().cycle().take(432).chain(later.take(144)).map(Some));
         let advice = tune(&trace, &[subject(MANIFEST)], &inputs).advice.unwrap();
         advice.cheapest.proposal.unwrap().changes
     };
@@ -148,8 +158,8 @@ fn the_safest_settings_have_less_overload_at_no_more_cost() {
 #[test]
 fn an_efficient_but_overloaded_policy_is_told_the_price_of_safety() {
     let sale = Trace::parse("sale", include_bytes!("../../../traces/data/flash_day.csv")).unwrap();
-    let findings = tune(&sale, &[built_in("hpa")], &Inputs::default());
-    assert!(findings.headline[0].starts_with("Keep hpa as it is, or pay "));
+    let findings = tune(&sale, &[built_in("hpa")], &known_capacity());
+    assert!(findings.headline[0].ends_with("% more."));
     assert!(
         findings
             .warnings
@@ -167,7 +177,7 @@ fn an_efficient_but_overloaded_policy_is_told_the_price_of_safety() {
 fn a_memory_target_stays_and_a_lower_minimum_is_a_warning() {
     let memory = "  - {type: Resource, resource: {name: memory, target: {type: Utilization, averageUtilization: 80}}}\n";
     let manifest = MANIFEST.replace("minReplicas: 3", "minReplicas: 60") + memory;
-    let mut inputs = Inputs::default();
+    let mut inputs = known_capacity();
     inputs.mappings.push("memory=cpu*0.5".parse().unwrap());
     let findings = tune(&days(2), &[subject(&manifest)], &inputs);
     let proposal = findings.advice.unwrap().cheapest.proposal.unwrap();
@@ -193,7 +203,7 @@ fn a_short_recording_gets_a_comparison_but_no_advice() {
         (advice.cheapest.proposal, advice.safest.proposal),
         (None, None)
     );
-    assert!(findings.headline[0].ends_with("too short for advice."));
+    assert!(findings.headline[0].contains("too short"));
     assert_eq!(findings.frontiers.len(), 2);
 }
 

@@ -7,7 +7,9 @@
 mod advice;
 mod contenders;
 mod flash_day;
+mod harm;
 mod model;
+mod pods;
 #[cfg(feature = "traces")]
 mod published;
 #[cfg(feature = "traces")]

@@ -95,7 +95,7 @@ fn hpa_target(object: &Node) -> Option<Setting> {
 }
 
 /// The annotation `name` as the file spells it. A new one follows the spelling of the file's bounds.
-fn annotation(object: &Node, name: &str, role: Role, unit: Unit) -> Setting {
+pub(super) fn annotation(object: &Node, name: &str, role: Role, unit: Unit) -> Setting {
     let revision = Revision::of(object);
     let has = |key: &String| {
         revision

@@ -72,6 +72,8 @@ pub enum Role {
     Minimum,
     /// How long the load must stay low before replicas are removed.
     ScaleDownDelay,
+    /// The maximum number of replicas.
+    Maximum,
 }
 
 /// The unit of a [`Setting`]. Only a quantity may have a fraction.
@@ -196,6 +198,42 @@ pub fn settings(text: &str, name: Option<&str>) -> Result<Vec<Setting>, CloudErr
     Ok(settings_of(&Selected::of(text, name)?))
 }
 
+/// Returns the maximum of an HPA, a KEDA `ScaledObject` or a Knative Service, which [`settings`] does not list.
+pub fn maximum(text: &str, name: Option<&str>) -> Option<Setting> {
+    maximum_of(&Selected::of(text, name).ok()?)
+}
+
+fn maximum_of(selected: &Selected) -> Option<Setting> {
+    let object = &selected.candidate.node;
+    let field = |name| {
+        Setting::new(
+            Role::Maximum,
+            Unit::Count,
+            Notation::Integer,
+            object,
+            fields(&["spec", name]),
+        )
+    };
+    let setting = match selected.candidate.format {
+        Format::Hpa => field("maxReplicas"),
+        Format::Keda => field("maxReplicaCount"),
+        Format::Knative => knative::annotation(object, "max-scale", Role::Maximum, Unit::Count),
+        _ => return None,
+    };
+    let bounds = selected.policy.bounds();
+    Some(Setting {
+        value_milli: u64::from(bounds.max_nodes()) * 1_000,
+        min_milli: u64::from(bounds.min_nodes().max(1)) * 1_000,
+        ..setting
+    })
+}
+
+fn editable(selected: &Selected) -> Vec<Setting> {
+    let mut settings = settings_of(selected);
+    settings.extend(maximum_of(selected));
+    settings
+}
+
 fn settings_of(selected: &Selected) -> Vec<Setting> {
     match selected.candidate.format {
         Format::Hpa => kubernetes::hpa(&selected.candidate),
@@ -220,7 +258,7 @@ pub fn apply(
 ) -> Result<String, CloudError> {
     let selected = Selected::of(text, name)?;
     let object = selected.candidate.node.place;
-    let known = settings_of(&selected);
+    let known = editable(&selected);
     let mut edited = text.to_owned();
     for (wanted, value_milli) in changes {
         let refuse = |message: &str| error(object, wanted, message);
@@ -245,7 +283,7 @@ pub fn apply(
             ))
         })?;
     }
-    let result = settings(&edited, name)?;
+    let result = editable(&Selected::of(&edited, name)?);
     for (wanted, value_milli) in changes {
         let is_set = |read: &Setting| read.path == wanted.path && read.value_milli == *value_milli;
         if !result.iter().any(is_set) {

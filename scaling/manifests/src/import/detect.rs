@@ -44,7 +44,7 @@ pub fn is_policy(text: &str) -> bool {
         return is_hcl(text) || text.lines().any(starts_manifest);
     };
     let mut fields = MANIFEST_FIELDS.iter().chain(&POLICY_FIELDS);
-    if let Ok([object]) = yaml::documents(text).as_deref() {
+    if let Ok([object, ..]) = yaml::documents(text).as_deref() {
         return fields.any(|name| object.field(name).is_some());
     }
     // A malformed policy should get its own error. A log has one object on each line.
@@ -90,6 +90,8 @@ pub(super) fn no_autoscaler(text: &str) -> CloudError {
         )
     } else if text.contains("config-autoscaler") {
         "this is Knative's ConfigMap of defaults; add a Knative Service to the file".to_owned()
+    } else if text.contains("autoscaling:") && !text.contains("apiVersion") {
+        "these look like Helm values; render them with `helm template CHART -f FILE > rendered.yaml`".to_owned()
     } else if text.contains("::ScalingPolicy") {
         "this CloudFormation template lacks the group that its policies scale; add the \
          AutoScalingGroup or ScalableTarget, and refer to it with Ref"

@@ -8,17 +8,17 @@ use super::Place;
 use super::tree::{place, unpasted};
 
 /// A value in the text of a file.
-pub(super) struct Syntax {
-    pub(super) place: Place,
+pub(crate) struct Syntax {
+    pub(crate) place: Place,
     /// The bytes of the value, without its anchor, its tag, and any comment after it.
-    pub(super) range: Range<usize>,
-    pub(super) kind: Kind,
+    pub(crate) range: Range<usize>,
+    pub(crate) kind: Kind,
     /// The items of a list, or the keys and values of a mapping in turn.
-    pub(super) children: Vec<Self>,
+    pub(crate) children: Vec<Self>,
 }
 
 #[derive(PartialEq, Eq)]
-pub(super) enum Kind {
+pub(crate) enum Kind {
     Scalar(String, ScalarStyle),
     Alias,
     Sequence,
@@ -26,15 +26,15 @@ pub(super) enum Kind {
 }
 
 impl Syntax {
-    /// Parses a text that [`documents`](super::documents) has accepted, into a list of its documents.
-    pub(super) fn parse(text: &str) -> Option<Self> {
+    /// Parses a text into a list of its documents.
+    pub(crate) fn parse(text: &str) -> Option<Self> {
         let body = text.strip_prefix('\u{feff}').unwrap_or(text);
         let offsets = Offsets::of(text, text.len() - body.len());
         build(body, text, &offsets).or_else(|| build(&unpasted(body), text, &offsets))
     }
 
     /// Finds the mapping that begins at `place`.
-    pub(super) fn mapping_at(&self, place: Place) -> Option<&Self> {
+    pub(crate) fn mapping_at(&self, place: Place) -> Option<&Self> {
         if self.kind == Kind::Mapping && self.place == place {
             return Some(self);
         }
@@ -43,7 +43,7 @@ impl Syntax {
     }
 
     /// Returns the key and the value of the field `name`.
-    pub(super) fn entry(&self, name: &str) -> Option<(&Self, &Self)> {
+    pub(crate) fn entry(&self, name: &str) -> Option<(&Self, &Self)> {
         let mut entries = self.children.chunks_exact(2);
         let entry =
             entries.find(|entry| matches!(&entry[0].kind, Kind::Scalar(key, _) if key == name))?;
@@ -51,7 +51,7 @@ impl Syntax {
     }
 
     /// Returns whether this is null or an empty collection.
-    pub(super) fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         match &self.kind {
             Kind::Scalar(text, style) => super::tree::is_null(text, *style),
             Kind::Alias => false,

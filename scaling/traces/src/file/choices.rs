@@ -4,7 +4,7 @@ use std::fmt;
 
 use quorate_base::Micros;
 
-use crate::trace::{BadRows, Combine, Limits, ReadOptions, SeriesChoice, TraceError};
+use crate::trace::{BadRows, Combine, Limits, LoadUnit, ReadOptions, SeriesChoice, TraceError};
 
 /// Options for reading a load file. Omitted options are detected from the file, or requested by a [`Question`].
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -26,6 +26,8 @@ pub struct Choices {
     pub decimal: Option<DecimalSign>,
     /// The unit of times that are plain numbers.
     pub times: Option<TimeUnit>,
+    /// The unit of the load. Only [`Trace::open_with_unit`](crate::Trace::open_with_unit) uses it.
+    pub unit: Option<LoadUnit>,
     /// Whether an implausible reading, such as a latency taken as the load, is a [`Question`] instead of a note.
     /// True by default, and false when converted from [`ReadOptions`].
     pub strict: bool,
@@ -48,6 +50,7 @@ impl Default for Choices {
             dates: None,
             decimal: None,
             times: None,
+            unit: None,
             strict: true,
             takes_first: false,
         }
@@ -69,6 +72,10 @@ impl From<&ReadOptions> for Choices {
 }
 
 impl Choices {
+    pub(super) fn is_cpu(&self) -> bool {
+        self.unit.is_some_and(|unit| unit != LoadUnit::Requests)
+    }
+
     /// Returns these options for reading a load file, with the one option `choice` set.
     #[must_use]
     pub fn with(mut self, choice: Choice) -> Self {
@@ -79,6 +86,7 @@ impl Choices {
             Choice::Dates(order) => self.dates = Some(order),
             Choice::Decimal(sign) => self.decimal = Some(sign),
             Choice::Times(unit) => self.times = Some(unit),
+            Choice::Unit(unit) => self.unit = Some(unit),
             Choice::Numbers(meaning) => self.numbers = Some(meaning),
         }
         self
@@ -212,6 +220,8 @@ pub enum Choice {
     Numbers(Meaning),
     /// Times that are plain numbers have this unit.
     Times(TimeUnit),
+    /// The load has this unit.
+    Unit(LoadUnit),
 }
 
 impl fmt::Display for Choice {
@@ -222,6 +232,7 @@ impl fmt::Display for Choice {
                 write!(f, "--series {}", quoted(&format!("{label}={value}")))
             }
             Self::Times(unit) => write!(f, "--times {}", unit.names()[0]),
+            Self::Unit(unit) => write!(f, "--unit {}", unit.name()),
             Self::Sum => f.write_str("--sum"),
             Self::Dates(DateOrder::DayFirst) => f.write_str("--dates day-first"),
             Self::Dates(DateOrder::MonthFirst) => f.write_str("--dates month-first"),

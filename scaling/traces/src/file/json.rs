@@ -49,7 +49,7 @@ pub(super) fn find(
         let content = prometheus::read(text, choices)?;
         let load = format!(
             "the Prometheus series {}",
-            content.report.series.join(" + ")
+            super::series::listed(&content.report.series)
         );
         return Ok(Found {
             seconds: Some(1),

@@ -9,6 +9,7 @@
 mod cell;
 mod choices;
 mod columns;
+mod cpu;
 mod events;
 mod foreign;
 mod form;
@@ -50,6 +51,7 @@ pub use choices::{
     Answer, Choice, Choices, DateOrder, DecimalSign, Meaning, OpenError, Question, TimeUnit,
 };
 pub use form::Form;
+pub use names::counts_replicas;
 pub use text::decoded;
 
 use std::io::{Read, Seek};
@@ -77,6 +79,10 @@ pub struct Opened {
     pub notes: Vec<String>,
     /// The names of the other numeric columns.
     columns: Vec<String>,
+    /// The name of the load's column or of its first series.
+    name: String,
+    /// The last character of the first value, such as the `m` of `250m`.
+    suffix: Option<char>,
     /// The time of each row in the file, if jitter moved the rows of the trace. Otherwise empty.
     recorded_times: Vec<Instant>,
 }
@@ -91,6 +97,7 @@ struct Found {
     seconds: Option<u64>,
     /// The name of the load, which tells a counter.
     name: String,
+    suffix: Option<char>,
     /// What of the choice belongs to the identity of the trace.
     identity: String,
     hash: LineHash,
@@ -121,6 +128,7 @@ impl Found {
             load,
             seconds: None,
             name: String::new(),
+            suffix: None,
             identity: String::new(),
             hash,
             origin: Origin::Other,
@@ -243,10 +251,11 @@ fn table(
         other => other,
     })?;
     source.name_lines(&mut content.report.first_skipped)?;
-    let name = match &layout.load {
-        Load::Columns(columns) => columns.first().and_then(|&column| layout.name(column)),
+    let column = match &layout.load {
+        Load::Columns(columns) => columns.first().copied(),
         Load::Events(_) => None,
     };
+    let name = column.and_then(|column| layout.name(column));
     let mut notes = Vec::new();
     if layout.load == Load::Events(None) && choices.numbers.is_none() {
         notes.push(
@@ -266,6 +275,9 @@ fn table(
         seconds: layout.seconds,
         identity: layout.identity(),
         name: name.unwrap_or_default().to_owned(),
+        suffix: sample
+            .rows()
+            .find_map(|row| row.get(column?)?.text.chars().next_back()),
         origin: Origin::Table,
         columns: layout.other_columns(),
         without_unit: lacks_unit.then(|| layout.name(layout.time).unwrap_or_default().to_owned()),
@@ -371,6 +383,8 @@ fn finish(name: &str, mut found: Found, choices: &Choices) -> Result<Opened, Ope
         form,
         notes: found.notes,
         columns: found.columns,
+        name: found.name,
+        suffix: found.suffix,
         recorded_times: found.recorded_times,
     };
     if let Some(column) = found.without_unit {

@@ -122,6 +122,21 @@ pub(super) fn counts_requests(name: &str) -> bool {
     (is_amount || is_named) && !has_word(name, &["cpu", "memory"]) && other_quantity(name).is_none()
 }
 
+/// Whether the name is that of a recorded number of replicas.
+pub fn counts_replicas(name: &str) -> bool {
+    let name = name.to_ascii_lowercase();
+    let has = |words: &[&str]| words.iter().any(|word| name.contains(word));
+    has(&[
+        "replicas",
+        "pods",
+        "instances",
+        "tasks",
+        "nodes",
+        "replica_count",
+        "pod_count",
+    ]) && !has(&["min", "max", "per", "cpu", "core", "unavailable"])
+}
+
 /// What a column measures, if its name says that it is not a load.
 pub(super) fn other_quantity(name: &str) -> Option<&'static str> {
     let has = |words: &[&str]| has_word(name, words);
@@ -162,7 +177,7 @@ pub(super) fn unit_of_time(name: &str) -> Option<TimeUnit> {
         .find(|unit| has_word(name, unit.names()))
 }
 
-fn has_word(name: &str, wanted: &[&str]) -> bool {
+pub(super) fn has_word(name: &str, wanted: &[&str]) -> bool {
     words(name)
         .iter()
         .any(|word| wanted.contains(&word.as_str()))

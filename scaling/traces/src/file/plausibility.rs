@@ -105,7 +105,8 @@ pub(super) fn annotate(opened: &mut Opened, choices: &Choices) {
             gaps.early_rows
         ));
     }
-    if choices.series.combine == Combine::Sum && 2 * report.partial > rows {
+    // Pods come and go.
+    if choices.series.combine == Combine::Sum && !choices.is_cpu() && 2 * report.partial > rows {
         notes.push(
             "most timestamps lack some of the series, so the sum may be too low. \
              Export the series with a common step"

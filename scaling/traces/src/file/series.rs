@@ -18,7 +18,15 @@ pub(super) fn choose(all: &[(String, Labels)], choices: &Choices) -> Result<Vec<
         let mut wanted = choices.series.labels.iter();
         wanted.all(|label| labels.contains(label))
     };
-    let chosen: Vec<usize> = (0..all.len()).filter(|&place| fits(&all[place])).collect();
+    let mut chosen: Vec<usize> = (0..all.len()).filter(|&place| fits(&all[place])).collect();
+    // cAdvisor also reports each pod as a whole, which would count its containers twice.
+    let is_container = |&place: &usize| {
+        let mut labels = all[place].1.iter();
+        labels.any(|(name, value)| name == "container" && !value.is_empty() && value != "POD")
+    };
+    if choices.is_cpu() && chosen.iter().any(is_container) {
+        chosen.retain(is_container);
+    }
     match (chosen.len(), choices.series.combine) {
         (0, _) => Err(TraceError::NoSeries { series: all.len() }.into()),
         (1, _) | (_, Combine::Sum) => Ok(chosen),
@@ -128,4 +136,12 @@ pub(super) fn add(report: &mut ReadReport, of_one: ReadReport) {
         .into_iter()
         .for_each(|error| report.skip(error));
     report.skipped += unlisted;
+}
+
+/// The terms of a sum, shortened if there are many.
+pub(super) fn listed(names: &[String]) -> String {
+    match names {
+        [first, others @ ..] if others.len() > 3 => format!("{first} + {} more", others.len()),
+        _ => names.join(" + "),
+    }
 }

@@ -2,7 +2,7 @@
 
 use std::io::Read;
 
-use super::choices::{Choices, OpenError};
+use super::choices::{Choices, Meaning, OpenError};
 use super::events::Events;
 use super::layout::{Layout, Load};
 use super::names;
@@ -32,6 +32,8 @@ pub(super) fn read(
         is_fenced: false,
         minute: Minute::default(),
         unit: None,
+        counters: vec![None; layout.width],
+        increase: 0,
         series: Vec::new(),
         current: 0,
         count: 0,
@@ -105,6 +107,9 @@ struct Rows<'a> {
     minute: Minute,
     /// The unit behind the first number that has one.
     unit: Option<String>,
+    /// The last value in each column, and the sum of their increases so far.
+    counters: Vec<Option<u64>>,
+    increase: u64,
     series: Vec<Series>,
     /// The series of the last row: the next one is often of the same.
     current: usize,
@@ -275,23 +280,36 @@ impl Rows<'_> {
             }
             Load::Columns(columns) => columns,
         };
+        // Counters start, end and restart one by one, which their sum would hide.
+        let are_counters = columns.len() > 1
+            && self.choices.numbers == Some(Meaning::Increases)
+            && self.layout.labels.is_empty()
+            && !self.layout.is_descending;
         let (mut sum, mut found) = (0_u64, 0);
         for &column in columns {
-            if let Some(milli) = number::whole(&record[column]) {
+            let milli = if let Some(milli) = number::whole(&record[column]) {
+                milli
+            } else {
+                let cell = text(&record[column]);
+                if is_absent(&cell) {
+                    continue;
+                }
+                let (milli, unit) =
+                    number::read(&cell, self.writing.decimal).map_err(|fault| (column, fault))?;
+                if !unit.is_empty() && unit != self.unit.get_or_insert_with(|| unit.to_owned()) {
+                    return Err((column, FieldFault::NotANumber(cut(&cell))));
+                }
+                milli
+            };
+            if are_counters {
+                let last = self.counters[column].replace(milli).unwrap_or(milli);
+                self.increase = self
+                    .increase
+                    .saturating_add(milli.checked_sub(last).unwrap_or(milli));
+                sum = self.increase;
+            } else {
                 sum = sum.saturating_add(milli);
-                found += 1;
-                continue;
             }
-            let cell = text(&record[column]);
-            if is_absent(&cell) {
-                continue;
-            }
-            let (milli, unit) =
-                number::read(&cell, self.writing.decimal).map_err(|fault| (column, fault))?;
-            if !unit.is_empty() && unit != self.unit.get_or_insert_with(|| unit.to_owned()) {
-                return Err((column, FieldFault::NotANumber(cut(&cell))));
-            }
-            sum = sum.saturating_add(milli);
             found += 1;
         }
         self.report.partial += u64::from(found > 0 && found < columns.len());

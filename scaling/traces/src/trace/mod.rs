@@ -17,6 +17,7 @@ mod refinement;
 mod rows;
 mod spread;
 mod ticks;
+mod unit;
 
 pub use error::{Column, FieldFault, TraceError};
 pub use hash::TraceHash;
@@ -26,6 +27,7 @@ pub use options::{
 pub use refinement::{GapRule, Interpolation, MAX_PARTS, MAX_TICKS, Refinement, RefinementError};
 pub use rows::Row;
 pub use ticks::Ticks;
+pub use unit::LoadUnit;
 
 pub use number::{Decimal, take_digits};
 
@@ -95,6 +97,7 @@ pub struct Trace {
     total_milli: u128,
     gaps: Gaps,
     hash: TraceHash,
+    pub(crate) unit: Option<LoadUnit>,
 }
 
 impl Trace {
@@ -190,7 +193,40 @@ impl Trace {
             step,
             start,
             hash,
+            unit: Some(LoadUnit::Requests),
         }
+    }
+
+    /// Multiplies each row by a factor in thousandths, and drops the rows that have none.
+    pub(crate) fn multiplied(&self, factors: &[Option<u64>]) -> Result<Self, TraceError> {
+        let multiply = |(row, factor): (&Row, &Option<u64>)| {
+            let count = crate::arithmetic::scaled(row.count_milli, (*factor)?, 1_000);
+            Some(Row {
+                offset: row.offset,
+                count_milli: count.min(MAX_COUNT_MILLI),
+            })
+        };
+        let mut rows: Vec<Row> = self.rows.iter().zip(factors).filter_map(multiply).collect();
+        let [Row { offset: first, .. }, _, ..] = rows[..] else {
+            return Err(TraceError::TooFewRows { rows: rows.len() });
+        };
+        for row in &mut rows {
+            row.offset = row.offset - first;
+        }
+        Ok(Self::with_rows(
+            &self.name,
+            rows,
+            self.step,
+            self.start.later(first),
+            self.hash,
+        ))
+    }
+
+    /// Returns the unit of the file, or `None` if [`Trace::open_with_unit`] found no sign of one.
+    ///
+    /// For CPU usage, a row's count is the total of all replicas, times the seconds of a step.
+    pub const fn unit(&self) -> Option<LoadUnit> {
+        self.unit
     }
 
     /// Returns the name under which this recorded load is displayed.

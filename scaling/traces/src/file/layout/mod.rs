@@ -139,13 +139,13 @@ impl Layout {
     pub(super) fn words(&self, content: &Content) -> String {
         let series = match &content.report.series[..] {
             [] => String::new(),
-            names => format!(" of {}", names.join(" + ")),
+            names => format!(" of {}", super::series::listed(names)),
         };
         match &self.load {
             Load::Columns(columns) => {
                 let names: Vec<String> =
                     columns.iter().map(|&column| self.column(column)).collect();
-                names.join(" + ") + &series
+                super::series::listed(&names) + &series
             }
             Load::Events(_) => "the number of rows".into(),
         }
@@ -377,7 +377,12 @@ impl Draft<'_> {
             fitting = numbers.to_vec();
         }
         if *combine == Combine::Sum {
-            let is_part = |column| fitting.contains(&column) && !names::is_total(self.name(column));
+            let is_part = |column| {
+                let name = self.name(column);
+                fitting.contains(&column)
+                    && !names::is_total(name)
+                    && !names::has_word(name, &["replicas"])
+            };
             let parts = self.columns(&is_part);
             return Ok(Load::Columns(if parts.is_empty() {
                 fitting

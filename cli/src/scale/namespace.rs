@@ -1,0 +1,256 @@
+//! `quorate advise --prometheus`: fetches a recording for each autoscaler of a namespace, and judges it.
+
+use std::error::Error;
+use std::fmt::Write as _;
+use std::io::{self, Cursor, IsTerminal, Read};
+use std::ops::RangeInclusive;
+use std::path::Path;
+use std::process::ExitCode;
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::mpsc;
+use std::time::{Duration, UNIX_EPOCH};
+use std::{fs, thread};
+
+use quorate_advisor::study::{Findings, Manifest, Study, Subject, Tuning};
+use quorate_manifests::Excerpt;
+use quorate_manifests::hpa::{Identity, NodeSize};
+use quorate_traces::{Choices, Trace, decoded};
+
+use super::options::{PrometheusArguments, StudyArguments};
+use super::overview::{Judged, Overview};
+use crate::failure::Failure;
+use crate::progress::Progress;
+use crate::prometheus::{Client, Series, queries};
+use crate::{atomic, policy};
+
+/// The seconds between two rows.
+const STEP: i64 = 60;
+/// More requests at once would burden a server that also evaluates alerts.
+const MAX_THREADS: usize = 4;
+
+struct Survey<'a> {
+    study: &'a StudyArguments,
+    source: &'a PrometheusArguments,
+    client: Client,
+    times: RangeInclusive<i64>,
+}
+
+pub(super) fn advise(
+    study: &StudyArguments,
+    source: &PrometheusArguments,
+) -> Result<ExitCode, Failure> {
+    let url = source.prometheus.as_deref().unwrap_or_default();
+    let timeout = Duration::from_micros(source.timeout.0.0);
+    let client = Client::new(url, &source.header, timeout).map_err(Failure::Options)?;
+    if source.show_queries {
+        eprintln!(
+            "--cpu-query '{}'\n--replicas-query '{}'",
+            source.cpu_query, source.replicas_query
+        );
+    }
+    let excerpts = read_manifests(&study.policy)?;
+    let now = || {
+        UNIX_EPOCH
+            .elapsed()
+            .map_or(0, |time| time.as_secs().cast_signed())
+    };
+    let end = source.end.unwrap_or_else(now) / STEP * STEP;
+    // A wrong address or password is one error, not one for each autoscaler.
+    client
+        .range("vector(1)", &(end..=end), STEP)
+        .map_err(Failure::Options)?;
+    if let Some(directory) = &source.save {
+        fs::create_dir_all(directory)
+            .map_err(|error| Failure::Unwritable(directory.clone(), error))?;
+    }
+    let times = end - i64::from(source.days) * 86_400 + STEP..=end;
+    let survey = Survey {
+        study,
+        source,
+        client,
+        times,
+    };
+    let overview = Overview::new(survey.judge_all(&excerpts), source.save.as_deref());
+    if study.json {
+        println!(
+            "{}",
+            serde_json::to_string(&overview).expect("plain data has a JSON form")
+        );
+    } else {
+        print!("{overview}");
+    }
+    Ok(ExitCode::from(if overview.has_findings() { 0 } else { 2 }))
+}
+
+fn read_manifests(files: &[String]) -> Result<Vec<Excerpt>, Failure> {
+    let (origin, text) = if !files.is_empty() {
+        let texts: Result<Vec<_>, _> = files
+            .iter()
+            .map(|file| policy::read(Path::new(file)))
+            .collect();
+        (files.join(", "), texts?.join("\n---\n"))
+    } else if io::stdin().is_terminal() {
+        let message = "pipe `kubectl get deploy,sts,hpa -o yaml` into this command, or name a file with --policy";
+        return Err(Failure::Options(message.to_owned()));
+    } else {
+        let mut bytes = Vec::new();
+        io::stdin()
+            .read_to_end(&mut bytes)
+            .map_err(Failure::Stream)?;
+        let text = decoded(&bytes).map_err(|error| Failure::Stream(io::Error::other(error)))?;
+        ("standard input".to_owned(), text)
+    };
+    quorate_manifests::excerpts(&text).map_err(|error| Failure::Manifest(origin.into(), error))
+}
+
+impl Survey<'_> {
+    fn judge_all(&self, excerpts: &[Excerpt]) -> Vec<Judged> {
+        let next = &AtomicUsize::new(0);
+        let (sender, receiver) = mpsc::channel();
+        let progress = Progress::new("{bar:32} {pos}/{len} {msg}, {eta} left", "autoscalers");
+        let threads = thread::available_parallelism()
+            .map_or(1, usize::from)
+            .min(MAX_THREADS);
+        thread::scope(|scope| {
+            for sender in vec![sender; threads] {
+                scope.spawn(move || {
+                    while let Some(excerpt) = excerpts.get(next.fetch_add(1, Ordering::Relaxed)) {
+                        let mut judged = Judged::new(&excerpt.name);
+                        match self.judge(excerpt, &mut judged) {
+                            Ok(findings) => judged.findings = Some(findings),
+                            Err(error) => judged.error = Some(error.to_string()),
+                        }
+                        let _ = sender.send(judged);
+                    }
+                });
+            }
+            let mut all = Vec::new();
+            loop {
+                match receiver.recv_timeout(Duration::from_secs(1)) {
+                    Ok(judged) => all.push(judged),
+                    Err(mpsc::RecvTimeoutError::Timeout) => {}
+                    Err(mpsc::RecvTimeoutError::Disconnected) => return all,
+                }
+                progress.show(all.len() as u64, excerpts.len() as u64);
+            }
+        })
+    }
+
+    fn judge(&self, excerpt: &Excerpt, judged: &mut Judged) -> Result<Findings, Box<dyn Error>> {
+        let stem = judged.file_stem();
+        let text = format!("{}{}", excerpt.autoscaler, excerpt.workload);
+        let found = quorate_manifests::read(&text, None, NodeSize::default())?;
+        let mut identity = found.identity.clone();
+        identity
+            .namespace
+            .get_or_insert_with(|| self.source.namespace.clone());
+        let csv = self.fetch(&identity, &mut judged.notes)?;
+        self.save(&format!("{stem}.csv"), &csv)?;
+        self.save(&format!("{stem}.yaml"), &text)?;
+
+        // The recording takes the way of a file, so that the saved one gives the same answer.
+        let choices = Choices::default();
+        let opened = Trace::open_with_unit(&stem, Cursor::new(&csv), &choices, &mut |_| {})?;
+        let subject = Subject::imported(
+            &excerpt.name,
+            found,
+            Manifest::new(format!("{stem}.yaml"), text, None),
+        );
+        let ticks = self.study.refinement(&opened.trace, Some(&subject.policy));
+        let mut inputs = self.study.inputs();
+        let needed = quorate_advisor::unmeasured(&subject.policy);
+        inputs.mappings.retain(|it| {
+            needed.iter().any(|name| name.as_str() == it.metric)
+                || quorate_advisor::reads_metric(&subject.policy, &it.metric)
+        });
+        let mut columns = (&opened, Cursor::new(&csv), &choices);
+        let study = Study::new(&opened.trace, ticks, &mut columns, &[subject], &inputs)
+            .map_err(Failure::Study)?;
+        if let Some(unscored) = study.findings().unscored.first() {
+            return Err(format!(
+                "it scales on {}, which does not follow from CPU usage",
+                unscored.metrics.join(" and ")
+            )
+            .into());
+        }
+        let mut findings = Tuning::new(&study, &opened.trace, Some(&excerpt.name))?
+            .advice_only()
+            .finish();
+        let advice = findings
+            .advice
+            .as_mut()
+            .expect("the tuning was asked for advice");
+        for offer in [&mut advice.cheapest, &mut advice.safest]
+            .into_iter()
+            .chain(&mut advice.trade_off)
+        {
+            // Applying the workload too would reset its replicas, and perhaps its image.
+            if let Some(manifest) = offer.proposal.as_mut().and_then(|it| it.manifest.as_mut()) {
+                manifest.truncate(manifest.len() - excerpt.workload.len());
+            }
+        }
+        for (kind, proposal) in advice.proposals() {
+            if let Some(manifest) = &proposal.manifest {
+                self.save(&format!("{stem}.{kind}.yaml"), manifest)?;
+            }
+        }
+        Ok(findings)
+    }
+
+    /// Returns the recording as CSV.
+    fn fetch(&self, identity: &Identity, notes: &mut Vec<String>) -> Result<String, String> {
+        let query = |template: &str, window, step| -> Result<Series, String> {
+            let query = queries::fill(template, identity, window);
+            if self.source.show_queries {
+                eprintln!("{query}");
+            }
+            self.client.range(&query, &self.times, step)
+        };
+        let mut window = 180;
+        if self.source.cpu_query.contains("$window")
+            && let Some(samples) = query(queries::SAMPLES, 0, 6 * 3_600)?
+                .into_values()
+                .reduce(f64::max)
+        {
+            // A rate needs two samples, also if one is late. A longer window would flatten the peaks.
+            window = (60..3_600)
+                .step_by(30)
+                .find(|&it| f64::from(it) * samples >= 2.9 * 3_600.0)
+                .unwrap_or(3_600);
+        }
+        let cores = query(&self.source.cpu_query, window, STEP)?;
+        if cores.len() < 2 {
+            return Err(
+                "Prometheus has no CPU usage for its pods; check the queries with --show-queries"
+                    .to_owned(),
+            );
+        }
+        let replicas = query(&self.source.replicas_query, window, STEP)?;
+        if replicas.is_empty() {
+            notes.push("Prometheus has no replica counts, so the replay is unchecked.".to_owned());
+        }
+        if let percent @ ..95 = cores.len() * 100 / (usize::from(self.source.days) * 1_440) {
+            notes.push(format!(
+                "Prometheus has CPU usage for only {percent}% of the {} days.",
+                self.source.days
+            ));
+        }
+        // The reader takes a column that starts with many empty cells for no column at all.
+        let first = replicas.keys().next().copied().unwrap_or(0);
+        if cores.range(..first).count() > 60 {
+            notes.push("The CPU usage before the first replica count was left out.".to_owned());
+        }
+        let mut csv = "time,cpu_cores,replicas\n".to_owned();
+        for (time, cores) in cores.range(first..) {
+            let count = replicas.get(time).map(f64::to_string).unwrap_or_default();
+            let _ = writeln!(csv, "{time},{cores:.3},{count}");
+        }
+        Ok(csv)
+    }
+
+    fn save(&self, name: &str, text: &str) -> Result<(), Failure> {
+        self.source.save.as_ref().map_or(Ok(()), |directory| {
+            atomic::write(&directory.join(name), text)
+        })
+    }
+}

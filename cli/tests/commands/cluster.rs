@@ -1,0 +1,171 @@
+//! The manifests and the metrics of an invented namespace, in a real Prometheus on loopback.
+
+use std::f64::consts::TAU;
+use std::fs::{self, File};
+use std::io::{self, BufRead, BufReader, BufWriter, Write};
+use std::net::TcpListener;
+use std::path::Path;
+use std::process::{Child, Command, Stdio};
+use std::thread;
+
+use quorate::Random;
+
+/// A workload in the namespace `shop`, whose pods request 500m.
+pub(crate) struct Workload {
+    pub(crate) name: String,
+    pub(crate) kind: &'static str,
+    /// The mean CPU usage.
+    pub(crate) cores: f64,
+    /// The CPU target, in percent.
+    pub(crate) target: u32,
+}
+
+impl Workload {
+    /// The workload and its HPA, as items of a list.
+    pub(crate) fn items(&self) -> String {
+        let Self {
+            name, kind, target, ..
+        } = self;
+        format!(
+            "\
+- apiVersion: apps/v1
+  kind: {kind}
+  metadata: {{name: {name:?}, namespace: shop}}
+  spec:
+    template:
+      spec:
+        containers:
+        - name: app
+          resources: {{requests: {{cpu: 500m}}, limits: {{cpu: \"1\"}}}}
+- apiVersion: autoscaling/v2
+  kind: HorizontalPodAutoscaler
+  metadata: {{name: {name:?}, namespace: shop, uid: \"1\"}}
+  spec:
+    maxReplicas: 40
+    metrics:
+    - resource:
+        name: cpu
+        target:
+          averageUtilization: {target}
+          type: Utilization
+      type: Resource
+    minReplicas: 2
+    scaleTargetRef: {{apiVersion: apps/v1, kind: {kind}, name: {name:?}}}
+  status:
+    currentReplicas: 2
+"
+        )
+    }
+
+    /// One sample a minute. Pods come and go, containers restart daily, and half an hour is missing.
+    fn write_metrics(&self, out: &mut impl Write, days: u32, end: u32) -> io::Result<()> {
+        let name = &self.name;
+        let mut random = Random::new(self.target.into());
+        let mut pods: Vec<(String, f64)> = Vec::new();
+        let mut created = 0;
+        for minute in 0..=days * 1_440 {
+            let time = end - days * 86_400 + minute * 60;
+            let trend = self.cores * (1.0 - 0.5 * (f64::from(minute) * TAU / 1_440.0).cos());
+            let cores = trend * if random.chance(500) { 1.03 } else { 0.97 };
+            let replicas = (2..40_u8)
+                .find(|&it| f64::from(it) * f64::from(self.target) / 200.0 >= trend)
+                .unwrap_or(40);
+            pods.truncate(replicas.into());
+            while pods.len() < replicas.into() {
+                created += 1;
+                pods.push(match self.kind {
+                    "StatefulSet" => (format!("{name}-{}", pods.len()), 0.0),
+                    _ => (format!("{name}-7d9f8c6b54-{created:05}"), 0.0),
+                });
+            }
+            if minute % 1_440 == 700 {
+                pods[0].1 = 0.0;
+            }
+            for (_, seconds) in &mut pods {
+                *seconds += 60.0 * cores / f64::from(replicas);
+            }
+            if (300..330).contains(&minute) {
+                continue;
+            }
+            for (pod, seconds) in &pods {
+                for container in [r#",container="app""#, ""] {
+                    let labels = format!(r#"namespace="shop",pod={pod:?}{container}"#);
+                    writeln!(
+                        out,
+                        "container_cpu_usage_seconds_total{{{labels}}} {seconds:.2} {time}"
+                    )?;
+                }
+            }
+            let (metric, label) = match self.kind {
+                "StatefulSet" => ("status_replicas", "statefulset"),
+                _ => ("status_current_replicas", "horizontalpodautoscaler"),
+            };
+            writeln!(
+                out,
+                r#"kube_{label}_{metric}{{namespace="shop",{label}={name:?}}} {replicas} {time}"#
+            )?;
+        }
+        Ok(())
+    }
+}
+
+/// What `kubectl get deploy,sts,hpa -o yaml` prints.
+pub(crate) fn list(workloads: &[Workload]) -> String {
+    let items: String = workloads.iter().map(Workload::items).collect();
+    format!("apiVersion: v1\nitems:\n{items}kind: List\n")
+}
+
+/// The server stops when this is dropped, or when the process ends.
+pub(crate) struct Prometheus {
+    pub(crate) url: String,
+    shell: Child,
+}
+
+impl Prometheus {
+    /// Serves the `days` before the Unix time `end`.
+    pub(crate) fn start(
+        directory: &Path,
+        workloads: &[Workload],
+        days: u32,
+        end: u32,
+    ) -> io::Result<Self> {
+        fs::create_dir_all(directory)?;
+        let mut metrics = BufWriter::new(File::create(directory.join("metrics"))?);
+        for workload in workloads {
+            workload.write_metrics(&mut metrics, days, end)?;
+        }
+        writeln!(metrics, "# EOF")?;
+        metrics.flush()?;
+        let address = TcpListener::bind("127.0.0.1:0")?.local_addr()?;
+        // `read` returns when the other end of its pipe is closed.
+        let script = "promtool tsdb create-blocks-from openmetrics --max-block-duration=500h metrics data >&2 || exit
+            rm metrics
+            prometheus --config.file=/dev/null --storage.tsdb.retention.time=10y --web.listen-address=$0 &
+            exec 2>&-; read _; kill -9 $!; wait";
+        let mut shell = Command::new("sh")
+            .args(["-c", script, &address.to_string()])
+            .current_dir(directory)
+            .stdin(Stdio::piped())
+            .stderr(Stdio::piped())
+            .spawn()?;
+        let mut log = BufReader::new(shell.stderr.take().expect("it is piped"));
+        let mut said = String::new();
+        while !said.contains("Server is ready") {
+            if log.read_line(&mut said)? == 0 {
+                return Err(io::Error::other(said));
+            }
+        }
+        thread::spawn(move || io::copy(&mut log, &mut io::sink()));
+        Ok(Self {
+            url: format!("http://{address}"),
+            shell,
+        })
+    }
+}
+
+impl Drop for Prometheus {
+    fn drop(&mut self) {
+        // Waiting closes the shell's input.
+        let _ = self.shell.wait();
+    }
+}

@@ -1,0 +1,169 @@
+//! `quorate advise --prometheus`, against a real server and against mocks that misbehave.
+
+use std::io::{BufRead, BufReader, Write};
+use std::net::TcpListener;
+use std::path::Path;
+use std::process::Command;
+use std::{fs, thread};
+
+use serde_json::Value;
+
+use crate::cluster::{Prometheus, Workload, list};
+use crate::common::{Ran, folder, json, quorate_with};
+
+const END: u32 = 1_741_996_800;
+
+fn workload(name: &str, kind: &'static str, cores: f64, target: u32) -> Workload {
+    Workload {
+        name: name.into(),
+        kind,
+        cores,
+        target,
+    }
+}
+
+fn advise(url: &str, workloads: &[Workload], options: &[&str]) -> Ran {
+    let command = ["advise", "--prometheus", url, "--end", &END.to_string()];
+    quorate_with(&[&command, options].concat(), &list(workloads))
+}
+
+#[test]
+fn each_hpa_of_a_namespace_is_judged_on_its_own_pods() {
+    if Command::new("promtool").arg("--version").output().is_err() {
+        return eprintln!("skipped: Prometheus is missing; `cargo xtask test` provides it");
+    }
+    let mut workloads = vec![
+        workload("web", "Deployment", 2.0, 40),
+        workload("web-api", "Deployment", 4.0, 30),
+        workload("db", "StatefulSet", 3.0, 30),
+    ];
+    let server = Prometheus::start(Path::new(&folder("prometheus")), &workloads, 1, END).unwrap();
+    // This HPA has changed since the recording, and the other names must match no pod.
+    workloads[2].target = 70;
+    for name in ["w.b", r#"x"} or {pod=~"$pods|web"#] {
+        workloads.push(workload(name, "Deployment", 1.0, 50));
+    }
+    let saved = folder("namespace");
+    // Two weeks are more than 11,000 points.
+    let ran = advise(&server.url, &workloads, &["--json", "--save", &saved]);
+    assert_eq!(ran.code, Some(0), "{ran:?}");
+    let result: Value = serde_json::from_str(&ran.stdout).unwrap();
+    let [api, web, db, unknown @ ..] = &result["autoscalers"].as_array().unwrap()[..] else {
+        panic!("{result}");
+    };
+    assert_eq!(
+        [&api["name"], &web["name"], &db["name"]],
+        ["shop/web-api", "shop/web", "shop/db"]
+    );
+    assert!(
+        db["fit"]["error_percent"].as_f64() > Some(40.0)
+            && db["advice"]["cheapest"]["proposal"].is_null()
+    );
+    assert_eq!(unknown.len(), 2);
+    for it in unknown {
+        assert!(
+            it["error"].as_str().unwrap().contains("no CPU usage"),
+            "{it}"
+        );
+    }
+
+    let [csv, yaml, patched] =
+        ["csv", "yaml", "cheapest.yaml"].map(|end| format!("{saved}/shop_web.{end}"));
+    let rows = fs::read_to_string(&csv).unwrap();
+    let cores: f64 = rows
+        .lines()
+        .filter_map(|row| row.split(',').nth(1)?.parse::<f64>().ok())
+        .sum();
+    assert!((1.95..2.05).contains(&(cores / 1_410.0)), "{cores}");
+    assert_eq!(
+        json(&["advise", &csv, "--policy", &yaml, "--json"])["headline"],
+        web["headline"]
+    );
+    assert_eq!(
+        json(&["import", &patched]),
+        web["advice"]["cheapest"]["proposal"]["policy"]
+    );
+    assert!(!fs::read_to_string(patched).unwrap().contains("containers"));
+
+    for (query, message) in [
+        ("container_cpu_usage_seconds_total", "combine them"),
+        ("sum(", "parse error"),
+    ] {
+        let ran = advise(&server.url, &workloads[..1], &["--cpu-query", query]);
+        assert!(
+            ran.code == Some(2) && ran.stdout.contains(message),
+            "{ran:?}"
+        );
+    }
+}
+
+/// Answers one request. `AUTH` in the body stands for the request's credentials.
+fn mock(status: &'static str, body: &'static str) -> String {
+    let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+    let url = format!("http://{}", listener.local_addr().unwrap());
+    thread::spawn(move || {
+        let (mut stream, _) = listener.accept().unwrap();
+        let head: Vec<_> = BufReader::new(&stream)
+            .lines()
+            .map(Result::unwrap)
+            .take_while(|it| !it.is_empty())
+            .collect();
+        assert!(head[0].starts_with("GET /api/v1/query_range?"));
+        let body = body.replace(
+            "AUTH",
+            head.iter()
+                .find(|it| it.ends_with("Bearer s3cret"))
+                .unwrap(),
+        );
+        write!(
+            stream,
+            "HTTP/1.1 {status}\r\ncontent-length: {}\r\n\r\n{body}",
+            body.len()
+        )
+        .unwrap();
+    });
+    url
+}
+
+#[test]
+fn a_bad_reply_is_explained_without_the_credentials() {
+    let silent = TcpListener::bind("127.0.0.1:0").unwrap();
+    let silent_url = format!("http://me:s3cret@{}", silent.local_addr().unwrap());
+    for (url, timeout, message) in [
+        (mock("401 Unauthorized", "AUTH"), "60s", "--header"),
+        (
+            mock("302 Found\r\nlocation: /login", ""),
+            "60s",
+            "not followed",
+        ),
+        (mock("200 OK", "<html>AUTH"), "60s", "check the address"),
+        (
+            mock("400 Bad Request", r#"{"status":"error","error":"AUTH"}"#),
+            "60s",
+            "refused",
+        ),
+        (
+            mock(
+                "200 OK",
+                r#"{"status":"success","warnings":["store down"]}"#,
+            ),
+            "60s",
+            "partial (store down)",
+        ),
+        (silent_url, "50ms", "--timeout"),
+    ] {
+        let options = [
+            "--header",
+            "Authorization: Bearer s3cret",
+            "--timeout",
+            timeout,
+            "--show-queries",
+        ];
+        let ran = advise(&url, &[workload("web", "Deployment", 1.0, 50)], &options);
+        assert!(
+            ran.code == Some(2) && ran.stderr.contains(message),
+            "{ran:?}"
+        );
+        assert!(!format!("{ran:?}").contains("s3cret"), "{ran:?}");
+    }
+}

@@ -1,0 +1,10 @@
+import * as autoscale from "quorate/autoscale";
+import * as legacy from "quorate/legacy";
+import * as manifests from "quorate/manifests";
+import * as raft from "quorate/raft";
+import * as simulation from "quorate/simulation";
+
+/** Loads the WebAssembly modules other than that of documents. */
+export async function initOthers() {
+  for (const entry of [autoscale, legacy, manifests, raft, simulation]) await entry.init();
+}

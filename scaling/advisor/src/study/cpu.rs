@@ -1,0 +1,124 @@
+//! How much CPU a replica can use, and which targets it can therefore reach.
+
+use quorate_autoscale::Policy;
+use quorate_manifests::Pod;
+use quorate_traces::arithmetic::scaled;
+
+use super::{Assumption, Basis, Inputs, StudyError, Topic};
+use crate::Model;
+use crate::model::MAX_UTILIZATION;
+
+/// Levels of CPU usage, in thousandths of a replica's request.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Levels {
+    /// The most that a replica can use.
+    pub(super) ceiling: u32,
+    /// Above this, the fleet is overloaded.
+    pub(super) overload: u32,
+    /// Whether either was guessed from the target.
+    pub(super) follows_target: bool,
+}
+
+impl Levels {
+    /// `target` is the autoscaler's CPU target, in thousandths of a percent.
+    pub(super) fn of(pod: Pod, target: Option<u64>, inputs: &Inputs) -> Result<Self, StudyError> {
+        let level = |value: u64| {
+            u32::try_from(value)
+                .unwrap_or(u32::MAX)
+                .min(MAX_UTILIZATION)
+        };
+        let limit = match (pod.cpu_request_milli, pod.cpu_limit_milli) {
+            (Some(0), _) => return Err(StudyError::Cpu("the CPU request must be above zero")),
+            (Some(request), Some(limit)) if limit < request => {
+                return Err(StudyError::Cpu(
+                    "the CPU limit is below the CPU request; give both",
+                ));
+            }
+            (Some(request), Some(limit)) => Some(level(scaled(limit, 1_000, request))),
+            _ => None,
+        };
+        // Only the request is reserved. CPU beyond it counts as available only if the user already relies on it.
+        let bursting = target.map(|it| level(it / 100)).filter(|&it| it >= 1_000);
+        let usual = Model::default().slo_utilization;
+        let overload = inputs.slo_utilization.unwrap_or(match (bursting, limit) {
+            (None, _) => usual,
+            (Some(_), Some(limit)) => limit * usual / 1_000,
+            (Some(target), None) => level(u64::from(target * 1_000 / usual)),
+        });
+        let can_burst = pod.is_unlimited || bursting.is_some() || overload > 1_000;
+        let ceiling = limit.unwrap_or(if can_burst { MAX_UTILIZATION } else { 1_000 });
+        if overload > ceiling {
+            return Err(StudyError::Cpu(
+                "the overload level is above the CPU limit; lower it",
+            ));
+        }
+        let is_guess = !pod.is_unlimited || inputs.slo_utilization.is_none();
+        Ok(Self {
+            ceiling,
+            overload,
+            follows_target: limit.is_none() && (bursting.is_some() || overload > 1_000) && is_guess,
+        })
+    }
+
+    /// The usage that a replica can count on, and its full capacity. Without a limit, they are the same.
+    pub(super) fn capacities(self) -> [u32; 2] {
+        let reserved = self.overload.max(1_000);
+        [
+            reserved,
+            if self.ceiling == MAX_UTILIZATION {
+                reserved
+            } else {
+                self.ceiling
+            },
+        ]
+    }
+
+    /// Whether replicas at their limit exceed `target` by more than the policy's tolerance. Otherwise it never scales up.
+    pub(super) fn can_exceed(self, target: u64, policy: &Policy) -> bool {
+        let json = quorate_json::policy_tree(policy);
+        let tolerance = [
+            "/strategy/behavior/scale_up/tolerance_millionths",
+            "/strategy/tolerance_millionths",
+        ]
+        .into_iter()
+        .find_map(|pointer| json.pointer(pointer)?.as_u64())
+        .unwrap_or(100_000);
+        // Kubernetes rounds the utilization down to a whole percentage.
+        scaled(target, 1_000_000 + tolerance, 1_000_000) < u64::from(self.ceiling / 10) * 1_000
+    }
+
+    pub(super) fn assumption(self, pod: Pod, inputs: &Inputs) -> Option<Assumption> {
+        let known = if inputs.cpu_limit_milli.is_some() {
+            Basis::Given
+        } else {
+            Basis::Derived
+        };
+        let (basis, text) = match (pod.cpu_request_milli, pod.cpu_limit_milli) {
+            (Some(request), Some(limit)) => (
+                known,
+                format!("A replica requests {request}m of CPU, and is limited to {limit}m."),
+            ),
+            (Some(request), None) if pod.is_unlimited => (
+                known,
+                format!("A replica requests {request}m of CPU, and has no limit."),
+            ),
+            _ if self.ceiling > 1_000 => (Basis::Assumed, "A replica has no CPU limit.".to_owned()),
+            (Some(_), None) => (
+                Basis::Assumed,
+                "A replica's CPU limit equals its request.".to_owned(),
+            ),
+            (None, _) => return None,
+        };
+        Some(Assumption::new(Topic::CpuLimit, basis, text))
+    }
+}
+
+/// The pod with the user's values in place of the manifest's.
+pub(super) fn overridden(mut pod: Pod, inputs: &Inputs) -> Pod {
+    pod.cpu_request_milli = inputs
+        .cpu_request_milli
+        .or(pod.cpu_request_milli)
+        .or(inputs.cpu_limit_milli);
+    pod.cpu_limit_milli = inputs.cpu_limit_milli.or(pod.cpu_limit_milli);
+    pod
+}

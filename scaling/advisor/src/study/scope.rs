@@ -1,0 +1,87 @@
+//! The settings that advice may change. A value that rests on an assumption stays as it is.
+
+use quorate_autoscale::Policy;
+use quorate_manifests::edit::{Role, Unit};
+
+use super::dials::{Dial, Dials, highest_cpu_level};
+use super::{Basis, Study, Subject};
+use crate::Source;
+use crate::feed::Feed;
+
+/// One policy of a study, as the subject of advice.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Scope<'a> {
+    pub(super) study: &'a Study,
+    pub(super) subject: &'a Subject,
+    pub(super) feed: &'a Feed,
+}
+
+impl Scope<'_> {
+    /// The reason why a target cannot be judged.
+    pub(super) fn holds_target(&self, dial: &Dial) -> Option<&'static str> {
+        if dial.role != Role::Target {
+            None
+        } else if self.study.sizing.follows_target && self.subject.manifest.is_some() {
+            Some("the size of a replica or of a request was assumed from it")
+        } else if dial.is_cpu() && self.study.levels.follows_target {
+            Some("the CPU limit or the overload level was assumed")
+        } else if matches!(self.source(dial), Some(Source::Column(_))) {
+            Some("its metric was recorded, and does not react to the replay")
+        } else {
+            self.doubt(dial)
+        }
+    }
+
+    /// The reason why the minimum and the maximum cannot be judged.
+    pub(super) fn holds_bounds(&self, dials: &Dials) -> Option<&'static str> {
+        if self.study.sizing.capacity_assumption.basis == Basis::Assumed {
+            return Some("the capacity of a replica was assumed");
+        }
+        dials.all.iter().find_map(|dial| self.doubt(dial))
+    }
+
+    /// The reason why a target may give another number of replicas in reality.
+    fn doubt(&self, dial: &Dial) -> Option<&'static str> {
+        let is_of_container = self
+            .subject
+            .notes
+            .iter()
+            .any(|note| note.is_unmodelled() && note.message.contains("only the container"));
+        match self.source(dial) {
+            Some(Source::Concurrency | Source::Queue)
+                if self.study.sizing.duration_assumption.basis == Basis::Assumed =>
+            {
+                Some("the request duration was assumed")
+            }
+            None if dial.is_cpu() && is_of_container => {
+                Some("the autoscaler measures one container, and the replay whole pods")
+            }
+            None if dial.is_cpu()
+                && dial.unit == Unit::Quantity
+                && self.subject.pod.cpu_request_milli.is_none() =>
+            {
+                Some("the CPU request is unknown, and was assumed to be one core")
+            }
+            _ => None,
+        }
+    }
+
+    fn source(&self, dial: &Dial) -> Option<&Source> {
+        let mut mappings = self.feed.formulas.iter().map(|it| &it.mapping);
+        Some(
+            &mappings
+                .find(|it| Some(&it.metric) == dial.metric.as_ref())?
+                .source,
+        )
+    }
+
+    /// Whether a changed policy can scale up, and has not raised its CPU target to the overload level.
+    pub(super) fn is_safe(&self, policy: &Policy) -> bool {
+        let levels = self.study.levels;
+        let today = highest_cpu_level(&self.subject.policy, &self.feed.formulas);
+        highest_cpu_level(policy, &self.feed.formulas).is_none_or(|target| {
+            levels.can_exceed(target, policy)
+                && (Some(target) <= today || target < u64::from(levels.overload) * 100)
+        })
+    }
+}

@@ -1,0 +1,167 @@
+//! Advice does no harm, on seeded loads and manifests.
+
+use quorate::Random;
+use quorate_advisor::comparison::Timeline;
+use quorate_advisor::study::{Inputs, WarningKind};
+use quorate_manifests::edit::{self, Role};
+use quorate_testing::scaled;
+use quorate_traces::Choices;
+
+use crate::pods::{advise, manifest, open, table};
+
+/// The ready replicas in each 15 s of a load that has five-minute rows of millicores.
+fn fleet(load: &[u64], manifest: &str) -> Vec<u64> {
+    let rows = (0..load.len() * 20)
+        .map(|tick| format!("{},{}", 1_740_960_000 + tick * 15, load[tick / 20]));
+    let csv = format!("time,millicores\n{}", rows.collect::<Vec<_>>().join("\n"));
+    let (trace, study) = open(&csv, &Choices::default(), manifest, &Inputs::default()).unwrap();
+    let mut timeline = Timeline::of(
+        &study.recording(&trace).unwrap(),
+        study.model(),
+        &study.contenders()[0],
+    )
+    .unwrap();
+    while timeline.advance(&trace) {}
+    timeline
+        .supply()
+        .iter()
+        .map(|it| it.ready().into())
+        .collect()
+}
+
+fn load(random: &mut Random) -> Vec<u64> {
+    let base = [30, 600, 2_500][random.index(3)];
+    let swing = random.below(8);
+    let noise = 1 + random.below(30);
+    let spike = [0, 0, 50, 200][random.index(4)];
+    let percent = |row: u64| {
+        100 + swing * (row % 36).abs_diff(18)
+            + random.below(noise)
+            + if row % 12 == 6 { spike } else { 0 }
+    };
+    (0..144)
+        .map(percent)
+        .map(|percent| base * percent / 100)
+        .collect()
+}
+
+#[test]
+fn proposals_can_scale_up_add_no_saturation_and_need_every_change() {
+    let mut proposals = 0;
+    for seed in 0..scaled(200_u64).max(8) {
+        let mut random = Random::new(seed);
+        let load = load(&mut random);
+        let limit = [200, 200, 250, 800][random.index(4)];
+        let percent = 20 + random.below(limit / 2 - 20);
+        let is_value = random.chance(300);
+        let target = if is_value {
+            format!("{}m", percent * 2)
+        } else {
+            percent.to_string()
+        };
+        let tolerance = [10, 10, 30][random.index(3)];
+        let today = manifest(
+            &target,
+            limit,
+            [1 + random.below(10), 10 + random.below(90)],
+        ) + &format!("  behavior: {{scaleUp: {{tolerance: 0.{tolerance}}}}}\n");
+        let excess = |fleet: &[u64]| -> u64 {
+            fleet
+                .iter()
+                .enumerate()
+                .map(|(tick, ready)| load[tick / 20].saturating_sub(ready * limit))
+                .sum()
+        };
+        let csv = table("millicores", |row| {
+            load[usize::try_from(row).unwrap()].to_string()
+        });
+        for (kind, proposal) in advise(&csv, &today).advice.unwrap().proposals() {
+            proposals += 1;
+            let context = format!("seed {seed}, {kind}: {}", proposal.summary);
+            let changed = proposal.manifest.as_ref().unwrap();
+            let replicas = fleet(&load, changed);
+            assert!(
+                excess(&replicas) <= excess(&fleet(&load, &today)),
+                "{context}"
+            );
+            let [old, new] = [&today, changed].map(|text| edit::settings(text, None).unwrap());
+            for (old, new) in old.into_iter().zip(new) {
+                if new.role == Role::Target {
+                    let millicores = if is_value {
+                        new.value_milli
+                    } else {
+                        new.value_milli / 500
+                    };
+                    assert!(millicores * (100 + tolerance) < limit * 100, "{context}");
+                    // Lowering a target that cannot be reached needs no other reason.
+                    if percent * 2 * (100 + tolerance) >= limit * 100 {
+                        continue;
+                    }
+                }
+                if old.value_milli != new.value_milli {
+                    let reverted = edit::apply(changed, None, &[(new, old.value_milli)]).unwrap();
+                    assert!(fleet(&load, &reverted) != replicas, "{context}");
+                }
+            }
+        }
+    }
+    assert!(proposals >= scaled(100).max(3), "{proposals}");
+}
+
+#[test]
+fn the_headline_names_only_what_hurts() {
+    for (cores, bounds, headline) in [
+        (
+            "0.03",
+            [6, 60],
+            "Lower the minimum of shop/web from 6 to 2 replicas. That saves 67%",
+        ),
+        (
+            "2",
+            [2, 11],
+            "Raise the maximum of shop/web from 11 to 20 replicas.",
+        ),
+    ] {
+        let findings = advise(
+            &table("cores", |_| cores.into()),
+            &manifest("50", 200, bounds),
+        );
+        assert!(
+            findings.headline[0].starts_with(headline),
+            "{:?}",
+            findings.headline
+        );
+    }
+}
+
+#[test]
+fn a_later_burst_makes_the_change_smaller_and_is_not_reported_on() {
+    let advice = |burst| {
+        let csv = table("cores", |row| if row == burst { "3.4" } else { "2" }.into());
+        advise(&csv, &manifest("25", 200, [2, 90])).advice.unwrap()
+    };
+    let boldest = advice(144).cheapest.proposal.unwrap();
+    for (burst, hours) in [(90, 3.0), (115, 1.5)] {
+        let advice = advice(burst);
+        assert!((advice.tested_on.hours - hours).abs() < 0.01);
+        let smaller = advice.cheapest.proposal.unwrap();
+        assert!(
+            smaller.changes[0].to < boldest.changes[0].to
+                && smaller.whole.under_provisioned_min == 0.0
+        );
+    }
+    assert_eq!(advice(135).cheapest.proposal, None);
+}
+
+#[test]
+fn values_that_rest_on_an_assumption_stay() {
+    let text = manifest("100m", 200, [30, 60]);
+    let findings = advise(
+        &table("rps", |_| "100".into()),
+        text.split_once("---").unwrap().1,
+    );
+    assert_eq!(findings.advice.unwrap().proposals().count(), 0);
+    for kind in [WarningKind::FixedTarget, WarningKind::FixedBounds] {
+        assert!(findings.warnings.iter().any(|it| it.kind == kind));
+    }
+}

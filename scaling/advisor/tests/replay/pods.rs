@@ -1,0 +1,246 @@
+//! Pods with requests and limits, and recordings of their CPU usage.
+
+use std::fmt::Write as _;
+use std::fs;
+use std::io::Cursor;
+use std::path::Path;
+
+use quorate::Micros;
+use quorate_advisor::comparison::{Figures, Timeline};
+use quorate_advisor::study::{Capacity, Findings, Inputs, Study, Tuning, WarningKind, own_period};
+use quorate_manifests::Pod;
+use quorate_traces::{Choice, Choices, Trace};
+
+use crate::study::subject;
+
+/// An HPA, and a Deployment whose pods request 200m.
+pub(crate) fn manifest(target: &str, limit: u64, [min, max]: [u64; 2]) -> String {
+    let kind = if target.ends_with('m') {
+        "AverageValue, averageValue"
+    } else {
+        "Utilization, averageUtilization"
+    };
+    format!(
+        "\
+kind: Deployment
+metadata: {{name: web}}
+spec: {{template: {{spec: {{containers: [{{resources: {{requests: {{cpu: 200m}}, limits: {{cpu: {limit}m}}}}}}]}}}}}}
+---
+apiVersion: autoscaling/v2
+kind: HorizontalPodAutoscaler
+metadata: {{name: web, namespace: shop}}
+spec:
+  scaleTargetRef: {{kind: Deployment, name: web}}
+  minReplicas: {min}
+  maxReplicas: {max}
+  metrics: [{{type: Resource, resource: {{name: cpu, target: {{type: {kind}: {target}}}}}}}]
+"
+    )
+}
+
+/// Twelve hours of five-minute rows.
+pub(crate) fn table(columns: &str, mut cells: impl FnMut(u64) -> String) -> String {
+    let mut text = format!("time,{columns}\n");
+    for row in 0..144 {
+        writeln!(text, "{},{}", 1_740_960_000 + row * 300, cells(row)).unwrap();
+    }
+    text
+}
+
+pub(crate) fn open(
+    csv: &str,
+    choices: &Choices,
+    manifest: &str,
+    inputs: &Inputs,
+) -> Result<(Trace, Study), String> {
+    let opened = Trace::open_with_unit("load", Cursor::new(csv), choices, &mut |_| {})
+        .map_err(|it| it.to_string())?;
+    let subject = subject(manifest);
+    let ticks = own_period(&opened.trace, &subject.policy);
+    let study = Study::new(
+        &opened.trace,
+        ticks,
+        &mut (&opened, Cursor::new(csv), choices),
+        &[subject],
+        inputs,
+    );
+    Ok((opened.trace, study.map_err(|it| it.to_string())?))
+}
+
+pub(crate) fn advise(csv: &str, manifest: &str) -> Findings {
+    let (trace, study) = open(csv, &Choices::default(), manifest, &Inputs::default()).unwrap();
+    Tuning::new(&study, &trace, Some("web"))
+        .unwrap()
+        .advice_only()
+        .finish()
+}
+
+fn timeline((trace, study): &(Trace, Study)) -> Timeline {
+    let mut timeline = Timeline::of(
+        &study.recording(trace).unwrap(),
+        study.model(),
+        &study.contenders()[0],
+    )
+    .unwrap();
+    while timeline.advance(trace) {}
+    timeline
+}
+
+fn last_fleet(csv: &str, choices: &Choices, manifest: &str) -> Result<u32, String> {
+    let opened = open(csv, choices, manifest, &Inputs::default())?;
+    Ok(timeline(&opened).supply().last().unwrap().ready())
+}
+
+#[test]
+fn two_cores_give_twenty_replicas_in_every_spelling() {
+    let manifest = manifest("50", 200, [2, 60]);
+    for (columns, cells) in [
+        ("cpu_cores", "2"),
+        ("CPU(cores)", "2000m"),
+        ("usage_millicores,replicas", "2000,20"),
+        ("replicas,cpu_cores_per_pod", "10,0.2"),
+        ("CPUUtilization,pods", "40,25"),
+        ("cpu,replicas", "40%,25"),
+        ("cpu_requests,cpu_usage_cores,memory", "4,2,900"),
+    ] {
+        let csv = table(columns, |_| cells.into());
+        assert_eq!(
+            last_fleet(&csv, &Choices::default(), &manifest),
+            Ok(20),
+            "{columns}"
+        );
+    }
+    let sum = Choices::default().with(Choice::Sum);
+    let restarts = table("cpu_seconds_total a,cpu_seconds_total b", |row| {
+        format!("{},{}", row * 300, (row % 50 + 1) * 300)
+    });
+    let opened = open(&restarts, &sum, &manifest, &Inputs::default()).unwrap();
+    assert_eq!(timeline(&opened).score().largest_fleet, 20);
+    let with_pod_level = table("container,cpu_cores", |row| {
+        format!("app,2\n{},,2", 1_740_960_000 + row * 300)
+    });
+    assert_eq!(last_fleet(&with_pod_level, &sum, &manifest), Ok(20));
+}
+
+#[test]
+fn an_ambiguous_recording_gets_a_question() {
+    for (columns, cells, question) in [
+        ("cpu", "2", "--unit cores"),
+        ("avg_cores,replicas", "2,3", "--unit cores-per-replica"),
+        ("utilization,replicas", "0.5,3", "--unit fraction"),
+        ("cpu_percent", "50", "Add a column `replicas`"),
+        ("usage,requests", "2,4", "--column usage"),
+        ("value", "2", "give its unit"),
+    ] {
+        let result = last_fleet(
+            &table(columns, |_| cells.into()),
+            &Choices::default(),
+            &manifest("50", 200, [2, 60]),
+        );
+        assert!(
+            result.as_ref().is_err_and(|it| it.contains(question)),
+            "{columns}: {result:?}"
+        );
+    }
+}
+
+#[test]
+fn a_pod_reports_its_usage_up_to_its_limit() {
+    let csv = table("cores", |row| if row < 9 { "0.1" } else { "2" }.into());
+    for (target, limit, replicas) in [
+        ("200", 800, 5),
+        ("200", 400, 2),
+        ("100m", 200, 20),
+        ("91", 200, 2),
+    ] {
+        let fleet = last_fleet(&csv, &Choices::default(), &manifest(target, limit, [2, 20]));
+        assert_eq!(fleet, Ok(replicas), "{target} of {limit}m");
+    }
+}
+
+#[test]
+fn a_pod_adds_up_its_containers_and_sidecars() {
+    let others = "initContainers: [{resources: {requests: {cpu: 9}}}, {restartPolicy: Always, resources: {requests: {cpu: 50m}}}], \
+        containers: [{resources: {limits: {cpu: 100m}}}, ";
+    let text = manifest("50", 400, [2, 9]).replace("containers: [", others);
+    let pod = Pod::of(&text, None);
+    assert_eq!(
+        (pod.cpu_request_milli, pod.cpu_limit_milli),
+        (Some(350), Some(550))
+    );
+    let elsewhere = text.replace("{name: web}", "{name: web, namespace: test}");
+    assert_eq!(Pod::of(&elsewhere, None), Pod::default());
+}
+
+#[test]
+fn errors_in_opposite_directions_prevent_advice() {
+    let csv = table("cores,replicas", |row| {
+        format!("2,{}", if row < 72 { 15 } else { 25 })
+    });
+    let findings = advise(&csv, &manifest("50", 200, [2, 60]));
+    assert!((findings.fit.unwrap().error_percent - 25.0).abs() < 0.1);
+    assert_eq!(findings.warnings[0].kind, WarningKind::ReplayMismatch);
+    assert_eq!(findings.advice.unwrap().proposals().count(), 0);
+}
+
+#[test]
+fn a_timeline_agrees_with_the_score_for_rows_of_any_length() {
+    for step in [1, 7, 20, 300] {
+        let rows =
+            (0..1_000).map(|row| format!("{},{}", 1_740_960_000 + row * step, 1 + row / 40 % 3));
+        let csv = format!("time,cores\n{}", rows.collect::<Vec<_>>().join("\n"));
+        let opened = open(
+            &csv,
+            &Choices::default(),
+            &manifest("70", 200, [2, 60]),
+            &Inputs::default(),
+        )
+        .unwrap();
+        let (trace, study) = &opened;
+        let contenders = study.contenders();
+        let figures = Figures::of(
+            &study.recording(trace).unwrap(),
+            study.model(),
+            "web",
+            &contenders[0].policy,
+        )
+        .unwrap();
+        let timeline = timeline(&opened);
+        let overload = timeline.overload(0..400) + timeline.overload(400..1_000);
+        assert_eq!(
+            format!("{:.0}", figures.under_provisioned_min * 60.0),
+            overload.as_secs().to_string()
+        );
+        assert!(overload > Micros::ZERO && timeline.decision(trace, 999).is_some());
+    }
+}
+
+#[test]
+fn the_replay_costs_what_the_real_controller_did() {
+    let directory = Path::new(concat!(
+        env!("CARGO_MANIFEST_DIR"),
+        "/../../../shared/cases/advice/controller"
+    ));
+    if !directory.exists() {
+        return eprintln!("skipped: the recordings of Kubernetes are not beside the checkout");
+    }
+    let mut inputs = Inputs::default();
+    inputs.capacity = Some(Capacity::RateMilli(100_000));
+    inputs.start_up = Some(Micros::from_secs(60));
+    for name in [
+        "plain",
+        "window",
+        "rates",
+        "external",
+        "stuck",
+        "average-value",
+        "burst",
+        "high-target",
+    ] {
+        let [csv, manifest] = ["csv", "yaml"]
+            .map(|end| fs::read_to_string(directory.join(name).with_extension(end)).unwrap());
+        let (_, study) = open(&csv, &Choices::default(), &manifest, &inputs).unwrap();
+        let fit = study.findings().fit.as_ref().unwrap();
+        assert!(fit.error_percent < 0.01, "{name}: {}", fit.text);
+    }
+}
