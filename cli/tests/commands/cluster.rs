@@ -137,10 +137,11 @@ impl Prometheus {
         writeln!(metrics, "# EOF")?;
         metrics.flush()?;
         let address = TcpListener::bind("127.0.0.1:0")?.local_addr()?;
-        // `read` returns when the other end of its pipe is closed.
+        // Debian's default storage is in /var/lib. `read` returns when the other end of its pipe is closed.
         let script = "promtool tsdb create-blocks-from openmetrics --max-block-duration=500h metrics data >&2 || exit
             rm metrics
-            prometheus --config.file=/dev/null --storage.tsdb.retention.time=10y --web.listen-address=$0 &
+            prometheus --config.file=/dev/null --web.listen-address=$0 \
+                --storage.tsdb.path=data --storage.tsdb.retention.time=100y &
             exec 2>&-; read _; kill -9 $!; wait";
         let mut shell = Command::new("sh")
             .args(["-c", script, &address.to_string()])
