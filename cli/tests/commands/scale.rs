@@ -198,10 +198,8 @@ fn a_manifest_or_a_file_is_a_policy() {
         "scale", FLASH_DAY, "--policy", &manifest, "--policy", &safe, "--json",
     ]);
     assert_eq!(ran.code, Some(0), "{}", ran.stderr);
-    assert_eq!(
-        ran.stderr,
-        "note: web: metadata.labels: line 3: ignored: a policy does not use it\n"
-    );
+    // The manifest has labels, which cannot affect a replay.
+    assert_eq!(ran.stderr, "");
     let value: serde_json::Value = serde_json::from_str(&ran.stdout).unwrap();
     let [web, safe] = &value["policies"].as_array().unwrap()[..] else {
         panic!("{value}");
@@ -323,7 +321,7 @@ fn what_makes_no_sense_is_refused() {
         &["--interpolate", "spline"],
         &["--peak-nodes", "0"],
         &["--slo", "0"],
-        &["--slo", "101"],
+        &["--slo", "100001"],
         &["--capacity", "0"],
         &["--capacity", "0.001"],
         &["--capacity", "5", "--peak-nodes", "5"],

@@ -15,7 +15,8 @@ spec:
 `;
 
 function recording(column) {
-  const rows = Array.from({ length: 144 }, (_, row) => `${1740960000 + row * 300},${2 + row / 100},${Math.ceil(25 + row / 8)}`);
+  const line = (_, row) => `${1740960000 + row * 300},${2 + row / 100},${Math.ceil(25 + row / 8)}`;
+  const rows = Array.from({ length: 144 }, line);
   return { name: "web.csv", bytes: new TextEncoder().encode([`time,${column},replicas`, ...rows].join("\n")) };
 }
 

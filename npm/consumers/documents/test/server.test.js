@@ -143,7 +143,7 @@ test("a session that ends hands its replica id on", async (t) => {
         this.on("message", (data, isBinary) => !isBinary && `${data}` !== "ids" && lent(`${data}`));
       }
     };
-  const session = async (isFirst) => {
+  const session = async (expectedId) => {
     const doc = new Doc();
     const lent = new Promise((resolve) => {
       doc.closed = new Promise((closed) => {
@@ -153,10 +153,10 @@ test("a session that ends hands its replica id on", async (t) => {
       });
     });
     await doc.connection.synced;
-    if (!isFirst) {
-      const last = await lent;
+    if (expectedId) {
+      await lent;
       await new Promise(setImmediate);
-      assert.equal(doc.replica, last.split("·")[0]);
+      assert.equal(doc.replica, expectedId);
     }
     doc.counter("visits").add(1);
     return doc;
@@ -169,9 +169,11 @@ test("a session that ends hands its replica id on", async (t) => {
     await release();
     return doc.version().length;
   };
-  const size = await end(await session(true));
+  const first = await session();
+  const id = first.replica;
+  const size = await end(first);
   for (let number = 2; number <= 20; number++) {
-    const doc = await session(false);
+    const doc = await session(id);
     assert.equal(doc.counter("visits").value, number);
     const now = await end(doc);
     assert.ok(now <= size + 1, `${now} bytes after ${number} sessions, ${size} after the first`);

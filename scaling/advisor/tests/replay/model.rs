@@ -181,10 +181,10 @@ fn a_model_that_cannot_be_played_is_refused() {
     };
     assert_eq!(refused(no_peak), ModelError::PeakNodes(0));
     let too_busy = Model {
-        slo_utilization: 1_001,
+        slo_utilization: 1_000_001,
         ..model
     };
-    assert_eq!(refused(too_busy), ModelError::SloUtilization(1_001));
+    assert_eq!(refused(too_busy), ModelError::SloUtilization(1_000_001));
     let huge = Model {
         bounds: Bounds::new(1, 10_001).unwrap(),
         ..model
