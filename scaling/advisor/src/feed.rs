@@ -22,6 +22,8 @@ pub(crate) struct Feed {
     pub(crate) request_duration: Micros,
     /// The utilization of a replica at its CPU limit, per mille.
     pub(crate) ceiling: u32,
+    /// The CPU request in millicores, if the policy compares the usage with an `averageValue`.
+    pub(crate) millicores: Option<u64>,
     /// Present if a formula reads a column, or the policy follows a schedule.
     pub(crate) rows: Option<Rows>,
 }
@@ -32,6 +34,7 @@ impl Default for Feed {
             formulas: Vec::new(),
             request_duration: DEFAULT_REQUEST_DURATION,
             ceiling: 1_000,
+            millicores: None,
             rows: None,
         }
     }
@@ -92,6 +95,11 @@ pub(crate) fn utilization(tick: &Tick, ceiling: u32) -> u64 {
         return ceiling.into();
     }
     scaled(tick.served, 1_000, tick.capacity().max(1))
+}
+
+/// Rounds a utilization per mille down to whole millicores of `request`, as Kubernetes rounds the average of its pods.
+pub(crate) fn in_whole_millicores(utilization: u64, request: u64) -> u64 {
+    scaled(scaled(utilization, request, 1_000), 1_000, request)
 }
 
 /// The times of a recording's rows. They differ from a replay's time once it has skipped a gap.

@@ -13,7 +13,7 @@ use quorate_autoscale::{
 use quorate_base::{Micros, NodeId};
 use quorate_manifests::unmeasured::{RPS, reads_metric, signals};
 
-use super::feed::{Feed, Formula, Rows, utilization};
+use super::feed::{Feed, Formula, Rows, in_whole_millicores, utilization};
 use super::{MetricMapping, Scaler, Source, Tick};
 
 /// A [`Scaler`] that evaluates an autoscaling [`Policy`] in every time step of a load replay and applies its decisions
@@ -35,6 +35,7 @@ pub struct PolicyScaler {
     per_node: Vec<(Option<MetricName>, Formula)>,
     request_duration: Micros,
     ceiling: u32,
+    millicores: Option<u64>,
     rows: Option<Rows>,
     /// The time in the recording at which this replay began.
     origin: Micros,
@@ -97,6 +98,7 @@ impl PolicyScaler {
             per_node,
             request_duration: feed.request_duration,
             ceiling: feed.ceiling,
+            millicores: feed.millicores,
             rows: feed.rows.clone(),
             origin: Micros::ZERO,
             played: Micros::ZERO,
@@ -142,7 +144,10 @@ impl PolicyScaler {
         self.played = self.played + tick.interval;
         let last_moment = self.played.since(Micros(1));
         let row = self.rows.as_ref().map_or(0, |rows| rows.row(last_moment));
-        let cpu = utilization(tick, self.ceiling);
+        let exact = utilization(tick, self.ceiling);
+        let cpu = self
+            .millicores
+            .map_or(exact, |request| in_whole_millicores(exact, request));
         let value = |formula: &Formula| formula.value(tick, self.request_duration, cpu, row);
         let updated = self.observation.update(|nodes, metrics| {
             if let Some(sample) = report_nodes(nodes, tick, cpu) {

@@ -2,9 +2,11 @@
 
 use quorate_autoscale::Policy;
 use quorate_manifests::Pod;
+use quorate_manifests::edit::Unit;
 use quorate_traces::arithmetic::scaled;
 
-use super::{Assumption, Basis, Inputs, StudyError, Topic};
+use super::dials::{Dial, Dials};
+use super::{Assumption, Basis, Inputs, StudyError, Subject, Topic};
 use crate::Model;
 use crate::model::MAX_UTILIZATION;
 
@@ -73,7 +75,7 @@ impl Levels {
         ]
     }
 
-    /// Whether replicas at their limit exceed `target` by more than the policy's tolerance. Otherwise it never scales up.
+    /// Whether replicas at their limit exceed `target` by more than the tolerance. If not, the policy never scales up.
     pub(super) fn can_exceed(self, target: u64, policy: &Policy) -> bool {
         let json = quorate_json::policy_tree(policy);
         let tolerance = [
@@ -121,4 +123,15 @@ pub(super) fn overridden(mut pod: Pod, inputs: &Inputs) -> Pod {
         .or(inputs.cpu_limit_milli);
     pod.cpu_limit_milli = inputs.cpu_limit_milli.or(pod.cpu_limit_milli);
     pod
+}
+
+/// The CPU request in millicores, if a CPU target of the policy is an `averageValue`. From one core on, a utilization
+/// per mille is coarser than a millicore already.
+pub(super) fn request_for_average_value(subject: &Subject) -> Option<u64> {
+    let is_average_value = |dial: &Dial| dial.is_cpu() && dial.unit == Unit::Quantity;
+    subject
+        .pod
+        .cpu_request_milli
+        .filter(|request| (1..1_000).contains(request))
+        .filter(|_| Dials::of(subject).all.iter().any(is_average_value))
 }

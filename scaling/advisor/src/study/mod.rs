@@ -138,6 +138,7 @@ impl Study {
                 rows: (has_column || it.subject.policy.reads_clock()).then(|| rows.clone()),
                 formulas: it.formulas,
                 ceiling: levels.ceiling,
+                millicores: cpu::request_for_average_value(&it.subject),
                 request_duration: sizing.request_duration,
             };
             scored.push((it.subject, feed));
