@@ -130,9 +130,11 @@ impl Selection<'_> {
     /// Moves each setting back toward today's for as long as that loses next to nothing.
     fn trimmed(&self, goal: Goal, mut candidate: Candidate) -> Candidate {
         let best = self.bill(&candidate);
-        let is_as_good = |it: &Candidate| {
+        // The safest settings may cost more if that saves a whole change. Merely shrinking one would use up the margin
+        // to today's cost, and the proposal would then fail on later load.
+        let is_as_good = |it: &Candidate, drops_change: bool| {
             let bill = self.bill(it);
-            (goal == Goal::Safest
+            (goal == Goal::Safest && drops_change
                 || bill.node_seconds <= best.node_seconds + best.node_seconds / 200)
                 && (goal == Goal::Cheapest
                     || bill.overload.0 <= best.overload.0 + best.overload.0 / 20)
@@ -147,7 +149,8 @@ impl Selection<'_> {
                 if values == candidate.values {
                     return None;
                 }
-                self.holding(goal, values).filter(is_as_good)
+                self.holding(goal, values)
+                    .filter(|it| is_as_good(it, share == 0))
             });
             match simpler {
                 Some(simpler) => candidate = simpler,
