@@ -1,4 +1,4 @@
-//! Searches settings on the first half of a recording, selects among them on the third quarter, and reports on the rest.
+//! Searches settings on the first half of a recording, selects on the third quarter, and reports on the rest.
 
 use quorate_base::Micros;
 use quorate_manifests::edit;
@@ -130,6 +130,15 @@ impl<'a> Advising<'a> {
             findings
                 .warnings
                 .extend(self.warnings(player, &search.dials, &advice));
+        }
+        // Someone who has to record again after a mismatch needs to know this too.
+        if (MIN_DURATION..FOUR_DAYS).contains(&player.duration()) {
+            findings.warnings.push(Warning {
+                kind: WarningKind::ShortRecording,
+                policy: Some(subject.name.clone()),
+                text: "The recording leaves less than a day of load to test advice on. Record two weeks if you can."
+                    .to_owned(),
+            });
         }
         findings.advice = Some(advice);
     }
@@ -305,12 +314,6 @@ impl<'a> Advising<'a> {
                 WarningKind::LowerMinimum,
                 "A proposal lowers the minimum. The replay has no failures, so keep the replicas that you need for \
                  availability.",
-            );
-        }
-        if player.duration() < FOUR_DAYS {
-            warn(
-                WarningKind::ShortRecording,
-                "The advice was tested on less than a day of load. Record two weeks if you can.",
             );
         }
         warnings

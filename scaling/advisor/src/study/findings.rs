@@ -123,7 +123,7 @@ pub enum WarningKind {
     Lookahead,
     /// The search left the target alone, because it rests on an assumption.
     FixedTarget,
-    /// The advice rests on less than a day of load in each part of the recording.
+    /// The recording leaves less than a day of load to test advice on.
     ShortRecording,
     /// The advised policy is overloaded for a tenth of the time or more, and "no more overload" keeps it so.
     Overloaded,

@@ -160,7 +160,8 @@ fn a_pod_reports_its_usage_up_to_its_limit() {
 
 #[test]
 fn a_pod_adds_up_its_containers_and_sidecars() {
-    let others = "initContainers: [{resources: {requests: {cpu: 9}}}, {restartPolicy: Always, resources: {requests: {cpu: 50m}}}], \
+    let others = "initContainers: [{resources: {requests: {cpu: 9}}}, \
+        {restartPolicy: Always, resources: {requests: {cpu: 50m}}}], \
         containers: [{resources: {limits: {cpu: 100m}}}, ";
     let text = manifest("50", 400, [2, 9]).replace("containers: [", others);
     let pod = Pod::of(&text, None);
@@ -179,7 +180,11 @@ fn errors_in_opposite_directions_prevent_advice() {
     });
     let findings = advise(&csv, &manifest("50", 200, [2, 60]));
     assert!((findings.fit.unwrap().error_percent - 25.0).abs() < 0.1);
-    assert_eq!(findings.warnings[0].kind, WarningKind::ReplayMismatch);
+    let kinds: Vec<_> = findings.warnings.iter().map(|it| it.kind).collect();
+    assert_eq!(
+        kinds,
+        [WarningKind::ReplayMismatch, WarningKind::ShortRecording]
+    );
     assert_eq!(findings.advice.unwrap().proposals().count(), 0);
 }
 
