@@ -9,7 +9,7 @@ use super::tree::{SourceFile, Tree};
 /// For each directory, its folders from the lowest layer to the highest. A folder may import only those before it, so
 /// there is no cycle. A single file is listed where a cycle could pass through it.
 const LAYERS: [(&str, &str); 11] = [
-    ("cli/src", "decide inspect scale fuzz mutants"),
+    ("cli/src", "decide inspect prometheus scale fuzz mutants"),
     ("core/autoscale/src", "guard policy controller"),
     (
         "core/crdt/src",

@@ -44,14 +44,14 @@ impl Fit {
         let interval = player.recording.interval();
         let mut sums = [[0.0; 3]; PERIODS];
         let mut difference = 0.0;
-        let mut played = Micros::ZERO;
+        let mut elapsed = Micros::ZERO;
         player.watch(
             &subject.name,
             &subject.policy,
             &[player.recording.length()],
             |tick| {
-                let row = rows.row(played);
-                played = played + interval;
+                let row = rows.row(elapsed);
+                elapsed = elapsed + interval;
                 if let Some(&Some(count)) = recorded.get(row) {
                     let values = [count as f64 / 1e3, f64::from(tick.nodes), 1.0];
                     // Errors in opposite directions must not cancel out.
@@ -91,8 +91,8 @@ impl Fit {
             kind: WarningKind::ReplayMismatch,
             policy: Some(self.policy.clone()),
             text: format!(
-                "The replay misses the recorded replicas by more than {MAX_ERROR_PERCENT}%. Check the unit of the load, \
-                 the size of a replica, and whether the settings changed during the recording."
+                "The replay misses the recorded replicas by more than {MAX_ERROR_PERCENT}%. Check the unit of the \
+                 load, the size of a replica, and whether the settings changed during the recording."
             ),
         })
     }
