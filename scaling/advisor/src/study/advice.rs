@@ -225,18 +225,31 @@ impl<'a> Advising<'a> {
             ));
             self.offer(dials, candidate, seen)
         });
-        let headline = first.unwrap_or_else(|| {
-            if self.scope.is_safe(&self.scope.subject.policy) {
-                format!("Keep {title} as it is: {reason}.")
-            } else {
-                format!("No advice for {title}: its CPU target is too close to its CPU limit. Lower the target, or raise the limit.")
-            }
-        });
         Answer {
-            headline,
+            headline: first.unwrap_or_else(|| self.without_change(player, &reason)),
             offers,
             seen,
         }
+    }
+
+    /// The headline if nothing is proposed. It does not recommend settings that a warning objects to.
+    fn without_change(&self, player: &Player<'_>, reason: &str) -> String {
+        let title = self.scope.subject.title();
+        if !self.scope.is_safe(&self.scope.subject.policy) {
+            format!(
+                "No advice for {title}: its CPU target is too close to its CPU limit. Lower the target, or raise the limit."
+            )
+        } else if self.heavy_overload_percent(player).is_some() {
+            format!("No advice for {title}: it is often overloaded, but {reason}.")
+        } else {
+            format!("Keep {title} as it is: {reason}.")
+        }
+    }
+
+    /// The share of the recording in which today's settings are overloaded, if that is a tenth or more.
+    fn heavy_overload_percent(&self, player: &Player<'_>) -> Option<u64> {
+        let percent = scaled(Bill::sum(&self.today).overload.0, 100, player.duration().0);
+        (percent >= 10).then_some(percent)
     }
 
     fn offer(&self, dials: &Dials, candidate: Candidate, seen: usize) -> Offer {
@@ -279,8 +292,7 @@ impl<'a> Advising<'a> {
                 text: text.to_owned(),
             });
         };
-        if let percent @ 10.. = scaled(Bill::sum(&self.today).overload.0, 100, player.duration().0)
-        {
+        if let Some(percent) = self.heavy_overload_percent(player) {
             let text = format!(
                 "With today's settings, {} is overloaded for {percent}% of the recording.",
                 subject.title()

@@ -47,13 +47,22 @@ impl Dial {
             (Role::ScaleDownDelay, ..) => "scale-down delay".to_owned(),
             (_, Place::Manifest(_), _) if self.is_cpu() => "CPU target".to_owned(),
             (_, Place::Manifest(_), Some(metric)) => format!("{metric} target"),
-            _ => self.label.replace("cpu ", "CPU "),
+            _ => match self.label.as_str() {
+                "slo_utilization" => "utilization limit".to_owned(),
+                "cover" => "headroom factor".to_owned(),
+                "cpu_up" => "scale-out threshold".to_owned(),
+                "cpu_down" => "scale-in threshold".to_owned(),
+                "target-utilization-percentage" => "target utilization".to_owned(),
+                label => label.replace("cpu ", "CPU "),
+            },
         }
     }
 
     /// A value of the setting in a sentence.
     pub(super) fn show(&self, value_milli: u64) -> String {
         match (self.unit, &self.place) {
+            // The policy stores this factor per mille.
+            _ if self.is_headroom => decimal(value_milli / 1_000) + "×",
             (Unit::Percent, _) => decimal(value_milli) + "%",
             (Unit::Seconds, _) => Span(Micros::from_millis(value_milli)).to_string(),
             (Unit::Quantity, Place::Manifest(setting)) => setting.format(value_milli),

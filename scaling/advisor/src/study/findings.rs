@@ -282,6 +282,9 @@ pub struct Frontier {
 pub struct Point {
     /// The differences from the policy as it was given.
     pub changes: Vec<Change>,
+    /// The same differences in plain words, such as `CPU target 50% → 58%`. Empty if there are none.
+    #[serde(default)]
+    pub summary: String,
     /// The result on the whole recording.
     pub outcome: Outcome,
 }

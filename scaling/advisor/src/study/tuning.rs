@@ -8,7 +8,7 @@ use super::dials::{Dial, Dials};
 use super::metrics::MEMORY;
 use super::player::{Bill, Player};
 use super::search::{Goal, Plan, Search};
-use super::{Findings, Frontier, Point, Study, StudyError, Subject, verdict};
+use super::{Findings, Frontier, Point, Study, StudyError, Subject, headline, verdict};
 use crate::Source;
 use crate::comparison::Progress;
 use crate::feed::Feed;
@@ -156,6 +156,7 @@ fn frontier(player: &Player<'_>, subject: &Subject, search: &mut Search) -> Fron
     let current = player.play(&subject.name, &subject.policy, &[player.recording.length()]);
     let point = |(values, bill): (&[u64], Bill)| Point {
         changes: search.dials.changes(values),
+        summary: headline::summary(&search.dials, values),
         outcome: bill.outcome(),
     };
     let trials: Vec<_> = search.trials().collect();

@@ -77,6 +77,10 @@ pub(super) fn syntax_error(error: &serde_json::Error, first_line: u64) -> TraceE
         .map_or(&*message, |(what, _)| what);
     TraceError::Json {
         line: first_line + (error.line() as u64).saturating_sub(1),
-        what: what.to_owned(),
+        what: if error.is_data() {
+            what.to_owned()
+        } else {
+            format!("this is not valid JSON ({what})")
+        },
     }
 }

@@ -150,13 +150,19 @@ fn what_is_wrong_is_said_with_its_line() {
             "[0, \"1e13\"],\n[60, \"1\"]",
             "line 2, series {job=\"web\"}: `1e13` is larger than 10^12",
         ),
-        ("[0, \"1\"],\n[60, \"1\"", "line 4: expected `,` or `]`"),
+        (
+            "[0, \"1\"],\n[60, \"1\"",
+            "line 4: this is not valid JSON (expected `,` or `]`)",
+        ),
     ];
     for (values, message) in cases {
         assert_eq!(refuse(&one(values), &options()), message);
     }
     let whole = [
-        ("{", "line 1: EOF while parsing an object"),
+        (
+            "{",
+            "line 1: this is not valid JSON (EOF while parsing an object)",
+        ),
         ("[]", "the file contains no series"),
         (
             "{\"a\": 1}",
