@@ -2,8 +2,13 @@
 
 import { marked } from "marked";
 
-/** Setup commands that need the checkout or a registry. The `install` suite and xtask's own tests cover them. */
-const SETUP = /^(\w+=(\$\(.*\)|\S+) )*(cargo|npm|npx|node|mkdir|cd|eval|trunk|wasm-pack)\b/;
+/**
+ * Setup commands that need the checkout, a registry or a Kubernetes cluster. The `install` suite and xtask's own tests
+ * cover all but `kubectl`.
+ */
+const SETUP = /^(\w+=(\$\(.*\)|\S+) )*(cargo|npm|npx|node|mkdir|cd|eval|kubectl|trunk|wasm-pack)\b/;
+/** The input of a command, whose lines are not commands. */
+const HEREDOC = /<<'(\w+)'\n.*?^\1$/gms;
 
 /**
  * The steps of a page, in order. Each has a `kind` (`file`, `command`, `js`, `browser`, `jsx` or `rust`), its `text`,
@@ -69,7 +74,7 @@ function add(steps, { language, flags, text, line }) {
   } else if (language === "console") {
     steps.push(...commandsOf(text, line, flags.includes("fails")));
   } else if (language === "sh") {
-    const other = text.split("\n").find((command) => command !== "" && !SETUP.test(command));
+    const other = text.replace(HEREDOC, "").split("\n").find((command) => command !== "" && !SETUP.test(command));
     if (other) throw new Error(`"${other}" is not a setup command; put it in a console block, which is run`);
   } else if (language !== "text") {
     throw new Error(`a block of "${language}" is not run; save it with file=NAME and use it in a later sample`);

@@ -35,4 +35,5 @@ test("a block that nothing would check is refused", async () => {
   await assert.rejects(run(block("json", "{}")), /is not run/);
   await assert.rejects(run(block("json file=a.json", "{}")), /no later sample uses a.json/);
   await assert.rejects(run(block("sh", "quorate run five-nodes")), /not a setup command/);
+  await assert.rejects(run(block("sh", "kubectl apply -f - <<'END'\nkind: Pod\nEND\nls")), /"ls" is not a setup/);
 });
