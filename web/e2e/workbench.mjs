@@ -86,7 +86,7 @@ async function measureAdvice() {
   writeFileSync(manifest, MANIFEST);
   const start = performance.now();
   await bench.input.setInputFiles([week, manifest]);
-  await bench.verdict.getByText(/^(Change .* of|Keep) shop/).waitFor({ timeout: 120_000 });
+  await bench.verdict.getByText(/^(Raise|Lower|Keep|No advice).*shop/).waitFor({ timeout: 120_000 });
   console.log("week.csv and shop.yaml", JSON.stringify({ "advice, ms": Math.round(performance.now() - start) }));
   await page.close();
 }

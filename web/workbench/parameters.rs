@@ -12,8 +12,8 @@ pub const MAX_NODES: &str = "/guards/bounds/max_nodes";
 const KNOWN: [(&str, &str, Scale); 30] = [
     (
         "/cover",
-        "Error margin",
-        Scale::new("%", 10.0, 0.0, 400.0, 5.0),
+        "Headroom factor",
+        Scale::new("×", 1e3, 0.0, 4.0, 0.05),
     ),
     ("/hold_micros", "Scale-in delay", SECONDS),
     ("/slo_utilization", "Utilization limit", PER_MILLE),
@@ -61,7 +61,7 @@ const KNOWN: [(&str, &str, Scale); 30] = [
         "Panic threshold",
         Scale::new("%", 1.0, 110.0, 500.0, 10.0),
     ),
-    ("/capacity_per_node", "Target per node", METRIC),
+    ("/capacity_per_node", "Target per replica", METRIC),
     ("/cooldown_micros", "Cooldown", SECONDS),
     (
         "/cooldown_on_scale_up_micros",
@@ -89,8 +89,8 @@ const KNOWN: [(&str, &str, Scale); 30] = [
         "Queue limit",
         Scale::new("", 1.0, 0.0, 0.0, 1.0),
     ),
-    (MIN_NODES, "Minimum nodes", Scale { max: 50.0, ..NODES }),
-    (MAX_NODES, "Maximum nodes", NODES),
+    (MIN_NODES, "Minimum replicas", Scale { max: 50.0, ..NODES }),
+    (MAX_NODES, "Maximum replicas", NODES),
 ];
 
 pub const SECONDS: Scale = Scale::new("s", 1e6, 0.0, 900.0, 5.0);

@@ -28,6 +28,8 @@ pub enum Request {
     Chart {
         range: Range,
         time_marks: u64,
+        /// The policies whose replicas are drawn. All get a strip of their overload.
+        drawn: Vec<String>,
     },
     Explain {
         tick: usize,
@@ -209,7 +211,8 @@ pub struct Advice {
     pub method: String,
     /// The heading of the table, which names the tested part.
     pub period: String,
-    pub today: Outcome,
+    /// Today's results on the tested part, and on the whole recording.
+    pub today: [Outcome; 2],
     /// The headline describes the first.
     pub suggestions: Vec<Suggestion>,
 }
@@ -217,10 +220,10 @@ pub struct Advice {
 #[derive(Clone, Serialize, Deserialize)]
 pub struct Suggestion {
     pub kind: String,
-    /// The new settings, and their result on the tested part.
+    /// The new settings, and their results on the tested part and on the whole recording.
     pub entry: Entry,
-    pub tested: Outcome,
-    /// A unified diff, or a list of changes.
+    pub outcomes: [Outcome; 2],
+    /// A unified diff, or a list of changes. Empty for a built-in policy, which has no file.
     pub diff: String,
     /// The name and the bytes of the changed manifest.
     pub file: Option<(String, Vec<u8>)>,
@@ -276,9 +279,10 @@ pub struct Chart {
     /// The requests per second that a node serves within the service level.
     pub rate_per_node: f64,
     pub demand: String,
-    /// The recorded replicas, and those of the first proposal. Either may be empty.
+    /// The recorded replicas. It may be empty.
     pub recorded: String,
-    pub proposed: String,
+    /// The user's autoscaler with the first proposal.
+    pub proposed: Option<Line>,
     pub lines: Vec<Line>,
     pub columns: Vec<Column>,
 }
@@ -286,7 +290,8 @@ pub struct Chart {
 #[derive(Serialize, Deserialize)]
 pub struct Line {
     pub name: String,
-    pub fleet: String,
+    /// `None` if the policy is not drawn.
+    pub fleet: Option<String>,
     pub overload: String,
     pub overloaded: Micros,
 }

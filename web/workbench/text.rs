@@ -27,8 +27,10 @@ pub fn minutes(time: Micros) -> String {
     fractional_minutes(time.0 as f64 / 60e6)
 }
 
+/// Rounds as the advisor's sentences do, which send a tie to the even digit. The page shows both side by side.
 pub fn fractional_minutes(minutes: f64) -> String {
-    decimal(minutes, if minutes.fract() == 0.0 { 0 } else { 2 })
+    let rounded: f64 = format!("{minutes:.1}").parse().unwrap_or(minutes);
+    decimal(rounded, usize::from(rounded.fract() != 0.0))
 }
 
 pub fn hours(node_seconds: u64) -> f64 {

@@ -43,7 +43,7 @@ export class Workbench {
     await expect(this.button("Cancel tuning")).toBeHidden();
   }
 
-  /** The minutes of overload, billed node-hours, cost and flaps in one row of the advice. */
+  /** The minutes of overload, billed replica-hours, cost and so on, in one row of the advice. */
   async advised(offer, row) {
     const rows = this.page.getByRole("group", { name: offer }).getByRole("row", { name: row });
     return rows.getByRole("cell").allTextContents();

@@ -59,7 +59,7 @@ test("the saved manifest changes only the advised lines, and gives the promised 
   const commented = MANIFEST.replace("40", "40 # Chosen in 2019.");
   const manifest = `\ufeff# Owned by the store team.${commented}`.replaceAll("\n", "\r\n");
   await drop(page, { "day.csv": day, "hpa.yaml": manifest });
-  await expect(bench.verdict).toContainText(/^Change \d settings? of checkout to cut its cost/);
+  await expect(bench.verdict).toContainText(/^Raise the CPU target of store\/checkout from 40%.*That saves/);
   await expect(bench.card("Result")).toContainText(/derived One replica serves up to 100 requests/);
   const promised = await bench.advised("Cheapest", "After the change");
   const offer = page.getByRole("group", { name: "Cheapest" });
@@ -71,11 +71,12 @@ test("the saved manifest changes only the advised lines, and gives the promised 
   for (const sentence of await bench.verdict.getByRole("paragraph").allTextContents()) {
     expect(report).toContain(sentence);
   }
-  expect(report).toMatch(/shorter than two days.*One replica serves up to 100 requests/s);
+  expect(report).toMatch(/less than a day of load/);
+  expect(report).toContain("One replica serves up to 100 requests");
 
   await drop(page, { "hpa.yaml": saved });
-  await expect(bench.verdict).toContainText(/^(Change .* of|Keep) checkout-2/);
-  expect(await bench.advised("Cheapest", "Today")).toEqual(promised);
+  await expect(page.getByRole("combobox", { name: "Your autoscaler" })).toHaveValue("checkout-2");
+  await expect.poll(async () => (await bench.scores())[0]).toMatchObject({ name: "checkout-2", minutes: Number(promised.at(-1)) });
   await expect(bench.card("How the replay works")).toContainText("--capacity 100");
 });
 
@@ -96,7 +97,7 @@ test("an operator cancels the tuning, inspects an overload and runs it on the cl
   await expect(bench.card("Fleet and demand")).toContainText("peak 500 requests/s");
   await expect(bench.card("Result")).toContainText("assumed One replica serves up to 100 requests");
   await bench.set("Capacity of a replica", 10);
-  await bench.button("Fit the peak to 10 nodes").click();
+  await bench.button("Fit the peak to 10 replicas").click();
   await expect(bench.card("Result")).toContainText("given One replica serves up to 62.5 requests");
   await page.getByRole("combobox", { name: "Inspect" }).selectOption("Quorate");
   await bench.set("Fleet minimum", 2);
@@ -112,6 +113,45 @@ test("an operator cancels the tuning, inspects an overload and runs it on the cl
   await expect(popup.getByText(/^Quorate at 2025-06-02 10:01/)).toBeVisible();
   await expect(new Lab(popup).time).toContainText("2:45.000");
   await expect(new Lab(popup).panel).toContainText("week.csv (excerpt)");
+});
+
+test("a figure is the same wherever it appears, also for hourly rows", async ({ bench, page }) => {
+  await bench.tuned();
+  const [before, after] = [await bench.advised("Trade-off", "Today"), await bench.advised("Trade-off", "After")];
+  await expect(bench.verdict).toContainText(`from ${before[0]} min to ${after[0]} min`);
+  await expect(bench.card("Fleet and demand")).toContainText(`HPA${before.at(-1)} min overloadedWith advice${after.at(-1)} min`);
+  await expect(bench.card("Cost against overload")).not.toContainText("slo_utilization");
+  const capacity = await page.getByRole("spinbutton", { name: "Capacity of a replica" }).inputValue();
+  await expect(bench.card("Result")).toContainText(`up to ${capacity} requests`);
+
+  const row = (_, hour) => `${1_748_822_400 + 3_600 * hour},${hour % 6 ? 9_000 : 40_000}`;
+  await drop(page, { "hourly.csv": ["time,requests", ...Array.from({ length: 24 }, row)].join("\n"), "a.json": "{a: 1}" });
+  await expect(page.getByRole("alert")).toContainText("a.json is neither a recording nor a manifest.");
+  await expect(bench.verdict).toContainText("the recording is too coarse");
+  for (const { name, minutes } of await bench.scores()) {
+    await expect(bench.card("Fleet and demand")).toContainText(`${name}${minutes.toLocaleString("en")} min`);
+  }
+});
+
+test("the headline does not say to keep settings that are often overloaded", async ({ bench, page }) => {
+  const row = (_, index) => `${1_748_822_400 + 600 * index},${index % 2 ? 240_000 : 12_000}`;
+  await drop(page, { "spikes.csv": ["time,requests", ...Array.from({ length: 288 }, row)].join("\n"), "hpa.yaml": MANIFEST });
+  await expect(bench.verdict).toContainText("No advice for store/checkout: it is often overloaded");
+});
+
+test("a new result keeps typed digits, and a reload keeps the files", async ({ bench, page }) => {
+  const capacity = page.getByRole("spinbutton", { name: "Capacity of a replica" });
+  await bench.button("An HPA").click();
+  await capacity.fill("100");
+  await drop(page, { "week.csv": traffic() });
+  await bench.settled("week.csv");
+  expect(await capacity.inputValue()).toBe("100");
+  await capacity.press("Enter");
+  await bench.button("Copy link").click();
+  await page.reload();
+  await bench.settled("week.csv");
+  await bench.tuned();
+  await expect(bench.card("Advice")).toContainText("-  minReplicas: 20 # Raised for the last sale.");
 });
 
 test("the scores equal those of the command that the page shows", BOTH, async ({ bench }) => {
@@ -133,7 +173,7 @@ test("the scores equal those of the command that the page shows", BOTH, async ({
     expect((await bench.scores()).map(numbers)).toEqual(expected[command].scores);
     if (files[0] === FLASH_DAY) {
       await bench.tuned();
-      expect((await bench.advised("Cheapest", "Today")).slice(0, 2)).toEqual(expected[command].today);
+      expect((await bench.advised(/Cheapest|Safest|Trade-off/, "Today")).slice(0, 2)).toEqual(expected[command].today);
       const matched = bench.card("Cost against overload").locator("td:nth-child(3)");
       await expect(matched).toHaveText(expected[command].matched);
     }
@@ -148,7 +188,8 @@ function scoresOf(program, command, files) {
   const verb = files[0] === FLASH_DAY ? "advise" : "scale";
   const output = execFileSync(program, [verb, ...words, "--json"], { stdio: "pipe" });
   const { policies, advice, frontiers } = JSON.parse(output);
-  const minutes = (it) => it.under_provisioned_min.toFixed(2).replace(".00", "");
+  const format = new Intl.NumberFormat("en", { maximumFractionDigits: 1, roundingMode: "halfEven", useGrouping: false });
+  const minutes = (it) => format.format(it.under_provisioned_min);
   const scores = policies.map((it) => {
     const [hours, cost] = [Math.round(it.node_hours * 10) / 10, Math.round(it.billed_node_hours * 0.1 * 100) / 100];
     return [Number(minutes(it)), hours, cost, it.flips, it.largest_fleet].join(" ");
@@ -239,13 +280,16 @@ test("the result follows the settings, and a link restores them", async ({ bench
   await bench.set("Scale in below", 95);
   await expect(bench.verdict).toContainText("cannot be replayed. Threshold:");
   await bench.set("Scale in below", 45);
-  await bench.set("Price per node-hour", 2);
+  await bench.set("Price per replica-hour", 2);
   await drop(page, { "week.csv": traffic() });
   await bench.settled("week.csv");
   const edited = await bench.scores();
 
   await bench.button("Copy link").click();
-  await page.reload();
+  // Unlike a reload, a new visit has no files.
+  const link = page.url();
+  await page.goto("about:blank");
+  await page.goto(link);
   await expect(bench.verdict).toContainText("Drop week.csv");
   await drop(page, { "week.csv": traffic() });
   await bench.settled("week.csv");

@@ -37,11 +37,15 @@ pub fn card(state: State) -> impl IntoView {
     let content = move || {
         let tuned = state.tuned.read();
         let advice = tuned.advice.as_ref()?;
-        let offers = advice.suggestions.iter().map(|it| offer(state, it.clone()));
+        let (first, others) = advice.suggestions.split_first()?;
+        let show = |suggestion| offer(state, advice, suggestion, price.get());
         let view = view! {
-            {outcomes(advice, price.get())}
+            {show(first)}
             <p class="sub">{advice.method.clone()}</p>
-            {offers.collect_view()}
+            <details hidden=others.is_empty()>
+                <summary>"Other options"</summary>
+                {others.iter().map(show).collect_view()}
+            </details>
         };
         Some(view.into_any())
     };
@@ -55,44 +59,43 @@ pub fn card(state: State) -> impl IntoView {
     }
 }
 
-/// One table of today and the proposals.
-fn outcomes(advice: &Advice, price: f64) -> AnyView {
-    let numbers = |class, heading: &str, outcome: Outcome| {
+/// The table of today and a proposal. Its last column is the figure that the chart and the scores show.
+fn outcomes(advice: &Advice, suggestion: &Suggestion, price: f64) -> AnyView {
+    let numbers = |class, heading: &str, [tested, whole]: [Outcome; 2]| {
         let cells = [
-            text::decimal(outcome.under_provisioned_min, 1),
-            text::decimal(outcome.billed_node_hours, 1),
-            text::cost(outcome.billed_node_hours, price),
-            thousands(outcome.flips),
-            text::decimal(outcome.above_capacity_percent, 2) + "%",
+            text::fractional_minutes(tested.under_provisioned_min),
+            text::decimal(tested.billed_node_hours, 1),
+            text::cost(tested.billed_node_hours, price),
+            thousands(tested.flips),
+            text::decimal(tested.above_capacity_percent, 2) + "%",
+            text::fractional_minutes(whole.under_provisioned_min),
         ];
         row(class, heading.to_owned().into_any(), &cells, None)
     };
-    let mut rows = vec![numbers("", "Today", advice.today)];
-    rows.extend(
-        advice
-            .suggestions
-            .iter()
-            .map(|it| numbers("better", &it.kind, it.tested)),
-    );
+    let rows = vec![
+        numbers("", "Today", advice.today),
+        numbers("better", "After the change", suggestion.outcomes),
+    ];
     let titles = [
         &advice.period,
         "Minutes overloaded",
-        "Replica-hours",
+        "Billed replica-hours",
         "Cost",
         "Flips",
         "Work above capacity",
+        "Whole recording: minutes overloaded",
     ];
     table("Before and after", &titles, rows)
 }
 
-fn offer(state: State, suggestion: Suggestion) -> AnyView {
+fn offer(state: State, advice: &Advice, suggestion: &Suggestion, price: f64) -> AnyView {
     let Suggestion {
         kind,
         entry,
         diff,
         file,
         ..
-    } = suggestion;
+    } = suggestion.clone();
     let title = format!("{kind}: {}", entry.description);
     let mut buttons = Vec::new();
     if let Some((name, bytes)) = file {
@@ -106,7 +109,8 @@ fn offer(state: State, suggestion: Suggestion) -> AnyView {
     view! {
         <div class="offer" role="group" aria-label=kind>
             <header><h2>{title}</h2><div class="end">{buttons}</div></header>
-            {listing(&diff)}
+            {outcomes(advice, suggestion, price)}
+            {(!diff.is_empty()).then(|| listing(&diff))}
         </div>
     }
     .into_any()

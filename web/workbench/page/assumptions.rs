@@ -9,7 +9,6 @@ use super::controls::{fact, live, marked, number, select, slider, text_button};
 use super::state::State;
 use crate::parameters::{NODES, PER_MILLE, SECONDS};
 use crate::protocol::{Fact, Scores, Sizes};
-use crate::text;
 
 /// The largest fleet that a replay supports.
 const FLEET_LIMIT: u32 = 10_000;
@@ -25,8 +24,8 @@ const TIMINGS: [(Timing, &str); 3] = [
 pub fn sizes(state: State) -> AnyView {
     let capacity = state.setting(move |it| match it.inputs.capacity {
         Some(Capacity::RateMilli(rate)) => rate as f64 / 1e3,
-        _ => text::rate(state.sizes().rate_milli as f64 / 1e3)
-            .replace(',', "")
+        // Four significant digits, as in the sentence below the field.
+        _ => format!("{:.3e}", state.sizes().rate_milli as f64 / 1e3)
             .parse()
             .unwrap_or(0.0),
     });
@@ -156,7 +155,6 @@ pub fn settings(state: State) -> impl IntoView {
         <section class="card assumptions" aria-label="Assumptions">
             <header>
                 <h2>"Assumptions"</h2>
-                <span class="sub">"Match them to your service."</span>
                 <div class="end">{text_button("Reset", reset)}</div>
             </header>
             {sliders.collect_view()}

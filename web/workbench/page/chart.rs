@@ -8,7 +8,7 @@ use web_sys::{KeyboardEvent, MouseEvent, PointerEvent, WheelEvent};
 
 use super::controls::{button, icon_button, mark, policy_name, selection_menu};
 use super::state::{State, send};
-use crate::protocol::{Chart, Column, EXTENT, Request};
+use crate::protocol::{Chart, Column, EXTENT, Line, Request};
 use crate::text;
 
 /// A drag over a smaller share of the width is a click.
@@ -48,6 +48,11 @@ pub fn card(state: State) -> impl IntoView {
                 <h2>"Fleet and demand"</h2>
                 <span class="sub">{move || state.chart.read().caption.clone()}</span>
                 <div class="end">
+                    <label class="field">
+                        <input type="checkbox" on:change:target=move |event| state.draws_all.set(event.target().checked())
+                            prop:checked=state.draws_all />
+                        "All policies"
+                    </label>
                     {selection_menu(state, "Inspect")}
                     {button(IconName::Search, "Next overload", next_overload)}
                     <div class="group">
@@ -69,8 +74,7 @@ pub fn card(state: State) -> impl IntoView {
             </div>
             <p class="legend">
                 <span><i class="key demand"></i>"Replicas needed"</span>
-                <span><i class="key ready"></i>"Replicas ready"</span>
-                <span hidden=move || state.chart.read().proposed.is_empty()><i class="key proposed"></i>"With the advice"</span>
+                <span>"Lines: replicas ready"</span>
                 <span hidden=move || state.chart.read().recorded.is_empty()><i class="key recorded"></i>"Recorded"</span>
                 <span><i class="key overload"></i>"Overloaded: above "{limit}"% utilization"</span>
                 <span class="end">"Click a moment to see each decision. Drag to zoom."</span>
@@ -94,43 +98,56 @@ fn drawing(state: State) -> impl IntoView {
         .iter()
         .map(|(x, _)| format!("M{x} 0V{EXTENT}"));
     let grid: String = horizontal.chain(vertical).collect();
-    let lines = chart
-        .lines
-        .iter()
-        .rev()
-        .map(|line| view! { <path class=state.style(&line.name) d=line.fleet.clone() /> });
+    let lines = chart.lines.iter().rev().filter_map(|line| {
+        Some(view! { <path class=state.style(&line.name) d=line.fleet.clone()? /> })
+    });
     view! {
         <svg class="plot" viewBox=format!("0 0 {EXTENT} {EXTENT}") preserveAspectRatio="none" aria-hidden="true">
             <path class="grid" d=grid />
             <path class="demand" d=chart.demand.clone() />
             {lines.collect_view()}
             <path class="recorded" d=chart.recorded.clone() />
-            <path class="proposed" d=chart.proposed.clone() />
+            <path class="proposed" d=chart.proposed.as_ref().and_then(|it| it.fleet.clone()) />
         </svg>
     }
 }
 
-/// One strip per policy, which marks its overload.
+/// One strip per policy, which marks its overload. That of the advice follows the user's autoscaler.
 fn strips(state: State) -> impl IntoView {
     let chart = state.chart.read();
-    let strips = chart.lines.iter().map(|line| {
+    let strip = |name: AnyView, line: &Line| {
         view! {
             <div class="strip">
-                {policy_name(state, &line.name)}
+                {name}
                 <svg viewBox=format!("0 0 {EXTENT} {EXTENT}") preserveAspectRatio="none" aria-hidden="true">
                     <path d=line.overload.clone() />
                 </svg>
                 <span class="sub">{text::minutes(line.overloaded)}" min"<span class="sr">" overloaded"</span></span>
             </div>
         }
-    });
-    strips.collect_view()
+    };
+    let lines = chart.lines.iter();
+    let mut strips: Vec<_> = lines
+        .map(|line| strip(policy_name(state, &line.name), line))
+        .collect();
+    if let Some(line) = &chart.proposed {
+        let name = view! { <span class="name"><i class="key proposed"></i><b>{line.name.clone()}</b></span> };
+        strips.insert(1, strip(name.into_any(), line));
+    }
+    strips
 }
 
 /// Requests the chart whenever it is out of date. At most one request is in flight, so a fast wheel builds no backlog.
 fn keep_current(state: State, element: NodeRef<Div>) {
     let width = width::observed(move || element.get().map(Into::into));
     let time_marks = Memo::new(move |_| ((width.get() / REM_PER_TIME_MARK) as u64).max(5));
+    let drawn = state.setting(move |settings| {
+        let names = settings.enabled().map(|it| it.name.clone());
+        let is_compared = |name: &String| [&settings.own, &settings.selected].contains(&name);
+        names
+            .filter(|name| state.draws_all.get() || is_compared(name))
+            .collect::<Vec<_>>()
+    });
     let requested = StoredValue::new(None);
     let request = move || {
         let range = state.range.get_untracked();
@@ -138,12 +155,13 @@ fn keep_current(state: State, element: NodeRef<Div>) {
         send(&Request::Chart {
             range,
             time_marks: time_marks.get_untracked(),
+            drawn: drawn.get_untracked(),
         });
     };
     Effect::new(move || {
         state.scores.track();
         state.tuned.track();
-        let _ = time_marks.get();
+        let _ = (time_marks.get(), drawn.get());
         request();
     });
     Effect::new(move || {

@@ -1,5 +1,6 @@
 //! Buttons, fields and labels that several cards use.
 
+use leptos::html::Input;
 use leptos::prelude::*;
 use quorate_advisor::study::Basis;
 use quorate_web::icon::{Icon, IconName};
@@ -69,17 +70,26 @@ pub fn slider(label: &str, scale: Scale, value: Memo<f64>, set: Callback<f64>) -
 
 /// A labelled number. After an edit it shows the value that took effect.
 pub fn number(label: &str, unit: &'static str, value: Memo<f64>, set: Callback<f64>) -> AnyView {
+    // A result that arrives while the user types must not replace the digits.
+    let draft = RwSignal::new(false);
+    let element = NodeRef::<Input>::new();
+    Effect::new(move || {
+        if let (Some(input), value, false) = (element.get(), value.get(), draft.get()) {
+            input.set_value_as_number(value);
+        }
+    });
     let change = move |event: Event| {
         let input: HtmlInputElement = event_target(&event);
         if (0.0..=MAX_INPUT).contains(&input.value_as_number()) {
             set.run(input.value_as_number());
         }
-        input.set_value_as_number(value.get_untracked());
+        draft.set(false);
     };
     view! {
         <label class="number">
             <span>{label.to_owned()}</span>
-            <input class="input num" type="number" min="0" step="any" prop:value=move || value.get() on:change=change />
+            <input class="input num" type="number" min="0" step="any" node_ref=element
+                on:input=move |_| draft.set(true) on:change=change on:blur=move |_| _ = draft.try_set(false) />
             <span class="sub">{unit}</span>
         </label>
     }

@@ -48,20 +48,20 @@ fn page(state: State) -> impl IntoView {
             <div class="inputs">
                 {files::drop_zone(state)}
                 {files::reading(state)}
+                {assumptions::settings(state)}
                 {policies::list(state)}
             </div>
             <div class="results" class:stale=is_stale>
                 {verdict::card(state)}
                 {metrics::card(state)}
-                <Show when=move || has_scores.get()>{advice::card(state)}</Show>
-                {verdict::caveats(state)}
                 <Show when=move || has_scores.get()>
+                    {advice::card(state)}
                     {chart::card(state)}
                     {decisions::card(state)}
-                    {scores::card(state)}
                 </Show>
-                {assumptions::settings(state)}
+                {verdict::caveats(state)}
                 <Show when=move || has_scores.get()>
+                    {scores::card(state)}
                     {scatter::card(state)}
                     {sweep::card(state)}
                 </Show>

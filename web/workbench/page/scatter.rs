@@ -199,7 +199,11 @@ fn equal_overload(state: State) -> Option<AnyView> {
                         text::fractional_minutes(spot.minutes),
                         thousands(spot.flips),
                     ],
-                    changes.as_str(),
+                    if changes.is_empty() {
+                        "unchanged"
+                    } else {
+                        changes
+                    },
                 ),
                 None => (
                     ["–"; 3].map(String::from),

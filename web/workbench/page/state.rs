@@ -47,6 +47,8 @@ pub struct State {
     pub wants_report: StoredValue<bool>,
     pub range: RwSignal<Range>,
     pub chart: RwSignal<Chart>,
+    /// Whether the chart draws every policy, and not only the user's and the selected one.
+    pub draws_all: RwSignal<bool>,
     pub tick: RwSignal<Option<usize>>,
     pub moment: RwSignal<Option<Moment>>,
     pub sweep: RwSignal<Sweep>,

@@ -111,7 +111,15 @@ pub fn headline(state: State) -> Vec<String> {
         .filter(|(name, _)| *name == settings.own);
     let mut sentences: Vec<_> = unscored.map(|(_, text)| text.clone()).collect();
     match state.phase.get() {
-        Phase::Done => sentences.extend(state.tuned.read().headline.clone()),
+        Phase::Done => {
+            // The recommendation stands alone, above its effect.
+            let headline = state.tuned.read().headline.clone().unwrap_or_default();
+            sentences.extend(
+                headline
+                    .split_inclusive(". ")
+                    .map(|it| it.trim_end().to_owned()),
+            );
+        }
         Phase::Stopped => {
             sentences.push("The policies have not been tuned, so there is no advice.".into());
         }

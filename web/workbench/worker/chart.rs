@@ -20,75 +20,72 @@ struct Bucket {
     right: f64,
 }
 
-pub fn draw(results: &Results, range: Range, most_time_marks: u64) -> Chart {
-    let (recording, trace) = (&results.recording, results.recording.trace());
+pub fn draw(results: &Results, range: Range, most_time_marks: u64, drawn: &[String]) -> Chart {
+    let trace = results.recording.trace();
     let buckets = buckets(trace, range);
     let columns: Vec<_> = buckets
         .iter()
         .map(|bucket| column(results, bucket))
         .collect();
     let demand: Vec<_> = columns.iter().map(|column| column.needed).collect();
-    let fleets: Vec<_> = results
-        .runs
-        .iter()
-        .map(|run| fleet(&run.timeline, &buckets))
-        .collect();
     let recorded = recorded(results, &buckets);
-    let proposed = results
-        .proposed
-        .borrow()
-        .as_ref()
-        .map(|it| fleet(it, &buckets));
-    let largest = fleets
-        .iter()
-        .chain(&recorded)
-        .chain(&proposed)
-        .flatten()
-        .chain(&demand)
+    let proposed = results.proposed.borrow();
+    let is_drawn = |run: &Run| drawn.contains(&run.entry.name);
+    let shown = results.runs.iter().filter(|run| is_drawn(run));
+    let timelines = shown.map(|run| &run.timeline).chain(&*proposed);
+    let largest = timelines
+        .flat_map(|timeline| fleet(timeline, &buckets))
+        .chain(recorded.iter().flatten().chain(&demand).copied())
         .max()
-        .copied()
         .unwrap_or(1);
     let node_marks = value_marks(largest.into(), 7);
     let top = node_marks.last().copied().unwrap_or(1) as f64;
-    let line = |values: &[u32]| {
+    let path = |values: &[u32]| {
         staircases(&buckets, values, top)
             .map(|(_, path)| path)
             .collect::<String>()
     };
     let rows =
         buckets.first().map_or(0, |it| it.ticks.start)..buckets.last().map_or(0, |it| it.ticks.end);
-    let lines = results.runs.iter().zip(&fleets).map(|(run, fleet)| Line {
-        name: run.contender.name.clone(),
-        fleet: line(fleet),
-        overload: overload(run, &buckets),
-        overloaded: run.timeline.overload(rows.clone()),
-    });
+    let line = |name: &str, timeline: &Timeline, is_drawn: bool| Line {
+        name: name.to_owned(),
+        fleet: is_drawn.then(|| path(&fleet(timeline, &buckets))),
+        overload: overload(timeline, &buckets),
+        overloaded: timeline.overload(rows.clone()),
+    };
+    let lines = results.runs.iter();
     let areas =
         staircases(&buckets, &demand, top).map(|(left, path)| path + &format!("V{EXTENT}H{left}Z"));
-    let caption = match buckets.first().zip(buckets.last()) {
-        Some((first, last)) => format!(
-            "{} to {}, peak {} {}",
-            recording.time(first.ticks.start),
-            recording.time(last.ticks.end - 1),
-            text::rate(columns.iter().map(|column| column.rate).fold(0.0, f64::max)),
-            recording.unit().label()
-        ),
-        None => "The recording has no rows in this range".into(),
-    };
     let start = trace.date_time(Micros(range.from)).to_string();
     Chart {
         range,
-        caption,
+        caption: caption(results, &buckets, &columns),
         time_marks: time_marks(&start, Micros(range.length), most_time_marks, EXTENT as u64),
         node_marks,
         rate_per_node: results.capacity() * f64::from(results.setup.study.model().slo_utilization)
             / 1e3,
         demand: areas.collect(),
-        recorded: recorded.as_deref().map(line).unwrap_or_default(),
-        proposed: proposed.as_deref().map(line).unwrap_or_default(),
-        lines: lines.collect(),
+        recorded: recorded.as_deref().map(path).unwrap_or_default(),
+        proposed: proposed.as_ref().map(|it| line("With advice", it, true)),
+        lines: lines
+            .map(|run| line(&run.entry.name, &run.timeline, is_drawn(run)))
+            .collect(),
         columns,
     }
+}
+
+fn caption(results: &Results, buckets: &[Bucket], columns: &[Column]) -> String {
+    let Some((first, last)) = buckets.first().zip(buckets.last()) else {
+        return "The recording has no rows in this range".into();
+    };
+    let recording = &results.recording;
+    format!(
+        "{} to {}, peak {} {}",
+        recording.time(first.ticks.start),
+        recording.time(last.ticks.end - 1),
+        text::rate(columns.iter().map(|column| column.rate).fold(0.0, f64::max)),
+        recording.unit().label()
+    )
 }
 
 /// The most recorded replicas in each column. A column without a count repeats the last one.
@@ -157,10 +154,10 @@ fn fleet(timeline: &Timeline, buckets: &[Bucket]) -> Vec<u32> {
 }
 
 /// A bar for each column with overload. A bar's height grows with their share.
-fn overload(run: &Run, buckets: &[Bucket]) -> String {
+fn overload(timeline: &Timeline, buckets: &[Bucket]) -> String {
     let mut path = String::new();
     for bucket in buckets {
-        let supply = &run.timeline.supply()[bucket.ticks.clone()];
+        let supply = &timeline.supply()[bucket.ticks.clone()];
         let ticks = supply.iter().filter(|it| it.is_overloaded()).count();
         if ticks > 0 {
             let (left, right) = (coordinate(bucket.left), coordinate(bucket.right));

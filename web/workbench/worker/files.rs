@@ -14,7 +14,7 @@ use super::manifests::Manifests;
 use super::recording::{Attempt, Recording};
 use super::send;
 use crate::protocol::{Offer, Problem, Reading, Reply};
-use crate::samples::Sample;
+use crate::samples::{MANIFEST, Sample};
 
 #[derive(Default)]
 pub struct Files {
@@ -138,6 +138,11 @@ impl Files {
                 ..reading
             }));
         }
+    }
+
+    /// Opens it as a file, so that it survives a reload as the user's own would.
+    pub fn open_sample_manifest(&mut self) {
+        self.open(&Array::of1(&generated("sample.yaml", MANIFEST).file));
     }
 
     fn position(&self, file: &File) -> Option<usize> {
@@ -278,6 +283,13 @@ impl Files {
                     .offers
                     .push(self.offer("Skip invalid rows", Action::Read(lenient)));
             }
+            OpenError::Refused(TraceError::Json { .. } | TraceError::OneColumn { .. }) => {
+                problem.title = format!("{name} is neither a recording nor a manifest.");
+                problem.detail.push_str(
+                    ". Drop a CSV file with a time and a number in each row, the result of a Prometheus range query, \
+                     or an autoscaler's manifest.",
+                );
+            }
             _ => {}
         }
         problem
@@ -292,8 +304,8 @@ impl Files {
     }
 }
 
-fn generated(name: &str, csv: &str) -> Attempt {
-    let file = File::new_with_str_sequence(&Array::of1(&csv.into()), name);
+fn generated(name: &str, text: &str) -> Attempt {
+    let file = File::new_with_str_sequence(&Array::of1(&text.into()), name);
     Attempt::new(file.expect("a file can be made of text"))
 }
 

@@ -11,7 +11,6 @@ use quorate_traces::decoded;
 use serde_json::Value;
 use web_sys::File;
 
-use crate::samples::MANIFEST;
 use crate::settings::{Entry, Origin};
 
 /// A larger file is always read as a recording.
@@ -57,13 +56,6 @@ impl Manifests {
             .read_to_end(&mut bytes)
             .ok()?;
         self.import(&file.name(), &bytes)
-    }
-
-    pub fn open_sample(&mut self) -> Vec<Entry> {
-        let entries = self.import("sample.yaml", MANIFEST.as_bytes());
-        entries
-            .and_then(Result::ok)
-            .expect("the sample is a manifest")
     }
 
     /// The file that a policy was read from, unless the policy came in a link.

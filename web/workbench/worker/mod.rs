@@ -83,9 +83,7 @@ impl Worker {
             .filter(|it| files.is_current(&it.recording));
         match (request, results) {
             (Request::OpenSample(sample), _) => files.open_sample(sample),
-            (Request::OpenSampleManifest, _) => {
-                send(&Reply::Policies(files.manifests.open_sample()));
-            }
+            (Request::OpenSampleManifest, _) => files.open_sample_manifest(),
             (Request::Accept(offer), _) => files.accept(offer),
             (Request::Compare(job), _) => {
                 self.tuning.set(None);
@@ -102,8 +100,17 @@ impl Worker {
                 self.tuning.set(Some(id));
                 spawn_local(async move { tuning::run(&results, id, &self.tuning).await });
             }
-            (Request::Chart { range, time_marks }, Some(results)) => {
-                send(&Reply::Chart(chart::draw(&results, range, time_marks)));
+            (
+                Request::Chart {
+                    range,
+                    time_marks,
+                    drawn,
+                },
+                Some(results),
+            ) => {
+                send(&Reply::Chart(chart::draw(
+                    &results, range, time_marks, &drawn,
+                )));
             }
             (Request::Explain { tick, policy }, Some(results)) => {
                 send(&Reply::Moment(results.explain(tick, &policy)));

@@ -10,6 +10,7 @@ use super::results::Results;
 use super::setup::Member;
 use super::{Slices, pause, send};
 use crate::protocol::{Advice, Frontier, Reply, Suggestion, Tuned};
+use crate::settings::Origin;
 
 /// Runs for as long as `active` holds its `id`.
 pub async fn run(results: &Results, id: u32, active: &Cell<Option<u32>>) {
@@ -49,12 +50,17 @@ fn display(results: &Results, findings: &Findings) -> Tuned {
         matched: frontier
             .matched
             .as_ref()
-            .map(|it| (it.settings(), it.outcome.into())),
+            .map(|it| (it.summary.clone(), it.outcome.into())),
     });
     let own = &results.setup.members[0];
-    let advice = findings.advice.as_ref().map(|advice| {
+    let advice = findings.advice.as_ref().and_then(|advice| {
+        let whole = findings
+            .frontiers
+            .iter()
+            .find(|it| it.policy == advice.policy)?
+            .current;
         let mut method = format!(
-            "Chosen on the load before {}. These numbers are from the rest of the recording.",
+            "The settings were chosen on the load before {}, and tested on the rest.",
             advice.tested_on.start.replace('T', " ")
         );
         if own.entry.is_from_manifest() && own.entry.is_edited() {
@@ -62,15 +68,15 @@ fn display(results: &Results, findings: &Findings) -> Tuned {
         } else if own.entry.is_from_manifest() && own.file.is_none() {
             method.push_str(" A link does not contain the manifest. Drop it to get a diff.");
         }
-        Advice {
+        Some(Advice {
             method,
             period: format!("Last {:.0} h", advice.tested_on.hours),
-            today: advice.today,
+            today: [advice.today, whole],
             suggestions: advice
                 .proposals()
                 .map(|(kind, it)| suggestion(own, kind, it))
                 .collect(),
-        }
+        })
     });
     Tuned {
         headline: advice.as_ref().and(findings.headline.first()).cloned(),
@@ -103,13 +109,14 @@ fn suggestion(own: &Member, kind: &str, proposal: &study::Proposal) -> Suggestio
     let changes: Vec<_> = proposal
         .changes
         .iter()
+        .filter(|_| own.entry.origin != Origin::BuiltIn)
         .map(|it| format!("Change {it}."))
         .collect();
     let file = own.file.as_ref().zip(proposal.manifest.as_ref());
     Suggestion {
         kind: sentence(kind),
         entry: own.entry.tuned(&proposal.summary, &proposal.policy),
-        tested: proposal.tested,
+        outcomes: [proposal.tested, proposal.whole],
         diff: proposal.diff.clone().unwrap_or_else(|| changes.join("\n")),
         file: file.and_then(|(file, text)| {
             Some((file.manifest.as_ref()?.path.clone(), file.encode(text)))
