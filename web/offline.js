@@ -9,18 +9,30 @@ const storing = new Map();
 self.addEventListener("install", () => self.skipWaiting());
 self.addEventListener("activate", (event) => event.waitUntil(self.clients.claim()));
 
+/** It is stored once in each life of this worker, and not for every page that is read. @type {Promise<void> | undefined} */
+let manual;
+
 // Each page lists its files, and has its own cache. The files of older versions are deleted.
 self.addEventListener("message", (event) => {
-  const [, page] = /\/(lab|workbench)(\.html)?$/.exec(new URL(event.source.url).pathname) ?? [];
-  const name = page ? `quorate-${page}` : "quorate";
-  // Without a network it has what was kept before.
-  event.waitUntil(keep(name, new Set(event.data)).catch(() => {}));
+  const path = new URL(event.source.url).pathname.slice(new URL(".", location.href).pathname.length);
+  const [, page] = /^(lab|workbench|manual)\b/.exec(path) ?? [];
+  const own = page === "manual" ? Promise.resolve() : keep(page ? `quorate-${page}` : "quorate", new Set(event.data));
+  const all = !page || page === "manual" ? own.then(() => (manual ??= keepManual())) : own;
+  // Without a network it has what was kept before. While the site is being built, the manual has no list.
+  event.waitUntil(all.catch(() => (manual = undefined)));
 });
 
 self.addEventListener("fetch", (event) => {
   const { method, url } = event.request;
   if (method === "GET" && new URL(url).origin === location.origin) event.respondWith(answer(event.request));
 });
+
+async function keepManual() {
+  const response = await fetch("manual/files.json", { cache: "no-cache" });
+  /** @type {string[]} */
+  const names = await response.json();
+  await keep("quorate-manual", new Set(names.map((name) => new URL(name, location.href).href)));
+}
 
 /**
  * @param {string} name
@@ -47,7 +59,7 @@ async function answer(request) {
   const url = new URL(request.url);
   await storing.get(url.href);
   // These files have the same name in every version, so the HTTP cache could mix two versions.
-  const isUnversioned = /\/quorate-(engine|front)[^/]*$|workbench[^/]*\.(js|wasm)$|\.css$/.test(url.pathname);
+  const isUnversioned = /\/quorate-(engine|front)[^/]*$|workbench[^/]*\.(js|wasm)$|manual\/.*\.js(on)?$|\.css$/.test(url.pathname);
   const response = await (isUnversioned ? fetch(url, { cache: "no-cache" }) : fetch(request)).catch(() => undefined);
   if (response && response.status < 500) return response;
   const find = () => caches.match(url, { ignoreSearch: true, ignoreVary: true });

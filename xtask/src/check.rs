@@ -75,7 +75,7 @@ fn kernel_without_std(workspace: &Workspace) -> Result<(), Error> {
     Ok(())
 }
 
-/// The scripts of the npm package, the page, its tests and the benchmarks. The package's build checks its types.
+/// The scripts of the npm package, the page, the manual, the tests and the benchmarks. The package's build checks its types.
 fn lint_scripts(workspace: &Workspace, tools: &Toolbox) -> Result<(), Error> {
     let directory = workspace.path("npm");
     tools.install_locked(&directory)?;
@@ -87,7 +87,7 @@ fn lint_scripts(workspace: &Workspace, tools: &Toolbox) -> Result<(), Error> {
                 "--config=npm/eslint.config.js",
                 "--ignore-pattern=bench/target",
             ])
-            .args(["npm", "bench", "web"])
+            .args(["npm", "bench", "web", "xtask/manual"])
             .current_dir(workspace.root()),
     )
 }

@@ -10,11 +10,14 @@ use clap::Args;
 
 use crate::cargo::{self, Profile};
 use crate::error::Error;
+use crate::tools::{Tool, Toolbox};
 use crate::workspace::{Workspace, copy_directory};
 use crate::{laboratory, pack, process, workbench};
 
 /// The variable that makes the hook return at once, and build in the background.
 const IN_BACKGROUND: &str = "QUORATE_SITE_IN_BACKGROUND";
+/// The variable with the repository's address, which the first screen and the installation page then show.
+const REPOSITORY: &str = "QUORATE_REPOSITORY";
 const WORKBENCH: &str = "workbench.html";
 
 /// Where to put the pages.
@@ -40,6 +43,11 @@ pub(crate) fn run(workspace: &Workspace, options: &Options) -> Result<(), Error>
         return build(workspace, profile, site);
     }
     let staged = trunk_directory("TRUNK_STAGING_DIR")?;
+    if let Some(address) = repository()? {
+        let page = staged.join("index.html");
+        let html = fs::read_to_string(&page).map_err(Error::file(&page))?;
+        fs::write(&page, with_repository(&html, &address)).map_err(Error::file(&page))?;
+    }
     if profile == Profile::Release {
         pack::arrange(workspace, &staged.join("quorate-front_bg.wasm"))?;
     }
@@ -67,6 +75,40 @@ pub(crate) fn run(workspace: &Workspace, options: &Options) -> Result<(), Error>
         .map_err(Error::file(&program))
 }
 
+fn repository() -> Result<Option<String>, Error> {
+    match env::var(REPOSITORY).ok().filter(|it| !it.is_empty()) {
+        Some(address) if !is_plain_address(&address) => Err(Error::Other(format!(
+            "{REPOSITORY} is `{address}`; set it to the repository's https:// address, without a user name or a query"
+        ))),
+        address => Ok(address),
+    }
+}
+
+/// Whether an address needs no escaping in HTML, Markdown or a shell. This also keeps a password out of the pages.
+fn is_plain_address(address: &str) -> bool {
+    let is_plain = |it: char| it.is_ascii_alphanumeric() || "-._~/:%".contains(it);
+    let rest = address
+        .strip_prefix("https://")
+        .or_else(|| address.strip_prefix("http://"));
+    rest.is_some_and(|it| !it.is_empty() && it.chars().all(is_plain))
+}
+
+/// The first screen with commands that install from the repository, and with a link to it.
+fn with_repository(page: &str, address: &str) -> String {
+    page.replace(
+        "--install-links <var>CHECKOUT</var>",
+        &format!("git+{address}"),
+    )
+    .replace(
+        "--path <var>CHECKOUT</var>/core",
+        &format!("--git {address}"),
+    )
+    .replace(
+        "<var>CHECKOUT</var> is the folder of Quorate's source.",
+        &format!("This builds it from <a href=\"{address}\">the repository</a>."),
+    )
+}
+
 fn trunk_directory(variable: &str) -> Result<PathBuf, Error> {
     let missing = || {
         Error::Other(format!(
@@ -91,6 +133,7 @@ fn build(workspace: &Workspace, profile: Profile, site: &Path) -> Result<(), Err
 fn build_in(workspace: &Workspace, profile: Profile, own: &Path, site: &Path) -> Result<(), Error> {
     let [manual, laboratory, workbench] =
         ["manual", "laboratory", "workbench"].map(|name| own.join(name));
+    Toolbox::complete(workspace, &[Tool::Node])?.install_locked(&workspace.path("xtask/manual"))?;
     let mut cargo = cargo::command(workspace);
     cargo.args([
         "run",
@@ -100,7 +143,7 @@ fn build_in(workspace: &Workspace, profile: Profile, own: &Path, site: &Path) ->
         "--package=quorate-manual",
         "--",
     ]);
-    process::run(cargo.arg(&manual))?;
+    process::run(cargo.arg(&manual).args(repository()?))?;
     copy_directory(&manual, site)?;
 
     laboratory::build(workspace, profile, &laboratory)?;
@@ -121,4 +164,29 @@ fn build_in(workspace: &Workspace, profile: Profile, own: &Path, site: &Path) ->
     workbench::build(workspace, profile, &workbench)?;
     copy_directory(&workbench, site)?;
     publish(WORKBENCH)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{is_plain_address, with_repository};
+
+    #[test]
+    fn the_first_screen_installs_from_the_repository() {
+        let page = with_repository(include_str!("../../index.html"), "https://example.org/q");
+        assert!(!page.contains("CHECKOUT"));
+        assert_eq!(page.matches("https://example.org/q").count(), 3);
+    }
+
+    #[test]
+    fn only_a_plain_web_address_is_accepted() {
+        assert!(is_plain_address("https://example.org:8443/~a/q.git"));
+        for address in [
+            "git@example.org:q",
+            "https://a:b@example.org",
+            "https://example.org/\"",
+            "https://",
+        ] {
+            assert!(!is_plain_address(address), "{address}");
+        }
+    }
 }

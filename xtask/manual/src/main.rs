@@ -1,14 +1,19 @@
 //! Renders the manual as HTML, so that it is served with the page and its links work offline.
 //!
-//! `quorate-manual OUT_DIR` writes `OUT_DIR/manual/`: a page for every Markdown file in `docs/` and for every Markdown
-//! file that those link to, their images, one stylesheet, and `files.json`. That file lists them all for the service
-//! worker, as paths relative to `OUT_DIR`. Every link is relative, so the site works below any base path.
+//! `quorate-manual OUT_DIR [REPOSITORY]` writes `OUT_DIR/manual/`: a page for every Markdown file in `docs/` and for
+//! every Markdown file that those link to, their images, one stylesheet, the scripts, the text for the search, and
+//! `files.json`. That file lists them all for the service worker, as paths relative to `OUT_DIR`. Every link is
+//! relative, so the site works below any base path. The installation page names `REPOSITORY`, if it is given.
+//!
+//! The libraries for search and highlighting come from `node_modules`, which `cargo xtask site` installs.
 
 mod page;
 mod paths;
+mod search;
 mod site;
 #[cfg(test)]
 mod tests;
+mod tree;
 
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
@@ -26,10 +31,13 @@ fn main() -> ExitCode {
 
 fn run() -> Result<(), String> {
     let arguments: Vec<_> = env::args_os().skip(1).collect();
-    let [folder] = &arguments[..] else {
-        return Err("pass the site's folder as the only argument: quorate-manual OUT_DIR".into());
+    let (folder, repository) = match &arguments[..] {
+        [folder] => (folder, None),
+        [folder, repository] => (folder, repository.to_str()),
+        _ => return Err("pass the site's folder: quorate-manual OUT_DIR [REPOSITORY]".into()),
     };
-    for (name, bytes) in site::build(&checkout())? {
+    let libraries = site::libraries(&checkout())?;
+    for (name, bytes) in site::build(&checkout(), repository, libraries)? {
         let path = Path::new(folder).join(name);
         (path.parent().map_or(Ok(()), fs::create_dir_all))
             .and_then(|()| fs::write(&path, bytes))

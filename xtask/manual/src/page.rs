@@ -14,10 +14,41 @@ pub(crate) const STYLESHEET: &str = "manual/manual.css";
 const TEMPLATE: &str = include_str!("page.html");
 
 /// A rendered page.
+#[derive(Default)]
 pub(crate) struct Page {
-    pub(crate) html: String,
+    pub(crate) title: String,
+    body: String,
     /// The files of the checkout that the page links to or shows, and that must therefore be served.
-    pub(crate) needs: Vec<String>,
+    pub(crate) links: Vec<Link>,
+    pub(crate) sections: Vec<Section>,
+}
+
+pub(crate) struct Link {
+    pub(crate) target: String,
+    /// The first cell of the link's table row, or else the heading above it. Empty before the second heading.
+    pub(crate) group: String,
+}
+
+/// A heading, and the plain text up to the next one.
+pub(crate) struct Section {
+    level: HeadingLevel,
+    pub(crate) heading: String,
+    pub(crate) anchor: String,
+    pub(crate) text: String,
+}
+
+impl Page {
+    /// The whole document for the file `source`, with the markup of the page tree.
+    pub(crate) fn html(&self, source: &str, tree: &str) -> String {
+        let address = served_at(source);
+        TEMPLATE
+            .replace("{root}", &relative(&address, ""))
+            .replace("{stylesheet}", &relative(&address, STYLESHEET))
+            .replace("{title}", &escape(&self.title))
+            .replace("{tree}", tree)
+            .replace("{contents}", &contents(&self.sections))
+            .replace("{body}", &self.body)
+    }
 }
 
 /// Renders `markdown`, which is the content of the file `source` of the checkout.
@@ -27,8 +58,8 @@ pub(crate) fn render(checkout: &Path, source: &str, markdown: &str) -> Page {
     let mut writer = Writer {
         checkout,
         source,
-        needs: Vec::new(),
-        headings: Vec::new(),
+        page: Page::default(),
+        group: String::new(),
         anchors: BTreeMap::new(),
         link_end: None,
     };
@@ -39,33 +70,27 @@ pub(crate) fn render(checkout: &Path, source: &str, markdown: &str) -> Page {
     let body = body
         .replace("<table>", "<div class=\"table\" tabindex=\"0\"><table>")
         .replace("</table>", "</table></div>")
-        .replace("<pre>", "<pre tabindex=\"0\">");
-    let address = served_at(source);
-    let title = writer.headings.first().map_or(source, |it| &it.text);
-    let html = TEMPLATE
-        .replace("{root}", &relative(&address, ""))
-        .replace("{stylesheet}", &relative(&address, STYLESHEET))
-        .replace("{title}", &escape(title))
-        .replace("{contents}", &contents(&writer.headings))
-        .replace("{body}", &body);
+        .replace("<pre>", "<div class=\"sample\"><pre tabindex=\"0\">")
+        .replace("</pre>", "</pre></div>");
+    let first = writer.page.sections.first();
     Page {
-        html,
-        needs: writer.needs,
+        title: first.map_or(source, |it| &it.heading).to_owned(),
+        body,
+        ..writer.page
     }
 }
 
-struct Heading {
-    level: HeadingLevel,
-    text: String,
-    anchor: String,
+pub(crate) fn escape(text: &str) -> String {
+    text.replace('&', "&amp;").replace('<', "&lt;")
 }
 
-/// Rewrites the links and headings of one page.
+/// Rewrites the links and headings of one page, and collects them.
 struct Writer<'a> {
     checkout: &'a Path,
     source: &'a str,
-    needs: Vec<String>,
-    headings: Vec<Heading>,
+    page: Page,
+    /// The group of the next link.
+    group: String,
     /// How often each anchor has occurred.
     anchors: BTreeMap<String, usize>,
     /// The markup that ends the current link, if that is shown as text.
@@ -76,7 +101,9 @@ impl Writer<'_> {
     /// The replacement for the first of `events`.
     fn rewrite<'e>(&mut self, events: &[Event<'e>]) -> Event<'e> {
         let mut event = events[0].clone();
+        self.collect_text(&event);
         match &mut event {
+            Event::Start(Tag::TableRow) => self.group = text_until(events, TagEnd::TableCell),
             Event::Start(Tag::Heading { level, id, .. }) => {
                 let text = text_until(events, TagEnd::Heading(*level));
                 *id = Some(self.add_heading(*level, text).into());
@@ -104,6 +131,22 @@ impl Writer<'_> {
         event
     }
 
+    fn collect_text(&mut self, event: &Event) {
+        let Some(section) = self.page.sections.last_mut() else {
+            return;
+        };
+        match event {
+            Event::Text(text) | Event::Code(text) => section.text.push_str(text),
+            // The text so far is the heading's own.
+            Event::End(TagEnd::Heading(_)) => section.text.clear(),
+            Event::SoftBreak
+            | Event::Start(Tag::Paragraph | Tag::Item | Tag::TableCell | Tag::CodeBlock(_)) => {
+                section.text.push(' ')
+            }
+            _ => {}
+        }
+    }
+
     /// Records a heading and returns its anchor, spelled and numbered as GitHub does.
     fn add_heading(&mut self, level: HeadingLevel, text: String) -> String {
         let mut anchor = text.to_lowercase().replace(' ', "-");
@@ -113,10 +156,14 @@ impl Writer<'_> {
             anchor = format!("{anchor}-{earlier}");
         }
         *earlier += 1;
-        self.headings.push(Heading {
+        if level != HeadingLevel::H1 {
+            self.group.clone_from(&text);
+        }
+        self.page.sections.push(Section {
             level,
-            text,
+            heading: text,
             anchor: anchor.clone(),
+            text: String::new(),
         });
         anchor
     }
@@ -132,7 +179,10 @@ impl Writer<'_> {
     /// Records that `file` must be served, and returns the link to it.
     fn serve(&mut self, file: String) -> String {
         let link = relative(&served_at(self.source), &served_at(&file));
-        self.needs.push(file);
+        self.page.links.push(Link {
+            target: file,
+            group: self.group.clone(),
+        });
         link
     }
 }
@@ -162,19 +212,22 @@ fn location(path: &str, text: &str) -> String {
 }
 
 /// The list of a page's sections, if it has enough to need one.
-fn contents(headings: &[Heading]) -> String {
-    let sections = || headings.iter().filter(|it| it.level == HeadingLevel::H2);
+fn contents(all: &[Section]) -> String {
+    let sections = || all.iter().filter(|it| it.level == HeadingLevel::H2);
     if sections().count() < 3 {
         return String::new();
     }
     let mut list = String::from("<nav class=\"contents\" aria-label=\"On this page\"><ul>\n");
-    for Heading { text, anchor, .. } in sections() {
-        writeln!(list, "<li><a href=\"#{anchor}\">{}</a></li>", escape(text))
-            .expect("writing to a string cannot fail");
+    for Section {
+        heading, anchor, ..
+    } in sections()
+    {
+        writeln!(
+            list,
+            "<li><a href=\"#{anchor}\">{}</a></li>",
+            escape(heading)
+        )
+        .expect("writing to a string cannot fail");
     }
     list + "</ul></nav>"
-}
-
-fn escape(text: &str) -> String {
-    text.replace('&', "&amp;").replace('<', "&lt;")
 }

@@ -1,4 +1,4 @@
-//! Collects the manual's files: its pages, what they link to, the stylesheet and the list of files.
+//! Collects the manual's files: its pages, what they link to, the stylesheet, the scripts and the list of files.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -6,41 +6,118 @@ use std::{fs, io};
 
 use crate::page::{self, STYLESHEET};
 use crate::paths::{is_markdown, served_at};
+use crate::search;
+use crate::tree::Tree;
 
 const STYLES: [&str; 4] = ["tokens", "base", "masthead", "manual"];
 
-/// Every file of the manual, by its path on the site.
+/// The name and the source of each script.
+const SCRIPTS: [(&str, &str); 3] = [
+    ("manual.js", "xtask/manual/src/manual.js"),
+    ("search.js", "xtask/manual/src/search.js"),
+    ("theme.js", "web/front/theme.js"),
+];
+
+/// The grammars of highlight.js that `manual.js` names.
+const GRAMMARS: [&str; 7] = ["bash", "javascript", "json", "rust", "shell", "xml", "yaml"];
+
+const INSTALLATION: &str = "docs/install.md";
+
+/// Files by their path on the site.
+pub(crate) type Files = BTreeMap<String, Vec<u8>>;
+
+/// Adds every file of the manual to `files`.
 ///
 /// # Errors
 ///
-/// A page, an image or a stylesheet cannot be read.
-pub(crate) fn build(checkout: &Path) -> Result<BTreeMap<String, Vec<u8>>, String> {
-    let read = |path: &str| {
-        fs::read(checkout.join(path)).map_err(|error| format!("cannot read {path}: {error}"))
-    };
+/// A page, an image, a script or a stylesheet cannot be read.
+pub(crate) fn build(
+    checkout: &Path,
+    repository: Option<&str>,
+    mut files: Files,
+) -> Result<Files, String> {
     let mut pending =
         pages_in(checkout, "docs").map_err(|error| format!("cannot list docs/: {error}"))?;
-    let mut files = BTreeMap::new();
+    let mut pages = BTreeMap::new();
     while let Some(source) = pending.pop() {
-        let name = served_at(&source);
-        if files.contains_key(&name) {
-            continue;
+        if !is_markdown(&source) {
+            files.insert(served_at(&source), read(checkout, &source)?);
+        } else if !pages.contains_key(&source) {
+            let mut markdown = String::from_utf8_lossy(&read(checkout, &source)?).into_owned();
+            if let Some(address) = repository.filter(|_| source == INSTALLATION) {
+                markdown = with_repository(&markdown, address)?;
+            }
+            let page = page::render(checkout, &source, &markdown);
+            pending.extend(page.links.iter().map(|link| link.target.clone()));
+            pages.insert(source, page);
         }
-        let mut bytes = read(&source)?;
-        if is_markdown(&source) {
-            let page = page::render(checkout, &source, &String::from_utf8_lossy(&bytes));
-            pending.extend(page.needs);
-            bytes = page.html.into_bytes();
-        }
-        files.insert(name, bytes);
     }
-    let styles = STYLES.map(|name| read(&format!("web/styles/{name}.css")));
+    let tree = Tree::of(&pages);
+    for (source, page) in &pages {
+        files.insert(
+            served_at(source),
+            page.html(source, &tree.html(source)).into(),
+        );
+    }
+    files.insert(search::SECTIONS.to_owned(), search::sections(&pages).into());
+    for (name, source) in SCRIPTS {
+        files.insert(format!("manual/{name}"), read(checkout, source)?);
+    }
+    let styles = STYLES.map(|name| read(checkout, &format!("web/styles/{name}.css")));
     let styles: Vec<Vec<u8>> = styles.into_iter().collect::<Result<_, _>>()?;
     files.insert(STYLESHEET.to_owned(), styles.concat());
     let names: Vec<String> = files.keys().map(|name| format!("\"{name}\"")).collect();
     let list = format!("[\n{}\n]\n", names.join(",\n"));
     files.insert("manual/files.json".to_owned(), list.into_bytes());
     Ok(files)
+}
+
+/// The third-party scripts with their licences, at the paths that the import map in `page.html` expects.
+///
+/// # Errors
+///
+/// The npm packages are not installed.
+pub(crate) fn libraries(checkout: &Path) -> Result<Files, String> {
+    let grammars =
+        GRAMMARS.map(|name| format!("@highlightjs/cdn-assets/es/languages/{name}.min.js"));
+    let others = [
+        "@highlightjs/cdn-assets/es/core.min.js",
+        "@highlightjs/cdn-assets/LICENSE",
+        "minisearch/dist/es/index.js",
+        "minisearch/LICENSE.txt",
+    ];
+    let file = |path: &str| {
+        let bytes = read(checkout, &format!("xtask/manual/node_modules/{path}"))
+            .map_err(|error| format!("{error}; run `npm ci` in xtask/manual"))?;
+        let name = path.replace("@highlightjs/cdn-assets", "highlight");
+        Ok((format!("manual/libraries/{name}"), bytes))
+    };
+    grammars
+        .iter()
+        .map(String::as_str)
+        .chain(others)
+        .map(file)
+        .collect()
+}
+
+/// Puts the repository's address into the commands, and replaces the paragraph that explains its placeholder.
+fn with_repository(markdown: &str, address: &str) -> Result<String, String> {
+    let parts: Vec<_> = markdown.split("<!-- repository -->").collect();
+    let [before, _, after] = parts[..] else {
+        return Err(format!(
+            "{INSTALLATION} must have one paragraph between two `<!-- repository -->` comments"
+        ));
+    };
+    let after = after
+        .replace("git+URL", &format!("git+{address}"))
+        .replace("--git URL", &format!("--git {address}"));
+    Ok(format!(
+        "{before}The repository is at <{address}>. To get a checkout, run `git clone {address}`.{after}"
+    ))
+}
+
+fn read(checkout: &Path, path: &str) -> Result<Vec<u8>, String> {
+    fs::read(checkout.join(path)).map_err(|error| format!("cannot read {path}: {error}"))
 }
 
 /// The Markdown files in a folder and below it.

@@ -1,6 +1,6 @@
 //! Tests on the real manual, and on small pages for the cases that it may not contain.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::paths::{relative, resolve};
 use crate::{checkout, page, site};
@@ -9,13 +9,18 @@ use crate::{checkout, page, site};
 const OTHER_PAGES: [&str; 3] = ["", "lab.html", "workbench.html"];
 
 fn manual() -> BTreeMap<String, String> {
-    let files = site::build(&checkout()).expect("the manual builds");
+    manual_of(None)
+}
+
+fn manual_of(repository: Option<&str>) -> BTreeMap<String, String> {
+    let files = site::build(&checkout(), repository, BTreeMap::new()).expect("the manual builds");
     let as_text = |(name, bytes): (_, Vec<u8>)| (name, String::from_utf8_lossy(&bytes).into());
     files.into_iter().map(as_text).collect()
 }
 
 fn guide(markdown: &str) -> String {
-    page::render(&checkout(), "docs/guides/raft.md", markdown).html
+    let source = "docs/guides/raft.md";
+    page::render(&checkout(), source, markdown).html(source, "")
 }
 
 /// The values of an attribute in the tags of a page. Text and code samples have no unescaped `<`.
@@ -80,6 +85,48 @@ fn the_list_of_files_names_every_other_file() {
 }
 
 #[test]
+fn the_tree_lists_every_page_once_and_marks_the_current_one() {
+    let files = manual();
+    let current = "manual/guides/undo.html";
+    let (_, rest) = files[current].split_once("<details").expect("a tree");
+    let (tree, _) = rest.split_once("</nav>").expect("its end");
+    let mut listed = vec!["manual/index.html".to_owned()];
+    listed.extend(
+        attributes(tree, "href")
+            .iter()
+            .map(|it| resolve(current, it)),
+    );
+    assert_eq!(listed[1], "manual/install.html");
+    listed.sort();
+    let pages = files.iter().filter(|it| it.1.starts_with("<!doctype"));
+    assert!(listed.iter().eq(pages.map(|it| it.0)), "{listed:?}");
+    assert!(tree.contains("<details open><summary>Documents<"), "{tree}");
+    assert!(tree.contains("undo.html\" aria-current"), "{tree}");
+}
+
+#[test]
+fn no_heading_takes_an_id_of_the_template() {
+    for (name, html) in manual().iter().filter(|it| it.1.starts_with("<!doctype")) {
+        let ids = attributes(html, "id");
+        assert_eq!(
+            ids.iter().collect::<BTreeSet<_>>().len(),
+            ids.len(),
+            "{name}"
+        );
+    }
+}
+
+#[test]
+fn the_installation_page_names_the_repository_if_it_is_known() {
+    let page = |repository| manual_of(repository)["manual/install.html"].clone();
+    let known = page(Some("https://example.org/q.git"));
+    assert!(known.contains("npm install git+https://example.org/q.git"));
+    assert!(known.contains("href=\"https://example.org/q.git\""));
+    assert!(!known.contains("URL</code>") && !known.contains("--git URL"));
+    assert!(page(None).contains("<code>URL</code> is the address"));
+}
+
+#[test]
 fn a_link_to_source_code_becomes_its_path() {
     let html = guide("[the host](../../core/host/src/lib.rs), [`core/host`](../../core/host)");
     let expected = "<p>the host <span class=\"source\">(<code>core/host/src/lib.rs</code> in the repository)</span>, \
@@ -106,7 +153,13 @@ fn anchors_are_those_of_github() {
     let html = guide("# A <b\n## `Doc.text()`, and *more*?\n## Limits\n### Limits");
     let ids = attributes(&html, "id");
     assert!(
-        ids.ends_with(&["a-b", "doctext-and-more", "limits", "limits-1"]),
+        ids.ends_with(&[
+            "a-b",
+            "doctext-and-more",
+            "limits",
+            "limits-1",
+            "search-dialog"
+        ]),
         "{ids:?}"
     );
     assert!(html.contains("<title>A &lt;b"), "{html}");

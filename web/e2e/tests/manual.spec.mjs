@@ -1,0 +1,36 @@
+// The manual's search, page tree, code samples and theme switch.
+import { AxeBuilder } from "@axe-core/playwright";
+import { expect, test } from "@playwright/test";
+import { CI, QUICK } from "./tags.mjs";
+
+test.use({ permissions: ["clipboard-read", "clipboard-write"] });
+
+test("a search by keyboard loads the index, forgives a typo and opens the section", QUICK, async ({ page }) => {
+  await page.goto("/manual/guides/undo.html");
+  await expect(page.locator("pre .hljs-keyword").first()).toBeVisible();
+  const loaded = await page.evaluate(() => performance.getEntriesByType("resource").map(({ name }) => name));
+  expect(loaded.filter((name) => name.includes("search"))).toEqual([]);
+  await page.keyboard.press("/");
+  await page.keyboard.type("workbench limts");
+  await expect(page.getByRole("dialog").getByRole("link").first()).toContainText("The Scaling workbench › Limits");
+  await page.keyboard.press("ArrowDown");
+  await page.keyboard.press("Enter");
+  await expect(page).toHaveURL(/manual\/guides\/workbench\.html#limits$/);
+});
+
+test("on a phone, the tree, a copy button and the theme switch work and are accessible", CI, async ({ page }) => {
+  const violations = async () => (await new AxeBuilder({ page }).analyze()).violations;
+  await page.setViewportSize({ width: 360, height: 740 });
+  await page.goto("/manual/index.html");
+  await page.getByRole("button", { name: "Switch between light and dark" }).click();
+  await page.getByRole("button", { name: "Pages" }).click();
+  const tree = page.getByRole("navigation", { name: "Manual" });
+  await tree.getByText("Documents", { exact: true }).first().click();
+  await tree.getByRole("link", { name: "Inspecting a document" }).click();
+  await expect(page.locator("html")).toHaveAttribute("data-theme", "dark");
+
+  await page.locator(".sample:has(.language-console)").first().getByRole("button", { name: "Copy" }).click();
+  await expect.poll(() => page.evaluate(() => navigator.clipboard.readText())).toMatch(/^(quorate [^\n]*\n?)+$/);
+  expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(360);
+  expect(await violations()).toEqual([]);
+});
