@@ -13,7 +13,7 @@ worker.addEventListener("message", ({ data }) => typeof data === "string" && fai
 /** Opens files once the module has started. @type {(files: File[], isAdded: boolean) => void} */
 let openFiles = (...early) => worker.addEventListener("message", () => openFiles(...early), { once: true });
 
-window.quorate = { attach, download, fail, reveal, setLink };
+window.quorate = { attach, download, fail, reveal, setLink, startOver };
 
 addEventListener("dragover", (event) => event.dataTransfer?.types.includes("Files") && event.preventDefault());
 addEventListener("drop", (event) => {
@@ -25,17 +25,6 @@ addEventListener("change", ({ target }) => {
   if (!(target instanceof HTMLInputElement) || !target.files) return;
   openFiles([...target.files], "adds" in target.dataset);
   target.value = "";
-});
-
-byId("theme").addEventListener("click", () => {
-  const { dataset } = document.documentElement;
-  const isDark = dataset.theme ? dataset.theme === "dark" : matchMedia("(prefers-color-scheme: dark)").matches;
-  dataset.theme = isDark ? "light" : "dark";
-  try {
-    localStorage.setItem("quorate.theme", dataset.theme);
-  } catch {
-    // The theme then lasts for this visit.
-  }
 });
 
 byId("copy").addEventListener("click", async () => {
@@ -110,17 +99,20 @@ function setLink(fragment) {
   history.replaceState(null, "", fragment ? `#${fragment}` : location.pathname);
 }
 
-/** Has the service worker store this page, and then the manual. */
+/** Opens the original note. The browser's Back button returns to the visitor's edits. */
+function startOver() {
+  if (location.hash) history.pushState(null, "", location.pathname);
+  dispatchEvent(new Event("hashchange"));
+}
+
+/** Has the service worker store this page. It then stores the manual. */
 async function keepForOffline() {
   await navigator.serviceWorker.register("offline.js");
   const { active } = await navigator.serviceWorker.ready;
   /** The laboratory stores its own modules. @param {string} name */
   const isOwn = (name) => !/\/quorate-(web|engine)[^/]*$/.test(name);
   const loaded = performance.getEntriesByType("resource").map(({ name }) => name).filter(isOwn);
-  const response = await fetch("manual/files.json");
-  // While the site is being built, there is no list.
-  const manual = await response.json().catch(() => []);
-  const files = ["./", WORKER, "quorate-front.js", "handover.js", ...loaded, "manual/files.json", ...manual];
+  const files = ["./", WORKER, "quorate-front.js", "handover.js", ...loaded];
   active?.postMessage(files.map((name) => new URL(name, location.href).href));
 }
 

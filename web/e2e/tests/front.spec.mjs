@@ -69,6 +69,38 @@ test("offline edits and an undo merge, by keyboard, and the link reproduces them
   }).toPass();
 });
 
+test("every device shows all of a long list, and Back undoes starting over", async ({ page }) => {
+  await openUntouched(page);
+  for (const item of ["Rope", "Lamp"]) {
+    await device(page, "Phone").getByLabel("Add an item").fill(item);
+    await page.keyboard.press("Enter");
+  }
+  await expect(device(page, "Laptop").getByText("Lamp")).toBeAttached();
+  for (const name of ["Phone", "Laptop"]) {
+    await expect(device(page, name).getByText("Tent")).toBeInViewport({ ratio: 0.9, timeout: 5_000 });
+    await expect(device(page, name).getByLabel("Add an item")).toBeInViewport({ ratio: 0.9, timeout: 5_000 });
+  }
+  await expect(page).toHaveURL(/#d1\..{20}/);
+  await page.getByRole("button", { name: "Start over" }).click();
+  await expect(device(page, "Phone").getByText("Rope")).toBeHidden();
+  await page.goBack();
+  await expect(device(page, "Phone").getByText("Rope")).toBeVisible();
+});
+
+test("an update does not replace a value that is being typed", async ({ page }) => {
+  await openUntouched(page);
+  await choose(page, await save(page, "trip"));
+  await device(page, "Phone").getByRole("button", { name: "Open list" }).click();
+  await device(page, "Phone").getByRole("button", { name: "Open map" }).first().click();
+  const title = (name) => device(page, name).getByRole("textbox", { name: "title" });
+  await page.getByRole("switch", { name: "Laptop is online" }).click();
+  await title("Laptop").fill('"Tarp"');
+  await title("Phone").fill('"Hamm');
+  await page.getByRole("switch", { name: "Laptop is online" }).dispatchEvent("click");
+  await expect(title("Tablet")).toHaveValue('"Tarp"');
+  expect(await title("Phone").inputValue()).toBe('"Hamm');
+});
+
 test("an update that arrives during a composition disturbs neither it nor the caret", async ({ page }) => {
   await openUntouched(page);
   await page.getByRole("switch", { name: "Laptop is online" }).click();
@@ -139,6 +171,8 @@ test("on a phone, it fits and works by touch", async ({ browser }) => {
   const context = await browser.newContext(phone);
   const page = await context.newPage();
   await openUntouched(page);
+  const top = async (name) => (await device(page, name).boundingBox()).y;
+  expect(await top("Laptop")).toBeLessThan(await top("Install"));
   await device(page, "Phone").getByRole("checkbox", { name: "Tent" }).tap();
   await expect(device(page, "Tablet").getByRole("checkbox", { name: "Tent" })).toBeChecked();
   expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(360);
@@ -158,8 +192,10 @@ test("the first screen and the manual open without a network", QUICK, async ({ p
   }
   await page.reload();
   await expect(note(page, "Tablet")).toHaveValue(NOTE);
-  await page.getByRole("link", { name: "Install from a checkout" }).click();
+  await page.getByRole("link", { name: "How to install" }).click();
   await expect(page.getByRole("heading", { level: 1 })).toHaveText("Installation");
   await page.getByRole("link", { name: "Manual", exact: true }).click();
-  await expect(page.getByRole("heading", { name: "The Quorate manual" })).toBeVisible();
+  await page.getByRole("button", { name: "Search the manual" }).click();
+  await page.keyboard.type("glossary");
+  await expect(page.getByRole("dialog").getByRole("link").first()).toContainText("Glossary");
 });

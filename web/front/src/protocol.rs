@@ -100,8 +100,8 @@ pub(crate) struct View {
     pub(crate) screens: [Screen; 3],
     pub(crate) messages: Vec<Message>,
     pub(crate) status: String,
-    /// The last merge, or why the last edit was refused.
-    pub(crate) news: Sentence,
+    /// Each conflict of the last merge, or why the last edit was refused.
+    pub(crate) news: Vec<Sentence>,
     pub(crate) inside: Inside,
 }
 

@@ -181,17 +181,7 @@ fn row(screen: Memo<Screen>, device: Device, first: &Row) -> AnyView {
             </label>
         }
         .into_any(),
-        Control::Json => view! {
-            <label>
-                <span>{label}</span>
-                <input
-                    class="json"
-                    prop:value=value
-                    on:change=move |event| edit(device, Edit::Set(id, event_target_value(&event)))
-                />
-            </label>
-        }
-        .into_any(),
+        Control::Json => json_field(device, id, label, value),
         Control::Counter => action(Box::new(move || edit(device, Edit::Increment(id)))),
         Control::Container => action(Box::new(move || act(Action::Enter(id)))),
         Control::ReadOnly => view! { <span>{label}</span><span class="sub">{value}</span> }.into_any(),
@@ -206,6 +196,38 @@ fn row(screen: Memo<Screen>, device: Device, first: &Row) -> AnyView {
                 on:click=move |_| edit(device, Edit::Remove(id))
             ></button>
         </li>
+    }
+    .into_any()
+}
+
+/// A value as JSON. An update from another device does not replace what the visitor is typing.
+fn json_field(device: Device, id: usize, label: Memo<String>, value: Memo<String>) -> AnyView {
+    let (field, is_typing) = (NodeRef::<Input>::new(), StoredValue::new(false));
+    let change = move |event| {
+        is_typing.set_value(false);
+        edit(device, Edit::Set(id, event_target_value(&event)));
+    };
+    // Leaving the field without a change shows an update that was held back.
+    let leave = move |_| {
+        if let (Some(true), Some(field)) = (
+            is_typing.try_get_value(),
+            field.try_get_untracked().flatten(),
+        ) {
+            is_typing.set_value(false);
+            field.set_value(&value.get_untracked());
+        }
+    };
+    let shown = move || {
+        let draft = field.get_untracked().filter(|_| is_typing.get_value());
+        let value = value.get();
+        draft.map_or(value, |it| it.value())
+    };
+    view! {
+        <label>
+            <span>{label}</span>
+            <input class="json" node_ref=field prop:value=shown
+                on:input=move |_| is_typing.set_value(true) on:change=change on:blur=leave />
+        </label>
     }
     .into_any()
 }

@@ -28,6 +28,8 @@ extern "C" {
     fn attach(on_start: &JsValue, on_touch: &JsValue, on_files: &JsValue) -> Worker;
     #[wasm_bindgen(js_namespace = quorate)]
     fn fail(detail: &str);
+    #[wasm_bindgen(js_namespace = quorate, js_name = startOver)]
+    fn start_over();
 }
 
 pub(crate) fn start() {

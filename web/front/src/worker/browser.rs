@@ -50,6 +50,13 @@ impl Entry {
         str::from_utf8(&self.key).unwrap_or_default()
     }
 
+    fn label(&self, index: usize) -> String {
+        match self.key() {
+            Key::Name(name) => shorten(name, 80),
+            Key::Item(_) => index.to_string(),
+        }
+    }
+
     fn item(key: Vec<u8>) -> Self {
         Self {
             parent: Some(example::checklist()),
@@ -120,7 +127,7 @@ impl Browser {
         } else {
             titles.join(" / ")
         };
-        let (entries, total) = self.page(doc);
+        let (entries, total) = self.page(doc, self.place(), self.offset);
         let end = self.offset + entries.len();
         let mut screen = Screen {
             title,
@@ -154,10 +161,30 @@ impl Browser {
         screen
     }
 
-    /// The event that wrote a row's value.
-    pub(super) fn dot_of(&self, doc: &Doc, id: usize) -> Option<Dot> {
-        let entry = self.entries.get(id)?;
-        inspect::value_dot(doc, entry.parent.as_ref()?, entry.key())
+    /// The event that wrote a row's value, with the row's label. A top-level container has no event of its own, so
+    /// those of its first contents stand for it.
+    pub(super) fn events_of(&self, doc: &Doc, row: &Row) -> Vec<(String, Dot)> {
+        let event = |label: String, entry: &Entry| {
+            Some((
+                label,
+                inspect::value_dot(doc, entry.parent.as_ref()?, entry.key())?,
+            ))
+        };
+        let entry = &self.entries[row.id];
+        match (&entry.parent, &entry.place) {
+            (None, Some(text)) if text.shape() == Shape::Text => {
+                let runs = inspect::text_runs(doc, text).into_iter().take(PAGE);
+                runs.map(|run| (run.text, run.dot)).collect()
+            }
+            (None, Some(place)) => {
+                let children = self.page(doc, Some(place), 0).0;
+                let events = children.iter().enumerate().filter_map(|(index, child)| {
+                    event(format!("{}/{}", row.label, child.label(index)), child)
+                });
+                events.collect()
+            }
+            _ => Vec::from_iter(event(row.label.clone(), entry)),
+        }
     }
 
     /// Returns a caption for an edit that is about to be made, and a name for what it removes.
@@ -268,20 +295,16 @@ impl Browser {
             })
     }
 
-    /// The entries in view, and the number of all.
-    fn page(&self, doc: &Doc) -> (Vec<Entry>, usize) {
-        let Some(parent) = self.place() else {
+    /// One page of the entries of a container or of the top level, and the number of all.
+    fn page(&self, doc: &Doc, parent: Option<&Place>, offset: usize) -> (Vec<Entry>, usize) {
+        let Some(parent) = parent else {
             let entry = |(name, place): (String, Place)| Entry {
                 parent: None,
                 key: name.into_bytes(),
                 place: Some(place),
             };
             return (
-                doc.places()
-                    .skip(self.offset)
-                    .take(PAGE)
-                    .map(entry)
-                    .collect(),
+                doc.places().skip(offset).take(PAGE).map(entry).collect(),
                 doc.places().count(),
             );
         };
@@ -301,7 +324,7 @@ impl Browser {
                 let page = if self.is_example {
                     0..usize::MAX
                 } else {
-                    self.offset..self.offset + PAGE
+                    offset..offset + PAGE
                 };
                 (
                     page.map_while(|index| doc.item(parent, index))
@@ -312,7 +335,7 @@ impl Browser {
             }
             Shape::Map | Shape::Set => {
                 let names = doc.names(parent);
-                let names = names.split('\0').skip(1 + self.offset).take(PAGE);
+                let names = names.split('\0').skip(1 + offset).take(PAGE);
                 (
                     names.map(|name| entry(name.as_bytes())).collect(),
                     doc.len(parent),
@@ -332,10 +355,7 @@ impl Browser {
             .parent
             .as_ref()
             .and_then(|parent| inspect::value_dot(doc, parent, entry.key()));
-        let mut label = match entry.key() {
-            Key::Name(name) => shorten(name, 80),
-            Key::Item(_) => index.to_string(),
-        };
+        let mut label = entry.label(index);
         let (control, value) = match (&entry.place, held) {
             (Some(fields), _) if self.is_example => {
                 (label, dot) = (

@@ -110,14 +110,11 @@ fn cells(session: &Session, doc: &Doc, screen: &Screen) -> Vec<Cell> {
             }
         }
     } else {
-        for row in &screen.rows {
-            cells.extend(
-                session
-                    .browser
-                    .dot_of(doc, row.id)
-                    .map(|dot| (0, cell(&row.label, dot))),
-            );
-        }
+        let events = screen
+            .rows
+            .iter()
+            .flat_map(|row| session.browser.events_of(doc, row));
+        cells.extend(events.map(|(label, dot)| (0, cell(&label, dot))));
     }
     let records = doc
         .store()

@@ -1,53 +1,88 @@
 //! Sentences about concurrent edits. The facts and the rules come from [`inspect::compare`](quorate_crdt::inspect).
 
-use quorate_crdt::inspect::{Action, Comparison, Edit, Outcome};
+use quorate_crdt::Dot;
+use quorate_crdt::inspect::{Action, Comparison, Conflict, Edit, Outcome};
 
+use super::example;
 use super::session::Session;
 use super::text::{count, quote, shorten};
 use crate::protocol::{DEVICES, Device, Sentence};
 
-/// Describes the first conflict that a delivery decided. `comparison` is that of the receiver and the sender before it.
-pub(super) fn conflict(
+/// Describes each conflict between a receiver and a sender, and returns it with the ID of the sender's edit.
+///
+/// Call it before the delivery: afterwards, no device may have the name of a deleted item.
+pub(super) fn conflicts(
     session: &Session,
     comparison: &Comparison,
     devices: [Device; 2],
-) -> Option<Sentence> {
-    let version = session.version(devices[0]);
-    // The sender may have made further edits, which have not arrived yet.
-    let has_arrived = |edit: &Edit| edit.dot.is_none_or(|dot| version.contains(dot));
-    let conflict = comparison
-        .conflicts
-        .items
-        .iter()
-        .find(|it| has_arrived(&it.second))?;
-    let side = |edit: &Edit, device: Device| {
-        let name = edit
-            .writer()
-            .map_or_else(|| DEVICES[device].to_owned(), |id| session.writers.name(id));
-        let what = match (session.browser.is_example(), edit.action) {
-            (true, Action::Wrote) if edit.preview == "true" => "ticked an item".to_owned(),
-            (true, Action::Wrote) if edit.preview == "false" => "unticked an item".to_owned(),
-            (true, Action::Created | Action::Wrote) => "added an item".to_owned(),
-            (true, Action::Deleted) => "deleted an item".to_owned(),
-            _ => what_happened(edit),
+) -> Vec<(Option<Dot>, Sentence)> {
+    let describe = |conflict: &Conflict| {
+        let edits = [&conflict.first, &conflict.second];
+        let titles = [0, 1].map(|side| item_title(session, edits[side], devices[side]));
+        let [first, second] = [0, 1].map(|side| {
+            let name = edits[side].writer().map(|id| session.writers.name(id));
+            // A deleted item has its title only in the other copy.
+            let title = titles[side].as_ref().or(titles[1 - side].as_ref());
+            (
+                name.unwrap_or_else(|| DEVICES[devices[side]].to_owned()),
+                title.map_or_else(
+                    || what_happened(edits[side]),
+                    |it| item_edit(edits[side], it),
+                ),
+            )
+        });
+        let outcome = match (conflict.outcome, joined_words(session, comparison, edits)) {
+            (Outcome::First, _) => format!("{} wins", first.0),
+            (Outcome::Second, _) => format!("{} wins", second.0),
+            (Outcome::Both, Some(word)) => {
+                format!("both edits are kept, and join as {}", quote(&word))
+            }
+            (Outcome::Both, None) => "both edits are kept".to_owned(),
         };
-        (name, what)
-    };
-    let (first, second) = (
-        side(&conflict.first, devices[0]),
-        side(&conflict.second, devices[1]),
-    );
-    let outcome = match conflict.outcome {
-        Outcome::First => format!("{} wins", first.0),
-        Outcome::Second => format!("{} wins", second.0),
-        Outcome::Both => "both edits are kept".to_owned(),
-    };
-    Some(Sentence {
-        lead: format!(
+        let lead = format!(
             "{} {} while {} {}: {outcome}.",
             first.0, first.1, second.0, second.1
-        ),
-        rest: conflict.rule.sentence().to_owned(),
+        );
+        let rest = conflict.rule.sentence().to_owned();
+        (conflict.second.dot, Sentence { lead, rest })
+    };
+    comparison.conflicts.items.iter().map(describe).collect()
+}
+
+/// The title of the example's item that a device wrote to.
+fn item_title(session: &Session, edit: &Edit, device: Device) -> Option<String> {
+    if !session.browser.is_example() || edit.action == Action::Deleted {
+        return None;
+    }
+    let index = edit.path.split('/').nth(2)?.parse().ok()?;
+    let doc = session.doc(device);
+    Some(example::title_of(
+        doc,
+        doc.item(&example::checklist(), index)?,
+    ))
+}
+
+fn item_edit(edit: &Edit, title: &str) -> String {
+    let verb = match (edit.action, edit.preview.as_str()) {
+        (Action::Wrote, "true") => "ticked",
+        (Action::Wrote, "false") => "unticked",
+        (Action::Created | Action::Wrote, _) => "added",
+        (action, _) => action.name(),
+    };
+    format!("{verb} {}", quote(title))
+}
+
+/// The word that two insertions form in the merged text, if no space separates them.
+fn joined_words(session: &Session, comparison: &Comparison, [a, b]: [&Edit; 2]) -> Option<String> {
+    if a.action != Action::Typed || b.action != Action::Typed {
+        return None;
+    }
+    let text = comparison.merged.read_text(&session.browser.text()?);
+    [(a, b), (b, a)].into_iter().find_map(|(left, right)| {
+        let end = left.preview.rsplit(char::is_whitespace).next()?;
+        let start = right.preview.split(char::is_whitespace).next()?;
+        let is_joined = text.contains(&format!("{}{}", left.preview, right.preview));
+        (is_joined && !end.is_empty() && !start.is_empty()).then(|| format!("{end}{start}"))
     })
 }
 

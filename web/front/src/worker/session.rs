@@ -58,8 +58,8 @@ pub(super) struct Session {
     pub(super) refusal: Option<String>,
     /// What the last pruning did.
     pub(super) pruned: Option<String>,
-    /// The last merge of concurrent edits.
-    merge: Sentence,
+    /// The conflicts of the last merge of concurrent edits, or the statement that it had none.
+    merge: Vec<Sentence>,
     /// Who was sent the full state since the last disconnection.
     full_state: String,
 }
@@ -117,7 +117,7 @@ impl Session {
             inspected: 0,
             refusal: None,
             pruned: None,
-            merge: Sentence::default(),
+            merge: Vec::new(),
             full_state: String::new(),
         }
     }
@@ -185,7 +185,7 @@ impl Session {
             screens,
             messages: self.network.in_flight(),
             status,
-            news: refusal.unwrap_or_else(|| self.merge.clone()),
+            news: refusal.map_or_else(|| self.merge.clone(), |it| vec![it]),
         }
     }
 
@@ -308,6 +308,9 @@ impl Session {
         let needs_full_state = packet.is_full_state && !own.covers(self.doc(from).store().floor());
         let comparison = is_concurrent
             .then(|| inspect::compare(self.doc(to), self.doc(from), ReplicaId::default(), 8));
+        let conflicts = comparison
+            .and_then(Result::ok)
+            .map(|it| merges::conflicts(self, &it, [to, from]));
         let Replica { synced, link, .. } = &mut self.replicas[to];
         for message in &packet.messages {
             if synced.receive(now, *link, message).is_err() {
@@ -318,11 +321,16 @@ impl Session {
                 break;
             }
         }
-        if let Some(Ok(comparison)) = comparison {
-            if let Some(conflict) = merges::conflict(self, &comparison, [to, from]) {
-                self.merge = conflict;
-            } else if self.merge.lead.is_empty() && self.version(to).covers(self.version(from)) {
-                self.merge = merges::without_conflict([to, from]);
+        if let Some(mut conflicts) = conflicts {
+            // The sender may have made further edits, which have not arrived yet.
+            conflicts.retain(|(dot, _)| dot.is_none_or(|dot| self.version(to).contains(dot)));
+            if !conflicts.is_empty() {
+                self.merge = conflicts
+                    .into_iter()
+                    .map(|(_, sentence)| sentence)
+                    .collect();
+            } else if self.merge.is_empty() && self.version(to).covers(self.version(from)) {
+                self.merge = vec![merges::without_conflict([to, from])];
             }
         }
         if needs_full_state {

@@ -212,7 +212,7 @@ fn the_script_ends_in_agreement_and_names_the_rule() {
         [visit.text(LAPTOP), visit.text(TABLET)],
         [text.clone(), text]
     );
-    let news = &visit.reply.view.news;
+    let news = &visit.reply.view.news[0];
     assert_eq!(
         news.lead,
         "Tablet typed “Bring a map.” while Phone typed “I drive.”: both edits are kept."
@@ -250,17 +250,25 @@ fn pruning_too_early_costs_a_full_state_and_loses_nothing() {
 }
 
 #[test]
-fn a_lost_edit_is_explained() {
+fn every_conflict_is_explained_by_name_also_after_pruning() {
     let mut visit = Visit::untouched();
     visit.act(Action::Connect(TABLET, false));
+    visit.type_on(PHONE, 12, 4, "river");
+    visit.type_on(TABLET, 12, 4, "sea");
     visit.edit(TABLET, Edit::Check(visit.row("Tent"), true));
     visit.edit(PHONE, Edit::Remove(visit.row("Tent")));
     visit.settle();
+    visit.act(Action::Prune(PHONE));
     visit.reconnect(TABLET);
+    let leads: Vec<_> = visit.reply.view.news.iter().map(|it| &it.lead).collect();
     assert_eq!(
-        visit.reply.view.news.lead,
-        "Tablet ticked an item while Phone deleted an item: Phone wins."
+        leads,
+        [
+            "Tablet ticked “Tent” while Phone deleted “Tent”: Phone wins.",
+            "Tablet typed “sea” while Phone typed “river”: both edits are kept, and join as “seariver”."
+        ]
     );
+    assert_eq!(visit.text(TABLET), "Meet at the seariver Friday.");
     assert!(
         visit
             .screen(TABLET)
@@ -349,7 +357,9 @@ fn a_stored_link_still_opens_and_a_damaged_one_says_so() {
     for end in 3..link.len() {
         let damaged = Visit::start(Some(&link[..end]), true);
         assert!(
-            damaged.reply.view.news.lead.contains("link is incomplete"),
+            damaged.reply.view.news[0]
+                .lead
+                .contains("link is incomplete"),
             "{end}"
         );
     }
@@ -371,7 +381,7 @@ fn a_file_is_edited_and_saved_with_offline_edits_and_never_enters_the_link() {
     visit.act(Action::Connect(TABLET, false));
     visit.edit(TABLET, Edit::Set(visit.row("volume"), "8".to_owned()));
     visit.edit(PHONE, Edit::Set(visit.row("secret"), "not JSON".to_owned()));
-    assert!(visit.reply.view.news.lead.contains("Enter JSON"));
+    assert!(visit.reply.view.news[0].lead.contains("Enter JSON"));
     visit.edit(PHONE, Edit::Remove(visit.row("secret")));
     assert_eq!(visit.reply.link, "");
     assert_eq!(visit.save().to_json().text, r#"{"settings":{"volume":8}}"#);
@@ -386,6 +396,17 @@ fn a_file_is_edited_and_saved_with_offline_edits_and_never_enters_the_link() {
             .starts_with("Cannot open notes.txt: ")
     );
     assert_eq!(visit.save().to_json().text, r#"{"settings":{"volume":8}}"#);
+}
+
+#[test]
+fn the_top_level_of_a_file_shows_the_events_of_its_containers() {
+    let mut visit = Visit::untouched();
+    let bytes = SyncedDoc::with_doc(visit.save(), 1).encode();
+    visit.open(&[("trip", &bytes)], false);
+    let cells = &visit.reply.view.inside.cells;
+    for text in ["checklist/2", "Meet at the lake Friday."] {
+        assert!(cells.iter().any(|it| it.text == text), "{cells:?}");
+    }
 }
 
 #[test]
