@@ -24,10 +24,10 @@ pub(crate) struct StudyArguments {
     /// The requests per second that fully use one replica [default: derived or assumed]
     #[arg(long, value_name = "RPS", value_parser = rate, conflicts_with = "peak_nodes")]
     capacity: Option<u64>,
-    /// The CPU request of a pod, such as 250m [default: from the Deployment or StatefulSet]
+    /// The CPU request of a pod, such as 250m [default: from the workload in the manifest]
     #[arg(long, value_name = "CPU", value_parser = millicores)]
     cpu_request: Option<u64>,
-    /// The CPU limit of a pod [default: from the Deployment or StatefulSet, or else the request]
+    /// The CPU limit of a pod [default: from the workload in the manifest, or else the request]
     #[arg(long, value_name = "CPU", value_parser = millicores)]
     cpu_limit: Option<u64>,
     /// The unit of the load [default: from its name]
