@@ -9,7 +9,7 @@ const storing = new Map();
 self.addEventListener("install", () => self.skipWaiting());
 self.addEventListener("activate", (event) => event.waitUntil(self.clients.claim()));
 
-/** It is stored once in each life of this worker, and not for every page that is read. @type {Promise<void> | undefined} */
+/** Stored once in this worker's life, not for every page that is read. @type {Promise<void> | undefined} */
 let manual;
 
 // Each page lists its files, and has its own cache. The files of older versions are deleted.
@@ -59,8 +59,9 @@ async function answer(request) {
   const url = new URL(request.url);
   await storing.get(url.href);
   // These files have the same name in every version, so the HTTP cache could mix two versions.
-  const isUnversioned = /\/quorate-(engine|front)[^/]*$|workbench[^/]*\.(js|wasm)$|manual\/.*\.js(on)?$|\.css$/.test(url.pathname);
-  const response = await (isUnversioned ? fetch(url, { cache: "no-cache" }) : fetch(request)).catch(() => undefined);
+  const unversioned = /\/quorate-(engine|front)[^/]*$|(workbench[^/]*|manual\/.*)\.(js|json|wasm)$|\.css$/;
+  const download = unversioned.test(url.pathname) ? fetch(url, { cache: "no-cache" }) : fetch(request);
+  const response = await download.catch(() => undefined);
   if (response && response.status < 500) return response;
   const find = () => caches.match(url, { ignoreSearch: true, ignoreVary: true });
   const kept = await find();

@@ -23,12 +23,16 @@ pub fn decimal(value: f64, places: usize) -> String {
     }
 }
 
-pub fn minutes(time: Micros) -> String {
-    fractional_minutes(time.0 as f64 / 60e6)
+/// Such as `9 min 15 s`. A zoomed chart can have only seconds of overload.
+pub fn duration(time: Micros) -> String {
+    match (thousands(time.as_secs() / 60), time.as_secs() % 60) {
+        (minutes, 0) => format!("{minutes} min"),
+        (minutes, seconds) => format!("{minutes} min {seconds} s"),
+    }
 }
 
 /// Rounds as the advisor's sentences do, which send a tie to the even digit. The page shows both side by side.
-pub fn fractional_minutes(minutes: f64) -> String {
+pub fn minutes(minutes: f64) -> String {
     let rounded: f64 = format!("{minutes:.1}").parse().unwrap_or(minutes);
     decimal(rounded, usize::from(rounded.fract() != 0.0))
 }

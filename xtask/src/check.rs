@@ -75,7 +75,7 @@ fn kernel_without_std(workspace: &Workspace) -> Result<(), Error> {
     Ok(())
 }
 
-/// The scripts of the npm package, the page, the manual, the tests and the benchmarks. The package's build checks its types.
+/// The scripts of the npm package, the site, its tests and the benchmarks. The package's build checks its types.
 fn lint_scripts(workspace: &Workspace, tools: &Toolbox) -> Result<(), Error> {
     let directory = workspace.path("npm");
     tools.install_locked(&directory)?;

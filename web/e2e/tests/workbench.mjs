@@ -49,6 +49,13 @@ export class Workbench {
     return rows.getByRole("cell").allTextContents();
   }
 
+  /** The minutes of overload beside a strip of the chart. */
+  async charted(name) {
+    const text = (await this.card("Fleet and demand").textContent()).replaceAll(",", "");
+    const [, minutes, seconds = 0] = new RegExp(`${name}(\\d+) min(?: (\\d+) s)?`).exec(text) ?? [];
+    return Number(minutes) + seconds / 60;
+  }
+
   card(name) {
     return this.page.getByRole("region", { name, exact: true });
   }

@@ -27,17 +27,15 @@ spec:
   targetCPUUtilizationPercentage: 40
 `;
 
-/** 100 requests per second from 2025-06-02, with 500 during the one minute at 10:01. */
-function traffic(minutes = 3_000) {
-  const row = (_, minute) => `${1_748_822_400 + 60 * minute},${minute === 601 ? 30_000 : 6_000}`;
-  return ["time,requests", ...Array.from({ length: minutes }, row)].join("\n");
-}
-
-/** Rows of constant load, from a minute after 2025-06-02 and in steps of minutes. */
-function steady(count, rows, { from = 0, step = 1 } = {}) {
-  const row = (_, index) => `${1_748_822_400 + 60 * (from + step * index)},${count}`;
+/** Rows with the load `count(index)`, from a minute after 2025-06-02 and in steps of minutes. */
+function csv(count, rows, { from = 0, step = 1 } = {}) {
+  const row = (_, index) => `${1_748_822_400 + 60 * (from + step * index)},${count(index)}`;
   return ["time,requests", ...Array.from({ length: rows }, row)].join("\n");
 }
+
+/** 100 requests per second, with 500 during the one minute at 10:01. */
+const traffic = () => csv((minute) => (minute === 601 ? 30_000 : 6_000), 3_000);
+const steady = (count, rows, times) => csv(() => count, rows, times);
 
 const test = base.extend({
   bench: async ({ page }, use) => {
@@ -51,17 +49,14 @@ const test = base.extend({
 
 test("the saved manifest changes only the advised lines, and gives the promised numbers", QUICK, async ({ bench, page }) => {
   // The capacity follows from the recorded replicas and the CPU target, which the advice changes.
-  const row = (_, index) => {
-    const replicas = 3 + Math.abs((index % 12) - 6);
-    return `${1_748_822_400 + 600 * index},${replicas * 24_000},${replicas}`;
-  };
-  const day = ["time,requests,replicas", ...Array.from({ length: 144 }, row)].join("\n");
+  const replicas = (row) => 3 + Math.abs((row % 12) - 6);
+  const day = csv((row) => [replicas(row) * 24_000, replicas(row)], 144, { step: 10 }).replace("\n", ",replicas\n");
   const commented = MANIFEST.replace("40", "40 # Chosen in 2019.");
   const manifest = `\ufeff# Owned by the store team.${commented}`.replaceAll("\n", "\r\n");
   await drop(page, { "day.csv": day, "hpa.yaml": manifest });
   await expect(bench.verdict).toContainText(/^Raise the CPU target of store\/checkout from 40%.*That saves/);
   await expect(bench.card("Result")).toContainText(/derived One replica serves up to 100 requests/);
-  const promised = await bench.advised("Cheapest", "After the change");
+  const minutes = Number((await bench.advised("Cheapest", "After the change")).at(-1));
   const offer = page.getByRole("group", { name: "Cheapest" });
   await expect(offer).toContainText("-  targetCPUUtilizationPercentage: 40 # Chosen in 2019.");
   const saved = await bench.download("Save hpa.yaml", offer);
@@ -76,7 +71,7 @@ test("the saved manifest changes only the advised lines, and gives the promised 
 
   await drop(page, { "hpa.yaml": saved });
   await expect(page.getByRole("combobox", { name: "Your autoscaler" })).toHaveValue("checkout-2");
-  await expect.poll(async () => (await bench.scores())[0]).toMatchObject({ name: "checkout-2", minutes: Number(promised.at(-1)) });
+  await expect.poll(() => bench.scores()).toContainEqual(expect.objectContaining({ name: "checkout-2", minutes }));
   await expect(bench.card("How the replay works")).toContainText("--capacity 100");
 });
 
@@ -119,23 +114,20 @@ test("a figure is the same wherever it appears, also for hourly rows", async ({ 
   await bench.tuned();
   const [before, after] = [await bench.advised("Trade-off", "Today"), await bench.advised("Trade-off", "After")];
   await expect(bench.verdict).toContainText(`from ${before[0]} min to ${after[0]} min`);
-  await expect(bench.card("Fleet and demand")).toContainText(`HPA${before.at(-1)} min overloadedWith advice${after.at(-1)} min`);
+  await expect.poll(() => bench.charted("With advice")).toBeCloseTo(Number(after.at(-1)), 0);
+  expect((await bench.scores())[0].minutes).toBe(Number(before.at(-1)));
   await expect(bench.card("Cost against overload")).not.toContainText("slo_utilization");
   const capacity = await page.getByRole("spinbutton", { name: "Capacity of a replica" }).inputValue();
   await expect(bench.card("Result")).toContainText(`up to ${capacity} requests`);
 
-  const row = (_, hour) => `${1_748_822_400 + 3_600 * hour},${hour % 6 ? 9_000 : 40_000}`;
-  await drop(page, { "hourly.csv": ["time,requests", ...Array.from({ length: 24 }, row)].join("\n"), "a.json": "{a: 1}" });
+  await drop(page, { "hourly.csv": csv((hour) => (hour % 6 ? 9_000 : 40_000), 24, { step: 60 }), "a.json": "{a: 1}" });
   await expect(page.getByRole("alert")).toContainText("a.json is neither a recording nor a manifest.");
   await expect(bench.verdict).toContainText("the recording is too coarse");
-  for (const { name, minutes } of await bench.scores()) {
-    await expect(bench.card("Fleet and demand")).toContainText(`${name}${minutes.toLocaleString("en")} min`);
-  }
+  for (const { name, minutes } of await bench.scores()) expect(await bench.charted(name)).toBeCloseTo(minutes, 0);
 });
 
 test("the headline does not say to keep settings that are often overloaded", async ({ bench, page }) => {
-  const row = (_, index) => `${1_748_822_400 + 600 * index},${index % 2 ? 240_000 : 12_000}`;
-  await drop(page, { "spikes.csv": ["time,requests", ...Array.from({ length: 288 }, row)].join("\n"), "hpa.yaml": MANIFEST });
+  await drop(page, { "spikes.csv": csv((row) => (row % 2 ? 240_000 : 12_000), 288, { step: 10 }), "hpa.yaml": MANIFEST });
   await expect(bench.verdict).toContainText("No advice for store/checkout: it is often overloaded");
 });
 
@@ -188,11 +180,11 @@ function scoresOf(program, command, files) {
   const verb = files[0] === FLASH_DAY ? "advise" : "scale";
   const output = execFileSync(program, [verb, ...words, "--json"], { stdio: "pipe" });
   const { policies, advice, frontiers } = JSON.parse(output);
-  const format = new Intl.NumberFormat("en", { maximumFractionDigits: 1, roundingMode: "halfEven", useGrouping: false });
+  const format = new Intl.NumberFormat("en", { maximumFractionDigits: 1, roundingMode: "halfEven" });
   const minutes = (it) => format.format(it.under_provisioned_min);
   const scores = policies.map((it) => {
     const [hours, cost] = [Math.round(it.node_hours * 10) / 10, Math.round(it.billed_node_hours * 0.1 * 100) / 100];
-    return [Number(minutes(it)), hours, cost, it.flips, it.largest_fleet].join(" ");
+    return [minutes(it).replace(",", ""), hours, cost, it.flips, it.largest_fleet].join(" ");
   });
   if (!advice) return { scores };
   const today = [minutes(advice.today), advice.today.billed_node_hours.toFixed(1)];

@@ -11,6 +11,8 @@ use crate::splice::Splice;
 pub(crate) const DEVICES: [&str; 3] = ["Phone", "Laptop", "Tablet"];
 /// The time that a message takes to cross the network. `front.css` animates it for as long.
 pub(crate) const LATENCY_MS: u32 = 900;
+/// How many conflicts of one merge are explained.
+pub(crate) const MOST_CONFLICTS: usize = 8;
 
 /// An index into [`DEVICES`].
 pub(crate) type Device = usize;

@@ -63,12 +63,12 @@ pub fn card(state: State) -> impl IntoView {
 fn outcomes(advice: &Advice, suggestion: &Suggestion, price: f64) -> AnyView {
     let numbers = |class, heading: &str, [tested, whole]: [Outcome; 2]| {
         let cells = [
-            text::fractional_minutes(tested.under_provisioned_min),
+            text::minutes(tested.under_provisioned_min),
             text::decimal(tested.billed_node_hours, 1),
             text::cost(tested.billed_node_hours, price),
             thousands(tested.flips),
             text::decimal(tested.above_capacity_percent, 2) + "%",
-            text::fractional_minutes(whole.under_provisioned_min),
+            text::minutes(whole.under_provisioned_min),
         ];
         row(class, heading.to_owned().into_any(), &cells, None)
     };
@@ -100,11 +100,11 @@ fn offer(state: State, advice: &Advice, suggestion: &Suggestion, price: f64) -> 
     let mut buttons = Vec::new();
     if let Some((name, bytes)) = file {
         buttons.push(button(IconName::Down, &format!("Save {name}"), move || {
-            save(&name, &bytes)
+            save(&name, &bytes);
         }));
     }
     buttons.push(button(IconName::Plus, "Compare", move || {
-        state.adopt(&entry)
+        state.adopt(&entry);
     }));
     view! {
         <div class="offer" role="group" aria-label=kind>

@@ -33,17 +33,23 @@ pub fn sizes(state: State) -> AnyView {
         let given = it.inputs.request_duration.map(Micros::as_millis);
         given.unwrap_or(state.sizes().request_millis) as f64
     });
-    let set_capacity = move |rate: f64| {
+    let set_capacity = Callback::new(move |rate: f64| {
         state.edit(|it| {
             it.inputs.capacity = Some(Capacity::RateMilli((rate * 1e3).round().max(1.0) as u64));
         });
-    };
+    });
     let set_duration = move |millis: f64| {
         state.edit(|it| {
             it.inputs.request_duration = Some(Micros::from_millis(millis.round().max(1.0) as u64));
         });
     };
     let is_cpu = move || state.reading.read().as_ref().is_some_and(|it| it.is_cpu);
+    let clear_cpu = |it: &mut Inputs| {
+        it.cpu_limit_milli
+            .take()
+            .or(it.cpu_request_milli.take())
+            .is_some()
+    };
     let has_duration = move || {
         let scores = state.scores.read();
         scores
@@ -52,13 +58,13 @@ pub fn sizes(state: State) -> AnyView {
     };
     view! {
         <div class="sizes">
-            <div hidden=is_cpu>{number("Capacity of a replica", "requests/s", capacity, Callback::new(set_capacity))}</div>
+            <div hidden=is_cpu>{number("Capacity of a replica", "requests/s", capacity, set_capacity)}</div>
             {origin(state, |it| Some(&it.capacity), |it| it.capacity.take().is_some())}
             <div hidden=move || !is_cpu()>
                 {cpu(state, "CPU request", |it| it.cpu_request_milli, |it| &mut it.cpu_request_milli)}
                 {cpu(state, "CPU limit", |it| it.cpu_limit_milli, |it| &mut it.cpu_limit_milli)}
             </div>
-            {origin(state, |it| it.cpu_limit.as_ref(), |it| it.cpu_limit_milli.take().or(it.cpu_request_milli.take()).is_some())}
+            {origin(state, |it| it.cpu_limit.as_ref(), clear_cpu)}
             {live(Box::new(move || Some(marked("badge", "checked", state.scores.read().as_ref()?.fit.as_ref()?))))}
             <div hidden=move || !has_duration()>
                 {number("Request duration", "ms", duration, Callback::new(set_duration))}
@@ -82,7 +88,7 @@ fn cpu(
             .unwrap_or(0) as f64
     });
     let set = move |value: f64| {
-        state.edit(|it| *given(&mut it.inputs) = Some(value as u64).filter(|&milli| milli > 0))
+        state.edit(|it| *given(&mut it.inputs) = Some(value as u64).filter(|&milli| milli > 0));
     };
     number(label, "millicores", value, Callback::new(set))
 }

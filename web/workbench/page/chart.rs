@@ -39,6 +39,8 @@ pub fn card(state: State) -> impl IntoView {
             .map(|&nodes| mark("bottom", height(&chart, nodes), label(&chart, nodes)))
             .collect_view()
     };
+    let toggle_all = move |event| state.draws_all.set(event_target_checked(&event));
+    let lacks_record = move || state.chart.read().recorded.is_empty();
     let limit = move || state.sizes().overload_percent;
     let nodes = move || values(|_, nodes| nodes.to_string());
     let rates = move || values(|chart, nodes| text::rate(nodes as f64 * chart.rate_per_node));
@@ -49,9 +51,7 @@ pub fn card(state: State) -> impl IntoView {
                 <span class="sub">{move || state.chart.read().caption.clone()}</span>
                 <div class="end">
                     <label class="field">
-                        <input type="checkbox" on:change:target=move |event| state.draws_all.set(event.target().checked())
-                            prop:checked=state.draws_all />
-                        "All policies"
+                        <input type="checkbox" prop:checked=state.draws_all on:change=toggle_all />"All policies"
                     </label>
                     {selection_menu(state, "Inspect")}
                     {button(IconName::Search, "Next overload", next_overload)}
@@ -75,7 +75,7 @@ pub fn card(state: State) -> impl IntoView {
             <p class="legend">
                 <span><i class="key demand"></i>"Replicas needed"</span>
                 <span>"Lines: replicas ready"</span>
-                <span hidden=move || state.chart.read().recorded.is_empty()><i class="key recorded"></i>"Recorded"</span>
+                <span hidden=lacks_record><i class="key recorded"></i>"Recorded"</span>
                 <span><i class="key overload"></i>"Overloaded: above "{limit}"% utilization"</span>
                 <span class="end">"Click a moment to see each decision. Drag to zoom."</span>
             </p>
@@ -122,7 +122,7 @@ fn strips(state: State) -> impl IntoView {
                 <svg viewBox=format!("0 0 {EXTENT} {EXTENT}") preserveAspectRatio="none" aria-hidden="true">
                     <path d=line.overload.clone() />
                 </svg>
-                <span class="sub">{text::minutes(line.overloaded)}" min"<span class="sr">" overloaded"</span></span>
+                <span class="sub">{text::duration(line.overloaded)}<span class="sr">" overloaded"</span></span>
             </div>
         }
     };

@@ -14,11 +14,10 @@ const COLUMNS: [&str; 5] = ["Policy", "Cost", "Minutes overloaded", "Flips", "Se
 pub fn card(state: State) -> impl IntoView {
     let has_tuned = Memo::new(move |_| state.phase.get() == Phase::Done);
     let caption = move || match state.phase.get() {
-        Phase::Done => format!(
-            "Each policy got the same tuning, on the whole recording. The budget is {} min.",
-            text::fractional_minutes(state.tuned.read().budget)
-        ),
-        _ => "The table appears when the policies have been tuned.".into(),
+        Phase::Done => {
+            "Each policy got the same tuning. The budget is the overload of your autoscaler."
+        }
+        _ => "The table appears when the policies have been tuned.",
     };
     view! {
         <section class="card trade-off" aria-label="Cost against overload">
@@ -31,7 +30,7 @@ pub fn card(state: State) -> impl IntoView {
             </div>
             <div>
                 <header><h2>"Cost at equal overload"</h2></header>
-                <p class="comparison" class:outdated=move || !has_tuned.get()>{move || state.tuned.read().verdict.clone()}</p>
+                <p class:outdated=move || !has_tuned.get()>{move || state.tuned.read().verdict.clone()}</p>
                 <p class="sub">{caption}</p>
                 <div class:outdated=move || !has_tuned.get()>{live(Box::new(move || equal_overload(state)))}</div>
             </div>
@@ -196,7 +195,7 @@ fn equal_overload(state: State) -> Option<AnyView> {
                 Some((changes, spot)) => (
                     [
                         text::cost(spot.hours, settings.price),
-                        text::fractional_minutes(spot.minutes),
+                        text::minutes(spot.minutes),
                         thousands(spot.flips),
                     ],
                     if changes.is_empty() {

@@ -48,7 +48,7 @@ fn rows(state: State) -> Option<Vec<AnyView>> {
     let mut rows = Vec::new();
     for Scored { name, score, .. } in &scores.policies {
         let (minutes, flaps) = (
-            text::minutes(score.under_provisioned),
+            text::minutes(score.under_provisioned.0 as f64 / 60e6),
             thousands(score.flips),
         );
         let mut cells = cells(

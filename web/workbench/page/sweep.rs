@@ -110,7 +110,7 @@ fn best(state: State) -> Option<AnyView> {
         .cloned()
         .map(|Point { entry, spot }| {
             let cells = [
-                text::fractional_minutes(spot.minutes),
+                text::minutes(spot.minutes),
                 text::cost(spot.hours, price),
                 thousands(spot.flips),
             ];

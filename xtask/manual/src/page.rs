@@ -141,7 +141,7 @@ impl Writer<'_> {
             Event::End(TagEnd::Heading(_)) => section.text.clear(),
             Event::SoftBreak
             | Event::Start(Tag::Paragraph | Tag::Item | Tag::TableCell | Tag::CodeBlock(_)) => {
-                section.text.push(' ')
+                section.text.push(' ');
             }
             _ => {}
         }

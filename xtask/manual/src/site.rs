@@ -1,6 +1,7 @@
 //! Collects the manual's files: its pages, what they link to, the stylesheet, the scripts and the list of files.
 
 use std::collections::BTreeMap;
+use std::collections::btree_map::Entry;
 use std::path::Path;
 use std::{fs, io};
 
@@ -42,14 +43,14 @@ pub(crate) fn build(
     while let Some(source) = pending.pop() {
         if !is_markdown(&source) {
             files.insert(served_at(&source), read(checkout, &source)?);
-        } else if !pages.contains_key(&source) {
+        } else if let Entry::Vacant(entry) = pages.entry(source.clone()) {
             let mut markdown = String::from_utf8_lossy(&read(checkout, &source)?).into_owned();
             if let Some(address) = repository.filter(|_| source == INSTALLATION) {
                 markdown = with_repository(&markdown, address)?;
             }
             let page = page::render(checkout, &source, &markdown);
             pending.extend(page.links.iter().map(|link| link.target.clone()));
-            pages.insert(source, page);
+            entry.insert(page);
         }
     }
     let tree = Tree::of(&pages);

@@ -3,8 +3,8 @@
 use leptos::prelude::*;
 
 use super::client::{State, act};
-use super::{COLOURS, button, label_if, start_over, text};
-use crate::protocol::{Action, DEVICES, Device, Message, Sentence};
+use super::{COLOURS, button, label_if, sentence, start_over, text};
+use crate::protocol::{Action, DEVICES, Device, MOST_CONFLICTS, Message};
 
 /// The device that the main button disconnects.
 const TABLET: Device = 2;
@@ -30,15 +30,15 @@ pub(super) fn view(state: State) -> AnyView {
             offline.is_some(),
         ));
     };
-    let news = Memo::new(move |_| state.view.read().news.clone());
-    let paragraph = |it: Sentence| view! { <p><b>{it.lead}</b>" "{it.rest}</p> };
+    let news = move |index: usize| state.view.read().news.get(index).cloned();
+    let paragraph = |index| view! { <p>{sentence(move || news(index).unwrap_or_default())}</p> };
     view! {
         <div class="network" aria-hidden="true">
             {(0..3).map(|device| wire(state, device)).collect::<Vec<_>>()}
             <For each=move || state.view.read().messages.clone() key=|it| it.id children=message />
         </div>
         <div class="hint">
-            <div role="status">{move || news.get().into_iter().map(paragraph).collect::<Vec<_>>()}</div>
+            <div role="status">{(0..MOST_CONFLICTS).map(paragraph).collect::<Vec<_>>()}</div>
             <p class="next">
                 <span>{text(move || state.view.read().status.clone())}</span>
                 {button("btn primary", next, Box::new(toggle))}

@@ -79,8 +79,8 @@ fn joined_words(session: &Session, comparison: &Comparison, [a, b]: [&Edit; 2]) 
     }
     let text = comparison.merged.read_text(&session.browser.text()?);
     [(a, b), (b, a)].into_iter().find_map(|(left, right)| {
-        let end = left.preview.rsplit(char::is_whitespace).next()?;
-        let start = right.preview.split(char::is_whitespace).next()?;
+        let end = left.preview.rsplit([' ', '\n']).next()?;
+        let start = right.preview.split([' ', '\n']).next()?;
         let is_joined = text.contains(&format!("{}{}", left.preview, right.preview));
         (is_joined && !end.is_empty() && !start.is_empty()).then(|| format!("{end}{start}"))
     })

@@ -16,7 +16,7 @@ use super::text::{count, shorten, slice};
 use super::tombstones::Labels;
 use super::writers::Writers;
 use super::{Environment, example, files, inside, merges};
-use crate::protocol::{Action, DEVICES, Device, Edit, Sentence, Step, View};
+use crate::protocol::{Action, DEVICES, Device, Edit, MOST_CONFLICTS, Sentence, Step, View};
 use crate::splice::Splice;
 
 /// Keystrokes within this time are undone together.
@@ -306,8 +306,14 @@ impl Session {
         let (own, theirs) = (self.version(to), self.version(from));
         let is_concurrent = packet.has_update && !own.covers(theirs) && !theirs.covers(own);
         let needs_full_state = packet.is_full_state && !own.covers(self.doc(from).store().floor());
-        let comparison = is_concurrent
-            .then(|| inspect::compare(self.doc(to), self.doc(from), ReplicaId::default(), 8));
+        let comparison = is_concurrent.then(|| {
+            inspect::compare(
+                self.doc(to),
+                self.doc(from),
+                ReplicaId::default(),
+                MOST_CONFLICTS,
+            )
+        });
         let conflicts = comparison
             .and_then(Result::ok)
             .map(|it| merges::conflicts(self, &it, [to, from]));
