@@ -259,7 +259,7 @@ fn what_was_measured_is_said_per_resource() {
     assert!(
         samples
             .unwrap()
-            .ends_with("fresh data on all: cpu; no fresh data: memory, queue"),
+            .ends_with("all ready nodes report cpu; none reports memory, queue"),
         "{}",
         ran.stdout
     );

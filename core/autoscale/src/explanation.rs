@@ -92,6 +92,7 @@ impl Decision {
         let nodes = u64::from(fresh) + u64::from(stale) + u64::from(absent);
         let mut detail = match fleet.ready {
             0 => format!("{}, none ready", Nodes(nodes)),
+            ready if stale > 0 => format!("{}, {ready} last known to be ready", Nodes(nodes)),
             ready => format!("{}, {ready} ready", Nodes(nodes)),
         };
         let levels = [fleet.cpu, fleet.memory, fleet.queue_total].map(Known::of);
@@ -100,19 +101,25 @@ impl Decision {
             let resources = resources.filter(|(_, level)| *level == known);
             let list = join(resources.map(|(resource, _)| resource.to_string()), ", ");
             if !list.is_empty() {
-                detail.extend(["; ", words, ": ", &list]);
+                detail.extend(["; ", words, " ", &list]);
             }
         }
         if stale > 0 {
-            detail.extend(["; stale values on ", &stale.to_string()]);
+            let silent = Nodes(u64::from(stale)).to_string();
+            detail.extend(["; no recent report from ", &silent]);
         }
         (detail, nodes.to_string())
     }
 
     fn classified_step(&self) -> (String, String) {
         let fleet = self.chain.fleet;
+        // A node that has crashed keeps its last state until the host reports another.
+        let doubt = match fleet.samples.stale {
+            0 => "",
+            _ => " last known to be",
+        };
         let mut detail = format!(
-            "{} ready, {} starting, {} draining",
+            "{}{doubt} ready, {} starting, {} draining",
             fleet.ready, fleet.starting, fleet.draining
         );
         for (nodes, state) in [(fleet.unready, "unready"), (fleet.gone, "gone")] {
@@ -204,9 +211,9 @@ enum Known {
 
 impl Known {
     const WORDS: [(Self, &'static str); 3] = [
-        (Self::Everywhere, "fresh data on all"),
-        (Self::Partly, "fresh data on some"),
-        (Self::Nowhere, "no fresh data"),
+        (Self::Everywhere, "all ready nodes report"),
+        (Self::Partly, "only some report"),
+        (Self::Nowhere, "none reports"),
     ];
 
     const fn of(level: Level) -> Self {

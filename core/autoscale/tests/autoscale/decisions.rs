@@ -156,7 +156,7 @@ fn the_steps_tell_the_whole_chain() {
     assert_eq!(
         steps,
         [
-            "Samples: 8 nodes, 6 ready; fresh data on all: cpu, memory, queue = 8",
+            "Samples: 8 nodes, 6 ready; all ready nodes report cpu, memory, queue = 8",
             "Classified: 6 ready, 2 starting, 0 draining = 6 + 2",
             "Proposals: CPU is at 94.3%, above the 80% limit → 12 \
              · memory is at 62%, between 40% and 85% → 8 \
@@ -212,12 +212,12 @@ fn every_resource_is_known_or_not_for_itself() {
     };
     assert_eq!(
         samples((1..=3).map(|id| only(id, some, none, none)).collect()),
-        "3 nodes, 3 ready; fresh data on all: cpu; no fresh data: memory, queue"
+        "3 nodes, 3 ready; all ready nodes report cpu; none reports memory, queue"
     );
     assert_eq!(
         samples(vec![only(1, some, old, some), only(2, some, none, none)]),
-        "2 nodes, 2 ready; fresh data on all: cpu; fresh data on some: queue; no fresh data: memory; \
-         stale values on 1"
+        "2 nodes, 2 last known to be ready; all ready nodes report cpu; only some report queue; none reports memory; \
+         no recent report from 1 node"
     );
     assert_eq!(
         samples(vec![NodeSample::unmeasured(NodeId(1), NodeState::Starting)]),

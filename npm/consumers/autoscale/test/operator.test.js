@@ -172,10 +172,10 @@ test("answers that are missing, wrong or old remove no node, and it goes on", HA
       () => [200, { data: { resultType: "scalar", result: [0, "0"] } }],
       /^round failed: .*did not return an instant vector/,
     ],
-    [() => pods(), /^ {2}Samples: 6 nodes, 6 ready; no fresh data: cpu/],
-    [() => pods("NaN", "NaN", "+Inf", "", "NaN", "1e99", "x"), /^ {2}Samples: 7 nodes, 7 ready; no fresh data: cpu/],
-    [() => pods(5, 5), /^ {2}Samples: 6 nodes, 6 ready; fresh data on some: cpu/],
-    [old, /^ {2}Samples: 6 nodes, 6 ready; .*stale values on 6/],
+    [() => pods(), /^ {2}Samples: 6 nodes, 6 ready; none reports cpu/],
+    [() => pods("NaN", "NaN", "+Inf", "", "NaN", "1e99", "x"), /^ {2}Samples: 7 nodes, 7 ready; none reports cpu/],
+    [() => pods(5, 5), /^ {2}Samples: 6 nodes, 6 ready; only some report cpu/],
+    [old, /^ {2}Samples: 6 nodes, 6 last known to be ready; .*no recent report from 6 nodes/],
   ];
   let answer = answers[0][0];
   const respond = () => {
