@@ -40,6 +40,8 @@ pub struct Change<'a> {
     pub journal_before: usize,
     /// The pruning settings.
     pub settings: &'a PruneSpec,
+    /// Whether the replica was told to prune everything, regardless of the settings.
+    pub is_forced: bool,
 }
 
 impl Change<'_> {

@@ -42,6 +42,8 @@ pub(crate) struct Environment {
     pub(crate) notices: Vec<Notice>,
     pub(crate) watcher: Option<Box<dyn Listener>>,
     pub(crate) election_watcher: Option<Box<dyn ElectionWatcher>>,
+    /// Whether the replicas are pruning all tombstones, because of an intervention.
+    pub(crate) is_pruning_forced: bool,
     /// Present in a run that was created with recording on. It is also kept up to date while such a run is replayed.
     pub(crate) set_activity: Option<SetActivity>,
 }
@@ -63,6 +65,7 @@ impl Environment {
             notices: Vec::new(),
             watcher: None,
             election_watcher: None,
+            is_pruning_forced: false,
             set_activity: (recording == Recording::On).then(SetActivity::default),
             scenario: Arc::clone(scenario),
         }

@@ -27,6 +27,8 @@
 pub mod fuzz;
 #[cfg(feature = "mutants")]
 pub mod gallery;
+#[doc(hidden)]
+pub mod intervention;
 pub mod observer;
 pub mod presets;
 pub mod seeds;

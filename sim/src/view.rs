@@ -418,7 +418,7 @@ fn scaling_view(world: &World) -> ScalingView {
     ScalingView {
         source: describe_load(world),
         points: world.platform.points.iter().copied().collect(),
-        rate_milli: world.platform.load.rate_at(world.now()),
+        rate_milli: world.load(),
         ready: last.ready,
         starting: last.starting,
         draining: last.draining,

@@ -3,7 +3,8 @@
 use quorate::{Micros, NodeId};
 
 use super::{History, LaneRole, MarkKind};
-use crate::notice::Notice;
+use crate::intervention::Intervention;
+use crate::notice::{Notice, NoticeKind};
 use crate::scenario::action::{Action, LinkChange};
 use crate::{wire_enum, wire_struct};
 
@@ -84,6 +85,22 @@ impl History {
             _ => self.node_changed(notice, action),
         }
         self.mark(notice, MarkKind::Action, action.to_string());
+    }
+
+    /// Marks an intervention, unless its event is recorded already.
+    pub(crate) fn intervened(&mut self, at: Micros, event: u64, intervention: Intervention) {
+        if event <= self.last_event {
+            return;
+        }
+        let text = intervention.to_string();
+        // Only the time and the event of this notice are used.
+        let notice = Notice {
+            at,
+            event,
+            node: None,
+            kind: NoticeKind::Ready,
+        };
+        self.mark(&notice, MarkKind::Action, text);
     }
 
     fn node_changed(&mut self, notice: &Notice, action: &Action) {

@@ -7,6 +7,7 @@ use quorate::Micros;
 
 use super::Lab;
 use super::seek::Target;
+use crate::intervention::{Intervention, Timed};
 use crate::scenario::action::{Action, TimedAction};
 
 /// What was done, and what may be done again.
@@ -19,26 +20,46 @@ pub(super) struct Edits {
 /// An action by hand.
 #[derive(Clone, Debug)]
 struct Edit {
-    action: Action,
+    change: Change,
     /// The last moment before it, and how many events had been by then.
     at: Micros,
     event: u64,
-    /// The list of actions without it, or with it if it was undone.
-    other: Vec<TimedAction>,
+    /// The script without it, or with it if it was undone.
+    other: Script,
+}
+
+/// The actions and the interventions of a run.
+type Script = (Vec<TimedAction>, Vec<Timed>);
+
+/// What the user did.
+#[derive(Clone, Debug)]
+pub(super) enum Change {
+    Action(Action),
+    Intervention(Intervention),
+}
+
+impl Edit {
+    const fn action(&self) -> Option<&Action> {
+        match &self.change {
+            Change::Action(action) => Some(action),
+            Change::Intervention(_) => None,
+        }
+    }
+
+    fn describe(&self) -> String {
+        match &self.change {
+            Change::Action(action) => action.to_string(),
+            Change::Intervention(intervention) => intervention.to_string(),
+        }
+    }
 }
 
 impl Edits {
     /// Notes an action before it is done. What was undone before cannot be redone then.
-    pub(super) fn note(
-        &mut self,
-        action: Action,
-        at: Micros,
-        event: u64,
-        before: Vec<TimedAction>,
-    ) {
+    pub(super) fn note(&mut self, change: Change, at: Micros, event: u64, before: Script) {
         self.undone.clear();
         self.done.push(Edit {
-            action,
+            change,
             at,
             event,
             other: before,
@@ -50,13 +71,19 @@ impl Lab {
     /// Returns the manually injected fault or operation that [`undo`](Self::undo) would revert in this interactive
     /// simulation, if any.
     pub fn undoable(&self) -> Option<&Action> {
-        self.edits.done.last().map(|edit| &edit.action)
+        self.edits.done.last().and_then(Edit::action)
     }
 
     /// Returns the undone fault or operation that [`redo`](Self::redo) would apply to this interactive simulation
     /// again, if any.
     pub fn redoable(&self) -> Option<&Action> {
-        self.edits.undone.last().map(|edit| &edit.action)
+        self.edits.undone.last().and_then(Edit::action)
+    }
+
+    /// Describes what `undo` and `redo` would do, for actions and interventions alike.
+    #[doc(hidden)]
+    pub fn describe_edits(&self) -> [Option<String>; 2] {
+        [&self.edits.done, &self.edits.undone].map(|edits| edits.last().map(Edit::describe))
     }
 
     /// Reverts the last fault or operation that was applied manually, and starts rewinding the simulation to the moment
@@ -89,12 +116,16 @@ impl Lab {
     /// Takes over the other list of actions. What was known of the time after the edit is forgotten.
     fn exchange(&mut self, edit: Edit) -> Edit {
         self.forget_after(edit.at, edit.event);
-        let other = std::mem::replace(&mut self.scenario.actions, edit.other);
+        let other = (
+            std::mem::replace(&mut self.scenario.actions, edit.other.0),
+            std::mem::replace(&mut self.interventions, edit.other.1),
+        );
         if self.world.events() <= edit.event {
-            self.world.adopt_actions(&self.scenario.actions);
+            self.world
+                .adopt_actions(&self.scenario.actions, &self.interventions);
         } else {
             let is_before = |world: &crate::World| world.events() <= edit.event;
-            self.world = self.checkpoints.latest(is_before, &self.scenario.actions);
+            self.world = self.checkpoints.latest(is_before, self.script());
         }
         Edit { other, ..edit }
     }

@@ -7,6 +7,7 @@
 mod checkpoints;
 mod comparison;
 mod edits;
+mod interventions;
 mod seek;
 
 use std::sync::Arc;
@@ -18,13 +19,14 @@ pub use comparison::{Comparison, Difference, Divergence, Happening};
 
 use self::checkpoints::Checkpoints;
 use self::comparison::Trail;
-use self::edits::Edits;
+use self::edits::{Change, Edits};
 use self::seek::{Seek, Target};
 use crate::action_error::ActionError;
 use crate::history::History;
+use crate::intervention::Timed;
 use crate::mutant::Mutant;
 use crate::notice::Recording;
-use crate::scenario::action::Action;
+use crate::scenario::action::{Action, TimedAction};
 use crate::scenario::{Scenario, ScenarioError};
 use crate::snapshot::Snapshot;
 use crate::view::{self, Focus};
@@ -58,6 +60,7 @@ pub struct Lab {
     trail: Trail,
     seek: Option<Seek>,
     scenario: Scenario,
+    interventions: Vec<Timed>,
     edits: Edits,
 }
 
@@ -122,6 +125,7 @@ impl Lab {
             world,
             seek: None,
             scenario,
+            interventions: Vec::new(),
             edits: Edits::default(),
         })
     }
@@ -156,7 +160,7 @@ impl Lab {
         if events == 0 {
             return install(&mut self.world);
         }
-        self.world = self.checkpoints.latest(|_| false, &self.scenario.actions);
+        self.world = self.checkpoints.latest(|_| false, self.script());
         while self.events() < events && self.step_once() {}
         self.world.pass_time(now);
     }
@@ -327,9 +331,16 @@ impl Lab {
         let before = std::mem::replace(&mut self.scenario, edited).actions;
         // The action has a moment of its own, later than all that was before it.
         let last = self.world.now() - Micros(1);
-        self.edits.note(action, last, events, before);
+        let before = (before, self.interventions.clone());
+        self.edits
+            .note(Change::Action(action), last, events, before);
         self.record();
         Ok(())
+    }
+
+    /// The actions and the interventions of the run.
+    fn script(&self) -> (&[TimedAction], &[Timed]) {
+        (&self.scenario.actions, &self.interventions)
     }
 
     /// Forgets what is known of the time after an event.
@@ -353,7 +364,7 @@ impl Lab {
         };
         let nearest = self.checkpoints.latest_events(is_before);
         if !is_before(&self.world) || self.world.events() < nearest {
-            self.world = self.checkpoints.latest(is_before, &self.scenario.actions);
+            self.world = self.checkpoints.latest(is_before, self.script());
         }
         self.seek = Some(Seek {
             target,
@@ -382,6 +393,10 @@ impl Lab {
     fn record(&mut self) {
         if let Some(merge) = self.world.set_activity().and_then(|it| it.merge.as_deref()) {
             self.history.record_merge(merge);
+        }
+        if let Some(intervention) = self.world.just_intervened() {
+            let (at, event) = (self.world.now(), self.world.events());
+            self.history.intervened(at, event, intervention);
         }
         for notice in self.world.notices() {
             self.history.record(notice);

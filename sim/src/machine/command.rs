@@ -27,6 +27,8 @@ pub(crate) enum Command {
     Scaling(Box<Scaling>),
     /// The platform is to switch a worker off that has left the group and the sets.
     Stop { worker: NodeId },
+    /// A visitor writes a value, without a session.
+    Write { value: u64 },
 }
 
 /// What a client wants, and by which name its request goes: the node that holds the request answers it
@@ -76,6 +78,10 @@ impl Command {
                 put_varint(out, 3);
                 put_varint(out, worker.0);
             }
+            Self::Write { value } => {
+                put_varint(out, 4);
+                put_varint(out, *value);
+            }
         });
         Arc::from(bytes)
     }
@@ -99,6 +105,9 @@ impl Command {
             })),
             3 => Self::Stop {
                 worker: NodeId(reader.varint()?),
+            },
+            4 => Self::Write {
+                value: reader.varint()?,
             },
             _ => return Err(Reader::bad_value(offset, "a command")),
         };
@@ -137,6 +146,7 @@ impl fmt::Display for Command {
             },
             Self::Scaling(scaling) => scaling.fmt(f),
             Self::Stop { worker } => write!(f, "stop {worker}"),
+            Self::Write { value } => write!(f, "write x = {value}"),
         }
     }
 }
@@ -203,6 +213,7 @@ mod tests {
             Command::Replicas(Entry::Fence { replica }),
             Command::Scaling(Box::new(scaling)),
             Command::Stop { worker: NodeId(7) },
+            Command::Write { value: 300 },
         ] {
             assert_eq!(Command::decode(&command.encode()), Ok(command));
         }

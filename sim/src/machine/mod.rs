@@ -137,6 +137,12 @@ impl StateMachine {
             Ok(Command::Replicas(change)) => self.replicas(Epoch(index), change),
             Ok(Command::Scaling(scaling)) => self.scale(entry.term(), scaling),
             Ok(Command::Stop { worker }) if self.fleet.stop(worker) => Applied::Stop { worker },
+            Ok(Command::Write { value }) => {
+                // No client uses this key, so the write is not part of the history that must be linearizable.
+                let key = u32::MAX;
+                self.values.execute(index, Operation::Put { key, value });
+                Applied::Nothing
+            }
             // What cannot be read means nothing, on every node alike.
             Ok(Command::Stop { .. }) | Err(_) => Applied::Nothing,
         }

@@ -60,6 +60,7 @@ impl Node {
                 effects: &effects,
                 journal_before,
                 settings: &env.scenario.sets.prune,
+                is_forced: env.is_pruning_forced,
             });
         }
         self.observe_sets(env, &effects);

@@ -7,6 +7,7 @@ pub(crate) mod label;
 mod merge;
 mod observe;
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use quorate::crdt::{Effects, Store};
@@ -37,10 +38,22 @@ pub struct SetActivity {
     pub merge: Option<Arc<Merge>>,
     /// The most informative merge of the latest burst. A conflict ranks above a removal, and a removal above an add.
     pub featured_merge: Option<Arc<Merge>>,
+    /// For each node, its latest edit or the most informative merge of its latest burst, whichever came later.
+    pub by_node: BTreeMap<NodeId, Latest>,
     /// The latest prune that dropped a tombstone.
     pub prune: Option<Prune>,
     /// When an edit or a merge last changed the live elements of a replica.
     pub changed_at: Option<Micros>,
+}
+
+/// What last happened to one replica of the replicated set.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub enum Latest {
+    /// A user edited it.
+    Edit(Edit),
+    /// It merged an update.
+    Merge(Arc<Merge>),
 }
 
 /// A record of a user adding an element to the simulation's replicated set, or removing one from it.
@@ -125,6 +138,7 @@ impl SetActivity {
         if edit.is_removal {
             self.removal = Some(edit.clone());
         }
+        self.by_node.insert(edit.node, Latest::Edit(edit.clone()));
         self.edit = Some(edit);
     }
 
@@ -132,11 +146,15 @@ impl SetActivity {
         if merge.changes_elements {
             self.changed_at = Some(merge.at);
         }
-        let stays = self.featured_merge.as_ref().is_some_and(|featured| {
+        let stays = |featured: &Arc<Merge>| {
             merge.at.since(featured.at) < BURST && featured.weight() > merge.weight()
-        });
-        if !stays {
+        };
+        if !self.featured_merge.as_ref().is_some_and(stays) {
             self.featured_merge = Some(Arc::clone(&merge));
+        }
+        if !matches!(self.by_node.get(&merge.node), Some(Latest::Merge(own)) if stays(own)) {
+            self.by_node
+                .insert(merge.node, Latest::Merge(Arc::clone(&merge)));
         }
         self.merge = Some(merge);
     }

@@ -50,7 +50,7 @@ impl World {
     pub fn step(&mut self) -> bool {
         while let Some(at) = self.next_time() {
             self.env.now = at;
-            let event = if self.actions.next_at().is_some_and(|due| due <= at) {
+            let event = if self.next_action_at().is_some_and(|due| due <= at) {
                 Event::Action
             } else {
                 let next = self.env.queue.pop();
@@ -71,6 +71,9 @@ impl World {
         self.env.observer.advance(self.env.now);
         let node = self.dispatch(event);
         self.absorb(event, node);
+        if let (Some(_), Some(node)) = (&self.interventions.write, node) {
+            self.follow_write(node);
+        }
         self.env.report_violations();
     }
 
@@ -100,6 +103,9 @@ impl World {
                     self.do_at(node, what);
                 }
                 return Some(node);
+            }
+            Event::Action if self.actions.next_at().is_none_or(|at| at > env.now) => {
+                return self.intervene();
             }
             Event::Action => {
                 let action = self.actions.take();
@@ -133,7 +139,8 @@ impl World {
         let orders = &self.platform.orders;
         self.progress.check(&mut self.env, &self.nodes, orders);
         self.run_leaders();
-        self.platform.serve(&self.env, &mut self.nodes);
+        let load = self.load();
+        self.platform.serve(&self.env, &mut self.nodes, load);
         self.show_to_watcher();
     }
 

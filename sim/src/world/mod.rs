@@ -5,8 +5,8 @@
 //! - `environment`: what all nodes and clients share: time, events to come, the network, the observer.
 //! - [`Node`], `nodes`: nodes take their steps with the environment alone.
 //! - `clients`, `platform`, `random_faults`, `activity`: parts with fields of their own, as well.
-//! - `events`, `steps`, `leaders`, `faults`: what joins them. An event leads to a step of a node, and that
-//!   to what others have to do.
+//! - `events`, `steps`, `leaders`, `faults`, `interventions`: what joins them. An event leads to a step of a node,
+//!   and that to what others have to do.
 //! - `progress`: which nodes and orders must make progress, and by when.
 //! - `reach`, `record`, `outage`, `agreement`, `description`: what is told of a run.
 
@@ -17,6 +17,7 @@ mod clients;
 mod description;
 mod events;
 mod faults;
+mod interventions;
 mod leaders;
 mod nodes;
 mod outage;
@@ -42,6 +43,7 @@ use crate::clients::Operations;
 use crate::clock::Clock;
 use crate::digest::Digest;
 use crate::environment::Environment;
+use crate::intervention::Timed;
 use crate::mutant::Mutant;
 use crate::node::Node;
 use crate::notice::Recording;
@@ -53,6 +55,7 @@ use crate::situation::Situations;
 use action_list::ActionList;
 use activity::Activity;
 use clients::Clients;
+use interventions::Interventions;
 use nodes::Nodes;
 use platform::Platform;
 use progress::Progress;
@@ -83,6 +86,7 @@ pub struct World {
     clients: Clients,
     pub(crate) platform: Platform,
     actions: ActionList,
+    interventions: Interventions,
     random_faults: RandomFaults,
     activity: Activity,
     progress: Progress,
@@ -137,6 +141,7 @@ impl World {
                 all: scenario.actions.clone(),
                 done: 0,
             },
+            interventions: Interventions::default(),
             random_faults: RandomFaults::new(seeds.next_u64()),
             activity: Activity::default(),
             progress: Progress::new(&scenario),
@@ -164,11 +169,14 @@ impl World {
 
     /// Returns the time of the next event, or `None` if that is after the end of the scenario.
     pub fn next_time(&self) -> Option<Micros> {
-        let next = match (self.env.queue.next_time(), self.actions.next_at()) {
-            (Some(event), Some(action)) => Some(event.min(action)),
-            (event, action) => event.or(action),
-        };
+        let next = earlier(self.env.queue.next_time(), self.next_action_at());
         next.filter(|&at| at <= self.env.scenario.until)
+    }
+
+    /// The time of the next action or intervention.
+    fn next_action_at(&self) -> Option<Micros> {
+        let intervention = self.interventions.next().map(|(at, _)| at);
+        earlier(self.actions.next_at(), intervention)
     }
 
     /// Returns the current simulated time.
@@ -260,19 +268,16 @@ impl World {
     /// end of the run.
     pub fn act(&mut self, action: Action) -> Result<(), ActionError> {
         self.check_action(&action)?;
-        let now = self.env.now;
-        let at = now.max(self.last_event + Micros(1));
-        if at > self.env.scenario.until {
-            return Err(ActionError::AfterTheEnd);
-        }
+        let at = self.next_free_moment()?;
         self.actions.insert(at, action);
         self.step();
         Ok(())
     }
 
-    /// Takes over a list of actions that agrees with this run's up to now.
-    pub(crate) fn adopt_actions(&mut self, actions: &[TimedAction]) {
+    /// Takes over lists of actions and interventions that agree with this run's up to now.
+    pub(crate) fn adopt_actions(&mut self, actions: &[TimedAction], interventions: &[Timed]) {
         self.actions.all = actions.to_vec();
+        self.interventions.all = interventions.to_vec();
     }
 
     /// Returns the scenario, including all manual actions.
@@ -299,5 +304,12 @@ impl World {
 
     pub(crate) fn node(&self, id: NodeId) -> &Node {
         &self.nodes[id]
+    }
+}
+
+fn earlier(a: Option<Micros>, b: Option<Micros>) -> Option<Micros> {
+    match (a, b) {
+        (Some(a), Some(b)) => Some(a.min(b)),
+        _ => a.or(b),
     }
 }

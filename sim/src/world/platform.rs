@@ -10,6 +10,7 @@ use quorate_traces::LoadCurve;
 
 use super::nodes::Nodes;
 use crate::environment::Environment;
+use crate::intervention::Totals;
 use crate::machine::Sizing;
 use crate::node::{DECISIONS, Process};
 use crate::notice::NoticeKind;
@@ -40,6 +41,7 @@ pub(crate) struct Platform {
     pub(crate) points: VecDeque<LoadPoint>,
     pub(crate) decisions: VecDeque<DecisionView>,
     pub(super) scalings: Scalings,
+    pub(super) totals: Totals,
     pub(super) orders: Orders,
     /// The highest log index whose order was carried out.
     last_order: u64,
@@ -53,14 +55,14 @@ impl Platform {
             points: VecDeque::new(),
             decisions: VecDeque::new(),
             scalings: Scalings::default(),
+            totals: Totals::default(),
             orders: Orders::default(),
             last_order: 0,
         }
     }
 
     /// Every node works for a second on its share of what arrives.
-    pub(super) fn serve(&mut self, env: &Environment, nodes: &mut Nodes) {
-        let rate_milli = self.load.rate_at(env.now);
+    pub(super) fn serve(&mut self, env: &Environment, nodes: &mut Nodes, rate_milli: u64) {
         let ready = nodes.iter().filter(|node| node.is_ready()).count() as u64;
         let share = rate_milli / ready.max(1);
         let capacity = u64::from(env.scenario.service.capacity_per_node) * 1_000;
@@ -73,7 +75,10 @@ impl Platform {
         if self.points.len() == POINTS {
             self.points.pop_front();
         }
-        self.points.push_back(measure(env.now, rate_milli, nodes));
+        let point = measure(env.now, rate_milli, nodes);
+        self.totals.node_seconds += u64::from(point.ready + point.starting + point.draining);
+        self.totals.overloaded_seconds += u64::from(rate_milli > u64::from(point.ready) * capacity);
+        self.points.push_back(point);
     }
 
     /// Records a leader's decision, and reports it if the size is to change. `events` are those of the controller's

@@ -262,6 +262,11 @@ impl Replica {
         Ok(&mut self.effects)
     }
 
+    /// Replaces the pruning options from the next step on, and returns the previous ones.
+    pub fn replace_prune_options(&mut self, options: crate::PruneOptions) -> crate::PruneOptions {
+        core::mem::replace(&mut self.config.prune, options)
+    }
+
     /// Returns the replica's ID.
     pub fn id(&self) -> ReplicaId {
         self.store.replica()

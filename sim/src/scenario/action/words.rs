@@ -45,8 +45,10 @@ impl fmt::Display for Action {
             }
             Self::Campaign { node } => write!(f, "{node} starts an election"),
             Self::Transfer { node } => write!(f, "leadership is transferred to {node}"),
-            Self::Put { node, key, value } => write!(f, "put k{key} = {value} through {node}"),
-            Self::Get { node, key } => write!(f, "get k{key} through {node}"),
+            Self::Put { node, key, value } => {
+                write!(f, "a client asks {node} to set key {key} to {value}")
+            }
+            Self::Get { node, key } => write!(f, "a client asks {node} for key {key}"),
             Self::Add { node, element } => write!(f, "add {element} at {node}"),
             Self::Remove { node, element } => write!(f, "remove {element} at {node}"),
             Self::Prune { node } => write!(f, "{node} prunes"),
@@ -58,8 +60,8 @@ impl fmt::Display for LinkChange {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} to {}:", self.from, self.to)?;
         let mut said = Said(false);
-        said.span(f, "min latency", self.latency_min)?;
-        said.span(f, "max latency", self.latency_max)?;
+        said.span(f, "latency at least", self.latency_min)?;
+        said.span(f, "latency at most", self.latency_max)?;
         said.share(f, "delayed", self.tail_permille)?;
         said.span(f, "mean delay", self.tail_mean)?;
         said.share(f, "lost", self.loss_permille)?;
@@ -77,8 +79,8 @@ impl fmt::Display for DiskChange {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "disks of {}:", self.node)?;
         let mut said = Said(false);
-        said.span(f, "min sync", self.sync_min)?;
-        said.span(f, "max sync", self.sync_max)?;
+        said.span(f, "fsync takes at least", self.sync_min)?;
+        said.span(f, "fsync takes at most", self.sync_max)?;
         said.share(f, "torn writes", self.torn_permille)?;
         said.share(f, "skipped syncs", self.lying_permille)?;
         said.nothing(f)
@@ -104,7 +106,11 @@ impl Said {
             return Ok(());
         };
         self.comma(f)?;
-        write!(f, " {name} {}.{:03} ms", span / 1_000, span % 1_000)
+        match span % 1_000 {
+            0 if span % 1_000_000 == 0 && span > 0 => write!(f, " {name} {} s", span / 1_000_000),
+            0 => write!(f, " {name} {} ms", span / 1_000),
+            part => write!(f, " {name} {}.{part:03} ms", span / 1_000),
+        }
     }
 
     fn share(
