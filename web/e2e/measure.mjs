@@ -60,7 +60,7 @@ async function frames(nodes, speed, panel = "Raft", section = undefined) {
   await lab.diagram();
   // By then all nodes have started.
   await expect.poll(() => simulated(page), { timeout: 60_000 }).toBeGreaterThan(60);
-  await expect(page.getByRole("group", { name: "Nodes" }).getByRole("button")).toHaveCount(nodes);
+  await expect(lab.nodes).toHaveCount(nodes);
   if (section) await page.getByRole("heading", { name: section }).evaluate((heading) => heading.scrollIntoView());
   await page.getByRole("slider", { name: "Speed" }).fill(String(STOPS[speed]));
   const [from, began] = [await simulated(page), performance.now()];
@@ -132,6 +132,7 @@ console.log("|---|---:|---:|---:|---:|");
 for (const nodes of [5, 50]) {
   for (const speed of [1, 10, 100]) await frames(nodes, speed);
 }
+for (const panel of ["Sets", "Tombstones", "Scaling"]) await frames(5, 1, panel);
 await frames(50, 10, "Sets");
 await frames(50, 10, "Tombstones");
 for (const section of ["Cost over time", "Saved changes"]) await frames(50, 10, "Tombstones", section);

@@ -6,6 +6,7 @@ use std::rc::Rc;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use wasm_bindgen::closure::Closure;
+use wasm_bindgen::prelude::wasm_bindgen;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{Blob, CanvasRenderingContext2d, Element, HtmlCanvasElement};
 
@@ -27,15 +28,16 @@ struct Picture {
 /// Saves `stage` or `timeline`, with `.svg` or `.png`.
 pub fn save(state: LabState, file: String) {
     let (part, kind) = file.split_once('.').unwrap_or_default();
+    if part == "stage" && save_html(state, &file) {
+        return;
+    }
     let Some(picture) = Picture::of(part) else {
         let title = format!("The {part} cannot be saved while it shows a table.");
         let notice = Notice::error(title, "Turn off Table, then save again.");
         return state.notice.set(Some(notice));
     };
     if kind == "svg" {
-        let (run, now) = (state.run.read_untracked(), state.frame.read_untracked().now);
-        let title = format!("{} at {}", run.name, format::moment(now, run.end));
-        let part = part.to_owned();
+        let (title, part) = (title(state), part.to_owned());
         spawn_local(async move { download::text(&file, &picture.svg(part, &title).await) });
         return;
     }
@@ -54,6 +56,39 @@ pub fn save(state: LabState, file: String) {
     if picture.flat().and_then(|flat| flat.to_blob(&take)).is_err() {
         let _ = take.call1(&JsValue::NULL, &JsValue::NULL);
     }
+}
+
+fn title(state: LabState) -> String {
+    let (run, now) = (state.run.read_untracked(), state.frame.read_untracked().now);
+    format!("{} at {}", run.name, format::moment(now, run.end))
+}
+
+#[wasm_bindgen]
+extern "C" {
+    /// See `web/element-image.js`.
+    #[wasm_bindgen(js_name = quorateImageOf)]
+    fn image_of(element: &Element, title: &str, is_png: bool) -> js_sys::Promise;
+}
+
+/// Saves the stage if it is made of elements instead of canvases. Returns whether it is.
+fn save_html(state: LabState, file: &str) -> bool {
+    let Ok(Some(stage)) = document().query_selector(".stage-html") else {
+        return false;
+    };
+    let (file, is_png) = (file.to_owned(), file == "stage.png");
+    let image = js_sys::futures::JsFuture::from(image_of(&stage, &title(state), is_png));
+    spawn_local(async move {
+        if let Ok(image) = image.await {
+            download::blob(&file, &image.unchecked_into());
+        } else {
+            let detail = "Take a screenshot instead.";
+            state.notice.set(Some(Notice::error(
+                "The browser could not create the image.",
+                detail,
+            )));
+        }
+    });
+    true
 }
 
 impl Picture {

@@ -25,7 +25,7 @@ impl FirstPause {
         let is_flash_crowd = matches!(source, RunSource::Preset(slug) if slug == "flash-crowd");
         let is_variation = matches!(
             source,
-            RunSource::Fleet(_) | RunSource::Seed(_) | RunSource::Load(_)
+            RunSource::Fleet(_) | RunSource::Seed(_) | RunSource::Load(_) | RunSource::Policy(_)
         );
         *self = match *self {
             Self::Due if is_flash_crowd => Self::Active,

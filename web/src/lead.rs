@@ -32,8 +32,8 @@ pub fn Lead() -> impl IntoView {
     let label = Memo::new(move |_| offer().map(|it| it.label).unwrap_or_default());
     view! {
         <div class="lead">
-            <h1 id="headline" class:long=is_long>{line(0)}" "<span>{line(1)}</span></h1>
             <p class="gloss">{move || gloss(state.subject.get())}</p>
+            <h1 id="headline" class:long=is_long>{line(0)}" "<span>{line(1)}</span></h1>
             <div class="actions" role="group" aria-label="Try this" hidden=move || label.read().is_empty()>
                 <button
                     class="btn"
@@ -57,7 +57,7 @@ pub fn Lead() -> impl IntoView {
     }
 }
 
-/// Defines a subject's terms, for a window that is too narrow to show the card and the key beside the stage.
+/// Introduces a subject in one line.
 const fn gloss(subject: Subject) -> &'static str {
     match subject {
         Subject::Merges => {
@@ -67,9 +67,11 @@ const fn gloss(subject: Subject) -> &'static str {
             "A tombstone records a removal, so that a node can catch up without a copy of the whole set."
         }
         Subject::Elections => {
-            "Nodes elect one leader per term. A node refuses a candidate whose log of writes is behind its own."
+            "In Raft, the nodes elect one leader per term. It commits a write once a majority has it in its log."
         }
-        Subject::Scaling => "An autoscaler adds and removes nodes to follow the load.",
+        Subject::Scaling => {
+            "An autoscaler adds and removes nodes to follow the load. Change the load to see it decide."
+        }
     }
 }
 

@@ -37,15 +37,28 @@ pub struct Moment {
     pub rule: Option<String>,
     /// The rows of its recorded load.
     pub load: Option<String>,
+    /// Its load changes, writes and forced prunings.
+    pub interventions: Option<String>,
 }
 
 /// The run that the part of an address after `#` asks for, and the moment.
 pub fn destination(fragment: &str) -> (RunSource, Moment) {
-    let (link, moment) = parse(fragment);
+    let (link, mut moment) = parse(fragment);
+    if let Some(tab) = list_named(fragment) {
+        moment.tab = Some(tab);
+        return (RunSource::Default, moment);
+    }
     match Subject::named(&link.scenario) {
         Some(subject) => (RunSource::Subject(subject), moment),
         None => (RunSource::Link(link), moment),
     }
+}
+
+/// The list of lessons or of injected bugs, if the fragment is just its name.
+pub fn list_named(fragment: &str) -> Option<Tab> {
+    [Tab::Lessons, Tab::Bugs]
+        .into_iter()
+        .find(|tab| tab.slug() == fragment)
 }
 
 /// The scenario and the moment of a link. What is not understood of the moment is left out.
@@ -61,6 +74,7 @@ pub fn parse(fragment: &str) -> (Link, Moment) {
             "subject" => moment.subject = Subject::named(value),
             "rule" => moment.rule = Some(value.to_owned()),
             "load" => moment.load = Some(value.to_owned()),
+            "do" => moment.interventions = Some(value.to_owned()),
             "guess" => moment.guess = value.parse().ok(),
             "select" => moment.selection = selection(value),
             "say" => {
@@ -77,6 +91,7 @@ pub fn parse(fragment: &str) -> (Link, Moment) {
         speed: moment.speed,
         rule: moment.rule.clone(),
         load: moment.load.clone(),
+        interventions: moment.interventions.clone(),
     };
     (link, moment)
 }
@@ -89,6 +104,10 @@ impl Moment {
             // Writing to a string cannot fail.
             let _ = write!(text, "&{name}={value}");
         };
+        // First, because a link that has lost them would silently show another run.
+        if let Some(interventions) = &self.interventions {
+            add("do", interventions);
+        }
         if let Some(Micros(at)) = self.at {
             let (seconds, micros) = (at / 1_000_000, at % 1_000_000);
             let exact = format!("{seconds}.{micros:06}");
@@ -171,6 +190,7 @@ mod tests {
                 guess: Some(2),
                 rule: Some("vote_is_durable".into()),
                 load: Some("eJ-_".into()),
+                interventions: Some("5.load.640,9.prune.0".into()),
             };
             let (link, read) = parse(&format!("v1.abc{}", moment.write()));
             assert_eq!(read, moment);

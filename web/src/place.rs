@@ -46,7 +46,7 @@ impl LabState {
         let moment = Moment {
             at: (at > Micros::ZERO).then_some(at),
             speed: Some(self.speed.get_untracked()),
-            // Share is in that panel, and a shared link should open with the card in view.
+            // A shared link should open with the card in view.
             tab: self.tab.get_untracked().filter(|tab| *tab != Tab::Scenario),
             subject: Some(self.subject.get_untracked()),
             selection: self.selection.get_untracked(),
@@ -54,6 +54,7 @@ impl LabState {
             guess: self.guess.get_untracked(),
             rule: run.broken.clone(),
             load: run.linked_load.clone(),
+            interventions: run.interventions.clone(),
         };
         (!run.address.is_empty()).then(|| format!("{}{}", run.address, moment.write()))
     }

@@ -24,7 +24,7 @@ pub fn ShareButton() -> impl IntoView {
     };
     view! {
         <button
-            class="btn share"
+            class="btn small share"
             type="button"
             title="Copy a link to this exact moment, or embed it"
             on:click=share

@@ -21,6 +21,7 @@ use crate::protocol::ballots::BallotView;
 use crate::protocol::bugs::Comparison;
 use crate::protocol::builder::Form;
 use crate::protocol::merges::Merges;
+use crate::protocol::stage::{Gesture, StageNotes};
 use crate::protocol::suggestion::Suggestion;
 use crate::protocol::{
     Cadence, DecisionMark, DecisionWords, Direction, Message, Picture, Reply, Request, Run,
@@ -120,12 +121,14 @@ pub struct Notes {
     pub excuse: Option<String>,
     /// In a run from the gallery of bugs: what a user sees with and without the bug.
     pub comparison: Option<Comparison>,
-    /// In the lesson that has one: what another kind of set would hold.
+    /// What the classic OR-Set holds on each running node, while tombstones are the subject.
     pub classic: Vec<(NodeId, Vec<String>)>,
     /// The details of the tombstones, while they are the subject.
     pub tombstones: Option<Arc<crate::protocol::tombstones::Report>>,
     /// The tombstone that the headline is about.
     pub featured: Option<crate::protocol::tombstones::Featured>,
+    /// The details of the stage.
+    pub stage: StageNotes,
 }
 
 /// Where the page and the engine are in what they say to each other.
@@ -239,6 +242,9 @@ impl LabState {
 
     /// Opens what a link describes.
     pub fn open_link(self, fragment: &str) {
+        if let Some(tab) = moment::list_named(fragment) {
+            return self.choose_tab(tab);
+        }
         let (source, moment) = moment::destination(fragment);
         self.open(source);
         self.expect(moment);
@@ -253,6 +259,11 @@ impl LabState {
     /// Acts on the cluster by hand, now. What is refused is shown as a notice.
     pub fn act(self, action: Action) {
         self.ask(&Request::Act(action));
+    }
+
+    /// Does something on the stage, and shows its effect.
+    pub fn gesture(self, gesture: Gesture) {
+        self.ask(&Request::Gesture(gesture));
     }
 
     /// Goes to a moment; it may take several frames.
@@ -335,6 +346,11 @@ impl LabState {
         if let Some(picture) = reply.picture {
             self.publish(picture);
         }
+        if reply.subject.is_some() {
+            // A reader who picks scenarios from the list keeps the list. A link may then open a panel of its own.
+            self.tab
+                .update(|tab| *tab = tab.filter(|tab| *tab == Tab::Scenario));
+        }
         if let Some(run) = reply.run {
             self.take_run(run, reply.wanted.is_some());
         }
@@ -347,9 +363,6 @@ impl LabState {
         }
         renew(self.reached, reply.reached);
         if let Some(subject) = reply.subject {
-            // A reader who picks scenarios from the list keeps the list.
-            self.tab
-                .update(|tab| *tab = tab.filter(|tab| *tab == Tab::Scenario));
             self.set_subject(subject);
         }
         if let Some(tab) = reply.tab {
@@ -442,6 +455,7 @@ impl LabState {
             classic: picture.classic,
             tombstones: picture.tombstones,
             featured: picture.featured,
+            stage: picture.stage,
         };
         self.dialogue
             .update_value(|dialogue| dialogue.unread = Some(notes));

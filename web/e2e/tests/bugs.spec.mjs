@@ -29,8 +29,8 @@ test("a deleted row comes back with the bug, and stays deleted without it", CI, 
   await page.reload();
   await expect(outcome(page)).toContainText(harm);
 
-  await expect(page.getByRole("term")).toHaveText([/acts at 0:04.500/, "The correct rule", "What a user loses"]);
-  await expect(page.getByRole("definition")).toContainText(["n1 prunes", "pruning horizon", "Deleted data"]);
+  await expect(lab.panel.getByRole("term")).toHaveText([/acts at 0:04.500/, "The correct rule", "What a user loses"]);
+  await expect(lab.panel.getByRole("definition")).toContainText(["n1 prunes", "pruning horizon", "Deleted data"]);
   await page.getByRole("button", { name: "Go to the cause" }).click();
   await expect(page).toHaveURL(/&t=4\.5/);
 

@@ -10,7 +10,7 @@ export const PATH = "/lab.html";
 
 /** The label of each panel's disclosure. */
 const PANELS = {
-  Raft: "Logs and replication",
+  Raft: "Replication progress",
   Sets: "Replicas and their sets",
   Tombstones: "Pruning and its cost",
   Scaling: "Load and capacity",
@@ -65,7 +65,7 @@ export class Lab {
   }
 
   get nodes() {
-    return this.page.getByRole("group", { name: "Nodes" }).getByRole("button");
+    return this.page.getByRole("group", { name: "Nodes" }).getByRole("button", { name: /^n\d+, / });
   }
 
   node(name) {
@@ -181,9 +181,15 @@ export class Lab {
     return this.page.getByRole("group", { name: `Replica ${node}`, exact: true });
   }
 
+  /** The card of a replica on the stage. */
+  card(node) {
+    return this.page.getByRole("region", { name: `Card of ${node}`, exact: true });
+  }
+
   async add(node, element) {
-    await this.page.getByRole("textbox", { name: `Element at ${node}`, exact: true }).fill(element);
-    await this.page.getByRole("button", { name: `Add at ${node}`, exact: true }).click();
+    const field = this.page.getByRole("textbox", { name: `Element at ${node}`, exact: true });
+    await field.fill(element);
+    await field.press("Enter");
   }
 
   async heal() {

@@ -29,6 +29,8 @@ async function openWith(page, text) {
 /** What is wrong with the stage, in words. */
 async function faultsOfStage(page) {
   const stage = page.getByRole("region", { name: "Stage" });
+  // The pictures that are made of elements are laid out by the browser, and `covered` checks their controls.
+  if (await stage.locator(".stage-html").count()) return [];
   const nodes = await boxesOf(stage.getByRole("group", { name: "Nodes" }).getByRole("button"));
   const key = await boxesOf(stage.getByRole("note", { name: "Stage legend" }));
   const canvas = stage.locator("canvas").first();

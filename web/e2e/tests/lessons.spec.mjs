@@ -54,7 +54,7 @@ test("a lesson helps a reader who is stuck, on a phone too", async ({ lab, page 
   const message = card.getByRole("status");
   await expect(lab.time).toContainText("0:04.000");
   await expect(lab.navigation).not.toBeInViewport();
-  const stage = await page.locator(".stage-canvas").boundingBox();
+  const stage = await page.locator(".stage-html").boundingBox();
   expect(stage.y + stage.height, "the card covers no node").toBeLessThan((await card.boundingBox()).y);
   await card.getByRole("button", { name: "Hint" }).click();
   await expect(message).toContainText("Hint: A delta describes one change");

@@ -18,18 +18,16 @@ test("the three carts show what merged, why milk survived, and why a tombstone w
   await page.setViewportSize({ width: 1366, height: 650 });
   await openShowcase(lab);
   const operand = (name) => inspector(page).getByRole("group", { name });
-  await expect(operand(/^Mine/)).toContainText(/tombstone of milk.*n1:2 n2:2 n3:1/);
-  await expect(operand(/^Yours: delta from n3/)).toContainText(/milk.*tea.*n1:1 n2:1 n3:3/);
-  await expect(operand(/^Result/)).toContainText(/eggs.*milk.*tea.*n1:2 n2:2 n3:3/);
+  await expect(operand("n1 before")).toContainText(/tombstone of milk.*n1:2 n2:2 n3:1/);
+  await expect(operand("Delta from n3")).toContainText(/milk.*tea.*n1:1 n2:1 n3:3/);
+  await expect(operand("n1 after")).toContainText(/eggs.*milk.*tea.*n1:2 n2:2 n3:3/);
   await expect(inspector(page).getByRole("listitem").first()).toHaveText(/^milk survives\. n1 removed it .* n3's add/);
-  // The run was fast, but the paused stage shows only this merge, not those before the network healed.
-  await expect(lab.node("n1")).toHaveAccessibleName(/just merged: \+milk \+tea from n3/);
-  await expect(lab.node("n3")).not.toHaveAccessibleName(/just merged/);
+  await expect(lab.card("n1")).toContainText("milk survives.");
   await expect(inspector(page)).toBeInViewport({ ratio: 1 });
   await lab.tab("Sets");
   await expect(lab.panel).toContainText("A tombstone is pruned when any one of these is true");
   const tombstone = lab.replica("n1").getByRole("button", { name: /^bread.*on 2 of 3 nodes, waiting for n3/ });
-  await expect(tombstone).toBeInViewport({ ratio: 1 });
+  await expect(tombstone).toBeVisible();
   expect((await new AxeBuilder({ page }).include(".side").analyze()).violations).toEqual([]);
 
   const merge = await inspector(page).textContent();
@@ -55,11 +53,34 @@ test("merges are stepped through until the replicas converge", async ({ lab, pag
   await expect(lab.panel).toContainText(/All 3 replicas converged at 0:20\.\d+/);
 });
 
-test("an element that is too long is shortened, and the page says so", async ({ lab, page }) => {
-  await lab.pause();
-  await lab.tab("Sets");
-  await expect(lab.replica("n1")).not.toContainText("counter");
-  await lab.add("n1", "x".repeat(200));
-  await expect(page.getByText("The element was shortened to 40 characters.")).toBeVisible();
-  await expect(lab.replica("n1").getByRole("button", { name: /^x{40}(?!x)/ })).toBeVisible();
+test("a conflict made on the cards survives a visit to another subject", QUICK, async ({ lab, page }) => {
+  await lab.navigation.getByRole("link", { name: "Merges" }).click();
+  await expect(lab.headline).toContainText("“milk” survives");
+  await lab.faster(2);
+  await page.getByRole("button", { name: "Resume the run" }).click();
+  await expect(lab.time).toContainText("0:21.545");
+  const field = page.getByRole("textbox", { name: "Element at n1" });
+  await field.fill("rice");
+  await field.press("Enter");
+  await expect(lab.headline).toHaveText("All 3 replicas agree. “rice” is in the set, because n1 added it.");
+
+  await field.fill("half typed");
+  const online = page.getByRole("switch", { name: "n1 is online" });
+  await online.click();
+  await expect(lab.card("n1")).toContainText("Offline");
+  await page.getByRole("button", { name: "Remove rice at n1" }).click();
+  await lab.add("n2", "rice");
+  await expect(page.getByRole("note", { name: "Summary of the stage" })).toContainText("n1 differs");
+  await expect(field).toHaveValue("half typed");
+  await online.click();
+  await expect(lab.headline).toContainText("“rice” stays: n2's add wins over n1's concurrent removal.");
+
+  for (const name of ["Elections", "Merges"]) {
+    await lab.navigation.getByRole("link", { name }).click();
+    await expect(lab.subject).toHaveText(name);
+  }
+  await expect(lab.card("n1")).toContainText("rice survives.");
+  await expect(page.getByRole("button", { name: "Undo" })).toBeEnabled();
+  await page.getByRole("button", { name: "Start over" }).click();
+  await expect(lab.card("n1")).not.toContainText("rice");
 });

@@ -2,7 +2,7 @@
 import { AxeBuilder } from "@axe-core/playwright";
 import { expect } from "@playwright/test";
 import { test } from "./lab.mjs";
-import { QUICK } from "./tags.mjs";
+import { CI, QUICK } from "./tags.mjs";
 
 const decisionOf = (page) => page.getByRole("region", { name: "Decision" });
 const trackOf = (page) => page.getByRole("slider", { name: "Simulated time" });
@@ -43,6 +43,25 @@ test("the first flash crowd pauses at its scale-out, with the whole reason in vi
   await expect(trackOf(page)).toHaveAttribute("aria-valuetext", /8 nodes$/);
   await decision.getByRole("button", { name: "Show why" }).click();
   await expect(decision).toContainText("keeping 8 nodes");
+});
+
+test("the load slider overloads the fleet, and another policy replays the same load", CI, async ({ lab, page }) => {
+  await lab.navigation.getByRole("link", { name: "Scaling" }).click();
+  await expect(lab.time).toContainText("1:35.500");
+  const slider = page.getByRole("slider", { name: "Load in requests a second" });
+  await slider.fill("1300");
+  await expect(page.getByRole("button", { name: "Undo" })).toHaveAttribute("title", /load changes to 1300/);
+  await lab.pause();
+  await lab.goto(`${new URL(page.url()).hash.replace(/&t=[\d.]+/, "&t=140")}`);
+  await expect(lab.headline).toContainText("8 nodes can serve 800 of 1,300 requests a second.");
+  await expect(lab.headline).toContainText("CPU is at 100%, but the cooldown has 11 s left.");
+  await expect(lab.node("n1")).toHaveAccessibleName(/CPU: 100%; own queue: [\d,]{3,}/);
+
+  await page.getByRole("group", { name: "Policy" }).getByRole("button", { name: "HPA" }).click();
+  const scores = page.getByRole("list", { name: "Policies under the same load" });
+  await expect(scores).toHaveText(/until 2:20.*Threshold cost .* overloaded \d+ s.*HPA cost .* overloaded \d+ s/);
+  await expect(slider).toHaveValue("1300");
+  expect((await new AxeBuilder({ page }).include(".stage").analyze()).violations).toEqual([]);
 });
 
 test("a decision that was not carried out says so in the headline, the card, the chart and the timeline", async ({ lab, page }) => {

@@ -20,8 +20,8 @@ async function visitArticle(page, html) {
 /** What each subject opens with, and the name of its card. */
 const OPENINGS = {
   Merges: ["“milk” survives, although n1 removed it. n3 added it concurrently", "Merge"],
-  Tombstones: ["The tombstone of “milk” must stay for now. n3 is cut off", "Tombstone"],
-  Scaling: ["The fleet grows from 5 to 8 nodes. Mean CPU was 100% at 1:30", "Decision"],
+  Tombstones: ["The tombstone of “milk” is kept for now. n3 is cut off", "Tombstone"],
+  Scaling: ["The fleet grows from 5 to 8 nodes. CPU is at 100%.", "Decision"],
 };
 
 test("each subject opens paused at its story, by a click, by Back and on a fresh load", CI, async ({ lab, page }) => {
@@ -50,6 +50,14 @@ test("each subject opens paused at its story, by a click, by Back and on a fresh
   await expect(lab.headline).toContainText(OPENINGS.Merges[0]);
 });
 
+test("the lists of lessons and of injected bugs have addresses", async ({ lab, page }) => {
+  await lab.navigation.getByRole("link", { name: "Lessons" }).click();
+  await expect(lab.panel.getByRole("button", { name: /^Pruned too early/ })).toBeInViewport();
+  await page.goto("about:blank");
+  await lab.open("#bugs");
+  await expect(lab.disclosure("Bugs")).toHaveAttribute("aria-expanded", "true");
+});
+
 test("a link keeps the subject and the open panel, and one panel is open at a time", async ({ lab, page }) => {
   await lab.pause();
   await lab.tab("Tombstones");
@@ -75,7 +83,7 @@ test("the suggestion follows the subject, and the headline is never cut off", as
   await expect(suggestion(page, /^Remove “nuts”/)).toBeVisible();
   await lab.explain("Scaling");
   await suggestion(page, "Send a traffic spike").click();
-  await expect(lab.headline).toContainText(/cpu/i);
+  await expect(lab.headline).toContainText(/requests a second|The fleet/);
   expect(await lab.headline.evaluate((it) => it.scrollWidth - it.clientWidth)).toBe(0);
   await expect(lab.headline).toBeInViewport({ ratio: 1 });
 });
@@ -83,7 +91,8 @@ test("the suggestion follows the subject, and the headline is never cut off", as
 test("the navigation, the headline and the transport fit on a laptop and on a phone", async ({ lab, page }) => {
   await lab.pause();
   const links = page.getByRole("banner").getByRole("link");
-  await expect(links).toHaveText(["Quorate", "Merges", "Tombstones", "Elections", "Scaling", "Workbench", "Manual"]);
+  const subjects = ["Merges", "Tombstones", "Elections", "Scaling"];
+  await expect(links).toHaveText(["Quorate", ...subjects, "Lessons", "Workbench", "Manual"]);
   for (const [width, height] of [[1366, 650], [1100, 700], [390, 844]]) {
     await page.setViewportSize({ width, height });
     for (const part of [...(await links.all()), lab.headline, lab.time, lab.node("n3")]) {

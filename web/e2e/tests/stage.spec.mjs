@@ -1,4 +1,4 @@
-// The stage follows the subject: copies of the set, tombstones, and gauges.
+// The stage follows the subject: the cards of the replicas, the fleet, and the ring.
 import { expect } from "@playwright/test";
 import { scenario } from "../fleet.mjs";
 import { keepText, linesOn } from "./boxes.mjs";
@@ -43,34 +43,47 @@ test("replicas show their copies and tombstones, and then converge", BOTH, async
   await expect(lab.nodes).toHaveCount(3);
   await expect.poll(() => page.url().split("&")[0]).not.toBe(before);
   await visit(page, 7.5, "sets");
-  await expect(summary(page)).toHaveText("The 3 replicas hold 2 different copies of the set");
-  await expect(lab.node("n3")).toHaveAccessibleName(/copy: B; elements: bread, milk$/);
-  await expect.poll(() => drawn(page)).toMatch(/both sides still accept edits.*B\|bread\|milk/);
-  expect(await drawn(page)).not.toMatch(/commit/);
+  await expect(summary(page)).toContainText("n1 and n2 agree; n3 differs");
+  await expect(lab.node("n3")).toHaveAccessibleName(/elements: bread, milk; tombstones: none$/);
+  await expect(lab.card("n3")).toContainText("Offline");
 
   await lab.tab("Tombstones");
-  await expect(summary(page)).toHaveText("Tombstone of bread: on 2 of 3 nodes, waiting for n3");
-  await lab.node("n3").click();
-  await expect(page.getByRole("region", { name: "Selection" })).toContainText("not received: bread, milk");
+  await lab.node("n1").click();
+  await expect(page.getByRole("region", { name: "Selection" })).toContainText("tombstones: bread, milk");
 
   await visit(page, 9.8, "sets");
-  await expect(summary(page)).toHaveText("All 3 replicas agree");
-  await expect.poll(() => drawn(page)).toMatch(/concurrent add.*\+milk/);
+  await expect(summary(page)).toContainText("All 3 replicas converged");
+  await expect(lab.card("n1")).toContainText("milk survives.");
   await stage(page).getByRole("button", { name: "Table" }).click();
-  await expect(stage(page).getByRole("row", { name: /^n1 A milk bread \+milk from/ })).toBeVisible();
+  await expect(stage(page).getByRole("row", { name: "n1 milk bread" })).toBeVisible();
 });
 
-test("nodes show gauges under Scaling, and term and commit under Elections", async ({ lab, page }) => {
+test("nodes show their load under Scaling, and term and commit under Elections", async ({ lab, page }) => {
   await page.setViewportSize({ width: 1366, height: 650 });
   await lab.give("seven.json", scenario(7, 7));
   await expect(lab.nodes).toHaveCount(7);
   await lab.tab("Scaling");
   await lab.ensureRunning();
   await lab.faster(4);
-  await expect(summary(page)).toHaveText(/^Now, mean of 7 ready nodes: CPU [1-9]/);
-  await expect(lab.node("n7")).toHaveAccessibleName(/CPU: \d+\s?%; own queue: 0/);
+  await expect(lab.node("n7")).toHaveAccessibleName(/CPU: [1-9]\d*%; own queue: 0/);
   await lab.pause();
   await lab.tab("Raft");
   await expect.poll(() => drawn(page)).toMatch(/commit \d/);
-  expect(await drawn(page)).not.toMatch(/queue/);
+});
+
+test("among fifty nodes any one can get a card, crash and restart", async ({ lab, page }) => {
+  await lab.give("fifty.json", scenario(7, 50));
+  await lab.faster(3);
+  await lab.explain("Merges");
+  await expect(lab.node("n50")).toHaveAccessibleName(/elements/);
+  await lab.pause();
+  await lab.node("n50").click();
+  await lab.add("n50", "saffron");
+  await expect(lab.card("n1")).toContainText("saffron");
+  await page.getByRole("group", { name: "Faults" }).getByRole("button", { name: "Crash" }).click();
+  await expect(lab.card("n50")).toContainText("Crashed");
+  await lab.explain("Scaling");
+  await expect(lab.node("n50")).toContainText("crashed");
+  await page.getByRole("group", { name: "Faults" }).getByRole("button", { name: "Restart" }).click();
+  await expect(lab.node("n50")).toHaveAccessibleName(/status: ready/);
 });

@@ -2,7 +2,7 @@
 import { AxeBuilder } from "@axe-core/playwright";
 import { expect } from "@playwright/test";
 import { test } from "./lab.mjs";
-import { QUICK } from "./tags.mjs";
+import { CI, QUICK } from "./tags.mjs";
 
 /** Opens the preset and returns a function that shows it, paused, at a number of seconds. */
 async function openPreset(lab) {
@@ -30,16 +30,33 @@ test("a tombstone is created, spreads, becomes safe and is pruned", QUICK, async
   await visit(3.1);
   await expect(life(page, "bread")).toContainText("on 1 of 3 nodes, waiting for n2 and n3");
   await visit(5.9);
-  await expect(life(page, "bread")).toContainText("safe to prune");
+  await expect(life(page, "bread")).toContainText("confirmed by all");
   await page.getByRole("button", { name: "Prune now" }).click();
-  await expect(life(page, "bread")).toContainText(/pruned once safe; \d+ bytes freed on 3 nodes/);
+  await expect(life(page, "bread")).toContainText(/pruned once confirmed; \d+ bytes freed on 3 nodes/);
   await visit(12);
   await expect(life(page, "milk")).toContainText("on 2 of 3 nodes, waiting for n3");
   await expect(lab.panel).toContainText("None can be pruned yet: n3 has not confirmed");
-  // The card and the stage use the words of the list.
+  // The card uses the words of the list.
   const card = page.getByRole("region", { name: "Tombstone", exact: true });
   await expect(card).toContainText(/milk.*on 2 of 3 nodes, waiting for n3.*n3Not seenIt is cut off/);
-  await expect(lab.node("n1")).toHaveAccessibleName(/milk \(on 2 of 3 nodes, waiting for n3\)/);
+  await expect(lab.node("n1")).toHaveAccessibleName(/tombstones: milk$/);
+});
+
+test("pruning anyway brings milk back in the classic set only, also from the link", CI, async ({ lab, page }) => {
+  await page.setViewportSize({ width: 1366, height: 650 });
+  await lab.navigation.getByRole("link", { name: "Tombstones" }).click();
+  await expect(lab.time).toContainText("0:12.000");
+  await page.getByRole("button", { name: "Prune anyway" }).click();
+  await page.getByRole("switch", { name: "n3 is online" }).click();
+  await expect(lab.card("n3").getByRole("list")).toHaveText(/^eggs[^m]*$/);
+  await lab.pause();
+  await page.reload();
+  const back = page.getByRole("region", { name: "Classic OR-Set" }).getByText("milk is back");
+  await expect(back).toHaveCount(3);
+  await expect(back.last()).toBeInViewport({ ratio: 1 });
+  expect((await lab.save("Stage (SVG)", "stage.svg")).toString()).toContain("milk is back");
+  expect((await lab.save("Stage (PNG)", "stage.png")).length).toBeGreaterThan(5_000);
+  expect((await new AxeBuilder({ page }).include(".stage").analyze()).violations).toEqual([]);
 });
 
 test("a long partition resurrects milk in the classic set, unless the age limit is longer", async ({ lab, page }) => {
@@ -53,7 +70,7 @@ test("a long partition resurrects milk in the classic set, unless the age limit 
   await limit.fill("30");
   expect((await new AxeBuilder({ page }).include("#panel").analyze()).violations).toEqual([]);
   await limit.press("Enter");
-  await expect(life(page, "milk")).toContainText("pruned once safe");
+  await expect(life(page, "milk")).toContainText("pruned once confirmed");
   await expect(resurrected(page)).toHaveCount(0);
   await page.reload();
   await expect(limit).toHaveValue("30");

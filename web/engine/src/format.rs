@@ -106,6 +106,14 @@ pub fn rate(milli: u64) -> String {
     }
 }
 
+/// The same without rounding to thousands: `0.4`, `73`, `6,140`.
+pub fn exact_rate(milli: u64) -> String {
+    match milli {
+        1..10_000 => rate(milli),
+        _ => thousands(milli / 1_000),
+    }
+}
+
 /// An error's words as a sentence of its own: errors begin in lower case, to stand after a colon. The name of a
 /// node or a field stays as it is.
 pub fn sentence(words: &str) -> String {

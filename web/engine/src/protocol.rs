@@ -10,9 +10,8 @@ pub mod builder;
 pub mod lessons;
 pub mod merges;
 pub mod scaling;
-
+pub mod stage;
 pub mod suggestion;
-
 pub mod tombstones;
 
 use std::sync::Arc;
@@ -43,6 +42,8 @@ pub enum Request {
     Answer(usize),
     /// Do something to the cluster, now.
     Act(Action),
+    /// Do something on the stage, and show its effect.
+    Gesture(stage::Gesture),
     /// Follow the suggestion with this label.
     Follow(String),
     /// Take the last action back.
@@ -96,8 +97,12 @@ pub enum RunSource {
     Link(Link),
     /// From the list of scenarios, by its name there.
     Preset(String),
-    /// The scenario that introduces a subject, at the moment that explains it.
+    /// The run that was last shown under a subject, or else its introduction.
     Subject(Subject),
+    /// The scenario that introduces a subject, at the moment that explains it.
+    Introduction(Subject),
+    /// As the present one up to now, under the default policy of this kind.
+    Policy(String),
     /// As the present one, with nodes of another size or number.
     Fleet(Fleet),
     /// That of a lesson, by its name.
@@ -138,6 +143,8 @@ pub struct Link {
     pub rule: Option<String>,
     /// Its recorded load, as [`Run::linked_load`] writes it.
     pub load: Option<String>,
+    /// Its interventions, as [`Run::interventions`] writes them.
+    pub interventions: Option<String>,
 }
 
 /// Where in a trace a run begins, and how many times faster than recorded it is played.
@@ -258,6 +265,8 @@ pub struct Run {
     pub address: String,
     /// Its recorded load for a link, if it has one that is small enough.
     pub linked_load: Option<String>,
+    /// Its load changes, writes and forced prunings for a link, if it has any.
+    pub interventions: Option<String>,
     /// The future that an action in the past has replaced, if there is one.
     pub other: Option<OtherFuture>,
     /// What can be undone, and what can be redone.
@@ -304,6 +313,8 @@ pub struct Picture {
     pub tombstones: Option<Arc<tombstones::Report>>,
     /// The tombstone that the headline is about.
     pub featured: Option<tombstones::Featured>,
+    /// The details of the stage.
+    pub stage: stage::StageNotes,
 }
 
 wire_enum!(Request {
@@ -311,6 +322,7 @@ wire_enum!(Request {
     1 Open(source),
     2 Answer(number),
     3 Act(action),
+    21 Gesture(gesture),
     70 Follow(label),
     4 Undo,
     5 Redo,
@@ -343,6 +355,8 @@ wire_enum!(RunSource {
     6 Lesson(slug),
     7 Fleet(fleet),
     8 Subject(subject),
+    9 Introduction(subject),
+    10 Policy(kind),
     60 Bug(name),
     45 Tombstones(experiment),
 });
@@ -357,6 +371,7 @@ wire_struct!(Link {
     speed,
     rule,
     load,
+    interventions,
 });
 wire_struct!(TracePlay { from, speed });
 wire_enum!(Direction {
@@ -410,6 +425,7 @@ wire_struct!(Run {
     curve,
     address,
     linked_load,
+    interventions,
     other,
     undo,
     redo,
@@ -428,4 +444,5 @@ wire_struct!(Picture {
     classic,
     tombstones,
     featured,
+    stage,
 });

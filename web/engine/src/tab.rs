@@ -54,7 +54,7 @@ impl Tab {
     /// The label of its disclosure.
     pub const fn title(self) -> &'static str {
         match self {
-            Self::Raft => "Logs and replication",
+            Self::Raft => "Replication progress",
             Self::Sets => "Replicas and their sets",
             Self::Tombstones => "Pruning and its cost",
             Self::Scaling => "Load and capacity",

@@ -70,9 +70,10 @@ impl fmt::Display for Status {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if let Some((reason, holders)) = &self.pruned {
             f.write_str(match reason {
-                Reason::Stable => "pruned once safe",
+                Reason::Stable => "pruned once confirmed",
                 Reason::Age => "pruned by age",
                 Reason::Count => "pruned by count",
+                Reason::Forced => "pruned by you",
             })?;
             return match (holders.as_slice(), self.waiting_for.as_slice()) {
                 ([], []) => Ok(()),
@@ -81,7 +82,7 @@ impl fmt::Display for Status {
             };
         }
         if self.stage == Stage::Safe {
-            return f.write_str("safe to prune");
+            return f.write_str("confirmed by all");
         }
         let nodes = format::count(self.have.len() + self.waiting_for.len(), "node", "nodes");
         write!(f, "on {} of {nodes}, waiting for ", self.have.len())?;
@@ -138,6 +139,6 @@ mod tests {
             spreading(2, 50),
             "on 2 of 50 nodes, waiting for n3 and 47 others"
         );
-        assert_eq!(text(Stage::Safe, 3, 3), "safe to prune");
+        assert_eq!(text(Stage::Safe, 3, 3), "confirmed by all");
     }
 }

@@ -32,7 +32,7 @@ use events::EventsPanel;
 use invariants::InvariantsPanel;
 use lessons::LessonsPanel;
 pub use lessons::{Completed, Lesson};
-use raft::RaftPanel;
+use raft::{LogCard, RaftPanel};
 use scaling::{DecisionCard, ScalingPanel};
 use scenario::ScenarioPanel;
 use sets::{MergeCard, SetsPanel};
@@ -63,6 +63,7 @@ pub fn Side() -> impl IntoView {
     });
     view! {
         <section class="side" aria-label="Explanation" node_ref=side>
+            {move || (subject.get() == Subject::Elections).then(|| view! { <div class="card"><LogCard /></div> })}
             <div class="card">{move || card(subject.get())}</div>
             {move || fold(state, subject.get().tab())}
             {COMMON.map(|tab| fold(state, tab)).collect_view()}
@@ -114,7 +115,11 @@ fn fold(state: LabState, tab: Tab) -> AnyView {
         let opens = !is_open.get_untracked();
         state.tab.set(opens.then_some(tab));
         state.write_url(Entry::Same);
-        if opens && Subject::of(tab).is_some() {
+        // The card above stays in view if the window has room for the start of the panel too.
+        if opens
+            && Subject::of(tab).is_some()
+            && node.get_untracked().is_some_and(|it| is_near_the_end(&it))
+        {
             reveal();
         }
     };
@@ -134,6 +139,17 @@ fn fold(state: LabState, tab: Tab) -> AnyView {
         </div>
     }
     .into_any()
+}
+
+/// Whether less than a few rows of the side column are visible below the top of this disclosure.
+fn is_near_the_end(fold: &web_sys::Element) -> bool {
+    const LEAST_ROOM_PX: f64 = 180.0;
+    let window = window().inner_height().ok().and_then(|it| it.as_f64());
+    let side = fold
+        .parent_element()
+        .map(|it| it.get_bounding_client_rect().bottom());
+    let bottom = side.unwrap_or_default().min(window.unwrap_or_default());
+    bottom - fold.get_bounding_client_rect().top() < LEAST_ROOM_PX
 }
 
 /// The class and the text of what a disclosure says beside its title.

@@ -1,4 +1,4 @@
-//! The Scenario panel: which run is shown, its seed, and ways to build, load, save and share it.
+//! The Scenario panel: which run is shown, its seed, and ways to build, load and save it.
 
 use leptos::prelude::*;
 
@@ -6,7 +6,6 @@ use crate::icon::{Icon, IconName};
 use crate::notice::Notice;
 use crate::protocol::RunSource;
 use crate::save::SaveMenu;
-use crate::share::ShareButton;
 use crate::state::LabState;
 use crate::subject::Subject;
 use crate::url::Entry;
@@ -28,7 +27,6 @@ pub(super) fn ScenarioPanel() -> impl IntoView {
             <BuildButton />
             <FileButton />
             <SaveMenu />
-            <ShareButton />
         </div>
         <div class="settings">
             <label class="field">

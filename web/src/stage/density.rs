@@ -19,56 +19,6 @@ pub(super) enum Density {
     Bare,
     /// Nothing.
     Silent,
-    /// A card of `details`.
-    Card(CardSize),
-}
-
-/// The room for a card.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct CardSize {
-    pub(super) width: u8,
-    pub(super) rows: u8,
-    side: Side,
-}
-
-/// Where cards lie.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Side {
-    /// Left or right of the node.
-    Beside,
-    /// Under the node, except at the top of the ring. This suits a narrow stage.
-    Below,
-    /// On the outer side of the ring.
-    Outward,
-}
-
-/// The height of a card's row.
-pub(super) const ROW: f64 = 19.0;
-
-impl CardSize {
-    const fn is_large(self) -> bool {
-        self.rows > 2
-    }
-
-    /// The top left corner of the card of a node at the origin, which takes `reach` in each direction.
-    fn corner(self, angle: f64, reach: f64) -> Point {
-        let (sin, cos) = angle.sin_cos();
-        let (width, height) = Density::Card(self).size();
-        let is_top = sin < -0.95;
-        let beside = if cos > -0.05 {
-            reach + 2.0
-        } else {
-            -reach - 2.0 - width
-        };
-        let below = Point::new(-width / 2.0, reach + 1.0);
-        match self.side {
-            Side::Beside | Side::Below if is_top => Point::new(beside, -reach.min(height / 2.0)),
-            Side::Below => below,
-            Side::Outward if cos.abs() < 0.7 && sin < 0.0 => Point::new(below.x, -below.y - height),
-            Side::Outward if cos.abs() < 0.7 => below,
-            Side::Beside | Side::Outward => Point::new(beside, -height / 2.0),
-        }
-    }
 }
 
 /// The radius of a node.
@@ -95,29 +45,6 @@ impl Density {
         Self::Bare,
     ];
 
-    /// The card that leaves the width of the stage to the ring.
-    pub(super) const CARD_BELOW: Self = Self::card(190, 4, Side::Below);
-
-    /// All other sizes of cards, the largest first.
-    pub(super) const CARDS: [Self; 12] = [
-        Self::card(190, 4, Side::Beside),
-        Self::card(168, 4, Side::Beside),
-        Self::card(168, 3, Side::Beside),
-        Self::card(148, 4, Side::Below),
-        Self::card(136, 3, Side::Beside),
-        Self::card(136, 2, Side::Beside),
-        Self::card(112, 2, Side::Outward),
-        Self::card(104, 2, Side::Below),
-        Self::card(72, 2, Side::Outward),
-        Self::card(72, 2, Side::Below),
-        Self::card(64, 1, Side::Outward),
-        Self::card(40, 1, Side::Outward),
-    ];
-
-    const fn card(width: u8, rows: u8, side: Side) -> Self {
-        Self::Card(CardSize { width, rows, side })
-    }
-
     /// How large nodes are.
     pub(super) const fn radii(self) -> Radii {
         let (least, most, share) = match self {
@@ -128,8 +55,6 @@ impl Density {
             Self::Terse => (14.0, 24.0, 0.055),
             Self::Bare => (10.0, 18.0, 0.05),
             Self::Silent => (4.0, 16.0, 0.04),
-            Self::Card(size) if size.is_large() => (19.0, 32.0, 0.07),
-            Self::Card(_) => (13.0, 18.0, 0.05),
         };
         Radii { least, most, share }
     }
@@ -139,8 +64,7 @@ impl Density {
         match self {
             Self::Stacked | Self::Full | Self::Brief | Self::Narrow => 16.0,
             Self::Terse => 11.0,
-            Self::Card(size) if size.is_large() => 13.0,
-            Self::Bare | Self::Card(_) => 8.0,
+            Self::Bare => 8.0,
             Self::Silent => 3.0,
         }
     }
@@ -155,7 +79,6 @@ impl Density {
             Self::Terse => (54.0, 26.0),
             Self::Bare => (38.0, 12.0),
             Self::Silent => (0.0, 0.0),
-            Self::Card(size) => (size.width as f64, ROW * size.rows as f64),
         }
     }
 
@@ -192,10 +115,6 @@ impl Density {
             Self::Terse => sideways(14.0, -2.0),
             Self::Bare if cos.abs() < 0.8 => upright(11.0, 19.0),
             Self::Bare | Self::Silent => sideways(11.0, 4.0),
-            Self::Card(size) => {
-                let corner = size.corner(angle, radius + self.margin());
-                (Point::new(corner.x, corner.y + ASCENT), Align::Start)
-            }
         }
     }
 

@@ -133,7 +133,7 @@ impl<'a> Cluster<'a> {
                 format!("c {}", raft.commit_index),
             ],
             (Density::Bare, Some(raft)) => one(format!("T{}", raft.term)),
-            (Density::Bare, None) | (Density::Silent | Density::Card(_), _) => one(String::new()),
+            (Density::Bare, None) | (Density::Silent, _) => one(String::new()),
         }
     }
 

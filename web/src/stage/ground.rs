@@ -7,14 +7,14 @@ use super::ring::{Density, Place, Ring};
 use super::scene::{Link, Look, Scene};
 use super::side::{Border, Division};
 use crate::canvas::{Align, Dash, Font, GlyphKind, Mark, Pen, Point, Rect, Stroke, column, real};
-use crate::subject::Subject;
 
 /// The distance between two cells of a log.
 const CELL_STEP: f64 = 11.0;
 
-/// Draws `scene`. The nodes of subjects other than Elections are left to `details`.
-pub(super) fn draw(pen: &mut Pen<'_>, scene: &Scene) {
+/// Draws `scene`. `on_links` draws what lies over the links and under the nodes and their labels.
+pub(super) fn draw(pen: &mut Pen<'_>, scene: &Scene, on_links: &dyn Fn(&mut Pen<'_>)) {
     draw_links(pen, scene);
+    on_links(pen);
     // These words lie within the ring: links pass behind them.
     if scene.ring.density == Density::Narrow {
         for place in &scene.ring.places {
@@ -30,13 +30,11 @@ pub(super) fn draw(pen: &mut Pen<'_>, scene: &Scene) {
             pen.fill_circle(place.at, halo, pen.palette().page);
         }
     }
-    if scene.subject == Subject::Elections {
-        for (figure, place) in scene.figures.iter().zip(&scene.ring.places) {
-            draw_node(pen, figure, place, &scene.ring);
-        }
-        for (figure, place) in scene.figures.iter().zip(&scene.ring.places) {
-            draw_words(pen, figure, place, scene.ring.density);
-        }
+    for (figure, place) in scene.figures.iter().zip(&scene.ring.places) {
+        draw_node(pen, figure, place, &scene.ring);
+    }
+    for (figure, place) in scene.figures.iter().zip(&scene.ring.places) {
+        draw_words(pen, figure, place, scene.ring.density);
     }
     if let Division::Border(border) = &scene.division {
         draw_caption(pen, border);
@@ -46,10 +44,6 @@ pub(super) fn draw(pen: &mut Pen<'_>, scene: &Scene) {
 fn draw_division(pen: &mut Pen<'_>, scene: &Scene) {
     let bad = pen.palette().bad;
     let hatched = |pen: &mut Pen<'_>, corners: &[Point]| {
-        // Hatching means "cannot commit", but every side can edit its sets.
-        if scene.subject.shows_sets() {
-            return;
-        }
         pen.fill_polygon(corners, bad.fade(0.045));
         pen.hatch(corners, 9.0, Stroke::solid(bad.fade(0.2), 0.75));
     };
@@ -237,7 +231,7 @@ fn draw_words(pen: &mut Pen<'_>, figure: &Figure, place: &Place, density: Densit
     let below = |lines: f64| Point::new(at.x, at.y + lines);
     let [first, second] = &figure.numbers;
     match density {
-        Density::Silent | Density::Card(_) => {}
+        Density::Silent => {}
         Density::Brief => {
             draw_title_and_tail(pen, figure, place);
             pen.haloed(Font::Meta, align, palette.second, below(16.0), first);

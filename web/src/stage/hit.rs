@@ -8,8 +8,7 @@ use leptos::ev::MouseEvent;
 use leptos::prelude::*;
 use quorate::NodeId;
 
-use super::details;
-use super::figure::{spoken, title};
+use super::figure::spoken;
 use super::hover::{link_words, since};
 use super::scene::{FULL_MESH, Laid};
 use crate::arrows::move_focus;
@@ -21,11 +20,8 @@ use crate::state::{LabState, Selection};
 pub(super) fn Hits(
     /// Where everything stands.
     laid: Memo<Option<Laid>>,
-    /// Whether the nodes have cards, whose facts then name the buttons.
-    has_cards: Memo<bool>,
 ) -> impl IntoView {
     let state = expect_context::<LabState>();
-    let cards = Memo::new(move |_| has_cards.get().then(|| details::descriptions(state)));
     let nodes = Memo::new(move |_| {
         state
             .frame
@@ -51,7 +47,7 @@ pub(super) fn Hits(
     view! {
         <div role="group" aria-label="Nodes" on:keydown=move |event| move_focus(&event)>
             <For each=move || nodes.get() key=|node| *node let:node>
-                <NodeHit node laid cards tab_stop last_focus />
+                <NodeHit node laid tab_stop last_focus />
             </For>
         </div>
         <LinkHits laid />
@@ -62,7 +58,6 @@ pub(super) fn Hits(
 fn NodeHit(
     node: NodeId,
     laid: Memo<Option<Laid>>,
-    cards: Memo<Option<Vec<(NodeId, String)>>>,
     tab_stop: Memo<Option<NodeId>>,
     last_focus: RwSignal<Option<NodeId>>,
 ) -> impl IntoView {
@@ -82,20 +77,13 @@ fn NodeHit(
         let Some(view) = picture.nodes.iter().find(|view| view.id == node) else {
             return node.to_string();
         };
-        let Some(cards) = &*cards.read() else {
-            return spoken(&picture, view);
-        };
-        let card = cards
-            .iter()
-            .find(|(id, facts)| *id == node && !facts.is_empty());
-        let facts = card.map_or("not running", |(_, facts)| facts);
-        format!("{node}, {}, {facts}", title(&picture, view))
+        spoken(&picture, view)
     });
     let is_pointed_at = RwSignal::new(false);
     // It searches the history, which is too much work for all nodes all the time.
     let tip = move || {
         let is_wanted = is_pointed_at.get() || last_focus.get() == Some(node);
-        if !is_wanted || cards.read().is_some() {
+        if !is_wanted {
             return label.get();
         }
         let (picture, end) = (state.reading.read(), state.run.read().end);

@@ -1,112 +1,107 @@
-//! The key of the stage: a fixed list for each subject. Only its first two lines are shown.
+//! The line under the stage while nothing is selected: the key of the ring, or the state of the other pictures.
 
 use leptos::prelude::*;
+use quorate_sim::Snapshot;
 
+use super::hover::link_words;
 use crate::canvas::{Glyph, GlyphKind};
 use crate::state::LabState;
 use crate::subject::Subject;
 
-/// A picture and its meaning.
-#[derive(Clone, Copy, Debug)]
-enum Entry {
-    /// A glyph under its own name.
-    Shape(GlyphKind),
-    /// A class of `web/styles/stage.css`, the text inside the sample, and the meaning.
-    Sample(&'static str, &'static str, &'static str),
-}
-
-use Entry::{Sample, Shape};
-
-const ELECTIONS: &[Entry] = &[
-    Shape(GlyphKind::Leader),
-    Shape(GlyphKind::Follower),
-    Shape(GlyphKind::Candidate),
-    Shape(GlyphKind::Timer),
-    Shape(GlyphKind::Vote),
-    Shape(GlyphKind::Heartbeat),
-    Shape(GlyphKind::Append),
-    Shape(GlyphKind::Reply),
-    Shape(GlyphKind::Lost),
-    Shape(GlyphKind::PreCandidate),
-    Shape(GlyphKind::PreVote),
-    Shape(GlyphKind::Proposal),
-    Shape(GlyphKind::Crashed),
-    Shape(GlyphKind::Worker),
-    Shape(GlyphKind::CutLink),
-    Shape(GlyphKind::LossyLink),
+/// Only the first two lines are shown.
+const GLYPHS: [GlyphKind; 16] = [
+    GlyphKind::Leader,
+    GlyphKind::Follower,
+    GlyphKind::Candidate,
+    GlyphKind::Timer,
+    GlyphKind::Vote,
+    GlyphKind::Heartbeat,
+    GlyphKind::Append,
+    GlyphKind::Reply,
+    GlyphKind::Lost,
+    GlyphKind::PreCandidate,
+    GlyphKind::PreVote,
+    GlyphKind::Proposal,
+    GlyphKind::Crashed,
+    GlyphKind::Worker,
+    GlyphKind::CutLink,
+    GlyphKind::LossyLink,
 ];
 
-const MERGES: &[Entry] = &[
-    Sample("group t1", "A", "same letter, same elements"),
-    Sample("element", "x", "element"),
-    Sample("merged", "x", "just merged"),
-    Sample("removed", "x", "tombstone"),
-    Sample("delta", "+x", "delta"),
-    Shape(GlyphKind::SetAck),
-    Shape(GlyphKind::Lost),
-];
+/// The most faulty links that are named.
+const MOST_LINKS: usize = 2;
 
-const TOMBSTONES: &[Entry] = &[
-    Sample("removed", "x", "tombstone"),
-    Sample("safe", "x", "safe to prune"),
-    Sample("pip", "", "node has it"),
-    Sample("pip open", "", "node lacks it"),
-    Sample("arc behind", "", "node is behind"),
-    Sample("delta", "−x", "delta"),
-    Shape(GlyphKind::SetAck),
-];
-
-const SCALING: &[Entry] = &[
-    Shape(GlyphKind::Leader),
-    Sample("arc", "", "CPU"),
-    Sample("arc progress", "", "boot or drain progress"),
-    Sample("threshold", "", "scaling threshold"),
-    Sample("", "queue:", "requests waiting at this node"),
-    Shape(GlyphKind::Control),
-];
-
-/// The key.
+/// The line.
 #[component]
 pub(super) fn Key() -> impl IntoView {
     let state = expect_context::<LabState>();
-    let subject = state.subject;
-    // Only Elections colours by term.
-    let term = state.view(move |picture| {
+    move || match state.subject.get() {
+        Subject::Elections => glyphs(state),
+        subject => summary(state, subject),
+    }
+}
+
+fn glyphs(state: LabState) -> AnyView {
+    let newest = state.view(|picture| {
         let rafts = picture.nodes.iter().filter_map(|node| node.raft.as_ref());
-        let newest = rafts.map(|raft| raft.term).max();
-        newest
-            .filter(|_| subject.get() == Subject::Elections)
-            .unwrap_or(0)
+        rafts.map(|raft| raft.term).max().unwrap_or(0)
     });
-    let entry = move |entry: &Entry| {
-        let (picture, meaning) = match *entry {
-            Shape(kind) => {
-                let term = if kind == GlyphKind::Worker {
-                    0.into()
-                } else {
-                    Signal::from(term)
-                };
-                (view! { <Glyph kind term /> }.into_any(), kind.name())
-            }
-            Sample(class, text, meaning) => {
-                (view! { <i class=class>{text}</i> }.into_any(), meaning)
-            }
+    let entry = move |kind: GlyphKind| {
+        let term = if kind == GlyphKind::Worker {
+            0.into()
+        } else {
+            Signal::from(newest)
         };
-        view! { <span>{picture}{meaning}</span> }
-    };
-    let entries = move || {
-        let entries = match subject.get() {
-            Subject::Elections => ELECTIONS,
-            Subject::Merges => MERGES,
-            Subject::Tombstones => TOMBSTONES,
-            Subject::Scaling => SCALING,
-        };
-        entries.iter().map(entry).collect_view()
+        view! { <span><Glyph kind term />{kind.name()}</span> }
     };
     view! {
         <div class="key" role="note" aria-label="Stage legend">
             <span>"Select a node or a link."</span>
-            {entries}
+            {GLYPHS.map(entry).collect_view()}
         </div>
     }
+    .into_any()
+}
+
+fn summary(state: LabState, subject: Subject) -> AnyView {
+    let agreement = Memo::new(move |_| {
+        let stage = &state.notes.read().stage;
+        (stage.agreement.clone(), stage.is_converged, stage.is_slowed)
+    });
+    let badges = move || {
+        let (text, is_converged, is_slowed) = agreement.get();
+        view! {
+            <b class=if is_converged { "badge ok" } else { "badge warn" }>{text}</b>
+            <b class="badge accent" hidden=!is_slowed>"Slow motion"</b>
+        }
+    };
+    let links = state.view(link_faults);
+    view! {
+        <p class="summary" role="note" aria-label="Summary of the stage">
+            {subject.shows_sets().then_some(badges)}
+            <span>{move || links.get().unwrap_or_else(|| "Select a node to crash or isolate it.".into())}</span>
+        </p>
+    }
+    .into_any()
+}
+
+/// The faults of single links, which these pictures do not draw. A partition shows on the nodes.
+fn link_faults(snapshot: &Snapshot) -> Option<String> {
+    let is_partitioned = snapshot.sides.len() > 1;
+    let faulty = snapshot
+        .links
+        .iter()
+        .filter(|link| !(is_partitioned && link.state.is_cut()));
+    let describe = |link: &quorate_sim::LinkView| {
+        format!(
+            "{}–{}: {}.",
+            link.a,
+            link.b,
+            link_words(snapshot, (link.a, link.b))
+        )
+    };
+    let mut named: Vec<_> = faulty.clone().take(MOST_LINKS).map(describe).collect();
+    let more = faulty.count() - named.len();
+    named.extend((more > 0).then(|| format!("{more} more links are faulty.")));
+    (!named.is_empty()).then(|| named.join(" "))
 }

@@ -1,9 +1,11 @@
 //! The stage: the cluster as it stands now, and the tools to break it.
 //!
-//! The picture is drawn on two canvases, because most of it stands still most of the time: the
-//! lower one is drawn when something happened, the upper one with every frame. Over both lie real
-//! buttons, one per node, per link of the selected node and per message of a paused run, so that
-//! everything a pointer can reach a keyboard can reach too, and a table says the same in words.
+//! Each subject has its own picture: `replicas` for Merges and Tombstones, `fleet` for Scaling, and a ring for
+//! Elections. A table says the same in words.
+//!
+//! The ring is drawn on two canvases, because most of it stands still most of the time: the lower one is drawn when
+//! something happened, the upper one with every frame. Over both lie real buttons, one per node, per link of the
+//! selected node and per message of a paused run, so that a keyboard can reach everything that a pointer can.
 
 #![expect(
     unreachable_pub,
@@ -11,10 +13,11 @@
 )]
 
 mod density;
-mod details;
 mod edits;
 mod ellipse;
+mod facts;
 mod figure;
+mod fleet;
 mod ground;
 mod hit;
 mod hover;
@@ -24,6 +27,7 @@ mod more;
 mod motion;
 mod pick;
 mod picture;
+mod replicas;
 mod ring;
 mod scene;
 mod side;
@@ -37,14 +41,30 @@ use leptos::prelude::*;
 
 use crate::deferred::Step;
 use crate::icon::{Icon, IconName};
+use crate::protocol::RunSource;
+use crate::share::ShareButton;
+use crate::state::LabState;
+use crate::subject::Subject;
 
 /// The stage, its tools, and the facts of what is selected.
 #[component]
 pub fn Stage() -> impl IntoView {
+    let state = expect_context::<LabState>();
     let as_table = RwSignal::new(false);
+    // Merges and Tombstones share their cards, with whatever has been typed into them.
+    let kind = Memo::new(move |_| match state.subject.get() {
+        Subject::Tombstones => Subject::Merges,
+        other => other,
+    });
+    let picture = move || match kind.get() {
+        Subject::Elections => Step::Nodes.makes(picture::Picture),
+        Subject::Scaling => Step::Nodes.makes(fleet::Fleet),
+        Subject::Merges | Subject::Tombstones => Step::Nodes.makes(replicas::Replicas),
+    };
+    let start_over = move |_| state.open(RunSource::Introduction(state.subject.get_untracked()));
     view! {
         <section class="stage" aria-label="Stage">
-            <Show when=move || as_table.get() fallback=|| Step::Nodes.makes(picture::Picture)>
+            <Show when=move || as_table.get() fallback=move || picture>
                 <twin::Twin />
             </Show>
             <strip::Strip />
@@ -59,6 +79,10 @@ pub fn Stage() -> impl IntoView {
                 >
                     <Icon name=IconName::Table />
                     "Table"
+                </button>
+                <ShareButton />
+                <button class="btn small" type="button" hidden=move || state.is_in_lesson() on:click=start_over>
+                    "Start over"
                 </button>
             </div>
         </section>

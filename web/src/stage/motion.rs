@@ -3,13 +3,11 @@
 use quorate::Micros;
 use quorate_sim::{FlightKind, FlightView, Snapshot};
 
-use super::details::{DeltaLabel, draw_delta_labels};
 use super::ground::{timer_radius, timer_width};
 use super::ring::Density;
 use super::scene::Scene;
 use super::trip::{Motion, Position, Trip};
 use crate::canvas::{Align, Font, GlyphKind, Mark, Pen, Point, Rect, Stroke, real};
-use crate::subject::Subject;
 
 /// The longest trail behind a message.
 const TRAIL: f64 = 30.0;
@@ -29,29 +27,23 @@ pub(super) struct Captions {
     shortest: Micros,
 }
 
-/// Draws the timers and messages of `snapshot` over `scene`. The labels of deltas come last, so nothing covers them.
+/// Draws the timers and messages of `snapshot` over `scene`.
 pub(super) fn draw(
     pen: &mut Pen<'_>,
     scene: &Scene,
     snapshot: &Snapshot,
     motion: Motion,
     captions: Captions,
-    arrived: &[DeltaLabel],
 ) {
-    if scene.subject == Subject::Elections {
-        draw_timers(pen, scene, snapshot, motion);
-    }
+    draw_timers(pen, scene, snapshot, motion);
     let is_read = |flight: &FlightView| {
-        belongs_to(scene.subject, flight.kind)
-            && flight.arrives.since(flight.sent) >= captions.shortest
+        is_of_raft(flight.kind) && flight.arrives.since(flight.sent) >= captions.shortest
     };
     let has_room = matches!(
         scene.ring.density,
-        Density::Stacked | Density::Full | Density::Brief | Density::Card(_)
+        Density::Stacked | Density::Full | Density::Brief
     );
-    let shows_sets = scene.subject.shows_sets();
-    let mut deltas = Vec::new();
-    let mut written = (has_room && !shows_sets && snapshot.flights.iter().any(is_read))
+    let mut written = (has_room && snapshot.flights.iter().any(is_read))
         .then(|| scene.ring.obstacles().collect::<Vec<_>>());
     let bare = written.as_ref().map_or(0, Vec::len);
     for flight in &snapshot.flights {
@@ -59,11 +51,7 @@ pub(super) fn draw(
             continue;
         };
         let position = trip.position(flight, snapshot.now, &scene.division, motion);
-        let opacity = if belongs_to(scene.subject, flight.kind) {
-            1.0
-        } else {
-            FADED
-        };
+        let opacity = if is_of_raft(flight.kind) { 1.0 } else { FADED };
         draw_flight(pen, flight, &trip, position, opacity);
         if let Some(written) = written
             .as_mut()
@@ -71,27 +59,14 @@ pub(super) fn draw(
         {
             draw_caption(pen, flight, &trip, position, written);
         }
-        let is_labelled = has_room && is_read(flight) && changes_set(flight) && !position.dead;
-        if is_labelled && deltas.len() < MOST_LABELS {
-            deltas.push((trip, position.at, flight.label.as_str()));
-        }
-    }
-    if shows_sets {
-        draw_delta_labels(pen, &scene.ring, arrived, &deltas);
     }
 }
 
-fn changes_set(flight: &FlightView) -> bool {
-    flight.kind == FlightKind::SetDelta
-        && (flight.label.starts_with(['+', '−']) || flight.label == "full state")
-}
-
-const fn belongs_to(subject: Subject, kind: FlightKind) -> bool {
-    match kind {
-        FlightKind::SetDelta | FlightKind::SetAck => subject.shows_sets(),
-        FlightKind::Control => matches!(subject, Subject::Scaling),
-        _ => matches!(subject, Subject::Elections),
-    }
+const fn is_of_raft(kind: FlightKind) -> bool {
+    !matches!(
+        kind,
+        FlightKind::SetDelta | FlightKind::SetAck | FlightKind::Control
+    )
 }
 
 fn draw_timers(pen: &mut Pen<'_>, scene: &Scene, snapshot: &Snapshot, motion: Motion) {

@@ -1,4 +1,4 @@
-//! The picture of the cluster: its canvases, and the buttons over them.
+//! The ring of the subject Elections: its canvases, and the buttons over them.
 
 use std::sync::Arc;
 
@@ -7,19 +7,16 @@ use leptos::html::Div;
 use leptos::prelude::*;
 use quorate::Micros;
 
-use super::details::DeltaLabel;
 use super::hit::Hits;
 use super::message_hit::MessageHits;
 use super::ring::Ring;
 use super::scene::{Laid, Scene};
 use super::trip::Motion;
-use super::{details, ground, hover, motion, pick, votes};
+use super::{ground, hover, motion, pick, votes};
 use crate::ballot::use_ballot;
 use crate::canvas::{Extent, Palette, Point, ReducedMotion, Sheet, use_extent, use_palette};
 use crate::deferred::Step;
 use crate::state::{LabState, Selection};
-use crate::subject::Subject;
-use crate::turns;
 
 /// The picture.
 #[component]
@@ -27,8 +24,6 @@ pub(super) fn Picture() -> impl IntoView {
     let state = expect_context::<LabState>();
     let frame = NodeRef::<Div>::new();
     let extent = use_extent(frame, state.theme_epoch);
-    let subject = Memo::new(move |_| state.subject.get());
-    let has_cards = Memo::new(move |_| subject.get() != Subject::Elections);
     let nodes = Memo::new(move |_| {
         let picture = state.frame.read();
         let all = || picture.nodes.iter();
@@ -41,23 +36,12 @@ pub(super) fn Picture() -> impl IntoView {
     // Finding the places takes longer than a frame has, and they change with the nodes only.
     let ring = Memo::new(move |_| {
         let (nodes, voters) = &*nodes.read();
-        let new = if has_cards.get() {
-            Ring::with_cards
-        } else {
-            Ring::new
-        };
-        Arc::new(new(nodes, voters, extent.get()))
+        Arc::new(Ring::new(nodes, voters, extent.get()))
     });
     let laid = Memo::new(move |_| {
         let (extent, ring) = (extent.get(), ring.get());
         extent.is_visible().then(|| {
-            let scene = Scene::new(
-                &state.frame.read(),
-                ring,
-                extent,
-                state.selection.get(),
-                subject.get(),
-            );
+            let scene = Scene::new(&state.frame.read(), ring, extent, state.selection.get());
             Laid {
                 scene: Arc::new(scene),
                 extent,
@@ -65,9 +49,7 @@ pub(super) fn Picture() -> impl IntoView {
         })
     });
     let palette = use_palette(state.theme_epoch);
-    let arrived = RwSignal::new(Vec::new());
-    let (still, moving) = draw_on_two_sheets(state, laid, palette, arrived);
-    let cards = move || details::layer(laid, palette, arrived);
+    let (still, moving) = draw_on_two_sheets(state, laid, palette);
     let place = |event: &MouseEvent, extent: Extent| {
         let (x, y) = (f64::from(event.offset_x()), f64::from(event.offset_y()));
         Point::new(x / extent.unit, y / extent.unit)
@@ -96,9 +78,8 @@ pub(super) fn Picture() -> impl IntoView {
         // Users who cannot point at a link have its button.
         <div class="stage-canvas" node_ref=frame title=words on:click=choose on:mousemove=look>
             <canvas class="layer" node_ref=still.node() aria-hidden="true"></canvas>
-            {turns::when(has_cards.into(), cards.into())}
             <canvas class="layer" node_ref=moving.node() aria-hidden="true"></canvas>
-            {Step::Buttons.makes(move || view! { <Hits laid has_cards /> })}
+            {Step::Buttons.makes(move || view! { <Hits laid /> })}
             {Step::Timeline.makes(move || view! { <MessageHits laid /> })}
         </div>
     }
@@ -109,7 +90,6 @@ fn draw_on_two_sheets(
     state: LabState,
     laid: Memo<Option<Laid>>,
     palette: Memo<Option<Palette>>,
-    arrived: RwSignal<Vec<DeltaLabel>>,
 ) -> (Sheet, Sheet) {
     let (still, moving) = (Sheet::new(), Sheet::new());
     let is_due = Step::Drawing.is_due();
@@ -120,10 +100,11 @@ fn draw_on_two_sheets(
         let (laid, ballot) = (laid.read(), ballot.read());
         if let (Some(palette), Some(Laid { scene, extent })) = (&*palette, &*laid) {
             still.draw(palette, *extent, palette.page, &|pen| {
-                ground::draw(pen, scene);
-                if let Some(ballot) = ballot.as_ref().filter(|it| it.is_on_stage) {
-                    votes::draw(pen, &scene.ring, ballot);
-                }
+                ground::draw(pen, scene, &|pen| {
+                    if let Some(ballot) = ballot.as_ref().filter(|it| it.is_on_stage) {
+                        votes::draw(pen, scene, ballot);
+                    }
+                });
             });
         }
     });
@@ -134,10 +115,10 @@ fn draw_on_two_sheets(
         let laid = laid.read();
         let pace = before.map_or(Micros::ZERO, |before| snapshot.now.since(before));
         let captions = motion::captions(state.running.get(), pace);
-        let (way, arrived) = (Motion::of(reduced), arrived.read());
+        let way = Motion::of(reduced);
         if let (Some(palette), Some(Laid { scene, extent })) = (&*palette, &*laid) {
             moving.draw(palette, *extent, palette.page, &|pen| {
-                motion::draw(pen, scene, &snapshot, way, captions, &arrived);
+                motion::draw(pen, scene, &snapshot, way, captions);
             });
         }
         snapshot.now

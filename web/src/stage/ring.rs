@@ -41,22 +41,16 @@ pub(super) struct Ring {
     pub(super) density: Density,
     /// One place per node, in the order given.
     pub(super) places: Vec<Place>,
-    /// The line above a ring with cards.
-    pub(super) headline: Option<Rect>,
 }
 
 /// What lies on the stage keeps this far from its edge.
 const EDGE: f64 = 4.0;
 /// The distance from the left and right edges.
 const SIDE_EDGE: f64 = 8.0;
-/// The size of the headline.
-const HEADLINE: (f64, f64) = (340.0, 20.0);
 /// How much wider than high a ring may be.
 const FLATNESS: [f64; 6] = [1.25, 1.45, 1.7, 2.0, 2.4, 3.0];
 /// A stage that is less than this much wider than high has its words above and below the nodes.
 const SQUARE: f64 = 1.4;
-/// On a narrower stage, cards on both sides would squeeze the ring.
-const ROOM_FOR_CARDS_BESIDE: f64 = 720.0;
 /// Up to this many nodes stand at equal angles.
 const FEW: usize = 5;
 /// Up to this many nodes, voters and workers share a ring.
@@ -87,19 +81,6 @@ impl Ring {
         let stacked = is_high.then_some(Density::Stacked);
         let densities: Vec<_> = stacked.into_iter().chain(Density::WRITTEN).collect();
         Self::largest(nodes, voters, extent, room(extent), &densities)
-    }
-
-    /// The same, with room for a headline and for a card beside each node.
-    pub(super) fn with_cards(nodes: &[NodeId], voters: &[NodeId], extent: Extent) -> Self {
-        let (all, (width, height)) = (room(extent), HEADLINE);
-        let below = Rect::new(all.x, all.y + height, all.width, all.height - height);
-        let is_tight = nodes.len() <= FEW && extent.width < ROOM_FOR_CARDS_BESIDE;
-        let first = is_tight.then_some(Density::CARD_BELOW);
-        let densities: Vec<_> = first.into_iter().chain(Density::CARDS).collect();
-        Self {
-            headline: Some(Rect::new(2.0 * SIDE_EDGE, all.y, width, height)),
-            ..Self::largest(nodes, voters, extent, below, &densities)
-        }
     }
 
     /// The first of `densities` that fits into `room`, with the largest nodes possible.
@@ -180,7 +161,6 @@ impl Ring {
             radius,
             density,
             places: crowd.nodes.iter().filter_map(place).collect(),
-            headline: None,
         }
     }
 
@@ -245,13 +225,12 @@ impl Ring {
 
     /// What the nodes and what is written beside them cover, roughly.
     pub(super) fn obstacles(&self) -> impl Iterator<Item = Rect> + '_ {
-        let nodes = self.places.iter().flat_map(|place| {
+        self.places.iter().flat_map(|place| {
             [
                 Rect::around(place.at, self.radius + 16.0),
                 self.label_box(place),
             ]
-        });
-        nodes.chain(self.headline)
+        })
     }
 
     /// What is written beside a node covers about this much.
@@ -324,10 +303,8 @@ mod tests {
             let room = room(extent(width, height));
             let fleets =
                 crowds().flat_map(|count| [1, 3, 5, 9].map(|voters| (count, count.min(voters))));
-            let layouts =
-                fleets.flat_map(|fleet| [Ring::new, Ring::with_cards].map(|new| (fleet, new)));
-            for ((count, voters), new) in layouts {
-                let ring = new(&nodes(count), &nodes(voters), extent(width, height));
+            for (count, voters) in fleets {
+                let ring = Ring::new(&nodes(count), &nodes(voters), extent(width, height));
                 assert_eq!(ring.places.len() as u64, count);
                 let what =
                     format!("{voters} voters of {count} nodes on {width}×{height}: {ring:?}");
@@ -375,19 +352,6 @@ mod tests {
         for (width, height) in &STAGES[..6] {
             let ring = Ring::new(&nodes(5), &[], extent(*width, *height));
             assert_eq!(ring.density, Density::Full, "{width}×{height}");
-        }
-    }
-
-    #[test]
-    fn up_to_five_nodes_have_room_for_chips_on_laptops_and_phones() {
-        for (width, height) in &STAGES[..13] {
-            for count in 1..=5 {
-                let ring = Ring::with_cards(&nodes(count), &[], extent(*width, *height));
-                assert!(
-                    ring.density.size().0 >= 100.0,
-                    "{count} on {width}×{height}"
-                );
-            }
         }
     }
 

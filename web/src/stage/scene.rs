@@ -15,7 +15,6 @@ use super::ring::Ring;
 use super::side::Division;
 use crate::canvas::{Extent, Point};
 use crate::state::Selection;
-use crate::subject::Subject;
 
 /// A link as it is drawn.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -44,8 +43,6 @@ pub(super) enum Look {
 /// The still part of the stage.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Scene {
-    /// What the stage concentrates on.
-    pub(super) subject: Subject,
     /// Where the nodes stand.
     pub(super) ring: Arc<Ring>,
     /// What is said of them, in the same order.
@@ -56,6 +53,8 @@ pub(super) struct Scene {
     pub(super) links: Vec<Link>,
     /// The selected link.
     pub(super) chosen: Option<(Point, Point)>,
+    /// Where the buttons of the selection's links may lie.
+    pub(super) handles: Vec<Point>,
 }
 
 /// With more nodes than this, only links between voters are drawn, those of the selected node to
@@ -69,15 +68,11 @@ impl Scene {
         ring: Arc<Ring>,
         extent: Extent,
         selection: Selection,
-        subject: Subject,
     ) -> Self {
         let cluster = Cluster::new(snapshot);
         let faults = Faults::new(snapshot);
         let side_of = |node| faults.side(node);
-        let mut division = Division::new(&ring, &snapshot.sides, cluster.voters(), extent, side_of);
-        if subject.shows_sets() {
-            division.describe_sets();
-        }
+        let division = Division::new(&ring, &snapshot.sides, cluster.voters(), extent, side_of);
         let figures = snapshot
             .nodes
             .iter()
@@ -88,8 +83,19 @@ impl Scene {
             Selection::Link(a, b) => ring.place(a).zip(ring.place(b)).map(|(a, b)| (a.at, b.at)),
             _ => None,
         };
+        let hubs = match selection {
+            Selection::Node(node) => vec![node],
+            Selection::Link(a, b) => vec![a, b],
+            _ => Vec::new(),
+        };
+        let spokes = hubs
+            .iter()
+            .flat_map(|hub| snapshot.log.voters.iter().map(move |voter| (*hub, *voter)));
+        let handles = spokes
+            .filter_map(|(a, b)| ring.bead(a.min(b), a.max(b)))
+            .collect();
         Self {
-            subject,
+            handles,
             ring,
             figures,
             division,
@@ -186,7 +192,7 @@ pub(super) mod tests {
     pub(in crate::stage) fn scene(snapshot: &Snapshot) -> Scene {
         let ids: Vec<_> = snapshot.nodes.iter().map(|node| node.id).collect();
         let ring = Arc::new(Ring::new(&ids, &[], STAGE));
-        Scene::new(snapshot, ring, STAGE, Selection::None, Subject::Elections)
+        Scene::new(snapshot, ring, STAGE, Selection::None)
     }
 
     fn count(scene: &Scene, look: Look) -> usize {

@@ -113,14 +113,6 @@ impl Division {
         let hulls = minorities.map(|side| hull(ring, side));
         Self::Hulls(hulls.filter(|hull| hull.len() > 2).collect())
     }
-
-    /// Changes the caption to one about the sets, which need no quorum.
-    pub(super) fn describe_sets(&mut self) {
-        if let Self::Border(border) = self {
-            "network partition".clone_into(&mut border.minority);
-            "both sides still accept edits".clone_into(&mut border.majority);
-        }
-    }
 }
 
 /// The border between two sides, without its caption; `None` if they are no neighbours on the

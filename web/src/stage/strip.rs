@@ -5,14 +5,16 @@ use quorate::NodeId;
 use quorate::raft::Role;
 use quorate_sim::{Action, LinkState, NodeView, ProcessState, Snapshot};
 
-use super::details;
+use super::facts::{self, find};
 use super::figure::{facts, standing};
 use super::hover::link_words;
 use super::key::Key;
 use super::more::{More, link_choices, node_choices};
 use crate::format;
 use crate::icon::{Icon, IconName};
+use crate::protocol::stage::Gesture;
 use crate::state::{LabState, Selection};
+use crate::subject::Subject;
 
 /// How much a lossy link loses, in thousandths.
 const LOSS_PERMILLE: u32 = 300;
@@ -64,10 +66,6 @@ fn idle_words(state: LabState, selection: Selection) -> String {
     }
 }
 
-fn find(snapshot: &Snapshot, node: NodeId) -> Option<&NodeView> {
-    snapshot.nodes.iter().find(|view| view.id == node)
-}
-
 /// What decides which actions apply to a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Standing {
@@ -98,11 +96,11 @@ fn NodeStrip(node: NodeId) -> impl IntoView {
         )
     });
     let words = Memo::new(move |_| {
-        let card = details::descriptions(state)
-            .into_iter()
-            .find(|(id, _)| *id == node);
-        let of_raft = || find(&state.reading.read(), node).map_or_else(String::new, facts);
-        card.map_or_else(of_raft, |(_, facts)| facts)
+        let picture = state.reading.read();
+        find(&picture, node).map(|view| match state.subject.get() {
+            Subject::Elections => facts(view),
+            subject => facts::line(&picture, view, subject),
+        })
     });
     let applies =
         state.view(move |picture| find(picture, node).map(|view| Standing::of(picture, view)));
@@ -134,8 +132,14 @@ fn NodeStrip(node: NodeId) -> impl IntoView {
         let campaign = (votes && !leads && !is_down)
             .then(|| action_button(state, IconName::Vote, "Campaign", Action::Campaign { node }));
         let more = view! { <More label=format!("More faults for {node}") choices /> };
-        let set = (!is_down).then(|| view! { <SetActions node /> });
-        Some(view! { {process} {isolate} {campaign} {more} {set} })
+        let subject = state.subject.get();
+        let prune = (!is_down && subject.shows_sets())
+            .then(|| action_button(state, IconName::Cross, "Prune", Action::Prune { node }));
+        let write = (leads && !is_down && subject == Subject::Elections).then(|| {
+            let write = move |_| state.gesture(Gesture::Write(Some(node)));
+            view! { <button class="btn small" type="button" on:click=write>"Write here"</button> }
+        });
+        Some(view! { {write} {process} {isolate} {campaign} {more} {prune} })
     };
     view! {
         <div class="who">
@@ -143,55 +147,6 @@ fn NodeStrip(node: NodeId) -> impl IntoView {
             <span>{words}</span>
         </div>
         <div class="acts">{actions}</div>
-    }
-}
-
-/// Adding, removing and pruning at one replica.
-#[component]
-fn SetActions(node: NodeId) -> impl IntoView {
-    let state = expect_context::<LabState>();
-    let element = RwSignal::new("milk".to_owned());
-    let is_live = Memo::new(move |_| {
-        let picture = state.reading.read();
-        let replica = picture
-            .sets
-            .replicas
-            .iter()
-            .find(|replica| replica.node == node);
-        let name = element.read();
-        replica.is_some_and(|r| r.elements.iter().any(|live| live.name == name.trim()))
-    });
-    let is_blank = Memo::new(move |_| element.read().trim().is_empty());
-    let named = move || element.read_untracked().trim().to_owned();
-    view! {
-        <input
-            class="input small"
-            aria-label=format!("Element to add or remove at {node}")
-            maxlength="24"
-            autocomplete="off"
-            spellcheck="false"
-            prop:value=element
-            on:input=move |event| element.set(event_target_value(&event))
-        />
-        <button
-            class="btn small"
-            type="button"
-            disabled=is_blank
-            on:click=move |_| state.act(Action::Add { node, element: named() })
-        >
-            <Icon name=IconName::Plus />
-            "Add"
-        </button>
-        <button
-            class="btn small"
-            type="button"
-            disabled=move || !is_live.get()
-            on:click=move |_| state.act(Action::Remove { node, element: named() })
-        >
-            <Icon name=IconName::Minus />
-            "Remove"
-        </button>
-        {action_button(state, IconName::Cross, "Prune", Action::Prune { node })}
     }
 }
 

@@ -9,6 +9,7 @@ use quorate_sim::{Action, ProcessState, Snapshot};
 
 use crate::icon::{Icon, IconName};
 use crate::partition;
+use crate::protocol::stage::Gesture;
 use crate::state::{LabState, Selection};
 
 /// What the tools would act on.
@@ -76,6 +77,15 @@ pub(super) fn Tools() -> impl IntoView {
     }
 }
 
+/// Replicas merge when the network heals, so under their subjects a paused run moves on to show that.
+fn heal(state: LabState) {
+    if state.subject.get_untracked().shows_sets() {
+        state.gesture(Gesture::Act(Action::Heal));
+    } else {
+        state.act(Action::Heal);
+    }
+}
+
 /// The name of the target, for tooltips.
 fn name(target: Memo<Option<Target>>) -> String {
     target
@@ -95,7 +105,7 @@ fn PartitionTool(state: LabState, target: Memo<Option<Target>>) -> impl IntoView
     };
     let split = move |_| {
         if is_cut.get_untracked() {
-            state.act(Action::Heal);
+            heal(state);
         } else if let Some(Target { node, .. }) = target.get_untracked() {
             let groups = partition::around(&state.frame.read_untracked(), node);
             state.act(Action::Partition { groups });
@@ -124,7 +134,7 @@ fn HealTool(state: LabState) -> impl IntoView {
             type="button"
             disabled=is_whole
             title="Restore all network links"
-            on:click=move |_| state.act(Action::Heal)
+            on:click=move |_| heal(state)
         >
             <Icon name=IconName::Mend />
             "Heal"

@@ -71,11 +71,6 @@ impl Trip {
         })
     }
 
-    /// The point at a `share` of the way.
-    pub(super) fn at(&self, share: f64) -> Point {
-        self.start.moved(self.direction, self.length * share)
-    }
-
     /// Where `flight` is at `now`. A lost message stops halfway, or before the border.
     pub(super) fn position(
         &self,

@@ -4,7 +4,7 @@ use leptos::prelude::*;
 use quorate::{Micros, NodeId};
 use quorate_sim::{FlightView, NodeView, Snapshot};
 
-use super::details;
+use super::facts;
 use super::figure::{safety_word, title};
 use super::hover::link_state;
 use super::motion::glyph;
@@ -41,28 +41,24 @@ const RAFT_COLUMNS: &[&str] = &[
 /// The nodes under the current subject.
 #[derive(Clone, Debug, Default, PartialEq)]
 struct Nodes {
-    summary: String,
     columns: &'static [&'static str],
     rows: Vec<(NodeId, Vec<String>)>,
 }
 
 impl Nodes {
     fn new(state: LabState, picture: &Snapshot, most: usize) -> Self {
-        if state.subject.get() == Subject::Elections {
-            let nodes = picture.nodes.iter().take(most);
-            return Self {
-                summary: String::new(),
-                columns: RAFT_COLUMNS,
-                rows: nodes.map(|node| (node.id, cells(picture, node))).collect(),
-            };
-        }
-        // `turns::view` decides when the table follows the run.
-        let report = untrack(|| details::report(state));
-        let cards = report.cards.into_iter().take(most);
+        let subject = state.subject.get();
+        let row = |node: &NodeView| match subject {
+            Subject::Elections => (node.id, cells(picture, node)),
+            _ => (node.id, facts::cells(picture, node, subject)),
+        };
         Self {
-            summary: report.summary,
-            columns: report.columns,
-            rows: cards.map(|card| (card.node, card.facts)).collect(),
+            columns: if subject == Subject::Elections {
+                RAFT_COLUMNS
+            } else {
+                facts::columns(subject)
+            },
+            rows: picture.nodes.iter().take(most).map(row).collect(),
         }
     }
 }
@@ -82,13 +78,12 @@ fn NodeTable() -> impl IntoView {
             .collect_view()
     };
     let rows = move || {
-        let Nodes { columns, rows, .. } = nodes.get();
+        let Nodes { columns, rows } = nodes.get();
         rows.into_iter()
             .map(|row| node_row(row, columns.len()))
             .collect_view()
     };
     view! {
-        <p hidden=move || nodes.read().summary.is_empty()>{move || nodes.read().summary.clone()}</p>
         <table class="table tight">
             <caption>"Nodes"</caption>
             <thead>

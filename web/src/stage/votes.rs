@@ -1,16 +1,18 @@
 //! The answers of a ballot on the stage: an arrow from each voter that has replied to the candidate.
 
-use super::ring::Ring;
+use super::scene::Scene;
 use crate::canvas::{Align, Font, Pen, Point, Rect, Stroke};
 use crate::protocol::ballots::{Answer, BallotView};
 
 /// Draws the arrows.
-pub(super) fn draw(pen: &mut Pen<'_>, ring: &Ring, ballot: &BallotView) {
+pub(super) fn draw(pen: &mut Pen<'_>, scene: &Scene, ballot: &BallotView) {
+    let ring = &scene.ring;
     let Some(candidate) = ring.place(ballot.candidate) else {
         return;
     };
     let palette = pen.palette();
     let mut taken: Vec<Rect> = ring.obstacles().collect();
+    taken.extend(scene.handles.iter().map(|at| Rect::around(*at, 8.0)));
     for row in ballot.rows.iter().filter(|it| it.node != ballot.candidate) {
         let color = match row.answer {
             Answer::Yes => palette.accent,
@@ -30,7 +32,7 @@ pub(super) fn draw(pen: &mut Pen<'_>, ring: &Ring, ballot: &BallotView) {
         });
         let badge_at = |at: Point| Rect::new(at.x - 17.0, at.y - 10.0, 34.0, 20.0);
         let is_free = |at: &Point| !taken.iter().any(|it| it.overlaps(badge_at(*at)));
-        let spots = [0.52, 0.38, 0.66].map(|share| from.towards(to, share));
+        let spots = [0.52, 0.38, 0.66, 0.3, 0.74].map(|share| from.towards(to, share));
         // The card has the answer too, so a label without room is left out.
         if let Some(at) = spots.into_iter().find(is_free) {
             let badge = badge_at(at);

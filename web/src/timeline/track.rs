@@ -281,7 +281,10 @@ fn draw_faults(pen: &mut Pen<'_>, faults: &[FaultBand], reached: Micros, scale: 
     let faults = bands::of_faults(faults, (scale, reached), MOST_BANDS);
     for &(_, x0, x1) in &faults {
         let band = Rect::new(x0, FAULTS, (x1 - x0).max(3.0), 14.0);
-        pen.fill_rect(band, palette.bad.fade(0.2));
+        // Opaque, so that overlapping faults do not darken the ground of their labels.
+        pen.fill_rect(band, palette.surface.mix(palette.bad, 0.16));
+    }
+    for &(_, x0, _) in &faults {
         pen.fill_rect(
             Rect::new(x0 - 1.0, FAULTS, 2.0, 14.0),
             palette.bad.fade(0.55),
@@ -299,13 +302,13 @@ fn draw_faults(pen: &mut Pen<'_>, faults: &[FaultBand], reached: Micros, scale: 
         let y = FAULTS + 11.0;
         if x + 6.0 >= free_from && x + 6.0 + width <= next {
             let at = Point::new(x + 6.0, y);
-            pen.text(Font::Small, Align::Start, palette.bad, at, &fault.label);
+            pen.text(Font::Small, Align::Start, palette.text, at, &fault.label);
             free_from = x + width + 14.0;
         } else if x - 6.0 - width >= free_from {
             pen.text(
                 Font::Small,
                 Align::End,
-                palette.bad,
+                palette.text,
                 Point::new(x - 6.0, y),
                 &fault.label,
             );

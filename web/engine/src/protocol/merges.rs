@@ -27,7 +27,7 @@ pub struct MergeView {
 /// An input or the result of a merge.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct OperandView {
-    /// What it is, such as `Mine: n1 before`.
+    /// What it is, such as `n1 before`.
     pub title: String,
     /// Its elements and tombstones.
     pub items: Vec<ItemView>,

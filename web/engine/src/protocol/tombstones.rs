@@ -54,6 +54,8 @@ pub struct Life {
     pub created: Micros,
     /// The nodes that hold the tombstone.
     pub holders: Vec<NodeId>,
+    /// The nodes that have held it and pruned it.
+    pub pruned_by: Vec<NodeId>,
     /// Set once a node has pruned it.
     pub pruned: Option<Pruned>,
 }
@@ -106,6 +108,8 @@ pub enum Reason {
     Age,
     /// Its node held too many.
     Count,
+    /// The visitor asked for it.
+    Forced,
 }
 
 /// The tombstones of one node.
@@ -175,6 +179,7 @@ wire_struct!(Life {
     dot,
     created,
     holders,
+    pruned_by,
     pruned
 });
 wire_struct!(Featured {
@@ -199,6 +204,7 @@ wire_enum!(Reason {
     0 Stable,
     1 Age,
     2 Count,
+    3 Forced,
 });
 wire_struct!(Backlog {
     node,

@@ -40,6 +40,24 @@ impl Agreement {
         matches!(&self.groups[..], [all] if all.len() > 1)
     }
 
+    /// `All 3 replicas agree`, if they do and none is down.
+    pub(super) fn announcement(&self) -> Option<String> {
+        match &self.groups[..] {
+            [all] if self.is_any_down || all.len() < 2 => None,
+            [all] if all.len() == 2 => Some("Both replicas agree".into()),
+            [all] => Some(format!("All {} replicas agree", all.len())),
+            _ => None,
+        }
+    }
+
+    /// Whether a node runs, and holds another set than the largest group.
+    pub(super) fn differs(&self, node: NodeId) -> bool {
+        self.groups
+            .iter()
+            .skip(1)
+            .any(|group| group.contains(&node))
+    }
+
     /// Whether every replica is running, and some hold different sets.
     pub(super) const fn is_pending(&self) -> bool {
         self.groups.len() > 1 && !self.is_any_down

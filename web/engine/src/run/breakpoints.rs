@@ -44,7 +44,12 @@ impl Breakpoints {
     fn advance_to_mark(&self, lab: &mut Lab, until: Micros, events: u64) -> Option<Progress> {
         for _ in 0..events {
             let before = lab.events();
-            let progress = lab.advance(until, 1);
+            // No time may pass after the event, because the run may pause right at it.
+            let next = lab.world().next_time().filter(|next| *next < until);
+            let progress = match lab.advance(next.unwrap_or(until), 1) {
+                Progress::Reached if next.is_some() => Progress::Paused,
+                progress => progress,
+            };
             let marks = lab.history().marks();
             let later = &marks[marks.partition_point(|mark| mark.event <= before)..];
             let mut new = later.iter().take_while(|mark| mark.event <= lab.events());

@@ -60,7 +60,11 @@ impl Classic {
         if change.effects.pruned.is_some() && side.last_pruned < change.now {
             side.last_pruned = change.now;
             let options = TombstonePruneOptions {
-                age: change.settings.stability_threshold,
+                age: if change.is_forced {
+                    Micros::ZERO
+                } else {
+                    change.settings.stability_threshold
+                },
                 compaction: Compaction::ToSurvivor,
             };
             Arc::make_mut(&mut side.set).prune(now, &options, None);

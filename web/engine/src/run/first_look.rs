@@ -1,7 +1,7 @@
 //! Where a run opens, so that what it is named for happens within seconds.
 
 use quorate::Micros;
-use quorate_sim::presets;
+use quorate_sim::{Action, presets};
 
 use super::Engine;
 use super::driver::Mode;
@@ -45,10 +45,21 @@ impl Opening {
 
 impl Engine {
     /// Opens a subject's preset at the moment that explains the subject, and leaves it there to be read.
-    pub(super) fn enter_subject(&mut self, subject: Subject) {
-        let Some(preset) = presets::find(subject.preset()) else {
+    pub(super) fn introduce(&mut self, subject: Subject) {
+        let Some(mut preset) = presets::find(subject.preset()) else {
             return;
         };
+        // The visitor needs time to experiment, and decides when the node with the old element returns.
+        let scenario = &mut preset.scenario;
+        scenario.until = match subject {
+            Subject::Merges | Subject::Tombstones => Micros::from_secs(600),
+            Subject::Scaling => Micros::from_secs(2_400),
+            // It plays at a tenth of real time.
+            Subject::Elections => scenario.until,
+        };
+        if subject == Subject::Tombstones {
+            scenario.actions.retain(|it| it.action != Action::Heal);
+        }
         self.enter_preset(preset);
         let (at_ms, mode) = match subject {
             // The network heals, and the preset pauses by itself at the conflict that follows.

@@ -9,30 +9,46 @@ mod breakpoints;
 mod building;
 mod classic;
 mod decisions;
+mod description;
 mod driver;
 pub mod file;
 pub mod first_look;
 mod futures;
 #[cfg(feature = "mutants")]
 mod gallery;
+mod gestures;
 mod lessons;
+mod linked_interventions;
 pub mod linked_load;
 mod load;
 mod merges;
 mod opening;
+mod parking;
+mod policies;
+mod replicas;
+mod slow_motion;
 mod status;
 mod suggestion;
 mod tombstones;
 pub mod worker;
 
+#[cfg(test)]
+mod visits;
+
+use std::fmt::Display;
 use std::sync::Arc;
 
 use quorate::Micros;
+use quorate_sim::intervention::Intervention;
 use quorate_sim::load::Trace;
-use quorate_sim::{Action, Focus, Lab, Mutant, Scenario, Told, Verdict, presets};
+use quorate_sim::{
+    Action, ActionError, DecisionView, Focus, Lab, Mutant, NodeView, ProcessState, Scenario,
+    Snapshot, Told, Verdict, presets,
+};
 
 use crate::notice::{Notice, Offer};
 use crate::protocol::builder::Form;
+use crate::protocol::stage::StageNotes;
 use crate::protocol::{Direction, Link, Picture, Reply, Request, Run};
 use crate::speed::Speed;
 use crate::subject::Subject;
@@ -41,6 +57,8 @@ use crate::tab::Tab;
 use driver::{COPIES, Driver, Mode, Stop};
 use futures::Other;
 use opening::Asked;
+use parking::Parked;
+use policies::Scores;
 
 /// A run, and what was given to it from outside.
 #[derive(Debug)]
@@ -56,6 +74,8 @@ pub struct Engine {
     run: Run,
     /// The trace that was loaded last; runs that are driven by it are reopened with it.
     trace: Option<Arc<Trace>>,
+    /// The trace that drives the current run.
+    shown_trace: Option<Arc<Trace>>,
     /// A scenario from a link that waits for its trace, and the link.
     waiting: Option<Scenario>,
     arrival: Option<Link>,
@@ -68,6 +88,10 @@ pub struct Engine {
     trial: Option<gallery::Trial>,
     /// The future that an action in the past has replaced.
     other: Option<Other>,
+    /// The run that each subject last had.
+    parked: [Option<Parked>; Subject::ALL.len()],
+    /// How other policies did under the load of this run.
+    scores: Scores,
     /// What the next reply brings beside the picture.
     news: News,
 }
@@ -103,6 +127,7 @@ impl Default for Engine {
                 ..Run::default()
             },
             trace: None,
+            shown_trace: None,
             waiting: None,
             arrival: None,
             asked: None,
@@ -110,6 +135,8 @@ impl Default for Engine {
             #[cfg(feature = "mutants")]
             trial: None,
             other: None,
+            parked: Default::default(),
+            scores: Scores::default(),
             news: News::default(),
         };
         engine.describe();
@@ -122,12 +149,14 @@ impl Engine {
     pub fn answer(&mut self, request: Request, clock: &dyn Fn() -> f64) -> Reply {
         match request {
             Request::Turn { cadence, wall_ms } => {
+                self.driver.watch(self.subject);
                 let stop = self.driver.turn(cadence, wall_ms, clock);
                 self.report(stop);
             }
             Request::Open(source) => self.enter(source),
             Request::Answer(number) => self.settle(number),
-            Request::Act(action) => self.act(&action),
+            Request::Act(action) => _ = self.act(&action),
+            Request::Gesture(gesture) => self.gesture(gesture),
             Request::Follow(label) => self.follow_suggestion(&label),
             Request::Undo => self.edit(Direction::Back),
             Request::Redo => self.edit(Direction::Forward),
@@ -167,11 +196,21 @@ impl Engine {
             #[cfg(not(feature = "mutants"))]
             Request::RemoveBug => {}
             Request::Build(submission) => self.submit_form(&submission),
-            Request::Write => {
-                self.news.text = Some(self.driver.lab().scenario().to_json());
-            }
+            Request::Write => self.write_scenario(),
         }
         self.reply()
+    }
+
+    fn write_scenario(&mut self) {
+        let lab = self.driver.lab();
+        self.news.text = Some(lab.scenario().to_json());
+        if !lab.interventions().is_empty() {
+            let title = "The file lacks your load changes, writes and forced prunings.";
+            self.notify(Notice::told(
+                title,
+                "A scenario cannot hold them. Use Share to keep the whole run.",
+            ));
+        }
     }
 
     /// Everything that is new.
@@ -199,10 +238,23 @@ impl Engine {
     fn picture(&mut self) -> Picture {
         let mut snapshot = self.driver.snapshot();
         let evaluations = std::mem::take(&mut snapshot.scaling.decisions);
+        // The simulator samples this once a second, but the headline and the chart must agree with the nodes.
+        let is_ready =
+            |it: &&NodeView| matches!(it.process, ProcessState::Running | ProcessState::Paused);
+        snapshot.scaling.ready = snapshot.nodes.iter().filter(is_ready).map(|_| 1).sum();
+        let stage = self.stage_notes(&snapshot, &evaluations);
         let lab = self.driver.lab();
-        let (decisions, decision) = match self.subject {
-            Subject::Scaling => decisions::describe(lab, &evaluations, self.decision),
+        let describe = |chosen| match self.subject {
+            Subject::Scaling => decisions::describe(lab, &evaluations, chosen),
             _ => (Vec::new(), None),
+        };
+        let (decisions, decision) = describe(self.decision);
+        // The card may show an earlier decision, but the headline is always about the present.
+        let latest = self.decision.and_then(|_| describe(None).1);
+        let autoscaler = status::Autoscaler {
+            decision: latest.as_ref().or(decision.as_ref()),
+            evaluation: evaluations.last(),
+            cooldown_until: stage.fleet.cooldown_until,
         };
         let report = (self.subject == Subject::Tombstones).then(|| tombstones::report(lab));
         let (tombstones, classic) = report.flatten().unzip();
@@ -210,13 +262,8 @@ impl Engine {
             .as_deref()
             .and_then(|it| tombstones::featured(it, &snapshot));
         let (headline, featured) = featured.unzip();
-        snapshot.status = status::caption(
-            &self.driver,
-            &snapshot,
-            self.subject,
-            decision.as_ref(),
-            headline,
-        );
+        snapshot.status =
+            status::caption(&self.driver, &snapshot, self.subject, autoscaler, headline);
         #[cfg(feature = "mutants")]
         let comparison = self
             .trial
@@ -243,35 +290,64 @@ impl Engine {
             classic: classic.unwrap_or_default(),
             tombstones,
             featured,
+            stage,
         }
     }
 
-    /// Acts on the cluster by hand, now. What is refused is said, and changes nothing.
-    fn act(&mut self, action: &Action) {
+    fn stage_notes(&mut self, snapshot: &Snapshot, evaluations: &[DecisionView]) -> StageNotes {
+        let mut notes = StageNotes::default();
+        match self.subject {
+            Subject::Merges | Subject::Tombstones => {
+                notes = replicas::notes(self.driver.lab(), snapshot)
+            }
+            Subject::Elections => notes.log = status::logs::note(self.driver.lab(), snapshot),
+            Subject::Scaling => notes.fleet = self.fleet_note(snapshot, evaluations),
+        }
+        notes.is_slowed = self.driver.is_slowed();
+        notes
+    }
+
+    /// Acts on the cluster by hand, now. Returns whether that was possible.
+    fn act(&mut self, action: &Action) -> bool {
+        self.change(action, &|driver| driver.act(action.clone()))
+    }
+
+    /// Intervenes now. Returns whether that was possible.
+    fn intervene(&mut self, intervention: Intervention) -> bool {
+        self.change(&intervention, &|driver| driver.intervene(intervention))
+    }
+
+    /// What is refused is said, and changes nothing.
+    fn change(
+        &mut self,
+        what: &dyn Display,
+        apply: &dyn Fn(&mut Driver) -> Result<(), ActionError>,
+    ) -> bool {
         if self.driver.lab().seeking().is_some() {
             let detail = "Try again when the clock reaches the time you chose.";
             self.news.notice = Some(Notice::info("The run is still seeking.", detail));
-            return;
+            return false;
         }
         let lab = self.driver.lab();
         let replaced = (lab.now() < lab.history().end()).then(|| lab.fork());
-        match self.driver.act(action.clone()) {
-            Ok(()) => {
-                self.news.of_run = true;
-                if let Some(future) = replaced {
-                    self.keep_future(future);
-                }
-            }
-            Err(error) => {
-                let title = format!("Action refused: {action}.");
-                self.news.notice = Some(Notice::error(title, error.to_string()));
-            }
+        if let Err(error) = apply(&mut self.driver) {
+            let title = format!("Action refused: {what}.");
+            self.news.notice = Some(Notice::error(title, error.to_string()));
+            return false;
         }
+        self.news.of_run = true;
+        // The scores no longer describe this run.
+        self.scores = Scores::default();
+        if let Some(future) = replaced {
+            self.keep_future(future);
+        }
+        true
     }
 
     /// Takes the last action back, or does it again.
     fn edit(&mut self, direction: Direction) {
         if self.driver.edit(direction) {
+            self.scores = Scores::default();
             self.news.of_run = true;
             return;
         }
@@ -325,8 +401,9 @@ impl Engine {
         let trace = self.trace.as_deref().filter(|_| self.run.trace.is_some());
         self.run.linked_load = trace.and_then(linked_load::write);
         self.run.other = self.other.as_ref().map(Other::outline);
-        self.run.undo = lab.undoable().map(ToString::to_string);
-        self.run.redo = lab.redoable().map(ToString::to_string);
+        [self.run.undo, self.run.redo] = lab.describe_edits();
+        self.run.interventions = linked_interventions::write(lab.interventions());
+        self.run.curve = self.curve();
         self.run.course = lessons::follow(self);
         #[cfg(feature = "mutants")]
         {

@@ -8,20 +8,20 @@ use std::io::{Read, Seek, SeekFrom};
 use std::sync::Arc;
 
 use quorate::Micros;
+use quorate_sim::intervention::Timed;
 use quorate_sim::load::{
-    Answer, Choice, Choices, LoadCurve, LoadError, OpenError, Question, ReadOptions, Trace,
-    TraceSpec,
+    Answer, Choice, Choices, LoadError, OpenError, Question, ReadOptions, Trace, TraceSpec,
 };
 use quorate_sim::presets::{self, Preset};
-use quorate_sim::{Lab, Mutant, Scenario, ScenarioError, Told};
+use quorate_sim::{Lab, Mutant, Scenario, ScenarioError};
 
 use super::breakpoints::MergeBreakpoint;
 use super::driver::{COPIES, Driver, Mode};
 use super::first_look::Opening;
-use super::{Engine, lessons, linked_load, load};
+use super::{Engine, lessons, linked_interventions, linked_load, load};
 use crate::format;
 use crate::notice::{Notice, Offer};
-use crate::protocol::{Link, LoadKind, Run, RunSource, TracePlay};
+use crate::protocol::{Link, LoadKind, RunSource, TracePlay};
 use crate::speed::Speed;
 use crate::subject::Subject;
 use crate::tab::Tab;
@@ -31,9 +31,6 @@ const MOST_OF_SCENARIO: u64 = 4 << 20;
 
 /// So long the whole of a recorded load takes to pass by.
 const SHOWN_IN: Micros = Micros::from_secs(75);
-
-/// Points of the curve of a load.
-const CURVE: u64 = 240;
 
 /// A file that can be read in more than one way.
 #[derive(Debug)]
@@ -59,6 +56,8 @@ impl Engine {
                 }
             }
             RunSource::Subject(subject) => self.enter_subject(subject),
+            RunSource::Introduction(subject) => self.introduce(subject),
+            RunSource::Policy(kind) => self.enter_policy(&kind),
             RunSource::Lesson(slug) => {
                 if let Some((scenario, opening)) = lessons::find(&slug) {
                     self.enter_at(scenario, &opening);
@@ -79,12 +78,17 @@ impl Engine {
                 Ok(scenario) => self.reopen(|_| scenario),
                 Err(reason) => self.notify(Notice::error("The fleet was not changed.", reason)),
             },
-            RunSource::Load(LoadKind::Diurnal) => self.reopen(load::diurnal),
-            RunSource::Load(LoadKind::FlashCrowd) => self.reopen(load::flash_crowd),
+            RunSource::Load(LoadKind::Diurnal) => self.change_load("Daily cycle", load::diurnal),
+            RunSource::Load(LoadKind::FlashCrowd) => {
+                self.change_load("Flash crowd", load::flash_crowd)
+            }
             RunSource::Load(LoadKind::Constant | LoadKind::Trace) => {}
             RunSource::Trace(TracePlay { from, speed }) => {
                 if let Some(trace) = self.trace.clone() {
-                    self.reopen(|scenario| load::traced(scenario, &trace, from, speed));
+                    let name = self.run.name.clone();
+                    self.change_load(&name, |scenario| {
+                        load::traced(scenario, &trace, from, speed)
+                    });
                 }
             }
         }
@@ -121,6 +125,10 @@ impl Engine {
                 return;
             }
         };
+        let Some(interventions) = interventions_of(link) else {
+            let detail = "The part after “do=” is damaged. The page shows a different run instead.";
+            return self.notify(Notice::error("This link cannot be opened.", detail));
+        };
         let before = self.trace.clone();
         // Rows that are damaged are as good as none: the run asks for its file.
         if let (Some(wanted), Some(text)) = (load::wanted_trace(&scenario), &link.load)
@@ -128,7 +136,7 @@ impl Engine {
         {
             self.trace = Some(Arc::new(trace));
         }
-        if self.open(scenario, broken_by(link)) {
+        if self.open_with(scenario, broken_by(link), interventions) {
             return self.arrive(link);
         }
         self.trace = before;
@@ -151,8 +159,26 @@ impl Engine {
     /// Opens the present scenario with a change, from its beginning. It runs if the last one did.
     pub(super) fn reopen(&mut self, change: impl FnOnce(&Scenario) -> Scenario) {
         let (mode, scenario) = (self.driver.mode(), change(self.driver.lab().scenario()));
-        if self.open(scenario, self.mutant) {
+        if self.open_with(
+            scenario,
+            self.mutant,
+            self.driver.lab().interventions().to_vec(),
+        ) {
             self.driver.set_mode(mode);
+        }
+    }
+
+    /// Runs the present scenario from its beginning under another load, which replaces the visitor's own.
+    pub(super) fn change_load(&mut self, name: &str, change: impl FnOnce(&Scenario) -> Scenario) {
+        let lab = self.driver.lab();
+        let scenario = Scenario {
+            name: name.into(),
+            ..change(lab.scenario())
+        };
+        let mut interventions = lab.interventions().to_vec();
+        interventions.retain(|(_, it)| !it.changes_load());
+        if self.open_with(scenario, self.mutant, interventions) {
+            self.driver.set_mode(Mode::Running);
         }
     }
 
@@ -260,10 +286,11 @@ impl Engine {
         let lab = Lab::with_mutant(scenario, Some(&trace), COPIES, mutant)
             .map_err(|error| error.to_string())?;
         let arrival = self.arrival.take();
-        self.mutant = mutant;
+        let interventions = arrival.as_ref().and_then(interventions_of);
+        let lab = lab.with_interventions(interventions.unwrap_or_default());
         let capacity = lab.scenario().service.capacity_per_node;
         self.trace = Some(trace);
-        self.show(lab);
+        self.show(lab, mutant);
         if let Some(link) = arrival {
             self.arrive(&link);
         } else {
@@ -286,12 +313,15 @@ impl Engine {
 
     /// Opens a scenario, paused, with nodes that break a rule or none, or says why not. True if it opened.
     pub(super) fn open(&mut self, scenario: Scenario, mutant: Mutant) -> bool {
+        self.open_with(scenario, mutant, Vec::new())
+    }
+
+    fn open_with(&mut self, scenario: Scenario, mutant: Mutant, interventions: Vec<Timed>) -> bool {
         let wanted = load::wanted_trace(&scenario);
         let trace = self.trace.as_ref().filter(|_| wanted.is_some());
         match Lab::with_mutant(scenario.clone(), trace, COPIES, mutant) {
             Ok(lab) => {
-                self.mutant = mutant;
-                self.show(lab);
+                self.show(lab.with_interventions(interventions), mutant);
                 return true;
             }
             Err(ScenarioError::Load(
@@ -317,63 +347,10 @@ impl Engine {
         self.notify(Notice::wanted(title, detail, Offer::ChooseFile));
     }
 
-    pub(super) fn show(&mut self, lab: Lab) {
-        // What was being waited or looked for would replace this run.
-        self.waiting = None;
-        self.arrival = None;
-        #[cfg(feature = "mutants")]
-        {
-            self.trial = None;
-        }
-        self.told = Told::default();
-        self.decision = None;
-        self.other = None;
-        let marks = std::mem::take(&mut self.driver.breakpoints.marks);
-        self.driver = Driver::new(lab, self.driver.speed(), self.driver.focus().clone());
-        self.driver.breakpoints.marks = marks;
+    pub(super) fn show(&mut self, lab: Lab, mutant: Mutant) {
+        let driver = Driver::new(lab, self.driver.speed(), self.driver.focus().clone());
+        self.replace_driver(driver, mutant);
         self.describe();
-    }
-
-    /// Notes what stays the same while the run goes on.
-    pub(super) fn describe(&mut self) {
-        let scenario = self.driver.lab().scenario();
-        let preset = presets::all()
-            .into_iter()
-            .find(|preset| preset.scenario.name == scenario.name);
-        let spec = load::wanted_trace(scenario);
-        let moment = |part: u64| Micros(scenario.until.0 / CURVE * part);
-        let curve = match (spec, &self.trace) {
-            (Some(spec), Some(trace)) => load::peaks(trace, spec, scenario.until, CURVE),
-            _ => LoadCurve::build(&scenario.load, None)
-                .map(|curve| {
-                    (0..=CURVE)
-                        .map(|part| curve.rate_at(moment(part)))
-                        .collect()
-                })
-                .unwrap_or_default(),
-        };
-        self.run = Run {
-            number: self.run.number + 1,
-            name: scenario.name.clone(),
-            slug: preset.as_ref().map_or("", |preset| preset.slug),
-            about: preset.as_ref().map_or("", |preset| preset.about),
-            presets: std::mem::take(&mut self.run.presets),
-            bugs: std::mem::take(&mut self.run.bugs),
-            broken: (self.mutant != Mutant::NONE).then(|| self.mutant.name()),
-            seed: scenario.seed,
-            end: scenario.until,
-            patience: scenario.raft.election_timeout,
-            startup: scenario.service.startup,
-            load: load::kind(scenario),
-            fleet: load::fleet(scenario),
-            trace: spec.map(|spec| TracePlay {
-                from: spec.from.clone(),
-                speed: spec.speed,
-            }),
-            curve,
-            ..Run::default()
-        };
-        self.news.of_run = true;
     }
 
     fn refuse(&mut self, name: &str, reason: String) {
@@ -384,6 +361,13 @@ impl Engine {
     pub(super) fn notify(&mut self, notice: Notice) {
         self.news.notice = Some(notice);
     }
+}
+
+/// The interventions of a link, or `None` if they are damaged.
+fn interventions_of(link: &Link) -> Option<Vec<Timed>> {
+    link.interventions
+        .as_deref()
+        .map_or(Some(Vec::new()), linked_interventions::read)
 }
 
 /// The rule that the nodes of a link's run break.
@@ -442,6 +426,7 @@ mod tests {
             speed: None,
             rule: Some("vote_is_durable".into()),
             load: None,
+            interventions: None,
         })
     }
 

@@ -70,6 +70,7 @@ struct Reading {
     state: LabState,
     lesson: Memo<OpenLesson>,
     listing: Listing,
+    previous: Option<Listing>,
     next: Option<Listing>,
     step: Memo<Step>,
     shows_hint: RwSignal<bool>,
@@ -163,6 +164,7 @@ fn card(state: LabState, opened: OpenLesson, catalogue: &[Listing]) -> AnyView {
         state,
         lesson,
         listing,
+        previous: catalogue[..number].last().copied(),
         next: catalogue.get(number + 1).copied(),
         step,
         shows_hint: RwSignal::new(false),
@@ -193,7 +195,21 @@ fn tools(reading: Reading) -> AnyView {
     let Reading {
         step, shows_hint, ..
     } = reading;
+    let previous = reading.previous.map(|listing| {
+        view! {
+            <button
+                class="btn ghost icon small"
+                type="button"
+                aria-label="Previous lesson"
+                title="Previous lesson"
+                on:click=move |_| reading.open(listing)
+            >
+                <Icon name=IconName::Prev />
+            </button>
+        }
+    });
     view! {
+        {previous}
         <button
             class="btn ghost small"
             type="button"

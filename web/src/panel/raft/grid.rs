@@ -17,10 +17,10 @@ use crate::state::{LabState, Selection};
 use crate::{arrows, turns, width};
 
 /// Width of the names and of one column, in rem.
-const NAMES_REM: f64 = 6.6;
-const COLUMN_REM: f64 = 1.6;
+const NAMES_REM: f64 = 3.5;
+const COLUMN_REM: f64 = 1.75;
 /// Fewer columns than this scroll sideways instead of being left out.
-const FEWEST_COLUMNS: f64 = 19.0;
+const FEWEST_COLUMNS: f64 = 8.0;
 /// More would not be read.
 const MOST_COLUMNS: f64 = 48.0;
 /// The rows that are begun in one turn.
@@ -194,7 +194,7 @@ fn RowHead(grid: Memo<GridView>, node: NodeId) -> impl IntoView {
                 />
                 <span>
                     {node.to_string()}
-                    <small>{caption}</small>
+                    <small class="sr">{caption}</small>
                 </span>
             </span>
         </th>
@@ -338,9 +338,9 @@ mod tests {
 
     #[test]
     fn the_grid_has_as_many_columns_as_fit() {
-        assert_eq!(columns_in(0.0), 19);
-        assert_eq!(columns_in(38.0), 19);
-        assert_eq!(columns_in(47.0), 25);
+        assert_eq!(columns_in(0.0), 8);
+        assert_eq!(columns_in(20.0), 9);
+        assert_eq!(columns_in(47.0), 24);
         assert_eq!(columns_in(1_000.0), 48);
     }
 }

@@ -10,6 +10,7 @@ use quorate_sim::Focus;
 
 use crate::format;
 use crate::icon::{Icon, IconName};
+use crate::protocol::stage::Gesture;
 use crate::state::{LabState, Selection};
 use crate::turns;
 
@@ -17,9 +18,15 @@ use grid::{LogGrid, LogTable};
 use progress::ProgressTable;
 use view::{GridView, term_class};
 
-/// The Raft panel.
+/// The leader's progress with each peer.
 #[component]
 pub(super) fn RaftPanel() -> impl IntoView {
+    view! { <Legend /><ProgressTable /> }
+}
+
+/// The logs of all voters, what they mean, and a button that writes to them.
+#[component]
+pub(super) fn LogCard() -> impl IntoView {
     let state = expect_context::<LabState>();
     let selected = Memo::new(move |_| match state.selection.get() {
         Selection::Entry(index) => Some(index),
@@ -29,8 +36,10 @@ pub(super) fn RaftPanel() -> impl IntoView {
     let columns = RwSignal::new(Focus::default().log_columns);
     // On the way to another moment every cell would change with every reading.
     let is_seeking = Memo::new(move |_| state.seeking.get().is_some());
+    let note = Memo::new(move |_| state.notes.read().stage.log.clone());
     let grid = turns::view(state, is_seeking.into(), move |snapshot| {
-        GridView::new(&snapshot.log, selected.get(), columns.get())
+        let marked = selected.get().or(note.read().write);
+        GridView::new(&snapshot.log, marked, columns.get())
     });
     Effect::new(move |_| {
         state.set_focus(Focus {
@@ -40,32 +49,35 @@ pub(super) fn RaftPanel() -> impl IntoView {
     });
     let caption = move || match selected.get() {
         Some(index) => format!("entry {index} selected"),
-        None => String::from("select a column to inspect its entry"),
+        None => String::from("each cell shows its term; solid means committed"),
     };
-    let detail = move || view! { <EntryDetail selected /> };
     let squares = move || turns::soon(move || view! { <LogGrid grid selected columns /> });
     view! {
-        <section class="sect">
+        <section class="sect logs" aria-label="Raft logs">
             <header>
-                <h2>"Replicated log"</h2>
+                <h2>"Raft logs"</h2>
                 <span class="sub">{caption}</span>
                 <span class="end">
+                    <button class="btn small" type="button" on:click=move |_| state.gesture(Gesture::Write(None))>
+                        "Write a value"
+                    </button>
                     <button
-                        class="btn small"
+                        class="btn icon small"
                         type="button"
+                        aria-label="Logs as text"
                         aria-pressed=move || in_words.get().to_string()
                         on:click=move |_| in_words.update(|words| *words = !*words)
                     >
                         <Icon name=IconName::Table />
-                        "Table"
                     </button>
                 </span>
             </header>
             <Show when=move || in_words.get() fallback=squares>
                 <LogTable grid />
             </Show>
+            <p class="meaning">{move || note.get().text}</p>
+            <EntryDetail selected />
         </section>
-        {turns::soon(move || view! { <Legend />{detail()}<ProgressTable /> })}
     }
 }
 

@@ -16,17 +16,24 @@ pub(super) fn ProgressTable() -> impl IntoView {
     let caption = state.view(caption);
     let rows = turns::view(state, false.into(), move |snapshot| {
         let patience = state.run.read_untracked().patience;
+        let elected = state.with_history(|history| {
+            let mut terms = history.leaders().iter();
+            terms
+                .rfind(|it| Some(it.node) == snapshot.leader && it.from <= snapshot.now)
+                .map(|it| it.from)
+        });
+        let tenure = elected.map_or(Micros::MAX, |at| snapshot.now.since(at));
         snapshot
             .log
             .progress
             .iter()
-            .map(|peer| Row::new(peer, patience))
+            .map(|peer| Row::new(peer, patience, tenure))
             .collect::<Vec<_>>()
     });
     view! {
         <section class="sect">
             <header>
-                <h2>"Replication progress"</h2>
+                <h2>"Peers of the leader"</h2>
                 <span class="sub">{caption}</span>
             </header>
             <div class="scroll-x" tabindex="0" role="region" aria-label="Replication progress of each peer">
@@ -64,7 +71,8 @@ struct Row {
 }
 
 impl Row {
-    fn new(peer: &ProgressView, patience: Micros) -> Self {
+    /// `tenure` is the time since the leader was elected.
+    fn new(peer: &ProgressView, patience: Micros, tenure: Micros) -> Self {
         let known = |number: u64| match number {
             0 => String::from("–"),
             _ => number.to_string(),
@@ -82,7 +90,12 @@ impl Row {
             match_index: known(peer.match_index),
             next_index: peer.next_index.to_string(),
             in_flight: peer.in_flight.to_string(),
-            last_heard: format!("{} ago", format::span(peer.last_heard)),
+            // For a peer that has never replied, the leader counts from its own election.
+            last_heard: if peer.last_heard >= tenure {
+                "not in this term".into()
+            } else {
+                format!("{} ago", format::span(peer.last_heard))
+            },
             silent,
             lag: format!("{at_least}{}", peer.lag),
         }
@@ -138,7 +151,7 @@ mod tests {
             last_heard,
             lag: 8,
         };
-        Row::new(&peer, Micros::from_millis(300))
+        Row::new(&peer, Micros::from_millis(300), Micros::from_secs(5))
     }
 
     #[test]
@@ -150,6 +163,7 @@ mod tests {
         );
         assert_eq!(silent.match_index, "–");
         assert!(silent.silent);
+        assert_eq!(row(Micros::from_secs(5), 0).last_heard, "not in this term");
         let heard = row(Micros::from_millis(31), 45);
         assert_eq!(
             (heard.last_heard.as_str(), heard.lag.as_str()),

@@ -1,4 +1,4 @@
-//! The merge inspector: one merge as "mine + yours = result", with the rule that decided each element.
+//! The merge inspector: one merge as "before + received = after", with the rule that decided each element.
 
 use leptos::prelude::*;
 use quorate_sim::MarkKind;

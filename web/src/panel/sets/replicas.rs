@@ -1,16 +1,13 @@
-//! One row per replica: its elements, its tombstones, and a form to add and remove elements.
+//! One row per replica: its elements and its tombstones.
 
-use leptos::html::{Div, Input};
+use leptos::html::Div;
 use leptos::prelude::*;
 use quorate::NodeId;
-use quorate_sim::Action;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, Event};
 
 use super::view::{Chip, Row, added};
 use crate::arrows::move_focus;
-use crate::icon::{Icon, IconName};
-use crate::notice::Notice;
 use crate::protocol::merges::Merges;
 use crate::seen::Seen;
 use crate::state::LabState;
@@ -18,8 +15,6 @@ use crate::{tombstone, turns};
 
 /// The rows that are made in one turn.
 const ROWS_AT_ONCE: usize = 5;
-/// The most characters of an element that is typed in.
-const LONGEST_ELEMENT: usize = 40;
 
 const KEY: &str = "The set is a CRDT: each replica accepts edits on its own, and merging always leads to the same \
                    result. A dot such as n3·2 identifies an edit: the second one made on n3. A version vector \
@@ -74,7 +69,6 @@ fn ReplicaRow(node: NodeId) -> impl IntoView {
         let replica = replicas.find(|replica| replica.node == node);
         replica.map_or_else(Row::default, |replica| Row::new(replica, snapshot))
     });
-    let input = NodeRef::<Input>::new();
     view! {
         <div
             class="replica"
@@ -88,8 +82,7 @@ fn ReplicaRow(node: NodeId) -> impl IntoView {
                 <small>{move || row.read().counter.clone()}</small>
                 <small>{move || row.read().merged.clone()}</small>
             </div>
-            <Chips row input />
-            <ElementForm node row input />
+            <Chips row />
         </div>
     }
 }
@@ -97,7 +90,7 @@ fn ReplicaRow(node: NodeId) -> impl IntoView {
 /// The chips of a row. A button stays at its place, and so keeps the focus while its element ages. Events are handled
 /// once for all of them.
 #[component]
-fn Chips(row: Memo<Row>, input: NodeRef<Input>) -> impl IntoView {
+fn Chips(row: Memo<Row>) -> impl IntoView {
     let state = expect_context::<LabState>();
     let (pointed_at, focused) = (RwSignal::new(None), RwSignal::new(None));
     // It searches the history, which is too much work for all elements all the time.
@@ -135,19 +128,10 @@ fn Chips(row: Memo<Row>, input: NodeRef<Input>) -> impl IntoView {
         let hidden = row.read().hidden;
         (hidden > 0).then(|| view! { <span class="sub">{format!("and {hidden} more")}</span> })
     };
-    // So removing needs no typing.
-    let take_name = move |event: &Event| {
-        let row = row.read_untracked();
-        let chip = place_of(event).and_then(|at| row.chips.get(at));
-        if let Some((input, chip)) = input.get_untracked().zip(chip) {
-            input.set_value(&chip.name);
-        }
-    };
     view! {
         <div
             class="elems"
             on:keydown=move |event| move_focus(&event)
-            on:click=move |event| take_name(&event)
             on:mouseover=move |event| pointed_at.set(place_of(&event))
             on:mouseleave=move |_| pointed_at.set(None)
             on:focusin=move |event| focused.set(place_of(&event))
@@ -164,67 +148,4 @@ fn place_of(event: &Event) -> Option<usize> {
     let target: Element = event.target()?.dyn_into().ok()?;
     let chip = target.closest("[data-at]").ok()??;
     chip.get_attribute("data-at")?.parse().ok()
-}
-
-#[component]
-fn ElementForm(node: NodeId, row: Memo<Row>, input: NodeRef<Input>) -> impl IntoView {
-    let state = expect_context::<LabState>();
-    let act = move |make: fn(NodeId, String) -> Action| {
-        let Some(input) = input.get_untracked() else {
-            return;
-        };
-        let mut element = input.value().trim().to_owned();
-        if element.is_empty() {
-            // The empty field is where the user has to go; nothing else can be done about it.
-            let _ = input.focus();
-            return;
-        }
-        // A scenario file may have put a longer element into the set, and it must stay removable.
-        let is_known = row
-            .read_untracked()
-            .chips
-            .iter()
-            .any(|chip| chip.name == element);
-        if !is_known && let Some((end, _)) = element.char_indices().nth(LONGEST_ELEMENT) {
-            element.truncate(end);
-            let title = format!("The element was shortened to {LONGEST_ELEMENT} characters.");
-            state
-                .notice
-                .set(Some(Notice::info(title, format!("It is now “{element}”."))));
-        }
-        state.act(make(node, element));
-        input.set_value("");
-    };
-    let add = move || act(|node, element| Action::Add { node, element });
-    let remove = move || act(|node, element| Action::Remove { node, element });
-    view! {
-        <form
-            class="edit"
-            on:submit=move |event| {
-                event.prevent_default();
-                add();
-            }
-        >
-            <input
-                class="input"
-                node_ref=input
-                placeholder="element"
-                autocomplete="off"
-                autocapitalize="off"
-                aria-label=format!("Element at {node}")
-            />
-            <button class="btn icon small" aria-label=format!("Add at {node}") title="Add (Enter)">
-                <Icon name=IconName::Plus />
-            </button>
-            <button
-                class="btn icon small"
-                type="button"
-                aria-label=format!("Remove at {node}")
-                title="Remove"
-                on:click=move |_| remove()
-            >
-                <Icon name=IconName::Minus />
-            </button>
-        </form>
-    }
 }

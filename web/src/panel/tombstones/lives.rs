@@ -10,7 +10,7 @@ use crate::state::LabState;
 use crate::tombstone::{self, Stage, Status};
 
 /// The stages of a tombstone's life.
-const STEPS: [&str; 4] = ["created", "spreading", "safe", "pruned"];
+const STEPS: [&str; 4] = ["created", "spreading", "confirmed", "pruned"];
 
 /// The list, with the pruning rule below it.
 #[component]
@@ -45,7 +45,8 @@ pub(super) fn Lives() -> impl IntoView {
             </ul>
             <p class="sub">
                 "Each removal or overwrite leaves a record, called a tombstone. " {rule}
-                " Early pruning is safe too, but a node that missed the removal then needs a full state."
+                " Pruning before every node has confirmed it loses no data, but a node that missed the removal then \
+                 needs a copy of the whole set."
             </p>
         </section>
     }

@@ -56,15 +56,16 @@ pub(super) const LESSONS: [Lesson; 3] = [
     Lesson {
         slug: "resurrection",
         title: "Pruned too early?",
-        question: "n3 is cut off and still has milk. The others removed it, and pruned the tombstone at the age \
-                   limit of 4 s. Will milk come back when the network heals?",
+        question: "n3 is cut off and still has milk. The others removed it, and pruned the tombstone after 4 s. \
+                   Below Quorate's replicas, a classic OR-Set gets the same steps. Will milk come back when the \
+                   network heals?",
         answers: [
             "In both kinds of set",
             "Only in the classic OR-Set",
             "In neither",
         ],
         right: 1,
-        watch: "Compare Quorate's set with the classic OR-Set under “Pruning and its cost”.",
+        watch: "Compare Quorate's set with the classic OR-Set below it.",
         hint: "Without the tombstone, how could n1 tell an add that it removed from one that it has never seen?",
         reason: "The classic OR-Set took n3's milk for a new add. In Quorate's set, the version vector shows that \
                  this add was seen and then removed, so milk is gone from all 3 replicas.",

@@ -59,9 +59,9 @@ pub(super) fn shown(lab: &Lab) -> Option<&Merge> {
 fn view(merge: &Merge, lab: &Lab) -> MergeView {
     let Merge { node, from, .. } = merge;
     let kind = if merge.is_full_state {
-        "full state"
+        "Full state"
     } else {
-        "delta"
+        "Delta"
     };
     let replicas = telling_replicas(merge);
     let item = |item: &Item| {
@@ -85,15 +85,14 @@ fn view(merge: &Merge, lab: &Lab) -> MergeView {
             version: entries.join(" "),
         }
     };
-    let rules = merge.outcomes.iter().take(MOST_RULES);
     MergeView {
         title: format!("on {node} at {}", format::moment(merge.at, lab.end())),
         operands: vec![
-            operand(format!("Mine: {node} before"), &merge.local),
-            operand(format!("Yours: {kind} from {from}"), &merge.received),
-            operand(format!("Result: {node} after"), &merge.result),
+            operand(format!("{node} before"), &merge.local),
+            operand(format!("{kind} from {from}"), &merge.received),
+            operand(format!("{node} after"), &merge.result),
         ],
-        rules: rules.map(|outcome| explain(merge, outcome)).collect(),
+        rules: outcomes(merge),
     }
 }
 
@@ -106,6 +105,12 @@ fn telling_replicas(merge: &Merge) -> Vec<ReplicaId> {
     entries.truncate(MOST_ENTRIES);
     entries.sort_unstable();
     entries.into_iter().map(|(id, _)| id).collect()
+}
+
+/// What happened to the most informative elements, and why.
+pub(super) fn outcomes(merge: &Merge) -> Vec<(String, String)> {
+    let outcomes = merge.outcomes.iter().take(MOST_RULES);
+    outcomes.map(|outcome| explain(merge, outcome)).collect()
 }
 
 /// What happened to an element, and why.
@@ -134,7 +139,7 @@ fn explain(merge: &Merge, outcome: &Outcome) -> (String, String) {
         } => (
             "is removed",
             format!(
-                "{} removed it ({removal}) after seeing {adder}'s add ({add}).",
+                "{}'s removal ({removal}) cancels the add {add}, which it had seen.",
                 removal.replica.node
             ),
         ),

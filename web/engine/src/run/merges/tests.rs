@@ -133,7 +133,12 @@ fn stepping_from_merge_to_merge_and_rewinding_show_the_same_merges() {
 
     let later = settle(&mut engine, Request::Visit(Micros::from_secs(24)));
     assert_eq!(merge_of(&later).rules[0].0, "milk survives.");
-    assert_eq!(later.snapshot.status, first.snapshot.status);
+    assert!(
+        later
+            .snapshot
+            .status
+            .starts_with("All 3 replicas agree.\n“milk” stays")
+    );
     let agreement = later.merges.unwrap().agreement;
     assert!(agreement.starts_with("All 3 replicas converged at 0:20."));
     let apart = settle(&mut engine, Request::Visit(Micros::from_secs(15)));

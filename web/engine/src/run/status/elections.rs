@@ -1,9 +1,9 @@
 //! The headline of the subject Elections: the latest ballot or fault, or why the cluster makes no progress.
 
-use quorate::NodeId;
+use quorate::{Micros, NodeId};
 use quorate_sim::{Lab, Mark, MarkKind, OutageCause, ProcessState, Snapshot};
 
-use super::{event, fault_since, nodes_are};
+use super::{event, fault_since, logs, nodes_are};
 use crate::format;
 use crate::run::ballots;
 
@@ -18,6 +18,9 @@ pub(super) fn caption(lab: &Lab, snapshot: &Snapshot, chosen: Option<u64>) -> St
                 .is_none_or(|it| it.ended.is_some_and(|at| at < mark.at))
     };
     if chosen.is_none() {
+        if let Some(text) = write(lab, snapshot) {
+            return text;
+        }
         // A lack of progress leaves no mark, so it is checked first.
         if let Some(text) = lost_quorum(snapshot).or_else(|| outage(lab)) {
             return text;
@@ -33,6 +36,16 @@ pub(super) fn caption(lab: &Lab, snapshot: &Snapshot, chosen: Option<u64>) -> St
     let waiting =
         "Waiting for the first election.\nThe node whose timer runs out first asks for votes.";
     ballot.map_or_else(|| waiting.into(), |it| it.text)
+}
+
+/// The visitor's write, while it is undecided or has just changed.
+fn write(lab: &Lab, snapshot: &Snapshot) -> Option<String> {
+    const READING_TIME: Micros = Micros::from_secs(2);
+    let write = lab.world().latest_write()?;
+    let is_recent = lab.now().since(write.changed_at) < READING_TIME;
+    let is_news = is_recent && fault_since(lab, Some(write.changed_at)).is_none();
+    let (what, why) = logs::fate(write, snapshot);
+    (is_news || logs::is_pending(write)).then(|| format!("{what}\n{why}"))
 }
 
 fn leadership(snapshot: &Snapshot) -> String {
@@ -84,7 +97,6 @@ fn outage(lab: &Lab) -> Option<String> {
 
 #[cfg(test)]
 mod tests {
-    use quorate::Micros;
     use quorate_sim::{Action, Focus, presets};
 
     use super::*;

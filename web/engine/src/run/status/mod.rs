@@ -3,6 +3,7 @@
 //! It is two sentences with a line break between them.
 
 mod elections;
+pub(super) mod logs;
 mod scaling;
 mod sets;
 #[cfg(test)]
@@ -12,18 +13,19 @@ use quorate::{Micros, NodeId};
 use quorate_sim::{Lab, Mark, MarkKind, Snapshot};
 
 use super::driver::{Driver, Mode};
-use crate::protocol::DecisionWords;
 use crate::subject::Subject;
+
+pub(super) use scaling::Autoscaler;
 
 /// The headline of the subject Tombstones before the first removal.
 const NO_TOMBSTONES: &str = "There are no tombstones yet.\nRemove an element to create one.";
 
-/// The headline for this moment. It explains the same `decision` or `tombstone` as the card beside it.
+/// The headline for this moment. It explains the same `tombstone` as the card beside it.
 pub(super) fn caption(
     driver: &Driver,
     snapshot: &Snapshot,
     subject: Subject,
-    decision: Option<&DecisionWords>,
+    autoscaler: Autoscaler<'_>,
     tombstone: Option<String>,
 ) -> String {
     let lab = driver.lab();
@@ -43,7 +45,7 @@ pub(super) fn caption(
         Subject::Merges => sets::merges(lab, snapshot),
         Subject::Tombstones => tombstone.unwrap_or_else(|| NO_TOMBSTONES.into()),
         Subject::Elections => elections::caption(lab, snapshot, driver.chosen_ballot()),
-        Subject::Scaling => scaling::caption(lab, snapshot, decision),
+        Subject::Scaling => scaling::caption(lab, snapshot, autoscaler),
     }
 }
 

@@ -1,44 +1,188 @@
-//! The headline of the subject Scaling: the decision on the card, and the one number that caused it.
+//! The headline of the subject Scaling: what the fleet is doing now, and why it is or is not changing.
 
 use quorate::Micros;
-use quorate_sim::{Lab, Snapshot};
+use quorate::autoscale::{BindingRule, GuardReason};
+use quorate_sim::{DecisionView, Lab, MarkKind, ProcessState, ScalingView, Snapshot};
 
-use super::{elections, event, fault_since};
-use crate::format;
+use super::{elections, event, past_marks};
+use crate::format::{self, count};
 use crate::protocol::scaling::{DecisionMark, DecisionWords, Status};
 
-/// For this long, a fault replaces the decision before it.
+/// For this long, a fault or a failed decision is the news.
 const READING_TIME: Micros = Micros::from_secs(20);
 
-pub(super) fn caption(lab: &Lab, snapshot: &Snapshot, decision: Option<&DecisionWords>) -> String {
-    if let Some(text) = elections::lost_quorum(snapshot) {
+/// The autoscaler at this moment.
+#[derive(Clone, Copy, Debug)]
+pub(in crate::run) struct Autoscaler<'a> {
+    /// The latest decision to resize the fleet, or else the latest evaluation.
+    pub(in crate::run) decision: Option<&'a DecisionWords>,
+    pub(in crate::run) evaluation: Option<&'a DecisionView>,
+    pub(in crate::run) cooldown_until: Option<Micros>,
+}
+
+pub(super) fn caption(lab: &Lab, snapshot: &Snapshot, autoscaler: Autoscaler<'_>) -> String {
+    if let Some(text) = elections::lost_quorum(snapshot).or_else(|| fault(lab, snapshot)) {
         return text;
     }
-    let fault = fault_since(lab, decision.map(|it| it.mark.at));
-    if let Some(mark) = fault.filter(|mark| lab.now().since(mark.at) < READING_TIME) {
-        let ready = snapshot.scaling.ready as usize;
-        let serving = format::count(ready, "node serves", "nodes serve");
-        return format!("{}.\n{serving} the load.", format::sentence(&event(mark)));
+    if let Some(text) = autoscaler.decision.and_then(|it| resizing(snapshot, it)) {
+        return text;
     }
-    let Some(decision) = decision else {
-        return "The autoscaler has made no decision yet.\nIt evaluates the load at regular intervals.".into();
-    };
-    let DecisionMark {
-        current, target, ..
-    } = decision.mark;
-    let nodes = format::count(target as usize, "node", "nodes");
-    let (verb, past) = if target > current {
-        ("grow", "grew")
+    let capacity = u64::from(snapshot.scaling.ready)
+        * u64::from(lab.scenario().service.capacity_per_node)
+        * 1_000;
+    let (load, ready) = (snapshot.scaling.rate_milli, snapshot.scaling.ready as usize);
+    let state = if load > capacity {
+        let (nodes, capacity) = (count(ready, "node", "nodes"), format::exact_rate(capacity));
+        format!(
+            "{nodes} can serve {capacity} of {} requests a second.",
+            format::exact_rate(load)
+        )
     } else {
-        ("shrink", "shrank")
+        let nodes = count(ready, "node serves", "nodes serve");
+        format!("{nodes} {} requests a second.", format::exact_rate(load))
     };
-    let (change, cause) = (format!("from {current} to {nodes}"), &decision.cause);
-    match decision.status {
-        Status::NoChange => format!("The fleet stays at {nodes}.\n{cause}"),
-        Status::Proposed | Status::InProgress => format!("The fleet {verb}s {change}.\n{cause}"),
-        Status::Completed => format!("The fleet {past} {change}.\n{cause}"),
-        Status::NotCarriedOut => {
-            format!("The fleet did not {verb} {change}.\n{}", decision.outcome)
-        }
+    // An earlier order may still be in progress after a later one has failed.
+    let why = booting(snapshot).map_or_else(
+        || waiting(lab, &snapshot.scaling, autoscaler),
+        |progress| format!("{}. {progress}.", level(&snapshot.scaling)),
+    );
+    format!("{state}\n{why}")
+}
+
+/// A recent fault or violation, and who decides since then.
+fn fault(lab: &Lab, snapshot: &Snapshot) -> Option<String> {
+    let recent = || past_marks(lab).take_while(|mark| lab.now().since(mark.at) < READING_TIME);
+    let news = recent().find(|mark| {
+        matches!(
+            mark.kind,
+            MarkKind::Action | MarkKind::Violation | MarkKind::ScaleOut | MarkKind::ScaleIn
+        )
+    })?;
+    let is_intervention = lab.interventions().iter().any(|(at, _)| *at == news.at);
+    if is_intervention || !matches!(news.kind, MarkKind::Action | MarkKind::Violation) {
+        return None;
     }
+    let has_elected = recent().any(|mark| mark.kind == MarkKind::Election && mark.at > news.at);
+    let consequence = match snapshot.leader {
+        None => "No node leads, so nothing is scaled until the election ends".into(),
+        Some(leader) if has_elected => {
+            format!("{leader} now leads, and has taken over the scaling orders")
+        }
+        Some(_) => {
+            count(
+                snapshot.scaling.ready as usize,
+                "node serves",
+                "nodes serve",
+            ) + " the load"
+        }
+    };
+    Some(format!(
+        "{}.\n{consequence}.",
+        format::sentence(&event(news))
+    ))
+}
+
+/// An order that is being carried out, or has just failed.
+fn resizing(snapshot: &Snapshot, decision: &DecisionWords) -> Option<String> {
+    let DecisionMark {
+        at,
+        current,
+        target,
+    } = decision.mark;
+    let verb = if target > current { "grow" } else { "shrink" };
+    let change = format!(
+        "from {current} to {}",
+        count(target as usize, "node", "nodes")
+    );
+    let why = match decision.status {
+        Status::NoChange | Status::Completed => return None,
+        Status::NotCarriedOut => {
+            let text = format!("The fleet did not {verb} {change}.\n{}", decision.outcome);
+            return (snapshot.now.since(at) < READING_TIME).then_some(text);
+        }
+        Status::Proposed => decision.cause.clone(),
+        Status::InProgress => {
+            let progress = match booting(snapshot) {
+                Some(progress) => progress,
+                None if target > current => "The new nodes are joining".into(),
+                None => "A node drains before it stops".into(),
+            };
+            format!("{}. {progress}.", level(&snapshot.scaling))
+        }
+    };
+    Some(format!("The fleet {verb}s {change}.\n{why}"))
+}
+
+/// When the nodes that are booting will be ready, if there are any.
+fn booting(snapshot: &Snapshot) -> Option<String> {
+    let boots = snapshot.nodes.iter().filter_map(|node| match node.process {
+        ProcessState::Starting { until } => Some(until.since(snapshot.now)),
+        _ => None,
+    });
+    Some(format!(
+        "The new nodes are ready in {}",
+        seconds(boots.max()?)
+    ))
+}
+
+/// Why the fleet keeps its size.
+fn waiting(lab: &Lab, fleet: &ScalingView, autoscaler: Autoscaler<'_>) -> String {
+    let (level, now) = (level(fleet), lab.now());
+    let interval = lab
+        .scenario()
+        .autoscale
+        .evaluation_interval()
+        .max(Micros::from_secs(1));
+    let next = seconds(Micros(interval.0 - now.0 % interval.0));
+    let checks_again = format!("{level}. The autoscaler checks again in {next}.");
+    let Some(point) = fleet.points.last() else {
+        return "Their CPU usage has not been measured yet.".into();
+    };
+    let at_limit = |limit| format!("{level}, but the fleet is at its {limit}.");
+    let (Some((up, down)), Some((queue_up, queue_down))) =
+        (fleet.cpu_thresholds, fleet.queue_thresholds)
+    else {
+        let kept = autoscaler
+            .evaluation
+            .map(|it| &it.decision)
+            .filter(|it| it.current == it.target);
+        return match kept.map(|it| it.binding) {
+            Some(BindingRule::Guard(GuardReason::MaxNodes)) => at_limit("maximum"),
+            Some(BindingRule::Guard(GuardReason::MinNodes)) => at_limit("minimum"),
+            Some(rule) => format!("{level}. The size stays because of {rule}."),
+            None => checks_again,
+        };
+    };
+    let is_high = point.cpu_permille >= up || point.queue_per_node >= queue_up;
+    let is_low = point.cpu_permille <= down && point.queue_per_node <= queue_down;
+    let size = autoscaler
+        .evaluation
+        .map_or(fleet.ready, |it| it.decision.target);
+    if is_high && size >= fleet.bounds.1 {
+        at_limit("maximum")
+    } else if is_low && size <= fleet.bounds.0 {
+        at_limit("minimum")
+    } else if !is_high && !is_low {
+        format!(
+            "{level}, below the {} at which the fleet grows.",
+            format::percent(up)
+        )
+    } else if let Some(end) = autoscaler.cooldown_until {
+        format!(
+            "{level}, but the cooldown has {} left.",
+            seconds(end.since(now))
+        )
+    } else {
+        checks_again
+    }
+}
+
+/// `CPU is at 100%`, the mean that the nodes on the stage have.
+fn level(fleet: &ScalingView) -> String {
+    let cpu = fleet.points.last().map_or(0, |point| point.cpu_permille);
+    format!("CPU is at {}", format::percent(cpu))
+}
+
+fn seconds(span: Micros) -> String {
+    format!("{}\u{a0}s", span.0.div_ceil(1_000_000))
 }

@@ -35,10 +35,37 @@ pub(super) fn merges(lab: &Lab, snapshot: &Snapshot) -> String {
         return format!("{}.\n{consequence}.", format::sentence(&event(mark)));
     }
     let merge = merges::shown(lab).filter(|_| merged_at > edited_at);
+    let agreement = Agreement::of(snapshot);
     merge
-        .and_then(merged)
+        .and_then(|merge| {
+            agreement
+                .announcement()
+                .map_or_else(|| merged(merge), |all| agreed(&all, merge))
+        })
         .or_else(|| edit.map(|edit| edited(edit, is_partitioned)))
         .unwrap_or_else(|| "The set is empty.\nAdd an element to any replica.".into())
+}
+
+/// Announces that the replicas have converged, and what became of the most informative element.
+fn agreed(announcement: &str, merge: &Merge) -> Option<String> {
+    let Outcome {
+        element, add, rule, ..
+    } = merge.outcomes.first()?;
+    let adder = add.replica.node;
+    let result = match rule {
+        Rule::AddWins { removal, .. } => {
+            format!(
+                "stays: {adder}'s add wins over {}'s concurrent removal",
+                removal.replica.node
+            )
+        }
+        Rule::BothAdded { .. } => "was added twice, and is in the set once".into(),
+        Rule::Added | Rule::Renewed => format!("is in the set, because {adder} added it"),
+        Rule::StaysRemoved | Rule::Removed { .. } | Rule::AlreadyAbsent { .. } => {
+            "is gone: nobody added it concurrently".into()
+        }
+    };
+    Some(format!("{announcement}.\n“{element}” {result}."))
 }
 
 fn edited(edit: &Edit, is_partitioned: bool) -> String {
@@ -83,7 +110,12 @@ fn merged(merge: &Merge) -> Option<String> {
             format!("is removed on {node}"),
             removal.map_or_else(
                 || format!("{from} has seen {adder}'s add, but no longer holds it"),
-                |it| format!("{} removed it after seeing {adder}'s add", it.replica.node),
+                |it| {
+                    format!(
+                        "{} removed it, and {node} knew of no newer add",
+                        it.replica.node
+                    )
+                },
             ),
         ),
         Rule::Added => (

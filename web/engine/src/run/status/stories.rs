@@ -2,10 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use quorate::autoscale::Level;
 use quorate::crdt::Dot;
 use quorate_sim::sets::Rule;
-use quorate_sim::{Action, Focus, Mutant, ReplicaView, Scenario, TimedAction, presets};
+use quorate_sim::{Action, Mutant, ReplicaView, Scenario, TimedAction, presets};
 
 use super::*;
 use crate::protocol::{Cadence, Direction, Picture, Request, RunSource};
@@ -87,11 +86,11 @@ fn each_subject_opens_paused_at_a_moment_that_explains_it() {
     );
     assert_eq!(
         headline(Subject::Tombstones),
-        "The tombstone of “milk” must stay for now.\nn3 is cut off and has not seen the removal."
+        "The tombstone of “milk” is kept for now.\nn3 is cut off and has not seen the removal."
     );
     assert_eq!(
         headline(Subject::Scaling),
-        "The fleet grows from 5 to 8 nodes.\nMean CPU was 100% at 1:30, above the 80% limit."
+        "The fleet grows from 5 to 8 nodes.\nCPU is at 100%. The new nodes are ready in 15\u{a0}s."
     );
 }
 
@@ -163,6 +162,14 @@ fn a_tombstone_that_must_stay_survives_pruning_and_waits_for_the_named_node() {
             let ((what, why), life, snapshot) = (lines(&picture), &card.life, &picture.snapshot);
             let context = format!("seed {seed} at {millis} ms: {what} {why}");
             let start = format!("The tombstone of “{}” ", life.element);
+            if what == format!("“{}” is back in the classic OR-Set.", life.element) {
+                let mut classic = picture.classic.iter();
+                assert!(
+                    classic.any(|(_, all)| all.contains(&life.element)),
+                    "{context}"
+                );
+                continue;
+            }
             let verdict = what.strip_prefix(&start).expect(&context);
             verdicts.insert(verdict.to_owned());
             let has_seen = |node| replica(snapshot, node).map(|it| it.context.contains(life.dot));
@@ -177,7 +184,7 @@ fn a_tombstone_that_must_stay_survives_pruning_and_waits_for_the_named_node() {
                 !why.contains("cut off") || snapshot.sides.len() > 1,
                 "{context}"
             );
-            if verdict == "must stay for now." {
+            if verdict == "is kept for now." {
                 let lab = engine.driver.lab();
                 assert!(survives_pruning(lab, &life.holders, life.dot), "{context}");
             }
@@ -187,13 +194,13 @@ fn a_tombstone_that_must_stay_survives_pruning_and_waits_for_the_named_node() {
             let is_pruned = verdict.starts_with("was pruned");
             assert_eq!(status.starts_with("pruned"), is_pruned, "{context}");
             assert_eq!(
-                status == "safe to prune",
-                verdict == "is safe to prune.",
+                status == "confirmed by all",
+                verdict == "is no longer needed.",
                 "{context}"
             );
         }
     }
-    for verdict in ["must stay for now.", "is safe to prune.", "was pruned."] {
+    for verdict in ["is kept for now.", "is no longer needed.", "was pruned."] {
         assert!(verdicts.contains(verdict), "{verdict} in {verdicts:?}");
     }
 }
@@ -218,7 +225,7 @@ fn a_tombstone_that_only_some_nodes_have_pruned_names_its_holders() {
 }
 
 #[test]
-fn the_headline_of_scaling_has_the_sizes_and_the_mean_of_its_decision() {
+fn the_headline_of_scaling_has_the_sizes_and_the_cpu_of_the_present() {
     let mut verbs = BTreeSet::new();
     for seed in 0..6 {
         let mut scenario = preset("diurnal");
@@ -228,44 +235,41 @@ fn the_headline_of_scaling_has_the_sizes_and_the_mean_of_its_decision() {
         let mut engine = open(scenario, Subject::Scaling);
         for seconds in (20..300).step_by(7) {
             let picture = visit(&mut engine, seconds * 1_000);
-            let (what, why) = lines(&picture);
+            let ((what, why), fleet) = (lines(&picture), &picture.snapshot.scaling);
             let context = format!("seed {seed} at {seconds} s: {what} {why}");
-            let lab = engine.driver.lab();
-            let Some(change) = lab.world().orders().decisions().next_back() else {
-                assert!(what.starts_with("The fleet stays at "), "{context}");
-                continue;
-            };
-            let decision = &change.view.decision;
-            let sizes = format!(" from {} to {} nodes.", decision.current, decision.target);
-            let verb = what.trim_start_matches("The fleet ").strip_suffix(&sizes);
-            let verb = verb.expect(&context);
-            verbs.insert(verb.to_owned());
-            assert_eq!(
-                verb.contains("gr"),
-                decision.target > decision.current,
-                "{context}"
-            );
-            if matches!(verb, "grew" | "shrank") {
-                let fleet = lab.snapshot(&Focus::default()).scaling;
-                assert_eq!(fleet.ready, decision.target, "{context}");
-            }
-            if let Some(rest) = why.strip_prefix("Mean CPU was ") {
-                let (Level::Complete(mean) | Level::Partial(mean)) = decision.chain.fleet.cpu
-                else {
-                    panic!("{context}");
-                };
-                let percent: f64 = rest.split('%').next().unwrap().parse().unwrap();
-                let mean = f64::from(i32::try_from(mean).unwrap());
-                assert!((percent * 10.0 - mean).abs() < 10.0, "{context}");
-                let at = crate::format::tick(change.view.at, Micros::from_secs(1), lab.end());
-                assert!(rest.contains(&format!("% at {at}, ")), "{context}");
+            if let Some(rest) = what.strip_prefix("The fleet ") {
+                let orders = engine.driver.lab().world().orders();
+                let decision = &orders
+                    .decisions()
+                    .next_back()
+                    .expect(&context)
+                    .view
+                    .decision;
+                let sizes = format!(" from {} to {} nodes.", decision.current, decision.target);
+                let verb = rest.strip_suffix(&sizes).expect(&context);
+                assert_eq!(
+                    verb.contains("gr"),
+                    decision.target > decision.current,
+                    "{context}"
+                );
+                verbs.insert(verb.to_owned());
             } else {
-                let is_labelled = why.starts_with("Mean ") || why.starts_with("Reported at ");
-                assert!(is_labelled || verb.starts_with("did not"), "{context}");
+                assert!(
+                    what.starts_with(&format!("{} nodes ", fleet.ready)),
+                    "{context}"
+                );
+                let is_overloaded = fleet.rate_milli > u64::from(fleet.ready) * 100_000;
+                assert_eq!(what.contains("can serve"), is_overloaded, "{context}");
+                assert!(why.starts_with("CPU is at "), "{context}");
+            }
+            if let Some(rest) = why.strip_prefix("CPU is at ") {
+                let nodes = picture.snapshot.nodes.iter();
+                let ready = nodes.filter(|it| it.process == quorate_sim::ProcessState::Running);
+                let mean = ready.map(|it| it.cpu_permille).sum::<u32>() / fleet.ready;
+                let percent: u32 = rest.split('%').next().unwrap().parse().unwrap();
+                assert!((percent * 10).abs_diff(mean) <= 5, "{context}");
             }
         }
     }
-    for verb in ["grows", "grew", "shrank"] {
-        assert!(verbs.contains(verb), "{verb} in {verbs:?}");
-    }
+    assert!(verbs.contains("grows"), "{verbs:?}");
 }

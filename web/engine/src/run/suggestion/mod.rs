@@ -32,7 +32,9 @@ struct Step {
 enum Effect {
     /// Applies these actions now.
     Act(Vec<Action>),
-    /// Restarts the run at the beginning of a traffic spike.
+    /// Applies this action, and then writes a value at the node that led before it.
+    ActAndWrite(Action),
+    /// Starts a traffic spike.
     Spike,
     /// Skips ahead to this time.
     Seek(Micros),
@@ -56,8 +58,14 @@ impl Engine {
         };
         let mut least = least_speed(self.subject);
         match step.effect {
-            Effect::Act(actions) => actions.iter().for_each(|action| self.act(action)),
-            Effect::Spike => self.send_spike(),
+            Effect::Act(actions) => actions.iter().for_each(|action| _ = self.act(action)),
+            Effect::ActAndWrite(action) => {
+                _ = self.act(&action) && self.write_value(&snapshot, None)
+            }
+            Effect::Spike if self.run.fleet.most > self.run.fleet.least => {
+                _ = self.spike(&snapshot)
+            }
+            Effect::Spike => self.restart_with_spike(),
             Effect::Seek(to) => {
                 self.driver.seek(to);
                 // The queues have to drain before the autoscaler removes a node.
@@ -66,7 +74,7 @@ impl Engine {
             Effect::Open(subject) => return self.enter(RunSource::Subject(subject)),
         }
         self.driver.set_speed(self.driver.speed().max(least));
-        self.driver.set_mode(Mode::Running);
+        self.show_effect();
     }
 
     /// There is none during a seek, at the end of the run, or while the nodes have an injected bug.
@@ -80,14 +88,20 @@ impl Engine {
         if is_paused && can_merge && Agreement::of(snapshot).is_pending() {
             return Some(steps::converge());
         }
-        let scenario = lab.scenario();
-        let step = Situation { scenario, snapshot }.next_step(self.subject);
+        let (scenario, interventions) = (lab.scenario(), lab.interventions());
+        let step = Situation {
+            scenario,
+            interventions,
+            snapshot,
+        }
+        .next_step(self.subject);
         step.or_else(|| is_paused.then(steps::resume))
     }
 
-    /// The load is part of the scenario, so the run restarts. Its faults are dropped: they could stop the autoscaler.
-    fn send_spike(&mut self) {
-        self.reopen(|scenario| Scenario {
+    /// A fleet of a fixed size needs room to grow, so the run restarts. Its faults are dropped: they could stop the
+    /// autoscaler.
+    fn restart_with_spike(&mut self) {
+        self.change_load("Flash crowd", |scenario| Scenario {
             actions: Vec::new(),
             ..load::flash_crowd(scenario)
         });

@@ -1,6 +1,7 @@
 //! The sequence of suggestions for each subject.
 
 use quorate::{Micros, NodeId};
+use quorate_sim::intervention::{Intervention, SPIKE, Timed};
 use quorate_sim::load::LoadSpec;
 use quorate_sim::{Action, ElementView, ProcessState, ReplicaView, Scenario, Snapshot};
 
@@ -20,6 +21,7 @@ pub(super) const REMOVED_SECOND: &str = "soup";
 /// A run at one moment.
 pub(super) struct Situation<'a> {
     pub(super) scenario: &'a Scenario,
+    pub(super) interventions: &'a [Timed],
     pub(super) snapshot: &'a Snapshot,
 }
 
@@ -38,9 +40,19 @@ impl Situation<'_> {
         }
     }
 
-    /// Waits for the election, unless too few nodes are running to hold one.
+    /// Waits for the election, unless too few nodes are running and connected to hold one.
     fn restart(&self, node: NodeId) -> Option<Step> {
         let voters = &self.snapshot.log.voters;
+        if self
+            .snapshot
+            .sides
+            .first()
+            .is_some_and(|largest| largest.len() * 2 <= voters.len())
+        {
+            return Some(heal(
+                "No side has a majority, so none can elect a leader or commit.",
+            ));
+        }
         let nodes = self.snapshot.nodes.iter();
         let up = nodes.filter(|it| it.process == ProcessState::Running && voters.contains(&it.id));
         let is_electing = self.snapshot.leader.is_none() && up.count() * 2 > voters.len();
@@ -71,9 +83,14 @@ impl Situation<'_> {
             let promise = "Sets need no leader: they accept edits on both sides of a partition.";
             open(Subject::Merges, promise)
         } else if self.crashed_since(Micros::ZERO) {
-            let label = format!("Partition {leader} into a minority");
-            let promise = "Only the majority can still commit. It elects a new leader.";
-            act(&label, promise, [self.partition_around(leader)])
+            let label = format!("Partition {leader} into a minority and write");
+            let promise =
+                "The write reaches no majority. The others elect a leader, and it is lost.";
+            step(
+                &label,
+                promise,
+                Effect::ActAndWrite(self.partition_around(leader)),
+            )
         } else {
             crash(
                 leader,
@@ -105,7 +122,7 @@ impl Situation<'_> {
     fn tombstones(&self) -> Option<Step> {
         if self.is_partitioned() {
             return Some(heal(
-                "After healing, every node sees the removal, and the tombstone can go.",
+                "Every node catches up. To see a classic OR-Set fail, press “Prune anyway” first.",
             ));
         }
         let Some(other) = self.follower() else {
@@ -170,7 +187,7 @@ impl Situation<'_> {
             .spike()
             .filter(|(from, to)| (*from..*to).contains(&now))
         else {
-            let promise = "The run restarts under load. The autoscaler adds nodes and says why.";
+            let promise = "The load exceeds the capacity. The autoscaler adds nodes and says why.";
             return Some(step("Send a traffic spike", promise, Effect::Spike));
         };
         if self.is_partitioned() {
@@ -192,8 +209,15 @@ impl Situation<'_> {
         })
     }
 
-    /// When the scenario's traffic spike begins and ends, if it has one.
+    /// When the latest traffic spike begins and ends. A load that the visitor has set replaces that of the scenario.
     fn spike(&self) -> Option<(Micros, Micros)> {
+        let mut changes = self
+            .interventions
+            .iter()
+            .filter(|(_, it)| it.changes_load());
+        if let Some(&(at, change)) = changes.rfind(|(at, _)| *at <= self.snapshot.now) {
+            return matches!(change, Intervention::Spike(_)).then_some((at, at + SPIKE));
+        }
         let LoadSpec::FlashCrowd {
             at_s,
             rise_s,

@@ -19,8 +19,19 @@ pub(in crate::run) fn featured(report: &Report, snapshot: &Snapshot) -> Option<(
         status: Status::of(snapshot, &report.lives, life.dot),
     });
     let story = all.clone().rfind(Story::waits).or_else(|| all.next())?;
+    let element = &story.life.element;
+    if report
+        .resurrected
+        .iter()
+        .any(|(_, back)| back.contains(element))
+    {
+        let headline = format!(
+            "“{element}” is back in the classic OR-Set.\nQuorate had already seen its add, so it stays deleted."
+        );
+        return Some((headline, story.card()));
+    }
     let (what, why) = story.headline();
-    let headline = format!("The tombstone of “{}” {what}.\n{why}.", story.life.element);
+    let headline = format!("The tombstone of “{element}” {what}.\n{why}.");
     Some((headline, story.card()))
 }
 
@@ -75,17 +86,22 @@ impl Story<'_> {
                 let why = format!("A node keeps at most {limit} tombstones");
                 ("was pruned early", why)
             }
-            None if self.status.stage == Stage::Safe => ("is safe to prune", confirmed.into()),
+            Some(Reason::Forced) if self.status.waiting_for.is_empty() => (
+                "was pruned early",
+                "You pruned it before all nodes had confirmed it".into(),
+            ),
+            Some(Reason::Forced) => ("was pruned early", self.obstacle()),
+            None if self.status.stage == Stage::Safe => ("is no longer needed", confirmed.into()),
             None if self.life.holders.is_empty() => {
                 let why = "Every node that had it is down or has dropped it";
                 ("is on no running node", why.into())
             }
             None if self.status.waiting_for.is_empty() => {
-                let why = "It is safe to prune once all of them have confirmed that";
+                let why = "It is kept until all of them have confirmed that";
                 ("has reached every node", why.into())
             }
             None if self.is_over_a_limit() => ("may be pruned early", self.obstacle()),
-            None => ("must stay for now", self.obstacle()),
+            None => ("is kept for now", self.obstacle()),
         }
     }
 
@@ -150,7 +166,14 @@ impl Story<'_> {
                 ("Not seen", reason)
             }
             Some(_) if !self.life.holders.contains(&node) => {
-                ("Pruned", "It no longer stores the tombstone.".into())
+                if self.life.pruned_by.contains(&node) {
+                    ("Pruned", "It no longer stores the tombstone.".into())
+                } else {
+                    (
+                        "Caught up",
+                        "It got a copy of the whole set instead.".into(),
+                    )
+                }
             }
             Some(_) if node == self.life.dot.replica.node => {
                 ("Seen", format!("It removed {element}."))

@@ -35,6 +35,7 @@ impl Lives {
                     dot: event.dot,
                     created: change.now,
                     holders: Vec::new(),
+                    pruned_by: Vec::new(),
                     pruned: None,
                 };
                 self.make_room();
@@ -51,11 +52,13 @@ impl Lives {
             match (place, holds) {
                 (None, true) => life.holders.push(change.node),
                 (Some(place), false) => {
-                    life.holders.swap_remove(place);
+                    life.pruned_by.push(life.holders.swap_remove(place));
                     // Without a report, the replica has adopted the pruning horizon of a peer.
                     if let Some(report) = &change.effects.pruned {
                         let reason = if frontier.contains(life.dot) {
                             Reason::Stable
+                        } else if change.is_forced {
+                            Reason::Forced
                         } else if report.pruned_at.since(*stamp) >= age_limit {
                             Reason::Age
                         } else {

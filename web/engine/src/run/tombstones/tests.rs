@@ -60,7 +60,7 @@ fn a_tombstone_goes_through_every_stage() {
     texts.dedup();
     assert_eq!(texts[0], "on 1 of 3 nodes, waiting for n2 and n3");
     assert!(texts.len() > 2, "{texts:?}");
-    assert_eq!(texts.last().unwrap(), "safe to prune");
+    assert_eq!(texts.last().unwrap(), "confirmed by all");
 
     let (_, report) = visit(&mut engine, 6_100);
     let pruned = report.lives[0].pruned.unwrap();

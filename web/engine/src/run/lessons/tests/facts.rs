@@ -147,7 +147,8 @@ fn resurrection(run: &Run<'_>) -> Facts {
             "n3 is cut off and still has milk" => run.is_cut_off(&[N3]) && run.holders(MILK) == [N3],
             "The others removed it" => classic_holders == 1,
             "pruned the tombstone" => run.with_tombstone().is_empty() && run.marks(MarkKind::Prune).count() == 2,
-            "the age limit of 4 s" => run.snapshot.sets.stability_threshold == Micros::from_secs(4),
+            "after 4 s" => run.snapshot.sets.stability_threshold == Micros::from_secs(4),
+            "Below Quorate's replicas, a classic OR-Set gets the same steps" => classic.len() == 3,
         }
         shown {
             "The classic OR-Set took n3's milk for a new add" => classic_holders > 1,

@@ -160,6 +160,7 @@ fn a_link_restores_the_lesson_and_its_key_moment() {
             speed: None,
             rule: None,
             load: None,
+            interventions: None,
         }));
         assert_eq!(reloaded.engine.run.course, reader.engine.run.course);
     }

@@ -10,13 +10,16 @@
 //! It knows no browser: the wall clock comes in as a function, so all of this is tested natively.
 
 use quorate::Micros;
+use quorate_sim::intervention::Intervention;
 use quorate_sim::{Action, ActionError, Focus, Lab, Progress, Snapshot};
 
 use super::ballots::Recorder;
 use super::breakpoints::Breakpoints;
+use super::slow_motion;
 use super::tombstones::Tracker;
 use crate::protocol::{Cadence, Direction};
 use crate::speed::Speed;
+use crate::subject::Subject;
 
 /// What the copies for going back may take together, in bytes: a page is one of many in a browser.
 pub(super) const COPIES: usize = 24 << 20;
@@ -37,6 +40,10 @@ pub(super) struct Driver {
     /// Something happened that no published snapshot shows yet.
     unseen: bool,
     pace: Pace,
+    /// When the run pauses again, after it has shown the effect of an edit.
+    settles_at: Option<Micros>,
+    /// The subject whose messages are shown in slow motion.
+    subject: Option<Subject>,
     /// The number of the ballot that the user chose, and the run's digest at that moment.
     ballot: Option<(u64, u64)>,
 }
@@ -124,6 +131,8 @@ impl Driver {
             last_turn_ms: None,
             unseen: true,
             pace: Pace::default(),
+            settles_at: None,
+            subject: None,
             ballot: None,
         }
     }
@@ -141,8 +150,35 @@ impl Driver {
     /// Changes what the run does.
     pub(super) fn set_mode(&mut self, mode: Mode) {
         self.mode = mode;
+        self.settles_at = None;
         self.unseen = true;
         self.pace = Pace::default();
+    }
+
+    /// Runs until every replica has had two rounds of sync, and then pauses.
+    pub(super) fn settle(&mut self) {
+        self.set_mode(Mode::Running);
+        // A round takes up to one and a half intervals.
+        let rounds = Micros(self.lab.scenario().sets.sync_interval.0.saturating_mul(3));
+        self.settles_at = Some(self.lab.now() + rounds);
+    }
+
+    /// Whether the run is paused, or will pause again by itself.
+    pub(super) fn is_paused_or_settling(&self) -> bool {
+        self.mode == Mode::Paused || self.settles_at.is_some()
+    }
+
+    /// Shows the messages of this subject in slow motion.
+    pub(super) const fn watch(&mut self, subject: Subject) {
+        self.subject = Some(subject);
+    }
+
+    /// Whether the run moves in slow motion now.
+    pub(super) fn is_slowed(&self) -> bool {
+        let subject = self.subject.filter(|_| self.mode == Mode::Running);
+        subject.is_some_and(|it| {
+            slow_motion::applies(&self.lab, it, self.speed) && slow_motion::is_due(&self.lab, it)
+        })
     }
 
     /// Runs or pauses.
@@ -215,6 +251,12 @@ impl Driver {
         Ok(())
     }
 
+    /// Intervenes now. A refused intervention changes nothing.
+    pub(super) fn intervene(&mut self, intervention: Intervention) -> Result<(), ActionError> {
+        self.unseen = true;
+        self.lab.intervene(intervention)
+    }
+
     /// Takes charge of another run of the same scenario, and gives back this one.
     pub(super) const fn exchange(&mut self, other: &mut Lab) {
         std::mem::swap(&mut self.lab, other);
@@ -280,20 +322,50 @@ impl Driver {
             let step = wall_micros(elapsed_ms.min(cadence.longest_step_ms()));
             match self.mode {
                 Mode::Paused => None,
-                Mode::Running => {
-                    self.pace.measure(wall_ms, self.lab.now(), self.speed);
-                    let until = self.lab.now() + self.speed.simulated(step);
-                    self.advance(until.min(self.lab.end()), &in_time)
-                }
+                Mode::Running => self.run(cadence, wall_ms, step, &in_time),
                 Mode::FlatOut => self.advance(self.lab.end(), &in_time),
             }
         };
         if stop.is_some() {
-            self.mode = Mode::Paused;
+            self.set_mode(Mode::Paused);
             self.breakpoints.merge = None;
-            self.unseen = true;
         }
         stop
+    }
+
+    /// Advances by what `step` of the wall clock amounts to.
+    fn run(
+        &mut self,
+        cadence: Cadence,
+        wall_ms: f64,
+        step: Micros,
+        in_time: &dyn Fn() -> bool,
+    ) -> Option<Stop> {
+        let watched = self.subject.filter(|it| {
+            cadence == Cadence::Frame && slow_motion::applies(&self.lab, *it, self.speed)
+        });
+        let is_slowed = watched.is_some_and(|it| slow_motion::is_due(&self.lab, it));
+        let mut span = self.speed.simulated(step);
+        if is_slowed {
+            span = span.min(slow_motion::simulated(&self.lab, step));
+            self.pace = Pace::default();
+        } else {
+            self.pace.measure(wall_ms, self.lab.now(), self.speed);
+        }
+        let end = self.settles_at.unwrap_or(Micros::MAX).min(self.lab.end());
+        let until = end.min(self.lab.now() + span);
+        // At the usual speed, a message would leave and arrive within one turn.
+        while let Some(subject) = watched.filter(|_| !is_slowed)
+            && let Some(next) = self.lab.world().next_time().filter(|next| *next < until)
+        {
+            let stop = self.advance(next, in_time);
+            if stop.is_some() || slow_motion::is_due(&self.lab, subject) || !in_time() {
+                return stop;
+            }
+        }
+        let stop = self.advance(until, in_time);
+        let has_settled = self.settles_at.is_some_and(|at| self.lab.now() >= at);
+        stop.or(has_settled.then_some(Stop::Breakpoint))
     }
 
     fn advance(&mut self, until: Micros, in_time: &dyn Fn() -> bool) -> Option<Stop> {
@@ -341,152 +413,4 @@ fn wall_micros(ms: f64) -> Micros {
 }
 
 #[cfg(test)]
-mod tests {
-    use std::cell::Cell;
-
-    use quorate_sim::{Scenario, presets};
-
-    use super::*;
-
-    fn driver(until: Micros) -> Driver {
-        let preset = presets::find("three-carts").expect("a preset of this name");
-        let scenario = Scenario {
-            until,
-            actions: Vec::new(),
-            ..preset.scenario
-        };
-        let lab = Lab::new(scenario, None).expect("presets are valid");
-        Driver::new(lab, Speed::REAL_TIME, Focus::default())
-    }
-
-    /// A clock that never moves: turns have all the time they want.
-    fn stopped() -> f64 {
-        0.0
-    }
-
-    fn turns(driver: &mut Driver, wall_ms: impl IntoIterator<Item = f64>) -> Option<Stop> {
-        let turn = |wall_ms| driver.turn(Cadence::Frame, wall_ms, &stopped);
-        wall_ms.into_iter().map(turn).last().unwrap_or_default()
-    }
-
-    #[test]
-    fn time_passes_only_while_it_runs_and_at_its_speed() {
-        let mut driver = driver(Micros::from_secs(60));
-        turns(&mut driver, [0.0, 50.0]);
-        assert_eq!(driver.lab().now(), Micros::ZERO);
-        driver.set_mode(Mode::Running);
-        turns(&mut driver, [100.0, 150.0]);
-        assert_eq!(driver.lab().now(), Micros::from_millis(100));
-        driver.set_speed(Speed::REAL_TIME.slower());
-        turns(&mut driver, [200.0]);
-        assert_eq!(driver.lab().now(), Micros::from_millis(125));
-    }
-
-    #[test]
-    fn a_long_sleep_counts_as_one_step_and_a_backward_clock_as_none() {
-        let mut driver = driver(Micros::from_secs(60));
-        driver.set_mode(Mode::Running);
-        turns(&mut driver, [0.0, 3_600_000.0]);
-        assert_eq!(driver.lab().now(), Micros::from_millis(100));
-        turns(&mut driver, [1_000.0]);
-        assert_eq!(driver.lab().now(), Micros::from_millis(100));
-    }
-
-    #[test]
-    fn a_turn_ends_when_its_budget_is_spent_and_leaves_no_debt() {
-        let mut driver = driver(Micros::from_secs(600));
-        driver.set_mode(Mode::FlatOut);
-        // Every look at the clock costs a millisecond.
-        let clock = Cell::new(0.0);
-        let tick = || clock.replace(clock.get() + 1.0);
-        driver.turn(Cadence::Frame, 0.0, &tick);
-        assert!(clock.get() <= 64.0, "{}", clock.get());
-        assert!((1..=64 * EVENTS_PER_CHUNK).contains(&driver.lab().events()));
-        assert_eq!(driver.mode(), Mode::FlatOut);
-        // While it is watched, every frame has its picture.
-        driver.set_mode(Mode::Running);
-        let before = clock.get();
-        driver.turn(Cadence::Frame, 100.0, &tick);
-        assert!(clock.get() - before <= 16.0, "{}", clock.get());
-    }
-
-    #[test]
-    fn the_end_of_the_scenario_stops_the_run() {
-        let mut driver = driver(Micros::from_millis(120));
-        driver.set_mode(Mode::Running);
-        let stop = turns(&mut driver, [0.0, 100.0, 200.0]);
-        assert_eq!(stop, Some(Stop::Finished));
-        assert_eq!(
-            (driver.mode(), driver.lab().now()),
-            (Mode::Paused, Micros::from_millis(120))
-        );
-    }
-
-    #[test]
-    fn the_end_key_goes_first_to_what_was_seen_and_then_on() {
-        let mut driver = driver(Micros::from_secs(2));
-        driver.set_mode(Mode::Running);
-        turns(&mut driver, (0..=10).map(|turn| f64::from(turn) * 100.0));
-        let (seen, digest) = (driver.lab().now(), driver.lab().digest());
-        driver.set_mode(Mode::Paused);
-        driver.seek(Micros::from_millis(300));
-        turns(&mut driver, [1_100.0]);
-        assert_eq!(driver.lab().now(), Micros::from_millis(300));
-        driver.seek_end();
-        turns(&mut driver, [1_200.0]);
-        assert_eq!((driver.lab().now(), driver.lab().digest()), (seen, digest));
-        driver.seek_end();
-        assert_eq!(turns(&mut driver, [1_300.0]), Some(Stop::Finished));
-        assert_eq!(driver.lab().now(), Micros::from_secs(2));
-    }
-
-    #[test]
-    fn one_event_back_and_one_forward_is_the_same_run() {
-        let mut driver = driver(Micros::from_secs(60));
-        driver.set_mode(Mode::Running);
-        turns(&mut driver, (0..=20).map(|turn| f64::from(turn) * 100.0));
-        let (events, digest) = (driver.lab().events(), driver.lab().digest());
-        driver.step_back();
-        turns(&mut driver, [2_100.0]);
-        assert_eq!(driver.lab().events(), events - 1);
-        driver.step_forward();
-        assert_eq!(
-            (driver.lab().events(), driver.lab().digest()),
-            (events, digest)
-        );
-        assert_eq!(driver.mode(), Mode::Paused);
-    }
-
-    #[test]
-    fn a_turn_in_which_nothing_happens_changes_nothing() {
-        let mut driver = driver(Micros::from_secs(60));
-        turns(&mut driver, [0.0]);
-        assert!(driver.has_news());
-        driver.snapshot();
-        turns(&mut driver, [100.0]);
-        assert!(!driver.has_news());
-        driver.set_focus(Focus {
-            selected_index: Some(3),
-            ..Focus::default()
-        });
-        turns(&mut driver, [200.0]);
-        assert!(driver.has_news());
-    }
-
-    #[test]
-    fn a_refused_action_changes_nothing() {
-        let mut driver = driver(Micros::from_secs(60));
-        driver.snapshot();
-        let before = driver.lab().scenario().clone();
-        assert!(
-            driver
-                .act(Action::Crash {
-                    node: quorate::NodeId(99)
-                })
-                .is_err()
-        );
-        assert_eq!(driver.lab().scenario(), &before);
-        turns(&mut driver, [0.0]);
-        assert!(!driver.has_news());
-    }
-}
+mod tests;

@@ -1,0 +1,135 @@
+//! What a visitor does on the stage of each subject, and what that stage shows beyond the snapshot.
+
+use quorate::{Micros, NodeId};
+use quorate_sim::{Action, wire_enum, wire_struct};
+
+/// The policies that the stage offers: the kind of each strategy, and its label.
+pub const POLICIES: [(&str, &str); 4] = [
+    ("threshold", "Threshold"),
+    ("hpa", "HPA"),
+    ("kpa", "Knative"),
+    ("quorate", "Quorate"),
+];
+
+/// Something that a visitor does in order to watch its effect. A paused run moves far enough to show that.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Gesture {
+    /// An edit of the set, or a fault.
+    Act(Action),
+    /// Connects a node to the others, or cuts it off.
+    SetOnline {
+        /// The node.
+        node: NodeId,
+        /// Whether to connect it.
+        is_online: bool,
+    },
+    /// Prunes all tombstones, confirmed or not.
+    PruneAll,
+    /// Writes a value at this node, or else at the leader.
+    Write(Option<NodeId>),
+    /// Sets the load, in requests per second.
+    SetLoad(u32),
+    /// Adds a spike to the load.
+    Spike,
+}
+
+/// The details of the current subject's stage. Those of the other subjects are empty.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct StageNotes {
+    /// One for each node, under Merges and Tombstones.
+    pub replicas: Vec<ReplicaNote>,
+    /// Which replicas agree.
+    pub agreement: String,
+    /// Whether all of them do.
+    pub is_converged: bool,
+    /// Under Scaling.
+    pub fleet: FleetNote,
+    /// Under Elections.
+    pub log: LogNote,
+    /// Whether time is slowed, so that messages can be followed.
+    pub is_slowed: bool,
+}
+
+/// What the card of a replica says beside its contents.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ReplicaNote {
+    /// Its node.
+    pub node: NodeId,
+    /// Whether it is cut off from the main part of the network.
+    pub is_offline: bool,
+    /// Whether its set differs from that of most replicas.
+    pub differs: bool,
+    /// What its latest edit or merge did to each element, and why.
+    pub outcomes: Vec<(String, String)>,
+}
+
+/// The state of the autoscaler, and how other policies did.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct FleetNote {
+    /// The kind of the run's strategy.
+    pub policy: &'static str,
+    /// When the cooldown ends, if one is running.
+    pub cooldown_until: Option<Micros>,
+    /// The moment up to which `scores` were measured.
+    pub compared_at: Micros,
+    /// The policies that have had the same load. The last is the current one.
+    pub scores: Vec<Score>,
+}
+
+/// How a policy did from the start of the run.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Score {
+    /// The kind of its strategy.
+    pub policy: &'static str,
+    /// Its cost.
+    pub node_seconds: u64,
+    /// The seconds in which the load exceeded the capacity.
+    pub overloaded_seconds: u64,
+    /// The number of ready nodes in each of its last seconds.
+    pub ready: Vec<(Micros, u32)>,
+}
+
+/// What the Raft logs mean at this moment.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct LogNote {
+    /// The explanation.
+    pub text: String,
+    /// The index of the visitor's latest write.
+    pub write: Option<u64>,
+}
+
+wire_enum!(Gesture {
+    0 Act(action),
+    1 SetOnline { node, is_online },
+    2 PruneAll,
+    3 Write(node),
+    4 SetLoad(rate),
+    5 Spike,
+});
+wire_struct!(StageNotes {
+    replicas,
+    agreement,
+    is_converged,
+    fleet,
+    log,
+    is_slowed
+});
+wire_struct!(ReplicaNote {
+    node,
+    is_offline,
+    differs,
+    outcomes
+});
+wire_struct!(FleetNote {
+    policy,
+    cooldown_until,
+    compared_at,
+    scores
+});
+wire_struct!(Score {
+    policy,
+    node_seconds,
+    overloaded_seconds,
+    ready
+});
+wire_struct!(LogNote { text, write });

@@ -1,0 +1,73 @@
+//! Keeps the run of each subject while the visitor looks at another one.
+
+use std::sync::Arc;
+
+use quorate_sim::Mutant;
+use quorate_sim::load::Trace;
+
+use super::Engine;
+use super::driver::{Driver, Mode};
+use super::futures::Other;
+use crate::subject::Subject;
+
+/// A run that is not shown.
+#[derive(Debug)]
+pub(super) struct Parked {
+    driver: Driver,
+    other: Option<Other>,
+    trace: Option<Arc<Trace>>,
+}
+
+impl Engine {
+    /// Turns to the run that the subject last had, or else to its introduction.
+    pub(super) fn enter_subject(&mut self, subject: Subject) {
+        if subject == self.subject && self.is_worth_keeping() {
+            // The address bar now has only the subject's name, and needs the run again.
+            self.news.of_run = true;
+            return;
+        }
+        let Some(mut parked) = self.parked[subject as usize].take() else {
+            return self.introduce(subject);
+        };
+        parked.driver.set_mode(Mode::Paused);
+        self.replace_driver(parked.driver, Mutant::NONE);
+        self.other = parked.other;
+        self.trace = parked.trace.or_else(|| self.trace.take());
+        self.describe();
+        self.news.subject = Some(subject);
+    }
+
+    /// Shows another run, and keeps the current one for its subject.
+    pub(super) fn replace_driver(&mut self, mut driver: Driver, mutant: Mutant) {
+        // What was being waited or looked for would replace this run.
+        self.waiting = None;
+        self.arrival = None;
+        #[cfg(feature = "mutants")]
+        {
+            self.trial = None;
+        }
+        self.told = quorate_sim::Told::default();
+        self.decision = None;
+        self.scores = super::policies::Scores::default();
+        driver.breakpoints.marks = std::mem::take(&mut self.driver.breakpoints.marks);
+        driver.set_focus(self.driver.focus().clone());
+        let is_kept = self.is_worth_keeping();
+        let parked = Parked {
+            driver: std::mem::replace(&mut self.driver, driver),
+            other: self.other.take(),
+            trace: self.shown_trace.take(),
+        };
+        if is_kept {
+            self.parked[self.subject as usize] = Some(parked);
+        }
+        self.mutant = mutant;
+    }
+
+    /// Lessons and injected bugs are opened from their lists, and the default run is no subject's introduction.
+    fn is_worth_keeping(&self) -> bool {
+        let lab = self.driver.lab();
+        let is_untouched = lab.scenario().actions.is_empty() && lab.interventions().is_empty();
+        let is_default = Some(self.run.slug) == self.run.presets.first().map(|(slug, _)| *slug);
+        self.run.broken.is_none() && self.run.course.open.is_none() && !(is_default && is_untouched)
+    }
+}

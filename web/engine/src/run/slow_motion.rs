@@ -1,0 +1,49 @@
+//! When time slows down, so that a visitor can follow a message that takes ten milliseconds.
+
+use quorate::Micros;
+use quorate_sim::Lab;
+
+use crate::speed::Speed;
+use crate::subject::Subject;
+
+/// How long the slowest message takes on the wall clock.
+const TRIP: Micros = Micros::from_millis(1_100);
+/// In a run with a background workload, only the messages this soon after an action are slowed.
+const AFTER_AN_ACTION: Micros = Micros::from_millis(100);
+/// A visitor who asks for this much simulated time per second wants to skip ahead.
+const HURRY: Micros = Micros::from_secs(10);
+
+/// Whether this run may slow down at present.
+pub(super) fn applies(lab: &Lab, subject: Subject, speed: Speed) -> bool {
+    let scenario = lab.scenario();
+    let has_acted = || {
+        let past = scenario.actions.iter().rfind(|it| it.at <= lab.now());
+        past.is_some_and(|it| lab.now().since(it.at) < AFTER_AN_ACTION)
+    };
+    speed.simulated(Micros::from_secs(1)) < HURRY
+        && match subject {
+            Subject::Merges | Subject::Tombstones => {
+                scenario.workload.set_operations_per_second_milli == 0 || has_acted()
+            }
+            Subject::Elections => lab.world().latest_write().is_some(),
+            Subject::Scaling => false,
+        }
+}
+
+/// Whether something that the subject is about is on its way.
+pub(super) fn is_due(lab: &Lab, subject: Subject) -> bool {
+    if subject.shows_sets() {
+        return lab.world().has_delta_in_flight();
+    }
+    let (scenario, write) = (lab.scenario(), lab.world().latest_write());
+    let hop = scenario.network.latency_max + scenario.disk.sync_max;
+    write.is_some_and(|it| {
+        !it.is_committed && !it.is_superseded && lab.now().since(it.changed_at) <= hop
+    })
+}
+
+/// The simulated time that passes in slow motion during `wall`.
+pub(super) fn simulated(lab: &Lab, wall: Micros) -> Micros {
+    let latency = lab.scenario().network.latency_max;
+    Micros((wall.0.saturating_mul(latency.0) / TRIP.0).max(1))
+}

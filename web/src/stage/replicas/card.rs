@@ -1,0 +1,227 @@
+//! The card of one replica: its elements, a field to add one, its tombstones, and what its latest merge did.
+
+use leptos::ev::SubmitEvent;
+use leptos::html::Input;
+use leptos::prelude::*;
+use quorate::NodeId;
+use quorate::crdt::Dot;
+use quorate_sim::{Action, ProcessState};
+
+use super::{colour, use_note};
+use crate::icon::{Icon, IconName};
+use crate::protocol::stage::{Gesture, ReplicaNote};
+use crate::stage::facts::{self, node_button};
+use crate::state::LabState;
+
+/// The most elements that a card lists.
+const MOST_ELEMENTS: usize = 40;
+/// The most tombstones and version vector entries that it lists.
+const MOST_CHIPS: usize = 5;
+/// The most characters of an element that is typed in.
+const LONGEST_ELEMENT: &str = "40";
+
+/// The card. In a large cluster the roster has the buttons that select nodes, and the card has none.
+pub(super) fn card(node: NodeId, has_roster: Memo<bool>) -> AnyView {
+    let state = expect_context::<LabState>();
+    let note = use_note(state, node);
+    let is_offline = Memo::new(move |_| note.read().as_ref().is_some_and(|it| it.is_offline));
+    let process = state.view(move |snapshot| facts::find(snapshot, node).map(|it| it.process));
+    let is_running = Memo::new(move |_| process.get() == Some(ProcessState::Running));
+    let status = move || match process.get() {
+        Some(ProcessState::Running) if is_offline.get() => "Offline",
+        Some(ProcessState::Running) => "Online",
+        Some(ProcessState::Paused) => "Paused",
+        Some(ProcessState::Draining) => "Draining",
+        Some(ProcessState::Starting { .. }) => "Booting",
+        Some(ProcessState::Crashed) | None => "Crashed",
+    };
+    let badge = move || {
+        let name =
+            view! { <b class=format!("avatar {}", colour(node))>{node.to_string()}</b> }.into_any();
+        if has_roster.get() {
+            name
+        } else {
+            node_button(node, true.into(), name)
+        }
+    };
+    view! {
+        <section
+            class="replica-card"
+            class:offline=is_offline
+            class:stopped=move || !is_running.get()
+            aria-label=format!("Card of {node}")
+        >
+            <header>
+                {badge}
+                <span aria-hidden="true">{status}</span>
+                <button
+                    class="switch"
+                    type="button"
+                    role="switch"
+                    aria-label=format!("{node} is online")
+                    aria-checked=move || (!is_offline.get()).to_string()
+                    on:click=move |_| state.gesture(Gesture::SetOnline { node, is_online: is_offline.get_untracked() })
+                ></button>
+            </header>
+            {elements(state, node, is_running)}
+            {field(state, node, is_running)}
+            {metadata(state, node)}
+            <p class="outcomes" tabindex="0">{move || note.get().map(outcomes)}</p>
+        </section>
+    }
+    .into_any()
+}
+
+fn elements(state: LabState, node: NodeId, is_running: Memo<bool>) -> AnyView {
+    let all = state.view(move |snapshot| {
+        let elements = facts::replica(snapshot, node).map_or(&[][..], |it| &it.elements);
+        let listed = elements.iter().take(MOST_ELEMENTS);
+        let listed: Vec<_> = listed
+            .map(|it| (it.name.clone(), it.dots.clone()))
+            .collect();
+        (listed, elements.len().saturating_sub(MOST_ELEMENTS))
+    });
+    let row = move |(name, dots): (String, Vec<Dot>)| {
+        let (label, element) = (format!("Remove {name} at {node}"), name.clone());
+        let remove = move |_| {
+            let element = element.clone();
+            state.gesture(Gesture::Act(Action::Remove { node, element }));
+        };
+        view! {
+            <li>
+                <span class="name">{name}</span>
+                {dots.into_iter().take(2).map(dot).collect_view()}
+                <button
+                    class="btn ghost icon small"
+                    type="button"
+                    aria-label=label
+                    disabled=move || !is_running.get()
+                    on:click=remove
+                >
+                    <Icon name=IconName::Cross />
+                </button>
+            </li>
+        }
+    };
+    let omitted = move || {
+        let omitted = all.read().1;
+        (omitted > 0).then(|| view! { <li class="sub">{format!("and {omitted} more")}</li> })
+    };
+    view! {
+        <ul class="elements" aria-label=format!("Elements of {node}")>
+            <For each=move || all.get().0 key=Clone::clone children=row />
+            {omitted}
+        </ul>
+    }
+    .into_any()
+}
+
+fn dot(dot: Dot) -> AnyView {
+    let title = format!(
+        "Added by edit number {} of {}",
+        dot.counter, dot.replica.node
+    );
+    view! { <code class=colour(dot.replica.node) title=title>{dot.to_string()}</code> }.into_any()
+}
+
+/// The field is made once for the card, so nothing that happens in the run clears it.
+fn field(state: LabState, node: NodeId, is_running: Memo<bool>) -> AnyView {
+    let input = NodeRef::<Input>::new();
+    let add = move |event: SubmitEvent| {
+        event.prevent_default();
+        let Some(input) = input.get_untracked() else {
+            return;
+        };
+        let element = input.value().trim().to_owned();
+        if element.is_empty() {
+            let _ = input.focus();
+            return;
+        }
+        state.gesture(Gesture::Act(Action::Add { node, element }));
+        // The engine refuses the edit of a stopped node, and says why. The text stays for another try.
+        if is_running.get_untracked() && state.seeking.get_untracked().is_none() {
+            input.set_value("");
+        }
+    };
+    view! {
+        <form on:submit=add>
+            <input
+                class="input"
+                node_ref=input
+                placeholder="Add an element"
+                maxlength=LONGEST_ELEMENT
+                autocomplete="off"
+                autocapitalize="off"
+                aria-label=format!("Element at {node}")
+            />
+            <button class="btn icon" aria-label=format!("Add at {node}") title="Add (Enter)">
+                <Icon name=IconName::Plus />
+            </button>
+        </form>
+    }
+    .into_any()
+}
+
+/// The tombstones and the version vector.
+fn metadata(state: LabState, node: NodeId) -> AnyView {
+    let tombstones = state.view(move |snapshot| {
+        let all = facts::replica(snapshot, node).map_or(&[][..], |it| &it.tombstones);
+        let listed = all
+            .iter()
+            .take(MOST_CHIPS)
+            .map(|it| (it.name.clone(), it.stable));
+        (listed.collect::<Vec<_>>(), all.len())
+    });
+    let seen = state.view(move |snapshot| {
+        let context = facts::replica(snapshot, node)
+            .into_iter()
+            .flat_map(|it| it.context.iter());
+        context
+            .map(|(replica, count)| (replica.node, count))
+            .collect::<Vec<_>>()
+    });
+    let more = |count: usize| match count {
+        0 => "none".into(),
+        ..=MOST_CHIPS => String::new(),
+        _ => format!("+{}", count - MOST_CHIPS),
+    };
+    let tombstone = |(name, is_confirmed): (String, bool)| {
+        let title = if is_confirmed {
+            "Every node has confirmed it"
+        } else {
+            "Not every node has confirmed it"
+        };
+        view! { <s class:confirmed=is_confirmed title=title>{name}</s> }
+    };
+    let entry = |(author, count): (NodeId, u64)| {
+        let text = format!("{author}:{count}");
+        view! { <code class=colour(author)>{text}</code> }
+    };
+    view! {
+        <dl>
+            <dt>"Tombstones"</dt>
+            <dd>
+                {move || tombstones.get().0.into_iter().map(tombstone).collect_view()}
+                {move || more(tombstones.read().1)}
+            </dd>
+            <dt class="seen" title="The version vector: how many edits of each node this replica has seen">
+                "Has seen"
+            </dt>
+            <dd class="seen">
+                {move || seen.get().into_iter().take(MOST_CHIPS).map(entry).collect_view()}
+                {move || more(seen.read().len())}
+            </dd>
+        </dl>
+    }
+    .into_any()
+}
+
+fn outcomes(note: ReplicaNote) -> AnyView {
+    let outcome =
+        |(verdict, reason): (String, String)| view! { <span><b>{verdict}</b>" "{reason}</span> };
+    note.outcomes
+        .into_iter()
+        .map(outcome)
+        .collect_view()
+        .into_any()
+}
