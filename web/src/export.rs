@@ -72,11 +72,11 @@ extern "C" {
 
 /// Saves the stage if it is made of elements instead of canvases. Returns whether it is.
 fn save_html(state: LabState, file: &str) -> bool {
-    let Ok(Some(stage)) = document().query_selector(".stage-html") else {
+    let Ok(Some(element)) = document().query_selector(".stage-html") else {
         return false;
     };
     let (file, is_png) = (file.to_owned(), file == "stage.png");
-    let image = js_sys::futures::JsFuture::from(image_of(&stage, &title(state), is_png));
+    let image = js_sys::futures::JsFuture::from(image_of(&element, &title(state), is_png));
     spawn_local(async move {
         if let Ok(image) = image.await {
             download::blob(&file, &image.unchecked_into());

@@ -61,13 +61,15 @@ pub fn Lead() -> impl IntoView {
 const fn gloss(subject: Subject) -> &'static str {
     match subject {
         Subject::Merges => {
-            "Each node edits its own copy of a set. A removal cancels only the adds that it has seen."
+            "Each node edits its own copy of a set. For a conflict, take one offline, remove an element there, \
+             and add it again elsewhere."
         }
         Subject::Tombstones => {
             "A tombstone records a removal, so that a node can catch up without a copy of the whole set."
         }
         Subject::Elections => {
-            "In Raft, the nodes elect one leader per term. It commits a write once a majority has it in its log."
+            "In Raft, the elected leader commits a write once a majority has it. To lose a write, partition the \
+             leader first."
         }
         Subject::Scaling => {
             "An autoscaler adds and removes nodes to follow the load. Change the load to see it decide."

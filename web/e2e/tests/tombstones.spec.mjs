@@ -22,8 +22,8 @@ async function pauseForVisits(lab) {
 
 const life = (page, element) =>
   page.getByRole("list", { name: "Recent tombstones" }).getByRole("listitem").filter({ hasText: element });
-const bothSets = (page) => page.getByRole("table", { name: "Elements in both sets" });
-const resurrected = (page) => bothSets(page).getByRole("cell", { name: "milk came back" });
+const classicSet = (page) => page.getByRole("region", { name: "Classic OR-Set" });
+const resurrected = (page) => classicSet(page).getByText("milk is back");
 
 test("a tombstone is created, spreads, becomes safe and is pruned", QUICK, async ({ lab, page }) => {
   const visit = await openPreset(lab);
@@ -51,7 +51,7 @@ test("pruning anyway brings milk back in the classic set only, also from the lin
   await expect(lab.card("n3").getByRole("list")).toHaveText(/^eggs[^m]*$/);
   await lab.pause();
   await page.reload();
-  const back = page.getByRole("region", { name: "Classic OR-Set" }).getByText("milk is back");
+  const back = resurrected(page);
   await expect(back).toHaveCount(3);
   await expect(back.last()).toBeInViewport({ ratio: 1 });
   expect((await lab.save("Stage (SVG)", "stage.svg")).toString()).toContain("milk is back");
@@ -63,7 +63,7 @@ test("a long partition resurrects milk in the classic set, unless the age limit 
   const visit = await openPreset(lab);
   await visit(25);
   await expect(resurrected(page)).toHaveCount(3);
-  await expect(bothSets(page).getByRole("cell", { name: "eggs", exact: true })).toHaveCount(3);
+  await expect(page.getByRole("list", { name: /^Elements of/ }).getByText("milk")).toHaveCount(0);
   await expect(life(page, "milk")).toContainText("pruned by age");
 
   const limit = page.getByRole("spinbutton", { name: "Age limit" });

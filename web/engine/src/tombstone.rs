@@ -114,7 +114,7 @@ pub fn rule(sets: &SetsView) -> String {
 }
 
 /// Why pruning is safe, even before every node has the tombstone.
-pub const WHY_SAFE: &str = "Removed elements cannot come back, because each node's version vector records the adds it has seen.";
+pub const WHY_SAFE: &str = "In Quorate, removed elements cannot come back, because each node's version vector records the adds it has seen.";
 
 #[cfg(test)]
 mod tests {

@@ -65,8 +65,8 @@ fn glyphs(state: LabState) -> AnyView {
 
 fn summary(state: LabState, subject: Subject) -> AnyView {
     let agreement = Memo::new(move |_| {
-        let stage = &state.notes.read().stage;
-        (stage.agreement.clone(), stage.is_converged, stage.is_slowed)
+        let notes = &state.notes.read().stage;
+        (notes.agreement.clone(), notes.is_converged, notes.is_slowed)
     });
     let badges = move || {
         let (text, is_converged, is_slowed) = agreement.get();

@@ -95,12 +95,12 @@ impl Scene {
             .filter_map(|(a, b)| ring.bead(a.min(b), a.max(b)))
             .collect();
         Self {
-            handles,
             ring,
             figures,
             division,
             links,
             chosen,
+            handles,
         }
     }
 }

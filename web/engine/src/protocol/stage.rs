@@ -94,7 +94,7 @@ pub struct Score {
 pub struct LogNote {
     /// The explanation.
     pub text: String,
-    /// The index of the visitor's latest write.
+    /// The index of the visitor's latest write, while some log has it.
     pub write: Option<u64>,
 }
 

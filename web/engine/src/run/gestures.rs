@@ -13,6 +13,10 @@ use crate::protocol::stage::Gesture;
 impl Engine {
     /// Applies the gesture, and lets a paused run show its effect.
     pub(super) fn gesture(&mut self, gesture: Gesture) {
+        // A subject opens with a seek, which the visitor did not ask for and need not wait for.
+        if self.driver.lab().seeking().is_some() {
+            return self.driver.postponed.push(gesture);
+        }
         let snapshot = self.driver.lab().snapshot(self.driver.focus());
         let is_done = match gesture {
             Gesture::Act(action) => self.act(&action),

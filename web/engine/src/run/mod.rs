@@ -49,7 +49,7 @@ use quorate_sim::{
 use crate::notice::{Notice, Offer};
 use crate::protocol::builder::Form;
 use crate::protocol::stage::StageNotes;
-use crate::protocol::{Direction, Link, Picture, Reply, Request, Run};
+use crate::protocol::{Cadence, Direction, Link, Picture, Reply, Request, Run};
 use crate::speed::Speed;
 use crate::subject::Subject;
 use crate::tab::Tab;
@@ -148,11 +148,7 @@ impl Engine {
     /// Does what is asked, and tells what is new. `clock` reads the wall clock in milliseconds.
     pub fn answer(&mut self, request: Request, clock: &dyn Fn() -> f64) -> Reply {
         match request {
-            Request::Turn { cadence, wall_ms } => {
-                self.driver.watch(self.subject);
-                let stop = self.driver.turn(cadence, wall_ms, clock);
-                self.report(stop);
-            }
+            Request::Turn { cadence, wall_ms } => self.turn(cadence, wall_ms, clock),
             Request::Open(source) => self.enter(source),
             Request::Answer(number) => self.settle(number),
             Request::Act(action) => _ = self.act(&action),
@@ -199,6 +195,15 @@ impl Engine {
             Request::Write => self.write_scenario(),
         }
         self.reply()
+    }
+
+    fn turn(&mut self, cadence: Cadence, wall_ms: f64, clock: &dyn Fn() -> f64) {
+        self.driver.watch(self.subject);
+        let stop = self.driver.turn(cadence, wall_ms, clock);
+        self.report(stop);
+        for gesture in std::mem::take(&mut self.driver.postponed) {
+            self.gesture(gesture);
+        }
     }
 
     fn write_scenario(&mut self) {
@@ -298,7 +303,7 @@ impl Engine {
         let mut notes = StageNotes::default();
         match self.subject {
             Subject::Merges | Subject::Tombstones => {
-                notes = replicas::notes(self.driver.lab(), snapshot)
+                notes = replicas::notes(self.driver.lab(), snapshot);
             }
             Subject::Elections => notes.log = status::logs::note(self.driver.lab(), snapshot),
             Subject::Scaling => notes.fleet = self.fleet_note(snapshot, evaluations),

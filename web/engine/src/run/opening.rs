@@ -80,7 +80,7 @@ impl Engine {
             },
             RunSource::Load(LoadKind::Diurnal) => self.change_load("Daily cycle", load::diurnal),
             RunSource::Load(LoadKind::FlashCrowd) => {
-                self.change_load("Flash crowd", load::flash_crowd)
+                self.change_load("Flash crowd", load::flash_crowd);
             }
             RunSource::Load(LoadKind::Constant | LoadKind::Trace) => {}
             RunSource::Trace(TracePlay { from, speed }) => {

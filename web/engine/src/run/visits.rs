@@ -394,3 +394,15 @@ fn another_load_pattern_runs_under_its_own_name() {
         (true, "Daily cycle", None)
     );
 }
+
+#[test]
+fn a_gesture_during_the_opening_seek_is_done_when_it_ends() {
+    let mut visit = Visit::of(Subject::Merges);
+    visit.ask(Request::Open(RunSource::Subject(Subject::Tombstones)));
+    visit.gesture(Gesture::PruneAll);
+    assert!(
+        visit
+            .headline()
+            .starts_with("The tombstone of “milk” was pruned early.")
+    );
+}

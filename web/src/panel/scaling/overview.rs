@@ -23,7 +23,7 @@ pub(super) fn Overview() -> impl IntoView {
     let place = move || now.get().0.saturating_mul(FULL) / end.get().0.max(1);
     let peak = state.of_run(|run| {
         let peak = run.curve.iter().max().copied().unwrap_or(0);
-        format::rate(peak)
+        format::exact_rate(peak)
     });
     let go = move |event: web_sys::MouseEvent| {
         let Some(frame) = frame.get_untracked() else {

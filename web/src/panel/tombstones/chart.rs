@@ -61,12 +61,12 @@ const QUANTITIES: [Quantity; 2] = [
 #[component]
 pub(super) fn Charts() -> impl IntoView {
     let state = expect_context::<LabState>();
-    let charts = of_report(state, |report, _, _| {
+    let charts = of_report(state, |report, _| {
         let chart = |quantity| chart(quantity, &report.samples);
         QUANTITIES.iter().map(chart).collect::<String>()
     });
-    let legend = of_report(state, |report, _, _| legend(report));
-    let removals = of_report(state, |report, _, _| match report.removals {
+    let legend = of_report(state, |report, _| legend(report));
+    let removals = of_report(state, |report, _| match report.removals {
         1 => String::from("1 removal so far"),
         removals => format!("{} removals so far", format::thousands(removals)),
     });

@@ -16,11 +16,11 @@ const STEPS: [&str; 4] = ["created", "spreading", "confirmed", "pruned"];
 #[component]
 pub(super) fn Lives() -> impl IntoView {
     let state = expect_context::<LabState>();
-    let rows = of_report(state, |report, snapshot, _| {
+    let rows = of_report(state, |report, snapshot| {
         let row = |life| Row::new(life, snapshot);
         report.lives.iter().map(row).collect::<Vec<_>>()
     });
-    let summary = of_report(state, |report, snapshot, _| summary(report, snapshot));
+    let summary = of_report(state, summary);
     let rule = state.view(|snapshot| tombstone::rule(&snapshot.sets));
     let prune = move |_| {
         for node in &state.frame.get_untracked().nodes {

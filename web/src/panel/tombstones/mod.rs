@@ -14,7 +14,7 @@ use quorate_sim::Snapshot;
 
 use crate::protocol::RunSource;
 use crate::protocol::tombstones::{Experiment, Report};
-use crate::state::{LabState, Notes};
+use crate::state::LabState;
 use crate::turns::{self, soon};
 
 use bytes::BytesTable;
@@ -38,14 +38,14 @@ pub(super) fn TombstonesPanel() -> impl IntoView {
 }
 
 /// Derives a value from the engine's report, at the pace of text.
-fn of_report<T>(state: LabState, derive: fn(&Report, &Snapshot, &Notes) -> T) -> Memo<T>
+fn of_report<T>(state: LabState, derive: fn(&Report, &Snapshot) -> T) -> Memo<T>
 where
     T: Clone + Default + PartialEq + Send + Sync + 'static,
 {
     turns::view(state, Signal::stored(false), move |snapshot| {
         let notes = state.notes.read_untracked();
         let report = notes.tombstones.as_deref();
-        report.map_or_else(T::default, |report| derive(report, snapshot, &notes))
+        report.map_or_else(T::default, |report| derive(report, snapshot))
     })
 }
 

@@ -42,7 +42,7 @@ const FIELDS: [Field; 3] = [
 #[component]
 pub(super) fn SettingsForm() -> impl IntoView {
     let state = expect_context::<LabState>();
-    let settings = of_report(state, |report, _, _| report.settings);
+    let settings = of_report(state, |report, _| report.settings);
     let inputs = [(); 3].map(|()| NodeRef::<Input>::new());
     let apply = move |event: web_sys::SubmitEvent| {
         event.prevent_default();

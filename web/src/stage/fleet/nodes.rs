@@ -65,7 +65,7 @@ impl Tile {
             }
             ProcessState::Draining => tile.class = "tile draining",
             ProcessState::Running | ProcessState::Paused if status != "ready" => {
-                tile.class = "tile faulty"
+                tile.class = "tile faulty";
             }
             ProcessState::Running | ProcessState::Paused => {}
         }

@@ -23,8 +23,8 @@ const LONGEST_ELEMENT: &str = "40";
 /// The card. In a large cluster the roster has the buttons that select nodes, and the card has none.
 pub(super) fn card(node: NodeId, has_roster: Memo<bool>) -> AnyView {
     let state = expect_context::<LabState>();
-    let note = use_note(state, node);
-    let is_offline = Memo::new(move |_| note.read().as_ref().is_some_and(|it| it.is_offline));
+    let details = use_note(state, node);
+    let is_offline = Memo::new(move |_| details.read().as_ref().is_some_and(|it| it.is_offline));
     let process = state.view(move |snapshot| facts::find(snapshot, node).map(|it| it.process));
     let is_running = Memo::new(move |_| process.get() == Some(ProcessState::Running));
     let status = move || match process.get() {
@@ -66,7 +66,7 @@ pub(super) fn card(node: NodeId, has_roster: Memo<bool>) -> AnyView {
             {elements(state, node, is_running)}
             {field(state, node, is_running)}
             {metadata(state, node)}
-            <p class="outcomes" tabindex="0">{move || note.get().map(outcomes)}</p>
+            <p class="outcomes" tabindex="0">{move || details.get().map(outcomes)}</p>
         </section>
     }
     .into_any()
@@ -139,7 +139,7 @@ fn field(state: LabState, node: NodeId, is_running: Memo<bool>) -> AnyView {
         }
         state.gesture(Gesture::Act(Action::Add { node, element }));
         // The engine refuses the edit of a stopped node, and says why. The text stays for another try.
-        if is_running.get_untracked() && state.seeking.get_untracked().is_none() {
+        if is_running.get_untracked() {
             input.set_value("");
         }
     };

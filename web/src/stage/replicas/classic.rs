@@ -40,12 +40,12 @@ pub(super) fn comparison(shown: Memo<Vec<NodeId>>) -> AnyView {
                 .map(|it| bytes(&it.bytes))
                 .max()
         };
-        Some(format!(
-            "To keep deleted elements out, a Quorate replica pays {} for version vectors. \
-             Its tombstones take up to {}.",
-            format::bytes(most(|it| it.context)?),
-            format::bytes(most(|it| it.journal)?),
-        ))
+        let vectors = format::bytes(most(|it| it.context)?);
+        let tombstones = match most(|it| it.journal)? {
+            0 => "It has no tombstones now".into(),
+            bytes => format!("Its tombstones take up to {}", format::bytes(bytes)),
+        };
+        Some(format!("To keep deleted elements out, a Quorate replica pays {vectors} for version vectors. {tombstones}."))
     });
     view! {
         <section class="classic" aria-label="Classic OR-Set">

@@ -83,13 +83,13 @@ fn parcels(snapshot: &Snapshot, shown: &[NodeId], motion: Motion) -> Vec<Parcel>
         let trip = flight.arrives.since(flight.sent).0.max(1);
         let done = match motion {
             Motion::Smooth => real(snapshot.now.since(flight.sent).0) / real(trip),
-            _ => 0.5,
+            Motion::Stepwise => 0.5,
         };
         // A delta that will be lost gets only part of the way.
         let share = done.min(if flight.lost { 0.3 } else { 1.0 });
         Some(Parcel {
             id: flight.id,
-            label: format!("{} to {}", flight.label, flight.to),
+            label: format!("{} → {}: {}", flight.from, flight.to, flight.label),
             is_lost: flight.lost,
             x: from + (to - from) * share,
             lane: 0,

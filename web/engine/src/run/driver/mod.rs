@@ -17,6 +17,7 @@ use super::ballots::Recorder;
 use super::breakpoints::Breakpoints;
 use super::slow_motion;
 use super::tombstones::Tracker;
+use crate::protocol::stage::Gesture;
 use crate::protocol::{Cadence, Direction};
 use crate::speed::Speed;
 use crate::subject::Subject;
@@ -35,6 +36,8 @@ pub(super) struct Driver {
     speed: Speed,
     focus: Focus,
     pub(super) breakpoints: Breakpoints,
+    /// What the visitor did during a seek, to be done when it ends.
+    pub(super) postponed: Vec<Gesture>,
     /// When the last turn began; `None` before the first.
     last_turn_ms: Option<f64>,
     /// Something happened that no published snapshot shows yet.
@@ -128,6 +131,7 @@ impl Driver {
             speed,
             focus,
             breakpoints: Breakpoints::default(),
+            postponed: Vec::new(),
             last_turn_ms: None,
             unseen: true,
             pace: Pace::default(),
@@ -333,21 +337,21 @@ impl Driver {
         stop
     }
 
-    /// Advances by what `step` of the wall clock amounts to.
+    /// Advances by what `elapsed` of the wall clock amounts to.
     fn run(
         &mut self,
         cadence: Cadence,
         wall_ms: f64,
-        step: Micros,
+        elapsed: Micros,
         in_time: &dyn Fn() -> bool,
     ) -> Option<Stop> {
         let watched = self.subject.filter(|it| {
             cadence == Cadence::Frame && slow_motion::applies(&self.lab, *it, self.speed)
         });
         let is_slowed = watched.is_some_and(|it| slow_motion::is_due(&self.lab, it));
-        let mut span = self.speed.simulated(step);
+        let mut span = self.speed.simulated(elapsed);
         if is_slowed {
-            span = span.min(slow_motion::simulated(&self.lab, step));
+            span = span.min(slow_motion::simulated(&self.lab, elapsed));
             self.pace = Pace::default();
         } else {
             self.pace.measure(wall_ms, self.lab.now(), self.speed);

@@ -20,7 +20,7 @@ pub(in crate::run) fn note(lab: &Lab, snapshot: &Snapshot) -> LogNote {
         text: text
             .or_else(|| doomed(snapshot))
             .unwrap_or_else(|| RULE.into()),
-        write: write.map(|write| write.index),
+        write: write.filter(|it| !it.holders.is_empty()).map(|it| it.index),
     }
 }
 
@@ -49,7 +49,7 @@ pub(super) fn fate(write: &Write, snapshot: &Snapshot) -> (String, String) {
     } else if holders.is_empty() {
         (
             "is lost",
-            format!("Entry {index} was never committed, and no log has it any more"),
+            "It was never committed, and no log has it any more".into(),
         )
     } else if write.is_superseded {
         (

@@ -35,6 +35,8 @@ pub(super) fn merges(lab: &Lab, snapshot: &Snapshot) -> String {
         return format!("{}.\n{consequence}.", format::sentence(&event(mark)));
     }
     let merge = merges::shown(lab).filter(|_| merged_at > edited_at);
+    // While the edit cannot reach every replica, that matters more than which one it has reached.
+    let merge = merge.filter(|it| !is_partitioned || it.conflict().is_some());
     let agreement = Agreement::of(snapshot);
     merge
         .and_then(|merge| {

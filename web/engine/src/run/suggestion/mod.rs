@@ -60,10 +60,10 @@ impl Engine {
         match step.effect {
             Effect::Act(actions) => actions.iter().for_each(|action| _ = self.act(action)),
             Effect::ActAndWrite(action) => {
-                _ = self.act(&action) && self.write_value(&snapshot, None)
+                _ = self.act(&action) && self.write_value(&snapshot, None);
             }
             Effect::Spike if self.run.fleet.most > self.run.fleet.least => {
-                _ = self.spike(&snapshot)
+                _ = self.spike(&snapshot);
             }
             Effect::Spike => self.restart_with_spike(),
             Effect::Seek(to) => {

@@ -121,9 +121,12 @@ impl Situation<'_> {
 
     fn tombstones(&self) -> Option<Step> {
         if self.is_partitioned() {
-            return Some(heal(
-                "Every node catches up. To see a classic OR-Set fail, press “Prune anyway” first.",
-            ));
+            let mut replicas = self.snapshot.sets.replicas.iter();
+            return Some(heal(if replicas.any(|it| !it.tombstones.is_empty()) {
+                "Every node catches up. To see a classic OR-Set fail, press “Prune anyway” first."
+            } else {
+                "Every node catches up. Watch what the classic OR-Set makes of the old elements."
+            }));
         }
         let Some(other) = self.follower() else {
             return self.prune();
