@@ -5,6 +5,7 @@ import { test } from "./lab.mjs";
 import { QUICK } from "./tags.mjs";
 
 const inspector = (page) => page.getByRole("region", { name: "Merge", exact: true });
+const summary = (page) => page.getByRole("note", { name: "Summary of the stage" });
 
 /** Opens the three carts, and waits until they pause by themselves. */
 async function openShowcase(lab) {
@@ -37,10 +38,9 @@ test("the three carts show what merged, why milk survived, and why a tombstone w
 
 test("merges are stepped through until the replicas converge", async ({ lab, page }) => {
   await openShowcase(lab);
-  await lab.tab("Sets");
   await page.getByRole("button", { name: "Previous merge" }).click();
   await expect(inspector(page)).toContainText("bread is removed.");
-  await expect(lab.panel).toContainText("n1 and n2 agree; n3 differs");
+  await expect(summary(page)).toContainText("n1 and n2 agree; n3 differs");
   await page.getByRole("button", { name: "Next merge" }).click();
   await expect(inspector(page)).toContainText("milk survives.");
   await page.getByRole("switch", { name: "Pause at each merge" }).check();
@@ -50,7 +50,7 @@ test("merges are stepped through until the replicas converge", async ({ lab, pag
     await expect(inspector(page)).not.toHaveText(before);
     await expect(page.getByRole("button", { name: "Run", exact: true })).toBeVisible();
   }
-  await expect(lab.panel).toContainText(/All 3 replicas converged at 0:20\.\d+/);
+  await expect(summary(page)).toContainText(/All 3 replicas converged at 0:20\.\d+/);
 });
 
 test("a conflict made on the cards survives a visit to another subject", QUICK, async ({ lab, page }) => {
@@ -70,7 +70,7 @@ test("a conflict made on the cards survives a visit to another subject", QUICK, 
   await expect(lab.card("n1")).toContainText("Offline");
   await page.getByRole("button", { name: "Remove rice at n1" }).click();
   await lab.add("n2", "rice");
-  await expect(page.getByRole("note", { name: "Summary of the stage" })).toContainText("n1 differs");
+  await expect(summary(page)).toContainText("n1 differs");
   await expect(field).toHaveValue("half typed");
   await online.click();
   await expect(lab.headline).toContainText("“rice” stays: n2's add wins over n1's concurrent removal.");

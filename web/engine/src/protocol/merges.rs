@@ -1,4 +1,4 @@
-//! The data of the subject Merges: one merge in detail, and whether the replicas agree.
+//! The data of the subject Merges: one merge in detail.
 
 use quorate_sim::wire_struct;
 
@@ -7,10 +7,6 @@ use quorate_sim::wire_struct;
 pub struct Merges {
     /// The merge to inspect, unless none has happened yet.
     pub merge: Option<MergeView>,
-    /// Which replicas agree, and since when.
-    pub agreement: String,
-    /// Whether all running replicas hold the same set.
-    pub is_converged: bool,
 }
 
 /// A merge, ready for display.
@@ -50,11 +46,7 @@ pub struct ItemView {
     pub is_contested: bool,
 }
 
-wire_struct!(Merges {
-    merge,
-    agreement,
-    is_converged
-});
+wire_struct!(Merges { merge });
 wire_struct!(MergeView {
     title,
     operands,

@@ -282,7 +282,7 @@ impl Engine {
         };
         Picture {
             suggestion: self.suggestion(&snapshot),
-            merges: (self.subject == Subject::Merges).then(|| merges::details(lab, &snapshot)),
+            merges: (self.subject == Subject::Merges).then(|| merges::details(lab)),
             ballot: (self.subject == Subject::Elections)
                 .then(|| ballots::view(lab, self.driver.chosen_ballot()))
                 .flatten(),

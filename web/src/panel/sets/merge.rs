@@ -4,15 +4,15 @@ use leptos::prelude::*;
 use quorate_sim::MarkKind;
 
 use crate::icon::{Icon, IconName};
-use crate::protocol::merges::{ItemView, MergeView, Merges, OperandView};
+use crate::protocol::merges::{ItemView, MergeView, OperandView};
 use crate::protocol::{Direction, Request};
 use crate::state::LabState;
 
 /// The latest merge, and the controls that pause the run at merges.
 #[component]
-pub(super) fn MergeInspector(details: Memo<Merges>) -> impl IntoView {
+pub fn MergeCard() -> impl IntoView {
     let state = expect_context::<LabState>();
-    let merge = Memo::new(move |_| details.read().merge.clone());
+    let merge = Memo::new(move |_| state.notes.read().merges.as_ref()?.merge.clone());
     let title = move || merge.read().as_ref().map(|merge| merge.title.clone());
     let step = move |label: &'static str, icon, direction| {
         view! {

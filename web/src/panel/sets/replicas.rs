@@ -8,7 +8,6 @@ use web_sys::{Element, Event};
 
 use super::view::{Chip, Row, added};
 use crate::arrows::move_focus;
-use crate::protocol::merges::Merges;
 use crate::seen::Seen;
 use crate::state::LabState;
 use crate::{tombstone, turns};
@@ -22,7 +21,7 @@ const KEY: &str = "The set is a CRDT: each replica accepts edits on its own, and
 
 /// The replicas and what they hold.
 #[component]
-pub(super) fn Replicas(details: Memo<Merges>) -> impl IntoView {
+pub fn SetsPanel() -> impl IntoView {
     let state = expect_context::<LabState>();
     let nodes = state.view(|snapshot| {
         snapshot
@@ -34,17 +33,12 @@ pub(super) fn Replicas(details: Memo<Merges>) -> impl IntoView {
     });
     let made = turns::growing(Memo::new(move |_| nodes.read().len()), ROWS_AT_ONCE);
     let nodes = move || nodes.get().into_iter().take(made.get());
-    let agreement = Memo::new(move |_| details.read().agreement.clone());
-    let is_converged = Memo::new(move |_| details.read().is_converged);
     let rule = state.view(|snapshot| tombstone::rule(&snapshot.sets));
     view! {
         <section class="sect copies">
             <header>
                 <h2>"CRDT replicas"</h2>
                 <span class="sub">"Crossed out: a tombstone, the record of a removal"</span>
-                <div class="end">
-                    <span class="badge" class:ok=is_converged>{agreement}</span>
-                </div>
             </header>
             <div class="replicas">
                 <For each=nodes key=|node| *node let:node>

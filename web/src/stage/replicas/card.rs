@@ -182,7 +182,7 @@ fn metadata(state: LabState, node: NodeId) -> AnyView {
     });
     let more = |count: usize| match count {
         0 => "none".into(),
-        ..=MOST_CHIPS => String::new(),
+        _ if count <= MOST_CHIPS => String::new(),
         _ => format!("+{}", count - MOST_CHIPS),
     };
     let tombstone = |(name, is_confirmed): (String, bool)| {

@@ -2,10 +2,9 @@
 
 use quorate::crdt::ReplicaId;
 use quorate_sim::sets::{Item, Merge, Operand, Outcome, Rule};
-use quorate_sim::{Lab, MarkKind, Snapshot};
+use quorate_sim::{Lab, MarkKind};
 
 use super::Engine;
-use super::agreement::Agreement;
 use super::breakpoints::MergeBreakpoint;
 use super::driver::Mode;
 use crate::format;
@@ -35,13 +34,10 @@ impl Engine {
     }
 }
 
-/// The details for the card and the panel.
-pub(super) fn details(lab: &Lab, snapshot: &Snapshot) -> Merges {
-    let agreement = Agreement::of(snapshot);
+/// The details for the card.
+pub(super) fn details(lab: &Lab) -> Merges {
     Merges {
         merge: shown(lab).map(|merge| view(merge, lab)),
-        agreement: agreement.describe(lab),
-        is_converged: agreement.is_converged(),
     }
 }
 

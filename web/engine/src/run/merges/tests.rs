@@ -139,15 +139,12 @@ fn stepping_from_merge_to_merge_and_rewinding_show_the_same_merges() {
             .status
             .starts_with("All 3 replicas agree.\n“milk” stays")
     );
-    let agreement = later.merges.unwrap().agreement;
+    let agreement = later.stage.agreement;
     assert!(agreement.starts_with("All 3 replicas converged at 0:20."));
     let apart = settle(&mut engine, Request::Visit(Micros::from_secs(15)));
     assert_eq!(merge_of(&apart).rules[0].0, "bread is removed.");
     assert!(apart.snapshot.status.starts_with("n3 added “tea”.\n"));
-    assert_eq!(
-        apart.merges.unwrap().agreement,
-        "n1 and n2 agree; n3 differs"
-    );
+    assert_eq!(apart.stage.agreement, "n1 and n2 agree; n3 differs");
     let start = settle(&mut engine, Request::Visit(Micros::ZERO));
     assert_eq!(start.merges.unwrap().merge, None);
 }
