@@ -88,6 +88,9 @@ async fn members_learn_addresses_and_versions_and_keep_them_over_a_restart() {
     let (second, third) = (join(2, 8).await, join(3, 6).await);
     wait_for(&third, |it| it.connected.len() == 2).await;
     wait_for(&second, |it| it.version == 6).await;
+    // A learner is added before it has stored anything, and this one restarts on a new port without any peers.
+    wait_for(&third, |it| it.version == 6).await;
+    third.read(|_| ()).await.unwrap();
     third.close().await.unwrap();
     let _third = Node::<Store>::open(config(3, 8)).await.unwrap();
     wait_for(&second, |it| it.version == 7).await;
