@@ -9,19 +9,31 @@ use quorate_sim::Snapshot;
 /// The two sides of a cut that puts `node` into the largest possible minority of voters: first
 /// the side that keeps its quorum, then the other.
 ///
-/// The company is taken from the voters that follow `node` on the ring, so that the sides lie
-/// side by side on the stage. Workers and learners stay with the majority, except `node` itself.
+/// Crashed voters join it first, so that the other side can still elect a leader. Then come those that follow `node`
+/// on the ring, so that the sides lie side by side. Workers and learners stay with the majority, except `node` itself.
 pub fn around(snapshot: &Snapshot, node: NodeId) -> Vec<Vec<NodeId>> {
     let voters = &snapshot.log.voters;
     let seats = voters.len().saturating_sub(1) / 2;
-    let minority: Vec<_> = match voters.iter().position(|voter| *voter == node) {
-        Some(start) => voters
+    let is_down = |voter: &NodeId| {
+        snapshot
+            .log
+            .rows
             .iter()
-            .cycle()
-            .skip(start)
-            .take(seats.max(1))
-            .copied()
-            .collect(),
+            .any(|row| row.node == *voter && row.role.is_none())
+    };
+    let minority: Vec<_> = match voters.iter().position(|voter| *voter == node) {
+        Some(start) => {
+            let mut ring: Vec<_> = voters
+                .iter()
+                .cycle()
+                .skip(start)
+                .take(voters.len())
+                .copied()
+                .collect();
+            ring[1..].sort_by_key(|voter| !is_down(voter));
+            ring.truncate(seats.max(1));
+            ring
+        }
         None => vec![node],
     };
     let majority: Vec<_> = snapshot

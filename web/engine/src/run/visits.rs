@@ -218,7 +218,8 @@ fn a_write_commits_with_a_majority_and_is_lost_without_one() {
     };
     visit.skip(1_000);
     assert!(write(&mut visit, 100).starts_with("Your write x = 1 is committed."));
-    visit.ask(Request::Act(Action::Isolate { node: NodeId(2) }));
+    let groups = crate::partition::around(&visit.engine.picture().snapshot, NodeId(2));
+    visit.ask(Request::Act(Action::Partition { groups }));
     assert!(
         write(&mut visit, 50).starts_with("Your write x = 2 cannot commit.\nIt is on 1 of 5 nodes")
     );

@@ -214,6 +214,9 @@ fn decided(ballot: &Ballot, voter: NodeId, choice: Choice) -> String {
     match choice.decision {
         VoteDecision::Granted => match (term, index).cmp(&theirs) {
             Ordering::Equal => format!("Its log matches {candidate}’s."),
+            Ordering::Less if index > theirs.1 => {
+                format!("Its log is behind: it is longer, but ends in term {term}.")
+            }
             Ordering::Less => format!("Its log is behind {candidate}’s."),
             Ordering::Greater => "It agreed although its log is newer.".into(),
         },

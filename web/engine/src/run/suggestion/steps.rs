@@ -64,7 +64,7 @@ impl Situation<'_> {
     fn elections(&self) -> Option<Step> {
         if self.is_partitioned() {
             return Some(heal(
-                "Both sides follow one leader again, and their logs match.",
+                "After healing, both sides will follow one leader, and their logs will match.",
             ));
         }
         let leader = self.snapshot.leader?;
