@@ -1,4 +1,4 @@
-//! What a visitor does on the stage of each subject, and what that stage shows beyond the snapshot.
+//! The visitor's gestures on the stage, and the details that each subject's stage shows beyond the snapshot.
 
 use quorate::{Micros, NodeId};
 use quorate_sim::{Action, wire_enum, wire_struct};

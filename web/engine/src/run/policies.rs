@@ -18,6 +18,13 @@ pub(super) struct Scores {
     is_replaying: bool,
 }
 
+impl Scores {
+    /// Whether `now` is their moment. A seek can end one event later than it was asked to.
+    fn cover(&self, now: Micros) -> bool {
+        now >= self.at && now.since(self.at) < Micros::from_millis(100)
+    }
+}
+
 impl Engine {
     /// Replays the run up to now under the default policy of this kind, and pauses there.
     pub(super) fn enter_policy(&mut self, kind: &str) {
@@ -33,7 +40,7 @@ impl Engine {
             return self.notify(Notice::error("The policy was not changed.", detail));
         };
         let mut scores = std::mem::take(&mut self.scores);
-        if !scores.is_replaying && (scores.at != lab.now() || scores.all.is_empty()) {
+        if !scores.is_replaying && (!scores.cover(lab.now()) || scores.all.is_empty()) {
             scores.at = lab.now();
             scores.all = vec![score(lab, &lab.snapshot(self.driver.focus()))];
         }
@@ -57,7 +64,7 @@ impl Engine {
         let (lab, scores) = (self.driver.lab(), &mut self.scores);
         if scores.is_replaying && lab.seeking().is_none() {
             scores.is_replaying = false;
-            if lab.now() == scores.at {
+            if scores.cover(lab.now()) {
                 scores.all.push(score(lab, snapshot));
             } else {
                 // The visitor has moved elsewhere, so the scores would cover different loads.

@@ -407,3 +407,19 @@ fn a_gesture_during_the_opening_seek_is_done_when_it_ends() {
             .starts_with("The tombstone of “milk” was pruned early.")
     );
 }
+
+#[test]
+fn policies_are_compared_wherever_the_run_was_paused() {
+    let mut visit = Visit::of(Subject::Scaling);
+    for millis in (2_000..2_400).step_by(7) {
+        visit.watch(Request::Visit(Micros::from_millis(millis)));
+        for kind in ["hpa", "kpa", "threshold"] {
+            visit.open(RunSource::Policy(kind.into()));
+        }
+        assert_eq!(
+            visit.engine.picture().stage.fleet.scores.len(),
+            3,
+            "at {millis} ms"
+        );
+    }
+}

@@ -15,9 +15,8 @@ use crate::state::{LabState, Notes};
 const PAST: Micros = Micros::from_secs(180);
 /// Its whole width. The rest is the near future.
 const WIDTH: Micros = Micros::from_secs(240);
-/// The least distance between two orders, and between the names of two lines, in percent.
+/// The room that the label of an order needs, in percent.
 const ORDER_GAP: f64 = 18.0;
-const NAME_GAP: f64 = 14.0;
 
 /// The chart. All coordinates are percentages from its top left corner.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -160,31 +159,27 @@ impl Plot {
         axes
     }
 
-    /// Names both lines where they end, far enough apart to be read.
+    /// Names both lines where they end: the higher one above its end, and the lower one below.
     fn add_names(&mut self, axes: Axes, now: Micros, load: u64, capacity: u64) {
-        let (load_y, capacity_y) = (axes.y(load), axes.y(capacity));
-        let shift = (NAME_GAP - (load_y - capacity_y).abs()).max(0.0) / 2.0;
-        let shift = if load > capacity { -shift } else { shift };
-        let x = axes.x(now);
-        self.labels.extend([
-            (
-                "name",
-                (x, load_y + shift),
-                format!("Load {}", format::exact_rate(load)),
-            ),
-            (
-                "name capacity",
-                (x, capacity_y - shift),
-                format!("Capacity {}", format::exact_rate(capacity)),
-            ),
-        ]);
+        let classes = if load > capacity {
+            ["name above", "name capacity"]
+        } else {
+            ["name", "name capacity above"]
+        };
+        for (class, (name, rate)) in classes
+            .into_iter()
+            .zip([("Load", load), ("Capacity", capacity)])
+        {
+            let text = format!("{name} {}", format::exact_rate(rate));
+            self.labels.push((class, (axes.x(now), axes.y(rate)), text));
+        }
     }
 
     fn add_orders(&mut self, axes: Axes, now: Micros, notes: &Notes) {
         let mut free_until = f64::INFINITY;
         for order in notes.decisions.iter().rev().filter(|it| it.at >= axes.from) {
             let x = axes.x(order.at);
-            if x <= free_until {
+            if (ORDER_GAP / 3.0..=free_until).contains(&x) {
                 let text = format!("{} → {} nodes", order.current, order.target);
                 self.labels.push(("order", (x, 100.0), text));
                 free_until = x - ORDER_GAP;

@@ -1,4 +1,4 @@
-//! What the Raft logs mean: the fate of the visitor's write, and why an entry may be lost.
+//! Explains the Raft logs: the fate of the visitor's write, and why an entry may be lost.
 
 use quorate::NodeId;
 use quorate_sim::intervention::Write;

@@ -64,7 +64,7 @@ fn agreed(announcement: &str, merge: &Merge) -> Option<String> {
         Rule::BothAdded { .. } => "was added twice, and is in the set once".into(),
         Rule::Added | Rule::Renewed => format!("is in the set, because {adder} added it"),
         Rule::StaysRemoved | Rule::Removed { .. } | Rule::AlreadyAbsent { .. } => {
-            "is gone: nobody added it concurrently".into()
+            "is gone: no replica added it concurrently".into()
         }
     };
     Some(format!("{announcement}.\n“{element}” {result}."))
