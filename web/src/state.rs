@@ -20,7 +20,7 @@ use crate::notice::Notice;
 use crate::protocol::ballots::BallotView;
 use crate::protocol::bugs::Comparison;
 use crate::protocol::builder::Form;
-use crate::protocol::merges::Merges;
+use crate::protocol::merges::MergeView;
 use crate::protocol::stage::{Gesture, StageNotes};
 use crate::protocol::suggestion::Suggestion;
 use crate::protocol::{
@@ -109,8 +109,8 @@ pub struct Shared {
 /// What the engine tells beside the picture.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Notes {
-    /// The details of merges, while they are the subject.
-    pub merges: Option<Merges>,
+    /// The merge that is shown, while merges are the subject.
+    pub merge: Option<MergeView>,
     /// The ballot that is shown, while elections are the subject.
     pub ballot: Option<BallotView>,
     /// The last decisions about the size of the fleet.
@@ -446,7 +446,7 @@ impl LabState {
         self.history
             .update_value(|history| history.take(picture.history));
         let notes = Notes {
-            merges: picture.merges,
+            merge: picture.merge,
             ballot: picture.ballot,
             decisions: picture.decisions,
             decision: picture.decision,

@@ -291,8 +291,8 @@ pub struct OtherFuture {
 pub struct Picture {
     /// The cluster.
     pub snapshot: Arc<Snapshot>,
-    /// The details of merges, while they are the subject.
-    pub merges: Option<merges::Merges>,
+    /// The merge that is shown, while merges are the subject.
+    pub merge: Option<merges::MergeView>,
     /// The ballot that is shown, while elections are the subject.
     pub ballot: Option<ballots::BallotView>,
     /// What the page's copy of the history lacks.
@@ -434,7 +434,7 @@ wire_struct!(OtherFuture { from, to, leaders });
 wire_struct!(Picture {
     suggestion,
     snapshot,
-    merges,
+    merge,
     ballot,
     history,
     decisions,

@@ -1,7 +1,7 @@
 //! The line under the stage while nothing is selected: the key of the ring, or the state of the other pictures.
 
 use leptos::prelude::*;
-use quorate_sim::Snapshot;
+use quorate_sim::{LinkView, Snapshot};
 
 use super::hover::link_words;
 use crate::canvas::{Glyph, GlyphKind};
@@ -92,7 +92,7 @@ fn link_faults(snapshot: &Snapshot) -> Option<String> {
         .links
         .iter()
         .filter(|link| !(is_partitioned && link.state.is_cut()));
-    let describe = |link: &quorate_sim::LinkView| {
+    let describe = |link: &LinkView| {
         format!(
             "{}–{}: {}.",
             link.a,

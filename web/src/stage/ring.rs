@@ -79,24 +79,13 @@ impl Ring {
     pub(super) fn new(nodes: &[NodeId], voters: &[NodeId], extent: Extent) -> Self {
         let is_high = nodes.len() <= FEW && extent.width < SQUARE * extent.height;
         let stacked = is_high.then_some(Density::Stacked);
-        let densities: Vec<_> = stacked.into_iter().chain(Density::WRITTEN).collect();
-        Self::largest(nodes, voters, extent, room(extent), &densities)
-    }
-
-    /// The first of `densities` that fits into `room`, with the largest nodes possible.
-    fn largest(
-        nodes: &[NodeId],
-        voters: &[NodeId],
-        extent: Extent,
-        room: Rect,
-        densities: &[Density],
-    ) -> Self {
+        let room = room(extent);
         let are_few = nodes.len() > MOST_ON_ONE_RING && voters.len() * 2 < nodes.len();
         let inner = if are_few { voters } else { &[] };
         let crowd = Crowd { nodes, inner };
-        let sizes = densities
-            .iter()
-            .copied()
+        let sizes = stacked
+            .into_iter()
+            .chain(Density::WRITTEN)
             .filter(|density| may_fit(crowd.nodes.len(), *density, room))
             .flat_map(|density| radii(density, extent).map(move |radius| (density, radius)));
         // A few nodes look best on a round ring; a crowd needs the longest one.

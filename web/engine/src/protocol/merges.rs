@@ -2,13 +2,6 @@
 
 use quorate_sim::wire_struct;
 
-/// The details of the subject Merges.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Merges {
-    /// The merge to inspect, unless none has happened yet.
-    pub merge: Option<MergeView>,
-}
-
 /// A merge, ready for display.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct MergeView {
@@ -46,7 +39,6 @@ pub struct ItemView {
     pub is_contested: bool,
 }
 
-wire_struct!(Merges { merge });
 wire_struct!(MergeView {
     title,
     operands,

@@ -2,7 +2,7 @@
 
 use quorate::NodeId;
 use quorate::raft::Role;
-use quorate_sim::intervention::Intervention;
+use quorate_sim::intervention::{Intervention, load_at};
 use quorate_sim::{Action, ProcessState, Snapshot};
 
 use super::driver::Mode;
@@ -57,8 +57,7 @@ impl Engine {
         // The new spike replaces one that is still running.
         let mut steady = lab.interventions().to_vec();
         steady.retain(|(_, it)| !matches!(it, Intervention::Spike(_)));
-        let load =
-            quorate_sim::intervention::load_at(&steady, lab.now(), self.scripted_load(lab.now()));
+        let load = load_at(&steady, lab.now(), self.scripted_load(lab.now()));
         let extra = (capacity * 3 / 2)
             .saturating_sub(load / 1_000)
             .max(capacity / 2);

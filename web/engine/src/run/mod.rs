@@ -282,7 +282,9 @@ impl Engine {
         };
         Picture {
             suggestion: self.suggestion(&snapshot),
-            merges: (self.subject == Subject::Merges).then(|| merges::details(lab)),
+            merge: (self.subject == Subject::Merges)
+                .then(|| merges::details(lab))
+                .flatten(),
             ballot: (self.subject == Subject::Elections)
                 .then(|| ballots::view(lab, self.driver.chosen_ballot()))
                 .flatten(),

@@ -12,7 +12,7 @@ use crate::state::LabState;
 #[component]
 pub fn MergeCard() -> impl IntoView {
     let state = expect_context::<LabState>();
-    let merge = Memo::new(move |_| state.notes.read().merges.as_ref()?.merge.clone());
+    let merge = Memo::new(move |_| state.notes.read().merge.clone());
     let title = move || merge.read().as_ref().map(|merge| merge.title.clone());
     let step = move |label: &'static str, icon, direction| {
         view! {

@@ -9,7 +9,7 @@ use super::breakpoints::MergeBreakpoint;
 use super::driver::Mode;
 use crate::format;
 use crate::protocol::Direction;
-use crate::protocol::merges::{ItemView, MergeView, Merges, OperandView};
+use crate::protocol::merges::{ItemView, MergeView, OperandView};
 
 /// How many outcomes are explained.
 const MOST_RULES: usize = 2;
@@ -35,10 +35,8 @@ impl Engine {
 }
 
 /// The details for the card.
-pub(super) fn details(lab: &Lab) -> Merges {
-    Merges {
-        merge: shown(lab).map(|merge| view(merge, lab)),
-    }
+pub(super) fn details(lab: &Lab) -> Option<MergeView> {
+    shown(lab).map(|merge| view(merge, lab))
 }
 
 /// The merge of this very instant, as after a breakpoint or a step.

@@ -31,7 +31,7 @@ fn showcase() -> (Engine, Picture) {
 }
 
 fn merge_of(picture: &Picture) -> MergeView {
-    picture.merges.clone().unwrap().merge.unwrap()
+    picture.merge.clone().unwrap()
 }
 
 /// `eggs n3·1, −milk n1·2`.
@@ -129,7 +129,7 @@ fn stepping_from_merge_to_merge_and_rewinding_show_the_same_merges() {
     let second = settle(&mut engine, Request::GoToMerge(Direction::Forward));
     assert_ne!(merge_of(&second), merge_of(&first));
     let back = settle(&mut engine, Request::GoToMerge(Direction::Back));
-    assert_eq!(back.merges, first.merges);
+    assert_eq!(back.merge, first.merge);
 
     let later = settle(&mut engine, Request::Visit(Micros::from_secs(24)));
     assert_eq!(merge_of(&later).rules[0].0, "milk survives.");
@@ -146,7 +146,7 @@ fn stepping_from_merge_to_merge_and_rewinding_show_the_same_merges() {
     assert!(apart.snapshot.status.starts_with("n3 added “tea”.\n"));
     assert_eq!(apart.stage.agreement, "n1 and n2 agree; n3 differs");
     let start = settle(&mut engine, Request::Visit(Micros::ZERO));
-    assert_eq!(start.merges.unwrap().merge, None);
+    assert_eq!(start.merge, None);
 }
 
 #[test]
