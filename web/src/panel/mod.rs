@@ -52,14 +52,17 @@ const COMMON: [Tab; 5] = [
 pub fn Side() -> impl IntoView {
     let state = expect_context::<LabState>();
     let (subject, side) = (state.subject, NodeRef::<Section>::new());
-    // A new story begins with its card. A run that was changed from within a panel leaves that panel in view.
-    Effect::new(move |_| {
-        state.run_epoch.track();
-        if untrack(|| state.tab.get().is_none() || state.is_in_lesson())
+    // A new story begins with its card, and so does closing a panel. A run that was changed from within a panel leaves
+    // that panel in view.
+    let is_closed = Memo::new(move |_| state.tab.get().is_none());
+    Effect::new(move |before: Option<u32>| {
+        let run = state.run_epoch.get();
+        if (is_closed.get() || before != Some(run) && untrack(|| state.is_in_lesson()))
             && let Some(side) = side.get_untracked()
         {
             side.set_scroll_top(0);
         }
+        run
     });
     view! {
         <section class="side" aria-label="Explanation" node_ref=side>
@@ -102,6 +105,7 @@ fn fold(state: LabState, tab: Tab) -> AnyView {
     let reveal = move || {
         turns::take(move || {
             let fold = node.try_get_untracked().flatten();
+            let fold = fold.filter(|_| is_open.get_untracked());
             fold.inspect(|fold| fold.scroll_into_view()).is_some()
         });
     };
