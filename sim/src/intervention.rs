@@ -1,4 +1,4 @@
-//! What a visitor of the laboratory can do to a run, beyond the actions of a scenario.
+//! Interventions: changes that a visitor of the laboratory makes to a run, beyond the actions of a scenario.
 //!
 //! [`Action`](crate::Action) and the scenario format are released and cannot gain variants, so interventions are a
 //! second list beside the scenario. A run depends only on the two together.
@@ -19,7 +19,7 @@ pub enum Intervention {
     Spike(u32),
     /// Makes every running replica prune all of its tombstones, whether or not the others have seen them.
     PruneAll,
-    /// Gives a value to this node, if it leads. Unlike a client, nobody retries the write, so it can be lost.
+    /// Gives a value to this node, if it leads. Unlike a client's write, it is never retried, so it can be lost.
     Write(NodeId),
 }
 

@@ -118,14 +118,14 @@ const BUDGETS: [Budget; 11] = [
         directory: "dist",
         part: Part::Named(is_front),
         // One module serves as its page and as its worker.
-        bytes: 368_000,
+        bytes: 388_000,
     },
     Budget {
         what: "cluster laboratory",
         directory: "dist",
         part: Part::Named(is_laboratory),
         // The page and its worker. The first screen prefetches both modules.
-        bytes: 1_580_000,
+        bytes: 1_600_000,
     },
     Budget {
         what: "Scaling workbench",

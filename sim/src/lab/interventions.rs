@@ -121,16 +121,16 @@ mod tests {
 
     #[test]
     fn a_spike_ends_by_itself_or_when_the_load_is_set() {
-        let mut scenario = Scenario::quiet("", 1);
+        let mut scenario = Scenario::quiet("", 3);
         scenario.until = Micros::from_secs(300);
         let mut lab = Lab::new(scenario, None).unwrap();
-        lab.intervene(Intervention::Spike(70)).unwrap();
-        assert_eq!(load(&lab), 120);
+        lab.intervene(Intervention::Spike(200)).unwrap();
+        assert_eq!(load(&lab), 350);
         wait(&mut lab, SPIKE + Micros::from_secs(10));
-        assert_eq!(load(&lab), 50);
+        assert_eq!(load(&lab), 150);
         let totals = lab.world().totals();
-        assert_eq!((totals.node_seconds, totals.overloaded_seconds), (130, 120));
-        lab.intervene(Intervention::Spike(70)).unwrap();
+        assert_eq!((totals.node_seconds, totals.overloaded_seconds), (390, 120));
+        lab.intervene(Intervention::Spike(200)).unwrap();
         lab.intervene(Intervention::SetLoad(10)).unwrap();
         assert_eq!(load(&lab), 10);
     }
