@@ -124,6 +124,7 @@ mod tests {
         let mut scenario = Scenario::quiet("", 3);
         scenario.until = Micros::from_secs(300);
         let mut lab = Lab::new(scenario, None).unwrap();
+        wait(&mut lab, Micros::from_millis(500));
         lab.intervene(Intervention::Spike(200)).unwrap();
         assert_eq!(load(&lab), 350);
         wait(&mut lab, SPIKE + Micros::from_secs(10));
