@@ -9,8 +9,8 @@
 //!
 //! | To | Use |
 //! |---|---|
-//! | Share application data, with sync, undo and storage | [`SyncedDoc`](crdt::sync::SyncedDoc) (recommended) |
-//! | Keep the same data, and exchange updates yourself | [`Doc`](crdt::doc::Doc) |
+//! | Share application data, with sync, undo and storage | [`SyncedDoc`](crdt::SyncedDoc) (recommended) |
+//! | Keep the same data, and exchange updates yourself | [`Doc`](crdt::Doc) |
 //! | Replicate a single set, counter, register or map | [`OrSet`](crdt::OrSet) or another low-level type in [`crdt`] |
 //! | Agree on one order of commands | [`Raft`](raft::Raft) |
 //! | Decide how many nodes to run | [`autoscale::decide`] |
@@ -26,8 +26,7 @@
 //!
 //! ```
 //! # #[cfg(feature = "serde")] {
-//! use quorate::crdt::doc::Doc;
-//! use quorate::crdt::{ReplicaId, Replicated};
+//! use quorate::crdt::{Doc, ReplicaId, Replicated};
 //! use quorate::{Micros, NodeId};
 //!
 //! let mut phone = Doc::new(ReplicaId::first(NodeId(1)));

@@ -3,32 +3,41 @@
 //! Each copy of a value is a *replica*. You can edit any replica without coordination. Replicas that have received
 //! the same edits hold the same value, whatever the order of delivery.
 //!
+//! Most programs need only a few types:
+//!
+//! | Type | Purpose |
+//! |---|---|
+//! | [`SyncedDoc`] | A document with sync, presence, undo, pruning and storage. Start here; [`sync`] has an example |
+//! | [`Doc`] | The document itself: nested maps, lists, texts, sets, counters and flags that hold JSON values |
+//! | [`ReplicaId`] | Identifies the author of an edit. Every replica needs its own |
+//! | [`Replicated`] | The trait that merges, encodes and prunes a `Doc` |
+//!
+//! This example merges two documents without the sync protocol. It needs the feature `serde`.
+//!
 //! ```
-//! use quorate::crdt::{OrSet, PruneOptions, ReplicaId, Replicated};
+//! # #[cfg(feature = "serde")] {
+//! use quorate::crdt::{Doc, ReplicaId, Replicated};
 //! use quorate::{Micros, NodeId};
 //!
-//! let mut phone = OrSet::<String>::new(ReplicaId::first(NodeId(1)));
-//! let mut laptop = OrSet::<String>::new(ReplicaId::first(NodeId(2)));
-//! phone.add(Micros(1), "milk")?;
-//! laptop.merge(&phone)?;
-//! laptop.remove(Micros(2), "milk")?;
+//! let mut phone = Doc::new(ReplicaId::first(NodeId(1)));
+//! let mut laptop = Doc::new(ReplicaId::first(NodeId(2)));
+//! phone.edit(Micros(1)).list("shopping").push("milk")?;
+//! laptop.edit(Micros(1)).list("shopping").push("bread")?;
 //!
-//! // Prune the tombstone. The phone still has the element, but cannot bring it back.
-//! laptop.prune(Micros(3), &PruneOptions { max_tombstones: 0, ..PruneOptions::default() });
-//! laptop.merge(&phone)?;
 //! phone.merge(&laptop)?;
-//! assert!(laptop.is_empty() && phone.is_empty());
+//! laptop.merge(&phone)?;
+//! assert_eq!(phone.list("shopping").len(), 2);
+//! assert_eq!(phone.to_json().text, laptop.to_json().text);
+//! # }
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!
-//! # Choosing a type
+//! # Other types
 //!
-//! Use a document unless you have a reason not to.
+//! Use a document unless you have a reason not to. The rest of this page is about the layers below it.
 //!
 //! | Type | Level | Purpose |
 //! |---|---|---|
-//! | [`SyncedDoc`](sync::SyncedDoc) | Recommended | A document with sync, presence, undo, pruning and storage |
-//! | [`Doc`](doc::Doc) | Recommended | Nested maps, lists, texts, sets, counters and flags that hold JSON values |
 //! | [`OrSet`] | Low-level | One add-wins set |
 //! | [`GCounter`], [`PnCounter`] | Low-level | One counter |
 //! | [`LwwRegister`], [`MvRegister`], [`EwFlag`] | Low-level | One value or flag |
@@ -37,8 +46,7 @@
 //! | [`Replica`] | Low-level | Replicates a keyspace in a cluster whose membership can change |
 //! | [`seed`] | Legacy | The classic OR-Set and its JSON format, for importing old data |
 //!
-//! `Doc`, the set, the counters, the registers, the flag and `OrMap` implement [`Replicated`], which merges, encodes
-//! and prunes them.
+//! The set, the counters, the registers, the flag and `OrMap` also implement [`Replicated`].
 //!
 //! # Events and version vectors
 //!
@@ -61,6 +69,24 @@
 //! bring removed elements back. Here tombstones only keep deltas small. Correctness depends on the version vector,
 //! which is never pruned. A replica that needs a pruned tombstone receives the full state instead of a delta. See
 //! [`Store::prune`].
+//!
+//! ```
+//! use quorate::crdt::{OrSet, PruneOptions, ReplicaId, Replicated};
+//! use quorate::{Micros, NodeId};
+//!
+//! let mut phone = OrSet::<String>::new(ReplicaId::first(NodeId(1)));
+//! let mut laptop = OrSet::<String>::new(ReplicaId::first(NodeId(2)));
+//! phone.add(Micros(1), "milk")?;
+//! laptop.merge(&phone)?;
+//! laptop.remove(Micros(2), "milk")?;
+//!
+//! // Prune the tombstone. The phone still has the element, but cannot bring it back.
+//! laptop.prune(Micros(3), &PruneOptions { max_tombstones: 0, ..PruneOptions::default() });
+//! laptop.merge(&phone)?;
+//! phone.merge(&laptop)?;
+//! assert!(laptop.is_empty() && phone.is_empty());
+//! # Ok::<(), Box<dyn std::error::Error>>(())
+//! ```
 //!
 //! # Supporting types
 //!
@@ -120,6 +146,7 @@ mod version_vector;
 use quorate_base::{Micros, NodeId, Random, codec};
 
 pub use delta::{ApplyError, Delta, FullState, LiveEvent};
+pub use doc::Doc;
 pub use dot::{Dot, ReplicaId};
 pub use encoding::{EncodingError, NewsBytes, Session, SessionError};
 pub use event::{Event, Kills, Payload, Record, Write};
@@ -137,6 +164,7 @@ pub use store::{
     Compaction, EnterError, Entered, Explanation, PruneOptions, PruneReport, PruneTrigger,
     ReadmitError, Removal, SizeReport, Store, StoreError,
 };
+pub use sync::SyncedDoc;
 pub use types::{
     AsElement, ClockExhausted, CounterError, Element, EwFlag, GCounter, HybridClock, Kind, Layout,
     LoadError, LwwRegister, MapMut, MapRef, MvRegister, OrMap, OrSet, PnCounter, SetMut, SetRef,
