@@ -1,4 +1,4 @@
-//! The generated parts of `docs/benchmarks/`.
+//! The generated parts of the benchmark pages.
 //!
 //! Sets and Raft have programs of their own beside their peers. The rest is measured by the examples of the
 //! simulator and of the replay, and by `bench/documents` in Node.
@@ -115,12 +115,11 @@ impl Part {
 
     /// The page that holds its tables.
     fn page(self, workspace: &Workspace) -> PathBuf {
-        let name = match self {
-            Self::Growth | Self::Slopes => "growth",
-            Self::Policies => "simulator",
-            other => other.name(),
-        };
-        workspace.path(&format!("docs/benchmarks/{name}.md"))
+        match self {
+            Self::Growth | Self::Slopes => workspace.path("bench/growth.md"),
+            Self::Simulator | Self::Policies => workspace.path("bench/simulator.md"),
+            other => workspace.path(&format!("docs/benchmarks/{}.md", other.name())),
+        }
     }
 
     const fn needs_package(self) -> bool {
@@ -163,7 +162,7 @@ impl Part {
                     "--patience",
                     "4",
                     "--svg",
-                    "docs/benchmarks/scale.svg",
+                    "bench/scale.svg",
                 ],
             ),
             Self::Raft => {
