@@ -8,6 +8,7 @@ mod members;
 mod requests;
 mod snapshots;
 mod starting;
+mod stored;
 mod support;
 #[cfg(feature = "tls")]
 mod tls;

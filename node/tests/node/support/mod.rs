@@ -18,7 +18,7 @@ pub(crate) const ELECTION_TIMEOUT: Duration = Duration::from_millis(150);
 /// The timeout of a request that cannot succeed.
 pub(crate) const SHORT: Duration = Duration::from_millis(50);
 /// Turns a test that hangs into one that fails.
-const PATIENCE: Duration = Duration::from_secs(90);
+pub(crate) const PATIENCE: Duration = Duration::from_secs(90);
 
 pub(crate) async fn eventually<T>(future: impl Future<Output = T>) -> T {
     let result = tokio::time::timeout(PATIENCE, future).await;

@@ -117,3 +117,18 @@ test("many records are merged, but never with one that is unreadable", async () 
   await store.delete();
   assert.deepEqual(await recordsOf("many"), []);
 });
+
+test("the records that version 0.2.0 wrote open", async () => {
+  const records = [
+    [
+      [1798676464352, 0.9091981240958629],
+      "UVIDAgAAAAHBpB2gwoAaAAEBGHRvZG9zAAFNAAH/gAFb0HElS4CAAAFSAAgAACJ0ZW50IoK1yfvf+LEGAAAA/unZ",
+    ],
+    [[1798676464360, 0.05024012625876084], "UVIDQgAAAAHBpB2gwoAaAQUBCm5vdGVzAAH8VAAQBmNyw6htZQERANSN6fsUDAAAAOpBtDc="],
+  ];
+  assert.deepEqual(await read("released"), {});
+  for (const [key, update] of records) {
+    await inOtherTab((store) => store.add(Uint8Array.from(Buffer.from(update, "base64")), ["released", ...key]));
+  }
+  assert.deepEqual(await read("released"), { notes: "crème", todos: ["tent"] });
+});

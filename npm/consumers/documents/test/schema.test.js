@@ -65,7 +65,9 @@ test("after the upgrade, the release's statements work, except on a name that wa
   await assert.rejects(released.append(schema, "trip"), /deleted permanently/);
 });
 
-test("a server of the release shares the database through an upgrade", { skip: !existsSync(RELEASED) }, async (t) => {
+const skip = !existsSync(RELEASED) && "the released package is not beside the checkout";
+
+test("a server of the release shares the database through an upgrade", { skip }, async (t) => {
   const dir = await scratch(t);
   await promisify(execFile)("tar", ["-xzf", RELEASED, "-C", dir]);
   await symlink(fileURLToPath(new URL("../node_modules", import.meta.url)), join(dir, "node_modules"));

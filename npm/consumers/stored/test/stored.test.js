@@ -12,10 +12,17 @@ import { test } from "node:test";
 import { Doc, GCounter, OrSet, init } from "quorate";
 import { storeInDirectory } from "quorate/directory";
 import { RaftNode } from "quorate/raft/node";
+import { serveDocuments } from "quorate/server";
+import { connect } from "quorate/websocket";
+import { WebSocket } from "ws";
 
 import { addRelease, listReleases, pathsByContent, restoreRelease } from "../releases.js";
 
 await init();
+
+const TOKEN = "sixteen letters!";
+/** A client's copy of a document that the server has deleted permanently. It lies among the server's directories. */
+const DELETED_COPY = ".copy";
 
 /** What is in a file, or in a directory, which may be written to. */
 const readers = {
@@ -51,6 +58,18 @@ const readers = {
     await node.close();
     return all;
   },
+  server: async (directory) => {
+    const server = await openServer(directory);
+    const { doc, release } = await server.open("Team/trip");
+    const contents = doc.toJSON();
+    await release();
+    const copy = Doc.load(readFileSync(join(directory, DELETED_COPY)));
+    const connection = connect(copy, `ws://127.0.0.1:${server.port}/Team/plan`, { token: TOKEN, WebSocket });
+    const deleted = await connection.synced.catch((error) => error.code);
+    connection.close();
+    await server.close();
+    return { contents, deleted };
+  },
 };
 
 /** Reads a copy. */
@@ -75,6 +94,20 @@ async function openNode(dir) {
   const secret = "sixteen letters!";
   const node = await RaftNode.open({ id: 1, peers: {}, dir, machine, secret, port: 0, snapshotBytes: 200 });
   return { node, words };
+}
+
+const openServer = (dir) => serveDocuments({ dir, token: TOKEN, port: 0, basePath: "/" });
+
+/** A server's directory with one document, and with the record of a permanent deletion. */
+async function writeServer(directory, update) {
+  const server = await openServer(directory);
+  const [kept, deleted] = [await server.open("Team/trip"), await server.open("Team/plan")];
+  kept.doc.apply(update);
+  deleted.doc.map("plan").set("title", "deleted");
+  writeFileSync(join(directory, DELETED_COPY), deleted.doc.encode());
+  await Promise.all([kept.release(), deleted.release()]);
+  await server.delete("Team/plan", { permanent: true });
+  await server.close();
 }
 
 /** A time such as a clock shows, in microseconds. */
@@ -134,6 +167,7 @@ async function write(folder) {
   const words = [..."abcdefghijklmnopqrstuvwxyz"].map((letter) => letter.repeat(9));
   for (const word of words) await node.propose(word);
   await node.close();
+  await writeServer(join(folder, "team.server"), doc.deltaSince());
 
   const files = {
     "groceries.or-set": [phone.encode(), { elements, version }],
@@ -141,11 +175,13 @@ async function write(folder) {
     "visits.g-counter": [visits.encode(), { value: "9007199254741032", version: { "n1~3": 2 } }],
     "trip.doc": [doc.encode(), doc.toJSON()],
     "notes.doc": [text.encode(), text.toJSON()],
+    "notes-compact.doc": [text.encodeCompact(), text.toJSON()],
     "notes-packed.doc": [text.encodePacked(), text.toJSON()],
   };
   for (const [file, [bytes]] of Object.entries(files)) writeFileSync(join(folder, file), bytes);
   const says = Object.entries(files).map(([file, [, says]]) => [file, says]);
-  return Object.fromEntries([...says, ["trip.log", doc.toJSON()], ["words.raft", words]]);
+  const served = { contents: doc.toJSON(), deleted: "refused" };
+  return { ...Object.fromEntries(says), "trip.log": doc.toJSON(), "words.raft": words, "team.server": served };
 }
 
 async function check(folder, expected) {
