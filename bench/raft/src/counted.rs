@@ -9,7 +9,7 @@ use std::process::Command;
 use clap::{Subcommand, ValueEnum};
 
 use crate::command::COMMAND_BYTES;
-use crate::subject::Name;
+use crate::subject::{Name, Wire};
 use crate::workload::replicate_all;
 
 /// The program that counts, beside this one.
@@ -67,7 +67,7 @@ impl Count {
     pub fn take(self, counters: fn() -> Counters) -> u64 {
         match self {
             Self::Memory { subject, entries } => {
-                let mut group = subject.elected(1);
+                let mut group = subject.elected(1, Wire::Direct);
                 let before = counters().held_bytes;
                 replicate_all(&mut *group, 0..entries, 1);
                 let held = counters().held_bytes.saturating_sub(before);
@@ -79,7 +79,7 @@ impl Count {
                 nodes,
                 rounds,
             } => {
-                let mut group = subject.elected(nodes);
+                let mut group = subject.elected(nodes, Wire::Direct);
                 let mut beat = |times| (0..times).for_each(|_| group.heartbeat());
                 beat(WARM_UP);
                 let before = counters().requests;
@@ -92,7 +92,7 @@ impl Count {
                 batch,
                 entries,
             } => {
-                let mut group = subject.elected(nodes);
+                let mut group = subject.elected(nodes, Wire::Direct);
                 replicate_all(&mut *group, 0..WARM_UP, batch);
                 let before = counters().requests;
                 replicate_all(&mut *group, WARM_UP..WARM_UP + entries, batch);

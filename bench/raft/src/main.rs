@@ -2,26 +2,31 @@
 
 use std::process::ExitCode;
 
-use clap::Subcommand;
+use clap::{Args, Subcommand};
 use quorate_bench_measure::cli;
 use quorate_bench_measure::report::Report;
-use quorate_bench_raft::subject::Name;
+use quorate_bench_raft::subject::{Name, Wire};
 use quorate_bench_raft::workload::{Plan, allocations, length, replicate};
+
+#[derive(Debug, Args)]
+struct Throughput {
+    /// Group sizes
+    #[arg(long, value_delimiter = ',', default_values_t = [3, 5])]
+    nodes: Vec<u64>,
+    /// Batch sizes, in commands
+    #[arg(long, value_delimiter = ',', default_values_t = [1, 16, 128, 1_024])]
+    batch: Vec<u64>,
+    /// Commands per sample
+    #[arg(long, default_value_t = 131_072)]
+    entries: u64,
+}
 
 #[derive(Debug, Subcommand)]
 enum Workload {
-    /// Throughput from proposal to the state machine of every node
-    Replicate {
-        /// Group sizes
-        #[arg(long, value_delimiter = ',', default_values_t = [3, 5])]
-        nodes: Vec<u64>,
-        /// Batch sizes, in commands
-        #[arg(long, value_delimiter = ',', default_values_t = [1, 16, 128, 1_024])]
-        batch: Vec<u64>,
-        /// Commands per sample
-        #[arg(long, default_value_t = 131_072)]
-        entries: u64,
-    },
+    /// Throughput from proposal to the state machine of every node, with messages encoded, verified and decoded
+    Encoded(Throughput),
+    /// The same throughput, with messages passed as values
+    Replicate(Throughput),
     /// Time per entry as the log grows, with 3 nodes and batches of 128
     Length {
         /// Log lengths before the measurement
@@ -43,18 +48,29 @@ enum Workload {
 }
 
 fn main() -> ExitCode {
-    let all = ["replicate", "length", "memory", "allocations"];
+    let all = ["encoded", "replicate", "length", "memory", "allocations"];
     cli::main(&all, &Name::ALL, measure)
 }
 
 fn measure(workload: &Workload, plan: &Plan, report: &mut Report) -> Result<(), String> {
     let figures = &mut report.figures;
     match workload {
-        Workload::Replicate {
-            nodes,
-            batch,
-            entries,
-        } => replicate::run(plan, nodes, batch, *entries, figures),
+        Workload::Encoded(it) => replicate::run(
+            plan,
+            Wire::Encoded,
+            &it.nodes,
+            &it.batch,
+            it.entries,
+            figures,
+        ),
+        Workload::Replicate(it) => replicate::run(
+            plan,
+            Wire::Direct,
+            &it.nodes,
+            &it.batch,
+            it.entries,
+            figures,
+        ),
         Workload::Length { entries } => length::run(plan, entries, figures),
         Workload::Memory { entries } => allocations::memory(plan, entries, figures)?,
         Workload::Allocations { nodes } => allocations::requests(plan, *nodes, figures)?,

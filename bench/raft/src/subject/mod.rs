@@ -10,12 +10,14 @@ mod quorate;
 mod raft_rs;
 #[cfg(all(test, feature = "peers"))]
 mod tests;
+mod wire;
 
 pub use group::Group;
 #[cfg(feature = "peers")]
 pub use name::Name;
+pub use wire::Wire;
 
 /// A group of so many nodes of this project, which has elected its first.
 pub fn elected(nodes: u64) -> impl Group {
-    quorate::Quorate::elected(nodes)
+    quorate::Quorate::elected(nodes, Wire::Direct)
 }

@@ -3,10 +3,10 @@
 use clap::ValueEnum;
 use quorate_bench_measure::figure::OURS;
 
-use super::Group;
 use super::openraft::{Openraft, Writes};
 use super::quorate::Quorate;
 use super::raft_rs::{Appends, Proposals, RaftRs};
+use super::{Group, Wire};
 
 /// A library, and how it is used.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -49,17 +49,17 @@ impl Name {
     }
 
     /// A group of so many nodes, which has elected its first.
-    pub fn elected(self, nodes: u64) -> Box<dyn Group> {
+    pub fn elected(self, nodes: u64, wire: Wire) -> Box<dyn Group> {
         let raft_rs = |appends, proposals| -> Box<dyn Group> {
-            Box::new(RaftRs::elected(nodes, appends, proposals))
+            Box::new(RaftRs::elected(nodes, wire, appends, proposals))
         };
         match self {
-            Self::Quorate => Box::new(Quorate::elected(nodes)),
+            Self::Quorate => Box::new(Quorate::elected(nodes, wire)),
             Self::RaftRs => raft_rs(Appends::EachByItself, Proposals::EachByItself),
             Self::RaftRsBatchAppend => raft_rs(Appends::Batched, Proposals::EachByItself),
             Self::RaftRsOneProposal => raft_rs(Appends::Batched, Proposals::Together),
-            Self::Openraft => Box::new(Openraft::elected(nodes, Writes::OneByOne)),
-            Self::OpenraftWriteMany => Box::new(Openraft::elected(nodes, Writes::Many)),
+            Self::Openraft => Box::new(Openraft::elected(nodes, wire, Writes::OneByOne)),
+            Self::OpenraftWriteMany => Box::new(Openraft::elected(nodes, wire, Writes::Many)),
         }
     }
 }

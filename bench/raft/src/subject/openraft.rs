@@ -25,22 +25,39 @@ use openraft::{
     Config, EmptyNode, EntryPayload, LogState, Raft, RaftLogReader, RaftNetworkFactory,
     RaftNetworkV2, RaftSnapshotBuilder, SnapshotPolicy,
 };
+use serde::de::{self, DeserializeOwned};
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use tokio::runtime::{Builder, Runtime};
 use tokio::sync::Notify;
 use tokio::task::LocalSet;
 
 use super::group::Group;
+use super::wire::{Wire, seal, verified};
 use crate::command::{COMMAND_BYTES, Machine, command};
 
 openraft::declare_raft_types!(Types: D = Command, R = (), Node = EmptyNode);
 
-/// A command. The nodes share its bytes, as they do in the other libraries.
+/// A command. Unless it is encoded, the nodes share its bytes, as they do in the other libraries.
 #[derive(Clone, Debug)]
 struct Command(Rc<[u8; COMMAND_BYTES]>);
 
 impl Display for Command {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("command")
+    }
+}
+
+/// One byte string, which is much faster than a sequence of bytes.
+impl Serialize for Command {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.serialize_bytes(&*self.0)
+    }
+}
+
+impl<'de> Deserialize<'de> for Command {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let bytes = <&[u8]>::deserialize(deserializer)?;
+        Ok(Self(Rc::new(bytes.try_into().map_err(de::Error::custom)?)))
     }
 }
 
@@ -64,6 +81,9 @@ pub(super) struct Openraft {
 /// The state that the driver shares with the nodes.
 struct Cluster {
     nodes: Vec<Node>,
+    wire: Wire,
+    /// The buffer for an encoded message.
+    frame: RefCell<Vec<u8>>,
     /// The number of append requests that followers have answered.
     answered: Cell<usize>,
     /// Wakes the driver, which then checks its condition again.
@@ -87,11 +107,13 @@ struct Host {
 
 impl Openraft {
     /// Starts a group and elects its first node.
-    pub(super) fn elected(nodes: u64, writes: Writes) -> Self {
+    pub(super) fn elected(nodes: u64, wire: Wire, writes: Writes) -> Self {
         let runtime = Builder::new_current_thread().enable_time().build();
         let group = Self {
             cluster: Rc::new(Cluster {
                 nodes: (0..nodes).map(|_| Node::default()).collect(),
+                wire,
+                frame: RefCell::default(),
                 answered: Cell::new(0),
                 progress: Notify::new(),
             }),
@@ -137,6 +159,19 @@ fn config() -> Arc<Config> {
 }
 
 impl Cluster {
+    /// Returns the message as its receiver gets it. openraft leaves the format to its user, and bincode is a fast one.
+    fn transmit<T: Serialize + DeserializeOwned>(&self, message: T) -> T {
+        if self.wire == Wire::Direct {
+            return message;
+        }
+        let frame = &mut *self.frame.borrow_mut();
+        frame.clear();
+        bincode::serialize_into(&mut *frame, &message).expect("a message has an encoding");
+        seal(frame);
+        bincode::deserialize(verified(frame).expect("the frame is intact"))
+            .expect("the frame is a message")
+    }
+
     async fn until(&self, is_done: impl Fn() -> bool) {
         while !is_done() {
             self.progress.notified().await;
@@ -356,10 +391,13 @@ impl RaftNetworkV2<Types> for Host {
         request: AppendEntriesRequest<Types>,
         _: RPCOption,
     ) -> Result<AppendEntriesResponse<Types>, RPCError<Types>> {
+        let request = self.cluster.transmit(request);
         let response = self.node().raft().append_entries(request).await;
         self.cluster.answered.update(|answered| answered + 1);
         self.cluster.progress.notify_one();
-        Ok(response.expect("the node is running"))
+        Ok(self
+            .cluster
+            .transmit(response.expect("the node is running")))
     }
 
     async fn vote(
@@ -367,8 +405,11 @@ impl RaftNetworkV2<Types> for Host {
         request: VoteRequest<Types>,
         _: RPCOption,
     ) -> Result<VoteResponse<Types>, RPCError<Types>> {
+        let request = self.cluster.transmit(request);
         let response = self.node().raft().vote(request).await;
-        Ok(response.expect("the node is running"))
+        Ok(self
+            .cluster
+            .transmit(response.expect("the node is running")))
     }
 
     async fn full_snapshot(

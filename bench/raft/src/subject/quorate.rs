@@ -17,6 +17,7 @@ use quorate::raft::{Config, EntryKind, Input, Membership, Message, Raft, Restore
 use quorate::{Micros, NodeId};
 
 use super::group::Group;
+use super::wire::Wire;
 use crate::command::{Machine, command};
 
 /// A group in memory.
@@ -24,6 +25,9 @@ use crate::command::{Machine, command};
 pub(super) struct Quorate {
     nodes: Vec<Node>,
     now: Micros,
+    wire: Wire,
+    /// The buffer for an encoded message.
+    frame: Vec<u8>,
     /// Messages on their way, oldest first.
     sent: Vec<Message>,
     /// Messages being delivered; empty in between.
@@ -43,7 +47,7 @@ const LEADER: usize = 0;
 
 impl Quorate {
     /// A group of so many nodes, which has elected its first.
-    pub(super) fn elected(nodes: u64) -> Self {
+    pub(super) fn elected(nodes: u64, wire: Wire) -> Self {
         let voters = (1..=nodes).map(NodeId);
         let membership = Membership::of_voters(voters.clone()).expect("a few different voters");
         let nodes = voters.map(|id| Node {
@@ -59,6 +63,8 @@ impl Quorate {
         let mut group = Self {
             nodes: nodes.collect(),
             now: Micros::ZERO,
+            wire,
+            frame: Vec::new(),
             sent: Vec::new(),
             arriving: Vec::new(),
         };
@@ -90,6 +96,9 @@ impl Quorate {
     fn settle(&mut self) {
         while !self.sent.is_empty() {
             let mut arriving = mem::replace(&mut self.sent, mem::take(&mut self.arriving));
+            if self.wire == Wire::Encoded {
+                transmit(&mut arriving, &mut self.frame);
+            }
             for message in arriving.drain(..) {
                 self.step(place(message.to), Input::Receive(message));
             }
@@ -164,6 +173,16 @@ impl Group for Quorate {
                 .collect()
         };
         self.nodes.iter().map(commands).collect()
+    }
+}
+
+/// Replaces each message by its decoded frame. Decoding verifies the checksum, and copies and hashes each entry.
+#[inline(never)]
+fn transmit(messages: &mut [Message], frame: &mut Vec<u8>) {
+    for message in messages {
+        frame.clear();
+        message.encode_into(frame);
+        *message = Message::decode(black_box(frame)).expect("the frame is intact");
     }
 }
 

@@ -8,12 +8,15 @@ use std::fmt::{self, Debug};
 use std::mem;
 use std::ops::Range;
 
+use bytes::Bytes;
+use protobuf::Message as _;
 use raft::eraftpb::{Entry, Message, MessageType};
 use raft::storage::MemStorage;
 use raft::{Config, GetEntriesContext, RawNode, StateRole, Storage};
 use slog::{Discard, Logger, o};
 
 use super::group::Group;
+use super::wire::{Wire, seal, verified};
 use crate::command::{Machine, command};
 
 /// Whether entries for the same follower travel in one message: `batch_append`.
@@ -36,6 +39,9 @@ pub(super) enum Proposals {
 pub(super) struct RaftRs {
     nodes: Vec<Node>,
     proposals: Proposals,
+    wire: Wire,
+    /// The buffer for an encoded message.
+    frame: Vec<u8>,
     /// Messages on their way, oldest first.
     sent: Vec<Message>,
     /// Messages being delivered; empty in between.
@@ -54,7 +60,7 @@ const LEADER: usize = 0;
 
 impl RaftRs {
     /// A group of so many nodes, which has elected its first.
-    pub(super) fn elected(nodes: u64, appends: Appends, proposals: Proposals) -> Self {
+    pub(super) fn elected(nodes: u64, wire: Wire, appends: Appends, proposals: Proposals) -> Self {
         let voters: Vec<u64> = (1..=nodes).collect();
         let node = |&id: &u64| {
             let storage = MemStorage::new_with_conf_state((voters.clone(), Vec::new()));
@@ -69,6 +75,8 @@ impl RaftRs {
         let mut group = Self {
             nodes: voters.iter().map(node).collect(),
             proposals,
+            wire,
+            frame: Vec::new(),
             sent: Vec::new(),
             arriving: Vec::new(),
         };
@@ -84,6 +92,9 @@ impl RaftRs {
     fn settle(&mut self) {
         while !self.sent.is_empty() {
             let mut arriving = mem::replace(&mut self.sent, mem::take(&mut self.arriving));
+            if self.wire == Wire::Encoded {
+                transmit(&mut arriving, &mut self.frame);
+            }
             for message in arriving.drain(..) {
                 let node = &mut self.nodes[place(message.to)];
                 node.raw.step(message).expect("every message is in order");
@@ -215,6 +226,19 @@ impl Debug for RaftRs {
             .field("proposals", &self.proposals)
             .field("machines", &self.machines())
             .finish_non_exhaustive()
+    }
+}
+
+/// Replaces each message by its decoded protobuf. The decoded entries share one copy of the frame.
+fn transmit(messages: &mut [Message], frame: &mut Vec<u8>) {
+    for message in messages {
+        frame.clear();
+        message
+            .write_to_vec(frame)
+            .expect("a message has an encoding");
+        seal(frame);
+        let received = Bytes::copy_from_slice(verified(frame).expect("the frame is intact"));
+        *message = Message::parse_from_carllerche_bytes(&received).expect("the frame is a message");
     }
 }
 

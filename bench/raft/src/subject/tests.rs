@@ -2,7 +2,7 @@
 
 use clap::ValueEnum;
 
-use super::Name;
+use super::{Name, Wire};
 use crate::command::{Machine, command};
 
 /// The same commands at the same places, on every node of every subject, whatever the batch.
@@ -13,9 +13,14 @@ fn everybody_commits_the_same_commands_in_the_same_order() {
         .map(|number| command(number).to_vec())
         .collect();
     for &name in Name::value_variants() {
-        for nodes in [1, 3, 5] {
+        for (nodes, wire) in [
+            (1, Wire::Direct),
+            (3, Wire::Direct),
+            (5, Wire::Direct),
+            (3, Wire::Encoded),
+        ] {
             for batch in [1, 16, 1_000] {
-                let mut group = name.elected(nodes);
+                let mut group = name.elected(nodes, wire);
                 for start in (0..commands).step_by(batch) {
                     let end = commands.min(start + batch as u64);
                     group.replicate(start..end);
@@ -23,7 +28,7 @@ fn everybody_commits_the_same_commands_in_the_same_order() {
                     let machines = group.machines();
                     assert!(machines.iter().all(|machine| machine.applied == end));
                 }
-                let what = format!("{name:?}, {nodes} nodes, batch {batch}");
+                let what = format!("{name:?}, {wire:?}, {nodes} nodes, batch {batch}");
                 assert_eq!(group.machines().len() as u64, nodes, "{what}");
                 for machine in group.machines() {
                     assert_eq!(machine, Machine::after(0..commands), "{what}");
@@ -39,7 +44,7 @@ fn everybody_commits_the_same_commands_in_the_same_order() {
 #[test]
 fn heartbeats_change_nothing_and_end_no_leadership() {
     for name in Name::ALL {
-        let mut group = name.elected(5);
+        let mut group = name.elected(5, Wire::Direct);
         for number in 0..100 {
             group.heartbeat();
             group.replicate(number..number + 1);

@@ -8,7 +8,7 @@ use quorate_bench_measure::report::count;
 use quorate_bench_measure::sample::{Samples, timed_on_processor};
 
 use super::{Plan, replicate_all};
-use crate::subject::Name;
+use crate::subject::{Name, Wire};
 
 /// Nodes of the group.
 const NODES: u64 = 3;
@@ -40,7 +40,7 @@ pub fn run(plan: &Plan, lengths: &[u64], figures: &mut Figures) {
 }
 
 fn measure(subject: Name, length: u64, took: &mut Samples) {
-    let mut group = subject.elected(NODES);
+    let mut group = subject.elected(NODES, Wire::Direct);
     replicate_all(&mut *group, 0..length, BATCH);
     let end = length + MEASURED;
     timed_on_processor(took, || replicate_all(&mut *group, length..end, BATCH));

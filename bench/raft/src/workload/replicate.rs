@@ -9,22 +9,33 @@ use quorate_bench_measure::sample::{Samples, timed_on_processor};
 
 use super::{Plan, replicate_all};
 use crate::command::Machine;
-use crate::subject::Name;
+use crate::subject::{Name, Wire};
 
 /// Replicated before the clock starts, so that buffers have their sizes.
 const WARM_UP: u64 = 1_024;
 
 /// Measures groups of each size with batches of each size.
-pub fn run(plan: &Plan, sizes: &[u64], batches: &[u64], entries: u64, figures: &mut Figures) {
+pub fn run(
+    plan: &Plan,
+    wire: Wire,
+    sizes: &[u64],
+    batches: &[u64],
+    entries: u64,
+    figures: &mut Figures,
+) {
+    let workload = match wire {
+        Wire::Direct => "replicate",
+        Wire::Encoded => "encoded",
+    };
     for &nodes in sizes {
         for &batch in batches {
             for &subject in &plan.subjects {
                 let mut took = Samples::default();
                 plan.effort
-                    .repeat(|| measure(subject, nodes, batch, entries, &mut took));
+                    .repeat(|| measure(subject, wire, nodes, batch, entries, &mut took));
                 let mut sheet = Sheet {
                     figures,
-                    workload: "replicate",
+                    workload,
                     case: format!("{nodes} nodes, batch {batch}"),
                     subject: subject.title(),
                 };
@@ -35,8 +46,8 @@ pub fn run(plan: &Plan, sizes: &[u64], batches: &[u64], entries: u64, figures: &
     }
 }
 
-fn measure(subject: Name, nodes: u64, batch: u64, entries: u64, took: &mut Samples) {
-    let mut group = subject.elected(nodes);
+fn measure(subject: Name, wire: Wire, nodes: u64, batch: u64, entries: u64, took: &mut Samples) {
+    let mut group = subject.elected(nodes, wire);
     replicate_all(&mut *group, 0..WARM_UP, batch);
     let end = WARM_UP + entries;
     timed_on_processor(took, || replicate_all(&mut *group, WARM_UP..end, batch));
