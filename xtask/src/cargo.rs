@@ -14,6 +14,9 @@ const FEATURES: &str = "quorate/hmac,quorate-cli/mutants,quorate-simtest/mutants
 /// The tests on public load traces and recorded histories, which are too large for the repository.
 const TRACES: &str = "quorate-sim/traces";
 
+/// Lints and documentation also cover the code that writes the schema.
+pub(crate) const SCHEMA: [&str; 2] = ["--features", "quorate-sim/schema"];
+
 /// The WebAssembly target.
 pub(crate) const WASM: &str = "wasm32-unknown-unknown";
 

@@ -2,16 +2,13 @@
 
 use std::process::Command;
 
-use crate::cargo;
 use crate::error::Error;
 use crate::process;
 use crate::report::Report;
 use crate::tidy;
 use crate::tools::{Tool, Toolbox};
 use crate::workspace::Workspace;
-
-/// Lints and documentation also cover the code that writes the schema.
-const SCHEMA: [&str; 2] = ["--features", "quorate-sim/schema"];
+use crate::{api, cargo, documentation};
 
 /// Runs the checks.
 pub(crate) fn run(workspace: &Workspace) -> Result<(), Error> {
@@ -36,7 +33,7 @@ pub(crate) fn run_checks(workspace: &Workspace, report: &mut Report) {
         process::run(deny(
             clippy(workspace)
                 .args(cargo::native(workspace))
-                .args(SCHEMA),
+                .args(cargo::SCHEMA),
         ))
     });
     report.check("lints-wasm", || {
@@ -52,7 +49,11 @@ pub(crate) fn run_checks(workspace: &Workspace, report: &mut Report) {
         tools.require(&[Tool::Node])?;
         lint_scripts(workspace, &tools)
     });
-    report.check("documentation", || documentation(workspace));
+    report.check("documentation", || documentation::all(workspace));
+    // The listings are read from the documentation.
+    if !report.has_failed("documentation") {
+        report.check("api", || api::check_crates(workspace));
+    }
 }
 
 /// The kernel for a target that has no `std`, with and without its optional features.
@@ -89,35 +90,6 @@ fn lint_scripts(workspace: &Workspace, tools: &Toolbox) -> Result<(), Error> {
             ])
             .args(["npm", "bench", "web", "xtask/manual"])
             .current_dir(workspace.root()),
-    )
-}
-
-/// Documentation of programs, then of libraries: the program `quorate` and the library `quorate`
-/// share a directory, and the library's is the one to keep.
-fn documentation(workspace: &Workspace) -> Result<(), Error> {
-    // With an example among the targets, Cargo resolves features as it does for the lints, and does not check the
-    // dependencies again.
-    let programs = [
-        "--bin=quorate",
-        "--bin=quorate-manual",
-        "--bin=quorate-arrange",
-        "--bin=xtask",
-    ];
-    for targets in [&programs[..], &["--lib"]] {
-        process::run(
-            cargo::command(workspace)
-                .args(["doc", "--no-deps", "--example=event_speed"])
-                .args(targets)
-                .args(cargo::native(workspace))
-                .args(SCHEMA)
-                .env("RUSTDOCFLAGS", "-D warnings"),
-        )?;
-    }
-    process::run(
-        cargo::command(workspace)
-            .args(["doc", "--no-deps", "--lib", "--target", cargo::WASM])
-            .args(cargo::WASM_CRATES)
-            .env("RUSTDOCFLAGS", "-D warnings"),
     )
 }
 

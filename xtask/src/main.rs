@@ -5,17 +5,20 @@
 //! laptop and in continuous integration, and check what a program can check of the architecture.
 //! One file per command; what they share is [`process`], [`workspace`] and [`tools`].
 
+mod api;
 mod bench;
 mod cargo;
 mod check;
 mod comments;
 mod counts;
+mod documentation;
 mod error;
 mod laboratory;
 mod mutants;
 mod pack;
 mod page;
 mod process;
+mod release;
 mod report;
 mod schema;
 mod site;
@@ -48,12 +51,16 @@ enum Command {
     Serve(page::ServeOptions),
     /// Install what is missing and run the quick tier of the tests, or all with --full
     Test(test::Options),
-    /// Check format, lints, tidy and documentation
+    /// Check format, lints, tidy, documentation and the listings of the Rust API
     Check,
     /// `test`, then `check` and further tests: what must pass before a change lands
     Ci(test::CiOptions),
     /// `test --full`, then what only a release needs: optimized builds, bundlers, platforms, budgets
     ReleaseCheck,
+    /// Build the npm tarball, the command line, the site and their checksums into target/release-files/
+    ReleaseFiles(release::Options),
+    /// Update the listings of the public API in xtask/api/
+    Api(api::Options),
     /// Check the rules of ARCHITECTURE.md that a program can check
     Tidy,
     /// Build the page into dist/
@@ -99,6 +106,8 @@ fn run(command: &Command, workspace: &Workspace) -> Result<(), Error> {
         Command::Check => check::run(workspace),
         Command::Ci(options) => test::ci(workspace, options),
         Command::ReleaseCheck => test::release_check(workspace),
+        Command::ReleaseFiles(options) => release::build(workspace, options),
+        Command::Api(options) => api::update(workspace, options),
         Command::Tidy => tidy::run(workspace),
         Command::Build(options) => page::build_alone(workspace, options),
         Command::Pack(options) => pack::pack_alone(workspace, options),
@@ -122,10 +131,10 @@ mod tests {
     use clap::{CommandFactory, Parser};
 
     #[test]
-    fn the_commands_in_the_markdown_files_are_valid() {
+    fn the_commands_in_the_markdown_files_and_workflows_are_valid() {
         let workspace = Workspace::locate().unwrap();
         let mut git = process::command("git");
-        git.args(["grep", "-hoE", "cargo xtask [^`#)]+", "--", "*.md"]);
+        git.args(["grep", "-hoE", "cargo xtask [^`#)]+", "--", "*.md", "*.yml"]);
         let commands = process::capture(git.current_dir(workspace.root())).unwrap();
         assert!(commands.contains("cargo xtask serve"));
         for command in commands.lines() {

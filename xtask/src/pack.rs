@@ -16,7 +16,7 @@ use crate::cargo::{self, Profile};
 use crate::error::Error;
 use crate::process;
 use crate::tools::{Tool, Toolbox};
-use crate::workspace::{Workspace, copy_directory};
+use crate::workspace::{Workspace, copy_directory, empty_directory};
 
 /// What building the package needs.
 pub(crate) const fn tools(profile: Profile) -> &'static [Tool] {
@@ -161,7 +161,7 @@ pub(crate) fn pack(
     let tarball = build(workspace, tools, profile, |_| true);
     if profile == Profile::Development {
         // npm installs and publishes whatever is there, which must never be a development build.
-        empty(&workspace.path("npm/dist"))?;
+        empty_directory(&workspace.path("npm/dist"))?;
     }
     tarball
 }
@@ -174,6 +174,11 @@ pub(crate) fn destination(workspace: &Workspace, profile: Profile) -> PathBuf {
     })
 }
 
+/// The directory with the files that are in the tarball.
+pub(crate) fn staged(workspace: &Workspace, profile: Profile) -> PathBuf {
+    destination(workspace, profile).with_extension("staged")
+}
+
 fn build(
     workspace: &Workspace,
     tools: &Toolbox,
@@ -184,7 +189,7 @@ fn build(
     let (wanted, kept): (Vec<&Module>, _) =
         MODULES.iter().partition(|module| is_wanted(module.name));
     let kept = generated(&dist, &kept)?;
-    empty(&dist)?;
+    empty_directory(&dist)?;
     for (file, bytes) in kept {
         fs::write(&file, bytes).map_err(Error::file(&file))?;
     }
@@ -219,7 +224,7 @@ fn build(
     for licence in ["LICENSE-MIT", "LICENSE-APACHE"] {
         copy(&workspace.path(licence), &dist.join(licence))?;
     }
-    archive(workspace, tools, &destination(workspace, profile))
+    archive(workspace, tools, profile)
 }
 
 /// Makes the files of the package from a compiled module.
@@ -394,7 +399,7 @@ fn copy_entries(source: &Path, dist: &Path) -> Result<(), Error> {
 /// Lays out the package's files in a new directory. The manual is part of the package, beside the README that links
 /// to it.
 fn stage(workspace: &Workspace, directory: &Path) -> Result<(), Error> {
-    empty(directory)?;
+    empty_directory(directory)?;
     copy_directory(&workspace.path("npm/dist"), &directory.join("dist"))?;
     copy_directory(&workspace.path("docs"), &directory.join("docs"))?;
     copy(
@@ -406,9 +411,10 @@ fn stage(workspace: &Workspace, directory: &Path) -> Result<(), Error> {
     fs::write(&staged, readme.replace("](../docs/", "](docs/")).map_err(Error::file(&staged))
 }
 
-fn archive(workspace: &Workspace, tools: &Toolbox, destination: &Path) -> Result<PathBuf, Error> {
-    empty(destination)?;
-    let staged = destination.with_extension("staged");
+fn archive(workspace: &Workspace, tools: &Toolbox, profile: Profile) -> Result<PathBuf, Error> {
+    let destination = &destination(workspace, profile);
+    empty_directory(destination)?;
+    let staged = staged(workspace, profile);
     stage(workspace, &staged)?;
     let output = process::capture(
         tools
@@ -426,14 +432,6 @@ fn archive(workspace: &Workspace, tools: &Toolbox, destination: &Path) -> Result
         Some(name) => Ok(destination.join(name)),
         None => Err(Error::Other("npm pack named no tarball".to_owned())),
     }
-}
-
-/// The directory, existing and empty: what an earlier build left must not be packed.
-fn empty(directory: &Path) -> Result<(), Error> {
-    if directory.exists() {
-        fs::remove_dir_all(directory).map_err(Error::file(directory))?;
-    }
-    fs::create_dir_all(directory).map_err(Error::file(directory))
 }
 
 fn copy(from: &Path, to: &Path) -> Result<(), Error> {

@@ -98,6 +98,14 @@ pub(crate) fn copy_directory(from: &Path, to: &Path) -> Result<(), Error> {
     Ok(())
 }
 
+/// Creates a directory, without what an earlier build left in it.
+pub(crate) fn empty_directory(directory: &Path) -> Result<(), Error> {
+    if directory.exists() {
+        fs::remove_dir_all(directory).map_err(Error::file(directory))?;
+    }
+    fs::create_dir_all(directory).map_err(Error::file(directory))
+}
+
 #[cfg(test)]
 mod tests {
     use super::locked_version;

@@ -26,6 +26,9 @@ const PACKAGE: &str = r#"cargo package --quiet --workspace --no-verify --exclude
     --exclude quorate-testing --exclude wasm-tests --exclude xtask &&
     for crate in target/package/*.crate; do [ "$(tar tf "$crate" | grep -c /LICENSE-)" = 2 ] || exit; done"#;
 
+/// Does everything that publishing the npm package does, except for the upload.
+const PUBLISH: &str = "npm publish --dry-run --loglevel=warn ./target/npm/*.tgz";
+
 /// For each heading of the manual: how to create a project, and how to use what was installed in it.
 const PRODUCTS: [(&str, &str, &str); 4] = [
     (
@@ -73,6 +76,7 @@ fn run_in(context: &Context, manual: &str, folder: &Path) -> Result<Counts, Erro
     shell(context, CLONE, folder)?;
     let checkout = folder.join("checkout");
     shell(context, PACKAGE, &checkout)?;
+    shell(context, PUBLISH, &checkout)?;
     let mut counts = Counts::one(true);
     for (heading, create, use_it) in PRODUCTS {
         for Method { install, prepare } in methods(manual, heading) {

@@ -5,6 +5,7 @@ mod compat;
 mod context;
 mod install;
 mod javascript;
+mod licences;
 mod manual;
 mod node_upgrade;
 mod plan;
@@ -13,7 +14,7 @@ mod suite;
 
 use std::thread;
 
-use clap::Args;
+use clap::{Args, ValueEnum as _};
 
 use crate::cargo::Profile;
 use crate::counts::Counts;
@@ -21,7 +22,7 @@ use crate::error::Error;
 use crate::report::Report;
 use crate::tools::{Tool, Toolbox};
 use crate::workspace::Workspace;
-use crate::{bench, check, pack, page, process, schema, size, times};
+use crate::{api, bench, check, pack, page, process, schema, size, times};
 use context::{Context, Ran, before_counting, counted};
 use plan::{Plan, Selection};
 use suite::{Lane, Suite};
@@ -86,9 +87,26 @@ pub(crate) fn ci(workspace: &Workspace, options: &CiOptions) -> Result<(), Error
 
 /// Runs the full tier, and then the tests of the release builds.
 pub(crate) fn release_check(workspace: &Workspace) -> Result<(), Error> {
+    require_suites(|suite| suite.is_present(workspace))?;
     let mut report = run_plan(workspace, &Plan::full());
     report.append(run_plan(workspace, &Plan::release_check()));
     report.finish()
+}
+
+/// Fails if a suite that every clone has is absent, because the release would go out without it.
+fn require_suites(is_present: impl Fn(Suite) -> bool) -> Result<(), Error> {
+    let absent: Vec<&str> = Suite::value_variants()
+        .iter()
+        .filter(|suite| suite.is_in_every_clone() && !is_present(**suite))
+        .map(|suite| suite.name())
+        .collect();
+    if absent.is_empty() {
+        return Ok(());
+    }
+    Err(Error::Other(format!(
+        "this checkout lacks the files of these suites: {}; run `release-check` in a complete git clone",
+        absent.join(", ")
+    )))
 }
 
 fn run_plan(workspace: &Workspace, plan: &Plan) -> Report {
@@ -177,6 +195,10 @@ impl Context<'_> {
             Suite::Native => rust::native(self),
             Suite::Doc => rust::documentation(self),
             Suite::Schema => counted(&mut schema::test(self.workspace)),
+            Suite::Licences => licences::run(self),
+            Suite::Exports => api::check_package(self.workspace, self.tools, self.profile)
+                .map(|()| Counts::one(true))
+                .map_err(before_counting),
             Suite::WasmNode => rust::wasm_in_node(self),
             Suite::WasmChrome => rust::wasm_in_chrome(self),
             Suite::WasmPack => rust::wasm_pack(self),
@@ -208,7 +230,7 @@ impl Context<'_> {
 mod tests {
     use clap::ValueEnum as _;
 
-    use super::{Lane, Options, Plan, Profile, Selection, Suite};
+    use super::{Lane, Options, Plan, Profile, Selection, Suite, require_suites};
 
     fn named(suites: &[Suite]) -> Options {
         Options {
@@ -234,6 +256,13 @@ mod tests {
         assert_eq!(named(&[Suite::E2e]).plan().selection, Selection::All);
         assert_eq!(Plan::full().selection, Selection::All);
         assert_eq!(Options::default().plan().selection, Selection::Quick);
+    }
+
+    #[test]
+    fn a_release_needs_every_suite_that_a_clone_has() {
+        require_suites(|suite| suite != Suite::Compat).unwrap();
+        let error = require_suites(|suite| suite != Suite::Install).unwrap_err();
+        assert!(error.to_string().contains(": install;"), "{error}");
     }
 
     #[test]

@@ -45,6 +45,7 @@ impl Plan {
         Self {
             suites: vec![
                 Suite::Doc,
+                Suite::Exports,
                 Suite::Consumers,
                 Suite::Compat,
                 Suite::Manual,

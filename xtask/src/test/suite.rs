@@ -19,8 +19,12 @@ pub(crate) enum Suite {
     Doc,
     /// The JSON Schema and the generated tables are up to date (release only)
     Schema,
+    /// The licences of the Rust dependencies (release only)
+    Licences,
     /// Build of the npm package
     Package,
+    /// The exports of the npm package against their listing
+    Exports,
     /// Programs that use the packed npm package
     Consumers,
     /// The packed npm package in every supported bundler (release only)
@@ -76,6 +80,8 @@ impl Suite {
             Self::Native => "native",
             Self::Doc => "doc",
             Self::Schema => "schema",
+            Self::Licences => "licences",
+            Self::Exports => "exports",
             Self::Fuzz => "fuzz",
             Self::WasmNode => "wasm-node",
             Self::WasmChrome => "wasm-chrome",
@@ -102,6 +108,7 @@ impl Suite {
         matches!(
             self,
             Self::Schema
+                | Self::Licences
                 | Self::Bundlers
                 | Self::Platforms
                 | Self::RustPeer
@@ -120,11 +127,13 @@ impl Suite {
             Self::Native
             | Self::Doc
             | Self::Schema
+            | Self::Licences
             | Self::Instructions
             | Self::WasmPack
             | Self::NodeUpgrade
             | Self::Fuzz => Lane::Native,
             Self::Package
+            | Self::Exports
             | Self::Consumers
             | Self::Bundlers
             | Self::Platforms
@@ -142,6 +151,7 @@ impl Suite {
             Self::Native => &[Tool::Prometheus],
             Self::Doc | Self::Schema | Self::Size | Self::NodeUpgrade => &[],
             Self::Fuzz => &[Tool::Fuzz],
+            Self::Licences => &[Tool::Deny],
             Self::WasmNode => &[Tool::WasmTarget, Tool::WasmBindgen, Tool::Node],
             Self::WasmChrome => &[
                 Tool::WasmTarget,
@@ -159,7 +169,7 @@ impl Suite {
             Self::Instructions => &[Tool::Valgrind],
             Self::Package => pack::tools(profile),
             Self::Page => page::tools(profile),
-            Self::Install | Self::RustPeer => &[Tool::Node],
+            Self::Exports | Self::Install | Self::RustPeer => &[Tool::Node],
             Self::Compat => &[Tool::Node, Tool::Python],
             Self::Consumers | Self::Manual => &[Tool::Node, Tool::Browser, Tool::Postgres],
             Self::Bundlers | Self::Platforms | Self::E2e => &[Tool::Node, Tool::Browser],
@@ -169,7 +179,8 @@ impl Suite {
     /// The builds it tests.
     pub(crate) fn after(self) -> &'static [Suite] {
         match self {
-            Self::Consumers
+            Self::Exports
+            | Self::Consumers
             | Self::Bundlers
             | Self::Platforms
             | Self::RustPeer
@@ -182,14 +193,19 @@ impl Suite {
         }
     }
 
+    /// Whether every git clone has it. The files of `compat` are not in the repository.
+    pub(super) fn is_in_every_clone(self) -> bool {
+        self != Self::Compat
+    }
+
     /// Whether this checkout has it; a suite that is not there is listed as absent.
     pub(crate) fn is_present(self, workspace: &Workspace) -> bool {
         let has = |file: &str| workspace.path(file).exists();
         match self {
-            Self::Native | Self::Doc | Self::Schema => true,
+            Self::Native | Self::Doc | Self::Schema | Self::Licences => true,
             Self::Fuzz => has("core/fuzz/Cargo.toml"),
             Self::WasmNode | Self::WasmChrome | Self::WasmPack => has("wasm-tests/Cargo.toml"),
-            Self::Package => has("npm/package.json"),
+            Self::Package | Self::Exports => has("npm/package.json"),
             Self::Consumers => {
                 has("npm/package.json") && !javascript::consumers(workspace).is_empty()
             }

@@ -31,7 +31,7 @@ const LAYERS: [(&str, &str); 11] = [
     ),
     ("sim/testkit/src", "consensus cluster"),
     ("web/src", "canvas runbar stage timeline panel builder"),
-    ("xtask/src", "tools tidy bench test"),
+    ("xtask/src", "tools tidy api bench test"),
 ];
 
 /// Every folder is in the table, and imports only from lower layers.

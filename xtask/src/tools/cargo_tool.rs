@@ -100,6 +100,19 @@ pub(crate) fn fuzz() -> CargoTool {
     }
 }
 
+/// The checker of licences.
+pub(crate) fn deny() -> CargoTool {
+    CargoTool {
+        package: "cargo-deny",
+        version: "0.19.0".to_owned(),
+        programs: &["cargo-deny"],
+        lock: LockFile::Published,
+        is_on_conda_forge: true,
+        optimized: &[],
+        minutes: "3",
+    }
+}
+
 /// The bundler and development server.
 pub(crate) fn trunk() -> CargoTool {
     CargoTool {

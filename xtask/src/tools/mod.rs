@@ -67,6 +67,8 @@ pub(crate) enum Tool {
     Mutants,
     /// `cargo-fuzz`. Only the suite `fuzz` asks for it.
     Fuzz,
+    /// `cargo-deny`. Only the suite `licences` asks for it.
+    Deny,
 }
 
 impl Tool {
@@ -74,7 +76,12 @@ impl Tool {
     const fn takes_minutes(self) -> bool {
         matches!(
             self,
-            Self::WasmBindgen | Self::WasmPack | Self::Trunk | Self::Mutants | Self::Fuzz
+            Self::WasmBindgen
+                | Self::WasmPack
+                | Self::Trunk
+                | Self::Mutants
+                | Self::Fuzz
+                | Self::Deny
         )
     }
 }
@@ -192,6 +199,7 @@ impl Toolbox {
             Tool::Trunk => self.add_directory(cargo_tool::trunk().ensure()),
             Tool::Mutants => self.add_directory(cargo_tool::mutants().ensure()),
             Tool::Fuzz => self.add_directory(cargo_tool::fuzz().ensure()),
+            Tool::Deny => self.add_directory(cargo_tool::deny().ensure()),
             Tool::Valgrind => valgrind::check(),
             Tool::Prometheus => self.add_directory(prometheus::ensure()),
             Tool::Python => python::check(),
