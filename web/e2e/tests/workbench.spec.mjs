@@ -12,7 +12,7 @@ import { drop, shared, Workbench, WORLD_CUP } from "./workbench.mjs";
 
 /** The command line's scores. To record them again, set `QUORATE_RECORD_WITH` to the path of `quorate`. */
 const SCORES = new URL("workbench-scores.json", import.meta.url);
-/** A link of the released workbench, with the scores that it showed. */
+/** A `w1` link of a release with the scores that it showed, and the `w2` link that version 0.2.0 makes of it. */
 const OLD_LINK = JSON.parse(readFileSync(new URL("workbench-link.json", import.meta.url), "utf8"));
 const FLASH_DAY = fileURLToPath(new URL("../../../scaling/traces/data/flash_day.csv", import.meta.url));
 
@@ -238,13 +238,15 @@ test("of several recordings, none is ignored without a word", async ({ bench, pa
   await expect(recording).toContainText("119, one every 1 min");
 });
 
-test("a link of the released workbench gives the same scores", CI, async ({ bench, page }) => {
-  await page.goto(`/workbench.html${OLD_LINK.link}`);
-  await expect(page.getByRole("combobox", { name: "Your autoscaler" })).toHaveValue("depot");
-  const scores = async () => Object.fromEntries((await bench.scores()).map((it) => [it.name, numbers(it)]));
-  await expect.poll(scores).toEqual(OLD_LINK.scores);
-  await expect(bench.button("Use exact timing")).toBeVisible();
-});
+for (const version of ["w1", "w2"]) {
+  test(`a ${version} link of a released workbench gives the same scores`, CI, async ({ bench, page }) => {
+    await page.goto(`/workbench.html${OLD_LINK[version]}`);
+    await expect(page.getByRole("combobox", { name: "Your autoscaler" })).toHaveValue("depot");
+    const scores = async () => Object.fromEntries((await bench.scores()).map((it) => [it.name, numbers(it)]));
+    await expect.poll(scores).toEqual(OLD_LINK.scores);
+    await expect(bench.button("Use exact timing")).toBeVisible();
+  });
+}
 
 test("doubtful and invalid files are not used until the user decides", async ({ bench, page }) => {
   const rows = Array.from({ length: 12 }, (_, hour) => `05/06/2025 ${hour + 8}:00;${hour * 90};${hour * 70}`);
