@@ -1,4 +1,4 @@
-// Advises six HPAs on the start of each load trace, and replays every proposal on the following week.
+// Benchmark of scaling advice on a later week, for six HPAs on each load trace.
 //
 // Usage: node later-week.js QUORATE TRACE.csv...
 
@@ -86,7 +86,8 @@ for (const trace of traces) {
   for (const hpa of HPAS) {
     const names = [basename(trace, ".csv"), Object.values(hpa).join(" / ")];
     const row = (...cells) => console.log(`| ${[...names, ...cells].join(" | ")} |`);
-    const { advice } = quorate("advise", recording, "--policy", write("hpa.yaml", manifest(hpa)));
+    const { advice, warnings } = quorate("advise", recording, "--policy", write("hpa.yaml", manifest(hpa)));
+    const mark = warnings.some((it) => it.kind === "untested") ? ", untested" : "";
     const kinds = Object.keys(HOLDS).filter((kind) => advice[kind]?.proposal);
     if (kinds.length === 0) row("none", "", "", "", "");
     const before = replay(manifest(hpa));
@@ -94,7 +95,7 @@ for (const trace of traces) {
       const { proposal } = advice[kind];
       const after = replay(proposal.manifest);
       row(
-        `${kind}: ${proposal.summary}`,
+        `${kind}${mark}: ${proposal.summary}`,
         saving(advice.today, proposal.tested),
         saving(before, after),
         `${Math.round(overload(before))} → ${Math.round(overload(after))}`,

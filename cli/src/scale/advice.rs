@@ -186,6 +186,7 @@ fn proposals(f: &mut fmt::Formatter<'_>, advice: &Advice) -> fmt::Result {
     let Some((_, first)) = advice.proposals().next() else {
         return Ok(());
     };
+    writeln!(f, "{}\n", words::PAST_LOAD)?;
     if let Some(diff) = &first.diff {
         let options: Vec<_> = advice
             .proposals()

@@ -169,6 +169,7 @@ impl fmt::Display for Overview<'_> {
             f,
             "\nThe replay error is the mean difference between the replayed and the recorded replicas."
         )?;
+        writeln!(f, "{}", words::PAST_LOAD)?;
         match self
             .saved_in
             .map(|directory| directory.join(first.file_stem()))

@@ -4,7 +4,7 @@ use super::key::Key;
 use super::scatter;
 use super::text::{Escaped, Markup};
 use crate::comparison::Comparison;
-use crate::study::{Advice, Basis, Findings, Offer};
+use crate::study::{Advice, Basis, Findings, Offer, WarningKind};
 
 /// The headline, and what it rests on.
 pub(super) fn summary(findings: &Findings, out: &mut Markup) {
@@ -38,16 +38,27 @@ pub(super) fn summary(findings: &Findings, out: &mut Markup) {
     }
     out.put(format_args!("</ul></section>\n"));
     if let Some(it) = &findings.advice {
-        advice(it, out);
+        let is_untested = findings
+            .warnings
+            .iter()
+            .any(|it| it.kind == WarningKind::Untested);
+        advice(it, is_untested, out);
     }
 }
 
-fn advice(advice: &Advice, out: &mut Markup) {
+fn advice(advice: &Advice, is_untested: bool, out: &mut Markup) {
+    let start = Escaped(&advice.tested_on.start);
+    let method = if is_untested {
+        format!(
+            "Settings were chosen on the whole recording. The figures cover the load from {start}."
+        )
+    } else {
+        format!("Settings were chosen on the load before {start}, and tested on the rest.")
+    };
     out.put(format_args!(
         "<section class=\"pane\" aria-labelledby=\"advice\"><h2 id=\"advice\">Advice for {}</h2>\
-         <p>Settings were chosen on the load before {}, and tested on the rest.</p><div class=\"columns\">",
-        Escaped(&advice.policy),
-        Escaped(&advice.tested_on.start)
+         <p>{method}</p><div class=\"columns\">",
+        Escaped(&advice.policy)
     ));
     offer("Cheapest with no more overload", &advice.cheapest, out);
     offer("Safest with no more cost", &advice.safest, out);

@@ -1,4 +1,6 @@
 //! Searches settings on the first half of a recording, selects on the third quarter, and reports on the rest.
+//!
+//! A part that rejects a change joins the selection of a smaller one. If no part is left for a test, a warning says so.
 
 use quorate_base::Micros;
 use quorate_manifests::edit;
@@ -30,6 +32,7 @@ const EIGHTHS: [u64; 5] = [2, 4, 6, 7, 8];
 const SEARCHED: usize = 2;
 /// The parts that the selection sees at first.
 const SEEN: usize = 3;
+const ALL: usize = EIGHTHS.len();
 
 const GOALS: &[Goal; 3] = &[Goal::Cheapest, Goal::Safest, Goal::Tenth];
 
@@ -51,6 +54,17 @@ struct Answer {
     headline: String,
     offers: [Offer; 3],
     seen: usize,
+}
+
+impl Answer {
+    fn has_proposal(&self) -> bool {
+        self.offers.iter().any(|it| it.proposal.is_some())
+    }
+}
+
+/// The first part of the reported period, after `seen` parts have chosen.
+const fn first_reported(seen: usize) -> usize {
+    if seen == ALL { SEEN } else { seen }
 }
 
 impl<'a> Advising<'a> {
@@ -113,19 +127,28 @@ impl<'a> Advising<'a> {
             },
         };
         let [cheapest, safest, trade_off] = answer.offers;
-        let split = self.ends[answer.seen - 1];
+        let reported = first_reported(answer.seen);
         let advice = Advice {
             policy: subject.name.clone(),
             file: subject.manifest.as_ref().map(|it| it.path.clone()),
-            chosen_on: self.period(player, 0, split),
-            tested_on: self.period(player, split, player.recording.length()),
-            today: Bill::sum(&self.today[answer.seen..]).outcome(),
+            chosen_on: self.period(player, 0, self.ends[answer.seen - 1]),
+            tested_on: self.period(player, self.ends[reported - 1], player.recording.length()),
+            today: Bill::sum(&self.today[reported..]).outcome(),
             trade_off: Some(trade_off)
                 .filter(|it| it.proposal.is_some() && safest.proposal.is_none()),
             cheapest,
             safest,
         };
         findings.headline.push(answer.headline);
+        if answer.seen == ALL {
+            findings.warnings.push(Warning {
+                kind: WarningKind::Untested,
+                policy: Some(subject.name.clone()),
+                text: "The best change failed at the end of the recording, so the whole recording chose a smaller one. \
+                       No load was left to test that on, and its figures may be optimistic."
+                    .to_owned(),
+            });
+        }
         if let Ok(search) = &self.search {
             findings
                 .warnings
@@ -180,16 +203,56 @@ impl<'a> Advising<'a> {
             selection.choose(goal, boldest)
         };
         let mut chosen = GOALS.map(|goal| (goal, choose(&selection, goal)));
-        // If the next part rejects the saving, a smaller one may hold. That part then no longer counts as a test.
-        if let (goal, Some(cheapest)) = &chosen[0]
-            && !is_harmless(*goal, cheapest.bills[SEEN], self.today[SEEN])
+        // If the next part rejects the leading change, a smaller one may hold. That part then no longer counts as a test.
+        let leading = chosen
+            .iter()
+            .find_map(|(goal, it)| Some((*goal, it.as_ref()?)));
+        if let Some((goal, candidate)) = leading
+            && !is_harmless(goal, candidate.bills[SEEN], self.today[SEEN])
         {
             selection.seen += 1;
             chosen = GOALS.map(|goal| (goal, choose(&selection, goal)));
         }
         let seen = selection.seen;
-        let today = Bill::sum(&self.today[seen..]);
-        let ticks = player.recording.length() - self.ends[seen - 1];
+        // A smaller change can avoid harm. It cannot bring a gain that the larger one lacks.
+        let does_harm = chosen.iter().any(|(goal, candidate)| {
+            candidate.as_ref().is_some_and(|it| {
+                !is_harmless(
+                    *goal,
+                    Bill::sum(&it.bills[seen..]),
+                    Bill::sum(&self.today[seen..]),
+                )
+            })
+        });
+        let tested = self.judge(&selection, chosen);
+        // A proposal that passed a test is worth more than a larger gain without one.
+        if tested.has_proposal() || !does_harm {
+            return tested;
+        }
+        selection.seen = ALL;
+        let untested = self.judge(
+            &selection,
+            GOALS.map(|goal| (goal, choose(&selection, goal))),
+        );
+        if untested.has_proposal() {
+            untested
+        } else {
+            tested
+        }
+    }
+
+    /// Proposes the candidates that are a gain in the reported period.
+    fn judge(&self, selection: &Selection<'_>, chosen: [(Goal, Option<Candidate>); 3]) -> Answer {
+        let &Selection {
+            player,
+            dials,
+            seen,
+            ..
+        } = selection;
+        let title = self.scope.subject.title();
+        let reported = first_reported(seen);
+        let today = Bill::sum(&self.today[reported..]);
+        let ticks = player.recording.length() - self.ends[reported - 1];
         let period = format!(
             "the last {}",
             Span(Micros(ticks * player.recording.interval().0))
@@ -207,7 +270,7 @@ impl<'a> Advising<'a> {
                     "None of the settings that were tried were {claim} throughout."
                 ));
             };
-            let tested = Bill::sum(&candidate.bills[seen..]);
+            let tested = Bill::sum(&candidate.bills[reported..]);
             if !is_gain(goal, tested, today) {
                 reason = format!("the best change did not hold in {period} of the recording");
                 return refusal(format!(
@@ -216,7 +279,7 @@ impl<'a> Advising<'a> {
                 ));
             }
             let gain = match goal {
-                Goal::Cheapest => headline::saving(tested.outcome(), today.outcome()),
+                Goal::Cheapest => headline::saving(tested.outcome(), today.outcome(), &period),
                 _ => headline::relief(tested.outcome(), today.outcome(), &period),
             };
             first.get_or_insert(format!(
@@ -258,7 +321,13 @@ impl<'a> Advising<'a> {
             edited,
             bills,
         } = candidate;
-        let tested = Bill::sum(&bills[seen..]);
+        let reported = first_reported(seen);
+        let tested = Bill::sum(&bills[reported..]);
+        let part = if seen == ALL {
+            "last quarter"
+        } else {
+            "tested part"
+        };
         let files = self
             .scope
             .subject
@@ -267,8 +336,8 @@ impl<'a> Advising<'a> {
             .zip(edited.manifest.as_ref());
         Offer {
             text: format!(
-                "On the tested part of the recording: {}.",
-                comparison(tested, Bill::sum(&self.today[seen..]))
+                "On the {part} of the recording: {}.",
+                comparison(tested, Bill::sum(&self.today[reported..]))
             ),
             proposal: Some(Proposal {
                 summary: headline::summary(dials, &values),

@@ -137,6 +137,8 @@ pub enum WarningKind {
     ReplayMismatch,
     /// The search left the minimum and the maximum alone, because the number of replicas rests on an assumption.
     FixedBounds,
+    /// The whole recording chose the proposals, so none of it was left to test them on.
+    Untested,
 }
 
 /// A policy that gets no score, because the replay lacks one of its metrics.
@@ -151,7 +153,8 @@ pub struct Unscored {
     pub text: String,
 }
 
-/// Ways to improve one policy. They were chosen on the first part of the recording, and tested on the rest.
+/// Ways to improve one policy. They were chosen on the first part of the recording, and tested on the rest,
+/// unless there is the warning [`WarningKind::Untested`].
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Advice {
@@ -161,7 +164,7 @@ pub struct Advice {
     pub file: Option<String>,
     /// The part on which the settings were chosen.
     pub chosen_on: Period,
-    /// The part on which they were tested.
+    /// The part on which they were tested. It overlaps `chosen_on` only with the warning [`WarningKind::Untested`].
     pub tested_on: Period,
     /// The result of today's settings on the tested part.
     pub today: Outcome,

@@ -57,9 +57,9 @@ pub(super) fn summary(dials: &Dials, values: &[u64]) -> String {
         .join(", ")
 }
 
-pub(super) fn saving(new: Outcome, old: Outcome) -> String {
+pub(super) fn saving(new: Outcome, old: Outcome, period: &str) -> String {
     let percent = percent_less(new.billed_node_hours, old.billed_node_hours);
-    format!("That saves {percent} of its replica-hours, with no more overload.")
+    format!("That saves {percent} of its replica-hours in {period}, with no more overload.")
 }
 
 pub(super) fn relief(new: Outcome, old: Outcome, period: &str) -> String {

@@ -111,21 +111,24 @@ fn the_changed_file_keeps_its_comments_and_reproduces_the_promise() {
 }
 
 #[test]
-fn a_gain_that_fails_on_the_tested_part_is_not_advised() {
-    // The same load, but later with bursts that only today's generous target absorbs.
+fn a_gain_that_fails_on_the_tested_part_gives_way_to_a_smaller_one() {
+    // The same load, but later with bursts that only a generous target absorbs.
     let bursts = (0..)
         .zip(day().skip(72))
         .map(|(row, rate)| if row % 9 == 0 { rate * 3 / 2 } else { rate });
     let trace = trace(10, day().cycle().take(504).chain(bursts).map(Some));
     let findings = tune(&trace, &[subject(MANIFEST)], &Inputs::default());
-    let cheapest = findings.advice.unwrap().cheapest;
-    assert_eq!(cheapest.proposal, None);
+    assert!(findings.headline[0].contains("in the last 1 d"));
     assert!(
-        cheapest.text.contains("in the last 1 d"),
-        "{}",
-        cheapest.text
+        findings
+            .warnings
+            .iter()
+            .any(|it| it.kind == WarningKind::Untested)
     );
-    assert!(findings.headline[0].starts_with("Keep web as it is"));
+    let advice = findings.advice.unwrap();
+    let tested = advice.cheapest.proposal.unwrap().tested;
+    assert!(tested.under_provisioned_min <= advice.today.under_provisioned_min);
+    assert!(tested.billed_node_hours < advice.today.billed_node_hours);
 }
 
 #[test]

@@ -2,7 +2,7 @@
 
 use quorate::Random;
 use quorate_advisor::comparison::Timeline;
-use quorate_advisor::study::{Inputs, WarningKind};
+use quorate_advisor::study::{Findings, Inputs, WarningKind};
 use quorate_manifests::edit::{self, Role};
 use quorate_testing::scaled;
 use quorate_traces::Choices;
@@ -150,7 +150,45 @@ fn a_later_burst_makes_the_change_smaller_and_is_not_reported_on() {
                 && smaller.whole.under_provisioned_min == 0.0
         );
     }
-    assert_eq!(advice(135).cheapest.proposal, None);
+}
+
+#[test]
+fn a_burst_at_the_very_end_makes_the_change_smaller_and_untested() {
+    let findings = |burst, cores: &str| {
+        let csv = table("cores", |row| if row == burst { cores } else { "2" }.into());
+        advise(&csv, &manifest("25", 200, [2, 90]))
+    };
+    let is_untested = |it: &Findings| {
+        it.warnings
+            .iter()
+            .any(|it| it.kind == WarningKind::Untested)
+    };
+    assert!(!is_untested(&findings(115, "3.4")));
+
+    let late = findings(135, "3.4");
+    assert!(is_untested(&late), "{:?}", late.headline);
+    let advice = late.advice.unwrap();
+    assert!((advice.chosen_on.hours - 12.0).abs() < 0.01);
+    assert!(
+        advice
+            .cheapest
+            .proposal
+            .unwrap()
+            .whole
+            .under_provisioned_min
+            == 0.0
+    );
+
+    // Only today's target absorbs this burst.
+    let kept = findings(135, "6.3");
+    assert!(kept.headline[0].starts_with("Keep") && !is_untested(&kept));
+    assert!(
+        kept.advice
+            .unwrap()
+            .cheapest
+            .text
+            .contains("in the last 3 h")
+    );
 }
 
 #[test]

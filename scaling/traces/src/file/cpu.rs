@@ -33,7 +33,7 @@ impl Trace {
         if choices.unit.is_none() {
             choices.unit = match unit_of(&opened) {
                 Ok(unit) if choices.numbers.is_none() => unit,
-                // Whoever says how to read the numbers gets them as they are.
+                // If the caller chose how to read the numbers, they are not converted.
                 Ok(Some(unit)) if !is_average(unit) => Some(unit),
                 Err(question) if choices.numbers.is_none() => return Err(question.into()),
                 _ => Some(LoadUnit::Requests),
