@@ -3,10 +3,10 @@
 pub(crate) mod queries;
 
 use std::collections::BTreeMap;
-use std::fs;
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 use std::time::Duration;
+use std::{fs, io};
 
 use serde::Deserialize;
 use ureq::Agent;
@@ -64,8 +64,17 @@ impl Client {
             return Err("--prometheus takes an address such as http://localhost:9090".to_owned());
         };
         let host = authority.as_str().rsplit('@').next().unwrap_or_default();
-        let roots = rustls_native_certs::load_native_certs().certs;
-        let roots: Vec<_> = roots
+        let found = rustls_native_certs::load_native_certs();
+        // A mistyped SSL_CERT_FILE would otherwise look like a fault of the server.
+        if scheme == "https" && found.certs.is_empty() {
+            let reason = found.errors.first().map(|error| format!(" ({error})"));
+            return Err(format!(
+                "found no trusted certificates{}; set SSL_CERT_FILE to a PEM file with the certificate of the server's CA",
+                reason.unwrap_or_default()
+            ));
+        }
+        let roots: Vec<_> = found
+            .certs
             .iter()
             .map(|it| Certificate::from_der(it).to_owned())
             .collect();
@@ -143,6 +152,10 @@ impl Client {
             ureq::Error::Timeout(_) => {
                 format!("{address} did not answer in time; raise --timeout, or lower --days")
             }
+            ureq::Error::Io(error) if is_untrusted(&error) => format!(
+                "the certificate of {address} is not from a trusted authority; set SSL_CERT_FILE to a PEM file with the \
+                 certificate of its CA"
+            ),
             error => format!(
                 "cannot query {address}: {}",
                 self.redacted(&error.to_string())
@@ -200,6 +213,15 @@ impl Client {
         }
         text
     }
+}
+
+fn is_untrusted(error: &io::Error) -> bool {
+    matches!(
+        error.get_ref().and_then(|it| it.downcast_ref()),
+        Some(rustls::Error::InvalidCertificate(
+            rustls::CertificateError::UnknownIssuer
+        ))
+    )
 }
 
 fn parse_headers(arguments: &[String]) -> Result<Vec<(HeaderName, HeaderValue)>, String> {

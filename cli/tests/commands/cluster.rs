@@ -122,7 +122,7 @@ pub(crate) struct Prometheus {
 }
 
 impl Prometheus {
-    /// Serves the `days` before the Unix time `end`.
+    /// Serves the `days` before the Unix time `end`. A file `web.yml` in `directory` can add TLS and passwords.
     pub(crate) fn start(
         directory: &Path,
         workloads: &[Workload],
@@ -141,6 +141,7 @@ impl Prometheus {
         let script = "promtool tsdb create-blocks-from openmetrics --max-block-duration=500h metrics data >&2 || exit
             rm metrics
             prometheus --config.file=/dev/null --web.listen-address=$0 \
+                $(test -f web.yml && echo --web.config.file=web.yml) \
                 --storage.tsdb.path=data --storage.tsdb.retention.time=100y &
             exec 2>&-; read _; kill -9 $!; wait";
         let mut shell = Command::new("sh")

@@ -1,10 +1,11 @@
 //! `quorate advise --prometheus`, against a real server and against mocks that misbehave.
 
+use std::fs::{self, File};
 use std::io::{BufRead, BufReader, Write};
 use std::net::TcpListener;
 use std::path::Path;
 use std::process::Command;
-use std::{fs, thread};
+use std::thread;
 
 use serde_json::Value;
 
@@ -93,6 +94,68 @@ fn each_hpa_of_a_namespace_is_judged_on_its_own_pods() {
         assert!(
             ran.code == Some(2) && ran.stdout.contains(message),
             "{ran:?}"
+        );
+    }
+}
+
+/// Writes `ca.pem`, a certificate for 127.0.0.1 from that CA, and a `web.yml` for the user `me` with the password `s3cret`.
+fn configure_https(directory: &str) {
+    fs::create_dir_all(directory).unwrap();
+    for options in [
+        "-subj /CN=ca -keyout ca.key -out ca.pem",
+        "-subj /CN=server -keyout key.pem -out cert.pem -CA ca.pem -CAkey ca.key \
+         -addext subjectAltName=IP:127.0.0.1 -addext basicConstraints=CA:FALSE",
+    ] {
+        let made = Command::new("openssl")
+            .args("req -x509 -nodes -newkey ec -pkeyopt ec_paramgen_curve:P-256".split(' '))
+            .args(options.split(' '))
+            .current_dir(directory)
+            .output()
+            .expect("this test needs OpenSSL 3");
+        assert!(made.status.success(), "{made:?}");
+    }
+    let config = "tls_server_config: {cert_file: cert.pem, key_file: key.pem}
+basic_auth_users: {me: $2b$04$abcdefghijklmnopqrstuuLZYjhNQAOdpbzt4WxWlUHjv1wsyH5DG}";
+    fs::write(format!("{directory}/web.yml"), config).unwrap();
+}
+
+#[test]
+fn https_needs_a_trusted_certificate_and_never_shows_the_password() {
+    if Command::new("promtool").arg("--version").output().is_err() {
+        return eprintln!("skipped: Prometheus is missing; `cargo xtask test` provides it");
+    }
+    let directory = folder("prometheus-https");
+    configure_https(&directory);
+    let workloads = [workload("web", "Deployment", 2.0, 40)];
+    let server = Prometheus::start(Path::new(&directory), &workloads, 1, END).unwrap();
+    let url = server.url.replace("http:", "https:");
+    let manifests = format!("{directory}/shop.yaml");
+    fs::write(&manifests, list(&workloads)).unwrap();
+    // `me:s3cret` and `me:wrong`, in Base64.
+    let [right, wrong] = ["bWU6czNjcmV0", "bWU6d3Jvbmc="];
+    for (trusted, credentials, code, message) in [
+        ("ca.pem", right, 0, "CPU target 40% →"),
+        ("ca.pem", wrong, 2, "401 Unauthorized"),
+        ("cert.pem", right, 2, "trusted authority; set SSL_CERT_FILE"),
+        ("missing.pem", right, 2, "missing.pem"),
+    ] {
+        let ran = Command::new(env!("CARGO_BIN_EXE_quorate"))
+            .args(["advise", "--prometheus", &url, "--end", &END.to_string()])
+            .args([
+                "--show-queries",
+                "--header",
+                &format!("Authorization: Basic {credentials}"),
+            ])
+            .env("SSL_CERT_FILE", format!("{directory}/{trusted}"))
+            .env_remove("SSL_CERT_DIR")
+            .stdin(File::open(&manifests).unwrap())
+            .output()
+            .unwrap();
+        let said = String::from_utf8([ran.stdout, ran.stderr].concat()).unwrap();
+        assert_eq!(ran.status.code(), Some(code), "{said}");
+        assert!(
+            said.contains(message) && !said.contains(credentials),
+            "{said}"
         );
     }
 }
