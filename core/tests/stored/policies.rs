@@ -3,13 +3,22 @@
 //!
 //! Unless one was wrong: then it is corrected, for stored policies too, and no longer in the `reads.json` of the
 //! releases before. So far this is `on_check_error` of `nomad`. Scenarios keep even those.
+//!
+//! The saved states of autoscalers and controllers must keep every field.
 
-use quorate::autoscale::{Policy, Strategy};
+use quorate::autoscale::controller::ControllerState;
+use quorate::autoscale::{Policy, State, Strategy};
+use serde::Serialize;
+use serde::de::DeserializeOwned;
 use serde_json::Value;
 
 use crate::files::{Reader, Sample};
 
-pub(crate) const READERS: &[Reader] = &[("policy", policy)];
+pub(crate) const READERS: &[Reader] = &[
+    ("policy", read::<Policy>),
+    ("state", read::<State>),
+    ("controller", read::<ControllerState>),
+];
 
 /// Every strategy, and every guard, with little more than what has to be said.
 const WRITTEN: [(&str, &str); 8] = [
@@ -67,13 +76,12 @@ pub(crate) fn samples() -> Vec<Sample> {
     let sample = |(file, text): (&'static str, &str)| Sample {
         file,
         bytes: text.into(),
-        says: policy(text.as_bytes()),
+        says: read::<Policy>(text.as_bytes()),
     };
     WRITTEN.map(sample).into()
 }
 
-/// Every setting, also those that are left out.
-fn policy(bytes: &[u8]) -> Value {
-    let policy: Policy = serde_json::from_slice(bytes).unwrap();
-    serde_json::to_value(policy).unwrap()
+/// Every field, also those that are left out.
+fn read<T: DeserializeOwned + Serialize>(bytes: &[u8]) -> Value {
+    serde_json::to_value(serde_json::from_slice::<T>(bytes).unwrap()).unwrap()
 }
