@@ -5,7 +5,9 @@ use alloc::vec::Vec;
 use super::label::{Label, NAMES, session_tag};
 use super::layout::{parent, row_path};
 use super::notes::{ALL, NONE};
-use super::sums::{Sum, UNNAMED, Versioned, amount_of, find, is_in_counter, rows, sums, total};
+use super::sums::{
+    Sum, UNNAMED, Versioned, amount_of, find, is_in_counter, is_overtaken, rows, sums, total,
+};
 use super::{Doc, DocError, Place, Shape};
 use crate::by_path::ByPath;
 use crate::numbers::sort;
@@ -72,6 +74,9 @@ impl Doc {
             sum.name < NAMES && sum.is_original && !sum.is_closed && sum.rest.version < u16::MAX
         };
         for sum in own.iter().filter(is_open) {
+            if is_overtaken(&self.store, counter, sum) {
+                continue;
+            }
             let rest = i128::from(sum.rest.amount);
             if let (Ok(amount), Ok(_)) = (plus(rest), plus(rest + sum.first.unwrap_or(0))) {
                 return self.continue_sum(now, counter, sum, amount);

@@ -21,6 +21,8 @@ const BASELINE: u8 = 0x23;
 const UNDONE: u8 = 0x24;
 const KEPT: u8 = 0x25;
 const CORRECTION: u8 = 0x26;
+const RETRACTION_START: u8 = 0x27;
+const RETRACTION_END: u8 = 0x28;
 const RESTORED: u8 = 0x40;
 const REST: u8 = 0x80;
 
@@ -40,6 +42,13 @@ pub(crate) enum Label {
     },
     /// The negated value that a sum had at this version, when it was cleared.
     Baseline { name: u64, version: u16 },
+    /// One end of a range of versions that undo has taken out of a sum with later versions. The amount is that of
+    /// `Rest` at this version, negated at the end of the range.
+    Retraction {
+        name: u64,
+        version: u16,
+        is_end: bool,
+    },
     /// Undo has removed the container in this entry. It shows while it has contents.
     Undone(Shape),
     /// Counts as contents of such a container, after a user has removed something from it.
@@ -69,6 +78,11 @@ impl Label {
                 session: kind.checked_sub(REST),
             },
             (BASELINE, _) => Self::Baseline { name, version },
+            (RETRACTION_START | RETRACTION_END, _) => Self::Retraction {
+                name,
+                version,
+                is_end: kind == RETRACTION_END,
+            },
             (UNDONE, Some(shape)) => Self::Undone(shape),
             (KEPT, Some(shape)) => Self::Kept(shape),
             (CORRECTION, _) => Self::Correction,
@@ -88,6 +102,11 @@ impl Label {
                 session,
             } => (session.map_or(REST_COPY, |tag| REST + tag), name, version),
             Self::Baseline { name, version } => (BASELINE, name, version),
+            Self::Retraction {
+                name,
+                version,
+                is_end,
+            } => (RETRACTION_START + u8::from(is_end), name, version),
             Self::Undone(shape) => (UNDONE, 0, shape.letter().into()),
             Self::Kept(shape) => (KEPT, 0, shape.letter().into()),
             Self::Correction => (CORRECTION, 0, 0),

@@ -43,51 +43,9 @@ impl Replicated for Doc {
         replica: ReplicaId,
         theirs: &FullState,
     ) -> Result<(), ReconcileError> {
-        Self::check_full(theirs).map_err(ApplyError::from)?;
-        check_times(&theirs.live).map_err(ApplyError::from)?;
-        let amounts = Amounts {
-            are_at: is_row,
-            is_left_out: is_labelled,
-            under: layout::row_under,
-            of_others: self.store.news_of_others(&theirs.context),
-        };
-        let mut after = self.store.reconciled(replica, theirs, Some(&amounts))?;
-        let their_texts = after.reconcile_text(&self.store, theirs)?;
-        let before = core::mem::replace(&mut self.store, after);
-        if self.notes.is_some() {
-            let after: Vec<LiveEvent> = self.store.iter().map(LiveEvent::from).collect();
-            before.iter().for_each(|live| self.note(live, false, false));
-            for event in &after {
-                self.note(event.into(), true, false);
-            }
-            let mut note = text_listener(&mut self.notes, false);
-            for (store, is_added) in [(&before, false), (&self.store, true)] {
-                store
-                    .texts
-                    .each(&mut |path, run, text| note(path, run, text, is_added));
-            }
-        }
-        self.revision += 1;
-        self.positions = None;
-        for (entry, shape) in core::mem::take(&mut self.undone.shown).under(&Path::root()) {
-            self.note_shown(&layout::register_path(entry.as_ref()), *shape, false);
-        }
-        self.build_indexes();
-        // The new ID refuses nothing, and a sum less a part of it fits.
-        let _ = self.untracked(|doc| {
-            for texts in [&their_texts, &before.texts] {
-                if doc.keeps(DocRule::ReconciliationKeepsText) {
-                    texts.each(&mut |path, run, text| {
-                        _ = doc.restore_text(path, run, text);
-                        doc.undone.touch(path.as_ref());
-                    });
-                }
-            }
-            doc.reconcile_rows(now, &before)?;
-            doc.update_undone();
-            doc.repairs_in_a_row = 0;
-            doc.repair(now)
-        });
+        self.reconcile_unrepaired(now, replica, theirs)?;
+        // The new ID refuses nothing.
+        let _ = self.untracked(|doc| doc.repair(now));
         Ok(())
     }
 }
@@ -173,6 +131,60 @@ impl Doc {
             }
             previous = path.as_bytes();
         }
+    }
+
+    /// Reconciles without the [repair](Self::repair), for a caller that repairs later or must make none.
+    pub(crate) fn reconcile_unrepaired(
+        &mut self,
+        now: Micros,
+        replica: ReplicaId,
+        theirs: &FullState,
+    ) -> Result<(), ReconcileError> {
+        Self::check_full(theirs).map_err(ApplyError::from)?;
+        check_times(&theirs.live).map_err(ApplyError::from)?;
+        let amounts = Amounts {
+            are_at: is_row,
+            is_left_out: is_labelled,
+            under: layout::row_under,
+            of_others: self.store.news_of_others(&theirs.context),
+        };
+        let mut after = self.store.reconciled(replica, theirs, Some(&amounts))?;
+        let their_texts = after.reconcile_text(&self.store, theirs)?;
+        let before = core::mem::replace(&mut self.store, after);
+        if self.notes.is_some() {
+            let after: Vec<LiveEvent> = self.store.iter().map(LiveEvent::from).collect();
+            before.iter().for_each(|live| self.note(live, false, false));
+            for event in &after {
+                self.note(event.into(), true, false);
+            }
+            let mut note = text_listener(&mut self.notes, false);
+            for (store, is_added) in [(&before, false), (&self.store, true)] {
+                store
+                    .texts
+                    .each(&mut |path, run, text| note(path, run, text, is_added));
+            }
+        }
+        self.revision += 1;
+        self.positions = None;
+        for (entry, shape) in core::mem::take(&mut self.undone.shown).under(&Path::root()) {
+            self.note_shown(&layout::register_path(entry.as_ref()), *shape, false);
+        }
+        self.build_indexes();
+        self.untracked(|doc| {
+            for texts in [&their_texts, &before.texts] {
+                if doc.keeps(DocRule::ReconciliationKeepsText) {
+                    texts.each(&mut |path, run, text| {
+                        _ = doc.restore_text(path, run, text);
+                        doc.undone.touch(path.as_ref());
+                    });
+                }
+            }
+            // The new ID refuses nothing, and a sum less a part of it fits.
+            _ = doc.reconcile_rows(now, &before);
+            doc.update_undone();
+        });
+        self.repairs_in_a_row = 0;
+        Ok(())
     }
 
     /// Merges without the [repair](Self::repair), for a caller that repairs later or must make no events.
@@ -346,7 +358,9 @@ impl Doc {
 fn refers_to_sum(event: &LiveEvent) -> bool {
     matches!(
         Label::of(event.into()),
-        Some(Label::Baseline { .. } | Label::First { is_copy: true, .. })
+        Some(
+            Label::Baseline { .. } | Label::Retraction { .. } | Label::First { is_copy: true, .. }
+        )
     )
 }
 

@@ -2,7 +2,7 @@
 //!
 //! A counter is a set of named sums. Only the replica that began a sum adds to it, and each addition makes a new
 //! version. Clearing writes a baseline, and undo writes copies. However many of these there are, a sum counts once: its
-//! newest version, less its newest baseline.
+//! newest version, less its newest baseline, and less the versions after that baseline that undo has retracted.
 
 use alloc::vec::Vec;
 
@@ -32,9 +32,13 @@ pub(super) struct Sum {
     pub(super) rest: Versioned,
     /// The tag of the session that wrote `rest`.
     pub(super) session: Option<u8>,
-    /// Whether undo has put an earlier version back. The next number may have been used, so nobody adds to the sum.
+    /// Whether undo has put an earlier version back. The next number may have been used, so the sum is final.
     pub(super) is_closed: bool,
     pub(super) baseline: Option<Versioned>,
+    /// The total of the retracted additions that still count towards `rest`.
+    retracted: i64,
+    /// The amount of `rest` up to which `retracted` is complete, and whether a range starts there.
+    retracted_to: (i64, bool),
 }
 
 impl Sum {
@@ -49,7 +53,7 @@ impl Sum {
         if self.is_cleared(self.rest.version) {
             return None;
         }
-        let rest = i128::from(self.rest.amount);
+        let rest = i128::from(self.rest.amount) - i128::from(self.retracted);
         let cleared = self.baseline.map_or(0, |baseline| baseline.amount);
         match (self.first, self.rest.version) {
             (Some(first), _) => Some(first + rest - i128::from(cleared)),
@@ -85,7 +89,32 @@ impl Sum {
                 let amount = amount.wrapping_neg();
                 self.baseline = self.baseline.max(Some(Versioned { version, amount }));
             }
+            Label::Retraction {
+                version, is_end, ..
+            } => self.retract(version, is_end, amount),
             Label::Undone(_) | Label::Kept(_) | Label::Correction => {}
+        }
+    }
+
+    /// Includes one end of a retracted range. These come after all other events, in the order of their versions.
+    fn retract(&mut self, version: u16, is_end: bool, amount: i64) {
+        let amount = match (self.first, self.baseline) {
+            // A clearing has taken these additions out already.
+            (Some(first), Some(baseline)) if baseline.version >= version => baseline
+                .amount
+                .wrapping_sub(i64::try_from(first).unwrap_or(0)),
+            // So has an undo that put an earlier version back.
+            _ if version > self.rest.version => self.rest.amount,
+            _ if is_end => amount.wrapping_neg(),
+            _ => amount,
+        };
+        // Equal or overlapping ranges count once: from the first of their starts to the last of their ends.
+        let (reached, is_started) = self.retracted_to;
+        if is_end {
+            self.retracted = self.retracted.wrapping_add(amount.wrapping_sub(reached));
+        }
+        if is_end || !is_started {
+            self.retracted_to = (amount, !is_end);
         }
     }
 }
@@ -111,15 +140,25 @@ pub(super) fn is_in_counter(event: Live<'_>, counter: &Path) -> bool {
 pub(super) fn sums(rows: &[Live<'_>]) -> Vec<Sum> {
     let mut ranks = Vec::new();
     for (index, row) in rows.iter().enumerate() {
+        let mut order = 0;
         let name = match Label::from_time(row.at) {
             Label::Unnamed => UNNAMED,
+            Label::Retraction {
+                name,
+                version,
+                is_end,
+            } => {
+                // A range ends before the next one starts at the same version.
+                order = 2 * u64::from(version) + 2 - u64::from(is_end);
+                name
+            }
             Label::Restored(name)
             | Label::First { name, .. }
             | Label::Rest { name, .. }
             | Label::Baseline { name, .. } => name,
             Label::Undone(_) | Label::Kept(_) | Label::Correction => continue,
         };
-        ranks.push(u128::from(name) << 64 | index as u128);
+        ranks.push(u128::from(name) << 64 | u128::from(order << 32 | index as u64));
     }
     sort(&mut ranks);
     let mut sums = Vec::new();
@@ -129,12 +168,28 @@ pub(super) fn sums(rows: &[Live<'_>]) -> Vec<Sum> {
             ..Sum::default()
         };
         for rank in same {
-            let row = rows[narrow::<_, usize>(rank & u128::from(u64::MAX))];
+            let row = rows[narrow::<_, usize>(rank & u128::from(u32::MAX))];
             sum.include(Label::from_time(row.at), amount_of(row));
         }
         sums.push(sum);
     }
     sums
+}
+
+/// Whether another row knows a later version of a sum than its `own` row does, which a reconciliation can cause. The
+/// next version would then replace that one or be hidden by it, so the counter would not grow by the added amount.
+pub(super) fn is_overtaken(store: &Store, counter: &Path, own: &Sum) -> bool {
+    let is_later = |row: &Live<'_>| match Label::from_time(row.at) {
+        Label::Rest { name, version, .. } if name == own.name => {
+            let amount = amount_of(*row);
+            Versioned { version, amount } > own.rest
+        }
+        Label::Baseline { name, version } | Label::Retraction { name, version, .. } => {
+            name == own.name && version > own.rest.version
+        }
+        _ => false,
+    };
+    rows(store, counter).iter().any(is_later)
 }
 
 /// The sum with a name, which is empty if it is not among these.

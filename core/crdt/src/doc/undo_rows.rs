@@ -1,7 +1,7 @@
 //! Undo in the rows of one counter.
 //!
-//! Where it can, undo puts the earlier version of a sum back. A subtraction would take the amount out twice if another
-//! replica cleared the counter at the same time.
+//! Undo puts the earlier version of a sum back, or retracts a range of versions if later ones follow. A subtraction
+//! would take the amount out twice if another replica cleared the counter at the same time.
 
 use alloc::vec::Vec;
 
@@ -110,10 +110,23 @@ impl Doc {
                 };
                 self.write_row(counter, label, replaced.amount)?;
             }
+        } else if written > replaced {
+            // Otherwise the sum was deleted, or another undo has taken the addition out already.
+            let is_present = sum.first.is_some() || sum.value(counter).is_some();
+            if is_present && sum.rest.version >= written.version {
+                let end = |version, is_end| Label::Retraction {
+                    name,
+                    version,
+                    is_end,
+                };
+                self.write_row(counter, end(replaced.version, false), replaced.amount)?;
+                let negated = written.amount.wrapping_neg();
+                self.write_row(counter, end(written.version, true), negated)?;
+            }
         } else if sum.value(counter).is_some()
-            && !sum.is_cleared(written.version.max(replaced.version))
-            // Otherwise another replica's undo has taken the addition out already, or put it back.
-            && (sum.rest.version >= written.version.max(replaced.version)) == (written > replaced)
+            && !sum.is_cleared(replaced.version)
+            // Otherwise another replica's undo has put the addition back already.
+            && sum.rest.version < replaced.version
         {
             self.add_to_sum(now, counter, replaced.amount.wrapping_sub(written.amount))?;
         }

@@ -233,7 +233,7 @@ impl<'a> Builder<'a> {
     fn add(&mut self, event: Live<'a>, bytes: usize) {
         let (levels, mut dot) = (Level::all(event.path), event.dot);
         let is_hidden = self.walker.obstacle(&levels, event).is_some();
-        // Bookkeeping is nobody's content, so its bytes count as other bytes.
+        // Bookkeeping belongs to no value, so its bytes count as other bytes.
         if (is_hidden && is_bookkeeping(event))
             || (!is_hidden && levels.first().is_some_and(|top| self.is_blank(top)))
         {

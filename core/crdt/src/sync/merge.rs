@@ -108,7 +108,9 @@ impl SyncedDoc {
         })?;
         self.finish_template();
         let replica = self.unused_id(&theirs.context);
-        self.doc.reconcile(now, replica, &theirs)?;
+        // The end of the step repairs. Compaction never ends its step: a repair there could remove an event whose dot
+        // is in dispute, and the tombstone would remove the other event with that dot from the server.
+        self.doc.reconcile_unrepaired(now, replica, &theirs)?;
         self.unused = Some(0);
         // Events have other names now, so nothing that was sent, stored or kept waiting can be built on.
         self.pending = Pending::default();

@@ -104,6 +104,71 @@ fn undo_subtracts_each_addition_of_a_step_that_another_undo_interrupted() {
     assert_eq!(votes(&doc), 0);
 }
 
+/// A user adds six amounts and undoes a range of them, which one step had added. Meanwhile another user clears the
+/// first few. Whatever the ranges, an amount counts unless it was undone or cleared.
+#[test]
+fn an_addition_that_is_both_undone_and_cleared_goes_once_although_later_ones_follow() {
+    const AMOUNTS: [i64; 6] = [1, 10, 100, 1_000, 10_000, 100_000];
+    let ranges = (0..6).flat_map(|start| (start + 1..=6).map(move |end| start..end));
+    for (undone, cleared) in ranges.flat_map(|range| (0..=6).map(move |n| (range.clone(), n))) {
+        let [mut adder, mut clearer] = [1, 2].map(SyncedDoc::new);
+        let mut options = HistoryOptions::default();
+        options.group_within = Micros::from_secs(1);
+        options.ignored_origins = vec![Origin::REMOTE];
+        let history = adder.keep_history(options);
+        for (index, amount) in AMOUNTS.into_iter().enumerate() {
+            let origin = if undone.contains(&index) {
+                Origin::NONE
+            } else {
+                Origin::REMOTE
+            };
+            let counter = place("votes", Shape::Counter);
+            adder
+                .transact(at(1), origin, |doc| doc.increment(at(1), &counter, amount))
+                .unwrap();
+            if index < cleared {
+                sync(&mut adder, &mut clearer);
+            }
+        }
+        let clearing = clearer.keep_history(HistoryOptions::default());
+        clearer.clear_votes(2);
+        let total = |from: usize, is_undone: bool| {
+            let counts = |index: &usize| !(is_undone && undone.contains(index));
+            let amounts = (from..6).filter(counts).map(|index| AMOUNTS[index]);
+            i128::from(amounts.sum::<i64>())
+        };
+        let case = format!("undone {undone:?}, cleared {cleared}");
+
+        adder.undo(at(3), history, Origin::NONE).unwrap();
+        sync(&mut adder, &mut clearer);
+        assert_eq!(votes(&adder), total(cleared, true), "{case}");
+        clearer.undo(at(4), clearing, Origin::NONE).unwrap();
+        sync(&mut adder, &mut clearer);
+        assert_eq!(votes(&adder), total(0, true), "{case}");
+        adder.redo(at(5), history, Origin::NONE).unwrap();
+        assert_eq!(votes(&adder), total(0, false), "{case}");
+    }
+}
+
+#[test]
+fn an_addition_that_two_histories_undo_goes_once() {
+    let mut doc = SyncedDoc::new(1);
+    doc.vote(1, 1);
+    let mut options = HistoryOptions::default();
+    options.ignored_origins = vec![Origin::REMOTE];
+    let histories = [options.clone(), options].map(|options| doc.keep_history(options));
+    doc.vote(2, 10);
+    let counter = place("votes", Shape::Counter);
+    doc.transact(at(3), Origin::REMOTE, |doc| {
+        doc.increment(at(3), &counter, 100)
+    })
+    .unwrap();
+    for history in histories {
+        doc.undo(at(4), history, Origin::REMOTE).unwrap();
+        assert_eq!(votes(&doc), 101);
+    }
+}
+
 /// The counter under the key `card`.
 fn nested() -> Place {
     within(&place("map", Shape::Map), "card", Shape::Counter)
@@ -235,4 +300,27 @@ fn a_reconciled_undo_does_not_hide_the_later_additions_of_the_other_session() {
     sync(&mut left, &mut right);
     left.vote(6, 10);
     assert_eq!(votes(&left), 111);
+}
+
+#[test]
+fn an_addition_counts_although_a_reconciliation_has_copied_a_later_version_of_its_sum() {
+    for (is_cleared, expected) in [(false, 1_123), (true, 1_000)] {
+        let [mut behind, mut ahead, mut other] = [1, 1, 2].map(SyncedDoc::new);
+        for doc in [&mut behind, &mut ahead] {
+            doc.vote(1, 100);
+            doc.vote(2, 20);
+        }
+        ahead.vote(3, 3);
+        sync(&mut ahead, &mut other);
+        if is_cleared {
+            other.clear_votes(4);
+        }
+        other.prune_all();
+        let empty = SyncedDoc::new(3).full_update();
+        other.reconcile(at(5), &empty, Origin::NONE).unwrap();
+        sync(&mut other, &mut behind);
+        assert_eq!(votes(&behind), expected - 1_000);
+        behind.vote(6, 1_000);
+        assert_eq!(votes(&behind), expected);
+    }
 }

@@ -27,6 +27,9 @@ const SHAPES: [Shape; 6] = [
     Shape::Flag,
 ];
 
+/// The origin of edits that stay out of the undo history.
+const UNTRACKED: Origin = Origin(7);
+
 struct Session {
     doc: SyncedDoc,
     history: HistoryId,
@@ -48,7 +51,9 @@ struct Run {
 impl Session {
     fn new(mut doc: SyncedDoc) -> Self {
         doc.subscribe(true, false);
-        let history = doc.keep_history(HistoryOptions::default());
+        let mut options = HistoryOptions::default();
+        options.ignored_origins = vec![UNTRACKED];
+        let history = doc.keep_history(options);
         Self { doc, history }
     }
 }
@@ -73,14 +78,16 @@ impl Run {
         let other = (index + 1 + self.users.index(WRITERS - 1)) % WRITERS;
         let now = at(time / 2 + self.skews[index]);
         let Session { doc, history } = &mut self.sessions[index];
-        match self.users.below(40) {
+        let choice = self.users.below(40);
+        let origin = if choice < 37 { Origin::NONE } else { UNTRACKED };
+        match choice {
             0 | 1 => self.reopen(index),
             _ if index == WRITERS => self.pull(index, other),
             2 => self.skews[index] = [0, 60_000, 86_400_000][self.users.index(3)],
             3..13 => self.pull(index, other),
             13..20 => _ = doc.undo(now, *history, Origin::NONE).unwrap(),
             20..23 => _ = doc.redo(now, *history, Origin::NONE).unwrap(),
-            _ => doc.transact(now, Origin::NONE, |doc| {
+            _ => doc.transact(now, origin, |doc| {
                 for _ in 0..[1, 1, 1, 3][self.users.index(4)] {
                     match edit(doc, &mut self.users, &self.shapes, now) {
                         Ok(()) | Err(DocError::Occupied { .. }) => {}
@@ -104,7 +111,7 @@ impl Run {
         for session in &mut self.sessions[..WRITERS] {
             for event in events(&mut session.doc) {
                 if let Event::Update { bytes, origin } = event
-                    && origin == Origin::NONE
+                    && origin != Origin::REMOTE
                 {
                     self.updates.push(bytes);
                 }

@@ -4,7 +4,7 @@ use quorate::crdt::sync::Role::{Broadcast, Client, Leader, Peer, Server};
 use quorate::crdt::sync::{
     Event, LinkOptions, Origin, Role, StoreLayout, SyncError, SyncedDoc, records,
 };
-use quorate::crdt::{AnswerError, Delta};
+use quorate::crdt::{AnswerError, Delta, Dot};
 use serde_json::json;
 
 use super::messages::*;
@@ -158,6 +158,30 @@ fn compaction_with_a_reused_id_keeps_what_later_records_build_on() {
 }
 
 #[test]
+fn compaction_removes_no_event_whose_dot_is_in_dispute() {
+    let [mut one, mut twin] = [1, 1].map(SyncedDoc::new);
+    for doc in [&mut one, &mut twin] {
+        doc.vote(1, 5);
+    }
+    // After two concurrent clearings, `one` uses its second dot for a correction.
+    for mut clearer in [2, 3].map(|seed| copy(&one, seed)) {
+        clearer.clear_votes(2);
+        merge(&mut one, &clearer.full_update());
+    }
+    let disputed = Dot::new(one.doc().store().replica(), 2);
+    assert!(one.doc().store().get(disputed).is_some());
+    twin.vote(3, 1);
+    twin.clear_votes(4);
+
+    let compacted = records::compact(&[&one.full_update(), &twin.full_update()]).unwrap();
+    let mut loaded = SyncedDoc::new(4);
+    // An open step makes no repairs of its own.
+    loaded.begin();
+    merge(&mut loaded, &compacted[0]);
+    assert!(loaded.doc().store().get(disputed).is_some());
+}
+
+#[test]
 fn a_leader_sends_its_state_once_until_the_other_side_replies() {
     for role in [Server, Leader] {
         let (mut end, twin) = in_conflict(role);
@@ -252,27 +276,35 @@ fn equal_versions_with_different_contents_cause_a_sync_request() {
     assert_eq!(end.hear(REPORT, &other.version()), "offer hello");
 }
 
+/// A client and a server with equal versions. If an ID `is_reused`, their contents differ.
+fn client_and_server(is_reused: bool) -> (End, SyncedDoc) {
+    let (end, twin) = in_conflict(Client);
+    let state = if is_reused {
+        twin
+    } else {
+        end.doc.full_update()
+    };
+    let mut server = SyncedDoc::new(3);
+    merge(&mut server, &state);
+    (end, server)
+}
+
+fn is_confirmed(end: &mut End) -> bool {
+    std::iter::from_fn(|| end.doc.next_event())
+        .any(|event| matches!(event, Event::Confirmed { .. }))
+}
+
 #[test]
 fn a_reply_with_the_version_of_the_probe_and_other_contents_confirms_nothing() {
     for is_reused in [false, true] {
-        let (mut end, twin) = in_conflict(Client);
-        let mut server = SyncedDoc::new(3);
-        merge(
-            &mut server,
-            &if is_reused {
-                twin
-            } else {
-                end.doc.full_update()
-            },
-        );
+        let (mut end, server) = client_and_server(is_reused);
         end.doc.confirm(end.link);
         assert_eq!(end.sent(), "probe");
         // The reply can no longer be compared with the document itself.
         end.doc.set(3, "later", "3");
         end.drain();
         let sent = end.hear(REPORT, &server.version());
-        let is_confirmed = std::iter::from_fn(|| end.doc.next_event())
-            .any(|event| matches!(event, Event::Confirmed { .. }));
+        let is_confirmed = is_confirmed(&mut end);
         let expected = if is_reused { "offer hello" } else { "" };
         assert_eq!((is_confirmed, &*sent), (!is_reused, expected));
     }
@@ -281,16 +313,7 @@ fn a_reply_with_the_version_of_the_probe_and_other_contents_confirms_nothing() {
 #[test]
 fn a_reply_confirms_only_what_its_sender_holds_although_both_sides_have_changed() {
     for is_reused in [false, true] {
-        let (mut end, twin) = in_conflict(Client);
-        let mut server = SyncedDoc::new(3);
-        merge(
-            &mut server,
-            &if is_reused {
-                twin
-            } else {
-                end.doc.full_update()
-            },
-        );
+        let (mut end, mut server) = client_and_server(is_reused);
         end.doc.confirm(end.link);
         end.doc.set(3, "later", "3");
         end.drain();
@@ -299,8 +322,7 @@ fn a_reply_confirms_only_what_its_sender_holds_although_both_sides_have_changed(
             &update(&mut server, |doc| doc.splice(0, 0, "theirs")),
         );
         let sent = end.hear(REPORT, &server.version());
-        let is_confirmed = std::iter::from_fn(|| end.doc.next_event())
-            .any(|event| matches!(event, Event::Confirmed { .. }));
+        let is_confirmed = is_confirmed(&mut end);
         assert_eq!(
             (is_confirmed, &*sent),
             (!is_reused, if is_reused { "probe" } else { "" })

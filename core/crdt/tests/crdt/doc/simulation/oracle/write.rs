@@ -19,6 +19,8 @@ pub(super) const BASELINE: u8 = 0x23;
 const UNDONE: u8 = 0x24;
 const KEPT: u8 = 0x25;
 const CORRECTION: u8 = 0x26;
+pub(super) const RETRACTION_START: u8 = 0x27;
+pub(super) const RETRACTION_END: u8 = 0x28;
 
 /// The number of a map key or a list item, by its path.
 pub(super) type EntryId = usize;
