@@ -334,8 +334,7 @@ impl Browser {
                 )
             }
             Shape::Map | Shape::Set => {
-                let names = doc.names(parent);
-                let names = names.split('\0').skip(1 + offset).take(PAGE);
+                let names = names(doc, parent).into_iter().skip(offset).take(PAGE);
                 (
                     names.map(|name| entry(name.as_bytes())).collect(),
                     doc.len(parent),
@@ -408,4 +407,37 @@ fn runs(doc: &Doc, text: &Place, writers: &Writers) -> Vec<Run> {
         }
     }
     runs
+}
+
+/// The keys of a map or the elements of a set.
+fn names(doc: &Doc, place: &Place) -> Vec<String> {
+    let names = doc.names(place);
+    if !names.starts_with('[') {
+        return names.split('\0').skip(1).map(str::to_owned).collect();
+    }
+    // A name contains the separator. The browser's parser adds nothing to the download.
+    let parsed = js_sys::JSON::parse(&names).expect("a JSON array");
+    let names = js_sys::Array::from(&parsed);
+    names.iter().filter_map(|name| name.as_string()).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use quorate_base::NodeId;
+    use quorate_crdt::ReplicaId;
+    use wasm_bindgen_test::wasm_bindgen_test;
+
+    use super::*;
+
+    #[wasm_bindgen_test]
+    fn a_name_may_contain_any_character() {
+        for expected in [["[", "b"], ["a\0b", "c"]] {
+            let mut doc = Doc::new(ReplicaId::first(NodeId(1)));
+            let set = Place::new("set", Shape::Set).unwrap();
+            for name in expected {
+                doc.add(Micros(1), &set, name).unwrap();
+            }
+            assert_eq!(names(&doc, &set), expected);
+        }
+    }
 }
