@@ -1,4 +1,4 @@
-//! What nodes tell each other about themselves, outside the log.
+//! Announcements: the status that nodes exchange outside the log.
 
 use alloc::format;
 use alloc::string::String;

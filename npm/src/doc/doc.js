@@ -286,8 +286,8 @@ export class Doc {
   }
 
   /**
-   * Retires the current replica ID so that one other session can reuse it with `takeOver`. Returns the ID of its last
-   * event, or `undefined` if it has none or an undo history needs it. Later edits use a new replica ID.
+   * Retires the current replica ID so that one other session can reuse it with `takeOver`. Returns an opaque token, or
+   * `undefined` if the ID has no event or an undo history needs it. Later edits use a new replica ID.
    *
    * @returns {string | undefined}
    */

@@ -2,8 +2,7 @@
 //!
 //! Columns put what is alike side by side, but write it out each time: names that count up have the same ten last
 //! bytes and the same lengths over and over. Here what was there before is a reference to it (Ziv and Lempel, 1977).
-//! There is no entropy coder: most of what is left are counters, whose bits are all needed, and its code would be
-//! downloaded with every page.
+//! This encoding has no entropy coding, because most of what is left are counters, whose bits are all needed.
 //!
 //! A reference takes three bytes at least and stands for [`LONGEST`] at most, so no input unpacks to more than 22
 //! times its size. Unlike all other encodings this one is not canonical; what it unpacks to is.

@@ -1,4 +1,4 @@
-//! What a node reports about itself and its group.
+//! The status of a node and its group.
 
 use alloc::vec::Vec;
 

@@ -1,4 +1,4 @@
-//! What a changed type makes of a value that was stored with names.
+//! Schema evolution: a changed type reads a value that was stored with names.
 
 use std::collections::BTreeMap;
 use std::fmt::Debug;

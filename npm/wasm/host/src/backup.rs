@@ -1,4 +1,4 @@
-//! What the driver copies for a backup.
+//! The contents of a backup, for the driver to copy.
 
 use quorate_wasm::error::QuorateError;
 use quorate_wasm::plain::{as_bytes, plain};

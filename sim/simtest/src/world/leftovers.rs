@@ -1,4 +1,4 @@
-//! What remains of an earlier group: its nodes, its clients and its backup.
+//! The remains of an earlier group: its nodes, its clients and its backup.
 
 use quorate_base::NodeId;
 use quorate_host::{File, Frame, Identity, Input, Operation, Request, Stored};
