@@ -59,10 +59,13 @@ fn display(results: &Results, findings: &Findings) -> Tuned {
             .iter()
             .find(|it| it.policy == advice.policy)?
             .current;
-        let mut method = format!(
-            "The settings were chosen on the load before {}, and tested on the rest.",
-            advice.tested_on.start.replace('T', " ")
-        );
+        let start = advice.tested_on.start.replace('T', " ");
+        let is_untested = |it: &study::Warning| it.kind == study::WarningKind::Untested;
+        let mut method = if findings.warnings.iter().any(is_untested) {
+            "The settings were chosen on the whole recording.".to_owned()
+        } else {
+            format!("The settings were chosen on the load before {start}, and tested on the rest.")
+        };
         if own.entry.is_from_manifest() && own.entry.is_edited() {
             method.push_str(" Reset the policy's settings to get a diff of its file.");
         } else if own.entry.is_from_manifest() && own.file.is_none() {
