@@ -153,8 +153,8 @@ impl Client {
                 format!("{address} did not answer in time; raise --timeout, or lower --days")
             }
             ureq::Error::Io(error) if is_untrusted(&error) => format!(
-                "the certificate of {address} is not from a trusted authority; set SSL_CERT_FILE to a PEM file with the \
-                 certificate of its CA"
+                "the certificate of {address} is not from a trusted authority; set SSL_CERT_FILE to a PEM file with \
+                 the certificate of its CA"
             ),
             error => format!(
                 "cannot query {address}: {}",

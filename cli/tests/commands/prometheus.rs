@@ -98,7 +98,8 @@ fn each_hpa_of_a_namespace_is_judged_on_its_own_pods() {
     }
 }
 
-/// Writes `ca.pem`, a certificate for 127.0.0.1 from that CA, and a `web.yml` for the user `me` with the password `s3cret`.
+/// Writes `ca.pem`, a certificate for 127.0.0.1 from that CA, and a `web.yml` for the user `me` with the password
+/// `s3cret`.
 fn configure_https(directory: &str) {
     fs::create_dir_all(directory).unwrap();
     for options in [

@@ -203,7 +203,8 @@ impl<'a> Advising<'a> {
             selection.choose(goal, boldest)
         };
         let mut chosen = GOALS.map(|goal| (goal, choose(&selection, goal)));
-        // If the next part rejects the leading change, a smaller one may hold. That part then no longer counts as a test.
+        // If the next part rejects the leading change, a smaller one may hold. That part then no longer counts as
+        // a test.
         let leading = chosen
             .iter()
             .find_map(|(goal, it)| Some((*goal, it.as_ref()?)));
