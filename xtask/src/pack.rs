@@ -57,12 +57,13 @@ const MODULES: [Module; 8] = [
         optimised: &["-O1"],
     },
     // Optimized for size, with the smallest functions inlined. At `s` it is a seventh larger and hardly faster.
+    // A second round of `wasm-opt` saves almost a kilobyte after gzip.
     Module {
         name: "quorate",
         directory: "crdt",
         compiled: "'z'",
         inlined: Some(15),
-        optimised: &["-O3", KEEP_REPETITIONS, MERGE_SIMILAR],
+        optimised: &["-O3", "-O3", KEEP_REPETITIONS, MERGE_SIMILAR],
     },
     Module {
         name: "quorate_autoscale",
